@@ -5,7 +5,7 @@ mod reproducers;
 
 pub use reproducers::Reproducer;
 
-use checker::FindingKind;
+use checker::{AnomalyKind, FindingKind};
 use findings::{
     Finding, Kind, Severity,
     known::{self, KnownBug, Matcher, REGISTRY},
@@ -20,9 +20,9 @@ use serde::{Deserialize, Serialize};
 pub struct KnownIssue {
     /// The name in the night's results.
     pub name: String,
-    /// The kind of finding; absent = any.
+    /// The name, kind, identity or cause of a finding in `verdict.json`; absent = any of raw keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub finding: Option<FindingKind>,
+    pub finding: Option<String>,
     /// A part of the signature or message of a server crash. An issue that has one explains
     /// crashes, and other findings only if it also names their kind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -43,7 +43,7 @@ pub struct KnownIssue {
 
 /// The beginning of the labels of runs that show a known issue.
 pub const LABEL: &str = "known.";
-/// The kinds of the findings that `finding` can name.
+/// The kinds of the findings that an issue with only a client or a fault excuses.
 const OF_OPERATIONS: [Kind; 4] =
     [Kind::PhantomValue, Kind::FailedWriteObserved, Kind::OldValue, Kind::LostUpdate];
 
@@ -63,18 +63,29 @@ impl KnownIssue {
     }
 
     fn mark(&self, findings: &mut [Finding], run: &known::Circumstances) {
-        let (name, client) =
-            (self.finding.map(|it| it.to_string()), self.client.as_ref().map(value_name));
-        let is_of_operations =
-            self.finding.is_some() || self.crash.is_none() && self.stuck.is_none();
+        let client = self.client.as_ref().map(value_name);
+        let has_symptom = self.finding.is_some() || self.crash.is_some() || self.stuck.is_some();
         let mut matcher = Matcher::NOTHING;
         (matcher.crash, matcher.stall) = (self.crash.as_deref(), self.stuck.as_deref());
         (matcher.client, matcher.fault) = (client.as_deref(), self.fault.as_deref());
-        if is_of_operations && self.has_marks() {
-            (matcher.kinds, matcher.name) = (&OF_OPERATIONS, name.as_deref());
+        if !has_symptom && self.has_marks() {
+            matcher.kinds = &OF_OPERATIONS;
         }
-        known::mark(findings, &[KnownBug::declared(&self.name, matcher)], run);
+        let mut mark = |called: Option<&str>| {
+            let mut matcher = matcher;
+            matcher.called = called;
+            known::mark(findings, &[KnownBug::declared(&self.name, matcher)], run);
+        };
+        mark(self.finding.as_deref());
+        self.finding.iter().flat_map(|it| checker_names(it)).for_each(|it| mark(Some(&it)));
     }
+}
+
+/// The names of the findings for one of the checker's own kinds, such as `read-skew`.
+fn checker_names(kind: &str) -> impl Iterator<Item = String> {
+    let kind = serde_json::Value::from(kind);
+    let of_keys = FindingKind::deserialize(&kind).map(|it| it.to_string());
+    of_keys.into_iter().chain(AnomalyKind::deserialize(&kind).map(|it| it.to_string()))
 }
 
 /// Returns the registered bugs that have a run of their own.
@@ -156,10 +167,28 @@ mod tests {
             ("crash = 'nil pointer'", &[]),
             ("crash = 'manifest'\nfinding = 'lost-write'", &[1, 4]),
             ("stuck = 'busy store'", &[5]),
+            ("finding = 'phantom'", &[2]),
+            ("finding = 'missing key'", &[3]),
+            ("finding = 'busy store'", &[5]),
+            ("finding = ''", &[]),
         ] {
             let issue: KnownIssue = toml::from_str(&format!("name = 'a'\n{fields}")).expect(fields);
             let findings = marked(&judged, ClientName::Direct, &[issue], Some("a"));
             assert_eq!(excused(&findings), expected, "{fields}");
+        }
+    }
+
+    #[test]
+    fn an_issue_can_name_any_anomaly_as_the_verdict_does() {
+        let mut judged = Assessment::of_nothing("");
+        let found = AnomalyKind::ALL.map(|it| Finding::new(Kind::Isolation, it.to_string(), ""));
+        judged.details.findings = found.into();
+        for (at, kind) in AnomalyKind::ALL.into_iter().enumerate() {
+            for name in [kind.to_string(), kind.name()] {
+                let issue =
+                    toml::from_str(&format!("name = 'a'\nfinding = '{name}'")).expect(&name);
+                assert_eq!(excused(&marked(&judged, ClientName::Direct, &[issue], None)), [at]);
+            }
         }
     }
 

@@ -1,12 +1,24 @@
 //! Matches the findings of a history with known bugs.
 
+mod merged_gets;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use merged_gets::with_merged_gets;
+
 use crate::{Assessment, Details, crashes::signature};
+use checker::AnomalyKind;
 use findings::{
     Finding, Kind,
     known::{self, Circumstances, REGISTRY},
 };
 use histories::Header;
+use plan::config::{Config, Servers, TargetConfig};
+use serde::Deserialize;
+use std::collections::BTreeSet;
 
+/// The header field for [`Circumstances::switched_off`].
+const SWITCHED_OFF: &str = "switched-off";
 /// The number of clients that it takes to make TiKV merge gets.
 const MERGING_CLIENTS_MIN: u64 = 64;
 
@@ -42,11 +54,34 @@ impl Assessment {
     }
 }
 
-/// Marks the findings that a registered bug excuses.
-pub(crate) fn mark_registered(header: &Header, measured: &Assessment, details: &mut Details) {
+/// Returns the header field that lists the settings with which a run rules known bugs out, if any.
+pub fn workarounds_field(config: &Config) -> Option<(String, serde_json::Value)> {
+    let TargetConfig::Binaries(programs) = &config.target else { return None };
+    let is_off = |key: &str, store| {
+        let drawn = programs.stress_groups().iter().flat_map(|group| &group.settings);
+        let all = drawn.chain(&programs.settings).filter(|it| it.key() == key);
+        let last_for = |servers| all.clone().rfind(|it| it.servers() == servers);
+        let last = last_for(Servers::Store(store)).or_else(|| last_for(Servers::Stores));
+        last.is_some_and(|it| it.value().as_bool() == Some(false))
+    };
+    let needed = REGISTRY.iter().flat_map(|bug| bug.matcher.settings).copied();
+    let off: BTreeSet<&str> =
+        needed.filter(|key| (1..=config.cluster.stores).all(|it| is_off(key, it))).collect();
+    (!off.is_empty()).then(|| (SWITCHED_OFF.to_owned(), off.into_iter().collect()))
+}
+
+fn circumstances(header: &Header, measured: &Assessment) -> Circumstances {
     let mut run = measured.circumstances();
     run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
     run.merges_gets = merges_gets(header, measured);
+    let switched_off = header.fields.get(SWITCHED_OFF).map(Vec::deserialize);
+    run.switched_off = switched_off.and_then(Result::ok).unwrap_or_default();
+    run
+}
+
+/// Marks the findings that a registered bug excuses.
+pub(crate) fn mark_registered(header: &Header, measured: &Assessment, details: &mut Details) {
+    let run = circumstances(header, measured);
     trace_crashes(&mut details.findings);
     trace_replayed(details);
     known::mark(&mut details.findings, REGISTRY, &run);
@@ -54,6 +89,7 @@ pub(crate) fn mark_registered(header: &Header, measured: &Assessment, details: &
     let of_episodes = details.findings.iter().filter(|it| it.kind == Kind::Episode);
     for (report, finding) in reports.iter_mut().zip(of_episodes) {
         report.known.clone_from(&finding.known);
+        report.sentence.clone_from(&finding.sentence);
         let cause = finding.known.as_ref().or(finding.cause.as_ref());
         report.cause = cause.and_then(|name| known::named(name)).map(|bug| match finding.known {
             Some(_) => bug.cause.to_owned(),
@@ -79,14 +115,19 @@ fn merges_gets(header: &Header, measured: &Assessment) -> bool {
 }
 
 /// A replay, unlike a search, also has its failed episodes in the history, where the checker finds
-/// their wrong data again. If one cause explains that of every episode, it explains these too.
+/// their wrong data again. If one cause explains that of every episode, it explains these too,
+/// unless they show a value that no outcome of a transaction could give.
 fn trace_replayed(Details { findings, interleavings, .. }: &mut Details) {
     let Some(run) = interleavings.as_ref().filter(|it| it.totals.situations == 0) else { return };
     let mut wrong = run.findings.iter().filter(|it| it.severity == episodes::Severity::WrongData);
     if let (Some(only), None) = (wrong.next(), wrong.next())
         && only.episodes == run.totals.episodes
     {
-        for finding in findings.iter_mut().filter(|it| it.kind == Kind::Isolation) {
+        let unrelated =
+            [AnomalyKind::Phantom, AnomalyKind::IntermediateRead, AnomalyKind::MalformedScan]
+                .map(|it| it.to_string());
+        let follows = |it: &Finding| it.kind == Kind::Isolation && !unrelated.contains(&it.name);
+        for finding in findings.iter_mut().filter(|it| follows(it)) {
             finding.cause.clone_from(&only.known);
         }
     }

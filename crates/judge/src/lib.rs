@@ -75,6 +75,7 @@ pub use findings::RunVerdict;
 #[expect(deprecated, reason = "its released path")]
 pub use judgement::Judgement;
 pub use judgement::{KeysJudged, KeysListed, Places};
+pub use known::workarounds_field;
 pub use reading::{
     Judging, assess, assess_assuming, assess_file, assess_run, prove, prove_assuming, unreadable,
 };

@@ -127,6 +127,8 @@ pub fn assess_assuming(
     measured.set_places(places_of(measured.checked(), &positions));
     measured.set_transaction_evidence(evidence(path, judging, measured.checked()));
     let assessment = check::conclude(checks, &header, &traffic, measured);
+    let again = || reopened(path, judging, assumptions);
+    let assessment = crate::known::with_merged_gets(assessment, (&header, &judging.options), again);
     let mut assessment = explained((path, judging, assumptions), assessment, (&header, assumed))?;
     for explanation in explanations {
         explanation.finish(&mut assessment);

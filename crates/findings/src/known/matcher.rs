@@ -12,6 +12,9 @@ pub struct Matcher<'a> {
     pub crash: Option<&'a str>,
     /// Symptom: a part of a stall's name and sentence.
     pub stall: Option<&'a str>,
+    /// Symptom: a bug's name, kind, identity or cause, in any case and punctuation. If `crash` or
+    /// `stall` is set, that alone decides about a crash or a stall.
+    pub called: Option<&'a str>,
     /// Symptom: a finding of one of these kinds.
     pub kinds: &'a [Kind],
     /// Narrows `kinds` to the findings with this name.
@@ -20,6 +23,8 @@ pub struct Matcher<'a> {
     pub client: Option<&'a str>,
     /// Condition: a fault that began before the finding.
     pub fault: Option<&'a str>,
+    /// Condition: none of these settings of TiKV is false on every store.
+    pub settings: &'a [&'a str],
     /// Condition: one that no field of a finding shows.
     pub(super) only_if: fn(&str, &Circumstances) -> bool,
 }
@@ -37,6 +42,8 @@ pub struct Circumstances {
     /// True if so many clients sent gets on batched streams beside async or one-phase commits that
     /// TiKV merges them.
     pub merges_gets: bool,
+    /// The settings that known bugs need, and that were false on every store.
+    pub switched_off: Vec<String>,
     /// The bug that the run was started to show.
     pub reproducer_of: Option<String>,
 }
@@ -47,13 +54,16 @@ impl Matcher<'_> {
         traced: false,
         crash: None,
         stall: None,
+        called: None,
         kinds: &[],
         name: None,
         client: None,
         fault: None,
+        settings: &[],
         only_if: |_, _| true,
     };
 
+    /// Returns true if a finding fits, whatever the run's versions and settings are.
     pub(super) fn matches(&self, bug: &str, finding: &Finding, run: &Circumstances) -> bool {
         let began = |fault: &str| {
             let is_before = |begin_ns| finding.at_ns.is_none_or(|at_ns| begin_ns <= at_ns);
@@ -72,16 +82,28 @@ impl Matcher<'_> {
         if self.traced && finding.cause.as_deref() == Some(bug) {
             return true;
         }
+        let is_called = self.called.is_some_and(|name| is_called(finding, name));
         if finding.severity == Severity::Crash || finding.kind == Kind::ReplicaDivergence {
             // The evidence of a crash is its message.
             let messages = finding.evidence.iter().map(String::as_str);
-            return messages.chain(finding.detail()).any(|text| is_in(self.crash, text));
+            return is_called && self.crash.is_none()
+                || messages.chain(finding.detail()).any(|text| is_in(self.crash, text));
         }
         if finding.kind == Kind::Stall {
-            return is_in(self.stall, &format!("{}: {}", finding.name, finding.sentence));
+            return is_called && self.stall.is_none()
+                || is_in(self.stall, &format!("{}: {}", finding.name, finding.sentence));
         }
-        self.kinds.contains(&finding.kind) && self.name.is_none_or(|name| name == finding.name)
+        is_called
+            || self.kinds.contains(&finding.kind)
+                && self.name.is_none_or(|name| name == finding.name)
     }
+}
+
+fn is_called(finding: &Finding, name: &str) -> bool {
+    let plain = |it: &str| it.to_lowercase().replace(|it: char| !it.is_alphanumeric(), "");
+    let (kind, name) = (finding.kind.id(), plain(name));
+    let mut names = [&finding.name, &kind, &finding.identity].into_iter().chain(&finding.cause);
+    finding.severity != Severity::Undecided && !name.is_empty() && names.any(|it| plain(it) == name)
 }
 
 #[cfg(test)]
@@ -105,6 +127,7 @@ mod tests {
             Finding::new(Kind::OldValue, "lost write", "oops"),
             Finding::new(Kind::MissingEvidence, "stale read", "oops"),
         ];
+        let called = |name| Matcher { called: Some(name), ..NOTHING };
         let old_value = Matcher { kinds: &[Kind::OldValue], ..NOTHING };
         for (matcher, expected) in [
             (NOTHING, &[][..]),
@@ -115,6 +138,17 @@ mod tests {
             (Matcher { crash: Some(" "), stall: Some(""), ..NOTHING }, &[]),
             (Matcher { stall: Some("store: oops"), ..NOTHING }, &[5]),
             (old_value, &[6, 7]),
+            (called("Stale-Read"), &[6]),
+            (called("old-value"), &[6, 7]),
+            (called("torn commit"), &[0, 1]),
+            (called("another"), &[0]),
+            (called("crash/tikv a.rs: oops"), &[2]),
+            (called("busy store"), &[5]),
+            (called("stale"), &[]),
+            (called("-"), &[]),
+            (called("missing-evidence"), &[]),
+            (Matcher { crash: Some("an oops"), ..called("crash") }, &[3]),
+            (Matcher { stall: Some("other"), ..called("busy store") }, &[]),
             (Matcher { name: Some("stale read"), ..old_value }, &[6]),
         ] {
             let is_match =

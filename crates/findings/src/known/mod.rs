@@ -61,13 +61,25 @@ pub fn named(name: &str) -> Option<&'static KnownBug<'static>> {
     REGISTRY.iter().find(|bug| bug.name == name)
 }
 
-/// Gives each finding the name of the first bug that excuses it, unless it has one already.
+/// Gives each finding the name of the first bug that excuses it, unless it has one already. If only
+/// the run's versions or settings speak against a bug, the finding's sentence says so.
 pub fn mark(findings: &mut [Finding], bugs: &[KnownBug<'_>], run: &Circumstances) {
-    for finding in findings.iter_mut().filter(|it| it.known.is_none()) {
-        let excuses = |bug: &&KnownBug<'_>| {
-            bug.affected.includes_any(&run.versions) && bug.matcher.matches(bug.name, finding, run)
-        };
-        finding.known = bugs.iter().find(excuses).map(|bug| bug.name.to_owned());
+    for finding in findings {
+        for KnownBug { name, affected, matcher, .. } in bugs {
+            if finding.known.is_some() || !matcher.matches(name, finding, run) {
+                continue;
+            }
+            let is_needed = |setting: &&String| matcher.settings.contains(&setting.as_str());
+            if let Some(setting) = run.switched_off.iter().find(is_needed) {
+                finding.note(&format!("like {name}, which {setting} = false rules out"));
+                finding.cause = None;
+            } else if let Some(reason) = affected.excludes(&run.versions) {
+                finding.note(&format!("like {name}, which {reason}"));
+                finding.cause = Some((*name).to_owned());
+            } else {
+                finding.known = Some((*name).to_owned());
+            }
+        }
     }
 }
 
@@ -97,7 +109,7 @@ mod tests {
 
     #[test]
     fn a_symptom_on_a_version_with_the_fix_is_new() {
-        let affected = Affected { component: "tikv", since: None, fixed: &["8.5.3"] };
+        let affected = Affected { component: "tikv", fixed: &["8.5.3"], ..Affected::ALL };
         let matcher = Matcher { crash: Some("oops"), ..Matcher::NOTHING };
         let bugs = [KnownBug { affected, ..KnownBug::declared("old", matcher) }];
         for (version, expected) in [("8.5.2", Some("old")), ("8.5.3", None)] {
@@ -109,6 +121,52 @@ mod tests {
             // A later list of bugs takes nothing back.
             mark(&mut findings, &[], &Circumstances::default());
             assert_eq!(findings[0].known.as_deref(), expected);
+        }
+    }
+
+    fn traced(bug: &str) -> Finding {
+        Finding { cause: Some(bug.into()), ..Finding::new(Kind::Episode, "", "oops") }
+    }
+
+    #[test]
+    fn no_bug_of_tikv_is_expected_after_its_latest_version() {
+        for bug in REGISTRY.iter().filter(|it| it.affected.component == "tikv" && it.matcher.traced)
+        {
+            for (version, is_known) in [
+                ("8.5.7", true),
+                ("8.5.9", true),
+                ("9.0.0", true),
+                ("9.0.1", false),
+                ("12.0.0", false),
+            ] {
+                let versions = vec![("tikv".into(), version.into())];
+                let run = Circumstances { versions, merges_gets: true, ..Default::default() };
+                let mut findings = [traced(bug.name)];
+                mark(&mut findings, REGISTRY, &run);
+                mark(&mut findings, REGISTRY, &run);
+                let notes = findings[0].sentence.matches("is known only up to version").count();
+                assert_eq!(
+                    (findings[0].known.is_some(), notes),
+                    (is_known, usize::from(!is_known))
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn no_bug_is_expected_if_a_setting_of_its_workaround_is_made() {
+        for bug in REGISTRY {
+            let advised = bug.workaround.and_then(|it| it.strip_prefix("Set ")?.split(' ').next());
+            assert!(advised.is_none_or(|it| bug.matcher.settings.contains(&it)), "{}", bug.name);
+            for setting in bug.matcher.settings {
+                let usual = Circumstances { merges_gets: true, ..Default::default() };
+                let run = Circumstances { switched_off: vec![(*setting).into()], ..usual.clone() };
+                let mut findings = [traced(bug.name)];
+                mark(&mut findings, REGISTRY, &run);
+                // A nightly run matches again, without the history's header.
+                mark(&mut findings, REGISTRY, &usual);
+                assert!(findings[0].is_new_failure() && findings[0].sentence.contains(setting));
+            }
         }
     }
 
@@ -137,11 +195,11 @@ mod tests {
         let ordinary = Circumstances { client: "tikv-client-stock".into(), ..Default::default() };
         let merging = Circumstances { merges_gets: true, ..ordinary.clone() };
         let own = |bug: &str| Circumstances { reproducer_of: Some(bug.into()), ..ordinary.clone() };
-        let (missed, stale) =
-            (found(Kind::Isolation, "wrong timestamp"), found(Kind::OldValue, ""));
+        let (missed, stale) = (traced("merged-gets"), found(Kind::OldValue, ""));
         for (finding, run, expected) in [
             (&missed, &merging, Some("merged-gets")),
             (&missed, &ordinary, None),
+            (&found(Kind::Isolation, "wrong timestamp"), &merging, None),
             (&found(Kind::Isolation, "aborted read (G1a)"), &merging, None),
             (&stale, &ordinary, None),
             (&stale, &own("cas-beside-plain-puts"), Some("cas-beside-plain-puts")),
@@ -162,7 +220,9 @@ mod tests {
             assert_eq!(cause_of(bug.name), bug.cause);
             assert!((10..=91).contains(&bug.meaning.len()), "{}", bug.name);
             assert!(bug.workaround.is_none_or(|it| it.len() <= 79), "{}", bug.name);
-            for version in bug.affected.fixed.iter().chain(&bug.affected.since) {
+            for version in
+                bug.affected.fixed.iter().chain(&bug.affected.since).chain(&bug.affected.latest)
+            {
                 assert!(semver::Version::parse(version).is_ok(), "{}", bug.name);
             }
         }

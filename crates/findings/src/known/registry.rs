@@ -2,7 +2,7 @@
 //!
 //! A first version is the first release whose source has the faulty code. A bug without a matcher
 //! cannot be told from others by its findings, so it excuses nothing. The causes of traced bugs are
-//! recognised in `episodes::known`.
+//! recognised in `episodes::known` and `judge::known`.
 
 use super::{Affected, KnownBug, Matcher};
 use crate::{
@@ -17,12 +17,21 @@ const IN_OWN_RUN: Matcher<'_> =
     Matcher { only_if: |bug, run| run.reproducer_of.as_deref() == Some(bug), ..NOTHING };
 const BLANK: KnownBug<'_> = KnownBug::declared("", NOTHING);
 
+/// In-memory locks need both settings.
+const OF_MEMORY_LOCKS: Matcher<'_> =
+    Matcher { settings: &["pessimistic-txn.in-memory", "pessimistic-txn.pipelined"], ..TRACED };
+
+/// The version of upstream's master branches when they were last searched for fixes.
+const LATEST: Option<&str> = Some("9.0.0-beta.2");
+const TIKV: Affected<'_> = Affected { latest: LATEST, ..all_of("tikv") };
+const PD: Affected<'_> = Affected { latest: LATEST, ..all_of("pd") };
+
 const fn all_of(component: &str) -> Affected<'_> {
     Affected { component, ..Affected::ALL }
 }
 
 const fn tikv_from(version: &str) -> Affected<'_> {
-    Affected { since: Some(version), ..all_of("tikv") }
+    Affected { since: Some(version), ..TIKV }
 }
 
 /// Every bug that this tester has found.
@@ -45,7 +54,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A late prewrite of a key without a pessimistic lock reaches a store that has \
                 not cached the commit (tikv#11187)",
         severity: Stall,
-        affected: all_of("tikv"),
+        affected: TIKV,
         upstream: Some("https://github.com/tikv/tikv/issues/11187"),
         matcher: TRACED,
         ..BLANK
@@ -156,7 +165,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The change feed misses a rollback whose timestamp already has a commit \
                 record, and keeps its lock",
         severity: Stall,
-        affected: all_of("tikv"),
+        affected: TIKV,
         upstream: Some("https://github.com/tikv/tikv/pull/19025"),
         workaround: Some("Write the key again with a two-phase commit"),
         matcher: TRACED,
@@ -168,7 +177,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A rollback that finds its own record removes a later lock of its \
                 transaction, but not the lock's long value",
         severity: Leak,
-        affected: all_of("tikv"),
+        affected: TIKV,
         matcher: TRACED,
         ..BLANK
     },
@@ -189,7 +198,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 on disk",
         severity: Leak,
         affected: tikv_from("7.6.0"),
-        matcher: TRACED,
+        matcher: OF_MEMORY_LOCKS,
         ..BLANK
     },
     KnownBug {
@@ -209,7 +218,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A flashback rolls back every lock without asking its primary key \
                 (tikv#17415)",
         severity: WrongData,
-        affected: all_of("tikv"),
+        affected: TIKV,
         upstream: Some("https://github.com/tikv/tikv/issues/17415"),
         workaround: Some("Stop all writers and resolve their locks before a flashback"),
         matcher: TRACED,
@@ -232,7 +241,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A read at the isolation level RC ignores locks, but its response is still \
                 marked as cacheable",
         severity: WrongData,
-        affected: all_of("tikv"),
+        affected: TIKV,
         workaround: Some("Keep tidb_read_consistency strict, or turn off the coprocessor cache"),
         matcher: TRACED,
         ..BLANK
@@ -267,7 +276,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A flashback rolls back a lock that a late request left after its transaction \
                 had committed the key",
         severity: Crash,
-        affected: all_of("tikv"),
+        affected: TIKV,
         workaround: Some("Stop all writers and resolve their locks before a flashback"),
         matcher: TRACED,
         ..BLANK
@@ -278,9 +287,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "Its first phase takes a pessimistic lock that is about to leave memory for its \
                 own lock",
         severity: Stall,
-        affected: all_of("tikv"),
+        affected: TIKV,
         workaround: Some("Set pessimistic-txn.in-memory = false before a flashback"),
-        matcher: TRACED,
+        matcher: OF_MEMORY_LOCKS,
         ..BLANK
     },
     KnownBug {
@@ -302,10 +311,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: tikv_from("5.0.0"),
         workaround: Some("Set server.enable-request-batch = false"),
         matcher: Matcher {
-            kinds: &[Kind::Isolation],
-            name: Some("wrong timestamp"),
+            settings: &["server.enable-request-batch"],
             only_if: |_, run| run.merges_gets,
-            ..NOTHING
+            ..TRACED
         },
         ..BLANK
     },
@@ -337,7 +345,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The follower applied the write first, and the leader's lease read does not \
                 wait for it",
         severity: WrongData,
-        affected: all_of("tikv"),
+        affected: TIKV,
         upstream: Some("https://github.com/pingcap/tidb/issues/43583"),
         workaround: Some("Do not mix leader and follower reads of raw keys"),
         ..BLANK
@@ -348,7 +356,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A learner missed its removal, and its region was then merged away, so it \
                 never catches up (resembles tikv#15919)",
         severity: Stall,
-        affected: all_of("tikv"),
+        affected: TIKV,
         ..BLANK
     },
     KnownBug {
@@ -356,7 +364,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "PD does not start if the power fails shortly after its restart",
         cause: "Its goleveldb does not sync a new manifest",
         severity: Crash,
-        affected: all_of("pd"),
+        affected: PD,
         workaround: Some("Remove region-meta and hot-region from PD's data directory"),
         matcher: Matcher {
             crash: Some("ErrLevelDBOpen]leveldb: manifest corrupted"),

@@ -13,17 +13,35 @@ pub struct Affected<'a> {
     pub since: Option<&'a str>,
     /// The first version with the fix on each release branch. Branches after the last have it too.
     pub fixed: &'a [&'a str],
+    /// The latest version that is known to have it; `None` if the version does not matter.
+    pub latest: Option<&'a str>,
 }
 
 impl Affected<'_> {
     /// Every version of everything.
-    pub const ALL: Self = Self { component: "", since: None, fixed: &[] };
+    pub const ALL: Self = Self { component: "", since: None, fixed: &[], latest: None };
 
     /// Returns true if one of a run's builds, each a component and a version, can have the bug. So
     /// can a component whose version is not recorded or not understood.
     pub fn includes_any(&self, builds: &[(String, String)]) -> bool {
+        self.any(builds, |it| self.includes(it))
+    }
+
+    /// Says why the bug is not expected in a run's builds. A version after the latest that is known
+    /// to have it may have a fix, and then its symptom is a regression.
+    pub(super) fn excludes(&self, builds: &[(String, String)]) -> Option<String> {
+        if !self.includes_any(builds) {
+            return Some(format!("affects {self}"));
+        }
+        let latest = parsed(self.latest?)?;
+        let is_expected =
+            self.any(builds, |it| self.includes(it) && release(it) <= release(&latest));
+        (!is_expected).then(|| format!("is known only up to version {latest}"))
+    }
+
+    fn any(&self, builds: &[(String, String)], is_it: impl Fn(&Version) -> bool) -> bool {
         let mut own = builds.iter().filter(|(name, _)| name == self.component).peekable();
-        own.peek().is_none() || own.any(|(_, it)| parsed(it).is_none_or(|it| self.includes(&it)))
+        own.peek().is_none() || own.any(|(_, it)| parsed(it).is_none_or(|it| is_it(&it)))
     }
 
     fn includes(&self, version: &Version) -> bool {
@@ -31,10 +49,13 @@ impl Affected<'_> {
         let branch = |it: &Version| (it.major, it.minor);
         let is_fixed = fixed().any(|fix| branch(&fix) == branch(version) && fix <= *version)
             || fixed().max().is_some_and(|last| last <= *version);
-        // A build before a release, such as an alpha, may already have the release's code.
-        let release = Version::new(version.major, version.minor, version.patch);
-        !is_fixed && self.since.and_then(parsed).is_none_or(|first| first <= release)
+        !is_fixed && self.since.and_then(parsed).is_none_or(|first| first <= release(version))
     }
+}
+
+/// A build before a release, such as an alpha, may already have the release's code.
+fn release(version: &Version) -> Version {
+    Version::new(version.major, version.minor, version.patch)
 }
 
 fn parsed(version: &str) -> Option<Version> {
@@ -62,8 +83,12 @@ impl fmt::Display for Affected<'_> {
 mod tests {
     use super::*;
 
-    const BUG: Affected<'_> =
-        Affected { component: "tikv", since: Some("7.1.0"), fixed: &["7.5.4", "8.5.1"] };
+    const BUG: Affected<'_> = Affected {
+        component: "tikv",
+        since: Some("7.1.0"),
+        fixed: &["7.5.4", "8.5.1"],
+        latest: None,
+    };
 
     fn includes(builds: &[(&str, &str)]) -> bool {
         BUG.includes_any(&builds.iter().map(|it| (it.0.into(), it.1.into())).collect::<Vec<_>>())

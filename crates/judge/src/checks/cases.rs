@@ -231,7 +231,10 @@ fn only_a_replay_has_the_wrong_data_of_its_episode_in_the_history() {
         (json!({ "episodes": 2 }), Standing::Failed),
         (json!({ "episodes": 1, "situations": 1 }), Standing::Failed),
     ] {
-        let run = samples::episodes(totals.clone()).with(&samples::transaction(1, "r", "ghost"));
+        let run = samples::episodes(totals.clone())
+            .with(&samples::transaction(1, "w", "1"))
+            .with(&samples::transaction(2, "w", "2"))
+            .with(&samples::transaction(3, "r", "1"));
         let assessed = run.with(&samples::episode("flushed-lock-over-write")).assess();
         assert_eq!(standing(assessed.findings()), expected, "{totals}");
     }

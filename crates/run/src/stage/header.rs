@@ -116,6 +116,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         header
             .fields
             .insert(requests::REQUESTS.into(), serde_json::json!(requests::of_plan(self.plan)));
+        header.fields.extend(judge::workarounds_field(config));
         let builds = self.cluster.server_builds();
         if !builds.is_empty() {
             header.fields.insert("versions".into(), serde_json::json!(builds));

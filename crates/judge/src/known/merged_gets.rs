@@ -1,0 +1,178 @@
+//! Tells the bug `merged-gets` from other wrong timestamps.
+//!
+//! A merged get reads a snapshot that the store took after the get was invoked. So it can miss only
+//! writes that no client knew of at that time. The checker shows just the first few anomalies, so
+//! such gets are removed from the whole history, and the bug is the cause only if the rest is valid.
+
+use super::circumstances;
+use crate::Assessment;
+use checker::{AnomalyKind, Collector, Options, TransactionsVerdict, Validity};
+use findings::{
+    Finding, Kind,
+    known::{self, REGISTRY},
+};
+use histories::{
+    Answer, Committed, Event, Header, Key, Operation, Outcome, ReadError, Seen, Source, Step,
+    Transaction, Value, What,
+};
+use std::collections::BTreeMap;
+
+/// A transaction that did not fail, with the positions of its events.
+struct Call<'a> {
+    invoked: usize,
+    /// `usize::MAX` if its outcome is unknown.
+    completed: usize,
+    transaction: &'a Transaction,
+    committed: Option<&'a Committed>,
+}
+
+/// A write of a key. The value of a list is its last element.
+struct Version<'a> {
+    /// For a write of unknown outcome, the lowest timestamp at which it was read.
+    commit_ts: u64,
+    value: Option<&'a Value>,
+    invoked: usize,
+    /// The position of the first event that acknowledged or returned it.
+    visible: usize,
+}
+
+/// Marks a run's wrong timestamps as `merged-gets` if that bug accounts for all of them.
+pub(crate) fn with_merged_gets(
+    mut assessed: Assessment,
+    (header, options): (&Header, &Options),
+    open: impl FnOnce() -> Option<Source>,
+) -> Assessment {
+    let (run, name) = (circumstances(header, &assessed), AnomalyKind::Timestamps.to_string());
+    let is_candidate =
+        |it: &&mut Finding| run.merges_gets && it.kind == Kind::Isolation && it.name == name;
+    let Some(finding) = assessed.details.findings.iter_mut().find(is_candidate) else {
+        return assessed;
+    };
+    let Some(rest) = open().and_then(|source| check_rest(source, options)) else { return assessed };
+    if rest.validity == Validity::Valid {
+        finding.cause = Some("merged-gets".into());
+        known::mark(std::slice::from_mut(finding), REGISTRY, &run);
+    } else if let Some(other) = rest.anomalies.into_iter().next() {
+        finding.sentence = other.counterexample.sentence;
+    }
+    assessed.concluded()
+}
+
+/// Checks a history without the gets that the bug explains.
+fn check_rest(source: Source, options: &Options) -> Option<TransactionsVerdict> {
+    let mut events = Vec::new();
+    let read = source.visit(|event| {
+        events.push(event.to_event());
+        Ok::<(), ReadError>(())
+    });
+    read.ok()?;
+    for (event, step) in explained_gets(&calls(&events)).into_iter().rev() {
+        remove_get(&mut events[event].what, step);
+    }
+    let mut collector = Collector::new();
+    events.into_iter().try_for_each(|event| collector.observe(event.borrowed())).ok()?;
+    checker::check(&collector.finish(), options).transactions
+}
+
+fn calls(events: &[Event]) -> Vec<Call<'_>> {
+    let (mut open, mut calls) = (BTreeMap::new(), Vec::new());
+    for (at, event) in events.iter().enumerate() {
+        match &event.what {
+            What::Invoke(Operation::Transaction(transaction)) => {
+                let call =
+                    Call { invoked: at, completed: usize::MAX, transaction, committed: None };
+                open.insert(event.process, call);
+            }
+            What::Complete(_, outcome) => match (open.remove(&event.process), outcome) {
+                (Some(call), Outcome::Ok(Answer::Committed(committed))) => {
+                    calls.push(Call { completed: at, committed: Some(committed), ..call });
+                }
+                (Some(call), Outcome::Info) => calls.push(call),
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+    calls.extend(open.into_values());
+    calls
+}
+
+impl<'a> Call<'a> {
+    /// The step, key, timestamp and value of each get that went to a store.
+    fn gets(&self) -> impl Iterator<Item = (usize, &'a Key, u64, Option<&'a Value>)> {
+        self.transaction.steps_seen(self.committed).enumerate().filter_map(|(at, step)| {
+            let (key, value) = match step {
+                (Step::Read(key), Some(Seen::Value(value))) => (key, value.as_ref()),
+                (Step::Read(key), Some(Seen::List(list))) => (key, list.last()),
+                _ => return None,
+            };
+            let is_own =
+                self.transaction.steps[..at].iter().any(|it| it.is_write() && it.key() == key);
+            (!is_own).then_some((at, key, self.committed?.start_ts?, value))
+        })
+    }
+}
+
+/// The versions of each key, oldest first.
+fn versions<'a>(calls: &[Call<'a>]) -> BTreeMap<&'a Key, Vec<Version<'a>>> {
+    let mut first_reads = BTreeMap::new();
+    for call in calls {
+        for (_, key, ts, value) in call.gets().filter(|it| it.3.is_some()) {
+            let first = first_reads.entry((key, value)).or_insert((ts, call.completed));
+            *first = (first.0.min(ts), first.1.min(call.completed));
+        }
+    }
+    let mut versions: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for call in calls {
+        let writes = call.transaction.steps.iter().filter(|it| it.is_write());
+        let last: BTreeMap<_, _> = writes.map(|it| (it.key(), it.value())).collect();
+        for (key, value) in last {
+            let (read_ts, read) =
+                *first_reads.get(&(key, value)).unwrap_or(&(u64::MAX, usize::MAX));
+            let commit_ts = call.committed.and_then(|it| it.commit_ts).unwrap_or(read_ts);
+            let (invoked, visible) = (call.invoked, call.completed.min(read));
+            versions.entry(key).or_default().push(Version { commit_ts, value, invoked, visible });
+        }
+    }
+    versions.values_mut().for_each(|all| all.sort_by_key(|it| it.commit_ts));
+    versions
+}
+
+/// The events and steps of the gets that missed concurrent writes, and nothing else.
+fn explained_gets(calls: &[Call<'_>]) -> Vec<(usize, usize)> {
+    let (versions, mut explained) = (versions(calls), Vec::new());
+    for call in calls {
+        for (step, key, ts, value) in call.gets() {
+            let all = versions.get(key).map_or(&[][..], Vec::as_slice);
+            let due = &all[..all.partition_point(|it| it.commit_ts <= ts)];
+            let missed = match due.iter().rposition(|it| it.value == value) {
+                Some(seen) => &due[seen + 1..],
+                None if value.is_none() => due,
+                None => continue,
+            };
+            let is_concurrent =
+                |it: &Version<'_>| it.invoked < call.completed && call.invoked < it.visible;
+            if !missed.is_empty() && missed.iter().all(is_concurrent) {
+                explained.extend([(call.invoked, step), (call.completed, step)]);
+            }
+        }
+    }
+    explained
+}
+
+fn remove_get(event: &mut What, step: usize) {
+    if let What::Complete(Operation::Transaction(it), Outcome::Ok(Answer::Committed(committed))) =
+        event
+    {
+        let read = it.steps.iter().take(step).filter(|it| it.is_read()).count();
+        if read < committed.seen.len() {
+            committed.seen.remove(read);
+        }
+    }
+    if let What::Invoke(Operation::Transaction(it)) | What::Complete(Operation::Transaction(it), _) =
+        event
+        && step < it.steps.len()
+    {
+        it.steps.remove(step);
+    }
+}
