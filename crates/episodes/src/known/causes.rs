@@ -27,13 +27,15 @@ fn overlapped<'a>(case: &Case<'a>) -> Vec<(Done<'a>, usize)> {
 
 pub(super) fn hides_rollback_from_resolver(case: &Case<'_>) -> Vec<Scope> {
     let (trace, locks) = (case.trace, prewritten(case.trace));
+    let prewrites = done(trace, Method::Prewrite);
     let is_still_tracked = |(lock, rollback): &(Done<'_>, usize)| {
         let key = lock.key.key;
         let of_key = || locks.iter().filter(|it| it.key.key == key);
         // The resolver tracks a pipelined transaction apart from the key's other locks.
         let is_pipelined = of_key().any(|it| it.call.request.method == Method::Flush);
         let is_written_again = of_key().any(|it| {
-            it.event > lock.event
+            // A late copy of an earlier prewrite succeeds without writing.
+            prewrites.iter().all(|copy| !copy.is_like(it) || copy.event > lock.event)
                 && trace.clients[it.call.client].name != LAST_WRITER
                 && case.records(key).any(|own| own.start_ts == it.start_ts && own.is_version())
         });

@@ -141,7 +141,14 @@ pub(super) fn flashes_back_over_a_lock(case: &Case<'_>) -> Vec<Scope> {
             && committed().next().is_some()
             && !committed().any(|it| it.is_like(&lock))
         {
-            scopes.extend(torn(start_ts, [key].into(), lock.event));
+            // A row's lock also protects the keys that were written without one.
+            let all = writes_of(trace, start_ts).flat_map(|(_, it)| &it.request.keys);
+            let unlocked = all.filter(|it| it.conditions.contains(&Condition::Unlocked));
+            scopes.extend(torn(
+                start_ts,
+                unlocked.map(|it| it.key).chain([key]).collect(),
+                lock.event,
+            ));
         }
     }
     scopes

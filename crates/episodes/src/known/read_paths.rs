@@ -87,7 +87,9 @@ pub(super) fn caches_read_committed(case: &Case<'_>) -> Vec<Scope> {
     reads(case.trace, |event, call, response, read| {
         let cached_at = response.ts(Ts::Cached);
         // A read in several requests reports only its last hit.
-        let has_parts = call.request.options.contains(&Paged) || case.was_split(event);
+        let has_parts = call.request.options.contains(&Paged)
+            || call.request.method == Method::IndexLookUp
+            || case.was_split(event);
         let is_source = |(at, weak): &(usize, &Call)| {
             *at < event
                 && weak.is_ok()

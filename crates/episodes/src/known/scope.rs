@@ -72,11 +72,8 @@ impl Scope {
                 Self::Outcome { start_ts, key },
                 S::TornCommit | S::LostCommit | S::FailedCommit | S::BrokenLock,
             ) => is_of(start_ts) && is_on(key),
-            (
-                Self::Outcome { start_ts, key } | Self::Visibility { start_ts, key, .. },
-                S::Anomaly,
-            ) => {
-                subject.is_unspecified || is_of(start_ts) && (subject.keys.is_empty() || is_on(key))
+            (Self::Outcome { start_ts, .. } | Self::Visibility { start_ts, .. }, S::Anomaly) => {
+                subject.is_unspecified || is_of(start_ts)
             }
             (Self::Visibility { start_ts, key, since }, S::WrongRead) => {
                 let is_explained =
