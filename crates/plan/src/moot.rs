@@ -114,14 +114,10 @@ impl Plan {
         let Config { target, cluster, workload: it, .. } = &self.config;
         let usual = Config::default().workload;
         if !self.kind().runs_workload() {
-            let why = "episodes choose their own keys, clients and delays";
+            let why = "episodes choose their own keys, values and delays";
             return applying([
-                ("--keys", it.keys != it.name.default_keys(), why),
                 ("--distribution", it.distribution != usual.distribution, why),
                 ("--value-bytes", it.value_bytes != usual.value_bytes, why),
-                ("--concurrency", it.concurrency != usual.concurrency, why),
-                ("--rate", it.rate.is_some(), why),
-                ("--boundary-values", self.boundary_values, why),
                 ("--failpoint", !target.failpoints().is_empty(), why),
             ]);
         }
