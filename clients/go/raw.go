@@ -30,6 +30,7 @@ type bounds struct {
 	End     *string `json:"end"`
 	Limit   int     `json:"limit"`
 	Reverse bool    `json:"reverse"`
+	KeyOnly bool    `json:"key_only"`
 }
 
 func serveRaw(hello handshake) {
@@ -42,7 +43,13 @@ func serveRaw(hello handshake) {
 		reject(err)
 	}
 	client.SetAtomicForCAS(hello.Atomic)
-	respond(map[string]int{"protocol": 1})
+	respond(map[string]any{
+		"protocol": 1,
+		"operations": []string{
+			"get", "put", "put-ttl", "cas", "delete", "scan", "batch-get", "batch-put", "batch-delete", "delete-range",
+		},
+		"arguments": []string{"reverse", "key_only"},
+	})
 	for {
 		asked := receive[operation]()
 		ctx, cancel := context.WithTimeout(context.Background(), time.Duration(hello.TimeoutMs)*time.Millisecond)
@@ -68,6 +75,13 @@ func executeRaw(ctx context.Context, client *rawkv.Client, asked operation) (any
 		value, err := client.Get(ctx, key)
 		return nullable(value), err
 	case "put":
+		if asked.Value[0] == '{' {
+			expiring := read[struct {
+				Put string `json:"put"`
+				TTL uint64 `json:"ttl_s"`
+			}](asked.Value)
+			return nil, client.PutWithTTL(ctx, key, []byte(expiring.Put), expiring.TTL)
+		}
 		return nil, client.Put(ctx, key, []byte(read[string](asked.Value)))
 	case "delete":
 		return nil, client.Delete(ctx, key)
@@ -96,11 +110,19 @@ func executeRaw(ctx context.Context, client *rawkv.Client, asked operation) (any
 		return nil, client.BatchDelete(ctx, byteStrings(read[[]string](asked.Value)))
 	case "scan":
 		within := read[bounds](asked.Value)
+		scan, from, to := client.Scan, []byte(within.Start), within.end()
 		if within.Reverse {
-			keys, values, err := client.ReverseScan(ctx, within.end(), []byte(within.Start), within.Limit)
-			return pairs(keys, values), err
+			scan, from, to = client.ReverseScan, to, from
 		}
-		keys, values, err := client.Scan(ctx, []byte(within.Start), within.end(), within.Limit)
+		if within.KeyOnly {
+			keys, _, err := scan(ctx, from, to, within.Limit, rawkv.ScanKeyOnly())
+			texts := make([]text, len(keys))
+			for i, key := range keys {
+				texts[i] = key
+			}
+			return texts, err
+		}
+		keys, values, err := scan(ctx, from, to, within.Limit)
 		return pairs(keys, values), err
 	case "delete-range":
 		within := read[bounds](asked.Value)

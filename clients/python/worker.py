@@ -8,75 +8,81 @@ The protocol is in docs/clients.md: one line of JSON for each operation on stdin
 
 import json
 import sys
+from typing import Any, Optional
+
+COMMON = ["get", "put", "delete", "scan", "batch-get", "batch-put", "batch-delete", "delete-range"]
 
 
 class TikvClient:
     """`tikv-client` 0.0.4, the bindings of the Rust crate."""
 
-    def __init__(self, session):
+    operations = COMMON
+    arguments = ["key_only"]
+
+    def __init__(self, session: dict[str, Any]) -> None:
         from tikv_client import RawClient
 
         self.client = RawClient.connect(session["pd"])
 
-    def get(self, key):
+    def get(self, key: bytes) -> Optional[bytes]:
         return self.client.get(key)
 
-    def put(self, key, value):
+    def put(self, key: bytes, value: bytes) -> None:
         self.client.put(key, value)
 
-    def delete(self, key):
+    def delete(self, key: bytes) -> None:
         self.client.delete(key)
 
-    def batch_get(self, keys):
+    def batch_get(self, keys: list[bytes]) -> dict[bytes, bytes]:
         return dict(self.client.batch_get(keys))
 
-    def batch_put(self, pairs):
+    def batch_put(self, pairs: dict[bytes, bytes]) -> None:
         self.client.batch_put(pairs)
 
-    def batch_delete(self, keys):
+    def batch_delete(self, keys: list[bytes]) -> None:
         self.client.batch_delete(keys)
 
-    def scan(self, start, end, limit):
-        return self.client.scan(start=start, end=end, limit=limit)
-
-    def delete_range(self, start, end):
+    def delete_range(self, start: bytes, end: bytes) -> None:
         self.client.delete_range(start=start, end=end)
 
 
 class TikvPython:
     """`tikv-python` 0.1.1, pure Python."""
 
-    def __init__(self, session):
+    operations = [*COMMON, "cas", "put-ttl"]
+    arguments = ["reverse", "key_only"]
+
+    def __init__(self, session: dict[str, Any]) -> None:
         import tikv
 
         self.client = tikv.RawClient(session["pd"], atomic=session["atomic"])
 
-    def get(self, key):
+    def get(self, key: bytes) -> Optional[bytes]:
         return self.client.get(key)
 
-    def put(self, key, value):
+    def put(self, key: bytes, value: bytes) -> None:
         self.client.put(key, value)
 
-    def delete(self, key):
+    def delete(self, key: bytes) -> None:
         self.client.delete(key)
 
-    def cas(self, key, expected, new):
+    def put_ttl(self, key: bytes, value: bytes, ttl_s: int) -> None:
+        self.client.put(key, value, ttl=ttl_s)
+
+    def cas(self, key: bytes, expected: Optional[bytes], new: bytes) -> tuple[bool, Optional[bytes]]:
         result = self.client.compare_and_swap(key, expected, new)
         return result.swapped, result.previous
 
-    def batch_get(self, keys):
+    def batch_get(self, keys: list[bytes]) -> dict[bytes, bytes]:
         return self.client.get_many(keys)
 
-    def batch_put(self, pairs):
+    def batch_put(self, pairs: dict[bytes, bytes]) -> None:
         self.client.put_many(pairs)
 
-    def batch_delete(self, keys):
+    def batch_delete(self, keys: list[bytes]) -> None:
         self.client.delete_many(keys)
 
-    def scan(self, start, end, limit):
-        return [pair for pair, _ in zip(self.client.scan(start, end), range(limit))]
-
-    def delete_range(self, start, end):
+    def delete_range(self, start: bytes, end: bytes) -> None:
         self.client.delete_range(start, end)
 
 
@@ -84,17 +90,31 @@ LIBRARIES = {"tikv-client": TikvClient, "tikv-python": TikvPython}
 READS = {"get", "batch-get", "scan"}
 
 
-def text(value):
+def text(value: Optional[bytes]) -> Optional[str]:
     return None if value is None else value.decode()
 
 
-def carry_out(client, f, key, value):
+def scan(library: Any, request: dict[str, Any]) -> list[Any]:
+    """Both libraries have the same calls, but only one takes `reverse`."""
+    end = request["end"]
+    arguments = {"start": request["start"].encode(), "end": end and end.encode(), "limit": request["limit"]}
+    if request["reverse"]:
+        arguments["reverse"] = True
+    if request["key_only"]:
+        return [text(key) for key in library.scan_keys(**arguments)]
+    return [[text(key), text(value)] for key, value in library.scan(**arguments)]
+
+
+def carry_out(client: Any, f: str, key: Any, value: Any) -> Any:
     """Returns the `value` of the answer `ok`."""
     key = key and key.encode()
     if f == "get":
         return text(client.get(key))
     if f == "put":
-        client.put(key, value.encode())
+        if isinstance(value, dict):
+            client.put_ttl(key, value["put"].encode(), value["ttl_s"])
+        else:
+            client.put(key, value.encode())
     elif f == "delete":
         client.delete(key)
     elif f == "cas":
@@ -109,32 +129,28 @@ def carry_out(client, f, key, value):
     elif f == "batch-delete":
         client.batch_delete([key.encode() for key in value])
     elif f == "scan":
-        found = client.scan(value["start"].encode(), value["end"].encode(), value["limit"])
-        return [[text(key), text(value)] for key, value in found]
+        return scan(client.client, value)
     elif f == "delete-range":
         client.delete_range(value["start"].encode(), value["end"].encode())
     return None
 
 
-def main(library):
+def main(library: str) -> None:
     session = json.loads(sys.stdin.readline())
     if session["api_version"] != 1:
         print(json.dumps({"error": "this library speaks version 1 of TiKV's API only"}), flush=True)
         return
     client = library(session)
-    print(json.dumps({"protocol": 1}), flush=True)
+    print(json.dumps({"protocol": 1, "operations": client.operations, "arguments": client.arguments}), flush=True)
     for line in sys.stdin:
         operation = json.loads(line)
         f = operation["f"]
-        if not hasattr(client, f.replace("-", "_")):
-            answer = {"type": "fail", "error": f"the library has no {f}"}
-        else:
-            try:
-                answer = {"type": "ok", "value": carry_out(client, f, operation["key"], operation["value"])}
-            except Exception as error:
-                # Neither library says if a write that failed was applied.
-                kind = "fail" if f in READS else "info"
-                answer = {"type": kind, "error": f"{type(error).__name__}: {error}"}
+        try:
+            answer = {"type": "ok", "value": carry_out(client, f, operation["key"], operation["value"])}
+        except Exception as error:
+            # Neither library says if a write that failed was applied.
+            kind = "fail" if f in READS else "info"
+            answer = {"type": kind, "error": f"{type(error).__name__}: {error}"}
         print(json.dumps(answer), flush=True)
 
 

@@ -34,7 +34,7 @@ pub fn command() -> Result<Exit, Failure> {
     let timeout = Duration::from_millis(session.timeout_ms);
     let mut say =
         |line: &[u8]| stdout.write_all(&[line, b"\n"].concat()).and_then(|()| stdout.flush());
-    say(br#"{"protocol":1}"#).map_err(Failure::software)?;
+    say(br#"{"protocol":1,"arguments":["reverse","key_only"]}"#).map_err(Failure::software)?;
     for line in lines {
         let operation = exchange::read_request(&line).map_err(Failure::usage)?;
         let (outcome, error) = match runtime.block_on(client.execute(&operation, timeout)).outcome {

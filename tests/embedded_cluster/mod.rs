@@ -1,6 +1,7 @@
 //! The embedded cluster as users run it: whole processes, stock clients, and the data that survives
 //! a kill.
 
+mod conformance;
 mod down_store;
 mod durability;
 mod full_disk;

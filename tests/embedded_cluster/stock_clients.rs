@@ -114,14 +114,25 @@ pub fn go_worker() -> &'static str {
 
 /// Builds the Java program, and returns its command.
 fn java() -> String {
+    let _turn = lock("java");
     // Maven builds beside the sources, which belong to the user.
     let (source, built) = (workers().join("java"), folder("java"));
     std::fs::create_dir_all(built.join("src")).expect("the build's own folder");
     for name in ["pom.xml", "src/Worker.java"] {
-        std::fs::copy(source.join(name), built.join(name)).expect("a copy");
+        // A copy makes Maven rebuild the jar, which another test may be using.
+        if std::fs::read(source.join(name)).ok() != std::fs::read(built.join(name)).ok() {
+            std::fs::copy(source.join(name), built.join(name)).expect("a copy");
+        }
     }
     must(Command::new("mvn").args(["-q", "-B", "package"]).current_dir(&built));
     format!("java -cp '{}/*' Worker", built.join("target/jars").display())
+}
+
+/// Builds all programs of `clients/`, and returns their commands.
+pub(super) fn shipped_programs() -> [String; 4] {
+    let worker = workers().join("python/worker.py");
+    let of_python = |library| format!("{} {} {library}", python().display(), worker.display());
+    [of_python("tikv-client"), of_python("tikv-python"), go_worker().to_owned(), java()]
 }
 
 /// A client that writes until it is told to stop.

@@ -36,6 +36,12 @@ import org.tikv.shade.com.google.protobuf.ByteString;
  */
 public final class Worker {
   private static final Set<String> READS = Set.of("get", "batch-get", "scan");
+  private static final List<String> OPERATIONS =
+      List.of(
+          "get", "put", "put-ttl", "cas", "delete", "scan", "batch-get", "batch-put",
+          "batch-delete", "delete-range");
+  // The library has no reverse scan.
+  private static final List<String> ARGUMENTS = List.of("key_only");
   private static final Gson JSON = new GsonBuilder().serializeNulls().create();
 
   public static void main(String[] arguments) throws Exception {
@@ -44,7 +50,8 @@ public final class Worker {
     System.setOut(System.err);
     var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     RawKVClient client = connect(JSON.fromJson(in.readLine(), JsonObject.class));
-    out.println("{\"protocol\":1}");
+    out.println(
+        JSON.toJson(Map.of("protocol", 1, "operations", OPERATIONS, "arguments", ARGUMENTS)));
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       JsonObject operation = JSON.fromJson(line, JsonObject.class);
       String f = operation.get("f").getAsString();
@@ -95,7 +102,13 @@ public final class Worker {
       case "get":
         return text(client.get(bytes(key)));
       case "put":
-        client.put(bytes(key), bytes(value));
+        if (value.isJsonObject()) {
+          JsonObject expiring = value.getAsJsonObject();
+          long ttl = Long.parseUnsignedLong(expiring.get("ttl_s").getAsString());
+          client.put(bytes(key), bytes(expiring.get("put")), ttl);
+        } else {
+          client.put(bytes(key), bytes(value));
+        }
         return JsonNull.INSTANCE;
       case "delete":
         client.delete(bytes(key));
@@ -124,8 +137,11 @@ public final class Worker {
         JsonObject range = value.getAsJsonObject();
         JsonArray scanned = new JsonArray();
         int limit = range.get("limit").getAsInt();
-        for (KvPair it : client.scan(bytes(range.get("start")), bytes(range.get("end")), limit)) {
-          scanned.add(pair(it.getKey(), Optional.of(it.getValue())));
+        boolean keyOnly = range.get("key_only").getAsBoolean();
+        ByteString start = bytes(range.get("start"));
+        for (KvPair it : client.scan(start, bytes(range.get("end")), limit, keyOnly)) {
+          JsonArray entry = pair(it.getKey(), Optional.of(it.getValue()));
+          scanned.add(keyOnly ? entry.get(0) : entry);
         }
         return scanned;
       case "delete-range":

@@ -38,8 +38,8 @@ pub use histories::{Answer, Operation};
 pub use keyspace::spoken_api;
 pub use pd_http::{PdHttp, PdHttpError};
 pub use program::{
-    Program, ProgramClient, ProgramNeeds, ProgramOptions, ProgramTransactions, ScheduledProgram,
-    StartProgram,
+    ChildProcess, Program, ProgramClient, ProgramExit, ProgramNeeds, ProgramOptions,
+    ProgramTransactions, ScheduledProgram, StartProgram, Supervisor,
 };
 pub use proto::kvrpcpb::ApiVersion;
 pub use request::{ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome};

@@ -4,11 +4,11 @@
 //! Batches are not atomic, and a scan over several regions is not one snapshot. A CAS is atomic
 //! only against writes in atomic mode.
 
-use crate::{Cause, RpcAttempt, direct::TransactionEffect};
+use crate::{Cause, RpcAttempt, Supervisor, direct::TransactionEffect};
 use futures::future::BoxFuture;
 use histories::{Answer, Mode, Operation, Seen, Step};
 use script::Options;
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 /// A key-value client of TiKV's raw API, or of its transactional one ([`RawKv::begin`]).
 pub trait RawKv: Send + Sync {
@@ -18,6 +18,23 @@ pub trait RawKv: Send + Sync {
     /// Makes ready what so many clients at a time need. The error is a sentence for the user.
     fn prepare(&self, _clients: usize) -> BoxFuture<'_, Result<(), String>> {
         Box::pin(std::future::ready(Ok(())))
+    }
+
+    /// Returns true if the prepared client has a raw operation, as `--operations` names it, or the
+    /// argument `reverse` or `key_only` of scans.
+    fn supports(&self, _name: &str) -> bool {
+        true
+    }
+
+    /// Moves each part that has its own connections and caches, such as a process, into a client
+    /// of its own. Empty if there are no such parts.
+    fn take_instances(&self) -> Vec<Arc<dyn RawKv>> {
+        Vec::new()
+    }
+
+    /// The supervisor of its processes, if the client is a program.
+    fn supervisor(&self) -> Option<&Supervisor> {
+        None
     }
 
     /// The follower reads and stale reads so far.

@@ -5,16 +5,19 @@
 //! what is said on its stdin and stdout.
 
 use crate::processes::{Spawner, exec_arguments, log_file};
-use client::{Program, StartProgram};
+use client::{ChildProcess, Program, StartProgram};
 use nix::{
-    sys::signal::{Signal, killpg},
+    sys::{
+        signal::{Signal, killpg},
+        wait::{Id, WaitPidFlag, WaitStatus, waitid},
+    },
     unistd::Pid,
 };
 use std::{
     io,
-    os::unix::process::CommandExt,
+    os::unix::process::{CommandExt, ExitStatusExt},
     path::PathBuf,
-    process::{Child, Command, Stdio},
+    process::{Child, Command, ExitStatus, Stdio},
     sync::Arc,
 };
 use tokio::process::{ChildStdin, ChildStdout};
@@ -34,18 +37,34 @@ pub fn starter(words: Vec<String>, log: PathBuf) -> StartProgram {
         Ok(Program {
             requests: Box::new(ChildStdin::from_std(requests)?),
             replies: Box::new(ChildStdout::from_std(replies)?),
-            process: Box::new(process),
+            process: Box::new(Box::new(process) as Box<dyn ChildProcess>),
         })
     })
 }
 
 /// The process ID of a client program that a target started.
 pub fn client_process_id(program: &Program) -> Option<u32> {
-    program.process.downcast_ref::<Ended>().map(|process| process.0.id())
+    program.process.downcast_ref::<Box<dyn ChildProcess>>().map(|process| process.id())
 }
 
 /// A process that is ended and reaped when this is dropped, with its children.
 struct Ended(Child);
+
+impl ChildProcess for Ended {
+    fn id(&self) -> u32 {
+        self.0.id()
+    }
+
+    fn status(&self) -> Option<ExitStatus> {
+        // It is not reaped yet, so that its ID is still ours when its group is killed.
+        let flags = WaitPidFlag::WEXITED | WaitPidFlag::WNOHANG | WaitPidFlag::WNOWAIT;
+        match waitid(Id::Pid(Pid::from_raw(self.id().cast_signed())), flags).ok()? {
+            WaitStatus::Exited(_, code) => Some(ExitStatus::from_raw(code << 8)),
+            WaitStatus::Signaled(_, signal, _) => Some(ExitStatus::from_raw(signal as i32)),
+            _ => None,
+        }
+    }
+}
 
 impl Drop for Ended {
     fn drop(&mut self) {

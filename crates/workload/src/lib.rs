@@ -7,6 +7,7 @@
 mod boundaries;
 mod keys;
 mod register;
+mod selection;
 pub mod transactions;
 pub mod ycsb;
 
@@ -40,6 +41,8 @@ pub struct Workload {
     /// The bounds of a table, or of a part that [`Self::by_region`] made.
     part: Option<(Key, Key)>,
     has_boundary_values: bool,
+    /// The operations and arguments that are left out because the client lacks them.
+    withheld: Vec<&'static str>,
 }
 
 /// One worker's stream of operations.
@@ -50,6 +53,7 @@ pub struct Generator {
     /// Random numbers that do not concern operations.
     random: ChaCha12Rng,
     boundaries: Option<Boundaries>,
+    withheld: Vec<&'static str>,
 }
 
 /// The size of the sample of keys: they are hashed, so a sample shows the distribution of all.
@@ -131,6 +135,7 @@ impl Workload {
             has_wide_scans: false,
             part: None,
             has_boundary_values: false,
+            withheld: Vec::new(),
         }
     }
 
@@ -293,7 +298,7 @@ impl Workload {
             random: ChaCha12Rng::from_rng(&mut random),
             keys: Arc::clone(&self.keys),
         });
-        Generator { kind, values, random, boundaries }
+        Generator { kind, values, random, boundaries, withheld: self.withheld.clone() }
     }
 }
 
@@ -331,6 +336,7 @@ impl Generator {
             boundaries.alter(operation, values);
         }
         values.length = usual;
+        request.clear_arguments(&self.withheld);
         request
     }
 

@@ -54,8 +54,7 @@ impl Register {
         atomic: AtomicMode,
         has_wide_scans: bool,
     ) -> Self {
-        let usual = || WEIGHTS.into_iter().filter(|(kind, _)| kind.is_possible(atomic)).collect();
-        let weights = operations.map_or_else(usual, OperationWeights::weights);
+        let weights = weights(operations, atomic);
         Self { rng, chooser, range, weights, has_wide_scans, last_seen: BTreeMap::new() }
     }
 
@@ -171,6 +170,12 @@ impl Register {
         }
         unreachable!("the draw is below the sum of the weights")
     }
+}
+
+/// The given weights, or else the default ones.
+pub fn weights(given: Option<&OperationWeights>, atomic: AtomicMode) -> Vec<(Kind, u32)> {
+    let usual = || WEIGHTS.into_iter().filter(|(kind, _)| kind.is_possible(atomic)).collect();
+    given.map_or_else(usual, OperationWeights::weights)
 }
 
 /// The name of a numbered key.

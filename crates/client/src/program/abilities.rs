@@ -24,6 +24,35 @@ pub(super) struct Abilities {
     options: BTreeSet<String>,
     #[serde(default)]
     scheduled: bool,
+    #[serde(skip)]
+    pub(super) raw: RawAbilities,
+}
+
+/// A response to the handshake of version 1.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct RawAbilities {
+    /// Without this list a program gets every operation, since it can fail one that it lacks.
+    operations: Option<BTreeSet<String>>,
+    /// A program would silently ignore an argument that it lacks, so there are none by default.
+    arguments: BTreeSet<String>,
+}
+
+impl RawAbilities {
+    pub(super) fn supports(&self, name: &str) -> bool {
+        match name {
+            "reverse" | "key_only" => self.arguments.contains(name),
+            _ => self.operations.as_ref().is_none_or(|it| it.contains(name)),
+        }
+    }
+
+    /// Every workload may load keys with `put`, and its idle clients use `get`.
+    pub(super) fn checked(self) -> Result<Abilities, String> {
+        match ["get", "put"].into_iter().find(|name| !self.supports(name)) {
+            Some(name) => Err(format!("the client program lacks what every run needs: {name}")),
+            None => Ok(Abilities { raw: self, ..Abilities::default() }),
+        }
+    }
 }
 
 impl ProgramNeeds {

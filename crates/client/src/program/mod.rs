@@ -3,7 +3,7 @@
 //! In: an operation. Out: the program's word for it. The program reads a line for each operation
 //! and answers with a line; `docs/clients.md` specifies both. A process has one operation at a
 //! time, so there are as many processes as operations overlap. One that misses a deadline, ends or
-//! answers with something else is ended, and its operation is unknown: nobody knows what its
+//! answers with something else is replaced, and its operation is unknown: nobody knows what its
 //! library still sends. *Fail* is taken at its word: if the operation took effect all the same, the
 //! library broke its promise, and the judge finds that.
 //!
@@ -16,6 +16,9 @@ mod messages;
 mod pool;
 mod process;
 mod scheduled;
+mod supervisor;
+#[cfg(test)]
+mod tests;
 mod transactions;
 
 use crate::attempts::AttemptLog;
@@ -33,6 +36,7 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
+pub use supervisor::{ChildProcess, ProgramExit, Supervisor};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::{Instant, timeout_at};
 pub use transactions::ProgramTransactions;
@@ -93,11 +97,20 @@ impl ProgramClient {
         let answered = timeout_at(deadline, ask(&mut process, operation)).await;
         let outcome = match answered {
             Ok(Ok(outcome)) => {
+                process.has_failed |= !matches!(outcome, RequestOutcome::Ok(_));
                 self.pool.put_back(process);
                 outcome
             }
-            Ok(Err(why)) => fate(Cause::Other, sent).outcome(ClientError::new(Cause::Other, why)),
+            Ok(Err(why)) => {
+                self.pool.supervisor.retire(process).await;
+                fate(Cause::Other, sent).outcome(ClientError::new(Cause::Other, why))
+            }
             Err(_) => {
+                // A program may rely on being killed before its library repeats the write that a
+                // fault interrupted. One that has reported an error handles faults itself.
+                if operation.is_read() || process.has_failed || process.has_exited() {
+                    self.pool.supervisor.retire(process).await;
+                }
                 let why = format!("no response within {} ms", timeout.as_millis());
                 fate(Cause::Deadline, sent).outcome(ClientError::new(Cause::Deadline, why))
             }
@@ -116,6 +129,18 @@ impl ProgramClient {
 impl RawKv for ProgramClient {
     fn execute<'a>(&'a self, operation: &'a Operation, timeout: Duration) -> BoxFuture<'a, Reply> {
         Box::pin(self.perform(operation, timeout))
+    }
+
+    fn supports(&self, name: &str) -> bool {
+        self.pool.supports(name)
+    }
+
+    fn take_instances(&self) -> Vec<Arc<dyn RawKv>> {
+        self.pool.split().map(|pool| Arc::new(Self { pool }) as _).collect()
+    }
+
+    fn supervisor(&self) -> Option<&Supervisor> {
+        Some(&self.pool.supervisor)
     }
 
     /// Starts a process for each of so many clients, so that none waits for one in the run.

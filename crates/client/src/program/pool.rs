@@ -1,7 +1,8 @@
 //! The processes of a client program: one for each operation that overlaps with others.
 
 use super::{
-    StartProgram,
+    StartProgram, Supervisor,
+    abilities::RawAbilities,
     process::{Handshake, Process},
 };
 use crate::{Cause, ClientError};
@@ -18,6 +19,7 @@ pub(super) struct Pool {
     handshake: Handshake,
     state: Mutex<PoolState>,
     changed: Notify,
+    pub(super) supervisor: Arc<Supervisor>,
 }
 
 #[derive(Default)]
@@ -27,16 +29,48 @@ struct PoolState {
     waiting: usize,
     /// The reason why the last process could not be started.
     refused: Option<String>,
+    /// What the processes of [`Pool::prepare`] declared.
+    declared: RawAbilities,
 }
 
 impl Pool {
     pub(super) fn new(start: StartProgram, handshake: Handshake) -> Arc<Self> {
-        Arc::new(Self { start, handshake, state: Mutex::default(), changed: Notify::new() })
+        let supervisor = Arc::new(Supervisor::new(handshake.log.clone()));
+        Arc::new(Self {
+            start,
+            handshake,
+            state: Mutex::default(),
+            changed: Notify::new(),
+            supervisor,
+        })
+    }
+
+    /// Moves each idle process into a pool of its own.
+    pub(super) fn split(&self) -> impl Iterator<Item = Arc<Self>> {
+        let idle = std::mem::take(&mut self.state().idle);
+        idle.into_iter().map(|process| {
+            Arc::new(Self {
+                start: Arc::clone(&self.start),
+                handshake: self.handshake.clone(),
+                state: Mutex::new(PoolState {
+                    declared: process.abilities.raw.clone(),
+                    idle: vec![process],
+                    ..PoolState::default()
+                }),
+                changed: Notify::new(),
+                supervisor: Arc::clone(&self.supervisor),
+            })
+        })
+    }
+
+    pub(super) fn supports(&self, name: &str) -> bool {
+        self.state().declared.supports(name)
     }
 
     /// Starts a process for each of so many clients.
     pub(super) async fn prepare(self: &Arc<Self>, clients: usize) -> Result<(), String> {
         for process in try_join_all((0..clients).map(|_| self.take())).await? {
+            self.state().declared.clone_from(&process.abilities.raw);
             self.put_back(process);
         }
         Ok(())

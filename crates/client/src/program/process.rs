@@ -2,12 +2,13 @@
 
 use super::{
     LIBRARY_SHARE, Program, ProgramOptions,
-    abilities::{Abilities, ProgramNeeds},
+    abilities::{Abilities, ProgramNeeds, RawAbilities},
+    supervisor::ChildProcess,
 };
 use proto::kvrpcpb::ApiVersion;
 use serde::Deserialize;
 use serde_json::json;
-use std::{any::Any, io, path::PathBuf, time::Duration};
+use std::{any::Any, io, path::PathBuf, process::ExitStatus, time::Duration};
 use tokio::{
     io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader},
     time::timeout,
@@ -21,11 +22,12 @@ const READY_WITHIN: Duration = Duration::from_mins(1);
 const REPLY_BYTES_MAX: u64 = 64 << 20;
 
 /// The first line to a process, and what its response must offer.
+#[derive(Clone)]
 pub(super) struct Handshake {
     line: Vec<u8>,
     /// `None` for raw operations.
     needs: Option<ProgramNeeds>,
-    log: PathBuf,
+    pub(super) log: PathBuf,
 }
 
 pub(super) struct Process {
@@ -33,6 +35,11 @@ pub(super) struct Process {
     pub(super) replies: Replies,
     pub(super) abilities: Abilities,
     pub(super) running: Box<dyn Any + Send>,
+    /// True if it has received a whole request, and has not responded.
+    pub(super) owes_response: bool,
+    /// True if it has ever reported an error for a raw operation.
+    pub(super) has_failed: bool,
+    has_closed_pipe: bool,
 }
 
 /// A process's stdin.
@@ -75,7 +82,9 @@ impl Handshake {
             Err(_) => return Err(not_understood(response)),
         };
         match (protocol, &self.needs) {
-            (1, None) => Ok(Abilities::default()),
+            (1, None) => serde_json::from_slice::<RawAbilities>(response)
+                .map_err(|it| format!("{}: {it}", not_understood(response)))?
+                .checked(),
             (2, Some(needs)) => {
                 let abilities = serde_json::from_slice(response);
                 let abilities =
@@ -106,14 +115,33 @@ impl Process {
             let late = |_| format!("the client program was not ready within {READY_WITHIN:?}");
             let (sent, response) = timeout(READY_WITHIN, greet).await.map_err(late)?;
             let abilities = handshake.check(&response?)?;
-            sent.map(|()| Self { requests, replies, abilities, running: process })
+            sent.map(|()| Self {
+                requests,
+                replies,
+                abilities,
+                running: process,
+                owes_response: false,
+                has_failed: false,
+                has_closed_pipe: false,
+            })
         };
         started.await.map_err(|why| format!("{why}; its log is {}", handshake.log.display()))
     }
 
     pub(super) async fn ask(&mut self, line: &[u8]) -> Result<Vec<u8>, String> {
-        self.requests.send(line).await?;
-        self.replies.receive().await
+        self.requests.send(line).await.inspect_err(|_| self.has_closed_pipe = true)?;
+        self.owes_response = true;
+        let response = self.replies.receive().await;
+        (self.owes_response, self.has_closed_pipe) = (false, response.is_err());
+        response
+    }
+
+    pub(super) fn status(&self) -> Option<ExitStatus> {
+        self.running.downcast_ref::<Box<dyn ChildProcess>>()?.status()
+    }
+
+    pub(super) fn has_exited(&self) -> bool {
+        self.has_closed_pipe || self.status().is_some()
     }
 }
 
@@ -132,6 +160,8 @@ impl Replies {
         read.map_err(|error| format!("cannot read from the client program: {error}"))?;
         match reply.pop() {
             Some(b'\n') => Ok(reply),
+            // The caller rejects the truncated response.
+            Some(_) if reply.len() as u64 + 1 == REPLY_BYTES_MAX => Ok(reply),
             _ => Err("the client program exited".to_owned()),
         }
     }

@@ -30,7 +30,7 @@ impl ScheduledProgram {
     ) -> BoxFuture<'static, Result<Self, String>> {
         let handshake = Handshake::new(options, Some(ProgramNeeds::of_scheduler()));
         Box::pin(async move {
-            let Process { requests, replies, abilities, running } =
+            let Process { requests, replies, abilities, running, .. } =
                 Process::start(program, &handshake).await?;
             let (requests, replies) = (Mutex::new(requests), Mutex::new(replies));
             Ok(Self { requests, replies, options: abilities.options(), _running: running.into() })

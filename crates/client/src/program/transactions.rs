@@ -5,7 +5,7 @@
 //! *fail* is a failure.
 
 use super::{
-    LIBRARY_SHARE, ProgramNeeds, ProgramOptions, StartProgram,
+    LIBRARY_SHARE, ProgramNeeds, ProgramOptions, StartProgram, Supervisor,
     drawing::Drawing,
     messages::{self, Response, broken},
     pool::Pool,
@@ -84,9 +84,13 @@ impl ProgramTransactions {
         let request = messages::begin((mode, &options), &statements, Some(share));
         let mut open =
             Open { client: self.clone(), process, mode, options, deadline, seen: Vec::new() };
-        match open.ask(&request, &statements).await?.into_seen() {
-            Ok(seen) => Ok(Open { seen, ..open }),
+        match open.ask(&request, &statements).await.map(Response::into_seen) {
+            Ok(Ok(seen)) => Ok(Open { seen, ..open }),
             Err(error) => {
+                self.pool.supervisor.retire(open.process).await;
+                Err(error)
+            }
+            Ok(Err(error)) => {
                 self.pool.put_back(open.process);
                 Err(error)
             }
@@ -105,6 +109,14 @@ impl RawKv for ProgramTransactions {
 
     fn prepare(&self, clients: usize) -> BoxFuture<'_, Result<(), String>> {
         Box::pin(self.pool.prepare(clients))
+    }
+
+    fn take_instances(&self) -> Vec<Arc<dyn RawKv>> {
+        self.pool.split().map(|pool| Arc::new(Self { pool, ..self.clone() }) as _).collect()
+    }
+
+    fn supervisor(&self) -> Option<&Supervisor> {
+        Some(&self.pool.supervisor)
     }
 
     fn replica_reads(&self) -> ReplicaReads {
@@ -161,7 +173,10 @@ impl OpenTransaction for Open {
                     self.client.pool.put_back(self.process);
                     response.into_outcome(self.seen)
                 }
-                Err(error) => RequestOutcome::Unknown(error),
+                Err(error) => {
+                    self.client.pool.supervisor.retire(self.process).await;
+                    RequestOutcome::Unknown(error)
+                }
             };
             if let (Mode::Stale(_), RequestOutcome::Ok(_)) = (self.mode, &outcome) {
                 self.client.state().stale_reads.served += 1;

@@ -54,6 +54,19 @@ impl Draft {
         Self { mode: if is_stale { Mode::Stale(ms) } else { self.mode }, ..self }
     }
 
+    /// Its kind, for [`crate::Request::kind`].
+    pub(crate) fn kind(&self) -> &'static str {
+        let only_reads = matches!(self.then, Then::Nothing | Then::Reread)
+            && self.steps.iter().all(Step::is_read);
+        match self.mode {
+            Mode::Optimistic if only_reads => "read-only transaction",
+            Mode::Optimistic => "optimistic transaction",
+            Mode::Pessimistic => "pessimistic transaction",
+            Mode::Stale(_) => "stale read",
+            Mode::Latest => "latest read",
+        }
+    }
+
     pub(super) fn transfer(mode: Mode, keys: [Key; 2], amount: i64, unique: [Value; 2]) -> Self {
         let steps = keys.map(|key| for_update(mode, key)).into();
         Self { mode, steps, then: Then::Transfer(amount, unique) }

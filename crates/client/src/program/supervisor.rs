@@ -1,0 +1,127 @@
+//! Follows the processes of a client program that exit or miss a deadline.
+//!
+//! Such a process is replaced, so that the run keeps its load. That would hide crashes and
+//! deadlocks, so exits are recorded, and a few overdue processes live on until they respond.
+
+use super::process::Process;
+use std::{
+    fs::File,
+    io::{self, Read, Seek, SeekFrom},
+    path::{Path, PathBuf},
+    process::ExitStatus,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use tokio::{
+    task::JoinSet,
+    time::{Instant, sleep},
+};
+
+/// Further overdue processes are killed at once.
+const OVERDUE_MAX: usize = 4;
+/// The time between the closing of a process's pipes and its exit.
+const EXITS_WITHIN: Duration = Duration::from_secs(2);
+const TAIL_BYTES_MAX: u64 = 4096;
+const TAIL_LINES_MAX: usize = 8;
+
+/// A process whose exit status is available. [`Program::process`](super::Program::process) may hold
+/// a `Box<dyn ChildProcess>`.
+pub trait ChildProcess: Send {
+    /// Its process ID.
+    fn id(&self) -> u32;
+
+    /// Its exit status, if it has exited.
+    fn status(&self) -> Option<ExitStatus>;
+}
+
+/// The processes that exited with one status after their handshake, while their stdin was open.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct ProgramExit {
+    /// `None` if they only closed a pipe.
+    pub status: Option<ExitStatus>,
+    /// Their number.
+    pub count: u64,
+    /// When the first exit was noticed.
+    pub at: Instant,
+    /// The last lines of the program's stderr at that time.
+    pub stderr: Vec<String>,
+}
+
+/// The exits and overdue processes of one client. Dropping it kills the latter.
+pub struct Supervisor {
+    exits: Arc<Exits>,
+    overdue: Mutex<JoinSet<()>>,
+}
+
+struct Exits {
+    log: PathBuf,
+    seen: Mutex<Vec<ProgramExit>>,
+}
+
+impl Supervisor {
+    /// The exits so far.
+    pub fn exits(&self) -> Vec<ProgramExit> {
+        locked(&self.exits.seen).clone()
+    }
+
+    /// The number of processes that missed a deadline and still have not responded.
+    pub fn overdue(&self) -> usize {
+        let mut tasks = locked(&self.overdue);
+        while tasks.try_join_next().is_some() {}
+        tasks.len()
+    }
+
+    /// Kills the overdue processes.
+    pub fn kill_overdue(&self) {
+        locked(&self.overdue).abort_all();
+    }
+
+    pub(super) fn new(log: PathBuf) -> Self {
+        Self { exits: Arc::new(Exits { log, seen: Mutex::default() }), overdue: Mutex::default() }
+    }
+
+    /// Takes a process that gave no valid response in time.
+    pub(super) async fn retire(&self, mut process: Process) {
+        if process.has_exited() {
+            self.exits.record(process).await;
+        } else if process.owes_response && self.overdue() < OVERDUE_MAX {
+            let exits = Arc::clone(&self.exits);
+            locked(&self.overdue).spawn(async move {
+                if process.replies.receive().await.is_err() {
+                    exits.record(process).await;
+                }
+            });
+        }
+    }
+}
+
+impl Exits {
+    async fn record(&self, process: Process) {
+        let at = Instant::now();
+        while process.status().is_none() && at.elapsed() < EXITS_WITHIN {
+            sleep(Duration::from_millis(5)).await;
+        }
+        let (status, mut seen) = (process.status(), locked(&self.seen));
+        if let Some(earlier) = seen.iter_mut().find(|it| it.status == status) {
+            earlier.count += 1;
+        } else {
+            let stderr = last_lines(&self.log).unwrap_or_default();
+            seen.push(ProgramExit { status, count: 1, at, stderr });
+        }
+    }
+}
+
+fn last_lines(log: &Path) -> io::Result<Vec<String>> {
+    let (mut file, mut tail) = (File::open(log)?, Vec::new());
+    file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(TAIL_BYTES_MAX)))?;
+    file.take(TAIL_BYTES_MAX).read_to_end(&mut tail)?;
+    let tail = String::from_utf8_lossy(&tail);
+    let lines = tail.lines().filter(|line| line.contains(char::is_alphanumeric));
+    let mut lines: Vec<String> = lines.map(|line| line.trim().to_owned()).collect();
+    Ok(lines.split_off(lines.len().saturating_sub(TAIL_LINES_MAX)))
+}
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,91 @@
+//! Programs in memory and in virtual time: what they declare, and how they exit or hang.
+
+use super::*;
+use tokio::{
+    io::{AsyncBufReadExt, AsyncWriteExt, BufReader, duplex},
+    time::sleep,
+};
+
+const SECOND: Duration = Duration::from_secs(1);
+const PLAIN: &str = r#"{"protocol":1}"#;
+
+/// A program that does what the key of each request says.
+fn program(handshake: &'static str) -> ProgramClient {
+    let start = move || {
+        let ((requests, stdin), (mut stdout, replies)) = (duplex(4096), duplex(4096));
+        tokio::spawn(async move {
+            let mut lines = BufReader::new(stdin).lines();
+            while let Ok(Some(line)) = lines.next_line().await {
+                let request: serde_json::Value = serde_json::from_str(&line).expect("JSON");
+                match request["key"].as_str() {
+                    Some("exit") => return,
+                    Some("hang") => std::future::pending().await,
+                    Some("slow") => sleep(SECOND * 9).await,
+                    _ => {}
+                }
+                let response =
+                    if request["f"].is_null() { handshake } else { r#"{"type":"fail"}"# };
+                _ = stdout.write_all(format!("{response}\n").as_bytes()).await;
+            }
+        });
+        Ok(Program {
+            requests: Box::new(requests),
+            replies: Box::new(replies),
+            process: Box::new(()),
+        })
+    };
+    let options = ProgramOptions {
+        pd_endpoints: Vec::new(),
+        atomic: false,
+        op_timeout: SECOND,
+        security: None,
+        api_version: ApiVersion::V1,
+        log: PathBuf::new(),
+    };
+    ProgramClient::new(Arc::new(start), &options)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_program_supports_what_it_declares() {
+    let declaring =
+        r#"{"protocol":1,"operations":["get","put","scan","x"],"arguments":["reverse"]}"#;
+    for (handshake, expected) in
+        [(PLAIN, [true, true, false, false]), (declaring, [true, false, true, false])]
+    {
+        let client = program(handshake);
+        client.prepare(3).await.expect("it starts");
+        assert_eq!(
+            ["scan", "put-ttl", "reverse", "key_only"].map(|it| client.supports(it)),
+            expected
+        );
+        assert_eq!(client.take_instances().len(), 3);
+    }
+    for unusable in [r#"{"protocol":1,"operations":["get"]}"#, r#"{"protocol":1,"arguments":7}"#] {
+        program(unusable).prepare(1).await.expect_err(unusable);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn exits_and_hangs_are_noticed_but_late_responses_and_our_kills_are_not() {
+    let get = |key: &str| Operation::Get { key: key.into() };
+    let delete = |key: &str| Operation::Delete { key: key.into() };
+    for (operations, exits, overdue) in [
+        (vec![get("exit"), delete("exit")], 2, 0),
+        (vec![get("slow"), delete("slow")], 0, 0),
+        (vec![get("hang"); 9], 0, 4),
+        (vec![delete("hang")], 0, 0),
+        (vec![get("fail"), delete("hang")], 0, 1),
+    ] {
+        let client = program(PLAIN);
+        for operation in &operations {
+            client.execute(operation, SECOND).await;
+        }
+        sleep(SECOND * 20).await;
+        let supervisor = client.supervisor().expect("a program has one");
+        assert_eq!(supervisor.overdue(), overdue, "{operations:?}");
+        supervisor.kill_overdue();
+        sleep(SECOND * 20).await;
+        let counted: u64 = supervisor.exits().iter().map(|it| it.count).sum();
+        assert_eq!((counted, supervisor.overdue()), (exits, 0), "{operations:?}");
+    }
+}
