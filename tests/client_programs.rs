@@ -99,12 +99,17 @@ fn a_client_that_reports_a_failure_for_a_success_is_caught() {
 
 #[test]
 #[ignore = "long: runs real clusters"]
-fn a_program_that_ends_or_hangs_or_talks_leaves_its_operations_unknown() {
+fn a_program_that_exits_is_a_finding_and_leaves_its_operations_unknown() {
     let place = Place::new();
     // Each process ends after a few operations, so that some end during a write.
-    let program = format!("sh -c '{BINARY} internal-client | sed -u 10q'");
+    let program = format!("sh -c '{BINARY} internal-client | sed -u 10q; echo oops >&2; exit 7'");
     let (code, said) = run(&place, &program, "");
-    assert_eq!(code, Some(0), "{said}");
+    assert_eq!(code, Some(3), "{said}");
+    let judged = place.judgement();
+    assert_eq!(judged.failures_in_short(), "client crash", "{said}");
+    let crash = &judged.findings()[0];
+    assert_eq!(crash.detail(), Some("client program: exit status: 7"));
+    assert!(crash.evidence.iter().any(|line| line.contains("oops")), "{crash:?}");
     assert!(place.judgement().operations().values().any(|counts| counts.info > 0), "{said}");
 }
 
@@ -147,4 +152,28 @@ fn a_plan_does_not_choose_the_program() {
     let mut replay = place.command("replay runs/latest --client-command");
     let replayed = replay.arg(&program).output().expect("it runs");
     assert_eq!(replayed.status.code(), Some(0), "{replayed:?}");
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn a_program_gets_only_what_it_declares_and_a_dropped_ttl_is_caught() {
+    let place = Place::new();
+    let handshake = r#"{"protocol":1,"operations":["get","put","put-ttl","scan"]}"#;
+    let drop_ttl = r#"sed -u 's/"ttl_s":[0-9]*/"ttl_s":0/'"#;
+    let edit = format!(r#"sed -u -e '1c{handshake}' -e '/"ok","f":"put"/c{{"type":"ok"}}'"#);
+    let script = place.0.path().join("client.sh");
+    std::fs::write(&script, format!("{drop_ttl} | {BINARY} internal-client | {edit}"))
+        .expect("written");
+    let flags = "--enable-ttl --boundary-values --operations put-ttl,scan=3,delete";
+    let (code, said) = run(&place, &format!("sh {}", script.display()), flags);
+    assert_eq!(code, Some(1), "{said}");
+    let judged = place.judgement();
+    assert_eq!(judged.failures_in_short(), "expired value", "{said}");
+    let delete = judged.details.requests.iter().find(|it| it.name == "delete").expect("a result");
+    assert_eq!(delete.detail, "the client program does not support it");
+    let history = std::fs::read_to_string(place.0.path().join("runs/latest/history.jsonl"))
+        .expect("a history");
+    for withheld in [r#""f":"delete""#, r#""reverse":true"#, r#""key_only":true"#] {
+        assert!(!history.contains(withheld), "{withheld}");
+    }
 }

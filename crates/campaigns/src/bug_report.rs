@@ -108,7 +108,7 @@ fn title(details: &Details) -> String {
         return "Bug report".into();
     };
     let name = match first.kind {
-        findings::Kind::Crash => "server crash".to_owned(),
+        findings::Kind::Crash if first.check != judge::client::NAME => "server crash".to_owned(),
         _ => judge::failure_names(std::slice::from_ref(first)).into_iter().collect(),
     };
     let is_plain = |it: &char| it.is_alphanumeric() || " -()".contains(*it);

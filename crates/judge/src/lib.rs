@@ -81,6 +81,7 @@ pub use reading::{
 };
 
 pub use change_feed::UNREADABLE_FEED;
+pub use checks::client;
 pub use checks::operations::{NAME as OPERATIONS, findings as findings_of_operations, kind_of};
 #[expect(deprecated, reason = "their released paths")]
 pub use compat::{anomalies, judge, judge_watched, of_run, read_verdict};
@@ -90,6 +91,7 @@ pub mod promises {
     pub use crate::{
         checks::{
             end::{FIELD as END_FIELD, NAME as END_CHECK, events as end_events},
+            expiry::{FIELD as EXPIRY_FIELD, LOCAL_GRACE as EXPIRY_GRACE},
             guarantees::{RECOVERY_FIELD, SCENARIO_CHECK, TIMESTAMPS_FIELD},
             paused_count::NAME as PAUSED_COUNT,
         },

@@ -38,7 +38,7 @@ pub(crate) const MODES: OfFacts = OfFacts {
 };
 
 fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
-    let (mut reasons, ok) = (Vec::new(), traffic.total().ok);
+    let (mut reasons, ok) = (Vec::new(), traffic.ok_before_probe());
     if let Some(clients) = header.fields.get("concurrency").and_then(serde_json::Value::as_u64) {
         let least = clients.saturating_mul(OK_PER_CLIENT_MIN);
         if ok < least {

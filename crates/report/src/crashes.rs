@@ -1,5 +1,5 @@
-//! Server crashes in the summary: process, time, message and source location, then the faults
-//! before them.
+//! Crashes in the summary. A server has its time, message, source location and preceding faults,
+//! and a client program the end of its stderr.
 //!
 //! In: an assessment. Out: a headline and rows. Decides nothing.
 
@@ -7,6 +7,7 @@ use super::{
     figures::{about, counted, listed},
     frame::{EndingRow, cut},
 };
+use findings::{Finding, Kind};
 use judge::{Assessment, crashes::ServerCrash};
 
 /// The maximal number of signatures shown.
@@ -16,7 +17,9 @@ const MESSAGE_MAX: usize = 260;
 
 /// Returns the gravest crash in a few words.
 pub fn headline(judged: &Assessment) -> Option<String> {
-    let crash = judged.crashes().iter().min_by_key(|it| !it.is_divergence())?;
+    let Some(crash) = judged.crashes().iter().min_by_key(|it| !it.is_divergence()) else {
+        return of_client(judged).next().map(|_| "the client program crashed".to_owned());
+    };
     Some(format!("{} {}", crash.process, crash.diagnosis.kind.predicate()))
 }
 
@@ -27,7 +30,18 @@ pub fn rows(judged: &Assessment) -> Vec<EndingRow> {
     if let Some(more @ 1..) = judged.crashes().len().checked_sub(SHOWN_MAX) {
         rows.push(EndingRow::prose("crash", format!("and {more} more, in verdict.json")));
     }
+    for crash in of_client(judged).take(SHOWN_MAX) {
+        let first = crash.at_ns.map(|it| format!(", first at {}", about(it))).unwrap_or_default();
+        rows.push(EndingRow::prose("crash", format!("{}{first}", crash.sentence)));
+        let labels = std::iter::once("stderr").chain(std::iter::repeat(""));
+        let lines = labels.zip(&crash.evidence);
+        rows.extend(lines.map(|(label, line)| EndingRow::prose(label, cut(line, MESSAGE_MAX))));
+    }
     rows
+}
+
+fn of_client(judged: &Assessment) -> impl Iterator<Item = &Finding> {
+    judged.details.of_kind(Kind::Crash).filter(|it| it.check == judge::client::NAME)
 }
 
 fn of_crash(judged: &Assessment, crash: &ServerCrash) -> Vec<EndingRow> {

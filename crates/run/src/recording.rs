@@ -69,6 +69,8 @@ pub struct Client {
     /// The earliest time of its next operation. One begins after the other, also where no time
     /// passes between them, as in virtual time.
     free_ns: u64,
+    /// The error of its last operation.
+    pub(crate) error: Option<String>,
 }
 
 impl Recording {
@@ -112,7 +114,7 @@ impl Recording {
 
     /// Creates a client with a fresh id.
     pub fn client(self: &Arc<Self>) -> Client {
-        Client { id: self.fresh_id(), shared: Arc::clone(self), free_ns: 0 }
+        Client { id: self.fresh_id(), shared: Arc::clone(self), free_ns: 0, error: None }
     }
 
     /// Switches recording off and on again. A history recorded meanwhile has gaps and is not
@@ -391,6 +393,7 @@ impl Client {
             client::RequestOutcome::NotApplied(error) => (Outcome::Fail, Some(error.message)),
             client::RequestOutcome::Unknown(error) => (Outcome::Info, Some(error.message)),
         };
+        self.error.clone_from(&error);
         let clock = shared.clock;
         // A first attempt that succeeded adds nothing to the event, unless it names the store.
         let keeps_attempts =

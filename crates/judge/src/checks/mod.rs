@@ -2,8 +2,10 @@
 
 #[cfg(test)]
 mod cases;
+pub mod client;
 pub(crate) mod end;
 pub(crate) mod exits;
+pub(crate) mod expiry;
 #[cfg(test)]
 mod figures;
 pub(crate) mod guarantees;
@@ -25,6 +27,7 @@ use std::path::Path;
 pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
     vec![
         Box::new(operations::CHECK),
+        Box::new(expiry::ExpiryCheck::of(header)),
         Box::new(exits::CHECK),
         Box::new(guarantees::SCENARIO),
         Box::new(guarantees::RECOVERY),
@@ -41,6 +44,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(observers::ReportFinder::of_raft_faults(header)),
         Box::new(observers::ReportFinder::of_read_paths(header)),
         Box::new(progress::LivenessCheck::default()),
+        Box::new(client::ClientCheck::default()),
         Box::new(end::EndCheck::default()),
         // It needs to know whether the history is whole.
         Box::new(FeedCheck::of(header, history)),

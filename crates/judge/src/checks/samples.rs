@@ -166,6 +166,22 @@ pub(crate) fn transaction(at_s: u64, step: &str, value: &str) -> Vec<Value> {
     pair(at_s, &0.into(), "txn", &Value::Null, [of(invoked), of(value.into())])
 }
 
+fn client() -> Sample {
+    let report =
+        |at_s, it| nemesis(at_s, "client-recovery", json!({ "client": "c", "recovery": it }));
+    let complete = Run::new(json!({ "client-recovery": true }), &[&report(500, json!("served"))]);
+    let violation = report(501, json!({ "hanging": { "processes": 1, "waited-s": 60 } }));
+    Sample { check: "client", complete, others: traffic(), violation }
+}
+
+fn expiry() -> Sample {
+    let call = |at_s, f, values| pair(at_s, &0.into(), f, &"t".into(), values);
+    let put = call(510, "put", [(); 2].map(|()| json!({ "put": "v", "ttl_s": 1 })));
+    let get = |at_s, value| call(at_s, "get", [Value::Null, value]);
+    let complete = Run::new(json!({ "expiry-grace-ms": 2000 }), &[&put, &get(530, Value::Null)]);
+    Sample { check: "expiry", complete, others: traffic(), violation: get(520, "v".into()) }
+}
+
 fn scenario() -> Sample {
     let config = json!({
         "name": "one-store", "window-ms": 1000, "wait": true, "gap-max-ms": 500,
@@ -178,7 +194,8 @@ fn scenario() -> Sample {
 
 /// Returns one sample for each check.
 pub(crate) fn all() -> &'static [Sample] {
-    static ALL: LazyLock<Vec<Sample>> = LazyLock::new(made);
+    static ALL: LazyLock<Vec<Sample>> =
+        LazyLock::new(|| made().into_iter().chain([client(), expiry()]).collect());
     &ALL
 }
 

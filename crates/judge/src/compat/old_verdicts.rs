@@ -100,7 +100,7 @@ fn of_reason(reason: &str, judgement: &Judgement) -> Finding {
     let mut finding = if let Some((_, (name, sentence))) = labelled(reason, &["stuck"]) {
         progress::stall(Kind::Stall, name, sentence.into())
     } else if let Some((check, (name, sentence))) =
-        labelled(reason, &[RAFT_FAULTS, CHANGE_FEED, READ_PATHS])
+        labelled(reason, &[RAFT_FAULTS, CHANGE_FEED, READ_PATHS, crate::checks::expiry::NAME])
     {
         let mut finding = observers::violation(name, sentence.into());
         finding.check = check.into();

@@ -18,6 +18,9 @@ use served::ServiceGaps;
 use std::collections::{BTreeMap, HashMap};
 use successes::Successes;
 
+/// The nemesis event that spans the probe of the client's recovery.
+pub(crate) const PROBE: &str = "client-recovery";
+
 /// The outcomes of operations of one kind.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OutcomeCounts {
@@ -67,6 +70,8 @@ pub struct Traffic {
     failures: Successes,
     /// The operations before the workload began; none until it has.
     load: Option<BTreeMap<&'static str, OutcomeCounts>>,
+    /// The successes before the probe of the client's recovery; none until that began.
+    before_probe: Option<u64>,
     work_period: WorkPeriod,
     service: ServiceGaps,
     open: HashMap<u64, Open, FxBuildHasher>,
@@ -160,6 +165,9 @@ impl Traffic {
                 self.work_period.until_ns = Some(event.time_ns);
                 self.service.stop(event.time_ns);
             }
+            WhatRef::FaultInvoke(seen) if seen.step.name() == PROBE => {
+                self.before_probe = Some(self.total().ok);
+            }
             _ => {}
         }
     }
@@ -198,6 +206,11 @@ impl Traffic {
     /// The outcomes of all operations.
     pub fn total(&self) -> OutcomeCounts {
         self.by_kind.iter().map(|(_, counts)| *counts).sum()
+    }
+
+    /// The successes without the probe of the client's recovery, which even the shortest run has.
+    pub(crate) fn ok_before_probe(&self) -> u64 {
+        self.before_probe.unwrap_or(self.total().ok)
     }
 
     /// The operations that loaded the keys, by kind.

@@ -51,6 +51,8 @@ fn requirement(it: &Coverage) -> String {
         "liveness" => "Regions with a majority fail over and recover within their bounds.",
         "change-feed" => "The change feed delivers every committed change, and no other.",
         "requests" => "Each fault, operation and read path that was named takes effect.",
+        "client" => "The client does not crash, and serves again after healing.",
+        "expiry" => "No read returns a value well after its TTL ended.",
         "end" => "The run is not interrupted, and its history is complete.",
         _ => {
             return it

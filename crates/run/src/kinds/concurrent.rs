@@ -36,6 +36,7 @@ async fn drive<'a>(
     session: &'a Session<'a>,
     looking: Option<FailFast>,
 ) -> Result<Vec<String>, RunError> {
+    session.warn_of_withheld();
     let observers = Observers::begin(session).await?;
     let monitor = observers.monitor();
     let observed = async {
@@ -45,6 +46,7 @@ async fn drive<'a>(
             None => (work.await?, true),
         };
         let is_whole = session.settle(worked.counted, (monitor, serves)).await;
+        session.probe_client(is_whole && worked.unhealed.is_empty()).boxed().await;
         Ok((worked.unhealed, is_whole))
     };
     let mut unhealed = observers.follow(observed.boxed()).await?;

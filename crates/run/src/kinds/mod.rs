@@ -5,6 +5,7 @@
 //! final reads from `concurrent`.
 
 mod activity;
+mod client;
 mod concurrent;
 mod interleaving;
 mod keys;

@@ -78,6 +78,7 @@ impl SimulatedCourse<'_> {
             self.recover(&workers.recording).await;
         }
         self.stage.count(&workers.recording, false, COUNT_WITHIN).await;
+        Box::pin(workers.read_expired()).await;
         Ok(report.unhealed)
     }
 

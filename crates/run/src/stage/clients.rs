@@ -33,7 +33,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
 
     pub(super) fn workers(&self, recording: &Arc<Recording>, libraries: Libraries) -> Workers {
         Workers {
-            workload: self.workload.clone(),
+            workload: self.workload.clone().limited_to(|name| libraries.busy.supports(name)),
             recording: Arc::clone(recording),
             libraries,
             busy_clients: self.busy_clients(),
@@ -42,6 +42,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             rate: self.plan.config.workload.rate,
             has_lulls: self.plan.config.target.needs_idle_regions(),
             load_batch: self.load_batch(),
+            served: Arc::default(),
             quiet_until_ns: Arc::default(),
             contended: self.plan.has_contended_keys().then(|| {
                 let config = Workload::contended(&self.plan.config);
@@ -83,6 +84,14 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let features =
             transaction_features::effects(self.plan, &self.cluster.server_builds(), count);
         lie.into_iter().chain(reads).chain(transport).chain(features).collect()
+    }
+
+    /// Returns true if the workload's client is under test, and not the tester's own.
+    pub(crate) fn tests_client(&self) -> bool {
+        let Config { target, workload, .. } = &self.plan.config;
+        workload.client != ClientName::Direct
+            && self.plan.kind().runs_workload()
+            && !target.capabilities().virtual_time
     }
 
     pub(super) fn busy_clients(&self) -> u32 {

@@ -100,6 +100,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let config = &self.plan.config;
         for (field, is_promised) in [
             (promises::END_FIELD, true),
+            (judge::client::FIELD, self.tests_client()),
             (
                 promises::TIMESTAMPS_FIELD,
                 self.plan.affects_pd() && self.plan.kind().runs_workload(),
@@ -109,6 +110,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             header.fields.extend(is_promised.then(|| (field.to_owned(), true.into())));
         }
         header.fields.extend((modes > 0).then(|| (promises::MODES_FIELD.to_owned(), modes.into())));
+        if config.workload.has_ttl() && !is_shared {
+            let grace_ms = promises::EXPIRY_GRACE.as_millis() as u64;
+            header.fields.insert(promises::EXPIRY_FIELD.into(), grace_ms.into());
+        }
         if self.plan.counted_pause().is_some() {
             let range = serde_json::json!(self.counted_range());
             header.fields.insert(promises::PAUSED_COUNT.into(), range);

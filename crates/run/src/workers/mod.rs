@@ -7,22 +7,25 @@
 //! such clients still send to an old leader after others have moved on, and wait until it answers
 //! again.
 
+mod expiry;
 mod old_routes;
+mod recovery;
 
 pub(crate) use old_routes::OldRoutes;
+pub(crate) use recovery::RecoveryProbe;
 
 use crate::{
     recording::{Client, Recording},
     service_meter::Stopwatch,
 };
-use client::{RawKv, ReadFrom};
+use client::{RawKv, ReadFrom, Supervisor};
 use futures::future::{try_join, try_join_all};
 use histories::{ClientId, FaultEvent, FaultStep, Key, Operation, Outcome, What, fault::field};
 use plan::config;
 use std::{
     collections::BTreeSet,
     sync::{
-        Arc,
+        Arc, Mutex, MutexGuard, PoisonError,
         atomic::{AtomicU64, AtomicUsize, Ordering},
     },
     time::Duration,
@@ -80,6 +83,11 @@ pub struct Libraries {
 }
 
 impl Libraries {
+    /// The supervisors of those that are programs.
+    pub fn supervisors(&self) -> impl Iterator<Item = &Supervisor> {
+        self.idle.iter().chain([&self.busy]).filter_map(|it| it.supervisor())
+    }
+
     /// Makes the libraries ready for so many busy clients. The error is a sentence.
     pub async fn prepare(&self, busy_clients: usize) -> Result<(), String> {
         let idle = self.idle.iter().map(|library| library.prepare(1));
@@ -112,9 +120,15 @@ pub struct Workers {
     pub contended: Option<(Workload, Arc<dyn RawKv>)>,
     /// The busy clients wait until this time of the run. A channel would wake them in random order.
     pub quiet_until_ns: Arc<AtomicU64>,
+    /// The [kinds](Request::kind) of requests that the plan's client has completed.
+    pub served: Arc<Mutex<BTreeSet<&'static str>>>,
 }
 
 impl Workers {
+    fn served(&self) -> MutexGuard<'_, BTreeSet<&'static str>> {
+        self.served.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Loads every key once, all busy clients together. Ends early when keys cannot be loaded, and
     /// returns those.
     pub async fn load(&self, stop: &watch::Receiver<bool>) -> Vec<Key> {
@@ -262,10 +276,12 @@ impl Workers {
             };
             stopwatch.send(late);
             let next = generator.next(client.id());
+            let kind = (lone.is_none() && contended.is_none()).then(|| next.kind());
             let (operation, outcome) =
                 request(&mut client, library, None, next, self.op_timeout).await;
             if let Outcome::Ok(answer) = &outcome {
                 stopwatch.stop(true);
+                self.served().extend(kind);
                 generator.observe(&operation, answer);
             }
             if !matches!(outcome, Outcome::Ok(_)) {
@@ -321,9 +337,10 @@ impl Workers {
                 let fresh = self.recording.fresh_key(generator.between(0, u64::MAX));
                 let of_fresh_key = fresh.filter(|_| generator.between(1, 100) <= FRESH_PERCENT);
                 let read = generator.next_read(of_fresh_key);
-                let begun = Instant::now();
+                let (begun, kind) = (Instant::now(), read.kind());
                 let (_, outcome) =
                     request(&mut client, library, None, read, self.idle_op_timeout).await;
+                self.served().extend(matches!(outcome, Outcome::Ok(_)).then_some(kind));
                 let late = begun.elapsed() >= LATE;
                 match outcome {
                     Outcome::Ok(_) if late => reads_left = READS_AFTER_LATE,

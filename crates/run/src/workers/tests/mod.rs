@@ -2,6 +2,7 @@
 //!
 //! The time is tokio's and paused: it jumps to the next timer, so no test waits in real time.
 
+mod recovery;
 mod versions;
 
 use super::*;
@@ -156,6 +157,7 @@ fn bench(
     .expect("a history");
     let workers = Workers {
         contended: None,
+        served: Arc::default(),
         quiet_until_ns: Arc::default(),
         load_batch: 1,
         has_lulls: false,

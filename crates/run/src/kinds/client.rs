@@ -1,0 +1,95 @@
+//! Gathers the evidence on the client under test: what it lacks, its exits, and its recovery.
+
+use crate::{
+    reading_again::read_again,
+    session::Session,
+    stage::{COUNT_WITHIN, transactional_options},
+    workers::RecoveryProbe,
+};
+use client::{DirectTransactions, ProgramExit, RawKv};
+use judge::client::{ClientExit, ClientReport, Recovery};
+use plan::config::{OperationWeights, value_name};
+use std::{os::unix::process::ExitStatusExt, sync::Arc, time::Duration};
+
+/// The time that a client gets to recover. Only a client that fails makes the run wait for it.
+const PATIENCE_MIN: Duration = Duration::from_mins(1);
+/// SIGHUP, SIGINT, SIGKILL and SIGTERM.
+const OUTSIDE_SIGNALS: [i32; 4] = [1, 2, 9, 15];
+
+impl Session<'_> {
+    pub(super) fn warn_of_withheld(&self) {
+        let withheld = self.workers.workload.withheld().join(", ");
+        if !withheld.is_empty() {
+            self.progress.line(&format!(
+                "warning: not tested, because the client program does not declare it: {withheld}"
+            ));
+        }
+    }
+
+    /// Tests recovery and expiry. This follows the final reads, so its writes hide no lost write.
+    pub(super) async fn probe_client(&self, is_healthy: bool) {
+        if !self.stage.tests_client() {
+            if is_healthy {
+                self.workers.read_expired().await;
+            }
+            return;
+        }
+        self.recording.nemesis(ClientReport::invocation());
+        let (config, mut report) = (&self.stage.plan.config.workload, ClientReport::default());
+        report.client = match &config.client_command {
+            Some(command) => format!("`{command}`"),
+            None => value_name(&config.client),
+        };
+        if is_healthy {
+            report.recovery = self.await_client().await;
+            self.workers.read_expired().await;
+        }
+        let named =
+            config.operations.iter().flat_map(OperationWeights::weights).map(|it| it.0.name());
+        let lacking = named.filter(|name| self.workers.workload.withheld().contains(name));
+        report.lacking = lacking.map(str::to_owned).collect();
+        report.exits = self.client_exits();
+        self.recording.nemesis(report.completion());
+    }
+
+    async fn await_client(&self) -> Recovery {
+        self.progress.phase("waiting for the client to serve", None);
+        let (config, timeout) = (&self.stage.plan.config, self.stage.count_op_timeout());
+        let control: Box<dyn RawKv> = if self.stage.workload.is_transactional() {
+            let options = transactional_options(config, timeout);
+            Box::new(DirectTransactions::new(self.stage.direct_library(), options, Arc::default()))
+        } else {
+            Box::new(self.stage.direct_library())
+        };
+        // An exponential backoff grows with the length of the outage.
+        let patience = PATIENCE_MIN.max(Duration::from_millis(config.nemesis.pause_ms_max) * 2);
+        let probe = RecoveryProbe::new(self.workers, &*control, timeout, patience);
+        let recovery = probe.run(config.cluster.regions as usize).await;
+        let (written, mut reader) = (probe.into_written_keys(), self.recording.client());
+        read_again(&written, &*control, &mut reader, timeout, COUNT_WITHIN).await;
+        recovery
+    }
+
+    /// Kills the overdue processes, and returns the exits of all others by status.
+    fn client_exits(&self) -> Vec<ClientExit> {
+        let mut exits = Vec::new();
+        for supervisor in self.workers.libraries.supervisors() {
+            supervisor.kill_overdue();
+            exits.extend(supervisor.exits());
+        }
+        exits.sort_by_key(|it| (it.status.map(ExitStatusExt::into_raw), it.at));
+        let merged = |same: &[ProgramExit]| {
+            let (ProgramExit { status, at, stderr, .. }, mut exit) =
+                (&same[0], ClientExit::default());
+            // Shells and Java exit with 128 plus the signal's number.
+            let signal = status.and_then(|it| it.signal().or(it.code().map(|code| code - 128)));
+            exit.killed = signal.is_some_and(|it| OUTSIDE_SIGNALS.contains(&it));
+            exit.status = status.map_or("closed stdin or stdout".into(), |it| it.to_string());
+            exit.count = same.iter().map(|it| it.count).sum();
+            exit.at_ns = self.recording.clock().at_ns(*at);
+            exit.stderr.clone_from(stderr);
+            exit
+        };
+        exits.chunk_by(|one, other| one.status == other.status).map(merged).collect()
+    }
+}
