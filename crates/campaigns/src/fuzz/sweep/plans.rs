@@ -80,7 +80,8 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
                 None => drawn(like.setup, like.probes, space, &mut random),
             };
             let seed = u64::from(random.random::<u32>());
-            Step { round, seed, probe, setup: like.setup, stress_seed }
+            let setup = Setup { fault_ms: fixed.and(like.setup.fault_ms), ..like.setup };
+            Step { round, seed, probe, setup, stress_seed }
         };
         (0..count).map(step).collect::<Vec<_>>()
     })
@@ -152,7 +153,7 @@ impl Step {
         let interval_ms =
             if faults == ["transfer-leader"] { TRANSFER_INTERVAL_MS } else { INTERVAL_MS };
         let (pause_ms_min, pause_ms_max) = match (self.setup.invites_stalls, self.setup.profile) {
-            (false, _) => PAUSE_MS,
+            (false, _) => self.setup.fault_ms.map_or(PAUSE_MS, |ms| (ms, ms)),
             (true, Profile::Fast) => (2_000, 30_000),
             (true, Profile::Tikv) => (20_000, 100_000),
         };

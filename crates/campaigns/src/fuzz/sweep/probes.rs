@@ -37,6 +37,8 @@ pub struct Setup {
     pub profile: Profile,
     /// True for idle regions, faults that outlast the failover bound, and operators left to PD.
     pub invites_stalls: bool,
+    /// The length of every fault, if it is not drawn.
+    pub fault_ms: Option<u64>,
 }
 
 /// Probes that run one after the other on one cluster. Under API v1 they are all raw or all
@@ -81,6 +83,7 @@ const SMALL: Setup = Setup {
     settings: &[],
     profile: Profile::Fast,
     invites_stalls: false,
+    fault_ms: None,
 };
 
 /// Without replication a cluster starts sooner and serves twice as much, which suits the storage
@@ -353,6 +356,11 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { ttl: true, ..SMALL },
         probes: &[probe("ttl-in-api-v1", 12, loads::RAW_TTL, "compact,kill-all")],
+    },
+    // A missing election shows only if the old leader stays away for longer than the bound.
+    Round {
+        setup: Setup { pds: 3, fault_ms: Some(42_000), ..SMALL },
+        probes: &[probe("pd-failover", 46, loads::RAW_SLOW, "pause-pd-leader")],
     },
 ];
 
