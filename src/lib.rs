@@ -59,6 +59,9 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::InternalRuns(args) => commands::internal_run::many(&args),
         cli::Command::TargetCheck(args) => commands::target_check::command(&args),
         cli::Command::InternalStore(args) => Ok(args.run().map(|()| Exit::Valid)?),
+        cli::Command::SelfTest(args) if args.short => {
+            ending(campaigns::self_test::short(&args.self_test()?))
+        }
         cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
         cli::Command::Test(args) => commands::test::command(&args),
         cli::Command::BenchRecording(args) => {
@@ -77,12 +80,13 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Count(args) => commands::count::command(&args),
         cli::Command::Fuzz(args) => {
             let fuzzing = args.fuzzing()?;
+            let (fixes, jobs) = (args.fixes(&fuzzing)?, args.jobs.unwrap_or(1));
             ending(match (args.compare_guided, args.is_sweep(&fuzzing)?) {
                 (Some(seeds), _) => campaigns::fuzz::compare(&fuzzing, seeds),
                 (None, true) => {
-                    campaigns::fuzz::run_sweep(&fuzzing, args.jobs.unwrap_or(1), &args.probe)
+                    campaigns::fuzz::sweep_with_fixes(&fuzzing, jobs, &args.probe, &fixes)
                 }
-                (None, false) => campaigns::fuzz::command(&fuzzing),
+                (None, false) => campaigns::fuzz::command_with_fixes(&fuzzing, &fixes),
             })
         }
         cli::Command::Simulate(args) => commands::repeat::simulate(&args),

@@ -135,3 +135,55 @@ fn a_cluster_is_used_again_with_fresh_keys_unless_a_run_failed_on_it() {
     assert!(defective.contains(&("invalid".into(), false)), "{defective:?}");
     assert!(!defective.contains(&("invalid".into(), true)), "{defective:?}");
 }
+
+#[test]
+fn unknown_runs_are_kept_and_a_merge_does_not_pass_over_them() {
+    let place = Place::new();
+    fs::write(place.at("idle.toml"), "rate = 1\nkeys = 1\nclients = 16\ntime-ms = 1000")
+        .expect("written");
+    for shard in [1, 2] {
+        let flags = format!("--nemesis none --runs 2 --seed 1 --shard {shard}/2");
+        said(&place, &format!("fuzz --simulate --fuzz-profile idle.toml {flags}"), 2);
+    }
+    assert!(said(&place, "nightly merge runs", 2).contains("2 unknown (2 too short)"));
+    let kept = &json(&place, "nights/seeds.json")["gaps"]["unknown-runs"][0]["run"];
+    said(&place, &format!("check {}", kept.as_str().expect("a path")), 2);
+    let mut shard = json(&place, "runs/seeds-1-of-2.json");
+    for (valid, gap, code) in [(1, "too-short", 2), (40, "starved", 0), (40, "unexplained", 2)] {
+        shard["valid"] = valid.into();
+        shard["gaps"]["unknown-runs"][0]["gap"] = gap.into();
+        fs::write(place.at("runs/seeds-1-of-2.json"), shard.to_string()).expect("written");
+        said(&place, "nightly merge runs", code);
+    }
+}
+
+#[test]
+fn a_search_passes_only_if_it_tested_what_was_named() {
+    let place = Place::new();
+    let profile = "stores = 3\nrate = 60\nkeys = 9\nclients = 4\ntime-ms = '4s'\ninterval-ms = 500\nworkloads = ['ycsb-a']\n";
+    let fuzz = "fuzz --simulate --fuzz-profile small.toml --runs 1 --seed 1 --nemesis";
+    for (more, flags, code, words) in [
+        ("", "transfer-leader", 0, "1 valid"),
+        ("", "transfer-leader,move-replica", 2, "no run tested the fault move-replica"),
+        ("operations = ['get', 'cas']", "none", 2, "unknown: no run tested the operation cas"),
+        ("", "none --fixed cached-weak-read", 2, "no run tested the fix of cached-weak-read"),
+        ("", "none --fixed nothing", 64, "not a known bug"),
+        ("", "kill@store-9", 64, "jepsen-tikv: --nemesis: "),
+    ] {
+        fs::write(place.at("small.toml"), format!("{profile}{more}")).expect("written");
+        let output = said(&place, &format!("{fuzz} {flags}"), code);
+        assert!(output.contains(words), "{output}");
+    }
+}
+
+#[test]
+fn a_dry_run_lists_the_axes_that_vary_and_writes_nothing() {
+    let place = Place::new();
+    let settings = "workloads = ['register']\nnemeses = ['none', 'split']\nprofiles = ['fast']\nclients = ['direct']\nfixed = ['merged-gets']";
+    fs::write(place.at("nightly.toml"), settings).expect("written");
+    let output = said(&place, "nightly --config nightly.toml --target embedded --dry-run", 0);
+    for words in ["a matrix of 2 tests", " s  split\n", "the fix of merged-gets cannot be tested"] {
+        assert!(output.contains(words), "{output}");
+    }
+    assert!(!place.at("nights").exists());
+}

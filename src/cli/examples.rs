@@ -87,7 +87,10 @@ const ALL: [Examples; 46] = [
     ("man", ["man | man -l -", "man --out ~/.local/share/man/man1"]),
     (
         "nightly",
-        ["nightly --time-limit 10m", "nightly --config nightly.toml --seed 7 --out nights"],
+        [
+            "nightly --target binaries --time-limit 10m",
+            "nightly --config nightly.toml --seed 7 --out nights",
+        ],
     ),
     ("coverage", ["coverage", "coverage pause-leader --html coverage.html"]),
     ("nightly merge", ["nightly merge shards/1 shards/2", "nightly merge shards/* --out nights"]),

@@ -7,7 +7,7 @@ use super::{
     target::TargetArgs,
 };
 use crate::failure::{Exit, Failure};
-use campaigns::fuzz::{FuzzProfile, Fuzzing, Space, probe_names};
+use campaigns::fuzz::{Fix, FuzzProfile, Fuzzing, Space, probe_names};
 use clap::Args;
 use cluster::read_mode::ReadMode;
 use histories::Shard;
@@ -49,10 +49,14 @@ pub struct FuzzArgs {
     /// Number of clusters that run at once; allow two cores for each (--target binaries) [default: 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=64))]
     pub jobs: Option<u32>,
+    /// Known bugs that this build fixes, separated by commas: run their plans first, and fail if one
+    /// appears (docs/track-record.md)
+    #[arg(long, value_name = "BUGS", value_delimiter = ',')]
+    pub fixed: Vec<String>,
     /// Continue after a failure
     #[arg(long)]
     pub keep_going: bool,
-    /// Also keep the directories of runs that did not fail
+    /// Also keep the directories of valid runs
     #[arg(long)]
     pub keep_runs: bool,
     /// Fuzz profile: a file that restricts the generated plans (docs/fuzzing.md)
@@ -109,6 +113,14 @@ impl FuzzArgs {
         })
     }
 
+    /// Returns the bugs that were declared fixed.
+    pub fn fixes(&self, fuzzing: &Fuzzing) -> Result<Vec<Fix>, Failure> {
+        let fix = |bug: &String| {
+            Fix::new(bug, &fuzzing.space, fuzzing.seed, &super::nightly::read_test_flags)
+        };
+        Ok(self.fixed.iter().map(fix).collect::<Result<_, _>>()?)
+    }
+
     /// Returns true for the sweep, and false if plans are drawn at random instead.
     pub fn is_sweep(&self, fuzzing: &Fuzzing) -> Result<bool, Failure> {
         if fuzzing.space.target.capabilities().controls_tikv() && !self.is_narrowed() {
@@ -153,12 +165,16 @@ impl FuzzArgs {
         }
         if !self.nemesis.is_empty() {
             Deck::parse(&self.nemesis).map_err(Failure::usage)?;
-            profile.faults.clone_from(&self.nemesis);
+            profile.faults.clear();
         }
         if !self.client.is_empty() {
             profile.libraries.clone_from(&self.client);
         }
         if let Some(time_max) = self.time_max {
+            let alone = FuzzProfile { time_ms: (time_max, time_max), ..FuzzProfile::default() };
+            alone
+                .check(&config.target)
+                .map_err(|why| Failure::usage(format!("--time-max: {why}")))?;
             profile.time_ms = (profile.time_ms.0.min(time_max), time_max);
         }
         if is_attached {
@@ -180,6 +196,13 @@ impl FuzzArgs {
             }
             None => Failure::usage(reason),
         })?;
+        // They come after the check of the file, so that it is not blamed for them.
+        if !self.nemesis.is_empty() {
+            profile.faults.clone_from(&self.nemesis);
+            profile
+                .check_faults(&config.target)
+                .map_err(|why| Failure::usage(format!("--nemesis: {why}")))?;
+        }
         let mut space = Space {
             read: self.read(&config),
             api_version: self.api_version,

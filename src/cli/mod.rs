@@ -48,6 +48,7 @@ mod simulate;
 mod suggested;
 mod target;
 mod target_check;
+mod target_words;
 mod test;
 mod topology;
 mod transactions;
@@ -213,7 +214,7 @@ pub enum Command {
     /// Show which faults, operations and outcomes were and were not tested
     Coverage(CoverageArgs),
     /// Run the self-test, earlier failures and a broad set of tests, within a time limit
-    Nightly(NightlyArgs),
+    Nightly(Box<NightlyArgs>),
     /// Check a running cluster continuously, with few operations and no faults
     #[command(alias = "watch")]
     Monitor(Box<MonitorArgs>),

@@ -165,3 +165,26 @@ fn a_plan_is_left_out_unless_the_settings_name_its_program_hosts_and_commands() 
         format!("test --nemesis none --target {attach} {}", killing.replace("'kill ", "'rm "));
     assert!(names(&night(&has_all, &other), "kill {store}"));
 }
+
+#[test]
+fn the_value_at_fault_is_blamed_in_one_line() {
+    for (key, flag, value) in [
+        ("nemeses", "nemesis", "kill@leader, pause@follower"),
+        ("nemeses", "nemesis", "kill@store-9"),
+        ("nemeses", "nemesis", "none --prefix \"a"),
+        ("workloads", "workload", "register --keys 0"),
+        ("targets", "target", "attach"),
+        ("profiles", "profile", "slow"),
+        ("clients", "client", "direct --no-such-flag"),
+    ] {
+        let mut file: toml::Table = "nemeses = ['none']".parse().expect("TOML");
+        file.insert(key.into(), vec![value].into());
+        let error = combine(&settings(&file.to_string()), 1, &read_test_flags)
+            .expect_err(value)
+            .to_string();
+        assert!(
+            error.starts_with(&format!("the {flag} {value:?} ")) && !error.contains('\n'),
+            "{error}"
+        );
+    }
+}

@@ -1,6 +1,6 @@
 //! The flags of `nightly`.
 
-use super::{Command, parse_from, parse_ms, watching};
+use super::{Command, parse_from, parse_ms, target_words::TargetWords, watching};
 use crate::failure::{Exit, Failure, ending};
 use campaigns::{
     ExitCodes,
@@ -18,8 +18,7 @@ pub struct NightlyArgs {
     /// The subcommand, if it is not a night that is wanted.
     #[command(subcommand)]
     pub command: Option<NightlyCommand>,
-    /// File of runs and settings (docs/nightly.md) [default: the sweep on the embedded
-    /// cluster]
+    /// File of runs and settings (docs/nightly.md) [default: the sweep on the target]
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
     /// Total time limit, including the self-test except with --shard (seconds, or with a unit: 10m,
@@ -45,6 +44,16 @@ pub struct NightlyArgs {
     /// Also print failures as GitHub Actions annotations
     #[arg(long)]
     pub github_annotations: bool,
+    /// Known bugs that this build fixes, separated by commas: run their plans first, and fail if one
+    /// appears (docs/track-record.md)
+    #[arg(long, value_name = "BUGS", value_delimiter = ',')]
+    pub fixed: Vec<String>,
+    /// List the runs that would fit in the time limit, and run nothing
+    #[arg(long)]
+    pub dry_run: bool,
+    /// The cluster under test, in place of the targets of --config
+    #[command(flatten)]
+    pub target: TargetWords,
 }
 
 /// The subcommands of `nightly`.
@@ -87,7 +96,18 @@ impl NightlyArgs {
     /// Returns the night with checked settings.
     fn night(&self) -> Result<NightlyOptions, Failure> {
         let (out, runs_dir) = (self.out.clone(), self.runs_dir.clone());
-        let mut options = NightlyOptions::new(self.settings()?, out, runs_dir, EXIT_CODES);
+        let target =
+            self.target.text.clone().filter(|_| self.target.is_typed || self.config.is_none());
+        let (mut settings, fixed) = NightSettings::chosen_on(self.config.as_deref(), target)?;
+        if let Some(ms) = self.budget {
+            settings.budget = Span { ms };
+        }
+        settings.check()?;
+        let mut options = NightlyOptions::new(settings, out, runs_dir, EXIT_CODES);
+        options.fixed = [fixed, self.fixed.clone()].concat();
+        options.fixed.sort();
+        options.fixed.dedup();
+        options.dry_run = self.dry_run;
         options.has_chosen = self.config.is_some() || self.budget.is_some();
         options.seed = self.seed;
         options.fresh = self.fresh;
@@ -95,22 +115,16 @@ impl NightlyArgs {
         options.github_annotations = self.github_annotations;
         Ok(options)
     }
-
-    /// Returns the checked settings of the night.
-    fn settings(&self) -> Result<NightSettings, Failure> {
-        let mut settings = NightSettings::chosen(self.config.as_deref())?;
-        if let Some(ms) = self.budget {
-            settings.budget = Span { ms };
-        }
-        settings.check()?;
-        Ok(settings)
-    }
 }
 
 /// Parses the words of a command line that begins with `test`, as a user would type them.
 pub fn read_test_flags(words: &[String]) -> Result<Plan, String> {
     let program = std::iter::once("jepsen-tikv".to_owned());
-    let parsed = parse_from(program.chain(words.iter().cloned())).map_err(|it| it.sentence)?;
+    let parsed = parse_from(program.chain(words.iter().cloned())).map_err(|it| {
+        // The usage of `test` follows the first paragraph.
+        let error = it.sentence.split("\n\n").next().unwrap_or_default();
+        error.lines().map(str::trim).collect::<Vec<_>>().join(" ")
+    })?;
     let Command::Test(mut args) = parsed.command else {
         return Err("the matrix produced a command other than test".into());
     };

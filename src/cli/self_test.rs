@@ -24,6 +24,9 @@ pub struct SelfTestArgs {
     /// Test only the defects that are detected fastest
     #[arg(long)]
     pub quick: bool,
+    /// Test only one defect and a correct cluster, in a few seconds
+    #[arg(long, conflicts_with_all = ["quick", "only", "target"])]
+    pub short: bool,
     /// Seed of each defect's first attempt; later ones increment it [default: random, and printed]
     #[arg(long)]
     pub seed: Option<u64>,

@@ -16,6 +16,7 @@ mod executor;
 pub mod fuzz;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
+mod gaps;
 mod journal;
 mod known;
 mod markdown_text;

@@ -13,6 +13,7 @@ use crate::{
     attempts::{Attempt, Attempts},
     bug_report,
     coverage::RunsCounted,
+    gaps::Gaps,
     next::Next,
     seed_shards::SeedRecord,
 };
@@ -167,6 +168,7 @@ pub fn note_other_failure(original: &Failure, replay: &RunDirectory) {
 pub struct Rate {
     valid: u32,
     unknown: u32,
+    pub(crate) gaps: Gaps,
     /// The findings of each run that failed, and the names of all their failures.
     failed: Vec<Vec<Finding>>,
     names: BTreeSet<String>,
@@ -199,6 +201,9 @@ impl Rate {
     /// Counts one more attempt.
     pub(crate) fn add(&mut self, attempt: &Attempt, compare: bool) -> Result<(), CampaignError> {
         self.add_findings(attempt.validity(), attempt.findings());
+        if attempt.validity() == Validity::Unknown {
+            self.gaps.add(attempt.gap(), attempt.run.path().to_owned());
+        }
         if attempt.validity() == Validity::Invalid {
             self.first_failed.get_or_insert_with(|| attempt.run.path().to_owned());
         }
@@ -224,7 +229,13 @@ impl Rate {
     fn print_next(&self) {
         if let Some(run) = &self.first_failed {
             Next::default().check(run).print();
+        } else {
+            self.gaps.print(&self.objections(), Path::new(""));
         }
+    }
+
+    fn objections(&self) -> Vec<String> {
+        self.gaps.objections(self.valid.into(), self.unknown.into(), true)
     }
 
     /// The number of attempts that were counted.
@@ -244,12 +255,13 @@ impl Rate {
         )
     }
 
-    /// Returns the worst failure of any attempt; otherwise valid if any was valid.
+    /// Returns the worst failure of any attempt; otherwise valid, unless most were unknown or one
+    /// may hide a failure.
     pub fn verdict(&self) -> RunVerdict {
-        match (self.failed.is_empty(), self.valid) {
+        match (self.failed.is_empty(), self.objections().is_empty()) {
             (false, _) => findings::verdict(&self.failed.concat()),
-            (true, 0) => RunVerdict::Unknown,
-            (true, _) => RunVerdict::Valid,
+            (true, false) => RunVerdict::Unknown,
+            (true, true) => RunVerdict::Valid,
         }
     }
 
@@ -259,7 +271,7 @@ impl Rate {
         let all = self.all();
         let mut said = format!("failed in {} of {}", self.failed.len(), runs(all));
         if self.unknown > 0 {
-            let _ = write!(said, " ({} unknown)", self.unknown);
+            let _ = write!(said, ", {} unknown{}", self.unknown, self.gaps.breakdown());
         }
         said += &self.alike();
         if let Some(original) = original
@@ -315,7 +327,19 @@ mod tests {
         assert!(said.ends_with("2 of 3 like the original run"), "{said}");
         assert_eq!(rate.verdict(), RunVerdict::Invalid);
         assert_eq!(Rate { unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Unknown);
-        assert_eq!(Rate { valid: 1, unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Valid);
+        assert_eq!(Rate { valid: 1, unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Unknown);
+        let mut healthy = Rate { valid: 9, ..Rate::default() };
+        for (kind, verdict) in
+            [(Kind::Vacuous, RunVerdict::Valid), (Kind::Exit, RunVerdict::Unknown)]
+        {
+            let mut judged = Assessment::of_nothing("");
+            judged.details.findings = found(kind, "").into();
+            let run = RunDirectory::at("run".into());
+            healthy
+                .add(&Attempt { run, judged: Ok(judged), troubles: Vec::new() }, false)
+                .expect("counted");
+            assert_eq!(healthy.verdict(), verdict);
+        }
         let mut hanging = Rate::default();
         hanging.add_findings(Validity::Invalid, &found(Kind::EndlessCalls, "endless calls"));
         assert_eq!(hanging.verdict(), RunVerdict::Stuck);

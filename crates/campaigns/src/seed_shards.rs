@@ -9,16 +9,17 @@
 //! | `shard`, `over` | the part, and true if it ran to its end |
 //! | `valid`, `unknown` | the numbers of such runs |
 //! | `failed` | `seed`, `what`, `wrong` (false = it only did not recover), `run` (its directory: relative to the runs directory, and in a merge below the shard's folder as it was named) |
+//! | `gaps` | `unknown-runs`, each with `gap`, `reason` and `run`; and `not-tested`, what the user named and no run tested |
 //! | `coverage` | as in [`crate::coverage`], of these runs alone |
 
 use crate::{
-    CampaignError, attempts::Attempt, coverage::CoverageMap, merged_shards, plural::counted,
+    CampaignError, attempts::Attempt, coverage::CoverageMap, gaps::Gaps, merged_shards,
+    plural::counted,
 };
 use histories::Shard;
-use judge::{Assessment, RunVerdict};
+use judge::RunVerdict;
 use plan::Plan;
 use run_directory::{
-    RunDirectory,
     plain_file::{self, VERDICT_BYTES_MAX},
     write_whole,
 };
@@ -46,6 +47,8 @@ pub struct SeedRecord {
     pub(crate) known: u64,
     /// The runs that failed.
     pub failed: Vec<FailedSeed>,
+    #[serde(default)]
+    pub(crate) gaps: Gaps,
     coverage: CoverageMap,
     #[serde(skip)]
     runs_dir: PathBuf,
@@ -76,6 +79,7 @@ impl SeedRecord {
             unknown: 0,
             known: 0,
             failed: Vec::new(),
+            gaps: Gaps::default(),
             coverage: CoverageMap::default(),
             runs_dir: runs_dir.to_owned(),
         };
@@ -85,35 +89,27 @@ impl SeedRecord {
 
     /// Counts a run. A failure is on disk at once.
     pub(crate) fn add(&mut self, seed: u64, plan: &Plan, attempt: &Attempt) {
-        self.add_run(seed, plan, &attempt.run, attempt.judged.as_ref().ok());
-    }
-
-    pub(crate) fn add_run(
-        &mut self,
-        seed: u64,
-        plan: &Plan,
-        run: &RunDirectory,
-        judged: Option<&Assessment>,
-    ) {
-        let Some(judged) = judged else { return self.unknown += 1 };
+        let Ok(judged) = &attempt.judged else { return self.add_unknown(plan, attempt) };
         self.coverage.count(plan, judged.coverage());
         match judged.verdict() {
             RunVerdict::Valid => self.valid += 1,
-            RunVerdict::Unknown => self.unknown += 1,
-            verdict => {
-                self.failed.push(FailedSeed {
-                    seed,
-                    what: judged.failures_in_short(),
-                    is_invalid: verdict == RunVerdict::Invalid,
-                    run: Path::new(&run_directory::file_name::of(&plan.config.name))
-                        .join(run.path().file_name().unwrap_or_default()),
-                });
-                self.save();
-            }
+            RunVerdict::Unknown => self.add_unknown(plan, attempt),
+            _ => self.add_failed(seed, plan, attempt, judged.failures_in_short()),
         }
     }
 
-    /// Counts a run whose failures are all known bugs. It neither fails nor passes a search.
+    pub(crate) fn add_failed(&mut self, seed: u64, plan: &Plan, attempt: &Attempt, what: String) {
+        let is_invalid = findings::verdict(attempt.findings()) != RunVerdict::Stuck;
+        self.failed.push(FailedSeed { seed, what, is_invalid, run: relative(plan, attempt) });
+        self.save();
+    }
+
+    pub(crate) fn add_unknown(&mut self, plan: &Plan, attempt: &Attempt) {
+        self.unknown += 1;
+        self.gaps.add(attempt.gap(), relative(plan, attempt));
+    }
+
+    /// Counts a run whose checks all finished, and whose failures are all known bugs.
     pub(crate) fn add_known(&mut self) {
         (self.unknown, self.known) = (self.unknown + 1, self.known + 1);
     }
@@ -135,8 +131,9 @@ impl SeedRecord {
         let unknown = self.unknown.saturating_sub(*known);
         let known = if *known == 0 { String::new() } else { format!("{known} with known bugs, ") };
         format!(
-            "{}: {valid} valid, {known}{unknown} unknown, {} failed",
+            "{}: {valid} valid, {known}{unknown} unknown{}, {} failed",
             counted(self.runs(), "run"),
+            self.gaps.breakdown(),
             failed.len()
         )
     }
@@ -146,9 +143,25 @@ impl SeedRecord {
         match self.failed.iter().map(|it| it.is_invalid).max() {
             Some(true) => RunVerdict::Invalid,
             Some(false) => RunVerdict::Stuck,
-            None if self.over && self.valid > 0 => RunVerdict::Valid,
+            None if self.over && self.objections().is_empty() => RunVerdict::Valid,
             None => RunVerdict::Unknown,
         }
+    }
+
+    /// Prints why a search without a failure does not pass.
+    pub(crate) fn print_objections(&self) {
+        if self.over && self.failed.is_empty() {
+            self.gaps.print(&self.objections(), &self.runs_dir);
+        }
+    }
+
+    fn objections(&self) -> Vec<String> {
+        let decided = self.valid.saturating_add(self.known);
+        self.gaps.objections(
+            decided,
+            self.unknown.saturating_sub(self.known),
+            self.shard.is_whole(),
+        )
     }
 
     fn save(&self) {
@@ -184,6 +197,12 @@ impl SeedRecord {
     }
 }
 
+/// Returns the directory of a run, relative to the runs directory.
+fn relative(plan: &Plan, attempt: &Attempt) -> PathBuf {
+    Path::new(&run_directory::file_name::of(&plan.config.name))
+        .join(attempt.run.path().file_name().unwrap_or_default())
+}
+
 /// Merges shards: prints their summary, writes `seeds.json` in `out`, and adds their coverage to
 /// that folder's. A shard that is missing or did not end makes the whole unknown at best.
 pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, CampaignError> {
@@ -192,7 +211,8 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
     let Some(first) = shards.first() else {
         return Err(CampaignError::NoShards);
     };
-    let mut whole = SeedRecord::begin(&Value::Null, Shard::default(), out);
+    let mut whole = SeedRecord::begin(&Value::Null, Shard::default(), Path::new(""));
+    whole.gaps = Gaps::merged(shards.iter().map(|it| (&it.gaps, &*it.runs_dir)));
     (whole.campaign, whole.over) = (first.campaign.clone(), true);
     for shard in first.shard.all() {
         let Some(record) = shards.iter().find(|record| record.shard == shard) else {
@@ -216,6 +236,7 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
     }
     let rest = if whole.over { "" } else { "; the other seeds are unknown" };
     terminal::result(format_args!("{}{rest}", whole.describe()));
+    whole.print_objections();
     if terminal::complain(whole.write(out, "seeds.json")).is_some() {
         terminal::result(format_args!("summary: {}", out.join("seeds.json").display()));
         let mut new = CoverageMap::default();

@@ -14,7 +14,7 @@ pub use options::RunOptions;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::PlanAttempt;
 
-use crate::CampaignError;
+use crate::{CampaignError, gaps::Gap};
 use checker::Validity;
 use children::{ChildEnd, Children};
 use findings::{Failure, Finding};
@@ -199,11 +199,19 @@ impl Attempt {
             Ok(judgement) => match judgement.validity() {
                 Validity::Valid => "valid".into(),
                 Validity::Invalid => format!("failed: {}", self.failures_in_short()),
-                Validity::Unknown => {
-                    let reason = judgement.reasons().first().map_or("", String::as_str);
-                    format!("unknown: {reason}")
-                }
+                Validity::Unknown => match self.gap() {
+                    (Gap::Unexplained, reason) => format!("unknown: {reason}"),
+                    (gap, reason) => format!("unknown: {}: {reason}", gap.name()),
+                },
             },
+        }
+    }
+
+    /// Returns why an unknown run is unknown.
+    pub fn gap(&self) -> (Gap, String) {
+        match &self.judged {
+            Ok(judged) => Gap::of(judged.findings()),
+            Err(reason) => (Gap::Unexplained, format!("failed to run: {reason}")),
         }
     }
 

@@ -74,6 +74,8 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
         shard,
         github_annotations,
         exit_codes,
+        fixed: Vec::new(),
+        dry_run: false,
     };
     nightly::run(&options, &planning(args.read_flags))
 }

@@ -5,6 +5,7 @@ use crate::{
     attempts::{Attempt, Attempts, held::HeldCluster},
     bisect::{self, Version},
     fuzz::{Fuzzing, Tolerated, sweep_tolerating},
+    gaps::Gap,
     replay::Rate,
     seed_shards::SeedRecord,
     self_test::evidence::Accepted,
@@ -113,6 +114,9 @@ impl Rate {
     pub fn count(&mut self, attempt: &PlanAttempt, compare: bool) -> Result<(), CampaignError> {
         let details = attempt.judged.as_ref().map(details).unwrap_or_default();
         self.add_findings(attempt.validity(), &details.findings);
+        if attempt.validity() == Validity::Unknown {
+            self.gaps.add(Gap::of(&details.findings), attempt.run.path().to_owned());
+        }
         if compare { self.add_history(&attempt.run) } else { Ok(()) }
     }
 
@@ -127,8 +131,8 @@ impl SeedRecord {
     /// Counts a run. A failure is on disk at once.
     #[deprecated(note = "use `replay::seeds`")]
     pub fn count(&mut self, seed: u64, plan: &Plan, attempt: &PlanAttempt) {
-        let judged = attempt.judged.clone().ok().map(Assessment::from);
-        self.add_run(seed, plan, &attempt.run, judged.as_ref());
+        let judged = attempt.judged.clone().map(Assessment::from);
+        self.add(seed, plan, &Attempt { judged, ..attempt.unjudged() });
     }
 }
 
@@ -200,6 +204,7 @@ pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, Ca
         options.jobs,
         &options.probes,
         Tolerated::Named(KnownByCaller(options.known)),
+        &[],
     )
 }
 

@@ -2,11 +2,12 @@
 //!
 //! In: a seed, limits of runs and time, and a space to draw from. Out: a line for each run; the
 //! seeds that failed, in a regressions file, which the next fuzzing tries first; the first failing
-//! run in full. An unknown run is not a failure: it is counted and reported. Plans are the same in
+//! run in full. Unknown runs are kept, and can prevent a pass. Plans are the same in
 //! virtual time and on real processes.
 
 mod comparison;
 mod edge;
+mod fixes;
 #[cfg(test)]
 pub(crate) mod fixtures;
 mod generate;
@@ -25,9 +26,10 @@ mod upcoming;
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{SweepOptions, sweep};
 pub use comparison::compare;
+pub use fixes::Fix;
 pub use space::{FuzzProfile, Space};
 pub(crate) use sweep::planned;
-pub use sweep::{probe_names, run_sweep};
+pub use sweep::{probe_names, run_sweep, sweep_with_fixes};
 pub(crate) use {search::Tolerated, sweep::sweep_tolerating};
 
 use crate::CampaignError;
@@ -63,9 +65,14 @@ pub struct Fuzzing {
 
 /// Runs random or guided plans.
 pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
+    command_with_fixes(fuzzing, &[])
+}
+
+/// Tests these fixes, and then runs random or guided plans.
+pub fn command_with_fixes(fuzzing: &Fuzzing, fixes: &[Fix]) -> Result<RunVerdict, CampaignError> {
     let is_real = fuzzing.space.target.capabilities().controls_tikv();
     let tolerated = if is_real { Tolerated::KnownBugs } else { Tolerated::Nothing };
-    search::run(fuzzing, 1, tolerated, |earlier| {
+    search::run(fuzzing, 1, tolerated, fixes, &[], |earlier| {
         let seeds = fuzzing.seeds(earlier.iter().map(|(seed, _)| *seed).collect());
         Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided)
     })

@@ -72,7 +72,7 @@ pub fn line(
         result = format!("{result}; unknown: {}", gap.reason());
     }
     match label {
-        Label::Probe(name) => format!(
+        Label::Probe(name) | Label::Fix(name) => format!(
             "{:>4} s  {name:<18} {operations:>6} operations, {faults}: {result}",
             after.as_secs()
         ),
@@ -139,7 +139,6 @@ pub fn totals(seeds: &SeedRecord, worked: Duration, elapsed: Duration) {
     let failed: Vec<String> = seeds.failed.iter().map(|it| it.seed.to_string()).collect();
     if !failed.is_empty() {
         terminal::result(format_args!("seeds that failed: {}", failed.join(", ")));
-    } else if seeds.valid == 0 && seeds.known > 0 {
-        terminal::note(format_args!("the result is unknown: no run was valid, so search longer"));
     }
+    seeds.print_objections();
 }

@@ -2,22 +2,25 @@
 //!
 //! It counts the runs, names known bugs, appends to the regressions file and chooses the runs to keep.
 
-use super::{Fuzzing, Space, printing, regressions::Regressions, sweep::Summary};
+use super::{Fix, Fuzzing, Space, printing, regressions::Regressions, sweep::Summary};
 use crate::{
     CampaignError,
     attempts::{Attempt, Attempts, RunResult, time_max},
     bug_report,
     coverage::RunsCounted,
     executor::{Campaign, Executor, Task, Work},
+    gaps::request_name,
     seed_shards::SeedRecord,
 };
 use checker::Validity;
-use findings::{Standing, known_names, standing};
+use findings::{Standing, Topic, known_names, standing};
 use judge::{Assessment, RunVerdict};
+use nemesis::FaultSpec;
 use plan::Plan;
 use run::{consent, interrupt};
 use run_directory::shown;
 use std::{
+    collections::BTreeSet,
     path::Path,
     time::{Duration, Instant},
 };
@@ -44,6 +47,8 @@ pub(super) enum Label {
     Guided { run: u64 },
     /// A step of the sweep.
     Probe(&'static str),
+    /// The plan of a bug that was declared fixed.
+    Fix(&'static str),
 }
 
 /// What a source has next.
@@ -98,6 +103,9 @@ struct Search<'a, S> {
     tolerated: Tolerated,
     attempts: &'a Attempts,
     source: S,
+    /// The bugs that were declared fixed, and those whose plans have not begun.
+    fixed: Vec<String>,
+    fixes: std::slice::Iter<'a, Fix>,
     started: Instant,
     seeds: SeedRecord,
     regressions: Regressions,
@@ -113,6 +121,8 @@ pub(super) fn run<S: Source>(
     fuzzing: &Fuzzing,
     jobs: u32,
     tolerated: Tolerated,
+    fixes: &[Fix],
+    probes: &[String],
     source: impl FnOnce(Vec<(u64, Space)>) -> S,
 ) -> Result<RunVerdict, CampaignError> {
     let Fuzzing { seed, runs_max, guided, space, shard, runs_dir, .. } = fuzzing;
@@ -120,14 +130,21 @@ pub(super) fn run<S: Source>(
     printing::beginning(fuzzing, &regressions);
     crate::compat::note_unused_corpus(runs_dir);
     heal::before_a_run()?;
-    let shared =
+    fixes.iter().filter_map(Fix::warning).for_each(terminal::note);
+    let bugs: Vec<String> = fixes.iter().map(|it| it.bug.to_owned()).collect();
+    let mut shared =
         serde_json::json!({ "seed": seed, "runs": runs_max, "guided": guided, "space": space });
+    if !bugs.is_empty() {
+        shared["fixed"] = bugs.clone().into();
+    }
     let attempts = &Attempts::new()?;
     let mut search = Search {
         fuzzing,
         jobs,
         tolerated,
         attempts,
+        fixed: bugs,
+        fixes: fixes.iter(),
         started: Instant::now(),
         source: source(regressions.failed_in(space)),
         seeds: SeedRecord::begin(&shared, *shard, runs_dir),
@@ -137,18 +154,34 @@ pub(super) fn run<S: Source>(
         worked: Duration::ZERO,
         not_carried_out_in_a_row: 0,
     };
+    search.seeds.gaps.not_tested = named(space, fixes, probes);
     // A run on real TiKV is too dear to continue after a violation.
     let (jobs, fail_fast) = (jobs as usize, search.is_real());
     Executor { attempts, jobs, fail_fast }.run(&mut search)?;
     search.conclude()
 }
 
+/// Returns what the user named, and some run must therefore test.
+fn named(Space { profile, .. }: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet<String> {
+    let faults = profile.faults.iter().filter_map(|it| FaultSpec::named(it));
+    faults
+        .map(|it| request_name(Topic::Fault, it.name))
+        .chain(profile.operations.iter().map(|it| request_name(Topic::Operation, it.name())))
+        .chain(fixes.iter().map(|it| Fix::name(it.bug)))
+        .chain(probes.iter().map(|it| probe_name(it)))
+        .collect()
+}
+
+fn probe_name(probe: &str) -> String {
+    format!("the probe {probe}")
+}
+
 impl<S: Source> Campaign for Search<'_, S> {
     type Label = (Box<Candidate>, Instant);
 
     fn next(&mut self, job: usize) -> Result<Option<Task<Self::Label>>, CampaignError> {
-        while let Some(time_left) = self.time_left() {
-            match self.source.next(job, time_left)? {
+        loop {
+            match self.next_plan(job)? {
                 Next::End => break,
                 Next::Skip(probe, reason) => self.summary.skip(probe, &reason),
                 Next::Run(candidate) => {
@@ -169,28 +202,33 @@ impl<S: Source> Campaign for Search<'_, S> {
     fn record(
         &mut self,
         (candidate, began): Self::Label,
-        RunResult { attempt, .. }: RunResult,
+        RunResult { mut attempt, .. }: RunResult,
     ) -> Result<(), CampaignError> {
         let (Candidate { label, seed, plan }, fuzzing) = (&*candidate, self.fuzzing);
-        let is_invalid = attempt.validity() == Validity::Invalid;
+        attempt.judged = attempt.judged.map(|it| it.with_fixed(&self.fixed));
+        let is_unfixed = self.unfixed(&attempt).is_some();
+        let is_invalid = attempt.validity() == Validity::Invalid || is_unfixed;
         if self.attempts.are_interrupted() && !is_invalid {
             // The judgement covers only a part of the plan.
             self.discard(attempt);
             return Ok(());
         }
-        let judgement = attempt.judged.as_ref().ok();
+        let judgement = attempt.judged.as_ref().ok().filter(|_| !matches!(label, Label::Fix(_)));
         let remark = judgement.and_then(|it| self.source.learn(&candidate, it));
-        let known = self.tolerated.names(plan, &attempt);
+        let known = self.tolerated.names(plan, &attempt).filter(|_| !is_unfixed);
         self.count(&candidate, &attempt, known.is_some(), began.elapsed())?;
         let after = self.started.elapsed();
-        if !is_invalid || known.is_some() || matches!(label, Label::Probe(_)) {
+        if !is_invalid || known.is_some() || matches!(label, Label::Probe(_) | Label::Fix(_)) {
             printing::note(&printing::line(&candidate, &attempt, known.as_deref(), after));
         }
         self.summary.bugs.add(plan, &attempt, after);
         // A leak leaves a run valid, but the summary has the command that replays it.
         let has_leak = attempt.findings().iter().any(|it| it.severity == findings::Severity::Leak);
         if !is_invalid && !has_leak {
-            self.discard(attempt);
+            // An unknown run keeps its directory.
+            if attempt.validity() == Validity::Valid || fuzzing.keep_runs {
+                self.discard(attempt);
+            }
             return Ok(());
         }
         attempt.keep(&fuzzing.runs_dir);
@@ -200,8 +238,11 @@ impl<S: Source> Campaign for Search<'_, S> {
             if matches!(label, Label::Random { .. }) && earlier.iter().all(|it| it.0 != *seed) {
                 self.regressions.add(*seed, &fuzzing.space)?;
             }
-            printing::failure(&candidate, &attempt, after)?;
-            remark.into_iter().for_each(terminal::result);
+            // The summary of a run with only a leak would call it valid.
+            if attempt.validity() == Validity::Invalid {
+                printing::failure(&candidate, &attempt, after)?;
+            }
+            remark.into_iter().chain(self.unfixed(&attempt)).for_each(terminal::result);
         }
         Ok(())
     }
@@ -210,6 +251,24 @@ impl<S: Source> Campaign for Search<'_, S> {
 impl<S: Source> Search<'_, S> {
     fn is_real(&self) -> bool {
         self.fuzzing.space.target.capabilities().controls_tikv()
+    }
+
+    /// Every fix is tested, whatever the limits are.
+    fn next_plan(&mut self, job: usize) -> Result<Next, CampaignError> {
+        if let Some((bug, plan)) = self.fixes.find_map(|it| Some((it.bug, it.plan.clone().ok()?))) {
+            return Ok(Next::Run(Box::new(Candidate {
+                label: Label::Fix(bug),
+                seed: plan.config.seed,
+                plan,
+            })));
+        }
+        self.time_left().map_or(Ok(Next::End), |left| self.source.next(job, left))
+    }
+
+    /// Returns a sentence if a run shows a bug that was declared fixed.
+    fn unfixed(&self, attempt: &Attempt) -> Option<String> {
+        let finding = attempt.findings().iter().find(|it| Fix::is_refuted_by(&self.fixed, it))?;
+        Some(format!("{} was declared fixed, but appeared", finding.cause.as_ref()?))
     }
 
     /// Returns the time that the next plan may take, or `None` if the search is over.
@@ -233,17 +292,29 @@ impl<S: Source> Search<'_, S> {
         took: Duration,
     ) -> Result<(), CampaignError> {
         let name = if let Label::Probe(name) = label { name } else { "random" };
-        self.summary.count(name, plan, attempt, took);
-        self.worked += Duration::from_millis(plan.config.time_ms);
-        if !is_known {
-            self.seeds.add(*seed, plan, attempt);
-        } else if standing(attempt.findings()) == Standing::Undecided {
-            self.seeds.unknown += 1;
+        let is_fix = matches!(label, Label::Fix(_));
+        if !is_fix {
+            self.summary.count(name, plan, attempt, took);
+            self.worked += Duration::from_millis(plan.config.time_ms);
+        }
+        let is_unknown =
+            attempt.judged.is_err() || standing(attempt.findings()) == Standing::Undecided;
+        match self.unfixed(attempt) {
+            Some(what) => self.seeds.add_failed(*seed, plan, attempt, what),
+            None if !is_known => self.seeds.add(*seed, plan, attempt),
+            None if is_unknown => self.seeds.add_unknown(plan, attempt),
+            None => self.seeds.add_known(),
+        }
+        if is_unknown {
+            self.summary.unexplained += u64::from(!attempt.gap().0.is_tolerated());
         } else {
-            self.seeds.add_known();
+            let tested =
+                if let Label::Fix(bug) = label { Fix::name(bug) } else { probe_name(name) };
+            self.seeds.gaps.not_tested.remove(&tested);
         }
         let reason = match &attempt.judged {
             Ok(judgement) => {
+                self.seeds.gaps.note_tested(&judgement.details.requests);
                 self.coverage.count(plan, judgement.coverage());
                 self.not_carried_out_in_a_row = 0;
                 return Ok(());

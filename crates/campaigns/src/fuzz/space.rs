@@ -33,6 +33,23 @@ fn range<'de, D: serde::Deserializer<'de>>(field: D) -> Result<Range, D::Error> 
     })
 }
 
+/// Reads a range of milliseconds, whose ends may also be durations such as `"5s"`.
+fn times<'de, D: serde::Deserializer<'de>>(field: D) -> Result<Range, D::Error> {
+    use serde::de::Error;
+    let mut value = serde_json::Value::deserialize(field)?;
+    let ends = match &mut value {
+        serde_json::Value::Array(ends) => &mut ends[..],
+        one => std::slice::from_mut(one),
+    };
+    for end in ends {
+        // A bare number in quotes would mean seconds.
+        if let Some(text) = end.as_str().filter(|it| it.parse::<f64>().is_err()) {
+            *end = plan::times::parse_ms(text).map_err(Error::custom)?.into();
+        }
+    }
+    range(value).map_err(Error::custom)
+}
+
 /// The common part of a fuzzing's plans, and the profile for the rest.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
@@ -104,13 +121,13 @@ pub struct FuzzProfile {
     #[serde(deserialize_with = "range")]
     pub rate: Range,
     /// The duration of a run, milliseconds.
-    #[serde(deserialize_with = "range")]
+    #[serde(deserialize_with = "times")]
     pub time_ms: Range,
     /// The approximate time from a fault's end to the next one's beginning, milliseconds.
-    #[serde(deserialize_with = "range")]
+    #[serde(deserialize_with = "times")]
     pub interval_ms: Range,
     /// The length of a pause, milliseconds: the least and the most of a plan are drawn from it.
-    #[serde(deserialize_with = "range")]
+    #[serde(deserialize_with = "times")]
     pub pause_ms: Range,
     /// The faults that may occur.
     pub faults: Vec<String>,
@@ -217,13 +234,7 @@ impl FuzzProfile {
         if self.odd_replicas().is_empty() {
             return Err("replicas: there is no odd number in the range".into());
         }
-        let mut largest = plan::config::Config { target: target.clone(), ..Default::default() };
-        (largest.cluster.stores, largest.cluster.pds) = (self.stores.1 as u32, 3);
-        for name in self.faults.iter().filter(|name| *name != "none") {
-            let aim =
-                |()| nemesis::FaultSpec::named(name).map_or(Ok(()), |it| largest.check_aim(&it, 0));
-            can_suffer(target, name).and_then(aim).map_err(|reason| format!("faults: {reason}"))?;
-        }
+        self.check_faults(target).map_err(|reason| format!("faults: {reason}"))?;
         let any = |wanted: &[OperationName]| {
             self.operations.is_empty() || self.operations.iter().any(|it| wanted.contains(it))
         };
@@ -232,6 +243,18 @@ impl FuzzProfile {
         }
         if !any(&OperationName::WRITES) {
             return Err("operations: nothing is written; add put, cas or batch-put".into());
+        }
+        Ok(())
+    }
+
+    /// Checks that the largest cluster of the profile can have each of its faults.
+    pub fn check_faults(&self, target: &TargetConfig) -> Result<(), String> {
+        let mut largest = plan::config::Config { target: target.clone(), ..Default::default() };
+        (largest.cluster.stores, largest.cluster.pds) = (self.stores.1 as u32, 3);
+        for name in self.faults.iter().filter(|name| *name != "none") {
+            let aim =
+                |()| nemesis::FaultSpec::named(name).map_or(Ok(()), |it| largest.check_aim(&it, 0));
+            can_suffer(target, name).and_then(aim).map_err(|error| error.to_string())?;
         }
         Ok(())
     }

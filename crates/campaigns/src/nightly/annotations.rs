@@ -19,7 +19,8 @@ pub fn lines(summary: &Summary) -> Vec<String> {
 
 fn line(row: &NightRow) -> String {
     let level = if row.outcome == RunOutcome::Unknown { "warning" } else { "error" };
-    let title = property(&format!("jepsen-tikv: {} is {}", row.label, row.outcome));
+    let verb = if row.outcome == RunOutcome::Crash { "ended with an" } else { "is" };
+    let title = property(&format!("jepsen-tikv: {} {verb} {}", row.label, row.outcome));
     let message = message(&format!("{}\n{}", row.reasons.join("\n"), row.command));
     format!("::{level} title={title}::{message}")
 }

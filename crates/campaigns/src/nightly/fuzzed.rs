@@ -14,7 +14,11 @@ pub fn summarize_and_resume(bytes: &[u8]) {
     let summary = Summary::of(&journal, &Matrix::default(), Vec::new(), &[], ExitCodes(|_| 0));
     summary.to_json().expect("JSON");
     junit::xml(&summary).expect("XML");
-    drop((markdown::text(&summary), table::lines(&summary), annotations::lines(&summary)));
+    drop((
+        markdown::text(&summary),
+        table::lines(&summary, file.path(), report::Form::of_stdout()),
+        annotations::lines(&summary),
+    ));
     journal.begun("next").expect("appended");
     let again = open();
     assert_eq!((again.rows, again.interrupted), (journal.rows, journal.interrupted));

@@ -7,10 +7,7 @@
 //! `{"ended":ROW}` ([`super::outcome::NightRow`]), at last `{"over":TIME}`. [`crate::journal`]
 //! reads and writes the lines.
 
-use super::{
-    outcome::{NightRow, StepReason},
-    settings::NightSettings,
-};
+use super::{outcome::NightRow, settings::NightSettings};
 use crate::{
     CampaignError,
     journal::{Contents, Format, Journal},
@@ -51,6 +48,9 @@ pub struct NightHeader {
     /// The part of the night that this machine has.
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
+    /// The known bugs that were declared fixed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub fixed: Vec<String>,
 }
 
 impl NightHeader {
@@ -59,7 +59,16 @@ impl NightHeader {
         let began = now();
         let (format, tool_version) = (FORMAT.name.into(), env!("CARGO_PKG_VERSION").into());
         let shard = Shard::default();
-        Self { format, version: FORMAT.version, tool_version, seed, began, settings, shard }
+        Self {
+            format,
+            version: FORMAT.version,
+            tool_version,
+            seed,
+            began,
+            settings,
+            shard,
+            fixed: Vec::new(),
+        }
     }
 }
 
@@ -143,26 +152,18 @@ impl NightJournal {
         self.take(line);
         Ok(())
     }
-
-    /// Returns the used part of the budget, milliseconds. A shard's self-test does not count:
-    /// dividing a budget among more shards would otherwise leave time for nothing else.
-    pub fn used_ms(&self) -> u64 {
-        let is_whole = self.header.shard.is_whole();
-        let counted = self.rows.iter().filter(|row| is_whole || row.kind != StepReason::SelfTest);
-        (counted.map(|row| row.seconds).sum::<f64>() * 1000.0) as u64
-    }
 }
 
-/// Returns the labels of the matrix's cells that ended, from the journal of an earlier night. They
-/// only affect the order of cells, so an unreadable journal silently counts as empty.
-pub fn cells_that_ended(path: &Path) -> Vec<String> {
+/// Returns the rows in the journal of an earlier night. They only spare work and affect its order,
+/// so an unreadable journal silently counts as empty.
+pub fn ended_rows(path: &Path) -> Vec<NightRow> {
     let bytes = plain_file::read(path, FORMAT.bytes_max).unwrap_or_default();
     let Ok(Some(Contents { records, .. })) = FORMAT.parse(&bytes) else { return Vec::new() };
-    let cell = |line| match line {
-        Line::Ended(row) if row.kind == StepReason::Matrix => Some(row.label),
+    let row = |line| match line {
+        Line::Ended(row) => Some(*row),
         _ => None,
     };
-    records.into_iter().filter_map(cell).collect()
+    records.into_iter().filter_map(row).collect()
 }
 
 #[expect(clippy::disallowed_methods, reason = "a date for people to read")]
@@ -180,6 +181,7 @@ mod tests {
         super::{outcome::RunOutcome, summary},
         *,
     };
+    use crate::nightly::outcome::StepReason;
 
     fn row(label: &str) -> NightRow {
         let row = summary::tests::row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));
@@ -203,26 +205,15 @@ mod tests {
         let mut journal = NightJournal::open(&path).expect("readable").expect("begun");
         assert_eq!((journal.header.clone(), journal.rows.clone()), (header, vec![row("a")]));
         assert_eq!(
-            (&journal.interrupted, journal.used_ms()),
-            (&BTreeSet::from(["b".to_owned()]), 1_500)
+            (&journal.interrupted, journal.rows[0].seconds),
+            (&BTreeSet::from(["b".to_owned()]), 1.5)
         );
         journal.ended(row("b")).expect("noted");
         journal.is_over().expect("noted");
         let again = NightJournal::open(&path).expect("readable").expect("begun");
         assert_eq!(again.rows.len(), 2);
         assert!(again.interrupted.is_empty() && again.over.is_some());
-        assert_eq!(cells_that_ended(&path), ["a", "b"]);
-    }
-
-    #[test]
-    fn the_budget_of_a_shard_starts_after_its_self_test() {
-        for (shard, used_ms) in [("1/1", 3_000), ("1/2", 1_500)] {
-            let mut header = NightHeader::now(7, NightSettings::default());
-            header.shard = shard.parse().expect("a shard");
-            let mut journal = NightJournal::empty(Path::new("unused"), header).expect("a journal");
-            journal.rows = vec![NightRow { kind: StepReason::SelfTest, ..row("test") }, row("a")];
-            assert_eq!(journal.used_ms(), used_ms, "{shard}");
-        }
+        assert_eq!(ended_rows(&path), ["a", "b"].map(row));
     }
 
     #[test]

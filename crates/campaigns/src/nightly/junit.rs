@@ -5,13 +5,17 @@
 //! runs that were not begun are left out, and counted in the matrix's output. No run that is not
 //! valid looks as if it had passed.
 //!
+//! Runs that were too short or starved are skipped. Each run also has a suite with a case for each
+//! of its requests.
+//!
 //! All text goes through [`escaped`], which leaves only characters that XML allows.
 
 use super::{
     outcome::{NightRow, RunOutcome, StepReason},
     summary::Summary,
 };
-use crate::CampaignError;
+use crate::{CampaignError, gaps::request_name};
+use findings::Status;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use std::time::Duration;
 use terminal::escaped;
@@ -34,6 +38,8 @@ pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
             report.add_test_suite(suite);
         }
     }
+    report
+        .add_test_suites(summary.rows.iter().filter(|row| !row.requests.is_empty()).map(requests));
     if summary.over.is_none() {
         let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
         status.set_type("interrupted").set_message(INTERRUPTED);
@@ -44,10 +50,31 @@ pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
     report.to_string().map_err(|error| CampaignError::Unexpected(error.to_string()))
 }
 
+/// A request that only a known bug failed is skipped, so that the file agrees with the exit code.
+fn requests(row: &NightRow) -> TestSuite {
+    let mut suite = TestSuite::new(format!("requests of {}", escaped(&row.label)));
+    for it in &row.requests {
+        let (mut status, word) = match it.result {
+            Status::Passed => (TestCaseStatus::success(), "passed"),
+            Status::NotTested => (TestCaseStatus::skipped(), "not tested"),
+            Status::Failed if row.outcome < RunOutcome::Invalid => {
+                (TestCaseStatus::skipped(), "failed by a known bug")
+            }
+            Status::Failed => (TestCaseStatus::non_success(NonSuccessKind::Failure), "failed"),
+        };
+        let result = format!("{word}: {}", escaped(&it.detail));
+        status.set_message(&*result);
+        let mut case = TestCase::new(escaped(request_name(it.topic, &it.name)), status);
+        case.set_classname(format!("jepsen-tikv.{}", escaped(&row.label))).set_system_out(result);
+        suite.add_test_case(case);
+    }
+    suite
+}
+
 fn case(row: &NightRow) -> TestCase {
     let status = match row.outcome {
         RunOutcome::Valid => TestCaseStatus::success(),
-        RunOutcome::Known => {
+        outcome if outcome == RunOutcome::Known || row.is_tolerated() => {
             let mut status = TestCaseStatus::skipped();
             status.set_message(escaped(row.reason()));
             status
@@ -107,9 +134,24 @@ mod tests {
     #[test]
     fn an_interrupted_night_is_an_error_even_without_runs() {
         let mut night = summary(Vec::new());
-        night.over = None;
+        (night.over, night.rows) = (None, Vec::new());
         let report = Report::deserialize_from_str(&xml(&night).expect("XML")).expect("JUnit");
         assert_eq!((report.tests, report.errors), (1, 1));
+    }
+
+    #[test]
+    fn each_request_is_a_case_and_fails_only_with_its_run() {
+        for (outcome, failures) in [(RunOutcome::Invalid, 2), (RunOutcome::Known, 0)] {
+            let mut run = row("a", StepReason::Matrix, outcome, Some(1));
+            let request =
+                |it| findings::Requested::new(findings::Topic::Fault, "f\u{1b}", it, "d\u{7}");
+            run.requests = [Status::Passed, Status::Failed, Status::NotTested].map(request).into();
+            let xml = xml(&summary(vec![run])).expect("XML");
+            assert_shows_everything(&xml);
+            let report = Report::deserialize_from_str(&xml).expect("JUnit");
+            assert_eq!((report.tests, report.failures), (4, failures));
+            assert!(xml.contains("<skipped message=\"not tested: d"), "{xml}");
+        }
     }
 
     #[test]

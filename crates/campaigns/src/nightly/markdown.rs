@@ -3,11 +3,13 @@
 //! In: a [`Summary`]. Out: Markdown. Decides nothing.
 
 use super::{
+    found::Group,
     known::TimesShown,
     outcome::{NightRow, RunOutcome, StepReason},
     summary::{Summary, Trend, distrust},
 };
 use crate::{
+    gaps::breakdown,
     markdown_text::{Place, literal},
     plural::counted,
 };
@@ -22,7 +24,13 @@ pub fn text(summary: &Summary) -> String {
         format!("# Nightly run of {}: {}\n\n", inline(&summary.began), headline(summary));
     let shard =
         if summary.shard.is_whole() { String::new() } else { format!(", shard {}", summary.shard) };
-    let _ = writeln!(text, "Seed {}{shard}. {}\n", summary.seed, tally(summary));
+    let _ = writeln!(
+        text,
+        "Seed {}{shard}. {} {}\n",
+        summary.seed,
+        tally(summary),
+        time_spent(summary)
+    );
     if let Some(sentence) = distrust(summary) {
         let _ = writeln!(text, "**{}{}.**\n", sentence[..1].to_uppercase(), &sentence[1..]);
     }
@@ -37,10 +45,7 @@ pub fn text(summary: &Summary) -> String {
 /// Returns the night's outcome, how much of the matrix was run, and a note if it is not over.
 fn headline(summary: &Summary) -> String {
     match summary.over {
-        Some(_) => {
-            let ran = summary.cells_ran().map_or_else(String::new, |ran| format!(": {ran}"));
-            format!("{}{ran}", summary.outcome)
-        }
+        Some(_) => format!("{}: {}", summary.outcome, summary.answer()),
         None => {
             format!("{} so far (interrupted; rerun the same command to resume)", summary.outcome)
         }
@@ -49,11 +54,13 @@ fn headline(summary: &Summary) -> String {
 
 /// Returns the number of runs for each outcome.
 pub fn tally(summary: &Summary) -> String {
-    let named = |it: &RunOutcome| *it != RunOutcome::Known || summary.count(*it) > 0;
-    let outcomes = RunOutcome::ALL.into_iter().filter(named);
-    let parts: Vec<String> =
-        outcomes.map(|outcome| format!("{} {outcome}", summary.count(outcome))).collect();
-    let left = match summary.not_run.len() {
+    let part = |outcome: RunOutcome| {
+        let gaps = summary.runs().filter(|row| row.outcome == outcome).filter_map(|row| row.gap);
+        format!("{} {outcome}{}", summary.count(outcome), breakdown(gaps))
+    };
+    let named = |it: &RunOutcome| *it == RunOutcome::Valid || summary.count(*it) > 0;
+    let parts: Vec<String> = RunOutcome::ALL.into_iter().filter(named).map(part).collect();
+    let left = match summary.left_out().len() {
         0 => String::new(),
         n => format!("; {n} {}", summary.why_not_run()),
     };
@@ -62,45 +69,74 @@ pub fn tally(summary: &Summary) -> String {
         0 => String::new(),
         faults => format!(" Confirmed faults: {faults}."),
     };
+    format!("{}: {}{left}.{faults}", counted(summary.runs().count(), "run"), parts.join(", "))
+}
+
+/// Says how much of the time of all steps, the self-test included, went to new tests.
+pub fn time_spent(summary: &Summary) -> String {
+    let (mut all, mut new, mut worked) = (0.0_f64, 0.0, 0.0);
+    for row in &summary.rows {
+        all += row.seconds;
+        if row.kind.is_new_test() {
+            new += row.seconds;
+            worked += row.measured.map_or(0.0, |it| it.under_test_s.min(row.seconds));
+        }
+    }
+    let share = 100.0 * new / all.max(1.0);
     format!(
-        "{}: {}{left}.{}{faults}",
-        counted(summary.rows.len(), "run"),
-        parts.join(", "),
-        under_test(summary)
+        "New tests took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {worked:.0} s."
     )
 }
 
-/// Says how much of the runs' time was spent under test, without the self-test.
-fn under_test(summary: &Summary) -> String {
-    let measured =
-        summary.rows.iter().filter_map(|row| Some((row.seconds, row.measured?.under_test_s)));
-    let (took, tested) = measured.fold((0.0, 0.0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
-    if tested == 0.0 {
-        return String::new();
-    }
-    format!(" Under test for {tested:.0} of {took:.0} s ({:.0} %).", 100.0 * tested / took)
-}
-
 fn failures(summary: &Summary, text: &mut String) {
-    let failed: Vec<&NightRow> =
-        summary.rows.iter().filter(|row| row.outcome >= RunOutcome::Invalid).collect();
-    if failed.is_empty() {
-        return;
+    let labels = |runs: &[String]| {
+        runs.iter()
+            .map(|it| inline(&summary.settings.short_label(it)))
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
+    let seen = |group: &Group| {
+        group.last_seen.as_deref().map_or("new".into(), |it| format!("last seen {}", inline(it)))
+    };
+    let (known, others): (Vec<&Group>, Vec<_>) =
+        summary.findings.iter().partition(|it| it.found.known);
+    for group @ Group { found, runs, .. } in others {
+        let _ = writeln!(text, "## {} ({})\n", inline(&found.title), seen(group));
+        let _ = writeln!(text, "- {}\n- Shown by {}", inline(&found.reason), labels(runs));
+        if let Some(row) = summary.rows.iter().find(|row| runs.first() == Some(&row.label)) {
+            next_steps(row, text);
+        }
     }
-    text.push_str("## What failed\n\n");
-    for row in failed {
-        let _ = writeln!(text, "### {}: {}\n", inline(&row.label), row.outcome);
+    for row in summary.rows.iter().filter(|it| !it.outcome.is_verdict() && !it.is_tolerated()) {
+        let _ = writeln!(text, "## {}: {}\n", inline(&row.label), row.outcome);
         for reason in row.reasons.iter().take(3) {
             let _ = writeln!(text, "- {}", inline(reason));
         }
-        let _ = writeln!(text, "\nTo reproduce:\n\n{}\n", literal(&row.command, Place::Block));
-        if let Some(archive) = &row.archive {
+        next_steps(row, text);
+    }
+    if !known.is_empty() {
+        text.push_str("## Known bugs\n\n");
+        for it in known {
             let _ = writeln!(
                 text,
-                "To investigate, unpack {} and pass its directory to `jepsen-tikv check`, `report` or `replay`.\n",
-                inline(archive)
+                "- {} ({}), in {}",
+                inline(&it.found.title),
+                seen(it),
+                labels(&it.runs)
             );
         }
+        text.push('\n');
+    }
+}
+
+fn next_steps(row: &NightRow, text: &mut String) {
+    let _ = writeln!(text, "\nTo reproduce:\n\n{}\n", literal(&row.command, Place::Block));
+    if let Some(archive) = &row.archive {
+        let _ = writeln!(
+            text,
+            "To investigate, pass {} to `jepsen-tikv check`, `report` or `replay`.\n",
+            inline(archive)
+        );
     }
 }
 
@@ -128,7 +164,7 @@ fn runs(summary: &Summary, text: &mut String) {
         let measured = measured.map(|it| [it.ok_per_second, it.longest_gap_ms, it.check_ms]);
         let measured = figures(measured.map_or([None; 3], |it| it.map(Some)));
         let seed = row.seed.map_or_else(String::new, |seed| seed.to_string());
-        let (label, reason) = (cell(&row.label), cell(row.reason()));
+        let (label, reason) = (cell(&summary.settings.short_label(&row.label)), cell(row.reason()));
         let _ = writeln!(
             text,
             "| {outcome} | {label} | {kind} | {seconds:.0} | {measured} | {seed} | {reason} |"
@@ -147,7 +183,8 @@ fn gaps(summary: &Summary, text: &mut String) {
     let mut list = |title: String, entries: Vec<String>, between: &str| {
         gaps.extend((!entries.is_empty()).then(|| listed(&title, &entries, between)));
     };
-    let Summary { not_run, impossible, never_reached, interrupted, .. } = summary;
+    let not_run = &summary.left_out();
+    let Summary { impossible, never_reached, interrupted, .. } = summary;
     let labels = |all: &[String]| all.iter().map(|it| inline(it)).collect();
     list(
         format!("{} {}", counted(not_run.len(), "run"), summary.why_not_run()),
@@ -257,9 +294,12 @@ mod tests {
             row("good", StepReason::Matrix, RunOutcome::Valid, Some(0)),
             row("bad", StepReason::Matrix, RunOutcome::Invalid, Some(1)),
         ]));
-        assert!(text.contains(": invalid: 2 of 3 tests ran\n"), "{text}");
-        assert!(text.contains("3 runs: 2 valid, 0 unknown, 1 invalid, 0 crash; 1 did not fit"));
-        assert!(text.contains(" Under test for 30 of 38 s (80 %)."), "{text}");
+        assert!(text.contains(": invalid: 1 new finding; 2 of 3 tests ran\n"), "{text}");
+        assert!(text.contains("3 runs: 2 valid, 1 invalid; 1 did not fit"));
+        assert!(
+            text.contains(" New tests took 25 of 38 s (67 %), and their clients ran for 20 s."),
+            "{text}"
+        );
         assert!(text.contains("\n    jepsen-tikv test --name bad\n"), "{text}");
         assert!(text.contains("`failing/bad.zip`") && text.contains("later"), "{text}");
         assert!(

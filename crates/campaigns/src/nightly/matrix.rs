@@ -74,7 +74,7 @@ pub struct Matrix {
     pub impossible: Vec<(String, String)>,
     /// The cells that earlier nights tried.
     tried: Tried,
-    /// True if earlier nights do not change the order.
+    /// True for a sweep, whose order is not drawn.
     is_fixed: bool,
     /// Each probe's place in its sweep, by label. Impossible probes have places too, so that
     /// machines with different privileges agree on the shards.
@@ -127,6 +127,15 @@ impl Matrix {
         }
         self.tried.clone_from(tried);
         self.cells = ordered(std::mem::take(&mut self.cells), seed, tried);
+    }
+
+    /// Orders the probes of a sweep by the night of their last run. Random combinations stay last.
+    pub(super) fn longest_waiting_first(&mut self, last_run: impl Fn(&str) -> Option<usize>) {
+        if self.is_fixed {
+            self.cells.sort_by_cached_key(|Cell { label, .. }| {
+                if super::swept::is_random(label) { Some(usize::MAX) } else { last_run(label) }
+            });
+        }
     }
 
     /// Begins to choose from the cells, given what some of them gained already, by label.
@@ -226,7 +235,7 @@ pub fn combine(
             Err(failure) => matrix.impossible.push((label, failure.to_string())),
         }
     }
-    refuse_lonely_values(settings, &matrix)?;
+    refuse_lonely_values(settings, &matrix, read)?;
     matrix.cells = ordered(matrix.cells, seed, &Tried::new());
     Ok(matrix)
 }
@@ -266,12 +275,7 @@ fn cell(
     label: &str,
     place: &[usize],
 ) -> Result<Cell, CampaignError> {
-    let mut arguments = vec!["test".to_owned()];
-    for (flag, value) in values {
-        // A value that is a flag itself stands alone, as `--client-command`.
-        arguments.extend((!value.starts_with("--")).then(|| format!("--{flag}")));
-        arguments.extend(words(value)?);
-    }
+    let arguments = test_arguments(values)?;
     let mut of_values = arguments.clone();
     let mut cell = finished(arguments, settings, (seed, read), label, place)?;
     if settings.fails_fast(&cell.plan) && !cell.plan.execution.fail_fast {
@@ -280,6 +284,17 @@ fn cell(
         cell.arguments.insert(of_values.len(), "--fail-fast".to_owned());
     }
     Ok(cell)
+}
+
+/// Returns the command line for values of the axes.
+pub(super) fn test_arguments(values: &[(&str, &str)]) -> Result<Vec<String>, CampaignError> {
+    let mut arguments = vec!["test".to_owned()];
+    for (flag, value) in values {
+        // A value that is a flag itself stands alone, as `--client-command`.
+        arguments.extend((!value.starts_with("--")).then(|| format!("--{flag}")));
+        arguments.extend(words(value)?);
+    }
+    Ok(arguments)
 }
 
 /// Returns the runs that show known issues. They take real TiKV, where the settings name it.
@@ -368,7 +383,11 @@ pub fn replay_flags(
     Some(named)
 }
 
-fn refuse_lonely_values(settings: &NightSettings, matrix: &Matrix) -> Result<(), CampaignError> {
+fn refuse_lonely_values(
+    settings: &NightSettings,
+    matrix: &Matrix,
+    read: ReadPlan<'_>,
+) -> Result<(), CampaignError> {
     let defaults = NightSettings::default();
     for (axis, (flag, values)) in settings.axes().into_iter().enumerate() {
         let used = |at: usize| matrix.cells.iter().any(|cell| cell.place[axis] == at);
@@ -381,9 +400,15 @@ fn refuse_lonely_values(settings: &NightSettings, matrix: &Matrix) -> Result<(),
         let part = label(&[(flag, &values[lonely])]);
         let about = |label: &str| label.split('.').nth(axis) == Some(&part);
         let reason = matrix.impossible.iter().find(|(label, _)| about(label));
+        // Without any cell, every value is lonely. The reason is that of the first combination.
+        let first: Vec<_> =
+            settings.axes().iter().filter_map(|it| Some((it.0, it.1.first()?.as_str()))).collect();
+        let culprit =
+            matrix.cells.is_empty().then(|| super::blame::culprit(&first, read)).flatten();
+        let (flag, value) = culprit.unwrap_or((flag, &values[lonely]));
+        let hint = if value.contains(", ") { "; write a list without spaces" } else { "" };
         return Err(CampaignError::Settings(format!(
-            "the {flag} {:?} in the settings cannot be run: {}",
-            values[lonely],
+            "the {flag} {value:?} in the settings cannot be run: {}{hint}",
             reason.map_or("no combination is left", |(_, sentence)| sentence.as_str())
         )));
     }

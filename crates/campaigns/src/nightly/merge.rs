@@ -8,6 +8,7 @@
 //! the shard's folder.
 
 use super::{
+    earlier::Earlier,
     failing_plans::FailingPlans,
     folders,
     journal::NightJournal,
@@ -132,7 +133,7 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
         }
     }
     let left_out = LeftOut::of(shards.iter().filter_map(ShardNight::summary).collect(), &matrix);
-    matrix.least_tried_first(journal.header.seed, &nights.tried_before(&night));
+    matrix.least_tried_first(journal.header.seed, &Earlier::read(&nights.before(&night)).tried);
     let journals: Vec<&NightJournal> = shards.iter().map(|shard| &shard.journal).collect();
     for label in journals.iter().flat_map(|journal| &journal.interrupted) {
         journal.begun(label)?;
@@ -156,7 +157,7 @@ fn refuse_other_nights(shards: &[ShardNight]) -> Result<(), CampaignError> {
         // Each machine may have a budget of its own.
         let shared = [a, b].map(|it| {
             let settings = NightSettings { budget: a.settings.budget, ..it.settings.clone() };
-            (it.seed, settings, it.shard.of, &it.tool_version)
+            (it.seed, settings, it.shard.of, &it.tool_version, &it.fixed)
         });
         if shared[0] != shared[1] {
             return Err(CampaignError::OtherCampaign(format!(

@@ -7,10 +7,15 @@
 //! nothing valid; plans that failed in earlier nights; the matrix. A failure does not end the
 //! night. Every step is in the journal first, so that the same command continues after a reboot.
 
+mod agenda;
 mod annotations;
+mod blame;
 mod classify;
+mod dry_run;
+mod earlier;
 mod failing_plans;
 mod folders;
+mod found;
 pub(crate) mod fuzzed;
 mod ignored_flags;
 pub(crate) mod journal;
@@ -29,6 +34,7 @@ mod steps;
 mod summary;
 mod swept;
 mod table;
+mod untested;
 
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::{Merging, Nightly, command, known_crashes, merge};
@@ -36,14 +42,18 @@ pub use merge::{MergeOptions, merge_shards};
 pub use settings::{NightSettings, Span};
 
 use crate::{
-    CampaignError, CommandEnd, ExitCodes, attempts::Attempts, executor::Executor, plural::counted,
+    CampaignError, CommandEnd, ExitCodes, attempts::Attempts, executor::Executor, fuzz::Fix,
+    plural::counted,
 };
+use agenda::Agenda;
+use earlier::Earlier;
 use failing_plans::FailingPlans;
 use histories::Shard;
 use journal::{NightHeader, NightJournal};
-use matrix::ReadPlan;
+use matrix::{Matrix, ReadPlan};
 use night::Night;
 use nights::Nights;
+use outcome::SelfTested;
 use settings::Keep;
 use std::path::{Path, PathBuf};
 use steps::Steps;
@@ -53,6 +63,7 @@ use terminal::progress::Progress;
 /// The options of a night.
 #[derive(Debug)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct NightlyOptions {
     /// The settings of the runs.
     pub settings: NightSettings,
@@ -72,6 +83,10 @@ pub struct NightlyOptions {
     pub github_annotations: bool,
     /// The program's exit codes.
     pub exit_codes: ExitCodes,
+    /// The known bugs that were declared fixed.
+    pub fixed: Vec<String>,
+    /// True to list the runs instead of running them.
+    pub dry_run: bool,
 }
 
 impl NightlyOptions {
@@ -93,6 +108,8 @@ impl NightlyOptions {
             shard,
             github_annotations,
             exit_codes,
+            fixed: Vec::new(),
+            dry_run: false,
         }
     }
 }
@@ -101,40 +118,96 @@ impl NightlyOptions {
 pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
     let settings = args.settings.clone();
     let attempts = &Attempts::new()?;
-    heal::before_a_run()?;
+
     let seed = args.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
     // Settings that cannot be run are refused before any file is created.
-    matrix::combine(&settings, seed, read)?;
+    let mut matrix = matrix::combine(&settings, seed, read)?;
+    args.fixed.iter().try_for_each(|bug| Fix::registered(bug).map(drop))?;
     for (target, flags) in matrix::ignored_by_sweep(&settings) {
         terminal::note(format_args!(
             "warning: the sweep ignores {} in the target {target:?}; a matrix (sweep = false) does not",
             flags.join(", ")
         ));
     }
+    swept::overridden_settings(&settings, read).iter().for_each(terminal::note);
     ignored_flags::warnings(&settings).iter().for_each(terminal::note);
+    if args.dry_run {
+        return list(args, seed, matrix, read);
+    }
+    heal::before_a_run()?;
     let nights = Nights::open(&args.out)?;
     crate::compat::note_unused_corpus(nights.path());
     let (path, journal) = begin(args, &nights, seed, settings)?;
     let header = &journal.header;
-    let mut matrix = matrix::combine(&header.settings, header.seed, read)?;
-    matrix.keep(header.shard);
-    matrix.least_tried_first(header.seed, &nights.tried_before(&path));
+    if (header.seed, &header.settings) != (seed, &args.settings) {
+        matrix = matrix::combine(&header.settings, header.seed, read)?;
+    }
+    let (earlier, failing) =
+        (Earlier::read(&nights.before(&path)), FailingPlans::of(nights.path()));
+    arrange(&mut matrix, header, &earlier);
+    let agenda = Agenda::new((header, &journal.rows), &matrix, (&earlier, &failing), read)?;
+    let self_tested = SelfTested::of_this_binary(header.settings.self_test_extent());
+    let reused = self_tested.as_ref().and_then(|it| earlier.reusable(it));
+    let reused = reused.filter(|_| journal.rows.is_empty());
     let steps = Steps {
         night: path,
         children: attempts.children(),
         exit_codes: args.exit_codes,
-        failing: FailingPlans::of(nights.path()),
+        failing,
+        self_tested,
         keep_all: header.settings.keep == Keep::All,
-        known: known::Issues::of(&header.settings, nights.path()),
+        known: known::Issues::of(&header.settings, &header.fixed, nights.path()),
         runs_dir: args.runs_dir.clone(),
     };
     let progress = Progress::new();
-    let mut night = Night::new(steps, journal, matrix, read, &progress)?;
+    let mut night = Night::new(steps, journal, matrix, agenda, &progress);
+    if let Some(row) = reused {
+        night.ended(row)?;
+    }
     // Each plan says whether it fails fast.
     let ended = Executor { attempts, jobs: 1, fail_fast: false }.run(&mut night);
     progress.finish();
     ended?;
     night.conclude(&nights, args.github_annotations)
+}
+
+/// Prints the steps of a new nightly run, and changes no file.
+fn list(
+    args: &NightlyOptions,
+    seed: u64,
+    mut matrix: Matrix,
+    read: ReadPlan<'_>,
+) -> Result<CommandEnd, CampaignError> {
+    let (header, failing) = (new_header(args, seed), FailingPlans::of(&args.out));
+    let earlier = Earlier::read(&nights::all_in(&args.out));
+    arrange(&mut matrix, &header, &earlier);
+    let mut agenda = Agenda::new((&header, &[]), &matrix, (&earlier, &failing), read)?;
+    let self_tested = SelfTested::of_this_binary(args.settings.self_test_extent());
+    let rows = dry_run::rows(
+        &mut agenda,
+        Vec::from_iter(self_tested.and_then(|it| earlier.reusable(&it))),
+    );
+    dry_run::print(&rows, &agenda.not_run, &matrix, &args.settings);
+    Ok(CommandEnd::Judged(judge::RunVerdict::Valid))
+}
+
+/// Keeps this shard's cells, puts those first that earlier runs neglected, and prints their kind.
+fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
+    matrix.keep(header.shard);
+    matrix.least_tried_first(header.seed, &earlier.tried);
+    matrix.longest_waiting_first(|label| earlier.last_run(label));
+    let count = matrix.cells.iter().filter(|it| !swept::is_random(&it.label)).count();
+    let tests = match header.settings.sweep {
+        Some(true) => format!("the sweep of {}, then random combinations", counted(count, "probe")),
+        _ => format!("a matrix of {}", counted(count, "test")),
+    };
+    terminal::result(format_args!("{} s for {tests}", header.settings.budget.ms / 1_000));
+}
+
+fn new_header(args: &NightlyOptions, seed: u64) -> NightHeader {
+    let mut header = NightHeader::now(seed, args.settings.clone());
+    (header.shard, header.fixed) = (args.shard, args.fixed.clone());
+    header
 }
 
 /// Returns the last night if it was interrupted, otherwise a new one.
@@ -146,9 +219,7 @@ fn begin(
 ) -> Result<(PathBuf, NightJournal), CampaignError> {
     let interrupted = if args.fresh { None } else { nights.interrupted()? };
     let Some((path, journal)) = interrupted else {
-        let mut header = NightHeader::now(seed, settings);
-        header.shard = args.shard;
-        let (path, journal) = nights.begin(header)?;
+        let (path, journal) = nights.begin(new_header(args, seed))?;
         let part =
             if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
         terminal::result(format_args!("seed {seed}{part}, nightly run {}", shown(&path)));
@@ -165,7 +236,7 @@ fn begin(
         |it: &NightSettings| (it.axes().map(|axis| axis.1.to_vec()), it.known_issues.clone());
     let other = starts(&settings) != starts(&header.settings)
         || (has_chosen && settings != header.settings);
-    let other = other || args.shard != header.shard;
+    let other = other || args.shard != header.shard || args.fixed != header.fixed;
     if other || args.seed.is_some_and(|it| it != header.seed) {
         return Err(CampaignError::OtherCampaign(format!(
             "the nightly run that started at {} in {} was interrupted and had different settings: \

@@ -4,10 +4,7 @@
 //! each night, `DIR/latest` for the newest, `DIR/failing-plans/` ([`super::failing_plans`]),
 //! `DIR/lock`.
 
-use super::{
-    journal::{NightHeader, NightJournal, cells_that_ended},
-    matrix::Tried,
-};
+use super::journal::{NightHeader, NightJournal};
 use crate::CampaignError;
 use run_directory::plain_file;
 use std::{
@@ -18,15 +15,22 @@ use std::{
 /// The name of a night's journal.
 pub const JOURNAL: &str = "journal.jsonl";
 
-/// The number of earlier nights that are searched for cells that were tried.
-const TRIED_NIGHTS_MAX: usize = 400;
-
 /// The folder of all nights, held by this process alone.
 #[derive(Debug)]
 pub struct Nights {
     path: PathBuf,
     /// Released by the kernel, however this process ends.
     _lock: File,
+}
+
+/// Lists the nights in a folder, oldest first.
+pub fn all_in(folder: &Path) -> Vec<PathBuf> {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let own = |entry: &std::fs::DirEntry| entry.file_type().is_ok_and(|kind| kind.is_dir());
+    let nights = entries.filter(own).map(|entry| entry.path());
+    let mut nights: Vec<PathBuf> = nights.filter(|night| night.join(JOURNAL).is_file()).collect();
+    nights.sort();
+    nights
 }
 
 impl Nights {
@@ -55,13 +59,7 @@ impl Nights {
 
     /// Lists the nights, oldest first.
     pub fn all(&self) -> Vec<PathBuf> {
-        let entries = std::fs::read_dir(&self.path).into_iter().flatten().flatten();
-        let own = |entry: &std::fs::DirEntry| entry.file_type().is_ok_and(|kind| kind.is_dir());
-        let nights = entries.filter(own).map(|entry| entry.path());
-        let mut nights: Vec<PathBuf> =
-            nights.filter(|night| night.join(JOURNAL).is_file()).collect();
-        nights.sort();
-        nights
+        all_in(&self.path)
     }
 
     /// Takes the nights of these names out of trends and counts, because a merge has replaced them.
@@ -78,16 +76,9 @@ impl Nights {
         Ok(())
     }
 
-    /// Counts how often each cell ran in the nights before this one.
-    pub fn tried_before(&self, night: &Path) -> Tried {
-        let mut tried = Tried::new();
-        let earlier = self.all().into_iter().rev().filter(|it| it.file_name() < night.file_name());
-        for night in earlier.take(TRIED_NIGHTS_MAX) {
-            for label in cells_that_ended(&night.join(JOURNAL)) {
-                *tried.entry(label).or_default() += 1;
-            }
-        }
-        tried
+    /// Lists the nights before this one, oldest first.
+    pub fn before(&self, night: &Path) -> Vec<PathBuf> {
+        self.all().into_iter().filter(|it| it.file_name() < night.file_name()).collect()
     }
 
     /// Returns the last night, if it was interrupted.
@@ -118,6 +109,7 @@ impl Nights {
 mod tests {
     use super::*;
     use crate::nightly::NightSettings;
+    use crate::nightly::{earlier::Earlier, matrix::Tried};
 
     #[test]
     fn the_last_night_goes_on_until_it_is_over_and_only_one_works_at_a_time() {
@@ -159,10 +151,10 @@ mod tests {
                 journal.ended(row(label, kind, RunOutcome::Valid, Some(0))).expect("noted");
             }
         }
-        let tried = nights.tried_before(&directory.path().join(names[2]));
+        let tried = Earlier::read(&nights.before(&directory.path().join(names[2]))).tried;
         assert_eq!(tried, Tried::from([("a".to_owned(), 2)]));
-        assert!(nights.tried_before(&directory.path().join(names[0])).is_empty());
+        assert!(Earlier::read(&nights.before(&directory.path().join(names[0]))).tried.is_empty());
         nights.set_aside(&[names[0].to_owned()]).expect("renamed");
-        assert_eq!(nights.tried_before(&directory.path().join(names[2]))["a"], 1);
+        assert_eq!(Earlier::read(&nights.before(&directory.path().join(names[2]))).tried["a"], 1);
     }
 }

@@ -3,7 +3,9 @@
 //! A [`NightRow`] is a line of the journal and an entry of `summary.json` ([`super::summary`] has
 //! its description).
 
-use crate::{CommandEnd, ExitCodes};
+use super::settings::SelfTestExtent;
+use crate::{CommandEnd, ExitCodes, gaps::Gap};
+use findings::Requested;
 use judge::{RunVerdict, coverage::Sometimes};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
@@ -20,7 +22,7 @@ pub enum RunOutcome {
     Unknown,
     /// The system under test failed: a wrong response, a server crash, or no recovery.
     Invalid,
-    /// The run has no verdict: the target, a disk or the tester failed.
+    /// The run has no verdict: the target, a disk or the tester failed. People read "error".
     Crash,
 }
 
@@ -36,8 +38,13 @@ impl RunOutcome {
             Self::Known => "known",
             Self::Unknown => "unknown",
             Self::Invalid => "invalid",
-            Self::Crash => "crash",
+            Self::Crash => "error",
         }
+    }
+
+    /// Returns true if the run says whether the system under test is correct.
+    pub fn is_verdict(self) -> bool {
+        !matches!(self, Self::Unknown | Self::Crash)
     }
 
     /// Returns the outcome of an exit code; `None` = the run ended by a signal.
@@ -67,6 +74,8 @@ impl fmt::Display for RunOutcome {
 pub enum StepReason {
     /// The self-test, which shows that the tester catches its defects tonight.
     SelfTest,
+    /// The plan of a bug that was declared fixed.
+    DeclaredFix,
     /// A plan that failed in an earlier night.
     EarlierFailure,
     /// A plan that shows a known issue.
@@ -77,18 +86,27 @@ pub enum StepReason {
     Shard,
     /// None of its own: no run reached a situation that the night must reach.
     Situation,
+    /// None of its own: something that the user asked for was not tested.
+    NotTested,
 }
 
 impl StepReason {
     /// All kinds, in the order of a night.
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 8] = [
         Self::SelfTest,
+        Self::DeclaredFix,
         Self::EarlierFailure,
         Self::KnownIssue,
         Self::Matrix,
         Self::Shard,
         Self::Situation,
+        Self::NotTested,
     ];
+
+    /// Returns true if such a step looks for something that is not known yet.
+    pub fn is_new_test(self) -> bool {
+        matches!(self, Self::Matrix | Self::DeclaredFix)
+    }
 }
 
 impl fmt::Display for StepReason {
@@ -100,6 +118,8 @@ impl fmt::Display for StepReason {
             Self::Matrix => "matrix",
             Self::Shard => "shard",
             Self::Situation => "situation",
+            Self::DeclaredFix => "declared fix",
+            Self::NotTested => "not tested",
         })
     }
 }
@@ -134,6 +154,33 @@ pub struct Measurements {
     pub recovery: Option<liveness::Spread>,
 }
 
+/// One bug that a run showed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Found {
+    /// Equal for the same bug across runs.
+    pub identity: String,
+    pub title: String,
+    pub reason: String,
+    /// True if it is excused.
+    pub known: bool,
+}
+
+/// What a self-test has tested.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SelfTested {
+    /// The length and checksum of the tester's executable.
+    pub binary: String,
+    pub extent: SelfTestExtent,
+}
+
+impl SelfTested {
+    /// Returns `None` if the executable cannot be read.
+    pub fn of_this_binary(extent: SelfTestExtent) -> Option<Self> {
+        let bytes = std::fs::read(std::env::current_exe().ok()?).ok()?;
+        Some(Self { binary: format!("{}-{:08x}", bytes.len(), crc32fast::hash(&bytes)), extent })
+    }
+}
+
 /// One run and its result.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -166,6 +213,17 @@ pub struct NightRow {
     pub run: Option<String>,
     /// The archive of the files needed to investigate, relative to the night's directory.
     pub archive: Option<String>,
+    /// Why the run is unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gap: Option<Gap>,
+    /// The distinct bugs that it showed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub findings: Vec<Found>,
+    /// What it was asked to test, with the results.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requests: Vec<Requested>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub self_tested: Option<SelfTested>,
 }
 
 impl NightRow {
@@ -185,7 +243,16 @@ impl NightRow {
             new: 0,
             run: None,
             archive: None,
+            gap: None,
+            findings: Vec::new(),
+            requests: Vec::new(),
+            self_tested: None,
         }
+    }
+
+    /// Returns true if it is unknown for a reason that alone does not prevent a pass.
+    pub fn is_tolerated(&self) -> bool {
+        self.outcome == RunOutcome::Unknown && self.gap.is_some_and(Gap::is_tolerated)
     }
 
     /// Returns the name under which the run's plan is kept if it fails.

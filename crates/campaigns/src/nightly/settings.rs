@@ -14,9 +14,11 @@ use run_directory::plain_file::read_settings;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
-/// The shortest budget that has room for the whole self-test; a shorter night runs only its quick
-/// half.
-const WHOLE_SELF_TEST_FROM_MS: u64 = 2 * 3_600_000;
+/// The shortest time limits of which the quick and the whole self-test take less than a sixth.
+const QUICK_SELF_TEST_FROM_MS: u64 = 3_600_000;
+const WHOLE_SELF_TEST_FROM_MS: u64 = 3 * 3_600_000;
+/// The key of the bugs that were declared fixed. The released [`NightSettings`] has no field for it.
+const FIXED: &str = "fixed";
 
 /// Every cell, and every probe of every target, has its plan before the first one runs.
 const CELLS_MAX: usize = 5_000;
@@ -67,15 +69,37 @@ impl From<Span> for String {
 }
 
 /// The part of the self-test that is run first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SelfTestExtent {
-    /// The quick half, or the whole if the night is two hours long or longer.
+    /// The longest that suits the time limit.
     Auto,
+    /// One defect and a correct cluster.
+    Short,
     /// The quick half.
     Quick,
     /// The whole self-test.
     Whole,
+}
+
+impl SelfTestExtent {
+    /// Returns its flag of `self-test`.
+    pub(super) fn flag(self) -> Option<&'static str> {
+        match self {
+            Self::Auto | Self::Short => Some("--short"),
+            Self::Quick => Some("--quick"),
+            Self::Whole => None,
+        }
+    }
+
+    /// Returns an estimate of its time on two cores.
+    pub(super) fn usual_ms(self) -> u64 {
+        match self {
+            Self::Auto | Self::Short => 10_000,
+            Self::Quick => 300_000,
+            Self::Whole => 1_500_000,
+        }
+    }
 }
 
 /// The runs whose histories, logs and reports are kept.
@@ -162,9 +186,21 @@ impl NightSettings {
     /// Returns the settings of a user's file, or of none. They sweep unless the file says
     /// otherwise, describes a matrix, or names a target that is not started here.
     pub fn chosen(path: Option<&Path>) -> Result<Self, CampaignError> {
-        let Some(path) = path else { return Ok(Self { sweep: Some(true), ..Self::default() }) };
-        let (mut settings, text) = Self::with_text(path)?;
-        let file: toml::Table = text.parse().unwrap_or_default();
+        Ok(Self::chosen_on(path, None)?.0)
+    }
+
+    /// Like [`Self::chosen`], with a target that replaces the file's. Also returns the bugs that the
+    /// file declares fixed.
+    pub fn chosen_on(
+        path: Option<&Path>,
+        target: Option<String>,
+    ) -> Result<(Self, Vec<String>), CampaignError> {
+        let (mut settings, text) = path.map(Self::with_text).transpose()?.unwrap_or_default();
+        if let Some(target) = target {
+            settings.targets = vec![target];
+        }
+        let mut file: toml::Table = text.parse().unwrap_or_default();
+        let fixed = file.remove(FIXED).and_then(|it| it.try_into().ok()).unwrap_or_default();
         let has_matrix = MATRIX_KEYS.iter().any(|key| file.contains_key(*key));
         let can_sweep =
             settings.targets.iter().all(|it| SWEPT.iter().any(|kind| it.starts_with(kind)));
@@ -173,19 +209,26 @@ impl NightSettings {
             Some(true) if has_matrix || !can_sweep => {
                 return Err(CampaignError::Settings(format!(
                     "{}: sweep = true supports only the targets {}, and none of the keys {}",
-                    path.display(),
+                    path.unwrap_or(Path::new("")).display(),
                     SWEPT.join(" and "),
                     MATRIX_KEYS.join(", ")
                 )));
             }
             _ => {}
         }
-        Ok(settings)
+        Ok((settings, fixed))
     }
 
     /// Parses the settings; the error says where the text is wrong, and how.
     pub fn parse(text: &str) -> Result<Self, String> {
-        toml::from_str(text).map_err(|error| {
+        let parse = || {
+            let mut file = toml::de::DeTable::parse(text)?;
+            if let Some(fixed) = file.get_mut().remove(FIXED) {
+                Vec::<String>::deserialize(toml::de::ValueDeserializer::from(fixed))?;
+            }
+            Self::deserialize(toml::Deserializer::from(file))
+        };
+        parse().map_err(|error| {
             let line = error.span().map_or_else(String::new, |span| {
                 format!(" line {}", text[..span.start].matches('\n').count() + 1)
             });
@@ -262,13 +305,45 @@ impl NightSettings {
         ]
     }
 
-    /// Returns true if only the quick half of the self-test is run.
+    /// Returns true if less than the whole self-test is run.
     pub fn quick_self_test(&self) -> bool {
-        match self.self_test {
-            SelfTestExtent::Auto => self.budget.ms < WHOLE_SELF_TEST_FROM_MS,
-            SelfTestExtent::Quick => true,
-            SelfTestExtent::Whole => false,
+        self.self_test_extent() != SelfTestExtent::Whole
+    }
+
+    pub(super) fn self_test_extent(&self) -> SelfTestExtent {
+        // A small matrix ends long before the limit.
+        let tests_ms = match self.sweep {
+            Some(true) => u64::MAX,
+            _ => self
+                .axes()
+                .iter()
+                .map(|it| it.1.len() as u64)
+                .fold(self.time.ms, u64::saturating_mul),
+        };
+        match (self.self_test, self.budget.ms.min(tests_ms)) {
+            (SelfTestExtent::Auto, WHOLE_SELF_TEST_FROM_MS..) => SelfTestExtent::Whole,
+            (SelfTestExtent::Auto, QUICK_SELF_TEST_FROM_MS..) => SelfTestExtent::Quick,
+            (SelfTestExtent::Auto, _) => SelfTestExtent::Short,
+            (chosen, _) => chosen,
         }
+    }
+
+    /// Returns a run's label for people: without the axes that have only one value.
+    pub(super) fn short_label(&self, label: &str) -> String {
+        let parts: Vec<&str> = label.split('.').collect();
+        let varying = match parts[..] {
+            ["again", "crash", ref rest @ ..] => [&["again"], rest].concat(),
+            ["again" | "known" | "fixed", ..] => Vec::new(),
+            [probe, _] if self.targets.len() == 1 => vec![probe],
+            [_, _, _, _, _] => parts
+                .iter()
+                .zip(self.axes())
+                .filter(|(_, axis)| axis.1.len() > 1)
+                .map(|it| *it.0)
+                .collect(),
+            _ => Vec::new(),
+        };
+        if varying.is_empty() { label.to_owned() } else { varying.join(".") }
     }
 }
 
@@ -316,6 +391,7 @@ mod tests {
             ("\nbudgets = \"10m\"", "line 2: unknown field `budgets`"),
             ("budget = \"soon\"", "line 1: expected seconds"),
             ("self-test = \"none\"", "line 1"),
+            ("\nfixed = 3", "line 2: invalid type"),
         ] {
             let refused = read(text).expect_err("refused");
             assert!(matches!(refused, CampaignError::Settings(..)));

@@ -10,7 +10,8 @@ use super::{
     folders,
     known::Issues,
     matrix::Cell,
-    outcome::{NightRow, RunOutcome, StepReason},
+    outcome::{NightRow, RunOutcome, SelfTested, StepReason},
+    settings::SelfTestExtent,
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
@@ -59,12 +60,14 @@ pub struct Steps<'a> {
     pub known: Issues,
     /// The folder whose coverage counts the night's runs.
     pub runs_dir: PathBuf,
+    /// What the self-test shows if it passes.
+    pub self_tested: Option<SelfTested>,
 }
 
 /// A step before it runs.
 pub enum Step {
     /// A try of the self-test, counted from 1.
-    SelfTest { number: u64, seed: u64, quick: bool },
+    SelfTest { number: u64, seed: u64, extent: SelfTestExtent },
     /// A plan that failed in an earlier night, with the flags that name its programs and hosts.
     Earlier(FailingPlan, Box<Plan>, Vec<String>),
     /// A cell of the matrix, a probe, or a plan that shows a known issue.
@@ -99,8 +102,8 @@ impl Step {
     /// Returns the command line of the step. It is empty for a probe, which only its file repeats.
     fn arguments(&self) -> Vec<String> {
         match self {
-            Self::SelfTest { seed, quick, .. } => {
-                let words = ["self-test"].into_iter().chain(quick.then_some("--quick"));
+            Self::SelfTest { seed, extent, .. } => {
+                let words = ["self-test"].into_iter().chain(extent.flag());
                 words.map(str::to_owned).chain(["--seed".into(), seed.to_string()]).collect()
             }
             Self::Earlier(failing, _, named) => {
@@ -154,7 +157,7 @@ impl Steps<'_> {
         );
         row.exit_code = ended.code;
         if let Step::SelfTest { seed, .. } = step {
-            row.seed = Some(*seed);
+            (row.seed, row.self_tested) = (Some(*seed), self.self_tested.clone());
             let rows = self_test::results(&folder);
             (row.outcome, row.reasons) = self_test_outcome(ended, self.exit_codes, &rows, &said);
             if row.outcome == RunOutcome::Valid && !self.keep_all {
@@ -177,6 +180,8 @@ impl Steps<'_> {
                 row.measured = Some(measure(&plan, judgement, &checked));
                 self.known.excuse(&mut row, &plan, judgement);
             }
+            row.gap.take_if(|_| ended.took_too_long);
+            row.requests.clone_from(&judgement.details.requests);
             // A run on a held cluster is counted by nobody else.
             if let Some(cell) = step.held() {
                 covered.count(&cell.plan, judgement.coverage());
@@ -257,7 +262,9 @@ impl Steps<'_> {
         let archive = folders::archive(&self.night, &row.label)?;
         run_archive::write(run, &row.command, &archive)?;
         row.archive = Some(self.below(&archive));
-        if row.outcome >= RunOutcome::Invalid && run.plan().is_file() {
+        // The plan of a fix runs for as long as it is declared.
+        let is_repeated = row.kind != StepReason::DeclaredFix;
+        if is_repeated && row.outcome >= RunOutcome::Invalid && run.plan().is_file() {
             self.failing.keep(&run.plan(), plan_name, row.outcome)?;
         }
         Ok(())

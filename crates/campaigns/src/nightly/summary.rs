@@ -3,11 +3,12 @@
 //! | field | meaning |
 //! |---|---|
 //! | `format`, `version` | `jepsen-tikv night summary`, 1 |
-//! | `tool-version`, `seed`, `began`, `settings`, `shard` | as in the journal's header |
+//! | `tool-version`, `seed`, `began`, `settings`, `shard`, `fixed` | as in the journal's header |
 //! | `over` | when the night was over; null = it was interrupted, and the same command goes on with it |
 //! | `outcome`, `exit-code` | the worst outcome of all rows, and the exit code of the program |
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
-//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive` |
+//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `findings`, `requests`, `self-tested` |
+//! | `findings` | the distinct bugs: `identity`, `title`, `reason`, `known`, `runs`, `last-seen` |
 //! | `not-run` | runs that had no room in the budget |
 //! | `impossible` | combinations that no run can have: `label`, `reason` |
 //! | `never-reached` | situations that no run of the night reached, though runs should now and then (`crates/judge/src/coverage`) |
@@ -18,6 +19,7 @@
 //! In: the journal and the matrix. Out: the file, and the data for the other outputs.
 
 use super::{
+    found::{self, Group},
     journal::NightJournal,
     known::{self, TimesShown},
     matrix::Matrix,
@@ -25,8 +27,10 @@ use super::{
     settings::NightSettings,
     situations,
     steps::is_again,
+    swept::is_random,
+    untested,
 };
-use crate::{CampaignError, CommandEnd, ExitCodes};
+use crate::{CampaignError, CommandEnd, ExitCodes, plural::counted};
 use histories::Shard;
 use judge::{RunVerdict, coverage::Sometimes};
 use liveness::Spread;
@@ -67,6 +71,12 @@ pub struct Summary {
     pub shard: Shard,
     /// Every run in order.
     pub rows: Vec<NightRow>,
+    /// The distinct bugs of all rows.
+    #[serde(default)]
+    pub findings: Vec<Group>,
+    /// The known bugs that were declared fixed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    fixed: Vec<String>,
     /// The labels of runs that had no room in the budget.
     pub not_run: Vec<String>,
     /// Combinations that no run can have.
@@ -126,7 +136,12 @@ impl Summary {
         codes: ExitCodes,
     ) -> Self {
         let header = &journal.header;
-        let rows = [journal.rows.clone(), situations::missed(journal, matrix)].concat();
+        let rows = [
+            journal.rows.clone(),
+            situations::missed(journal, matrix),
+            untested::rows(journal, matrix),
+        ]
+        .concat();
         let (outcome, end) = worst(&rows, codes);
         let impossible = matrix.impossible.iter();
         let impossible = impossible
@@ -144,6 +159,8 @@ impl Summary {
             settings: header.settings.clone(),
             shard: header.shard,
             rows,
+            findings: Vec::new(),
+            fixed: header.fixed.clone(),
             not_run,
             impossible: impossible.collect(),
             never_reached: never_reached(&journal.rows),
@@ -156,6 +173,7 @@ impl Summary {
         let rows = earlier.iter().rev().chain([&summary]);
         let rows: Vec<_> = rows.map(|it| (it.began.as_str(), it.rows.as_slice())).collect();
         let known_issues = known::counted(&summary.settings, &rows);
+        summary.findings = found::groups(&summary.rows, &rows[..earlier.len()]);
         summary.known_issues = known_issues;
         summary.trend = earlier.iter().take(TREND_NIGHTS - 1).map(Self::in_short).collect();
         summary.trend.reverse();
@@ -183,14 +201,40 @@ impl Summary {
 
     /// Returns the number of rows with this outcome.
     pub fn count(&self, outcome: RunOutcome) -> usize {
-        self.rows.iter().filter(|row| row.outcome == outcome).count()
+        self.runs().filter(|row| row.outcome == outcome).count()
+    }
+
+    /// Returns the rows, without those that only name something untested.
+    pub fn runs(&self) -> impl Iterator<Item = &NightRow> {
+        self.rows.iter().filter(|row| row.kind != StepReason::NotTested)
+    }
+
+    /// Returns what was found, and how much was tested, in one line.
+    pub fn answer(&self) -> String {
+        let known = self.findings.iter().filter(|it| it.found.known).count();
+        let new =
+            self.findings.iter().filter(|it| !it.found.known && it.last_seen.is_none()).count();
+        let again = self.findings.len() - known - new;
+        let mut parts = vec![match (new, self.outcome) {
+            (0, RunOutcome::Unknown | RunOutcome::Crash) => "not everything could be tested".into(),
+            (0, _) => "no new finding".into(),
+            _ => counted(new, "new finding"),
+        }];
+        parts.extend((again > 0).then(|| format!("{again} seen before")));
+        parts.extend((known > 0).then(|| counted(known, "known bug")));
+        parts.join(", ") + &self.cells_ran().map(|it| format!("; {it}")).unwrap_or_default()
+    }
+
+    /// Returns the runs that had no room, without the random combinations of a sweep.
+    pub fn left_out(&self) -> Vec<String> {
+        self.not_run.iter().filter(|it| !is_random(it)).cloned().collect()
     }
 
     /// Returns how much of the matrix was run, if the budget had no room for some of it.
     pub fn cells_ran(&self) -> Option<String> {
         let ran = self.rows.iter().filter(|row| row.kind == StepReason::Matrix).count();
         let is_cell = |label: &str| !is_again(label) && !label.starts_with(crate::known::LABEL);
-        let left = self.not_run.iter().filter(|label| is_cell(label)).count();
+        let left = self.left_out().iter().filter(|label| is_cell(label)).count();
         (left > 0).then(|| format!("{ran} of {} tests ran", ran + left))
     }
 
@@ -253,8 +297,10 @@ pub fn distrust(summary: &Summary) -> Option<&'static str> {
 /// Returns the worst outcome of all rows, and the end that follows. A self-test that was
 /// tried again counts once, by its last try. A night without any other run is unknown.
 fn worst(rows: &[NightRow], codes: ExitCodes) -> (RunOutcome, CommandEnd) {
-    let (tries, runs): (Vec<&NightRow>, Vec<&NightRow>) =
-        rows.iter().partition(|row| row.kind == StepReason::SelfTest);
+    let (tries, runs): (Vec<&NightRow>, Vec<&NightRow>) = rows
+        .iter()
+        .filter(|row| !row.is_tolerated())
+        .partition(|row| row.kind == StepReason::SelfTest);
     let nothing = if runs.is_empty() { RunOutcome::Unknown } else { RunOutcome::Valid };
     let counted = tries.last().into_iter().chain(&runs);
     let outcome =
@@ -279,7 +325,10 @@ fn worst(rows: &[NightRow], codes: ExitCodes) -> (RunOutcome, CommandEnd) {
 #[cfg(test)]
 pub mod tests {
     use super::*;
-    use crate::nightly::{journal::NightHeader, outcome::Measurements};
+    use crate::nightly::{
+        journal::NightHeader,
+        outcome::{Found, Measurements},
+    };
 
     /// A row, for tests.
     pub fn row(
@@ -289,9 +338,6 @@ pub mod tests {
         exit_code: Option<i32>,
     ) -> NightRow {
         NightRow {
-            label: label.into(),
-            kind,
-            command: format!("jepsen-tikv test --name {label}"),
             seed: Some(7),
             outcome,
             exit_code,
@@ -315,6 +361,12 @@ pub mod tests {
             reached: [Sometimes::OldRoute].into(),
             new: 1,
             archive: (outcome != RunOutcome::Valid).then(|| format!("failing/{label}.zip")),
+            ..NightRow::new(
+                label.into(),
+                kind,
+                format!("jepsen-tikv test --name {label}"),
+                Vec::new(),
+            )
         }
     }
 
@@ -332,7 +384,10 @@ pub mod tests {
         let mut bad = row(text, StepReason::Matrix, RunOutcome::Invalid, Some(1));
         bad.reasons = vec![text.into()];
         (bad.run, bad.archive) = (Some(text.into()), Some(text.into()));
+        let [identity, title, reason] = [text; 3].map(str::to_owned);
+        bad.findings = vec![Found { identity, title, reason, known: false }];
         let mut summary = summary(vec![bad]);
+        summary.findings[0].last_seen = Some(text.into());
         summary.began = text.into();
         summary.not_run = vec![text.into()];
         summary.interrupted = vec![text.into()];
@@ -352,11 +407,13 @@ pub mod tests {
 
     /// A night of these rows, for tests.
     pub fn summary(rows: Vec<NightRow>) -> Summary {
+        summary_of(NightHeader::now(7, NightSettings::default()), rows)
+    }
+
+    pub fn summary_of(header: NightHeader, rows: Vec<NightRow>) -> Summary {
         let directory = tempfile::tempdir().expect("a directory");
         let path = directory.path().join("journal.jsonl");
-        let mut journal =
-            NightJournal::create(&path, NightHeader::now(7, NightSettings::default()))
-                .expect("begun");
+        let mut journal = NightJournal::create(&path, header).expect("begun");
         for row in rows {
             journal.ended(row).expect("noted");
         }

@@ -6,9 +6,9 @@ use super::{
 };
 use crate::{
     CampaignError,
-    fuzz::{FuzzProfile, Space, planned},
+    fuzz::{Fix, FuzzProfile, Space, planned},
 };
-use plan::{Plan, stress::Stress};
+use plan::{Execution, Plan, config::ApiVersion, stress::Stress};
 
 /// The random rounds after the first pass. They last about five hours on one target.
 const RANDOM_ROUNDS: u64 = 120;
@@ -51,6 +51,20 @@ pub fn ignored_by_sweep(settings: &NightSettings) -> Vec<(&str, Vec<String>)> {
     all.filter(|(_, flags)| !flags.is_empty()).collect()
 }
 
+/// Returns a warning for each target whose server settings shape a cluster, as every probe does.
+pub fn overridden_settings(settings: &NightSettings, read: ReadPlan<'_>) -> Vec<String> {
+    let warning = |target: &String| {
+        let flags = words(&format!("test --nemesis none --target {target}")).ok()?;
+        let cluster = read(&flags).ok()?.config.cluster;
+        let has_ttl = cluster.enable_ttl && cluster.api_version != ApiVersion::V2;
+        (cluster.replicas != 3 || has_ttl).then(|| {
+            format!("warning: each probe replaces the replicas and TTL of the target {target:?}")
+        })
+    };
+    let targets = settings.targets.iter().filter(|it| it.starts_with("binaries"));
+    targets.filter(|_| settings.sweep == Some(true)).filter_map(warning).collect()
+}
+
 /// Returns the cells in the order of their rounds, so that a round's probes share a cluster.
 pub fn of(
     settings: &NightSettings,
@@ -58,36 +72,16 @@ pub fn of(
     read: ReadPlan<'_>,
 ) -> Result<Matrix, CampaignError> {
     let (mut impossible, mut cells) = (Vec::new(), Vec::new());
-    for (number, target) in (0..).zip(&settings.targets) {
-        let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
-        flags.extend(words(target)?);
-        let Plan { mut config, mut execution, .. } = read(&flags).map_err(|reason| {
-            CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
-        })?;
-        // Each round draws its own stress, and each probe has chosen its times.
-        if let Some(stress) = config.target.stress_mut() {
-            *stress = Stress::default();
-        }
-        (execution.free_interval, execution.free_pause_max) = (false, false);
-        let api_version = flags.iter().any(|it| it.starts_with("--api-version"));
-        let space = Space {
-            api_version: api_version.then_some(config.cluster.api_version),
-            target: config.target,
-            prefix: config.workload.prefix,
-            defects: config.cluster.defects,
-            read: Some(config.cluster.read),
-            profile: FuzzProfile::default(),
-        };
-        let name = short_name(space.target.name(), number, settings.targets.len());
-        for probe in planned(seed.wrapping_add(number), &space, RANDOM_ROUNDS)? {
+    for (number, target) in settings.targets.iter().enumerate() {
+        let (space, execution) = space(target, read)?;
+        let name = target_name(settings, number);
+        for probe in planned(seed.wrapping_add(number as u64), &space, RANDOM_ROUNDS)? {
             let label = label(&[("probe", &probe.name), ("target", &name)]);
             let cell = match probe.plan {
                 Ok(mut plan) => {
                     plan.execution = execution;
                     plan.execution.fail_fast |= settings.fails_fast(&plan);
-                    let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
-                    let (arguments, place) = (Vec::new(), Vec::new());
-                    Some(Cell { label, arguments, seed, plan, time_ms, place })
+                    Some(cell(label, plan))
                 }
                 Err(reason) if !probe.is_random => {
                     impossible.push((label, reason));
@@ -102,9 +96,81 @@ pub fn of(
     Ok(Matrix::of_probes(cells.into_iter().map(|(_, cell)| cell), impossible))
 }
 
+/// Returns the cells that test the declared fixes, and warns of those that cannot run.
+pub fn fixes(
+    settings: &NightSettings,
+    bugs: &[String],
+    seed: u64,
+    read: ReadPlan<'_>,
+) -> Result<Vec<Cell>, CampaignError> {
+    let mut cells = Vec::new();
+    for bug in bugs {
+        for (label, target) in fix_labels(settings, bug) {
+            let fix = Fix::new(bug, &space(target, read)?.0, seed, read)?;
+            fix.warning().into_iter().for_each(terminal::note);
+            cells.extend(fix.plan.map(|plan| cell(label, plan)));
+        }
+    }
+    Ok(cells)
+}
+
+/// Returns the label and the target of each run that must test a fix: one for each build of TiKV,
+/// or for the first target if there is none.
+pub fn fix_labels<'a>(
+    settings: &'a NightSettings,
+    bug: &str,
+) -> impl Iterator<Item = (String, &'a String)> {
+    let all = || settings.targets.iter().enumerate();
+    let mut targets: Vec<_> = all().filter(|it| it.1.starts_with("binaries")).collect();
+    if targets.is_empty() {
+        targets.extend(all().next());
+    }
+    targets.into_iter().map(move |(number, target)| match settings.targets.len() {
+        1 => (format!("fixed.{bug}"), target),
+        _ => (format!("fixed.{bug}.{}", target_name(settings, number)), target),
+    })
+}
+
+/// Returns true for the label of a random combination. They only fill the time after the probes.
+pub fn is_random(label: &str) -> bool {
+    label.starts_with("random-")
+}
+
 /// Names a target by its kind, and by its place in the settings if there are several.
-fn short_name(kind: &str, number: u64, targets: usize) -> String {
-    if targets == 1 { kind.to_owned() } else { format!("{kind}-{}", number + 1) }
+pub fn target_name(settings: &NightSettings, number: usize) -> String {
+    let kind = settings.targets[number].split_whitespace().next().unwrap_or_default();
+    if settings.targets.len() == 1 { kind.to_owned() } else { format!("{kind}-{}", number + 1) }
+}
+
+fn cell(label: String, plan: Plan) -> Cell {
+    let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
+    let (arguments, place) = (Vec::new(), Vec::new());
+    Cell { label, arguments, seed, plan, time_ms, place }
+}
+
+/// Returns what the probes on a target have in common.
+fn space(target: &str, read: ReadPlan<'_>) -> Result<(Space, Execution), CampaignError> {
+    let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
+    flags.extend(words(target)?);
+    let Plan { mut config, mut execution, .. } = read(&flags).map_err(|reason| {
+        CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
+    })?;
+    // Each round draws its own stress, and each probe has chosen its times.
+    if let Some(stress) = config.target.stress_mut() {
+        *stress = Stress::default();
+    }
+    (execution.free_interval, execution.free_pause_max) = (false, false);
+    let api_version = flags.iter().any(|it| it.starts_with("--api-version"))
+        || config.cluster.api_version == ApiVersion::V2;
+    let space = Space {
+        api_version: api_version.then_some(config.cluster.api_version),
+        target: config.target,
+        prefix: config.workload.prefix,
+        defects: config.cluster.defects,
+        read: Some(config.cluster.read),
+        profile: FuzzProfile::default(),
+    };
+    Ok((space, execution))
 }
 
 #[cfg(test)]
@@ -129,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn every_night_begins_with_every_workload_on_the_embedded_cluster() {
+    fn the_first_night_begins_with_every_workload_on_the_embedded_cluster() {
         let settings = NightSettings { targets: vec!["embedded".into()], ..Default::default() };
         let mut matrix = of(&settings, 1, &read).expect("a sweep");
         let first = matrix.cells[0].label.clone();

@@ -1,67 +1,133 @@
-//! The night's table on stdout. In: a [`Summary`]. Out: lines. Decides nothing.
+//! The result of a nightly run on stdout, grouped by finding. In: a [`Summary`]. Out: lines.
 
 use super::{
+    found::Group,
     markdown,
-    outcome::RunOutcome,
+    outcome::{NightRow, RunOutcome, StepReason},
     summary::{self, Summary},
 };
+use crate::plural::counted;
+use report::{Form, command_lines, wrapped};
+use std::path::Path;
 
-/// The longest reason; a longer one is cut here, and whole in summary.json.
-const REASON_MAX: usize = 120;
+/// The number of runs that are named for one finding.
+const NAMED_MAX: usize = 4;
 
-/// The widest column of labels; a longer label only shifts its own row.
-const LABEL_WIDTH_MAX: usize = 120;
-
-/// Returns the lines of the table.
-pub fn lines(summary: &Summary) -> Vec<String> {
-    let width = summary.rows.iter().map(|row| row.label.len()).max().unwrap_or_default();
-    let width = width.clamp(3, LABEL_WIDTH_MAX);
-    let head = format!("{:8} {:>6}  {:width$}  seed", "verdict", "s", "run");
-    let mut lines: Vec<String> = (!summary.rows.is_empty()).then_some(head).into_iter().collect();
-    for row in &summary.rows {
-        let seed = row.seed.map_or_else(String::new, |seed| seed.to_string());
-        lines.push(format!("{:8} {:>6.0}  {:width$}  {seed}", row.outcome, row.seconds, row.label));
-        if row.outcome != RunOutcome::Valid {
-            lines.push(format!("    {}", cut(row.reason())));
-            lines.push(format!("    repeat: {}", row.command));
-        }
+/// Returns the lines, escaped and wrapped. `night` is the folder of the nightly run.
+pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
+    let mut page = Page { lines: vec![String::new()], form };
+    page.text(&summary.outcome.word().to_uppercase(), &summary.answer());
+    let (known, others): (Vec<&Group>, Vec<_>) =
+        summary.findings.iter().partition(|it| it.found.known);
+    for group in others {
+        page.finding(group, summary, night);
     }
-    lines.extend(summary::distrust(summary).map(str::to_owned));
-    if !summary.never_reached.is_empty() {
-        let names: Vec<&str> = summary.never_reached.iter().map(|it| it.name()).collect();
-        lines.push(format!("never reached: {}", names.join(", ")));
+    for row in summary.rows.iter().filter(|it| !it.outcome.is_verdict()) {
+        page.undecided(row, summary);
     }
-    lines.push(markdown::tally(summary));
-    let ran = summary.cells_ran().map_or_else(String::new, |ran| format!(": {ran}"));
-    lines.push(format!("{}{ran}", summary.outcome));
-    lines
+    if let Some(sentence) = summary::distrust(summary) {
+        page.text("note", sentence);
+    }
+    let is_first = summary.trend.len() < 2;
+    let name = |it: &&Group| match it.last_seen {
+        None if !is_first => format!("{} (first seen)", it.found.title),
+        _ => it.found.title.clone(),
+    };
+    page.text("known", &known.iter().map(name).collect::<Vec<_>>().join(", "));
+    page.text("runs", &markdown::tally(summary));
+    page.text("time", &markdown::time_spent(summary));
+    if summary.settings.targets.iter().all(|it| it.starts_with("embedded")) {
+        page.text("target", "the embedded cluster, which is not TiKV; use --target binaries");
+    }
+    page.lines
 }
 
-/// Returns a reason cut to the length of a line.
-pub fn cut(reason: &str) -> String {
-    match reason.char_indices().nth(REASON_MAX) {
-        Some((end, _)) => format!("{}…", &reason[..end]),
-        None => reason.to_owned(),
+/// Returns the line about a step that has ended.
+pub fn ended(row: &NightRow, label: &str) -> String {
+    let titles = row.findings.iter().filter(|it| !it.known).map(|it| &*it.title);
+    let detail = match (row.outcome, row.gap) {
+        (RunOutcome::Invalid, _) => titles.collect::<Vec<_>>().join(", "),
+        (RunOutcome::Known, _) => counted(row.findings.len(), "bug"),
+        (RunOutcome::Unknown, Some(gap)) if gap.is_tolerated() => gap.name().into(),
+        _ => row.reason().into(),
+    };
+    let colon = if detail.is_empty() { "" } else { ": " };
+    format!("{:8}{:>4.0} s  {label}{colon}{detail}", row.outcome, row.seconds)
+}
+
+struct Page {
+    lines: Vec<String>,
+    form: Form,
+}
+
+impl Page {
+    fn text(&mut self, label: &str, text: &str) {
+        let labels = std::iter::once(label).chain(std::iter::repeat(""));
+        let lines = labels.zip(wrapped(&terminal::escaped(text), self.form.room()));
+        let lines = lines.filter(|_| !text.is_empty());
+        self.lines.extend(lines.map(|(label, line)| format!("{label:<9}{line}")));
+    }
+
+    fn finding(
+        &mut self,
+        Group { found, runs, last_seen }: &Group,
+        summary: &Summary,
+        night: &Path,
+    ) {
+        match last_seen {
+            None => self.text("NEW", &found.title),
+            Some(began) => self.text("again", &format!("{} (last seen {began})", found.title)),
+        }
+        self.text("", &found.reason);
+        let named = runs.iter().take(NAMED_MAX).map(|it| summary.settings.short_label(it));
+        let named: Vec<_> = named.chain((runs.len() > NAMED_MAX).then(|| "…".into())).collect();
+        self.text("", &format!("in {}: {}", counted(runs.len(), "run"), named.join(", ")));
+        if let Some(row) = summary.rows.iter().find(|row| runs.first() == Some(&row.label)) {
+            if let Some(archive) = &row.archive {
+                self.text("", &format!("files: {}", night.join(archive).display()));
+            }
+            self.lines.extend(command_lines("", &row.command, self.form));
+        }
+    }
+
+    fn undecided(&mut self, row: &NightRow, summary: &Summary) {
+        if row.kind == StepReason::NotTested {
+            return self.text("untested", row.reason());
+        }
+        let gap = row.gap.map(|it| format!(" ({})", it.name())).unwrap_or_default();
+        let label = summary.settings.short_label(&row.label);
+        self.text(row.outcome.word(), &format!("{label}{gap}: {}", row.reason()));
+        if !row.is_tolerated() {
+            self.lines.extend(command_lines("", &row.command, self.form));
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::{
-        super::{
-            outcome::StepReason,
-            summary::tests::{row, summary},
-        },
+        super::summary::tests::{assert_shows_everything, hostile, row, summary},
         *,
     };
 
+    fn text(night: &Summary) -> String {
+        lines(night, Path::new("night"), Form::of_stdout()).join("\n")
+    }
+
     #[test]
-    fn the_last_line_says_how_much_of_the_matrix_was_run() {
+    fn the_headline_says_how_much_of_the_matrix_was_run() {
         let passed = row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0));
-        let rows = vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))];
-        let mut night = summary(rows);
-        assert_eq!(lines(&night).last().map(String::as_str), Some("valid: 1 of 2 tests ran"));
+        let mut night =
+            summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
+        assert!(text(&night).starts_with("\nVALID    no new finding; 1 of 2 tests ran\n"));
         night.not_run.clear();
-        assert_eq!(lines(&night).last().map(String::as_str), Some("valid"));
+        assert!(text(&night).starts_with("\nVALID    no new finding\n"));
+    }
+
+    #[test]
+    fn a_run_without_a_verdict_is_an_error_and_foreign_text_is_escaped() {
+        let page = text(&summary(vec![row("a", StepReason::Matrix, RunOutcome::Crash, None)]));
+        assert!(page.contains("\nerror    a: ") && !page.contains("crash"), "{page}");
+        assert_shows_everything(&text(&hostile()));
     }
 }

@@ -140,6 +140,16 @@ pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
     } else {
         Lie::LIES.into_iter().map(Task::lie).chain([Task::correct(trials::LIES)]).collect()
     };
+    run(options, tasks)
+}
+
+/// Runs only the canary and a correct cluster, for a few seconds each.
+pub fn short(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
+    let canary = Task { tries_max: TRIES_MIN, ..Task::defect(&trials::SHORT, "canary") };
+    run(options, vec![canary, Task::correct(trials::SHORT.plan)])
+}
+
+fn run(options: &SelfTest, tasks: Vec<Task>) -> Result<CommandEnd, CampaignError> {
     let (seed, count) = (options.seed.unwrap_or_else(|| rand::random::<u32>().into()), tasks.len());
     let attempts = &Attempts::new()?;
     terminal::result(format_args!("seed {seed}, {}", counted(count, "task")));

@@ -181,6 +181,15 @@ const STALE_READS: TrialPlan = plan(
 pub const CANARY: DefectTrial =
     DefectTrial { defect: Defect::FailedCasWrites, plan: REGISTER, quick: true };
 
+/// The canary of the short self-test.
+pub(super) const SHORT: DefectTrial = DefectTrial {
+    plan: plan(
+        "--workload register --nemesis none --stores 3 --concurrency 4 --rate 200 --time 2",
+        4,
+    ),
+    ..CANARY
+};
+
 /// Returns the trial of a defect.
 pub fn of(defect: Defect) -> DefectTrial {
     let (plan, quick) = match defect {

@@ -13,7 +13,7 @@ mod summary;
 mod tests;
 
 use super::{
-    Fuzzing, Space, generate,
+    Fix, Fuzzing, Space, generate,
     search::{self, Candidate, Label, Next, Source, Tolerated},
 };
 use crate::CampaignError;
@@ -41,7 +41,17 @@ pub fn run_sweep(
     jobs: u32,
     probes: &[String],
 ) -> Result<RunVerdict, CampaignError> {
-    sweep_tolerating(fuzzing, jobs, probes, Tolerated::KnownBugs)
+    sweep_with_fixes(fuzzing, jobs, probes, &[])
+}
+
+/// Tests these fixes, and then runs the sweep as [`run_sweep`] does.
+pub fn sweep_with_fixes(
+    fuzzing: &Fuzzing,
+    jobs: u32,
+    probes: &[String],
+    fixes: &[Fix],
+) -> Result<RunVerdict, CampaignError> {
+    sweep_tolerating(fuzzing, jobs, probes, Tolerated::KnownBugs, fixes)
 }
 
 pub(crate) fn sweep_tolerating(
@@ -49,9 +59,10 @@ pub(crate) fn sweep_tolerating(
     jobs: u32,
     probes: &[String],
     tolerated: Tolerated,
+    fixes: &[Fix],
 ) -> Result<RunVerdict, CampaignError> {
     let space = &inspected(&fuzzing.space);
-    search::run(fuzzing, jobs, tolerated, |earlier| {
+    search::run(fuzzing, jobs, tolerated, fixes, probes, |earlier| {
         let steps = plans::chosen_steps(fuzzing.seed, space, probes);
         let steps = (earlier.len() as u64..fuzzing.runs_max).zip(steps).map(|(_, step)| step);
         let earlier = (0..fuzzing.runs_max).zip(earlier).filter(|it| fuzzing.shard.has_place(it.0));

@@ -34,6 +34,8 @@ pub struct Summary {
     /// Confirmed faults by name, and the stores' internal work by kind.
     faults: BTreeMap<String, u64>,
     activity: BTreeMap<String, u64>,
+    /// The number of unknown runs that may hide a failure.
+    pub unexplained: u64,
     pub bugs: Bugs,
 }
 
@@ -77,6 +79,12 @@ impl Summary {
     pub fn print(&self, space: &Space, elapsed: Duration, runs_dir: &Path) {
         let form = Form::of_stdout();
         terminal::result("");
+        if self.unexplained > 0 {
+            let runs = crate::plural::counted(self.unexplained, "run");
+            terminal::result(format_args!(
+                "UNKNOWN  {runs} came to no verdict, and may hide a failure"
+            ));
+        }
         self.bugs
             .lines(!self.decided.is_empty(), form)
             .iter()

@@ -1,0 +1,113 @@
+//! The known bugs that a user has declared fixed, and the plans that test each fix.
+//!
+//! In: a bug's name and the user's target. Out: the bug's plan on that target, with the user's
+//! settings, so that a workaround is tested like a patch.
+
+use super::{Space, sweep::planned};
+use crate::{CampaignError, known::Reproducer};
+use findings::{Finding, known};
+use plan::Plan;
+use targets::survey::{has_failpoints, surveyed};
+
+/// Parses a command line that begins with `test`.
+type Read<'a> = &'a dyn Fn(&[String]) -> Result<Plan, String>;
+
+/// A bug that was declared fixed.
+#[derive(Debug, Clone)]
+pub struct Fix {
+    pub(crate) bug: &'static str,
+    /// The plan that shows the bug, or the reason why it cannot run.
+    pub(crate) plan: Result<Plan, String>,
+}
+
+impl Fix {
+    /// Prepares the test of a registered bug. `read` parses a command line that begins with `test`.
+    pub fn new(
+        name: &str,
+        space: &Space,
+        seed: u64,
+        read: Read<'_>,
+    ) -> Result<Self, CampaignError> {
+        let bug = Self::registered(name)?;
+        Ok(Self { bug, plan: plan(bug, space, seed, read) })
+    }
+
+    /// Rejects a name that the registry lacks.
+    pub(crate) fn registered(name: &str) -> Result<&'static str, CampaignError> {
+        known::named(name).map(|it| it.name).ok_or_else(|| {
+        CampaignError::Settings(format!(
+            "{name:?} is declared fixed, but is not a known bug; docs/track-record.md has the names"
+        ))
+    })
+    }
+
+    /// Returns a warning if the fix cannot be tested.
+    pub(crate) fn warning(&self) -> Option<String> {
+        let (name, why) = (Self::name(self.bug), self.plan.as_ref().err()?);
+        Some(format!("warning: {name} cannot be tested, so this search cannot pass: {why}"))
+    }
+
+    /// Names the fix of a bug in a sentence.
+    pub(crate) fn name(bug: &str) -> String {
+        format!("the fix of {bug}")
+    }
+
+    /// Returns true if a finding is one of these bugs. A leak counts too, although it fails no run.
+    pub(crate) fn is_refuted_by(fixed: &[String], finding: &Finding) -> bool {
+        finding.cause.as_ref().is_some_and(|bug| fixed.contains(bug))
+    }
+}
+
+fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, String> {
+    let reproducer =
+        Reproducer::of(bug).ok_or("it has no plan, and fails a search without being declared")?;
+    if !space.target.capabilities().controls_tikv() {
+        return Err("its plan needs --target binaries".into());
+    }
+    let mut plan = match reproducer {
+        Reproducer::Plan(text) => Plan::parse(text.as_bytes())?,
+        Reproducer::Flags(flags) => {
+            read(&shlex::split(&format!("test {flags} --seed {seed}")).unwrap_or_default())?
+        }
+        Reproducer::Probe(name) => {
+            let probes = planned(seed, space, 0).map_err(|error| error.to_string())?;
+            return probes.into_iter().find(|it| it.name == name).ok_or("its probe is gone")?.plan;
+        }
+    };
+    // Without failpoints such a plan runs, but cannot show its bug.
+    if holds_requests(&plan) && !space.target.tikv_server().is_some_and(has_failpoints) {
+        return Err("its plan needs a build with failpoints".into());
+    }
+    let mut own = std::mem::replace(&mut plan.config.target, space.target.clone());
+    // The plan's settings come first, so that the user's win.
+    if let Some((all, own)) = plan.config.target.settings_mut().zip(own.settings_mut()) {
+        all.splice(0..0, own.drain(..));
+    }
+    if let Some(stress) = plan.config.target.stress_mut() {
+        stress.groups = Some(Vec::new());
+    }
+    plan.config.name = "fixed".into();
+    plan.on(|config| surveyed(config.clone())).map_err(|error| error.to_string())
+}
+
+/// Returns true if an episode holds a request at a failpoint.
+fn holds_requests(plan: &Plan) -> bool {
+    plan.interleave.iter().flat_map(|it| &it.episodes).any(episodes::Episode::holds_requests)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_plan_that_needs_failpoints_is_recognised() {
+        for (bug, expected) in [("feed-lock-panic", true), ("cached-weak-read", false)] {
+            let Some(Reproducer::Plan(text)) = Reproducer::of(bug) else { panic!("{bug}") };
+            assert_eq!(
+                holds_requests(&Plan::parse(text.as_bytes()).expect(bug)),
+                expected,
+                "{bug}"
+            );
+        }
+    }
+}
