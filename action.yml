@@ -8,7 +8,7 @@ inputs:
   targets:
     description: >-
       What is tested, one target a line, as after `--target` of `jepsen-tikv test`: `embedded`,
-      `binaries --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Empty = the embedded cluster.
+      `binaries --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Empty = the embedded cluster, which is not TiKV.
       tiup is installed if a target needs it.
     default: ""
   time:
@@ -24,7 +24,7 @@ inputs:
     description: Further flags of `jepsen-tikv nightly`, separated by blanks
     default: ""
   out:
-    description: The folder of the nights. Keep its failing-plans and summaries in a cache, and the next night goes on from them
+    description: The folder of the nights. Cache it as docs/ci.md shows, and the next nightly run continues from it
     default: nights
   artifact:
     description: The name of the artifact with results and failing runs
@@ -83,6 +83,9 @@ runs:
           echo "::error::give either config, or targets and time"
           exit 64
         fi
+        if [ -z "$CONFIG$TARGETS" ]; then
+          echo "::warning::without targets, this job tests the embedded cluster, which is not TiKV"
+        fi
         if [ -z "$CONFIG" ]; then
           CONFIG="$RUNNER_TEMP/nightly.toml"
           quoted() { sed -e '/^[[:space:]]*$/d' -e 's/[\\"]/\\&/g' -e 's/.*/"&"/'; }
@@ -102,6 +105,16 @@ runs:
           folder="${TIUP_HOME:-$HOME/.tiup}/bin"
           [ -x "$folder/tiup" ] || curl --proto '=https' --tlsv1.2 -sSf --retry 3 https://tiup-mirrors.pingcap.com/install.sh | sh
           echo "$folder" >> "$GITHUB_PATH"
+        fi
+
+    - id: disk-faults
+      shell: bash
+      run: |
+        # Disk faults mount FUSE in a user namespace, which Ubuntu restricts by default. A self-hosted
+        # runner outlives the job, so its settings are left alone.
+        if [ "${RUNNER_ENVIRONMENT:-}" = github-hosted ]; then
+          sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0 ||
+            echo "::warning::user namespaces may be restricted, in which case disk faults are skipped"
         fi
 
     - id: night

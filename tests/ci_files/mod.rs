@@ -100,6 +100,8 @@ fn failed_and_repeated_jobs_save_a_cache_that_the_next_one_restores() {
         let save = &steps[position(&steps, "actions/cache/save@")];
         assert!(save["if"].as_str().expect("a condition").starts_with("always()"));
         assert_eq!(save["with"]["path"], restore["path"]);
+        let paths = restore["path"].as_str().expect("paths");
+        assert!(paths.lines().any(|it| ["nights", "nights/known-issues.json"].contains(&it)));
         let prefix = restore["restore-keys"].as_str().expect("a prefix");
         let suffix = save["with"]["key"].as_str().and_then(|key| key.strip_prefix(prefix));
         assert_eq!(suffix, Some("${{ github.run_id }}-${{ github.run_attempt }}"));

@@ -34,6 +34,7 @@ impl Runner {
         let mut runner = Self { directory, values: Vec::new(), log: String::new() };
         // No step may reach the network.
         runner.mock("curl", "exit 7");
+        runner.mock("sudo", "echo sudo \"$@\"");
         runner.mock("gh", "echo gh \"$@\"");
         runner
     }

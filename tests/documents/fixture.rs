@@ -63,8 +63,7 @@ impl Fixture {
         let defect = "--workload register --defect failed-cas-writes --keys 2 --nemesis none";
         place.expect(&format!("{simulate} {defect} --time 3"), 1);
         let fixture = Self { run: fs::read_link(place.latest()).expect("a link"), place };
-        // The folder that docs/nightly.md unpacks, and plan.json, which others write.
-        fixture.expect("cp -rL runs/latest register.pause-leader.embedded.fast.direct", 0);
+        // The plan.json that other commands write.
         fixture.expect("cp runs/latest/plan.json plan.json", 0);
         fixture
     }

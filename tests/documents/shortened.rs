@@ -133,6 +133,7 @@ pub fn ending(command: &str) -> (Way, i32) {
         "test" => (Way::UntilTested, 0),
         // Nine shards are missing.
         "nightly" if given("merge") => (Way::Run, 2),
+        "nightly" if given("--dry-run") => (Way::Run, 0),
         "nightly" | "self-test" => (Way::UntilPrinted("seed "), INTERRUPTED),
         "serve" => (Way::UntilPrinted("http://"), 0),
         "cluster" if given("--watch") => (Way::UntilPrinted("store-1"), 0),
