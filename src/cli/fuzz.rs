@@ -51,7 +51,7 @@ pub struct FuzzArgs {
     pub jobs: Option<u32>,
     /// Known bugs that this build fixes, separated by commas: run their plans first, and fail if one
     /// appears (docs/track-record.md)
-    #[arg(long, value_name = "BUGS", value_delimiter = ',')]
+    #[arg(long, value_name = "BUGS", value_delimiter = ',', hide_short_help = true)]
     pub fixed: Vec<String>,
     /// Continue after a failure
     #[arg(long)]
