@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     episode::KeyName,
-    trace::{Call, End, Event, Flag, KeyOp, LAST_WRITER, Method, Record, Trace, Ts},
+    trace::{Call, End, Event, KeyOp, LAST_WRITER, Method, Record, Trace, Ts},
 };
 
 /// The locks of writes that were rolled back at the timestamp of a commit record, each with the
@@ -142,7 +142,6 @@ pub(super) fn checks_status_under_shared_lock(case: &Case<'_>) -> Vec<Scope> {
                 && case.may_hold(lock, *event)
         };
         request.method == Method::CheckTxnStatus
-            && !request.has(Flag::OfPessimistic)
             && errors.any(|it| it.name == "PrimaryMismatch")
             && shared.iter().any(is_in_the_way)
     });

@@ -225,14 +225,14 @@ pub(crate) fn explain(
 ) -> Vec<(Violation, Option<&'static KnownBug>)> {
     let (case, scopes) = (Case::of(episode, trace), vec![OnceCell::new(); KNOWN_BUGS.len()]);
     let with_cause = |violation: Violation| {
-        let cause = KNOWN_BUGS.iter().zip(&scopes).find(|(bug, scopes)| {
+        let found = KNOWN_BUGS.iter().zip(&scopes).find(|(bug, scopes)| {
             bug.symptoms.contains(&violation.symptom)
                 && scopes
                     .get_or_init(|| BTreeSet::from_iter((bug.scopes)(&case)))
                     .iter()
                     .any(|it| it.covers(&violation, &case))
         });
-        (violation, cause.map(|(bug, _)| bug))
+        (violation, found.map(|(bug, _)| bug))
     };
     violations.into_iter().map(with_cause).collect()
 }

@@ -50,12 +50,12 @@ impl Scope {
         let call = violation.event.and_then(|it| case.call(it));
         let follows = |since: usize| subject.observed_at.is_none_or(|at| at >= since);
         let is_of = |start_ts: u64| subject.transactions.contains(&start_ts);
-        let is_on = |key: KeyName| subject.keys.contains(&key);
+        let has_key = |key: KeyName| subject.keys.contains(&key);
         match (self, violation.symptom) {
             _ if subject.is_invented => false,
             (Self::Crash, S::Crash) => true,
             (Self::Response(event, key), _) => {
-                violation.event == Some(event) && key.is_none_or(is_on)
+                violation.event == Some(event) && key.is_none_or(has_key)
             }
             (
                 Self::Record { start_ts, key, since },
@@ -71,18 +71,20 @@ impl Scope {
             | (
                 Self::Outcome { start_ts, key },
                 S::TornCommit | S::LostCommit | S::FailedCommit | S::BrokenLock,
-            ) => is_of(start_ts) && is_on(key),
+            ) => is_of(start_ts) && has_key(key),
             (Self::Outcome { start_ts, .. } | Self::Visibility { start_ts, .. }, S::Anomaly) => {
                 subject.is_unspecified || is_of(start_ts)
             }
             (Self::Visibility { start_ts, key, since }, S::WrongRead) => {
                 let is_explained =
                     |(event, call)| explains_read(case, (event, call), start_ts, key);
-                follows(since) && is_on(key) && violation.event.zip(call).is_some_and(is_explained)
+                follows(since)
+                    && has_key(key)
+                    && violation.event.zip(call).is_some_and(is_explained)
             }
             (Self::Visibility { start_ts, key, since }, S::FalseRejection) => {
                 follows(since)
-                    && is_on(key)
+                    && has_key(key)
                     && call.is_some_and(|it| explains_rejection(case, it, start_ts, key))
             }
             (Self::Resolution { start_ts, since }, S::UnexpectedError | S::GcFails) => {
@@ -94,8 +96,8 @@ impl Scope {
                 call.is_none() && (is_of(start_ts) || subject.obstacles.contains(&start_ts))
             }
             // A subscription to another key of the region stops too, and cannot name the lock.
-            (Self::Feed(key), S::FeedStops) => subject.is_unspecified || is_on(key),
-            (Self::Changes(key), S::WrongFeed) => is_on(key),
+            (Self::Feed(key), S::FeedStops) => subject.is_unspecified || has_key(key),
+            (Self::Changes(key), S::WrongFeed) => has_key(key),
             _ => false,
         }
     }

@@ -27,14 +27,14 @@ fn report_of(bug: &str) -> String {
 
 /// Returns a page with the current counts, which stand between "lists **" and "**".
 fn with_counts(page: &str) -> String {
-    let [tikv, pd, go, rust, misuse] =
+    let [tikv, pd, go, client, misuse] =
         ["tikv", "pd", "client-go", "tikv-client 0.4.0", "TiKV, if misused"]
             .map(|of| REGISTRY.iter().filter(|bug| bug.affected.component == of).count());
-    assert_eq!(tikv + pd + go + rust + misuse, REGISTRY.len(), "a component is not counted");
+    assert_eq!(tikv + pd + go + client + misuse, REGISTRY.len(), "a component is not counted");
     let (before, rest) = page.split_once("lists **").expect("the counts");
     let (_, after) = rest.split_once("**").expect("the end of the counts");
-    let clients = format!("{go} in client-go and {rust} in the Rust client");
-    format!("{before}lists **{tikv} bugs in TiKV, {pd} in PD, {clients}**{after}")
+    let others = format!("{go} in client-go and {client} in the Rust client");
+    format!("{before}lists **{tikv} bugs in TiKV, {pd} in PD, {others}**{after}")
 }
 
 fn row(bug: &KnownBug<'_>, docs: &Path) -> String {

@@ -134,7 +134,9 @@ fn versions<'a>(calls: &[Call<'a>]) -> BTreeMap<&'a Key, Vec<Version<'a>>> {
             versions.entry(key).or_default().push(Version { commit_ts, value, invoked, visible });
         }
     }
-    versions.values_mut().for_each(|all| all.sort_by_key(|it| it.commit_ts));
+    for all in versions.values_mut() {
+        all.sort_by_key(|it| it.commit_ts);
+    }
     versions
 }
 

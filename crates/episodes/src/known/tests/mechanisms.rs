@@ -153,3 +153,12 @@ fn a_torn_commit_explains_a_read_that_misses_it_only_while_the_key_is_locked() {
         assert_eq!(recording.unexplained(), expected);
     }
 }
+
+#[test]
+fn a_shared_lock_also_stops_a_gc_that_resolves_a_pessimistic_lock() {
+    let mut recording = Recording::of("shared-lock-on-primary");
+    recording.0["trace"]["clients"][1]["kind"] = "gc".into();
+    call_of(&mut recording, "CheckTxnStatus")["request"]["flags"] =
+        json!(["resolving_pessimistic_lock"]);
+    assert_eq!((symptoms(&recording), recording.unexplained()), (vec![GcFails], vec![]));
+}
