@@ -54,13 +54,13 @@ fn line(it: &Requested) -> String {
     format!("{}: {}", it.name, it.detail)
 }
 
-/// Counts the requests of each topic. The user's bounds keep their figures, and failed faults and
-/// read paths their names.
+/// Counts the requests of each topic. The user's bounds keep their figures, and failed requests other
+/// than operations their names.
 fn collapsed<'a>(all: impl Iterator<Item = &'a Requested>) -> Vec<String> {
     let (bounds, mut others): (Vec<_>, Vec<_>) = all.partition(|it| is_users_bound(it));
     others.sort_by_key(|it| it.topic);
     let part = |of: &[&Requested]| match (of[0].result, of[0].topic) {
-        (Status::Failed, Topic::Fault | Topic::ReadPath | Topic::Bound) => names(of),
+        (Status::Failed, topic) if topic != Topic::Operation => names(of),
         (_, topic @ (Topic::Fault | Topic::Operation)) => {
             format!("{} of {}", counted(of.len() as u64, "kind"), topic.name())
                 .replace(' ', &JOINT.to_string())
