@@ -134,7 +134,7 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
     KnownBug {
         name: "unchecked-async-commit",
         cause: cause_of("unchecked-async-commit"),
-        symptoms: &[FailedCommit, FalseRejection, Anomaly, UnexpectedError],
+        symptoms: &[TornCommit, FailedCommit, WrongRead, FalseRejection, Anomaly, UnexpectedError],
         scopes: outcomes::checks_in_async_commit,
     },
     KnownBug {

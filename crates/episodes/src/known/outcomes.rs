@@ -174,6 +174,12 @@ pub(super) fn checks_in_async_commit(case: &Case<'_>) -> Vec<Scope> {
         if records.any(|it| it.start_ts == start_ts && it.commit_ts > start_ts) {
             let since = writes_of(trace, start_ts).next().map_or(event, |it| it.0);
             scopes.extend(torn(start_ts, keys, since));
+        } else if let Some(status) =
+            done(trace, Method::CheckTxnStatus).iter().find(|it| it.start_ts == start_ts)
+        {
+            // A reader can take it for committed, and read through its locks before the rollback.
+            let since = status.event;
+            scopes.extend(keys.into_iter().map(|key| Scope::Visibility { start_ts, key, since }));
         }
         scopes.extend(commits_after_cleanup(trace, event, check));
     }

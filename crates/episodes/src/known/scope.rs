@@ -10,7 +10,7 @@ use super::{
 use crate::{
     check::{Symptom, Violation},
     episode::KeyName,
-    trace::{Call, Read, Ts},
+    trace::{Call, Method, Read, Ts},
 };
 
 /// The errors with which a store rejects the outcome that a request gives a transaction.
@@ -115,7 +115,13 @@ fn explains_read(
         (it.start_ts, it.key.key) == (start_ts, key)
             && (it.returned > event || case.may_hold(it, event))
     };
-    let is_unsettled = prewritten(case.trace).iter().any(is_open);
+    // Reads are checked only on keys that end unlocked, so a later request must have ended the lock.
+    let can_unlock = |(at, Call { request, .. }): (usize, &Call)| {
+        case.returns[at] > event
+            && (request.is_about(start_ts) || request.method == Method::Flashback)
+    };
+    let is_unsettled =
+        case.trace.calls().any(can_unlock) && prewritten(case.trace).iter().any(is_open);
     let is_lost = !case.records(key).any(|it| it.start_ts == start_ts && it.is_version());
     let is_explained = |read: &Read| {
         is_unsettled && case.sees(call, read, start_ts)

@@ -162,3 +162,14 @@ fn a_shared_lock_also_stops_a_gc_that_resolves_a_pessimistic_lock() {
         json!(["resolving_pessimistic_lock"]);
     assert_eq!((symptoms(&recording), recording.unexplained()), (vec![GcFails], vec![]));
 }
+
+#[test]
+fn a_failed_check_explains_what_a_resolver_committed_or_read_before_the_rollback() {
+    for (form, symptom) in [("torn", TornCommit), ("read", WrongRead)] {
+        let recording = Recording::of(&format!("unchecked-async-commit-{form}"));
+        assert!(symptoms(&recording).contains(&symptom));
+        assert_eq!(recording.unexplained(), []);
+        let text = recording.0.to_string().replace("CheckNotExists", "Insert");
+        assert!(Recording(text.parse().expect("JSON")).unexplained().contains(&symptom));
+    }
+}
