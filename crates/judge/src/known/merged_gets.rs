@@ -12,16 +12,18 @@ use findings::{
     known::{self, REGISTRY},
 };
 use histories::{
-    Answer, Committed, Event, Header, Key, Operation, Outcome, ReadError, Seen, Source, Step,
+    Answer, Committed, Event, Header, Key, Mode, Operation, Outcome, ReadError, Seen, Source, Step,
     Transaction, Value, What,
 };
 use std::collections::BTreeMap;
 
-/// A transaction that did not fail, with the positions of its events.
+/// A transaction that did not fail.
 struct Call<'a> {
-    invoked: usize,
-    /// `usize::MAX` if its outcome is unknown.
-    completed: usize,
+    /// The positions of its events. They give no order, since a read is recorded when it completes.
+    events: [usize; 2],
+    invoked_ns: u64,
+    /// `u64::MAX` if its outcome is unknown.
+    completed_ns: u64,
     transaction: &'a Transaction,
     committed: Option<&'a Committed>,
 }
@@ -31,9 +33,9 @@ struct Version<'a> {
     /// For a write of unknown outcome, the lowest timestamp at which it was read.
     commit_ts: u64,
     value: Option<&'a Value>,
-    invoked: usize,
-    /// The position of the first event that acknowledged or returned it.
-    visible: usize,
+    invoked_ns: u64,
+    /// The time of the first event that acknowledged or returned it.
+    visible_ns: u64,
 }
 
 /// Marks a run's wrong timestamps as `merged-gets` if that bug accounts for all of them.
@@ -79,13 +81,23 @@ fn calls(events: &[Event]) -> Vec<Call<'_>> {
     for (at, event) in events.iter().enumerate() {
         match &event.what {
             What::Invoke(Operation::Transaction(transaction)) => {
-                let call =
-                    Call { invoked: at, completed: usize::MAX, transaction, committed: None };
+                let call = Call {
+                    events: [at; 2],
+                    invoked_ns: event.time_ns,
+                    completed_ns: u64::MAX,
+                    transaction,
+                    committed: None,
+                };
                 open.insert(event.process, call);
             }
             What::Complete(_, outcome) => match (open.remove(&event.process), outcome) {
                 (Some(call), Outcome::Ok(Answer::Committed(committed))) => {
-                    calls.push(Call { completed: at, committed: Some(committed), ..call });
+                    calls.push(Call {
+                        events: [call.events[0], at],
+                        completed_ns: event.time_ns,
+                        committed: Some(committed),
+                        ..call
+                    });
                 }
                 (Some(call), Outcome::Info) => calls.push(call),
                 _ => {}
@@ -118,8 +130,8 @@ fn versions<'a>(calls: &[Call<'a>]) -> BTreeMap<&'a Key, Vec<Version<'a>>> {
     let mut first_reads = BTreeMap::new();
     for call in calls {
         for (_, key, ts, value) in call.gets().filter(|it| it.3.is_some()) {
-            let first = first_reads.entry((key, value)).or_insert((ts, call.completed));
-            *first = (first.0.min(ts), first.1.min(call.completed));
+            let first = first_reads.entry((key, value)).or_insert((ts, call.completed_ns));
+            *first = (first.0.min(ts), first.1.min(call.completed_ns));
         }
     }
     let mut versions: BTreeMap<_, Vec<_>> = BTreeMap::new();
@@ -127,11 +139,15 @@ fn versions<'a>(calls: &[Call<'a>]) -> BTreeMap<&'a Key, Vec<Version<'a>>> {
         let writes = call.transaction.steps.iter().filter(|it| it.is_write());
         let last: BTreeMap<_, _> = writes.map(|it| (it.key(), it.value())).collect();
         for (key, value) in last {
-            let (read_ts, read) =
-                *first_reads.get(&(key, value)).unwrap_or(&(u64::MAX, usize::MAX));
+            let (read_ts, read) = *first_reads.get(&(key, value)).unwrap_or(&(u64::MAX, u64::MAX));
             let commit_ts = call.committed.and_then(|it| it.commit_ts).unwrap_or(read_ts);
-            let (invoked, visible) = (call.invoked, call.completed.min(read));
-            versions.entry(key).or_default().push(Version { commit_ts, value, invoked, visible });
+            let (invoked_ns, visible_ns) = (call.invoked_ns, call.completed_ns.min(read));
+            versions.entry(key).or_default().push(Version {
+                commit_ts,
+                value,
+                invoked_ns,
+                visible_ns,
+            });
         }
     }
     for all in versions.values_mut() {
@@ -143,7 +159,8 @@ fn versions<'a>(calls: &[Call<'a>]) -> BTreeMap<&'a Key, Vec<Version<'a>>> {
 /// The events and steps of the gets that missed concurrent writes, and nothing else.
 fn explained_gets(calls: &[Call<'_>]) -> Vec<(usize, usize)> {
     let (versions, mut explained) = (versions(calls), Vec::new());
-    for call in calls {
+    // A stale read relies on safe-ts, and not on the check of in-memory locks.
+    for call in calls.iter().filter(|it| !matches!(it.transaction.mode, Mode::Stale(_))) {
         for (step, key, ts, value) in call.gets() {
             let all = versions.get(key).map_or(&[][..], Vec::as_slice);
             let due = &all[..all.partition_point(|it| it.commit_ts <= ts)];
@@ -152,10 +169,11 @@ fn explained_gets(calls: &[Call<'_>]) -> Vec<(usize, usize)> {
                 None if value.is_none() => due,
                 None => continue,
             };
-            let is_concurrent =
-                |it: &Version<'_>| it.invoked < call.completed && call.invoked < it.visible;
+            let is_concurrent = |it: &Version<'_>| {
+                it.invoked_ns < call.completed_ns && call.invoked_ns < it.visible_ns
+            };
             if !missed.is_empty() && missed.iter().all(is_concurrent) {
-                explained.extend([(call.invoked, step), (call.completed, step)]);
+                explained.extend(call.events.map(|event| (event, step)));
             }
         }
     }

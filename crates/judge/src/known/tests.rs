@@ -80,6 +80,13 @@ fn merged_gets_excuse_only_gets_that_miss_a_concurrent_commit() {
 }
 
 #[test]
+fn a_get_is_concurrent_by_its_times_wherever_it_was_recorded() {
+    let mut run = merged_gets();
+    run.events.extend(transaction((80, 95), ["r", "a", "1"], &[60]));
+    assert!(is_known(&run));
+}
+
+#[test]
 fn a_workaround_counts_if_every_store_has_it() {
     let (off, on) = ("server.enable-request-batch=false", "server.enable-request-batch=true");
     for (settings, expected) in [
