@@ -9,6 +9,9 @@ use findings::{Finding, known};
 use plan::Plan;
 use targets::survey::{has_failpoints, surveyed};
 
+/// Some episodes show their bug only in one run of three, since it depends on timing.
+const REPEATS: usize = 10;
+
 /// Parses a command line that begins with `test`.
 type Read<'a> = &'a dyn Fn(&[String]) -> Result<Plan, String>;
 
@@ -75,7 +78,7 @@ fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, Str
         }
     };
     // Without failpoints such a plan runs, but cannot show its bug.
-    if holds_requests(&plan) && !space.target.tikv_server().is_some_and(has_failpoints) {
+    if plan.holds_requests() && !space.target.tikv_server().is_some_and(has_failpoints) {
         return Err("its plan needs a build with failpoints".into());
     }
     let mut own = std::mem::replace(&mut plan.config.target, space.target.clone());
@@ -87,12 +90,8 @@ fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, Str
         stress.groups = Some(Vec::new());
     }
     plan.config.name = "fixed".into();
+    plan.repeat_episodes(REPEATS);
     plan.on(|config| surveyed(config.clone())).map_err(|error| error.to_string())
-}
-
-/// Returns true if an episode holds a request at a failpoint.
-fn holds_requests(plan: &Plan) -> bool {
-    plan.interleave.iter().flat_map(|it| &it.episodes).any(episodes::Episode::holds_requests)
 }
 
 #[cfg(test)]

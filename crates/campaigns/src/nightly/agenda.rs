@@ -94,7 +94,10 @@ impl Agenda {
             if is_settled || rows.iter().any(|row| row.label == label) {
                 continue;
             }
-            let room_ms = self.room_ms(&step, rows).saturating_sub(overhead_ms(rows));
+            // A few seconds that fit no test would be much of a very short limit.
+            let is_owed = step.kind() == StepReason::Matrix && new_ms(rows) < self.limit_ms / 5 * 4;
+            let leeway_ms = if is_owed { OVERHEAD_MS } else { 0 };
+            let room_ms = (self.room_ms(&step, rows) + leeway_ms).saturating_sub(overhead_ms(rows));
             if let Step::Cell(cell, StepReason::Matrix) = &mut step {
                 shorten(cell, room_ms.min((self.limit_ms / SEARCH_DIVISOR).max(SEARCH_MS_MIN)));
             }
@@ -131,10 +134,9 @@ impl Agenda {
             StepReason::Matrix => left_ms,
             // Otherwise a failed job would pass the next time only because other probes ran.
             _ if !has_failed && self.unresolved.contains(&step.label()) => left_ms,
-            _ => {
-                let new_ms = sum_ms(rows.iter().filter(|row| row.kind.is_new_test()));
-                (self.limit_ms / REPEATS_DIVISOR + new_ms).saturating_sub(used_ms).min(left_ms)
-            }
+            _ => (self.limit_ms / REPEATS_DIVISOR + new_ms(rows))
+                .saturating_sub(used_ms)
+                .min(left_ms),
         }
     }
 
@@ -208,6 +210,10 @@ fn overhead_ms(rows: &[NightRow]) -> u64 {
 
 fn of_kind(rows: &[NightRow], kind: StepReason) -> impl Iterator<Item = &NightRow> {
     rows.iter().filter(move |row| row.kind == kind)
+}
+
+fn new_ms(rows: &[NightRow]) -> u64 {
+    sum_ms(rows.iter().filter(|row| row.kind.is_new_test()))
 }
 
 fn sum_ms<'a>(rows: impl Iterator<Item = &'a NightRow>) -> u64 {

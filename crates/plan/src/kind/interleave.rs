@@ -64,6 +64,18 @@ pub struct Interleave {
 }
 
 impl Plan {
+    /// Returns true if one of its episodes holds a request at a failpoint.
+    pub fn holds_requests(&self) -> bool {
+        listed(self).iter().any(Episode::holds_requests)
+    }
+
+    /// Makes it run each of its interleavings this many times.
+    pub fn repeat_episodes(&mut self, times: usize) {
+        if let Some(it) = &mut self.interleave {
+            it.episodes = vec![std::mem::take(&mut it.episodes); times].concat();
+        }
+    }
+
     /// The same plan with these episodes instead of a search.
     #[must_use]
     pub fn with_episodes(&self, episodes: Vec<Episode>) -> Self {
