@@ -103,7 +103,7 @@ mod tests {
         for (bug, expected) in [("feed-lock-panic", true), ("cached-weak-read", false)] {
             let Some(Reproducer::Plan(text)) = Reproducer::of(bug) else { panic!("{bug}") };
             assert_eq!(
-                holds_requests(&Plan::parse(text.as_bytes()).expect(bug)),
+                Plan::parse(text.as_bytes()).expect(bug).holds_requests(),
                 expected,
                 "{bug}"
             );
