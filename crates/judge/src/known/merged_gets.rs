@@ -1,4 +1,4 @@
-//! Tells the bug `merged-gets` from other wrong timestamps.
+//! Tells the bug `merged-gets` from other anomalies.
 //!
 //! A merged get reads a snapshot that the store took after the get was invoked. So it can miss only
 //! writes that no client knew of at that time. The checker shows just the first few anomalies, so
@@ -16,6 +16,15 @@ use histories::{
     Transaction, Value, What,
 };
 use std::collections::BTreeMap;
+
+/// The anomalies that a missed commit can become. A transaction that overwrites the old value has
+/// no conflict, and so loses an update.
+const EFFECTS: [AnomalyKind; 4] = [
+    AnomalyKind::Timestamps,
+    AnomalyKind::LostUpdate,
+    AnomalyKind::ReadSkew,
+    AnomalyKind::LongFork,
+];
 
 /// A transaction that did not fail.
 struct Call<'a> {
@@ -38,24 +47,27 @@ struct Version<'a> {
     visible_ns: u64,
 }
 
-/// Marks a run's wrong timestamps as `merged-gets` if that bug accounts for all of them.
+/// Marks a run's anomalies as `merged-gets` if that bug accounts for all of them.
 pub(crate) fn with_merged_gets(
     mut assessed: Assessment,
     (header, options): (&Header, &Options),
     open: impl FnOnce() -> Option<Source>,
 ) -> Assessment {
-    let (run, name) = (circumstances(header, &assessed), AnomalyKind::Timestamps.to_string());
-    let is_candidate =
-        |it: &&mut Finding| run.merges_gets && it.kind == Kind::Isolation && it.name == name;
-    let Some(finding) = assessed.details.findings.iter_mut().find(is_candidate) else {
+    let (run, names) = (circumstances(header, &assessed), EFFECTS.map(|it| it.to_string()));
+    let is_candidate = |it: &Finding| it.kind == Kind::Isolation && names.contains(&it.name);
+    if !run.merges_gets || !assessed.findings().iter().any(is_candidate) {
         return assessed;
-    };
+    }
     let Some(rest) = open().and_then(|source| check_rest(source, options)) else { return assessed };
-    if rest.validity == Validity::Valid {
-        finding.cause = Some("merged-gets".into());
-        known::mark(std::slice::from_mut(finding), REGISTRY, &run);
-    } else if let Some(other) = rest.anomalies.into_iter().next() {
-        finding.sentence = other.counterexample.sentence;
+    for finding in assessed.details.findings.iter_mut().filter(|it| is_candidate(it)) {
+        if rest.validity == Validity::Valid {
+            finding.cause = Some("merged-gets".into());
+            known::mark(std::slice::from_mut(finding), REGISTRY, &run);
+        } else if let Some(other) =
+            rest.anomalies.iter().find(|it| it.kind.to_string() == finding.name)
+        {
+            finding.sentence.clone_from(&other.counterexample.sentence);
+        }
     }
     assessed.concluded()
 }
@@ -114,8 +126,12 @@ impl<'a> Call<'a> {
     fn gets(&self) -> impl Iterator<Item = (usize, &'a Key, u64, Option<&'a Value>)> {
         self.transaction.steps_seen(self.committed).enumerate().filter_map(|(at, step)| {
             let (key, value) = match step {
-                (Step::Read(key), Some(Seen::Value(value))) => (key, value.as_ref()),
-                (Step::Read(key), Some(Seen::List(list))) => (key, list.last()),
+                // A pessimistic transaction gets this value with its lock.
+                (Step::ReadLocked(_), _) if self.transaction.mode != Mode::Optimistic => {
+                    return None;
+                }
+                (read, Some(Seen::Value(value))) => (read.key(), value.as_ref()),
+                (read, Some(Seen::List(list))) => (read.key(), list.last()),
                 _ => return None,
             };
             let is_own =

@@ -87,6 +87,26 @@ fn a_get_is_concurrent_by_its_times_wherever_it_was_recorded() {
 }
 
 #[test]
+fn merged_gets_lose_an_update_only_through_a_get_that_should_have_seen_it() {
+    let update = |times, mode: &str, value, timestamps: &[u64]| {
+        let mut events = transaction(times, ["w", "a", value], timestamps);
+        for (event, seen) in events.iter_mut().zip([None, Some("2")]) {
+            event["value"]["mode"] = mode.into();
+            event["value"]["steps"] = json!([["r-locked", "a", seen], ["w", "a", value]]);
+        }
+        events
+    };
+    for (mode, start_ts, expected) in
+        [("optimistic", 103, true), ("optimistic", 101, false), ("pessimistic", 103, false)]
+    {
+        let run = merged_gets()
+            .with(&update((100, 120), "optimistic", "3", &[100, 102]))
+            .with(&update((101, 121), mode, "4", &[start_ts, 104]));
+        assert_eq!(is_known(&run), expected, "{mode} {start_ts}");
+    }
+}
+
+#[test]
 fn a_workaround_counts_if_every_store_has_it() {
     let (off, on) = ("server.enable-request-batch=false", "server.enable-request-batch=true");
     for (settings, expected) in [
