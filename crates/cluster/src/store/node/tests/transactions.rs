@@ -376,6 +376,19 @@ fn no_commit_lies_before_a_read_of_its_keys() {
     }
 }
 
+#[test]
+fn a_repeated_async_prewrite_keeps_its_timestamp_despite_later_reads() {
+    let mut stores = Stores::new(1, 1, &[]);
+    let start_ts = stores.ts();
+    let request = kv::PrewriteRequest { use_async_commit: true, ..puts(start_ts, &["a"], "v") };
+    // The first leader of all has to ask PD as well.
+    stores.prewrite(request.clone());
+    let first = stores.prewrite(request.clone()).min_commit_ts;
+    assert!(first > start_ts);
+    assert_eq!(stores.read("c", first + 1_000), Ok(None));
+    assert_eq!(stores.prewrite(request).min_commit_ts, first);
+}
+
 /// Reads at one leader, and commits in one phase at the next. Returns both timestamps.
 fn commit_at_another_leader(defects: &[Defect]) -> (u64, u64) {
     let mut stores = Stores::new(3, 3, defects);

@@ -182,7 +182,11 @@ impl Evaluation<'_> {
         request: &PrewriteRequest,
         checked: Vec<(Vec<u8>, &Mutation, Checked)>,
     ) -> PrewriteResponse {
-        let read_until = if self.defects.has(Defect::CommitInThePast) { 0 } else { *self.max_ts };
+        // A repetition gets the timestamp of its locks, at which a reader may already commit them.
+        let is_repeated = checked.iter().any(|it| matches!(it.2, Checked::Prewritten { .. }))
+            && !checked.iter().any(|it| matches!(it.2, Checked::Free(_)));
+        let ignores_reads = is_repeated || self.defects.has(Defect::CommitInThePast);
+        let read_until = if ignores_reads { 0 } else { *self.max_ts };
         let mut commit_ts = read_until.max(request.start_version).max(request.for_update_ts) + 1;
         let mut is_quick = request.use_async_commit || request.try_one_pc;
         for (_, _, result) in &checked {
