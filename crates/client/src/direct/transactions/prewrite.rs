@@ -69,6 +69,14 @@ impl Open {
             self.cleanup = Cleanup::PessimisticLocks;
         }
         result?;
+        // These options count only now, since a commit may have fallen back to two phases.
+        let used = request.try_one_pc.then_some(TransactionOption::OnePc);
+        for option in used
+            .into_iter()
+            .chain(request.use_async_commit.then_some(TransactionOption::AsyncCommit))
+        {
+            self.session.client.features.count(TransactionEffect::Used(option));
+        }
         Ok(match request {
             _ if request.try_one_pc => Locked::Done(one_pc_commit_ts),
             _ if request.use_async_commit => Locked::Decided(request.min_commit_ts),
@@ -208,8 +216,8 @@ impl Open {
             min_commit_ts: self.start_ts.max(self.for_update_ts) + 1,
             use_async_commit: may_be_quick
                 && may_be_async
-                && session.uses(TransactionOption::AsyncCommit),
-            try_one_pc: may_be_quick && session.uses(TransactionOption::OnePc),
+                && session.has(TransactionOption::AsyncCommit),
+            try_one_pc: may_be_quick && session.has(TransactionOption::OnePc),
             secondaries: locked,
             ..Default::default()
         };
