@@ -78,7 +78,11 @@ impl Check for ReplicaCheck {
 
 fn outcome(facts: &Facts<'_>) -> Outcome {
     let Some(comparison) = facts.measured.replica_comparison() else { return Outcome::default() };
-    let skipped = comparison.not_compared.first().map(|it| match it.store {
+    // A store's exit is a finding already, even if PD has not noticed it by the end of the run.
+    let exits = facts.measured.ended_by_themselves().iter().filter(|_| !facts.restarts_stores);
+    let has_exited = |store| exits.clone().any(|it| it.process == format!("store-{store}"));
+    let unread = comparison.not_compared.iter().find(|it| !it.store.is_some_and(has_exited));
+    let skipped = unread.map(|it| match it.store {
         Some(store) => format!("a replica on store-{store} could not be read after healing"),
         None => format!("the replicas were not all compared: {}", it.reason),
     });

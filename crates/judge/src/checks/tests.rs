@@ -91,6 +91,21 @@ fn a_violation_is_a_failure_of_its_check_for_old_and_new_readers_alike() {
     }
 }
 
+#[test]
+fn a_crash_explains_only_its_own_stores_unread_replicas() {
+    for (store, is_missing) in [(3, false), (2, true)] {
+        let unread = [3, store].map(|it| serde_json::json!({ "store": it, "reason": "refused" }));
+        let compared = serde_json::json!({ "comparison": {
+            "regions": 1, "replicas": 2, "keys": 1, "differing-keys": 0, "not-compared": unread
+        } });
+        let run = Run::default()
+            .with(&traffic())
+            .with(&samples::exit(5, "crash", "boom"))
+            .with(&samples::nemesis(9, "replica-comparison", compared));
+        assert_eq!(run.assess().has(findings::Kind::MissingEvidence), is_missing);
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         rng_seed: RngSeed::Fixed(59),
