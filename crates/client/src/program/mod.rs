@@ -94,7 +94,8 @@ impl ProgramClient {
         };
         let sent = if operation.is_read() { Sent::Read } else { Sent::WritePerhapsOften };
         let attempt = log.begin(None, None);
-        let answered = timeout_at(deadline, ask(&mut process, operation)).await;
+        let answered =
+            timeout_at(deadline, ask(&mut process, operation, &self.pool.supervisor)).await;
         let outcome = match answered {
             Ok(Ok(outcome)) => {
                 process.has_failed |= !matches!(outcome, RequestOutcome::Ok(_));
@@ -149,10 +150,15 @@ impl RawKv for ProgramClient {
     }
 }
 
-async fn ask(process: &mut Process, operation: &Operation) -> Result<RequestOutcome, String> {
+async fn ask(
+    process: &mut Process,
+    operation: &Operation,
+    supervisor: &Supervisor,
+) -> Result<RequestOutcome, String> {
     let line = process.ask(&exchange::request(operation)).await?;
     let (outcome, error) = exchange::reply(operation, &line)
-        .map_err(|reason| format!("{}: {reason}", not_understood(&line)))?;
+        .map_err(|reason| format!("{}: {reason}", not_understood(&line)))
+        .inspect_err(|why| supervisor.note_malformed(why))?;
     Ok(match outcome {
         Outcome::Ok(answer) => RequestOutcome::Ok(answer),
         Outcome::Fail => RequestOutcome::NotApplied(reported(error)),

@@ -52,6 +52,7 @@ pub struct ProgramExit {
 pub struct Supervisor {
     exits: Arc<Exits>,
     overdue: Mutex<JoinSet<()>>,
+    malformed: Mutex<Option<String>>,
 }
 
 struct Exits {
@@ -72,13 +73,26 @@ impl Supervisor {
         tasks.len()
     }
 
+    /// What was wrong with the first response that broke the protocol.
+    pub fn malformed(&self) -> Option<String> {
+        locked(&self.malformed).clone()
+    }
+
+    pub(super) fn note_malformed(&self, why: &str) {
+        locked(&self.malformed).get_or_insert_with(|| why.to_owned());
+    }
+
     /// Kills the overdue processes.
     pub fn kill_overdue(&self) {
         locked(&self.overdue).abort_all();
     }
 
     pub(super) fn new(log: PathBuf) -> Self {
-        Self { exits: Arc::new(Exits { log, seen: Mutex::default() }), overdue: Mutex::default() }
+        Self {
+            exits: Arc::new(Exits { log, seen: Mutex::default() }),
+            overdue: Mutex::default(),
+            malformed: Mutex::default(),
+        }
     }
 
     /// Takes a process that gave no valid response in time.

@@ -151,7 +151,9 @@ impl Open {
     async fn ask(&mut self, request: &[u8], of: &[Statement]) -> Result<Response, ClientError> {
         let line = timeout_at(self.deadline, self.process.ask(request)).await;
         let line = line.map_err(|_| no_answer())?.map_err(broken)?;
-        let response = Response::read(&line, of, self.client.lists).map_err(broken)?;
+        let response = Response::read(&line, of, self.client.lists)
+            .inspect_err(|why| self.client.pool.supervisor.note_malformed(why))
+            .map_err(broken)?;
         for option in &response.used {
             *self.client.state().effects.entry(TransactionEffect::Used(*option)).or_default() += 1;
         }

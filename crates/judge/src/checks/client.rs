@@ -5,7 +5,7 @@
 
 use crate::{
     Details,
-    check::{Check, Facts, Outcome, announced, vacuous},
+    check::{Check, Facts, Outcome, announced, missing, vacuous},
 };
 use findings::{Finding, Kind, Requested, Severity, Status, Topic};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
@@ -31,6 +31,9 @@ pub struct ClientReport {
     /// The operations that the plan names and the client does not declare.
     #[serde(default)]
     pub lacking: Vec<String>,
+    /// What was wrong with the first response that broke the protocol.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub malformed: Option<String>,
 }
 
 /// How a client did after healing.
@@ -184,6 +187,13 @@ impl Check for ClientCheck {
                 _ => Finding::new(Kind::Inconclusive, "untested client", sentence),
             });
         }
+        // Such a response may have been a wrong one.
+        outcome.findings.extend(
+            report
+                .malformed
+                .iter()
+                .map(|why| missing(format!("{} broke the protocol: {why}", report.client))),
+        );
         outcome.results.push(own);
         outcome.results.extend(report.lacking.iter().map(|name| {
             let reason = "the client program does not support it";

@@ -118,7 +118,7 @@ impl RequestCheck {
         match (&ask.shown_by, episodes) {
             (Evidence::Fault(_) | Evidence::Faults(_), _) => of_faults(ask, run, details),
             (Evidence::Operation, _) => match self.operations.of(&ask.name) {
-                Count { all: 0, .. } => Err("none was completed".into()),
+                Count { all: 0, .. } => Err("none took effect".into()),
                 Count { ok, all } => {
                     seen(ok, format!("{ok} of {all} succeeded"), format!("none of {all} succeeded"))
                 }

@@ -5,14 +5,15 @@
 use super::ask::{Ask, Evidence};
 use findings::Topic;
 use histories::{
-    EventRef, FaultStep, Operation, OperationRef, OutcomeRef, WhatRef,
+    AnswerRef, EventRef, FaultStep, Operation, OperationRef, OutcomeRef, WhatRef,
     transaction::{Mode, Step},
 };
 
 /// A kind that nobody named is required if it failed at least this often, and if the other
 /// operations' failures make that less likely than [`BY_CHANCE`].
-const ATTEMPTS_MIN: u64 = 10;
+const ATTEMPTS_MIN: u64 = 5;
 const BY_CHANCE: f64 = 1e-6;
+const LARGE_BYTES: usize = 4_096;
 
 /// The completed operations of one kind.
 #[derive(Debug, Clone, Copy, Default)]
@@ -24,6 +25,7 @@ pub(super) struct Count {
 #[derive(Debug, Default)]
 pub(super) struct Operations {
     kinds: Vec<(&'static str, Count)>,
+    successes: u64,
     /// `None` until the workload begins.
     is_working: Option<bool>,
 }
@@ -33,7 +35,7 @@ impl Operations {
         match event.what {
             WhatRef::FaultInvoke(it) if it.step == FaultStep::ClientsWork => {
                 if self.is_working.is_none() {
-                    self.kinds.clear();
+                    *self = Self::default();
                 }
                 self.is_working = Some(true);
             }
@@ -41,16 +43,26 @@ impl Operations {
                 self.is_working = Some(false);
             }
             WhatRef::Complete(operation, outcome) if self.is_working != Some(false) => {
-                let name = kind(operation);
-                let at = self.kinds.iter().position(|it| it.0 == name).unwrap_or_else(|| {
-                    self.kinds.push((name, Count::default()));
-                    self.kinds.len() - 1
-                });
-                self.kinds[at].1.all += 1;
-                self.kinds[at].1.ok += u64::from(matches!(outcome, OutcomeRef::Ok(_)));
+                // A CAS whose comparison fails has written nothing, and has not failed either.
+                let is_refused =
+                    matches!(outcome, OutcomeRef::Ok(AnswerRef::Cas { swapped: false, .. }));
+                let names = [(!is_refused).then(|| kind(operation)), variant(operation)];
+                for name in names.into_iter().flatten() {
+                    self.count(name, matches!(outcome, OutcomeRef::Ok(_)));
+                }
+                self.successes += u64::from(matches!(outcome, OutcomeRef::Ok(_)));
             }
             _ => {}
         }
+    }
+
+    fn count(&mut self, name: &'static str, is_ok: bool) {
+        let at = self.kinds.iter().position(|it| it.0 == name).unwrap_or_else(|| {
+            self.kinds.push((name, Count::default()));
+            self.kinds.len() - 1
+        });
+        self.kinds[at].1.all += 1;
+        self.kinds[at].1.ok += u64::from(is_ok);
     }
 
     pub fn of(&self, kind: &str) -> Count {
@@ -58,13 +70,14 @@ impl Operations {
     }
 
     pub fn successes(&self) -> u64 {
-        self.kinds.iter().map(|it| it.1.ok).sum()
+        self.successes
     }
 
     /// Returns a request for each kind that the workload sent.
     pub fn asks(&self) -> Vec<Ask> {
         let working = self.kinds.iter().filter(|it| it.1.ok > 0).map(|it| it.1.all).sum::<u64>();
-        let failing = 1.0 - self.successes() as f64 / working.max(1) as f64;
+        let ok = self.kinds.iter().map(|it| it.1.ok).sum::<u64>();
+        let failing = 1.0 - ok as f64 / (working + 1) as f64;
         let ask = |(name, count): &(&str, Count)| {
             Ask::new(Topic::Operation, *name, Evidence::Operation).required_if(
                 count.all >= ATTEMPTS_MIN && failing.powf(count.all as f64) < BY_CHANCE,
@@ -79,7 +92,7 @@ impl Operations {
 fn kind(operation: OperationRef<'_>) -> &'static str {
     match operation {
         OperationRef::Other(Operation::Put { ttl_s: Some(_), .. }) => "put-ttl",
-        OperationRef::Other(Operation::Scan { reverse: true, .. }) => "reverse scan",
+
         OperationRef::Other(Operation::Transaction(it)) => match it.mode {
             Mode::Stale(_) => "stale read-only txn",
             _ if !it.steps.iter().any(Step::is_write) => "read-only txn",
@@ -87,5 +100,19 @@ fn kind(operation: OperationRef<'_>) -> &'static str {
             Mode::Pessimistic => "pessimistic txn",
         },
         other => other.name(),
+    }
+}
+
+/// Returns the special case that an operation also counts as.
+fn variant(operation: OperationRef<'_>) -> Option<&'static str> {
+    match operation {
+        OperationRef::Put { value, .. } | OperationRef::Cas { new: value, .. }
+            if value.len() > LARGE_BYTES =>
+        {
+            Some("large write")
+        }
+        OperationRef::Other(Operation::Scan { key_only: true, .. }) => Some("key-only scan"),
+        OperationRef::Other(Operation::Scan { reverse: true, .. }) => Some("reverse scan"),
+        _ => None,
     }
 }

@@ -127,3 +127,11 @@ fn a_long_run_needs_each_request_in_one_of_its_parts() {
     };
     assert_eq!([["a", "b"], ["a", "a"]].map(verdict), [RunVerdict::Valid, RunVerdict::Unknown]);
 }
+
+#[test]
+fn a_response_that_breaks_the_protocol_costs_the_verdict() {
+    for (malformed, verdict) in [(None, RunVerdict::Valid), (Some("oops"), RunVerdict::Unknown)] {
+        let report = json!({ "client": "a", "recovery": "served", "malformed": malformed });
+        assert_eq!(assess(&[], &nemesis(9, crate::traffic::PROBE, report)).verdict(), verdict);
+    }
+}

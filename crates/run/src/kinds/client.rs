@@ -49,6 +49,8 @@ impl Session<'_> {
         let lacking = named.filter(|name| self.workers.workload.withheld().contains(name));
         report.lacking = lacking.map(str::to_owned).collect();
         report.exits = self.client_exits();
+        report.malformed =
+            self.workers.libraries.supervisors().find_map(client::Supervisor::malformed);
         self.recording.nemesis(report.completion());
     }
 
