@@ -170,6 +170,12 @@ impl FuzzArgs {
         if !self.client.is_empty() {
             profile.libraries.clone_from(&self.client);
         }
+        if self.simulate
+            && profile.libraries != FuzzProfile::default().libraries
+            && profile.libraries.iter().any(|it| *it != ClientName::Direct)
+        {
+            terminal::note("warning: a simulation always uses --client direct");
+        }
         if let Some(time_max) = self.time_max {
             let alone = FuzzProfile { time_ms: (time_max, time_max), ..FuzzProfile::default() };
             alone

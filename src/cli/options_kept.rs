@@ -345,6 +345,8 @@ fn what_cannot_be_tested_gets_a_warning_and_an_entry() {
         ("--distribution zipfian", "--interleave", ""),
         ("--failpoint a=sleep(1)", INTERLEAVED, REAL),
         ("--max-txn-length 9", BANK, "--workload append"),
+        ("--boundary-values", "--workload append", BANK),
+        ("--read-staleness 90", BANK, "--workload bank --time 300"),
         ("--region-max-keys 500", "--keys 50", ""),
     ] {
         let (flag, moot) = (flag_of(request), plan(&format!("{request} {futile}")));

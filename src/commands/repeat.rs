@@ -15,12 +15,14 @@ const SHRINK_MS: u64 = 600_000;
 pub fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
     let plan = args.plan()?;
     let Some(times) = args.times else { return carry_out(&plan, Some(&args.run), &args.runs_dir) };
+    plan.warn_of_requests();
     ending(campaigns::replay::many(&plan, &args.run, times, &args.runs_dir))
 }
 
 pub fn simulate(args: &SimulateArgs) -> Result<Exit, Failure> {
     let (plan, shard, dir) = (args.plan()?, args.shard.unwrap_or_default(), &args.test.runs_dir);
     let Some(runs) = args.runs else { return carry_out(&plan, args.plan.as_deref(), dir) };
+    plan.warn_of_requests();
     ending(campaigns::replay::seeds(&plan, args.plan.is_none(), runs, shard, dir))
 }
 

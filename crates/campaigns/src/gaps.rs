@@ -84,14 +84,7 @@ pub fn too_few(decided: u64, unknown: u64) -> Option<String> {
 
 /// Names a request in a sentence, as in `the fault kill-one`.
 pub fn request_name(topic: Topic, name: &str) -> String {
-    let topic = match topic {
-        Topic::Fault => "fault",
-        Topic::Operation => "operation",
-        Topic::ReadPath => "read path",
-        Topic::Bound => "bound",
-        _ => "setting",
-    };
-    format!("the {topic} {name}")
+    format!("the {} {name}", topic.name())
 }
 
 /// What a search has left open so far.

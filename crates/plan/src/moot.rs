@@ -129,6 +129,16 @@ impl Plan {
                 "the transactions of this workload have a fixed length",
             ),
             (
+                "--boundary-values",
+                self.boundary_values && it.name.spec().lists,
+                "the elements of lists stay short",
+            ),
+            (
+                "--read-staleness",
+                u64::from(it.transactions.read_staleness_ms) >= self.config.time_ms,
+                "every snapshot of that age is from before the run",
+            ),
+            (
                 "--region-max-keys",
                 // TiKV also counts old versions, and some workloads add keys.
                 !target.capabilities().real_tikv

@@ -209,6 +209,14 @@ fn simulated(mut plan: Plan) -> Result<Plan, PlanError> {
         return Err(PlanError::Config(why.into()));
     }
     let Config { target, workload, .. } = &mut plan.config;
+    let dropped = [
+        workload.client_command.as_ref().and(Some("--client-command")),
+        workload.lie.and(Some("--lie")),
+        (workload.transport != Transport::Unary).then_some("--transport"),
+    ];
+    for flag in dropped.into_iter().flatten() {
+        terminal::note(format_args!("warning: a simulation ignores {flag}"));
+    }
     (*target, workload.client) = (TargetConfig::Simulated, ClientName::Direct);
     (workload.client_command, workload.lie, workload.transport) = (None, None, Transport::Unary);
     Ok(plan)

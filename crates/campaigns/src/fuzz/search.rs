@@ -164,9 +164,14 @@ pub(super) fn run<S: Source>(
 /// Returns what the user named, and some run must therefore test.
 fn named(Space { profile, .. }: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet<String> {
     let faults = profile.faults.iter().filter_map(|it| FaultSpec::named(it));
+    // The default of a search without a profile names nothing.
+    let workloads = profile.workloads.iter().filter(|_| !profile.is_broad());
     faults
         .map(|it| request_name(Topic::Fault, it.name))
         .chain(profile.operations.iter().map(|it| request_name(Topic::Operation, it.name())))
+        .chain(
+            workloads.map(|it| request_name(Topic::Setting, &format!("--workload {}", it.name()))),
+        )
         .chain(fixes.iter().map(|it| Fix::name(it.bug)))
         .chain(probes.iter().map(|it| probe_name(it)))
         .collect()

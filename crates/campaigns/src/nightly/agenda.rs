@@ -21,6 +21,8 @@ use std::collections::VecDeque;
 
 /// The self-test needs some luck to catch a defect, so it has a second try.
 const SELF_TEST_TRIES: u64 = 2;
+/// So many runs in a row without a verdict mean that the machine or the target is broken.
+const ERRORS_MAX: usize = 10;
 /// The number of cells among which one is looked for that fits the cluster of the last.
 const CELLS_AHEAD: usize = 8;
 /// The assumed time of a run beyond its plan's, until one was measured.
@@ -84,6 +86,12 @@ impl Agenda {
 
     /// Returns the next step that fits, after these rows.
     pub fn next(&mut self, rows: &[NightRow]) -> Option<Step> {
+        if rows.iter().rev().take_while(|row| row.outcome == RunOutcome::Crash).count()
+            >= ERRORS_MAX
+        {
+            terminal::note(format_args!("giving up after {ERRORS_MAX} errors in a row"));
+            return None;
+        }
         loop {
             let mut step = self.first.pop_front().or_else(|| self.next_cell())?;
             let label = step.label();

@@ -131,6 +131,12 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     }
     swept::overridden_settings(&settings, read).iter().for_each(terminal::note);
     ignored_flags::warnings(&settings).iter().for_each(terminal::note);
+    let mut moot: Vec<_> = matrix.cells.iter().flat_map(|it| it.plan.request_warnings()).collect();
+    moot.sort();
+    moot.dedup();
+    for warning in moot {
+        terminal::note(format_args!("warning: in some runs, {warning}"));
+    }
     if args.dry_run {
         return list(args, seed, matrix, read);
     }
