@@ -15,6 +15,8 @@ use std::{
 
 /// The number of unexplained runs that are printed.
 const LISTED_MAX: usize = 10;
+/// The checks that read from the stores after healing.
+const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry"];
 
 /// Why a run is unknown, the most harmless first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -33,12 +35,16 @@ pub enum Gap {
 impl Gap {
     /// Returns the worst gap among the findings of an unknown run, with its reason.
     pub fn of(findings: &[Finding]) -> (Self, String) {
-        let lost_server = findings.iter().any(|it| it.kind == Kind::Crash && it.known.is_some())
-            && findings.iter().any(|it| it.kind == Kind::AfterExit);
+        let has_crashed = findings.iter().any(|it| it.kind == Kind::Crash && it.known.is_some());
+        let lost_server = has_crashed && findings.iter().any(|it| it.kind == Kind::AfterExit);
         let gap = |it: &Finding| match it.kind {
             Kind::Vacuous => Self::TooShort,
             Kind::DoubtfulStall => Self::Starved,
             Kind::AfterExit | Kind::MissingEvidence if lost_server => Self::KnownCrash,
+            // A short run can end before PD notices the crash.
+            Kind::MissingEvidence if has_crashed && FINAL_READS.contains(&&*it.check) => {
+                Self::KnownCrash
+            }
             _ => Self::Unexplained,
         };
         let undecided = findings.iter().filter(|it| it.severity == Severity::Undecided);
@@ -196,6 +202,14 @@ mod tests {
         {
             assert_eq!(gap(kinds).0, Gap::Unexplained, "{kinds:?}");
         }
+    }
+
+    #[test]
+    fn final_reads_may_fail_after_a_known_crash_that_pd_has_not_noticed() {
+        let [mut crash, mut count] = [Crash, MissingEvidence].map(|it| Finding::new(it, "", ""));
+        (crash.known, count.check) = (Some("bug".into()), "key-count".into());
+        let both = [crash, count];
+        assert_eq!([Gap::of(&both).0, Gap::of(&both[1..]).0], [Gap::KnownCrash, Gap::Unexplained]);
     }
 
     #[test]
