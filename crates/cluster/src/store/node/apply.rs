@@ -267,6 +267,9 @@ impl Peer {
             return;
         }
         storage.note_region(&mut shared.batch);
+        // The last voter would otherwise restart in need of the vote of a replica that is gone.
+        let voters = storage.region.peers.iter().filter(|it| it.role() == PeerRole::Voter);
+        shared.batch.must_sync |= removed && voters.count() == 1;
         if leads {
             self.last_contact_ms.insert(peer.id, shared.now.monotonic_ms);
             self.heartbeat_due = true;
