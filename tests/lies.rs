@@ -107,3 +107,9 @@ fn a_run_whose_lie_or_read_mode_never_took_effect_is_unknown() {
         assert_eq!(code, Some(expected), "{output}");
     }
 }
+
+#[test]
+#[ignore = "long: starts a cluster"]
+fn the_proxy_serves_clients_of_api_v2() {
+    Place::new().catches("test --lie stale-read --api-version 2 --nemesis none --workload register --stores 3 --rate 100");
+}

@@ -51,7 +51,8 @@ pub(super) async fn serve(
     let listener = TcpListener::bind(ANY_PORT).await?;
     let addr = listener.local_addr()?;
     let proxy = Proxy { addr, members, fronts, leader: Mutex::default() };
-    let server = Server::builder().add_service(PdCalls(Arc::new(proxy)));
+    let calls = PdCalls(Arc::new(proxy));
+    let server = Server::builder().add_service(KeyspaceCalls(calls.clone())).add_service(calls);
     tasks.spawn(async move {
         if let Err(error) = server.serve_with_incoming(TcpIncoming::from(listener)).await {
             tracing::warn!(%error, "the PD proxy stopped");
@@ -116,6 +117,28 @@ async fn connect(url: &str) -> Result<Channel, Status> {
     let unavailable = |error: tonic::transport::Error| Status::unavailable(error.to_string());
     let endpoint = Endpoint::from_shared(url.to_owned()).map_err(unavailable)?;
     endpoint.connect_timeout(CONNECT_WITHIN).connect().await.map_err(unavailable)
+}
+
+/// PD's service of keyspaces, which clients of API V2 call first.
+#[derive(Clone)]
+struct KeyspaceCalls(PdCalls);
+
+impl NamedService for KeyspaceCalls {
+    const NAME: &'static str = "keyspacepb.Keyspace";
+}
+
+impl Service<http::Request<Body>> for KeyspaceCalls {
+    type Response = http::Response<Body>;
+    type Error = Infallible;
+    type Future = BoxFuture<'static, Result<Self::Response, Infallible>>;
+
+    fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        self.0.poll_ready(context)
+    }
+
+    fn call(&mut self, request: http::Request<Body>) -> Self::Future {
+        Service::call(&mut self.0, request)
+    }
 }
 
 impl NamedService for PdCalls {
