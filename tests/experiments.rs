@@ -76,6 +76,16 @@ fn a_simulation_injects_aimed_faults_and_names_those_that_did_not_fit() {
     assert!(said.contains("kill@store-1 was not tested"), "{said}");
 }
 
+#[test]
+fn a_failover_after_a_kill_does_not_stand_in_for_one_under_a_hung_disk() {
+    let place = Place::new();
+    let test = "simulate --seed 1 --rate 20 --concurrency 4 --workload register --failover-max 4s \
+                --fault-length 3s --time 30 --nemesis kill@leader";
+    place.expect(test, 0);
+    place.expect(&format!("{test},hung-disk@leader"), 2);
+    assert_eq!(result_of(&place, "--failover-max"), findings::Status::NotTested);
+}
+
 /// Each action with a victim, and words of its effect. The rows of a group share a run.
 const ACTIONS: [(&str, &[(&str, &str)]); 4] = [
     (

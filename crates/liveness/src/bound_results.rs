@@ -124,10 +124,24 @@ impl Trials<'_> {
         // A run waits this much longer for a region that does not serve at its end.
         let patience_ns = self.setup.timing.bound(Check::Service, false).ms * NS_PER_MS;
         let is_watched = |it: &Trial| exceeds(it, self.end_ns.saturating_add(patience_ns));
+        // That a dead leader is replaced says nothing about one that lives on, as with a hung disk.
+        let impaired =
+            self.impairments.all.iter().filter(|it| matches!(it.effect, Effect::Degraded(_)));
+        let unresolved = impaired.filter_map(|it| self.impairments.name(it)).find(|name| {
+            let is_own =
+                |fault| self.impairments.names.get(&fault).is_some_and(|it| **it == **name);
+            let mut own = all.iter().filter(|it| it.1.fault.is_some_and(is_own)).peekable();
+            own.peek().is_some()
+                && own.all(|(it, of)| !of.is_complete && it.stretch.window.1 >= of.healed_ns)
+        });
+        let unresolved = unresolved.filter(|_| self.setup.failover_max_ms.is_some()).map(|name| {
+            format!("only healing ended the outages under {name}; raise --fault-length")
+        });
         let flaw = match violation.as_ref().map(|it| it.doubt.as_deref()) {
             Some(None) => return Some((Status::Failed, figure)),
             Some(doubt) => doubt,
             None if stretch.is_late() => Some(ABSENT),
+            None if unresolved.is_some() => unresolved.as_deref(),
             None if all.iter().any(|(it, of)| exceeds(it, of.healed_ns.min(self.end_ns))) => None,
             None if self.setup.failover_max_ms.is_none() => Some("no fault lasted that long"),
             None if all.iter().all(|it| !it.1.is_complete) => {
