@@ -82,7 +82,7 @@ fn a_running_cluster_must_speak_the_version_of_the_run() {
 #[ignore = "long: many simulations"]
 fn simulations_speak_it_and_defects_show() {
     let place = Place::new();
-    let simulate = "simulate --api-version 2 --nemesis split,merge,kill-one,pause-leader --time 12 --rate 100 --seed 3";
+    let simulate = "simulate --api-version 2 --nemesis split,merge,kill-one,pause-leader --time 20 --rate 100 --seed 3";
     for workload in ["register --regions 3", "append --regions 2"] {
         let (code, said) = place.run(&format!("{simulate} --workload {workload}"));
         assert_eq!(code, Some(0), "{workload}: {said}");

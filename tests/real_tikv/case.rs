@@ -49,7 +49,7 @@ impl Case {
         kinds.dedup();
         let nemesis = if kinds.is_empty() { "none".to_owned() } else { kinds.join(",") };
         let flags = format!("{} {} --nemesis {nemesis}", self.flags, defaults.join(" "));
-        let (code, drawn) = place.run(&format!("plan draw {target} {flags}"));
+        let (code, drawn) = place.run(&format!("--quiet plan draw {target} {flags}"));
         assert_eq!(code, Some(0), "{}: {drawn}", self.name);
         let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
         if !self.faults.is_empty() {

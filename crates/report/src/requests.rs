@@ -88,6 +88,9 @@ fn names(all: &[&Requested]) -> String {
 }
 
 fn some_of(mut names: Vec<String>) -> String {
+    // The parts of a long run repeat names.
+    let mut seen = std::collections::BTreeSet::new();
+    names.retain(|it| seen.insert(it.clone()));
     if names.len() > NAMES_MAX {
         let more = names.drain(NAMES_MAX - 1..).count();
         names.push(format!("{more} more"));
