@@ -242,7 +242,7 @@ fn transactions_keep_their_promises_and_a_defect_of_theirs_shows() {
     let workloads = [
         "bank --txn-mode pessimistic",
         "append --async-commit",
-        "txn-register --async-commit --1pc",
+        "txn-register --async-commit --1pc --regions 3",
         "counter --txn-mode optimistic",
         "set --regions 3",
         "bank --regions 2 --async-commit --read-staleness 2",

@@ -73,6 +73,8 @@ fn any_name_of_a_known_issue_works_and_stays_in_the_output_directory() {
     let mut lines = lines();
     lines.pop();
     let settings = &mut lines[0]["settings"];
+    // Known issues get only a sixth of the limit.
+    settings["budget"] = json!("3000");
     settings["known-issues"] = names.map(|name| json!({ "name": name, "shown-by": flags })).into();
     write(&place.at("nightly.toml"), toml::to_string(settings).expect("TOML"));
     write(&place.at("nights/1/journal.jsonl"), text(&lines));

@@ -154,7 +154,7 @@ impl Place {
 
     /// Draws a plan and gives it this schedule. It is in `plan.json`.
     pub fn plan(&self, arguments: &str, schedule: &Value) {
-        let (code, drawn) = self.run(&format!("plan draw {arguments}"));
+        let (code, drawn) = self.run(&format!("--quiet plan draw {arguments}"));
         assert_eq!(code, Some(0), "{drawn}");
         let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
         plan["schedule"] = schedule.clone();
