@@ -87,6 +87,8 @@ pub fn plans(plan: &Plan, part_ms: u64) -> impl Iterator<Item = Result<Plan, pla
         config.time_ms /= count;
         config.seed = config.seed.wrapping_add(number - 1);
         config.workload.prefix = format!("{}{number:06}/", config.workload.prefix);
+        // The plan was checked to have a spare for one lost store only.
+        config.nemesis.faults.retain(|it| number == 1 || it != nemesis::Deck::LOSE_STORE);
         plan.redrawn(config)
     })
 }
