@@ -21,3 +21,5 @@ rules:
   - {apiGroups: [rbac.authorization.k8s.io], resources: [rolebindings], verbs: [get, list, create, patch]}
   # Whether a fault could start the operator's failover.
   - {apiGroups: [pingcap.com], resources: [tidbclusters], verbs: [get]}
+  # Whether the operator's v2 would recreate a pod. Only kills and deletions need it.
+  - {apiGroups: [core.pingcap.com], resources: [clusters], verbs: [get]}

@@ -6,7 +6,7 @@
 
 use crate::{
     Capabilities, Disturbance, Operation, Pds, Pending, Region, RegionId, Scope, SeenProcess,
-    Server, Store, StoreId, TargetError, Verb,
+    Server, Store, StoreId, TargetError, Verb, gate::Guarded,
 };
 
 /// A cluster that can be observed.
@@ -30,6 +30,11 @@ pub trait Cluster: Send + Sync {
 
     /// Resumes every paused store, at once and without a runtime: the last way out.
     fn resume_all_now(&self);
+
+    /// What the [gate](crate::gate) needs, if the tester did not start this cluster.
+    fn guarded(&self) -> Option<&dyn Guarded> {
+        None
+    }
 
     /// Its [`Pauses`], if it has that ability.
     fn pauses(&self) -> Result<&dyn Pauses, TargetError> {

@@ -7,6 +7,7 @@
 use crate::{
     Disturbance, Region, Scope, StoreId, Verb,
     choice::Choice,
+    gate::{Gate, Step},
     injection::{Ended, Injection},
     record::StoreRole,
 };
@@ -105,9 +106,11 @@ impl Injection {
             begun.set(field::SHARED_DISK, true);
         }
         let mut ended = FaultEvent::new(begun.step.clone());
+        let step = Step::disturbing(self.record.fault, &disturbance, scope.as_ref());
+        self.admit(step.clone()).await?;
         // Noted first: a disturbance that was half done must be ended too.
         self.shared.note_disturbed(self.record.fault, each);
-        self.disturbance = Some(disturbance.clone());
+        self.disturbance = Some((disturbance.clone(), step.victims));
         self.begin(begun);
         let done = target.disturb(self.record.fault, disturbance, scope).await;
         self.shared.set_impairing(true);
@@ -120,12 +123,14 @@ impl Injection {
 
     /// Ends this fault's disturbance and notes its observed effect.
     pub(crate) async fn end_disturbance(&mut self) -> Result<(), Ended> {
-        let Some(disturbance) = self.disturbance.clone() else { return Ok(()) };
+        let Some((disturbance, victims)) = self.disturbance.clone() else { return Ok(()) };
         let begun = FaultEvent::new(disturbance.steps().1);
         let mut ended = begun.clone().with(field::REGIONS, self.record.regions.clone());
         let begun = begun.with(field::FAULT, self.record.fault as u64);
         self.shared.observer.record(What::FaultInvoke(begun));
-        let restored = self.shared.target.disturbances()?.end_disturbance(self.record.fault).await;
+        let (target, fault) = (&*self.shared.target, self.record.fault);
+        let healing = target.disturbances()?.end_disturbance(fault);
+        let restored = Gate::of(target).heal(fault, &victims, healing).await;
         match &restored {
             Ok(Some(touched)) => {
                 ended.set(field::TOUCHED, touched.clone());

@@ -6,7 +6,8 @@
 
 use crate::{
     Fault, Scheduled, Verb, Who,
-    disturbance::Disturbance,
+    disturbance::{Disturbance, NetworkPlace},
+    gate::{Gate, Step},
     record::{FaultRecord, Hurt, StoreRole},
     shared_state::{CutShort, Down, POLL, SharedState},
     target::{Pds, Region, SeenProcess, StoreId, TargetError},
@@ -56,8 +57,8 @@ pub(crate) struct Injection {
     pub(crate) fault: Fault,
     /// The stores that this fault has down now.
     pub(crate) taken: Vec<(StoreId, Down)>,
-    /// The current disturbance of this fault.
-    pub(crate) disturbance: Option<Disturbance>,
+    /// The current disturbance of this fault, with the servers that it hits.
+    pub(crate) disturbance: Option<(Disturbance, Vec<NetworkPlace>)>,
     /// The name of the host or zone that this fault kills.
     pub(crate) domain: Option<String>,
     /// The workload's regions when the fault began.
@@ -144,6 +145,11 @@ impl Injection {
             return Ok(());
         }
         let known = self.shared.target.stores().await?;
+        if let Err(ended) = self.admit(Step::on_stores(self.record.fault, how.harm(), stores)).await
+        {
+            self.give_back(stores);
+            return Err(ended);
+        }
         if let (Down::Paused, Some(hooks)) = (how, &self.shared.options.hooks)
             && self.led_at_first(stores)
         {
@@ -243,17 +249,23 @@ impl Injection {
             .with(field::STORES, stores.iter().copied().map(StoreSaid::id).collect::<Vec<_>>());
         let at_ns = self.shared.observer.record(What::FaultInvoke(begun));
         let request = StepRequest { at_ns, at: Instant::now() };
-        let done = self.shared.bring_back(how, stores.to_vec()).await;
+        let victims: Vec<_> = stores.iter().copied().map(NetworkPlace::Store).collect();
+        let healing = self.shared.bring_back(how, stores.to_vec());
+        let done = Gate::of(&*self.shared.target).heal(self.record.fault, &victims, healing).await;
         let mut ended = request.seen(step, &done);
         if !self.record.regions.is_empty() {
             ended.set(field::REGIONS, self.record.regions.clone());
         }
         self.complete(ended);
         done?;
-        self.shared.give_back(stores);
-        self.taken.retain(|(store, _)| !stores.contains(store));
+        self.give_back(stores);
         self.shared.set_impairing(!self.taken.is_empty() || self.disturbance.is_some());
         Ok(())
+    }
+
+    fn give_back(&mut self, stores: &[StoreId]) {
+        self.shared.give_back(stores);
+        self.taken.retain(|(store, _)| !stores.contains(store));
     }
 
     /// Waits for this long, or until the run ends.

@@ -14,6 +14,7 @@
 
 pub mod abilities;
 mod action;
+mod admission;
 mod capability;
 mod choice;
 mod compat;
@@ -24,6 +25,7 @@ mod failpoint;
 mod families;
 mod fault;
 mod faults;
+pub mod gate;
 mod injection;
 mod journal;
 mod kind;

@@ -1,9 +1,14 @@
 //! The most that a schedule may do to a cluster, whatever the cluster reports while it runs.
 //!
 //! [`Limits::of_faults`] derives them from a schedule, so that a user can consent to them, and
-//! [`run_with`](crate::run_with) enforces them.
+//! [`run_with`](crate::run_with) and the [gate](crate::gate) enforce them.
 
-use crate::{Fault, Scheduled, Verb, Who, families::merges, shared_state::Down};
+use crate::{
+    Fault, NetworkPlace, Scheduled, Server, Verb, Who,
+    families::merges,
+    gate::{Harm, Outage},
+    shared_state::Down,
+};
 use serde::{Deserialize, Serialize};
 
 /// The time for observing a fault's effect before it is healed.
@@ -19,6 +24,15 @@ pub struct Limits {
     pub stores_down: u32,
     /// The most stores that are killed at once.
     pub stores_killed: u32,
+    /// The most PD members that are paused or killed at once.
+    #[serde(default)]
+    pub members_down: u32,
+    /// The stores that may be down besides, because so many were when the user consented.
+    #[serde(default)]
+    pub stores_down_before: u32,
+    /// The same for PD's members.
+    #[serde(default)]
+    pub members_down_before: u32,
 }
 
 impl Limits {
@@ -44,7 +58,48 @@ impl Limits {
             stores_down = stores_down.max(down.min(stores));
             fault_ms = held_ms(fault).map_or(0, |ms| ms + OBSERVE_MS).max(fault_ms);
         }
-        Self { fault_ms, stores_down, stores_killed: stores_down }
+        let members_down = schedule.iter().any(|it| takes_members(&it.fault)).into();
+        Self { fault_ms, stores_down, stores_killed: stores_down, members_down, ..Self::default() }
+    }
+
+    /// Also allows the faults that hit several PD members among these servers, such as a zone's.
+    /// Faults of PD take turns, so they do not add up.
+    #[must_use]
+    pub fn with_members(self, schedule: &[Scheduled], servers: &[Server]) -> Self {
+        let faults = schedule.iter().map(|it| it.fault).filter(takes_members);
+        let groups = faults.flat_map(|it| it.choices(servers, None));
+        let most = groups.map(|it| it.0.iter().filter(|it| it.store().is_none()).count()).max();
+        Self { members_down: most.map_or(self.members_down, |it| it as u32), ..self }
+    }
+
+    /// Also accepts that this many servers are down by themselves.
+    #[must_use]
+    pub fn despite(self, outages: &[Outage]) -> Self {
+        let stores = outages.iter().filter(|it| it.is_of_store()).count() as u32;
+        Self {
+            stores_down_before: stores,
+            members_down_before: outages.len() as u32 - stores,
+            ..self
+        }
+    }
+
+    /// Returns true if faults may go on while these servers are down by themselves.
+    pub(crate) fn accepts(self, outages: &[Outage]) -> bool {
+        self.union(self.despite(outages)) == self
+    }
+
+    /// Returns true if faults may have these servers paused or killed at once.
+    pub(crate) fn allows(self, down: impl Iterator<Item = (NetworkPlace, Harm)>) -> bool {
+        let mut needed = Self::default();
+        for (server, harm) in down {
+            if let NetworkPlace::Store(_) = server {
+                needed.stores_down += 1;
+                needed.stores_killed += u32::from(harm == Harm::Killed);
+            } else {
+                needed.members_down += 1;
+            }
+        }
+        self.union(needed) == self
     }
 
     /// The limits that allow what either allows.
@@ -54,8 +109,15 @@ impl Limits {
             fault_ms: self.fault_ms.max(other.fault_ms),
             stores_down: self.stores_down.max(other.stores_down),
             stores_killed: self.stores_killed.max(other.stores_killed),
+            members_down: self.members_down.max(other.members_down),
+            stores_down_before: self.stores_down_before.max(other.stores_down_before),
+            members_down_before: self.members_down_before.max(other.members_down_before),
         }
     }
+}
+
+fn takes_members(fault: &Fault) -> bool {
+    Down::by(fault.action).is_some() && fault.impairs_pd()
 }
 
 fn stores_taken(fault: &Fault, stores: u32, voters: u32) -> u32 {

@@ -10,6 +10,7 @@
 use crate::{
     Scheduled, Verb,
     abilities::Cluster,
+    gate::Gate,
     injection::inject,
     options::Options,
     record::FaultRecord,
@@ -101,6 +102,7 @@ pub fn run_with(
     async move {
         // Declared first, thus dropped last: after the tasks that could still hurt a store.
         let guard = ResumeOnDrop::new(Arc::clone(&target));
+        Gate::of(&*target).agree(options.limits);
         let changes_replicas =
             schedule.iter().any(|it| matches!(it.fault.action, Verb::MaxReplicas { .. }));
 
@@ -111,6 +113,7 @@ pub fn run_with(
         let mut faults = Faults::new(Arc::clone(&shared));
         let refused = faults.carry_out(schedule).await;
         faults.finish_all().await;
+        let refused = Gate::of(&*shared.target).why_closed().unwrap_or(refused);
         let mut records = faults.records;
         for (fault, planned) in schedule.iter().enumerate() {
             records.entry(fault).or_insert_with(|| {
@@ -169,6 +172,9 @@ impl Faults {
                 () = self.shared.stop_requested() => return ENDED.into(),
             }
 
+            if let Some(why) = Gate::of(&*self.shared.target).why_closed() {
+                return why;
+            }
             let task = self.tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned));
             self.places.insert(task.id(), (fault, planned.fault.recorded_name()));
             if planned.required {
@@ -220,6 +226,7 @@ impl Faults {
                 Err(error) => {
                     if let Some(&(fault, name)) = self.places.get(&error.id()) {
                         let reason = format!("the nemesis itself failed: {error}");
+                        Gate::of(&*self.shared.target).close(&reason);
                         let record = FaultRecord::not_injected(fault, name, reason);
                         self.shared.over(&record);
                         self.records.insert(fault, record);

@@ -9,6 +9,7 @@ use crate::{
     Verb,
     abilities::Cluster,
     disturbance::{Disturbance, NetworkPlace},
+    gate::{Gate, Harm},
     options::Options,
     process::ProcessState,
     record::FaultRecord,
@@ -67,6 +68,10 @@ impl Down {
             Self::DiskFailed => (FaultStep::DiskError, FaultStep::Start),
             Self::WithoutPower => (FaultStep::PowerFailure, FaultStep::Start),
         }
+    }
+
+    pub(crate) fn harm(self) -> Harm {
+        if self == Self::Paused { Harm::Paused } else { Harm::Killed }
     }
 
     /// The state of a process that is down in this way.
@@ -216,12 +221,10 @@ impl SharedState {
     ) -> Option<(T, Vec<StoreId>)> {
         let mut records = self.records();
         let (choice, stores) = choose(&records.out_of_reach())?;
-        if let Some(limits) = self.options.limits {
-            let all = records.down.values().chain(stores.iter().map(|_| &down));
-            let killed = all.clone().filter(|it| **it != Down::Paused).count();
-            if all.count() > limits.stores_down as usize || killed > limits.stores_killed as usize {
-                return None;
-            }
+        let all = records.down.iter().chain(stores.iter().map(|store| (store, &down)));
+        let all = all.map(|(store, how)| (NetworkPlace::Store(*store), how.harm()));
+        if self.options.limits.is_some_and(|it| !it.allows(all)) {
+            return None;
         }
         records.down.extend(stores.iter().map(|store| (*store, down)));
         Some((choice, stores))
@@ -368,6 +371,9 @@ impl SharedState {
                 Err(error) => unhealed
                     .push(format!("max-replicas is {wanted} and could not be restored: {error}")),
             }
+        }
+        if let Some(failure) = unhealed.first() {
+            Gate::of(&*self.target).close(failure);
         }
         unhealed
     }

@@ -21,8 +21,9 @@ use crate::{
 use client::{Answer, Cause, Operation, RawKv, RequestOutcome, TikvClientOptions};
 use cluster::api_version::ApiVersion;
 use nemesis::{
-    ProcessState, Region, StoreId,
+    NetworkPlace, ProcessState, Region, StoreId,
     abilities::{Cluster, Kills, Operators, Pauses},
+    gate::{self, Harm},
 };
 use plan::{
     Plan,
@@ -78,7 +79,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     let can_kill = target_check_hosts::print(&config.target)?;
     let (config, skipped) = target_check_apis::survey(config)?;
     let plan = Plan::draw(config)?;
-    consent::ask_for_check_of(&plan, skipped.transactions.is_none())?;
+    let limits = consent::obtain_for_check(&plan, skipped.transactions.is_none())?;
     let config = plan.config;
     let run = RunDirectory::create(&args.runs_dir, &config.name)?;
     let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
@@ -89,6 +90,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
         if skipped.raw.is_none() && skipped.transactions.is_none() {
             target.will_write(KeyMode::Transactional).await?;
         }
+        target.gate().agree(limits);
         let mut table = Table::default();
         let checked = tokio::select! {
             checked = check(&config, (&skipped, can_kill), &target, &mut table) => checked,
@@ -96,6 +98,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
                 Err(Failure::new(Exit::Interrupted, "interrupted; the cluster is unchanged"))
             }
         };
+        target.gate().advice().await.iter().for_each(terminal::note);
         target.terminate().await;
         checked.map(|()| table)
     })?;
@@ -308,6 +311,7 @@ async fn transfer(target: &UnderTest) -> Tried {
     if !target.offers().faults.schedule {
         return Ok(Limits("PD operators are not used on this target".into()));
     }
+    target.gate().admit(gate::Step::request(0)).await?;
     let (region, leader) = led(target).await?;
     let Some(to) = region.voters.iter().copied().find(|store| *store != leader) else {
         return Ok(Limits("the region has only one replica".into()));
@@ -336,6 +340,7 @@ async fn replicas(config: &Config, target: &UnderTest, stores: usize) -> Tried {
     if (stores as u32) < to {
         return Ok(Limits(format!("{to} replicas need {to} stores, there are {stores}")));
     }
+    target.gate().admit(gate::Step::request(0)).await?;
     let begun = Instant::now();
     for wanted in [to, from] {
         target.set_max_replicas(wanted).await?;
@@ -361,8 +366,10 @@ async fn pause(config: &Config, target: &UnderTest) -> Tried {
         return Ok(Limits(why_not.unwrap_or_default()));
     }
     let store = follower(target).await?;
+    target.gate().admit(gate::Step::on_stores(0, Harm::Paused, &[store])).await?;
     let paused = target.pause(vec![store]).await;
-    let resumed = target.resume(vec![store]).await?;
+    let resumed =
+        target.gate().heal(0, &[NetworkPlace::Store(store)], target.resume(vec![store])).await?;
     match (paused?.as_slice(), resumed.as_slice()) {
         ([while_paused], [runs])
             if while_paused.state == ProcessState::Paused
@@ -380,8 +387,10 @@ async fn kill(target: &UnderTest, can_kill: bool) -> Tried {
         return Ok(Limits("the tester cannot restart stores that it did not start".into()));
     }
     let store = follower(target).await?;
+    target.gate().admit(gate::Step::on_stores(0, Harm::Killed, &[store])).await?;
     let killed = target.kill(vec![store]).await?;
-    let started = target.start(vec![store]).await?;
+    let started =
+        target.gate().heal(0, &[NetworkPlace::Store(store)], target.start(vec![store])).await?;
     target.await_whole(WHOLE_WITHIN).await?;
     match (killed.as_slice(), started.as_slice()) {
         ([gone], [runs])

@@ -3,6 +3,7 @@
 
 mod bystander;
 mod consent;
+mod gate;
 mod risks;
 mod servers;
 

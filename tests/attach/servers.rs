@@ -83,6 +83,12 @@ impl Servers {
         self.children.push(command.spawn().expect("a server"));
     }
 
+    pub fn kill_last_store(&mut self) {
+        let mut store = self.children.pop().expect("a store");
+        store.kill().expect("killed");
+        store.wait().expect("a status");
+    }
+
     pub fn http(&self) -> PdHttp {
         PdHttp::new(&self.pd, Duration::from_secs(10)).expect("a client")
     }

@@ -24,6 +24,7 @@ apply*)
   ! grep -q '"ConfigMap"' applied || sed 's/^.*"items":\[//; s/]}$//' applied >configmap
   ;;
 'delete configmap'*) rm -f configmap ;;
+'get clusters.core.pingcap.com basic'*) cat cluster ;;
 'get configmap'*) [ ! -e configmap ] || cat configmap ;;
 get*jepsen-tikv/cluster=basic*)
   [ ! -e job ] || echo '{"items": ['"$(own_pod tester)$(! grep -q hostPID created || echo ", $(own_pod agent)")]}"

@@ -110,6 +110,20 @@ fn pods_that_would_not_be_recreated_cannot_be_deleted() {
 }
 
 #[test]
+fn a_paused_operator_v2_rules_out_deletions() {
+    for paused in [false, true] {
+        let mock = Mock::new("");
+        let owned = r#""ownerReferences":[{"kind":"PD","controller":true}],"labels""#;
+        mock.write("servers", &mock.read("servers").replace(r#""labels""#, owned));
+        mock.write("cluster", &json!({"spec": {"paused": paused}}).to_string());
+        mock.assert_run(TEST, 0, "in the context mock");
+        let created = mock.read("created");
+        assert_eq!(created.contains("has spec.paused"), paused);
+        assert_eq!(created.contains("core.pingcap.com"), !paused);
+    }
+}
+
+#[test]
 fn a_missing_permission_cluster_or_image_is_named() {
     let (mock, check) = (Mock::new(""), "target-check --target attach --kubernetes");
     mock.assert_run(&format!("{check} basic"), 64, "NAMESPACE/CLUSTER");

@@ -90,7 +90,7 @@ pub use compat::{anomalies, judge, judge_watched, of_run, read_verdict};
 pub mod promises {
     pub use crate::{
         checks::{
-            end::{FIELD as END_FIELD, NAME as END_CHECK, events as end_events},
+            end::{FIELD as END_FIELD, NAME as END_CHECK, events as end_events, stop_events},
             expiry::{FIELD as EXPIRY_FIELD, LOCAL_GRACE as EXPIRY_GRACE},
             guarantees::{RECOVERY_FIELD, SCENARIO_CHECK, TIMESTAMPS_FIELD},
             paused_count::NAME as PAUSED_COUNT,

@@ -8,10 +8,11 @@ pub use crate::compat::ask;
 
 use crate::{
     UnderTestError, hosts,
-    impact::{Impact, replica_change},
+    impact::{Impact, already_down, replica_change},
     running::RunningCluster,
+    survey,
 };
-use nemesis::{Capability, Family, Fault, Server};
+use nemesis::{Capability, Family, Fault, Limits, Server};
 use plan::{
     Plan, PlanError,
     config::{AttachConfig, TargetConfig},
@@ -56,6 +57,9 @@ pub fn obtain_with_risks(
     hosts::reject_outage(attach, impact.limits.fault_ms)?;
     sentences(plan, attach, &impact).iter().for_each(terminal::result);
     hosts::consent(attach, &impact.faults)?.iter().for_each(terminal::result);
+    if plan.is_destructive() || !impact.faults.is_empty() {
+        impact.limits = announce_outages(plan, impact.limits)?;
+    }
     risks.iter().for_each(terminal::result);
     if !attach.allow_faults {
         if !risks.is_empty() {
@@ -67,6 +71,14 @@ pub fn obtain_with_risks(
     agreed.execution.accepts_crashes = !risks.is_empty();
     agreed.execution.limits = Some(impact.limits);
     Ok(agreed)
+}
+
+/// Names the servers that are already down, and returns the limits that accept them.
+fn announce_outages(plan: &Plan, limits: Limits) -> Result<Limits, UnderTestError> {
+    let outages = survey::outages(&plan.config)?;
+    let limits = limits.despite(&outages);
+    already_down(&outages, limits).iter().for_each(terminal::result);
+    Ok(limits)
 }
 
 /// Returns the cluster's servers, and rejects an aimed fault whose victim is not among them.
@@ -94,7 +106,12 @@ pub fn ask_for_check(plan: &Plan) -> Result<(), UnderTestError> {
 
 /// Like [`ask_for_check`], for a check that may leave `transactions` out.
 pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTestError> {
-    let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(()) };
+    obtain_for_check(plan, transactions).map(drop)
+}
+
+/// Like [`ask_for_check_of`]. Returns the announced limits; our own targets have none.
+pub fn obtain_for_check(plan: &Plan, transactions: bool) -> Result<Option<Limits>, UnderTestError> {
+    let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(None) };
     let mut lines = sentences(plan, attach, &Impact::default());
     lines.truncate(2);
     let pause =
@@ -108,7 +125,13 @@ pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTest
     lines.extend(hosts::consent(attach, Fault::named("kill@store").as_slice())?);
     lines.extend(lasting_effects(attach, transactions, true));
     lines.iter().for_each(terminal::result);
-    if attach.allow_faults { Ok(()) } else { typed() }
+    let mut limits = Limits::default();
+    (limits.stores_down, limits.stores_killed) = (1, 1);
+    let limits = announce_outages(plan, limits)?;
+    if !attach.allow_faults {
+        typed()?;
+    }
+    Ok(Some(limits))
 }
 
 fn typed() -> Result<(), UnderTestError> {

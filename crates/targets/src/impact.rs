@@ -1,8 +1,8 @@
 //! What plans will do to an attached cluster, summed up for the user's consent.
 
 use liveness::seconds;
-use nemesis::{Deck, Fault, Limits, Scheduled, Server, Verb, Who};
-use plan::Plan;
+use nemesis::{Deck, Fault, Limits, Scheduled, Server, Verb, Who, gate::Outage};
+use plan::{Plan, scenario::ScenarioName};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The faults of one or more plans that run in turn.
@@ -28,7 +28,10 @@ impl Impact {
         if spares_a_store(plan) {
             limits.stores_killed = limits.stores_killed.min(shape.stores.saturating_sub(1));
         }
-        self.limits = self.limits.union(limits);
+        if let Some(scenario) = &plan.scenario {
+            limits.stores_down = if scenario.name == ScenarioName::TwoStores { 2 } else { 1 };
+        }
+        self.limits = self.limits.union(limits.with_members(&faults, servers));
         let form = |it: &Fault| (it.name, std::mem::discriminant(&it.action), it.victim);
         for Scheduled { fault, .. } in faults {
             if self.faults.iter().all(|it| form(it) != form(&fault)) {
@@ -52,7 +55,7 @@ impl Impact {
         let mut lines = vec![format!("will inject up to {total} {faults} in {time}:")];
         let counts: Vec<_> = self.counts.iter().map(|(name, n)| format!("{name} ×{n}")).collect();
         lines.extend(counts.chunks(4).map(|row| format!("  {}", row.join(", "))));
-        let Limits { fault_ms, stores_down, stores_killed, .. } = self.limits;
+        let Limits { fault_ms, stores_down, stores_killed, members_down, .. } = self.limits;
         if fault_ms > 0 {
             lines.push(format!("will begin to heal each fault within {}", seconds(fault_ms)));
         }
@@ -65,6 +68,12 @@ impl Impact {
             lines.push(format!(
                 "will have up to {stores_down} of {} stores paused or killed at once{spared}",
                 shape.stores
+            ));
+        }
+        if members_down > 0 {
+            lines.push(format!(
+                "will have up to {members_down} of {} PD members paused or killed at once",
+                shape.pds
             ));
         }
         if self.faults.iter().flat_map(Fault::ends).any(Who::is_domain) {
@@ -81,6 +90,24 @@ fn spares_a_store(plan: &Plan) -> bool {
     let kills_all = |name: &str| Fault::named(name).is_some_and(|it| it.is(Verb::Kill, Who::All));
     let mut names = plan.config.nemesis.faults.iter().map(String::as_str);
     names.clone().filter_map(Deck::excluded).any(kills_all) && !names.any(kills_all)
+}
+
+/// Names the servers that are down before any fault, and what that means for these limits.
+pub(crate) fn already_down(outages: &[Outage], limits: Limits) -> Vec<String> {
+    let mut lines: Vec<_> =
+        outages.iter().map(|it| format!("already down: {}", it.sentence)).collect();
+    for (before, ours, servers, loser) in [
+        (limits.stores_down_before, limits.stores_down, "stores", "any application's regions"),
+        (limits.members_down_before, limits.members_down, "PD members", "PD"),
+    ] {
+        if before > 0 && ours > 0 {
+            let all = before + ours;
+            lines.push(format!(
+                "  so up to {all} {servers} will be down at once, and {loser} may lose the majority"
+            ));
+        }
+    }
+    lines
 }
 
 pub(crate) fn replica_change(from: u32, to: u32) -> [String; 2] {

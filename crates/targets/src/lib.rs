@@ -37,6 +37,7 @@ mod measured_delay;
 mod network;
 pub mod observe;
 pub mod observed_cluster;
+mod outages;
 mod parts;
 mod playground;
 pub mod processes;

@@ -4,7 +4,7 @@
 //! tester signals itself (`under_test::own_processes`), and for hosts and pods (`hosts`). Calls that
 //! return a `Result` block.
 
-use nemesis::{Disturbance, NetworkPlace, ProcessState, Scope};
+use nemesis::{Disturbance, NetworkPlace, ProcessState, Scope, gate::Step};
 use std::time::Instant;
 
 /// A change in a server's life cycle.
@@ -33,6 +33,14 @@ pub trait Machines: Send + Sync + std::fmt::Debug {
 
     /// Looks at a server now.
     fn check(&self, server: NetworkPlace) -> Result<ProcessState, String>;
+
+    /// Like [`Self::check`]; `None` if the server's process is unknown.
+    fn probe(&self, server: NetworkPlace) -> Option<Result<ProcessState, String>>;
+
+    /// Fails if the cluster's manager would replace a victim, or would not bring it back.
+    fn check_return(&self, _step: &Step) -> Result<(), String> {
+        Ok(())
+    }
 
     /// A server's state at the last look.
     fn state(&self, server: NetworkPlace) -> ProcessState;

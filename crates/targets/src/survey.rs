@@ -10,11 +10,12 @@ use super::{
 };
 use crate::{
     UnderTestError, failpoints,
+    outages::PdView,
     running::RunningCluster,
     shared::{SharedCluster, key_mode},
 };
 use client::{PdHttp, pd_http::ServerBuild};
-use nemesis::Capability;
+use nemesis::{Capability, gate::Outage};
 use plan::config::{Config, Found, TargetConfig};
 use std::{path::Path, time::Duration};
 use workload::Workload;
@@ -83,6 +84,13 @@ pub fn timing(config: &Config) -> Result<Option<liveness::Timing>, UnderTestErro
 /// Reads the builds of an attached cluster. There are none if PD does not report them.
 pub fn builds(config: &Config) -> Result<Vec<ServerBuild>, UnderTestError> {
     Ok(ask_pd(config, async |pd, _| pd.builds().await.ok())?.flatten().unwrap_or_default())
+}
+
+/// Finds the servers of an attached cluster that are down. If PD does not tell, none is accepted as
+/// down, and the gate reports them.
+pub(crate) fn outages(config: &Config) -> Result<Vec<Outage>, UnderTestError> {
+    let view = ask_pd(config, async |pd, _| PdView::read(pd).await.ok())?;
+    Ok(view.flatten().unwrap_or_default().outages())
 }
 
 fn ask_pd<T>(

@@ -197,6 +197,7 @@ impl Injection {
         if region.leader == Some(to) {
             return Ok((region.id, to));
         }
+        self.admit_request().await?;
         // This transfer only prepares the fault, so its event does not bear the fault's number.
         let mut step = FaultEvent::new(FaultStep::TransferLeader)
             .with(field::PREPARES, self.record.fault as u64)

@@ -122,8 +122,10 @@ impl Injection {
                     self.hand_over(store, &region).await?;
                 }
                 // A crash is meant to be repaired from the log, so it cannot rely on a short one.
-                let crashes =
-                    matches!(self.disturbance, Some(Disturbance::Failpoint { delay_ms: None, .. }));
+                let crashes = matches!(
+                    self.disturbance,
+                    Some((Disturbance::Failpoint { delay_ms: None, .. }, _))
+                );
                 if round == u32::from(crashes) {
                     self.lag(store).await
                 } else {
@@ -236,7 +238,7 @@ impl Injection {
             return Ok(false);
         }
         let crashes =
-            matches!(self.disturbance, Some(Disturbance::Failpoint { delay_ms: None, .. }));
+            matches!(self.disturbance, Some((Disturbance::Failpoint { delay_ms: None, .. }, _)));
         let fault = self.record.fault;
         let is_back = || async move {
             if crashes && maintenance.has_taken_effect(fault).await == Ok(true) {

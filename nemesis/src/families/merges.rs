@@ -76,6 +76,7 @@ impl Injection {
         }
         let leaders = self.take_of(Down::Paused, target.leader.as_slice());
         self.hurt(Down::Paused, &target, &leaders, election_wait_ms_max).await?;
+        self.admit_request().await?;
         let step = merge_step(&source, &target);
         self.begin(step.clone());
         let contest = self.shared.in_time(self.contest(&source, &target, election_wait_ms_max));
@@ -130,6 +131,7 @@ impl Injection {
         source: &Region,
         target: &Region,
     ) -> Result<bool, Ended> {
+        self.admit_request().await?;
         let step = merge_step(source, target);
         self.begin(step.clone());
         let merged = match self.ask_to_merge(source, target).await {
@@ -213,6 +215,7 @@ impl Injection {
             Ok(pair) => return Ok(pair),
             Err(region) => region,
         };
+        self.admit_request().await?;
         let before = self.before.len();
         let mut step = FaultEvent::new(FaultStep::Split)
             .with(field::PREPARES, self.record.fault as u64)
@@ -243,6 +246,7 @@ impl Injection {
         to: StoreId,
         patience: Duration,
     ) -> Result<(), Ended> {
+        self.admit_request().await?;
         let mut step = FaultEvent::new(FaultStep::TransferLeader)
             .with(field::PREPARES, self.record.fault as u64)
             .with(field::REGION, region)

@@ -21,6 +21,8 @@ use futures::FutureExt;
 impl Injection {
     /// Injects the fault and holds it for its length.
     pub(crate) async fn act(&mut self) -> Result<(), Ended> {
+        // Any long wait comes before the choice of victims, whose roles change meanwhile.
+        self.admit_request().await?;
         let (action, length_ms) = (self.fault.action, self.fault.length_ms);
         if let Some(how) = Down::by(action) {
             return self.down(how).await;

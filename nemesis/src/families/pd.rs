@@ -6,6 +6,7 @@ use histories::{FaultEvent, FaultStep, fault::field};
 impl Injection {
     pub(super) async fn transfer_pd_leader(&mut self) -> Result<(), Ended> {
         self.before = self.shared.target.regions().await?;
+        self.admit_request().await?;
         let step = FaultEvent::new(FaultStep::TransferPdLeader);
         self.begin(step.clone());
         let moved = self.shared.target.operators()?.transfer_pd_leader().await;

@@ -3,6 +3,7 @@
 use crate::{
     choice::Choice,
     disturbance::Disturbance,
+    gate::Step,
     injection::{Ended, Injection},
     shared_state::Down,
 };
@@ -13,6 +14,12 @@ impl Injection {
         self.widen_to_failure_domain(&mut choice);
         let (Choice { region, scope, domain, .. }, length_ms) = (choice, self.fault.length_ms);
         self.domain = domain.filter(|_| how == Down::Killed);
+        let whole =
+            Step { fault: self.record.fault, harm: how.harm(), victims: scope.victims.clone() };
+        // A host's stores are spared if its PD member has to be.
+        if whole.hits_pd() && !scope.stores().is_empty() {
+            self.await_admissible(whole).await?;
+        }
         self.hurt(how, &region, &scope.stores(), length_ms).await?;
         if let Some(members) = scope.of_pd() {
             let what = match how {

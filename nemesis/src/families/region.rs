@@ -26,6 +26,7 @@ impl Injection {
             choose_new_leader(regions, &shared.down(), &shared.turns(), random)
         };
         let (region, to) = self.find(pick).await?;
+        self.admit_request().await?;
         let step = || FaultEvent::new(FaultStep::TransferLeader);
         let begun = step().with(field::REGION, region.id).with(field::FROM, region.leader);
         self.begin(begun.with(field::TO, to));
@@ -58,6 +59,7 @@ impl Injection {
         from: StoreId,
         to: StoreId,
     ) -> Result<(), Ended> {
+        self.admit_request().await?;
         let step = || FaultEvent::new(FaultStep::MoveReplica);
         let begun = step().with(field::REGION, region.id).with(field::FROM, from);
         self.begin(begun.with(field::TO, to));
@@ -117,6 +119,7 @@ impl Injection {
     }
 
     pub(super) async fn split_region(&mut self, region: &Region) -> Result<(), Ended> {
+        self.admit_request().await?;
         let step = FaultEvent::new(FaultStep::Split).with(field::REGION, region.id);
         self.begin(step.clone());
         let (done, regions) = match self.shared.target.operators()?.split(region.id).await {
@@ -174,6 +177,7 @@ impl Injection {
     pub(super) async fn max_replicas(&mut self, to: u32) -> Result<(), Ended> {
         let shared = Arc::clone(&self.shared);
         self.before = shared.target.regions().await?;
+        self.admit_request().await?;
         let from = shared.want_replicas(to).ok_or_else(|| {
             Ended::Error("the number of replicas is not known, so it could not be restored".into())
         })?;

@@ -259,7 +259,7 @@ impl Parts<'_> {
             std::fs::remove_dir_all(run.path()).map_err(CampaignError::Io)?;
         }
         delete_keys(&plan.config, target, self.progress).await;
-        Ok(false)
+        Ok(target.gate().why_closed().is_some())
     }
 
     fn append(&self, line: &impl Serialize) -> Result<(), CampaignError> {

@@ -1,9 +1,11 @@
-//! The end of a run. A history that was interrupted or cut off can be invalid, but never valid.
+//! The end of a run. A history that was interrupted or cut off, or whose faults had to stop, can be
+//! invalid, but never valid.
 
 use crate::{
     Details,
     check::{Check, Facts, Outcome, announced, missing},
     ended_early::EndedEarly,
+    ended_processes::quoted,
 };
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 
@@ -12,16 +14,23 @@ pub const FIELD: &str = "records-end";
 /// The name of the check.
 pub const NAME: &str = crate::ended_early::CHECK;
 const EVENT: &str = "run-ended";
+const STOPPED: &str = "faults-stopped";
 
 /// The last events of a history.
 pub fn events() -> [What; 2] {
     FaultEvent::read(EVENT.to_owned(), serde_json::json!({})).pair()
 }
 
+/// The events of a run that stopped injecting faults, because more would not have been safe.
+pub fn stop_events(why: &str) -> [What; 2] {
+    FaultEvent::read(STOPPED.to_owned(), serde_json::json!({ "reason": why })).pair()
+}
+
 /// Looks for those events.
 #[derive(Debug, Default)]
 pub(crate) struct EndCheck {
     has_ended: bool,
+    why_stopped: Option<String>,
 }
 
 impl Check for EndCheck {
@@ -34,6 +43,11 @@ impl Check for EndCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        if let WhatRef::FaultComplete(it) = event.what
+            && it.step.name() == STOPPED
+        {
+            self.why_stopped = Some(quoted(it.value()["reason"].as_str().unwrap_or_default()));
+        }
         self.has_ended |=
             matches!(event.what, WhatRef::FaultComplete(it) if it.step.name() == EVENT);
         Ok(())
@@ -44,7 +58,9 @@ impl Check for EndCheck {
         let cut = "the history stops before the end of the run: the tester was killed, or the \
                    file was cut off";
         let interrupted = facts.measured.ended_early().and_then(EndedEarly::finding);
-        Outcome::of(is_cut.then(|| missing(cut)).into_iter().chain(interrupted))
+        let stopped =
+            self.why_stopped.map(|why| missing(format!("stopped injecting faults: {why}")));
+        Outcome::of(is_cut.then(|| missing(cut)).into_iter().chain(stopped).chain(interrupted))
             .covering("ends", self.has_ended.into())
     }
 }

@@ -51,6 +51,7 @@ async fn drive<'a>(
     };
     let mut unhealed = observers.follow(observed.boxed()).await?;
     unhealed.extend(observers.left_behind());
+    unhealed.extend(session.stage.cluster.gate().advice().boxed().await);
     let _listeners = observers.finish().await?;
     session.note_ended();
     Ok(unhealed)
@@ -85,6 +86,7 @@ async fn work(
     });
     let phase = Phase { session, monitor: observers.monitor(), events, stop: &stop };
     recording.emit(RunEvent::Work(true));
+    stage.cluster.gate().agree(stage.cluster.limits(stage.plan));
     let (over, is_over) = oneshot::channel();
     let (worked, clients, (), ended, hits, _) = tokio::join!(
         activity.faults(&phase).inspect(|_| _ = over.send(())),
@@ -99,6 +101,9 @@ async fn work(
     recording.emit(RunEvent::Work(false));
     if let (Ending::Early(why), after) = ended? {
         recording.ended_early(EndedEarly::now(after, of_ms, why));
+    }
+    if let Some(why) = stage.cluster.gate().conclude().await {
+        recording.nemesis_all(judge::promises::stop_events(&why));
     }
     Ok(worked)
 }
@@ -121,6 +126,10 @@ async fn until_over(
         }
         Some(flaw) = observers.futile(session.stage.plan) => {
             session.announce(&format!("ending the run early, because no bound can be tested: {flaw}"));
+            Ok(Ending::InTime)
+        }
+        why = session.stage.cluster.gate().closed() => {
+            session.announce(&format!("ending the run early, because no more faults are safe: {why}"));
             Ok(Ending::InTime)
         }
         Ok(()) = faults_ended, if time.is_none() => {

@@ -2,7 +2,7 @@
 
 use super::ssh::{SshStore, SshStores};
 use crate::{
-    host_shell::in_parallel,
+    host_shell::{in_parallel, waiting::retried},
     leases::Leased,
     locks::lock,
     machines::{Control, Machines, Observed},
@@ -52,7 +52,7 @@ impl Machines for SshMachines {
                 // If one fails, none stays paused.
                 self.signal(how, servers).inspect_err(|_| _ = self.signal(Control::Resume, servers))
             }
-            Control::Resume => self.signal(how, servers),
+            Control::Resume => retried(|| self.signal(how, servers)),
             Control::Kill | Control::Start | Control::DeletePod => {
                 let before: Vec<_> = servers.iter().map(|it| self.pid(*it)).collect();
                 let mut seen = self.here.control(how, servers)?;
@@ -67,6 +67,14 @@ impl Machines for SshMachines {
     fn check(&self, server: NetworkPlace) -> Result<ProcessState, String> {
         self.remote(server).map_or(Ok(()), |it| self.stores.look(&it.shell))?;
         Ok(self.state(server))
+    }
+
+    /// Each look would be a new login. So a pause is known from the last look, and an exit by the port.
+    fn probe(&self, server: NetworkPlace) -> Option<Result<ProcessState, String>> {
+        match self.remote(server) {
+            Some(it) => (it.state == ProcessState::Paused).then_some(Ok(it.state)),
+            None => self.here.probe(server),
+        }
     }
 
     fn state(&self, server: NetworkPlace) -> ProcessState {

@@ -10,6 +10,9 @@ mod agent_tests;
 mod disk_tests;
 
 mod recorded;
+#[cfg(test)]
+pub mod simulated;
+pub mod waiting;
 
 pub use nemesis::shell::{LEASE, new_run, script};
 pub use recorded::{RecordedHost, SERVES_WITHIN};
@@ -147,6 +150,10 @@ impl Shell {
 
     /// Calls a function. An error begins with the host's name.
     pub fn bytes(&self, words: &[&str]) -> Result<Vec<u8>, String> {
+        #[cfg(test)]
+        if let Some(hosts) = simulated::current() {
+            return hosts.call(&self.login.host, words).map(String::into_bytes);
+        }
         let called = script(&self.login.run, words).and_then(|script| self.run(&script));
         called.map_err(|why| format!("{}: {why}", self.login.host))
     }
@@ -235,6 +242,10 @@ impl Shell {
 
 /// Does something for each item at the same time.
 pub(crate) fn in_parallel<T: Sync, R: Send>(items: &[T], act: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    #[cfg(test)]
+    if simulated::current().is_some() {
+        return items.iter().map(act).collect();
+    }
     std::thread::scope(|scope| {
         let threads: Vec<_> = items.iter().map(|item| scope.spawn(|| act(item))).collect();
         let results = threads.into_iter().map(std::thread::ScopedJoinHandle::join);

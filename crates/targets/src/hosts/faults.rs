@@ -4,7 +4,10 @@
 //! noted before any host is called, so that a half-applied one is healed too.
 
 use super::{Hosts, inventory::Ability, server::Server};
-use crate::{host_shell::Process, locks::lock};
+use crate::{
+    host_shell::{Process, waiting::retried},
+    locks::lock,
+};
 use nemesis::{Disturbance, NetworkPlace, Scope};
 
 /// The number of times that a throttled server's threads are sampled.
@@ -35,11 +38,6 @@ impl Hosts {
 
     pub(super) fn inject(&self, fault: usize, new: &Active) -> Result<(), String> {
         let what = &new.what;
-        match (what, &new.scope) {
-            (Disturbance::Cut(cuts), _) => self.admit(cuts.iter().flat_map(|it| [it.0, it.1]))?,
-            (_, Some(scope)) => self.admit(scope.victims.iter().chain(&scope.others).copied())?,
-            _ => {}
-        }
         {
             let mut active = lock(&self.active);
             let is_taken = |place: &_| {
@@ -103,7 +101,7 @@ fn throttle(server: &Server, unit: &str, limit: u64) -> Result<(), String> {
 
 fn unthrottle(server: &Server, blocked_min: u64, limit: &str) -> Result<Option<String>, String> {
     let pid = server.process().map_or_else(|_| "none".into(), |it| it.pid);
-    let reply = server.call(&["unthrottle", &server.name, &pid, &SAMPLES.to_string()])?;
+    let reply = retried(|| server.call(&["unthrottle", &server.name, &pid, &SAMPLES.to_string()]))?;
     let (name, host) = (&server.name, server.host());
     let blocked = reply.number("blocked").filter(|blocked| *blocked >= blocked_min);
     Ok(blocked

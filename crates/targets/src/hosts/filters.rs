@@ -8,7 +8,7 @@ use super::{
     rules::{self, Peer},
     server::Server,
 };
-use crate::locks::lock;
+use crate::{host_shell::waiting::retried, locks::lock};
 use nemesis::Disturbance;
 use std::collections::BTreeSet;
 
@@ -61,7 +61,7 @@ impl Hosts {
         lock(&self.filters).remove(&fault);
         let unfilter = |servers: &Vec<&Server>| {
             let [name, table, netns] = location(servers[0], fault);
-            let reply = servers[0].call(&["unfilter", &name, &table, &netns]);
+            let reply = retried(|| servers[0].call(&["unfilter", &name, &table, &netns]));
             reply.map(|reply| (servers[0].host(), reply.number("packets").unwrap_or(0)))
         };
         let (mut packets, mut hosts) = (0, BTreeSet::new());

@@ -2,6 +2,7 @@
 
 use super::{life_cycle::LifeCycle, topology::Instance};
 use crate::host_shell::{Reply, Shell};
+use nemesis::gate::Step;
 use plan::config::SecurityConfig;
 use std::{net::SocketAddr, sync::Arc};
 
@@ -33,8 +34,8 @@ pub trait Inventory: Send + Sync + std::fmt::Debug {
         Ok(())
     }
 
-    /// Fails if a fault of PD would do so now.
-    fn admit_pd_fault(&self) -> Result<(), String> {
+    /// Fails if this step would do so now, or if the manager would not bring its victims back.
+    fn check_return(&self, _step: &Step) -> Result<(), String> {
         Ok(())
     }
 }

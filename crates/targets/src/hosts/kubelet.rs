@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     exits::IncarnationLog,
-    host_shell::{Process, Reply},
+    host_shell::{Process, Reply, waiting::retried},
     kubernetes::{Cluster, ContainerLog, Pod},
     locks::lock,
     user_commands,
@@ -62,7 +62,7 @@ impl Kubelet {
     ) -> Result<Option<Pod>, String> {
         let deadline = Instant::now() + REPORTED_WITHIN;
         loop {
-            let pod = self.pod()?.filter(|it| it.uid() == at.fact("uid"));
+            let pod = retried(|| self.pod())?.filter(|it| it.uid() == at.fact("uid"));
             if pod.as_ref().is_none_or(&is_it) || Instant::now() > deadline {
                 return Ok(pod);
             }

@@ -2,23 +2,21 @@
 
 use super::{Hosts, faults::Active, in_parallel, server::Server};
 use crate::{
+    host_shell::waiting::retried,
     leases::Leased,
     locks::lock,
     machines::{Control, Machines, Observed},
 };
-use nemesis::{Disturbance, NetworkPlace, ProcessState, Scope};
+use nemesis::{Disturbance, NetworkPlace, ProcessState, Scope, gate::Step};
 
 impl Machines for Hosts {
     fn control(&self, how: Control, servers: &[NetworkPlace]) -> Result<Vec<Observed>, String> {
-        if how.intended() != ProcessState::Running {
-            self.admit(servers.iter().copied())?;
-        }
         let control = |place: &NetworkPlace| {
             let server = self.server(*place)?;
             let before = server.pid();
             let state = match how {
                 Control::Pause => server.pause(),
-                Control::Resume => server.resume(),
+                Control::Resume => retried(|| server.resume()),
                 Control::Kill => server.kill(),
                 Control::DeletePod => server.delete_pod(),
                 Control::Start => server.start(),
@@ -34,6 +32,14 @@ impl Machines for Hosts {
 
     fn check(&self, server: NetworkPlace) -> Result<ProcessState, String> {
         self.server(server)?.check()
+    }
+
+    fn probe(&self, server: NetworkPlace) -> Option<Result<ProcessState, String>> {
+        Some(self.server(server).ok()?.probe())
+    }
+
+    fn check_return(&self, step: &Step) -> Result<(), String> {
+        self.inventory.check_return(step)
     }
 
     fn state(&self, server: NetworkPlace) -> ProcessState {

@@ -26,6 +26,8 @@ mod restart_tests;
 mod rules;
 mod server;
 mod servers;
+#[cfg(test)]
+mod simulated;
 mod ssh;
 mod systemd;
 mod topology;

@@ -10,8 +10,9 @@ use super::{
 };
 use crate::{
     host_shell::{Reply, Shell},
-    kubernetes::{self, Cluster, Pod, failover},
+    kubernetes::{self, Cluster, Pod, failover, recreation},
 };
+use nemesis::gate::{Harm, Step};
 use plan::config::SecurityConfig;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -139,7 +140,11 @@ impl Inventory for Pods {
         failover::reject_outage(&self.cluster, &self.pods, length_ms)
     }
 
-    fn admit_pd_fault(&self) -> Result<(), String> {
-        failover::admit_pd_fault(&self.cluster, &self.pods)
+    fn check_return(&self, step: &Step) -> Result<(), String> {
+        // A kill can end in a deletion.
+        if step.harm == Harm::Killed {
+            recreation::check(&self.cluster, &self.pods)?;
+        }
+        if step.hits_pd() { failover::admit_pd_fault(&self.cluster, &self.pods) } else { Ok(()) }
     }
 }

@@ -14,7 +14,7 @@ use std::{
 
 /// The new container prints only after the first look at its log.
 const KUBECTL: &str = r#"case "$*" in
-get*) cat pods ;;
+get*) if [ -s errors ]; then sed -i 1d errors; exit 1; fi; cat pods ;;
 delete*) mv new-pods pods ;;
 logs*--previous) [ -e new-pods ] || { [ -e asked ] && cat log; touch asked; } ;;
 esac"#;
@@ -23,6 +23,10 @@ const FATAL: &str = r#"[2026/01/01 00:00:00.000 +00:00] [FATAL] [main.go:1] ["ba
 
 /// Returns whether the start succeeds, and the exits, if the first new container prints this.
 fn restarted(output: &[&str]) -> (bool, Vec<ExitKind>) {
+    restarted_despite(0, output)
+}
+
+fn restarted_despite(api_errors: usize, output: &[&str]) -> (bool, Vec<ExitKind>) {
     let directory = tempfile::tempdir().expect("a directory");
     let write = |name, text: String| fs::write(directory.path().join(name), text).expect("written");
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
@@ -47,6 +51,12 @@ fn restarted(output: &[&str]) -> (bool, Vec<ExitKind>) {
     let server = Server::new((NetworkPlace::Member(1), "p-0".into()), inspected);
     server.keep_logs_in(directory.path());
     server.delete_pod().expect("deleted");
+    write("errors", "error\n".repeat(api_errors));
+    cluster.forget_pods();
+    if api_errors > 0 {
+        // The first look at the log is among the calls that fail.
+        write("asked", String::new());
+    }
 
     let (sender, result) = mpsc::channel();
     let start = move || _ = sender.send((server.start().is_ok(), server.take_exits()));
@@ -68,4 +78,9 @@ fn a_server_that_exits_while_it_restarts_is_reported() {
 fn the_exit_of_a_start_script_is_not_the_servers() {
     assert_eq!(restarted(&[DNS_TIMEOUT]), (true, vec![]));
     assert_eq!(restarted(&[DNS_TIMEOUT, FATAL]), (false, vec![ExitKind::FailedRestart]));
+}
+
+#[test]
+fn a_brief_api_error_does_not_fail_a_restart() {
+    assert_eq!(restarted_despite(3, &[DNS_TIMEOUT]), (true, vec![]));
 }

@@ -10,14 +10,17 @@ use super::{
 use crate::{
     deployment::EndedProcess,
     exits::{Circumstances, IncarnationLog},
-    host_shell::{Process, Reply, SERVES_WITHIN},
+    host_shell::{
+        Process, Reply, SERVES_WITHIN,
+        waiting::{now, retried, sleep},
+    },
     locks::lock,
 };
 use nemesis::{NetworkPlace, ProcessState, StoreId};
 use std::{
     path::{Path, PathBuf},
     sync::{Arc, Mutex},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 const POLL: Duration = Duration::from_millis(300);
@@ -124,6 +127,15 @@ impl Server {
         if self.process().is_ok() { self.act("check") } else { Ok(ProcessState::Gone) }
     }
 
+    /// Like [`Self::check`], but notes nothing, so that it can run concurrently with a fault.
+    pub fn probe(&self) -> Result<ProcessState, String> {
+        let Ok(Process { pid, start }) = self.process() else { return Ok(ProcessState::Gone) };
+        if !self.inspected().shell.exists() {
+            return Ok(self.state());
+        }
+        self.state_in(&self.call(&["check", &self.name, &pid, &start])?)
+    }
+
     /// Kills the process, and keeps the server down.
     pub fn kill(&self) -> Result<ProcessState, String> {
         self.require(Ability::Kill)?;
@@ -149,9 +161,12 @@ impl Server {
         self.note_state(&self.call(&[function, &self.name, &pid, &start])?)
     }
 
+    fn state_in(&self, reply: &Reply) -> Result<ProcessState, String> {
+        reply.states().pop().ok_or_else(|| format!("{} reported no state", self.host()))
+    }
+
     fn note_state(&self, reply: &Reply) -> Result<ProcessState, String> {
-        let state = reply.states().pop();
-        let state = state.ok_or_else(|| format!("{} reported no state", self.host()))?;
+        let state = self.state_in(reply)?;
         self.life.set_state(state);
         Ok(state)
     }
@@ -167,10 +182,10 @@ impl Server {
         }
         self.begin_incarnation();
         let at = self.inspected();
-        at.life_cycle.restart(&self.name, &at)?;
-        let (began, mut ending) = (Instant::now(), None);
-        while ending.is_none() && began.elapsed() < SERVES_WITHIN {
-            match at.life_cycle.successor(&at)? {
+        retried(|| at.life_cycle.restart(&self.name, &at))?;
+        let (began, mut ending) = (now(), None);
+        while ending.is_none() && now() - began < SERVES_WITHIN {
+            match retried(|| at.life_cycle.successor(&at))? {
                 Successor::Listens(new) => {
                     self.life.started(*new);
                     return Ok(ProcessState::Running);
@@ -183,7 +198,7 @@ impl Server {
                         ending = Some(how);
                     }
                 }
-                Successor::Awaited => std::thread::sleep(POLL),
+                Successor::Awaited => sleep(POLL),
             }
         }
         self.copy_logs();

@@ -14,7 +14,7 @@ pub struct Hosts {
     /// The network faults among them. It is locked while rules are installed, so that none are
     /// installed after their fault has ended.
     pub(super) filters: Mutex<BTreeMap<usize, Active>>,
-    inventory: Box<dyn Inventory>,
+    pub(super) inventory: Box<dyn Inventory>,
 }
 
 impl Hosts {
@@ -55,14 +55,5 @@ impl Hosts {
     /// Returns true if every store has a zone.
     pub(super) fn has_zones(&self) -> bool {
         self.servers.iter().all(|it| it.store().is_none() || it.zone.is_some())
-    }
-
-    /// Fails if it is not safe now to impair these servers.
-    pub(super) fn admit(
-        &self,
-        mut victims: impl Iterator<Item = NetworkPlace>,
-    ) -> Result<(), String> {
-        let hits_pd = victims.any(|it| covers(NetworkPlace::Pd, it));
-        if hits_pd { self.inventory.admit_pd_fault() } else { Ok(()) }
     }
 }

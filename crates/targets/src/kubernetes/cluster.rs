@@ -33,6 +33,8 @@ pub struct Cluster {
     pub(super) kubectl: Vec<String>,
     pub why_no_agents: Option<String>,
     pub why_no_deletion: Option<String>,
+    /// True if the user may read the `Cluster` of the operator's v2, and so may let the tester.
+    pub(super) reads_v2: bool,
     listed: Mutex<Option<(Instant, Vec<Pod>)>>,
 }
 
@@ -56,6 +58,7 @@ impl Cluster {
             name: name.into(),
             why_no_agents: None,
             why_no_deletion: None,
+            reads_v2: false,
             listed: Mutex::default(),
         })
     }
@@ -109,6 +112,11 @@ impl Cluster {
         }
         let pods = self.list("pods", &format!("{INSTANCE}={},{SERVERS}", self.name))?;
         Ok(listed.insert((Instant::now(), pods.into_iter().map(Pod).collect())).1.clone())
+    }
+
+    #[cfg(test)]
+    pub fn forget_pods(&self) {
+        *lock(&self.listed) = None;
     }
 
     /// Like [`Self::pods`], but fails if there is no such cluster.

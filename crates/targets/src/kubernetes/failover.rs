@@ -45,7 +45,7 @@ pub fn admit_pd_fault(cluster: &Cluster, pods: &[Pod]) -> Result<(), String> {
         let seconds = Timestamp::now().duration_since(since).as_secs();
         if member["health"] != true && seconds > UNHEALTHY_S_MAX {
             return Err(format!(
-                "skipped to avoid a failover: tidb-operator has seen {name} unhealthy for {seconds} s"
+                "a failover is near: tidb-operator has seen {name} unhealthy for {seconds} s"
             ));
         }
     }

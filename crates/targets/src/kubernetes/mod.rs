@@ -9,6 +9,7 @@ pub(crate) mod failover;
 mod launcher;
 mod logs;
 mod pod;
+pub(crate) mod recreation;
 #[cfg(test)]
 pub(crate) mod tests;
 pub(crate) mod undo_copy;

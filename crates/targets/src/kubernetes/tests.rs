@@ -4,6 +4,7 @@ use super::{
     Cluster, ContainerLog, Pod, failover,
     launcher::{access::NEEDED, manifests::Manifests},
     pod::{items, text},
+    recreation,
 };
 use serde_json::{Value, json};
 
@@ -120,7 +121,8 @@ fn the_shipped_role_has_exactly_the_checked_permissions() {
     };
     let rules = role["rules"].clone().into_iter();
     let rules = rules.map(|rule| ["apiGroups", "resources", "verbs"].map(|it| words(&rule[it])));
-    assert_eq!(rules.collect::<Vec<_>>(), NEEDED.map(<[&str; 3]>::from));
+    let all = NEEDED.into_iter().chain([("core.pingcap.com", "clusters", "get")]);
+    assert_eq!(rules.collect::<Vec<_>>(), all.map(<[&str; 3]>::from).collect::<Vec<_>>());
 }
 
 #[test]
@@ -137,5 +139,21 @@ fn the_tester_can_change_only_named_objects_and_no_more_than_its_user() {
                 rule["verbs"] == json!(["get", "list"]) || rule["resourceNames"][0].is_string()
             );
         }
+    }
+}
+
+#[test]
+fn under_v2_a_deletion_needs_proof_that_the_operator_recreates_pods() {
+    let paused = r#"echo '{"spec": {"paused": true}}'"#;
+    for (owner, kubectl, is_allowed) in [
+        ("StatefulSet", paused, true),
+        ("PD", "echo {}", true),
+        ("PD", paused, false),
+        ("TiKV", r#"echo '{"spec": {"suspendAction": {"suspendCompute": true}}}'"#, false),
+        ("PD", "true", false),
+        ("PD", "exit 1", false),
+    ] {
+        let result = recreation::check(&cluster(kubectl), &[pod("pd", owner, &json!([]))]);
+        assert_eq!(result.is_ok(), is_allowed, "{owner} {kubectl}");
     }
 }

@@ -46,6 +46,9 @@ impl PdState {
             .map(|it| it.schedulers.as_ref().map(schedulers::evictions).unwrap_or_default());
         evictions.retain(|it| !old.contains(it));
         let mut lines: Vec<String> = evictions.iter().flat_map(schedulers::advice).collect();
+        if let (Ok(before), Ok(now)) = (&before.schedulers, &self.schedulers) {
+            lines.extend(schedulers::suspicions(before, now));
+        }
         let [old, new] = [before, self].map(|it| it.schedulers.clone().map(scheduler_settings));
         let parts: [(_, _, _, Describe); 5] = [
             ("settings", &before.settings, &self.settings, setting_changed),
@@ -111,6 +114,7 @@ fn settings(page: &Value) -> Entries {
 fn scheduler_settings(mut all: Schedulers) -> Entries {
     for config in all.values_mut().filter_map(Value::as_object_mut) {
         config.retain(|name, _| !schedulers::EVICTED.contains(&name.as_str()));
+        config.remove(schedulers::LEADERLESS);
         // A new leader reports fallbacks for these until its hot-region scheduler has run once.
         config.retain(|name, _| !name.ends_with("-priorities"));
     }
@@ -198,6 +202,26 @@ mod tests {
             "changed in PD during the run: DR auto-sync is async, was sync",
         ];
         assert_eq!(changes(&pages).await, expected);
+    }
+
+    #[tokio::test]
+    async fn an_eviction_that_pd_hides_is_inferred_from_the_store() {
+        let store = |leaders: u64, score: u64| {
+            let status = json!({"region_count": 9, "leader_count": leaders, "slow_score": score});
+            json!({"stores": [{"store": {"id": 2, "state_name": "Up"}, "status": status}]})
+        };
+        for (list, before, after, expected) in [
+            (json!(null), store(3, 1), store(0, 100), "store-2 has not recovered"),
+            (json!(null), store(3, 1), store(0, 1), "store-2 has no leaders any more"),
+            (json!(null), store(3, 1), store(3, 100), ""),
+            (json!(null), store(0, 1), store(0, 1), ""),
+            (json!([]), store(3, 1), store(0, 100), ""),
+        ] {
+            let page = json!({"evict-stores": list});
+            let said =
+                changes(&[(SLOW, page.clone(), page), ("stores", before, after)]).await.concat();
+            assert_eq!(said.split([':', ',']).next(), Some(expected));
+        }
     }
 
     #[tokio::test]

@@ -161,3 +161,12 @@ impl Drop for OwnRecord {
         }
     }
 }
+
+#[cfg(test)]
+impl OwnRecord {
+    /// The record of a run in a folder that also holds the state directory.
+    pub(crate) fn in_folder(folder: &Path) -> Arc<Self> {
+        let state = StateDirectory::make_at(folder.join("state")).expect("a state directory");
+        Self::begin(&state, TesterRecord::begin(folder, false).expect("a record")).expect("written")
+    }
+}

@@ -16,6 +16,7 @@ use nemesis::{
     Capabilities, Disturbance, NetworkPlace, Operation, Pds, Pending, ProcessIdentity, Region,
     RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
     abilities::{Cluster, Disturbances, Kills, Maintenance, Operators, Pauses},
+    gate::Guarded,
 };
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -121,6 +122,10 @@ impl Cluster for UnderTest {
 
     fn resume_all_now(&self) {
         self.machines.undo_now();
+    }
+
+    fn guarded(&self) -> Option<&dyn Guarded> {
+        self.attachment.is_some().then_some(self)
     }
 
     fn pauses(&self) -> Result<&dyn Pauses, TargetError> {

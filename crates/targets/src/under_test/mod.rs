@@ -11,6 +11,9 @@ mod disturbances;
 mod failpoints;
 mod faults;
 mod full_disks;
+#[cfg(test)]
+mod gate_tests;
+mod guard;
 mod late_exits;
 mod operations;
 pub(crate) mod own_processes;
@@ -113,6 +116,7 @@ pub struct UnderTest {
     ended: Mutex<Ended>,
     /// Present on a cluster that somebody else started.
     attachment: Option<attachment::Attachment>,
+    ledger: nemesis::gate::Ledger,
     /// The record for `heal`. Dropped last, when nothing is paused or runs any more.
     record: Arc<OwnRecord>,
 }
@@ -399,6 +403,7 @@ impl UnderTest {
             lies: OnceLock::new(),
             ended: Mutex::default(),
             attachment: None,
+            ledger: nemesis::gate::Ledger::default(),
             record,
         })
     }

@@ -125,6 +125,11 @@ impl Machines for OwnProcesses {
         Ok(self.state(server))
     }
 
+    /// A supervisor may have replaced a process that is gone, which the store's port then shows.
+    fn probe(&self, server: NetworkPlace) -> Option<Result<ProcessState, String>> {
+        Some(self.state(server)).filter(|it| *it != ProcessState::Gone).map(Ok)
+    }
+
     fn state(&self, server: NetworkPlace) -> ProcessState {
         self.process(server).map_or(ProcessState::Gone, |it| it.state())
     }

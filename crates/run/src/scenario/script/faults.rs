@@ -9,8 +9,9 @@ use histories::{
     fault::field::{self, RegionChange, StoreRole, StoreSaid, ThroughputMeasured},
 };
 use nemesis::{
-    ProcessState, Region, StepRequest, Store, StoreId,
+    NetworkPlace, ProcessState, Region, StepRequest, Store, StoreId,
     abilities::{Cluster, Operators, Pauses},
+    gate::{Harm, Step},
     region_change,
 };
 use std::{sync::Arc, time::Duration};
@@ -18,6 +19,11 @@ use targets::observed_cluster::ObservedCluster;
 use tokio::time::Instant;
 
 impl Script {
+    async fn admit(&self, step: Step) -> Result<(), ScriptEnd> {
+        let admitted = self.parts.target.gate().admit(step);
+        Ok(self.unless_over(admitted).await??)
+    }
+
     /// Pauses stores in one instant. Prints and records the observed effect.
     pub async fn pause(
         &self,
@@ -34,6 +40,7 @@ impl Script {
             role: Some(role(store.id)),
             ..StoreSaid::id(store.id)
         });
+        self.admit(Step::on_stores(fault as usize, Harm::Paused, &ids)).await?;
         self.faults.note_paused(&ids);
         let step = FaultEvent::new(FaultStep::Pause)
             .with(field::REGION, region.id)
@@ -67,7 +74,9 @@ impl Script {
             .with(field::STORES, down.iter().copied().map(StoreSaid::id).collect::<Vec<_>>())
             .with(field::MEASURED, measured);
         let request = StepRequest { at_ns: self.begin(fault, step), at: Instant::now() };
-        let seen = self.parts.target.resume(down.clone()).await;
+        let victims: Vec<_> = down.iter().copied().map(NetworkPlace::Store).collect();
+        let healing = self.parts.target.resume(down.clone());
+        let seen = self.parts.target.gate().heal(fault as usize, &victims, healing).await;
         self.complete(fault, request.seen(FaultStep::Resume, &seen));
         for seen in seen? {
             self.print(format_args!("store-{} seen {}", seen.store, seen.state.name()));
@@ -129,6 +138,7 @@ impl Script {
         wait: bool,
     ) -> Result<Duration, ScriptEnd> {
         let target = &self.parts.target;
+        self.admit(Step::request(fault as usize)).await?;
         let (from, before) = (target.max_replicas().await?, target.regions().await?);
         self.faults.note_replicas(from, to);
         let step = || FaultEvent::new(FaultStep::MaxReplicas);

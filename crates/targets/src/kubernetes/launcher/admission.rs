@@ -3,7 +3,7 @@
 use super::Launcher;
 use crate::{
     UnderTestError::{self, Process, Unsuited},
-    kubernetes::Pod,
+    kubernetes::{Pod, recreation},
 };
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -29,8 +29,11 @@ impl Launcher {
         let cordoned = cordoned.lines().find(|it| nodes.contains(it.trim_start_matches("node/")));
         let samples = [true, false].map(|pd| servers.iter().find(|it| it.is_pd() == pd));
         let rejected = || samples.into_iter().find_map(|it| self.why_not_recreated(it?));
+        let unmanaged = recreation::check(&self.cluster, &servers).err();
+        let reads_v2 = unmanaged.is_none() && servers.iter().any(Pod::is_of_v2);
         self.cluster.why_no_deletion =
-            cordoned.map(|it| format!("{it} is cordoned")).or_else(rejected);
+            cordoned.map(|it| format!("{it} is cordoned")).or(unmanaged).or_else(rejected);
+        self.cluster.reads_v2 = reads_v2;
         let agent = self.manifests(&servers, None).agent(nodes.first().unwrap_or(&"none"));
         let agents = match nodes.len() {
             1 => "a privileged agent on the servers' node".into(),

@@ -117,12 +117,15 @@ impl Manifests<'_> {
         let (name, version) = (self.cluster.own_name(), format!("{RBAC}/v1"));
         let servers: Vec<String> = self.servers.iter().map(|it| it.name().into()).collect();
         let deleted = if self.cluster.why_no_deletion.is_none() { &servers[..] } else { &[] };
+        let of_v2 =
+            if self.cluster.reads_v2 { std::slice::from_ref(&self.cluster.name) } else { &[] };
         let rules: [(&str, &str, &[&str], &[String]); _] = [
             ("", "pods", &["delete"], deleted),
             ("", "pods/log", &["get"], &servers),
             ("", "pods/exec", &["get", "create"], agents),
             ("", "configmaps", &["get", "create", "patch", "delete"], std::slice::from_ref(&name)),
             ("pingcap.com", "tidbclusters", &["get"], std::slice::from_ref(&self.cluster.name)),
+            ("core.pingcap.com", "clusters", &["get"], of_v2),
         ];
         // A rule without names would apply to all objects.
         let rules = rules.iter().filter(|it| !it.3.is_empty()).map(|(group, kind, verbs, names)| {
