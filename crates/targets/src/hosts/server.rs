@@ -191,7 +191,8 @@ impl Server {
                     return Ok(ProcessState::Running);
                 }
                 Successor::Ended(how) => {
-                    self.copy_logs();
+                    // Only the log tells a start script's exit from the server's.
+                    let _ = retried(|| at.life_cycle.copy_logs(&at));
                     if at.life_cycle.ended_before_server(how, &self.logs().incarnation) {
                         self.begin_incarnation();
                     } else {
