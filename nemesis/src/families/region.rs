@@ -186,7 +186,13 @@ impl Injection {
         self.begin(step().with(field::FROM, u64::from(from)).with(field::TO, wanted));
         let settled = match shared.target.operators()?.set_max_replicas(to).await {
             Ok(()) => self.await_replicas(to).await,
-            Err(error) => Err(error.into()),
+            Err(error) => {
+                // If this was the way back, the final healing must try again.
+                if shared.changed_replicas().is_none() {
+                    shared.want_replicas(from);
+                }
+                Err(error.into())
+            }
         };
         self.compare().await;
         let ended = step().with(field::TO, wanted);

@@ -37,7 +37,7 @@ impl Simulated {
     fn healing<'a, T: Send + 'a>(&'a self, call: Pending<'a, T>) -> Pending<'a, T> {
         self.timed(async move {
             call.await.inspect_err(|_| {
-                _ = lock(&self.world).healing_failed_at.get_or_insert(Instant::now())
+                _ = lock(&self.world).healing_failed_at.get_or_insert(Instant::now());
             })
         })
     }

@@ -2,7 +2,7 @@
 //! time, and each change is undone or recorded. A healthy cluster is never refused a fault.
 //!
 //! The nemesis, the gate, the healing on hosts and the undo record are the real ones. `GATE_SEEDS`
-//! sets the number of seeds.
+//! sets the number of seeds, or a range such as `1320..1321`.
 
 mod cluster;
 mod world;
@@ -37,6 +37,8 @@ use tokio::{
 use world::{Host, World};
 
 const SEEDS: u64 = 200;
+/// A seed in which the scheduled return to three replicas fails.
+const FAILED_RESTORE: u64 = 1320;
 const SERVERS: [NetworkPlace; 8] =
     [Member(1), Member(2), Member(3), Store(1), Store(2), Store(3), Store(4), Store(5)];
 const FAULTS: &str = "pause-one pause-two kill-one kill-all kill-zone kill-leader-last pause-overlap \
@@ -180,9 +182,9 @@ async fn violations(seed: u64, has_gate: bool) -> BTreeSet<&'static str> {
 }
 
 /// Returns each kind of violation with the seeds that show it.
-fn search(seeds: u64, has_gate: bool) -> BTreeMap<&'static str, Vec<u64>> {
+fn search(seeds: impl Iterator<Item = u64>, has_gate: bool) -> BTreeMap<&'static str, Vec<u64>> {
     let mut found: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for seed in 0..seeds {
+    for seed in seeds {
         // One thread makes all blocking calls, in order.
         let mut builder = tokio::runtime::Builder::new_current_thread();
         builder.max_blocking_threads(1).thread_keep_alive(Duration::from_hours(1));
@@ -195,15 +197,17 @@ fn search(seeds: u64, has_gate: bool) -> BTreeMap<&'static str, Vec<u64>> {
 }
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "it only chooses the number of seeds")]
+#[expect(clippy::disallowed_methods, reason = "it only chooses the seeds")]
 fn faults_stay_within_the_consent_whatever_fails() {
-    let seeds = std::env::var("GATE_SEEDS").map_or(SEEDS, |it| it.parse().expect("a number"));
-    assert_eq!(search(seeds, true), BTreeMap::new());
+    let seeds = std::env::var("GATE_SEEDS").unwrap_or_else(|_| SEEDS.to_string());
+    let (first, end) = seeds.split_once("..").unwrap_or(("0", &seeds));
+    let [first, end] = [first, end].map(|it| it.parse::<u64>().expect("a number"));
+    assert_eq!(search((first..end).chain([FAILED_RESTORE]), true), BTreeMap::new());
 }
 
 #[test]
 fn without_the_gate_they_do_not() {
-    let found = search(SEEDS, false);
+    let found = search(0..SEEDS, false);
     for (violation, seeds) in &found {
         terminal::note(format_args!(
             "without the gate, {} of {SEEDS} seeds: {violation}",
