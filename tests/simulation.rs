@@ -423,5 +423,5 @@ fn replicas_answer_reads_and_a_correct_one_is_never_behind() {
 fn a_single_replica_that_has_just_moved_survives_a_kill() {
     let test = "simulate --seed 1 --rate 20 --concurrency 4 --workload register --regions 3 \
                 --replicas 1 --stores 3 --nemesis kill-all --time 15";
-    Place::new().expect(test, 0);
+    judged(test, 0);
 }
