@@ -5,12 +5,16 @@
 
 use super::{Cluster, Pod};
 
-/// Fails with the reason if a deleted pod might stay away.
-pub fn check(cluster: &Cluster, pods: &[Pod]) -> Result<(), String> {
+/// Fails with the reason if a deleted pod might stay away. Returns false if the role does not
+/// allow the check, as that of earlier releases.
+pub fn check(cluster: &Cluster, pods: &[Pod]) -> Result<bool, String> {
     if !pods.iter().any(Pod::is_of_v2) {
-        return Ok(());
+        return Ok(true);
     }
     let resource = cluster.get(&["clusters.core.pingcap.com", &cluster.name]);
+    if resource.as_ref().is_err_and(|why| why.contains("is forbidden")) {
+        return Ok(false);
+    }
     let resource = resource
         .map_err(|why| format!("cannot tell whether tidb-operator would recreate a pod: {why}"))?;
     let state = if resource.is_null() || !resource["metadata"]["deletionTimestamp"].is_null() {
@@ -20,7 +24,7 @@ pub fn check(cluster: &Cluster, pods: &[Pod]) -> Result<(), String> {
     } else if resource["spec"]["suspendAction"]["suspendCompute"] == true {
         "is suspended"
     } else {
-        return Ok(());
+        return Ok(true);
     };
     Err(format!("tidb-operator recreates no pods while the Cluster {cluster} {state}"))
 }

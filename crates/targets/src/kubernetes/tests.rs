@@ -143,7 +143,7 @@ fn the_tester_can_change_only_named_objects_and_no_more_than_its_user() {
 }
 
 #[test]
-fn under_v2_a_deletion_needs_proof_that_the_operator_recreates_pods() {
+fn under_v2_a_deletion_is_rejected_if_the_operator_may_not_recreate_pods() {
     let paused = r#"echo '{"spec": {"paused": true}}'"#;
     for (owner, kubectl, is_allowed) in [
         ("StatefulSet", paused, true),
@@ -152,6 +152,7 @@ fn under_v2_a_deletion_needs_proof_that_the_operator_recreates_pods() {
         ("TiKV", r#"echo '{"spec": {"suspendAction": {"suspendCompute": true}}}'"#, false),
         ("PD", "true", false),
         ("PD", "exit 1", false),
+        ("PD", "echo basic is forbidden >&2; exit 1", true),
     ] {
         let result = recreation::check(&cluster(kubectl), &[pod("pd", owner, &json!([]))]);
         assert_eq!(result.is_ok(), is_allowed, "{owner} {kubectl}");

@@ -4,7 +4,7 @@ use crate::kubernetes::Cluster;
 use serde_json::{Value, json};
 
 /// The API group, resource and verbs of each rule in `packaging/jepsen-tikv-role.yaml`, except the
-/// last, which only kills under the operator's v2 need.
+/// last, which is optional.
 pub const NEEDED: [(&str, &str, &str); 9] = [
     ("", "pods", "get list create patch delete"),
     ("", "pods/exec", "get create"),

@@ -29,8 +29,15 @@ impl Launcher {
         let cordoned = cordoned.lines().find(|it| nodes.contains(it.trim_start_matches("node/")));
         let samples = [true, false].map(|pd| servers.iter().find(|it| it.is_pd() == pd));
         let rejected = || samples.into_iter().find_map(|it| self.why_not_recreated(it?));
-        let unmanaged = recreation::check(&self.cluster, &servers).err();
-        let reads_v2 = unmanaged.is_none() && servers.iter().any(Pod::is_of_v2);
+        let recreates = recreation::check(&self.cluster, &servers);
+        if recreates == Ok(false) {
+            terminal::note(
+                "warning: you may not read clusters.core.pingcap.com, so the tester cannot see \
+                 whether tidb-operator is paused; if it is, a deleted pod stays down",
+            );
+        }
+        let reads_v2 = recreates == Ok(true) && servers.iter().any(Pod::is_of_v2);
+        let unmanaged = recreates.err();
         self.cluster.why_no_deletion =
             cordoned.map(|it| format!("{it} is cordoned")).or(unmanaged).or_else(rejected);
         self.cluster.reads_v2 = reads_v2;
