@@ -214,7 +214,7 @@ fn a_monitor_continues_its_old_counts() {
         let monitor = cluster.0.sibling("monitor");
         let old = monitor.json("monitor/monitor.json");
         let arguments = format!(
-            "monitor --target attach --pd {} --concurrency 1 --part 5 --parts 1",
+            "monitor --target attach --pd {} --concurrency 1 --part 9 --parts 1",
             cluster.pd()
         );
         let (code, output) = monitor.place.run(&arguments);
