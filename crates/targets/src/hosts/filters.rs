@@ -48,7 +48,8 @@ impl Hosts {
             let definition = rules::definition(&table);
             let mut words = vec!["filter", &name, &table, &netns, &definition];
             words.extend(rules.iter().map(String::as_str));
-            servers[0].call(&words).map(drop)
+            // An overlapping kill can remove a cgroup between the script's check and nft's.
+            servers[0].call(&words).or_else(|_| servers[0].call(&words)).map(drop)
         };
         in_parallel(&self.by_namespace(), install).into_iter().collect()
     }
