@@ -43,7 +43,8 @@ impl Evaluation<'_> {
     ) -> Result<Option<Vec<u8>>, KeyRefusal> {
         let (start_ts, for_update_ts) = (request.start_version, request.for_update_ts);
         let key = keys::encoded(user_key);
-        if must_be_new {
+        // These read the key, and may leave no lock that keeps a commit from overtaking the read.
+        if must_be_new || request.lock_only_if_exists {
             self.raise_max_ts(for_update_ts);
         }
         let mut lock = LockRecord {
