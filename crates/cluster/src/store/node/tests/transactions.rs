@@ -389,6 +389,27 @@ fn a_repeated_async_prewrite_keeps_its_timestamp_despite_later_reads() {
     assert_eq!(stores.prewrite(request).min_commit_ts, first);
 }
 
+#[test]
+fn no_commit_overtakes_a_lock_request_that_found_its_key_absent() {
+    let mut stores = Stores::new(1, 1, &[]);
+    let start_ts = stores.ts();
+    let quick = |key| kv::PrewriteRequest { use_async_commit: true, ..puts(start_ts, &[key], "v") };
+    // The first leader of all has to ask PD as well.
+    stores.prewrite(quick("a"));
+    let read_ts = stores.ts() + 1_000;
+    let request = kv::PessimisticLockRequest {
+        mutations: puts(read_ts, &["b"], "").mutations,
+        primary_lock: b"b".to_vec(),
+        start_version: read_ts,
+        for_update_ts: read_ts,
+        return_values: true,
+        lock_only_if_exists: true,
+        ..Default::default()
+    };
+    assert_eq!(ask!(stores, REGION, PessimisticLock, request).errors, []);
+    assert!(stores.prewrite(quick("b")).min_commit_ts > read_ts);
+}
+
 /// Reads at one leader, and commits in one phase at the next. Returns both timestamps.
 fn commit_at_another_leader(defects: &[Defect]) -> (u64, u64) {
     let mut stores = Stores::new(3, 3, defects);
