@@ -1,20 +1,35 @@
 #!/bin/bash
-# Starts a one-node Kubernetes in private namespaces, with the TiKV cluster tikv/testbed on it.
+# Starts Kubernetes in private namespaces, with the TiKV cluster tikv/testbed on it.
 #
 #   testbed.sh [OPTIONS] DIR TIKV_SERVER PD_SERVER JEPSEN_TIKV
-#   testbed.sh --tester DIR JEPSEN_TIKV     replaces the image jepsen-tikv:test of a running bed
 #
-#   --pds N, --stores N    3 each by default; --pds 0 deploys no cluster
+#   --nodes N              3 by default, named node-1 to node-N, in the zones a, b, c, a, ...
+#   --pds N, --stores N    3 each by default; --pds 0 deploys no cluster. The stores take the nodes
+#                          in turn, and PD continues with the next node
 #   --tls                  corresponds to tidb-operator's tlsCluster
 #   --set [N:]KEY=VALUE    a TiKV setting for all stores, or for the pod testbed-tikv-N (from 0)
+#   --image FILE           imports a docker-archive or an OCI archive on all nodes; repeatable
 #   --operator DIR         tidb-operator v1: tidb-controller-manager, tidb-discovery and crd.yaml;
 #                          without it, StatefulSets imitate the operator's layout
 #
-# Not tested: machines with only cgroup v2.
+# For a running bed:
+#
+#   testbed.sh --tester DIR JEPSEN_TIKV      replaces the image jepsen-tikv:test
+#   testbed.sh --image DIR FILE              imports an archive, and prints its images' names
+#   testbed.sh --restart-api DIR [SECONDS]   kills the API server, starts it after 5 s or SECONDS,
+#                                            and waits until it is ready
 #
 # The script prints "ready", and removes its processes, mounts and cgroups when its standard input
-# ends. DIR/bin/kubectl is the administrator's kubectl, DIR/net the node's network namespace, and
-# DIR/log holds the logs. It needs root on Debian, and these programs on PATH:
+# ends. Not tested: machines with only cgroup v2.
+#
+#   DIR/bin/kubectl               the administrator's kubectl
+#   DIR/net                       the control plane's network namespace; reaches pods and Services
+#   DIR/nodes/NAME/{mnt,net,pid}  a node's namespaces
+#   DIR/volumes/{tikv,pd}-N       the data of the pod testbed-tikv-N or testbed-pd-N. TiKV does not
+#                                 start while its directory has a file named panic_mark_file
+#   DIR/log/{control,NAME}        the logs
+#
+# It needs root on Debian, and these programs on PATH:
 #
 #   apt-get install containerd runc nftables iproute2 openssl curl wget jq
 #   micromamba create -p PREFIX -c conda-forge kubernetes-server kubernetes-node \
@@ -26,26 +41,37 @@ shopt -s nullglob inherit_errexit
 
 self=$(realpath "$0")
 parts=${self%.sh}
+# shellcheck source=testbed/machine.sh
+. "$parts/machine.sh"
+# shellcheck source=testbed/network.sh
+. "$parts/network.sh"
+# shellcheck source=testbed/control.sh
+. "$parts/control.sh"
 # shellcheck source=testbed/node.sh
 . "$parts/node.sh"
+# shellcheck source=testbed/import.sh
+. "$parts/import.sh"
 # shellcheck source=testbed/images.sh
 . "$parts/images.sh"
+# shellcheck source=testbed/volumes.sh
+. "$parts/volumes.sh"
 # shellcheck source=testbed/cluster.sh
 . "$parts/cluster.sh"
 
 WAIT_S_MAX=300
+POLL_S=1
 
 fail() { echo "testbed.sh: $1" >&2 && exit "${2:-1}"; }
-usage() { sed -n '4,11s/^#//p' "$self" >&2 && exit 64; }
+usage() { sed -n '/^# The script prints/q; 4,$s/^#//p' "$self" >&2 && exit 64; }
 kubectl() { "$dir/bin/kubectl" "$@"; }
 
 # await WHAT COMMAND...
 await() {
   local deadline=$((SECONDS + WAIT_S_MAX))
-  until "${@:2}" >"$dir/log/await.log" 2>&1; do
-    kill -0 "$holder" 2>/dev/null || fail "the node exited; see $dir/log"
+  until "${@:2}" >"${log:-$dir/log}/await.log" 2>&1; do
+    check_machines
     ((SECONDS < deadline)) || fail "timed out waiting for $1; see $dir/log"
-    sleep 1
+    sleep "$POLL_S"
   done
 }
 
@@ -64,34 +90,56 @@ signed_certificate() {
     -addext extendedKeyUsage=clientAuth,serverAuth -addext "subjectAltName=$4"
 }
 
-case ${1:-} in
---join) dir=$2 && join_groups "${@:3}" ;;
---boot) dir=$2 && boot ;;
---tester)
-  [ $# = 3 ] || usage
-  dir=$(realpath "$2")
+# use_running_bed DIR
+use_running_bed() {
+  dir=$(realpath -m "$1")
   [ -e "$dir/net" ] || fail "no test bed is running in $dir"
+  runtimes=("$dir"/nodes/*)
+}
+
+case $#,${1:-} in
+*,--join | *,--boot)
+  [ $$ = 1 ] || usage
+  dir=$2
+  if [ "$1" = --join ]; then join_groups "${@:3}"; else boot "${@:3}"; fi
+  ;;
+3,--tester)
+  use_running_bed "$2"
   tester_image "$3"
+  exit
+  ;;
+3,--image)
+  use_running_bed "$2"
+  import_archive "$3"
+  exit
+  ;;
+[23],--restart-api)
+  [[ ${3:-5} =~ ^[0-9]+(\.[0-9]+)?$ ]] || usage
+  use_running_bed "$2"
+  restart_api "${3:-5}"
   exit
   ;;
 esac
 
-pds=3 stores=3 has_tls=false operator='' settings=()
+nodes=3 pds=3 stores=3 has_tls=false operator='' layout=imitation settings=() archives=()
 while [ $# -gt 4 ]; do
   case $1 in
   --tls) has_tls=true ;;
+  --nodes) nodes=$2 && shift ;;
   --pds) pds=$2 && shift ;;
   --stores) stores=$2 && shift ;;
   --set) settings+=("$2") && shift ;;
-  --operator) operator=$2 && shift ;;
+  --image) archives+=("$2") && shift ;;
+  --operator) operator=$2 layout=v1 && shift ;;
   *) usage ;;
   esac
   shift
 done
-[[ $# = 4 && $1 != -* && $pds,$stores =~ ^[0-9]+,[0-9]+$ ]] || usage
+[[ $# = 4 && $1 != -* && $nodes,$pds,$stores =~ ^[1-9][0-9]?,[0-9]+,[0-9]+$ ]] || usage
 for setting in "${settings[@]}"; do
   [[ $setting =~ ^(([0-9]+):)?[a-z0-9.-]+=. && ${BASH_REMATCH[2]:-0} -lt $stores ]] || usage
 done
+for file in "${archives[@]}"; do [ -f "$file" ] || fail "$file is not a file"; done
 [ "$EUID" = 0 ] || fail "run it as root"
 for program in kube-{apiserver,controller-manager,scheduler,proxy} kubelet kubectl etcd coredns \
   cnitool containerd ctr runc nft ip openssl curl wget jq "${@:2}"; do
@@ -102,16 +150,27 @@ PATH=$(dirname "$(type -P kubelet)"):$PATH
 
 mkdir -m 700 "$1"
 dir=$(realpath "$1")
-mkdir "$dir"/{bin,conf,layers,lib,log,tls,volumes}
-groups=()
-trap remove_node EXIT
-start_node
+mkdir "$dir"/{bin,conf,layers,log,nodes,tls,volumes}
+trap remove_machines EXIT
+create_groups
+start_control_plane
+
+start_importer
 base_images
 tester_image "$4"
-await 'the node' kubectl wait --for=condition=Ready node/testbed --timeout=0
+[ "$pds" = 0 ] || server_image "$2" "$3"
+[[ $pds = 0 || -z $operator ]] || operator_image
+for file in "${archives[@]}"; do import_archive "$file" >/dev/null; done
+stop_machine "$dir/importer"
+
+await_api
+start_nodes
+rm -r "$dir/importer"
+await 'the nodes' are_nodes_ready
 create_namespace
-[ "$pds" = 0 ] || deploy "$2" "$3"
+[ "$pds" = 0 ] || deploy
 echo ready
 # Not `read -t`: after a signal, its timeout would abort the EXIT trap.
 setpriv --pdeathsig KILL cat <&0 >/dev/null &
-wait -n "$holder" $! || fail "the node exited; see $dir/log"
+wait -n "${holders[@]}" $! || true
+check_machines

@@ -1,8 +1,6 @@
-# The TiKV cluster of testbed.sh: volumes, secrets, and a TidbCluster or an imitation of its pods.
+# The TiKV cluster of testbed.sh: settings, secrets, and the operator's resources or an imitation.
 # shellcheck shell=bash disable=SC2154 # testbed.sh sets the shared variables.
 
-# For the operator's failover, and for the claims of tests.
-SPARE_VOLUMES=4
 TIKV_SETTINGS=(memory-usage-limit=1GB storage.reserve-{,raft-}space=0KB
   storage.block-cache.capacity=64MB {rocksdb,raftdb}.max-open-files=256
   raftstore.{raft-base-tick-interval=100ms,raft-store-max-leader-lease=900ms}
@@ -20,12 +18,8 @@ render() {
 }
 
 create_namespace() {
-  local number
   create namespace tikv
-  for number in $(seq $((pds + stores + SPARE_VOLUMES))); do
-    mkdir "$dir/volumes/$number"
-    render volume.yaml "NUMBER=$number" "DIR=$dir"
-  done | create -f -
+  create_volumes
   await 'the service account' kubectl --namespace tikv get serviceaccount default
 }
 
@@ -48,7 +42,7 @@ tls_config() {
 }
 
 pd_config() {
-  toml "replication.max-replicas=$replicas"
+  toml "replication.max-replicas=$replicas" 'replication.location-labels=["zone"]'
   tls_config pd cacert-path
 }
 
@@ -83,10 +77,9 @@ create_secrets() {
 }
 
 deploy_with_operator() {
-  operator_image
   create -f "$operator/crd.yaml"
   await 'the resource definitions' kubectl wait --for=condition=Established crd --all --timeout=0
-  render operator.yaml "PDS=$pds" "STORES=$stores" "HAS_TLS=$has_tls" \
+  render operator-v1.yaml "PDS=$pds" "STORES=$stores" "HAS_TLS=$has_tls" \
     "PD_CONFIG=$(pd_config | sed '2,$s/^/      /')" \
     "TIKV_CONFIG=$(tikv_config all | sed '2,$s/^/      /')" | kubectl create -f - >/dev/null
 }
@@ -115,30 +108,41 @@ deploy_without_operator() {
   stateful_set tikv "$stores" '{name: server, containerPort: 20160}' \
     "--pd=$scheme://testbed-pd:2379" "--advertise-addr=${host/-pd-/-tikv-}:20160" \
     --addr=0.0.0.0:20160 --status-addr=0.0.0.0:20180 --capacity=10GB
+  await 'the stores' pd_reports stores ".count == $stores"
+  label_stores
 }
 
+# Gives each store the zone of its node, as the operator does.
+label_stores() {
+  local id ordinal
+  pd_api stores | jq -r '.stores[].store | "\(.id) \(.address | scan("^testbed-tikv-([0-9]+)")[0])"' |
+    while read -r id ordinal; do
+      await 'the labels' pd_api "store/$id/label" \
+        --data "{\"zone\": \"$(node_zone "$(server_node tikv "$ordinal")")\"}"
+    done
+}
+
+# pd_api PATH CURL_FLAGS...
 pd_api() {
   local tls=$dir/tls/cluster flags=() address
   ! $has_tls || flags=(--cacert "$tls.crt" --cert "$tls-client.crt" --key "$tls-client.key")
   address=$(kubectl --namespace tikv get service testbed-pd -o 'jsonpath={.spec.clusterIP}') || return
-  nsenter --net="$dir/net" curl -fsS --max-time 5 --noproxy '*' "${flags[@]}" \
+  nsenter --net="$dir/net" curl -fsS --max-time 5 --noproxy '*' "${flags[@]}" "${@:2}" \
     --resolve "testbed-pd:2379:$address" "$scheme://testbed-pd:2379/pd/api/v1/$1"
 }
 
 # pd_reports PATH JQ_CONDITION
 pd_reports() { pd_api "$1" | jq -e "$2"; }
 
-# deploy TIKV_SERVER PD_SERVER
 deploy() {
   local scheme=http replicas=$((stores < 3 ? 1 : 3))
-  server_image "$1" "$2"
   if $has_tls; then
     scheme=https
     create_secrets
   fi
   if [ -n "$operator" ]; then deploy_with_operator; else deploy_without_operator; fi
   await PD pd_reports health "map(select(.health)) | length == $pds"
-  await 'the stores' pd_reports stores ".count == $stores"
+  await 'the stores' pd_reports stores ".count == $stores and all(.stores[]?; .store.labels)"
   await replication pd_reports regions '.count > 0 and
     all(.regions[]; .peers | map(select(.role_name == "Voter")) | length == '"$replicas)"
 }

@@ -2,8 +2,6 @@
 # A layer is assembled in DIR/layers/NAME, and packed without compression.
 # shellcheck shell=bash disable=SC2154 # testbed.sh sets the shared variables.
 
-ctr() { nsenter --mount="$dir/mnt" ctr --namespace k8s.io "$@"; }
-
 # add_libraries LAYER PROGRAM...
 add_libraries() {
   { ldd "${@:2}" 2>/dev/null || true; } | sed -n 's|^\t[^/]*\(/[^ ]*\) (.*|\1|p' | sort -u |
@@ -36,7 +34,7 @@ image() (
     "$(dpkg --print-architecture)" "$config" "$digests" >config.json
   printf '[{"Config":"config.json","RepoTags":["%s:test"],"Layers":[%s]}]' "$name" "$files" \
     >manifest.json
-  tar -c config.json manifest.json "${@/%/.tar}" | ctr images import - >/dev/null
+  import_images tar -c config.json manifest.json "${@/%/.tar}" >/dev/null
 )
 
 base_images() {

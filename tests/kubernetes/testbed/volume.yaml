@@ -1,14 +1,15 @@
-# A volume for any claim without a storage class. On one node, many pods can share it.
+# A directory that pods on the given nodes can use.
 apiVersion: v1
 kind: PersistentVolume
 metadata:
-  name: volume-${NUMBER}
+  name: ${NAME}
 spec:
   capacity: {storage: 100Gi}
   accessModes: [ReadWriteOnce, ReadWriteMany]
+  ${RESERVATION}
   local:
-    path: ${DIR}/volumes/${NUMBER}
+    path: ${DIR}/volumes/${NAME}
   nodeAffinity:
     required:
       nodeSelectorTerms:
-        - matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [testbed]}]
+        - matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [${NODES}]}]
