@@ -3,8 +3,12 @@
 #   mkdir -p runs
 #   docker run --rm --init --user "$(id -u):$(id -g)" -v "$PWD/runs:/work/runs" jepsen-tikv test --time 30
 
+ARG BASE_IMAGE=docker.io/library/debian:trixie-slim
+
 # This image brings Rust and a C compiler, which is all that a build needs.
-FROM rust:1.95-slim-bookworm AS build
+FROM docker.io/library/rust:1.95-slim-bookworm AS build
+# The commit that --version prints. The build context has no .git to read it from.
+ARG JEPSEN_TIKV_COMMIT
 WORKDIR /source
 COPY . .
 # The caches stay with the builder, so another build compiles only what changed.
@@ -14,7 +18,11 @@ RUN --mount=type=cache,target=/usr/local/cargo/registry \
     && install -D target/release/jepsen-tikv LICENSE -t /out \
     && strip /out/jepsen-tikv
 
-FROM debian:trixie-slim
+# `--build-context binary=DIRECTORY` replaces this stage with an unpacked release archive, so that nothing is compiled.
+FROM scratch AS binary
+COPY --from=build /out/ /
+
+FROM ${BASE_IMAGE}
 # ssh reaches the stores of an attached cluster that are on other hosts, and the other packages serve --kubernetes. Any
 # user may write to /work and to the notes of what must be undone in /state.
 RUN apt-get update \
@@ -22,8 +30,8 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --create-home tester \
     && install -d -m 1777 /work /state
-COPY --from=build /out/jepsen-tikv /usr/local/bin/jepsen-tikv
-COPY --from=build /out/LICENSE /usr/share/doc/jepsen-tikv/LICENSE
+COPY --from=binary /jepsen-tikv /usr/local/bin/jepsen-tikv
+COPY --from=binary /LICENSE* /usr/share/doc/jepsen-tikv/
 ENV XDG_STATE_HOME=/state
 USER tester
 WORKDIR /work

@@ -33,7 +33,7 @@ inputs:
     description: A jepsen-tikv to use. Empty = that of `release`
     default: ""
   release:
-    description: The release whose binary is used, such as v0.1.0, or latest. Empty = built from this action's sources
+    description: The tag of a published release, or latest, for an x86-64 or Arm runner. Empty = built from this action's sources
     default: ""
 
 outputs:
@@ -57,7 +57,7 @@ runs:
         if [ -n "$BINARY" ]; then
           install "$BINARY" "$folder/jepsen-tikv"
         elif [ -n "$RELEASE" ]; then
-          archive=jepsen-tikv-x86_64-unknown-linux-musl.tar.gz
+          archive="jepsen-tikv-$(uname -m)-unknown-linux-musl.tar.gz"
           if [ "$RELEASE" = latest ]; then place=latest/download; else place="download/$RELEASE"; fi
           cd "$folder"
           for file in "$archive" "$archive.sha256"; do

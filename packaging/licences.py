@@ -29,7 +29,7 @@ Apache ECharts, the script in the pages: Apache-2.0 (the text is that of the fil
 
 def metadata(target):
     command = ["cargo", "metadata", "--format-version", "1", "--locked", "--filter-platform", target]
-    # The features of the release workflow's build.
+    # The features of the build in release.sh.
     command += ["--features", "parquet"]
     return json.loads(subprocess.check_output(command, cwd=ROOT))
 

@@ -1,45 +1,70 @@
-# A release: push a tag `v` + the version of Cargo.toml. docs/ci.md says what is attached, and what was tried.
+# Pushing the tag `v` + the version of Cargo.toml publishes a release. A manual run only builds it.
+# docs/releases.md lists the results.
 name: release
 
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 
 permissions:
-  contents: write
+  contents: read
 
 env:
-  TARGET: x86_64-unknown-linux-musl
-  TAG: ${{ github.ref_name }}
+  TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
 
 jobs:
-  release:
-    runs-on: ubuntu-latest
+  build:
+    strategy:
+      matrix:
+        include:
+          - { arch: x86_64, runner: ubuntu-24.04 }
+          - { arch: aarch64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
-      - name: The tag is the version
-        run: grep -qx "version = \"${TAG#v}\"" Cargo.toml || { echo "::error::$TAG is not the version of Cargo.toml"; exit 1; }
-      # musl-gcc compiles the parts that are C (zstd, ring).
       - name: Rust and musl
         run: |
-          rustup toolchain install 1.95 --profile minimal --target "$TARGET" && rustup default 1.95
+          rustup toolchain install 1.95 --profile minimal --target ${{ matrix.arch }}-unknown-linux-musl
+          rustup default 1.95
           sudo apt-get update && sudo apt-get install -y --no-install-recommends musl-tools
-      - name: Build
-        run: cargo build --release --locked --features parquet --target "$TARGET"
-      # Alpine has no glibc, so a binary that runs there needs nothing of the machine.
-      - name: The binary runs anywhere
+      - run: packaging/release.sh "$TAG"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release-${{ matrix.arch }}
+          path: target/dist
+          if-no-files-found: error
+          retention-days: 7
+
+  publish:
+    if: github.event_name == 'push'
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: write
+      packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          merge-multiple: true
+      - run: sha256sum --check ./*.sha256
+      - name: Push one image for both architectures
         run: |
-          binary="$PWD/target/$TARGET/release/jepsen-tikv"
-          if readelf --dynamic "$binary" | grep NEEDED; then echo "::error::the binary is not static"; exit 1; fi
-          docker run --rm --init -v "$binary:/usr/local/bin/jepsen-tikv:ro" -w /tmp alpine:3 sh -ec '
-            jepsen-tikv simulate --time 20 --seed 1
-            # A slow machine may give too few answers for a verdict.
-            jepsen-tikv test --nemesis pause-one --time 15 --seed 1 || test $? = 2
-          '
-      - name: Archive
-        run: packaging/archive.sh "target/$TARGET/release/jepsen-tikv" "$TARGET" dist
-      - name: Release
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: gh release create "$TAG" --verify-tag --generate-notes dist/*
+          version=${TAG#v}
+          # An image's name has no capitals.
+          image=ghcr.io/${GH_REPO,,}:$version
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          for arch in x86_64 aarch64; do
+            docker load --input "jepsen-tikv-image-$arch-unknown-linux-musl.tar"
+            docker tag "localhost/jepsen-tikv:$version" "$image-$arch"
+            docker push "$image-$arch"
+          done
+          docker buildx imagetools create --tag "$image" "$image-x86_64" "$image-aarch64"
+      # This step is last because it is the only one that cannot be repeated.
+      - name: Create the release
+        run: gh release create "$TAG" --verify-tag --generate-notes jepsen-tikv-*
