@@ -10,7 +10,8 @@
 #   --set [N:]KEY=VALUE    a TiKV setting for all stores, or for the pod testbed-tikv-N (from 0)
 #   --image FILE           imports a docker-archive or an OCI archive on all nodes; repeatable
 #   --operator DIR         tidb-operator v1: tidb-controller-manager, tidb-discovery and crd.yaml;
-#                          without it, StatefulSets imitate the operator's layout
+#                          or v2: tidb-operator, prestop-checker and crd.yaml, with groups named
+#                          main. Without it, StatefulSets imitate the layout of v1
 #
 # For a running bed:
 #
@@ -26,7 +27,8 @@
 #   DIR/net                       the control plane's network namespace; reaches pods and Services
 #   DIR/nodes/NAME/{mnt,net,pid}  a node's namespaces
 #   DIR/volumes/{tikv,pd}-N       the data of the pod testbed-tikv-N or testbed-pd-N. TiKV does not
-#                                 start while its directory has a file named panic_mark_file
+#                                 start while its directory has a file named panic_mark_file. Under
+#                                 v2, the directory has the name of the volume of the pod's claim
 #   DIR/log/{control,NAME}        the logs
 #
 # It needs root on Debian, and these programs on PATH:
@@ -57,6 +59,8 @@ parts=${self%.sh}
 . "$parts/volumes.sh"
 # shellcheck source=testbed/cluster.sh
 . "$parts/cluster.sh"
+# shellcheck source=testbed/operator.sh
+. "$parts/operator.sh"
 
 WAIT_S_MAX=300
 POLL_S=1
@@ -121,7 +125,7 @@ case $#,${1:-} in
   ;;
 esac
 
-nodes=3 pds=3 stores=3 has_tls=false operator='' layout=imitation settings=() archives=()
+nodes=3 pds=3 stores=3 has_tls=false operator='' settings=() archives=()
 while [ $# -gt 4 ]; do
   case $1 in
   --tls) has_tls=true ;;
@@ -130,7 +134,7 @@ while [ $# -gt 4 ]; do
   --stores) stores=$2 && shift ;;
   --set) settings+=("$2") && shift ;;
   --image) archives+=("$2") && shift ;;
-  --operator) operator=$2 layout=v1 && shift ;;
+  --operator) operator=$2 && shift ;;
   *) usage ;;
   esac
   shift
@@ -140,6 +144,8 @@ for setting in "${settings[@]}"; do
   [[ $setting =~ ^(([0-9]+):)?[a-z0-9.-]+=. && ${BASH_REMATCH[2]:-0} -lt $stores ]] || usage
 done
 for file in "${archives[@]}"; do [ -f "$file" ] || fail "$file is not a file"; done
+layout=imitation prefix=testbed
+[ -z "$operator" ] || choose_operator
 [ "$EUID" = 0 ] || fail "run it as root"
 for program in kube-{apiserver,controller-manager,scheduler,proxy} kubelet kubectl etcd coredns \
   cnitool containerd ctr runc nft ip openssl curl wget jq "${@:2}"; do

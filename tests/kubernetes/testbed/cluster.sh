@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2154 # testbed.sh sets the shared variables.
 
 TIKV_SETTINGS=(memory-usage-limit=1GB storage.reserve-{,raft-}space=0KB
-  storage.block-cache.capacity=64MB {rocksdb,raftdb}.max-open-files=256
+  storage.block-cache.capacity=64MB raftstore.capacity=10GB {rocksdb,raftdb}.max-open-files=256
   raftstore.{raft-base-tick-interval=100ms,raft-store-max-leader-lease=900ms}
   raftstore.{hibernate-regions=false,pd-heartbeat-tick-interval=2s}
   raftstore.pd-store-heartbeat-tick-interval=1s)
@@ -38,6 +38,8 @@ toml() {
 # tls_config ROLE AUTHORITY_KEY
 tls_config() {
   local tls=/var/lib/$1-tls
+  # Version 2 of the operator rejects these settings, and adds them itself.
+  [ "$layout" != v2 ] || return 0
   ! $has_tls || toml security.{"$2=$tls/ca.crt","cert-path=$tls/tls.crt","key-path=$tls/tls.key"}
 }
 
@@ -59,29 +61,21 @@ tikv_config() {
   tls_config tikv ca-path
 }
 
-# secret NAME ALTERNATIVE_NAMES
+# secret PREFIX NAME ALTERNATIVE_NAMES
 secret() {
-  signed_certificate cluster "$1" /O=PingCAP/CN=TiDB "$2"
-  create secret generic "testbed-$1-secret" --type kubernetes.io/tls \
-    --from-file={"ca.crt=$dir/tls/cluster.crt","tls.crt=$dir/tls/$1.crt","tls.key=$dir/tls/$1.key"}
+  signed_certificate cluster "$2" /O=PingCAP/CN=TiDB "$3"
+  create secret generic "$1-$2-secret" --type kubernetes.io/tls \
+    --from-file={"ca.crt=$dir/tls/cluster.crt","tls.crt=$dir/tls/$2.crt","tls.key=$dir/tls/$2.key"}
 }
 
 create_secrets() {
   local role names
   authority cluster
-  secret cluster-client DNS:client
+  secret testbed cluster-client DNS:client
   for role in pd tikv; do
-    names=$(printf 'DNS:%s,' {"testbed-$role",{,'*.'}"testbed-$role-peer"}{,.tikv,.tikv.svc})
-    secret "$role-cluster" "${names}DNS:localhost,IP:127.0.0.1"
+    names=$(printf 'DNS:%s,' {"$prefix-$role",{,'*.'}"$prefix-$role-peer"}{,.tikv,.tikv.svc})
+    secret "$prefix" "$role-cluster" "${names}DNS:localhost,IP:127.0.0.1"
   done
-}
-
-deploy_with_operator() {
-  create -f "$operator/crd.yaml"
-  await 'the resource definitions' kubectl wait --for=condition=Established crd --all --timeout=0
-  render operator-v1.yaml "PDS=$pds" "STORES=$stores" "HAS_TLS=$has_tls" \
-    "PD_CONFIG=$(pd_config | sed '2,$s/^/      /')" \
-    "TIKV_CONFIG=$(tikv_config all | sed '2,$s/^/      /')" | kubectl create -f - >/dev/null
 }
 
 # stateful_set ROLE REPLICAS PORTS FLAGS...
@@ -126,9 +120,9 @@ label_stores() {
 pd_api() {
   local tls=$dir/tls/cluster flags=() address
   ! $has_tls || flags=(--cacert "$tls.crt" --cert "$tls-client.crt" --key "$tls-client.key")
-  address=$(kubectl --namespace tikv get service testbed-pd -o 'jsonpath={.spec.clusterIP}') || return
+  address=$(kubectl --namespace tikv get service "$prefix-pd" -o 'jsonpath={.spec.clusterIP}') || return
   nsenter --net="$dir/net" curl -fsS --max-time 5 --noproxy '*' "${flags[@]}" "${@:2}" \
-    --resolve "testbed-pd:2379:$address" "$scheme://testbed-pd:2379/pd/api/v1/$1"
+    --resolve "$prefix-pd:2379:$address" "$scheme://$prefix-pd:2379/pd/api/v1/$1"
 }
 
 # pd_reports PATH JQ_CONDITION

@@ -91,11 +91,3 @@ END
   done
   image servers '"Env":["PATH=/usr/bin"]' base servers
 }
-
-operator_image() {
-  local program
-  for program in tidb-controller-manager tidb-discovery; do
-    add_program operator "$operator/$program" "/usr/local/bin/$program"
-  done
-  image tidb-operator '"Env":["PATH=/usr/bin"]' base operator
-}

@@ -1,14 +1,4 @@
 # tidb-operator v1 with its default failover, and the cluster that it deploys.
-apiVersion: v1
-kind: Namespace
-metadata: {name: tidb-admin}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata: {name: tidb-controller-manager}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
-subjects: [{kind: ServiceAccount, namespace: tidb-admin, name: default}]
----
 apiVersion: apps/v1
 kind: Deployment
 metadata:
