@@ -91,8 +91,10 @@ fn world(mut random: StdRng, schedule: &[Scheduled], servers: &[Server]) -> Worl
     if mishap(0.2).is_some() {
         (hosts[7].state, limits.stores_down_before) = (ProcessState::Gone, 1);
     }
+    // Half of the managers that stop have done so before the run, so that its first kill is wrong.
+    let manager_stops_at = mishap(0.15).and_then(|at| at.into_std().checked_sub(TIME / 2));
     World {
-        manager_stops_at: mishap(0.15),
+        manager_stops_at: manager_stops_at.map(Instant::from_std),
         failure_rate: [0.0, 0.01, 0.05, 0.2][random.random_range(0..if is_calm { 3 } else { 4 })],
         hosts: hosts.map(|it| (it.place.to_string(), it)).into(),
         random,
