@@ -166,6 +166,8 @@ fn a_search_passes_only_if_it_tested_what_was_named() {
         ("", "transfer-leader", 0, "1 valid"),
         ("", "transfer-leader,move-replica", 2, "no run tested the fault move-replica"),
         ("operations = ['get', 'cas']", "none", 2, "unknown: no run tested the operation cas"),
+        ("replica-reads = ['leader']", "none", 0, "1 valid"),
+        ("replica-reads = ['any', 'leader']", "none", 2, "no run tested the read mode"),
         ("", "none --fixed cached-weak-read", 2, "no run tested the fix of cached-weak-read"),
         ("", "none --fixed nothing", 64, "not a known bug"),
         ("", "kill@store-9", 64, "jepsen-tikv: --nemesis: "),

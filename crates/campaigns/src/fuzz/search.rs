@@ -16,7 +16,10 @@ use checker::Validity;
 use findings::{Standing, Topic, known_names, standing};
 use judge::{Assessment, RunVerdict};
 use nemesis::FaultSpec;
-use plan::Plan;
+use plan::{
+    Plan,
+    config::{ClientName, ReplicaRead, value_name},
+};
 use run::{consent, interrupt};
 use run_directory::shown;
 use std::{
@@ -162,19 +165,42 @@ pub(super) fn run<S: Source>(
 }
 
 /// Returns what the user named, and some run must therefore test.
-fn named(Space { profile, .. }: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet<String> {
+fn named(space: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet<String> {
+    let Space { profile, target, .. } = space;
     let faults = profile.faults.iter().filter_map(|it| FaultSpec::named(it));
     // The default of a search without a profile names nothing.
     let workloads = profile.workloads.iter().filter(|_| !profile.is_broad());
+    let read_modes = profile.replica_reads.iter().filter(|_| !profile.is_broad());
+    // A simulation has only the direct client.
+    let clients = profile.libraries.iter().filter(|_| !target.capabilities().virtual_time);
     faults
         .map(|it| request_name(Topic::Fault, it.name))
         .chain(profile.operations.iter().map(|it| request_name(Topic::Operation, it.name())))
         .chain(
             workloads.map(|it| request_name(Topic::Setting, &format!("--workload {}", it.name()))),
         )
+        .chain(read_modes.map(|it| read_mode_name(*it)))
+        .chain(clients.map(|it| client_name(*it)))
         .chain(fixes.iter().map(|it| Fix::name(it.bug)))
         .chain(probes.iter().map(|it| probe_name(it)))
         .collect()
+}
+
+fn read_mode_name(mode: ReplicaRead) -> String {
+    format!("the read mode {}", value_name(&mode))
+}
+
+fn client_name(client: ClientName) -> String {
+    format!("the client {}", value_name(&client))
+}
+
+/// Returns what a run with a verdict has tested by its plan alone.
+fn tested_by(plan: &Plan) -> impl Iterator<Item = String> {
+    let it = &plan.config.workload;
+    // The crate's transactions are always as shipped.
+    let is_stock = it.client == ClientName::TikvClient && it.name.is_transactional();
+    let stock = is_stock.then(|| client_name(ClientName::TikvClientStock));
+    [read_mode_name(it.replica_read), client_name(it.client)].into_iter().chain(stock)
 }
 
 fn probe_name(probe: &str) -> String {
@@ -315,7 +341,9 @@ impl<S: Source> Search<'_, S> {
         } else {
             let tested =
                 if let Label::Fix(bug) = label { Fix::name(bug) } else { probe_name(name) };
-            self.seeds.gaps.not_tested.remove(&tested);
+            for it in tested_by(plan).chain([tested]) {
+                self.seeds.gaps.not_tested.remove(&it);
+            }
         }
         let reason = match &attempt.judged {
             Ok(judgement) => {
