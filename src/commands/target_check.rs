@@ -333,12 +333,12 @@ async fn transfer(target: &UnderTest) -> Tried {
 }
 
 async fn replicas(config: &Config, target: &UnderTest, stores: usize) -> Tried {
-    if !target.offers().faults.max_replicas {
-        return Ok(Limits("PD's placement rules are customised".into()));
-    }
     let (from, to) = (config.cluster.replicas, config.cluster.replicas + 2);
     if (stores as u32) < to {
         return Ok(Limits(format!("{to} replicas need {to} stores, there are {stores}")));
+    }
+    if !target.offers().faults.max_replicas {
+        return Ok(Limits("PD's placement rules are customised".into()));
     }
     target.gate().admit(gate::Step::request(0)).await?;
     let begun = Instant::now();

@@ -6,6 +6,7 @@ mod consent;
 mod gate;
 mod risks;
 mod servers;
+mod starter;
 
 use crate::place::Place;
 use bystander::Bystander;

@@ -1,4 +1,4 @@
-//! A cluster that the tester did not start: one PD and three stores on loopback.
+//! A cluster that the tester did not start: one PD and its stores on loopback.
 
 use crate::place::Place;
 use client::PdHttp;
@@ -35,18 +35,23 @@ pub struct Servers {
 
 impl Servers {
     pub fn stand_ins() -> Self {
+        Self::stand_ins_with(3)
+    }
+
+    /// PD wants three replicas, however many stores there are.
+    pub fn stand_ins_with(stores: usize) -> Self {
         let place = Place::new();
         place.programs();
         let [tikv, pd] = ["tikv-server", "pd-server"].map(|name| place.0.path().join(name));
-        Self::start(place, &tikv, &pd)
+        Self::start(place, &tikv, &pd, stores)
     }
 
     pub fn real() -> Self {
         let path = |name| std::fs::canonicalize(std::env::var(name).expect(name)).expect(name);
-        Self::start(Place::new(), &path("TIKV_SERVER"), &path("PD_SERVER"))
+        Self::start(Place::new(), &path("TIKV_SERVER"), &path("PD_SERVER"), 3)
     }
 
-    fn start(place: Place, tikv_server: &Path, pd_server: &Path) -> Self {
+    fn start(place: Place, tikv_server: &Path, pd_server: &Path, stores: usize) -> Self {
         std::fs::write(place.0.path().join("tikv.toml"), TIKV_CONFIG).expect("written");
         let runtime = Runtime::new().expect("a runtime");
         let mut ports = Vec::new();
@@ -56,7 +61,7 @@ impl Servers {
         servers.spawn(pd_server, &format!("--name=pd1 --data-dir=pd --log-file=pd.log {urls}"));
         let http = servers.http();
         servers.place.await_that("PD", || servers.runtime.block_on(http.max_replicas()).is_ok());
-        for store in 1..=3 {
+        for store in 1..=stores {
             let [address, status] = reserve_addresses(&mut servers.ports);
             let files = format!("--config=tikv.toml --data-dir={store} --log-file={store}.log");
             let flags = format!("--pd={pd} --addr={address} --status-addr={status} {files}");
@@ -66,12 +71,12 @@ impl Servers {
                 servers.runtime.block_on(http.regions()).is_ok_and(|regions| !regions.is_empty())
             });
         }
-        servers.place.await_that("three replicas", || {
+        servers.place.await_that("a replica on each store", || {
             for child in &mut servers.children {
                 assert_eq!(child.try_wait().expect("a child"), None, "a server exited");
             }
             let regions = servers.runtime.block_on(http.regions()).unwrap_or_default();
-            !regions.is_empty() && regions.iter().all(|it| it.voter_stores().len() == 3)
+            !regions.is_empty() && regions.iter().all(|it| it.voter_stores().len() == stores)
         });
         servers
     }

@@ -216,7 +216,8 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
         }
         if !found.max_replicas {
             said.push(
-                "cannot change the replica count: PD's placement rules are customised".into(),
+                "cannot change the replica count: PD has custom placement rules, or too few stores"
+                    .into(),
             );
         }
     }

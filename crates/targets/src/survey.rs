@@ -49,10 +49,11 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
         let pd = PdHttp::of_members(&endpoints, PD_PATIENCE, security.as_ref())?;
         let rules = pd.placement_rules().await?;
         let (start, end) = Workload::prefix_range_of_regions(&config);
-        config.cluster.replicas = match pd.first_regions(&start, Some(&end), 1).await?.first() {
+        let wanted = match pd.first_regions(&start, Some(&end), 1).await?.first() {
             Some(region) => pd.voters_wanted(region.id).await?,
             None => pd.max_replicas().await?,
         } as u32;
+        config.cluster.replicas = replicas(wanted, &pd, config.cluster.stores).await?;
         let shared = SharedCluster::new(&endpoints, security.as_ref(), config.cluster.api_version)?;
         if !attach.allow_mixed_apis {
             shared
@@ -63,7 +64,9 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
         let found = Found {
             pause: why_not.is_none(),
             why_not,
-            max_replicas: rules.iter().all(client::pd_http::PlacementRule::is_default),
+            // A schedule returns to the plan's count, which must therefore be PD's setting.
+            max_replicas: config.cluster.replicas == wanted
+                && rules.iter().all(client::pd_http::PlacementRule::is_default),
         };
         let mut attach = attach;
         attach.found = Some(found);
@@ -74,6 +77,18 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
     let config: Config = surveyed?;
     config.check()?;
     Ok(config)
+}
+
+/// Returns the replicas of a healthy region. A small cluster has fewer stores than PD wants voters.
+async fn replicas(wanted: u32, pd: &PdHttp, stores_up: u32) -> Result<u32, UnderTestError> {
+    let stores = pd.tikv_stores().await?.len() as u32;
+    if stores_up < wanted.min(stores).max(1) {
+        return Err(UnderTestError::Unsuited(format!(
+            "only {stores_up} of the cluster's {stores} stores are up, and PD wants {wanted} \
+             replicas of a region: start the others, or remove them from PD"
+        )));
+    }
+    Ok(wanted.min(stores))
 }
 
 /// Reads the timers of an attached cluster. Other targets do not run yet.

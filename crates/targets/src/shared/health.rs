@@ -26,7 +26,9 @@ pub async fn problem(pd: &PdHttp, range: &(Key, Key)) -> Result<Option<String>, 
     }
     for region in &regions {
         let (voters, wanted) = (region.voter_stores().len(), pd.voters_wanted(region.id).await?);
-        if voters as u64 != wanted {
+        // A cluster with fewer stores than that is healthy with a voter on each.
+        let is_all = (voters as u64) < wanted && voters >= pd.tikv_stores().await?.len();
+        if voters as u64 != wanted && !is_all {
             return Ok(Some(format!("region {} has {voters} of {wanted} voters", region.id)));
         }
     }
