@@ -98,9 +98,12 @@ use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use std::{ffi::OsString, path::PathBuf};
 use terminal::escaped;
 
+/// The version, with the commit if the build knew it.
+pub const VERSION: &str = env!("VERSION_WITH_COMMIT");
+
 /// The parsed command line.
 #[derive(Debug, Parser)]
-#[command(name = "jepsen-tikv", version, mut_subcommands(equivalents::with_aliases))]
+#[command(name = "jepsen-tikv", version = VERSION, mut_subcommands(equivalents::with_aliases))]
 #[command(about = "Jepsen-style tester for TiKV: injects faults and checks that it stays correct")]
 pub struct Cli {
     /// The amount of messages beside the results

@@ -1,0 +1,31 @@
+//! Finds the commit for `--version`: in `JEPSEN_TIKV_COMMIT`, or else in this checkout's git.
+
+use std::{env, path::Path, process::Command};
+
+const VARIABLE: &str = "JEPSEN_TIKV_COMMIT";
+const DIGITS: usize = 8;
+
+fn main() {
+    println!("cargo:rerun-if-env-changed={VARIABLE}");
+    let commit = env::var(VARIABLE).ok().filter(|it| !it.is_empty()).or_else(checked_out);
+    let commit = commit.map(|it| format!(" ({it:.DIGITS$})")).unwrap_or_default();
+    println!("cargo:rustc-env=VERSION_WITH_COMMIT={}{commit}", env!("CARGO_PKG_VERSION"));
+}
+
+fn checked_out() -> Option<String> {
+    // Sources that were unpacked inside another repository do not have its commit.
+    if !Path::new(".git").exists() {
+        return None;
+    }
+    // The log changes with every commit. Cargo would take a missing file for a changed one.
+    let files = git(&["rev-parse", "--git-path", "HEAD", "--git-path", "logs/HEAD"])?;
+    for file in files.lines().filter(|it| Path::new(it).exists()) {
+        println!("cargo:rerun-if-changed={file}");
+    }
+    git(&["rev-parse", "HEAD"])
+}
+
+fn git(arguments: &[&str]) -> Option<String> {
+    let output = Command::new("git").args(arguments).output().ok()?;
+    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
+}
