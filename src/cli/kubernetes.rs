@@ -12,6 +12,9 @@ pub struct KubernetesArgs {
     /// The tester's container image for --kubernetes [default: jepsen-tikv]
     #[arg(long, value_name = "IMAGE", hide_short_help = true)]
     pub image: Option<String>,
+    /// A part of a pod's manifest to merge into the tester's, such as labels or a nodeSelector
+    #[arg(long, value_name = "JSON", hide_short_help = true)]
+    pub pod_overrides: Option<String>,
 }
 
 /// A local path as it is in the pod: below the working directory.

@@ -129,6 +129,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--time 30", "", InFile),
     ("--image", "", Like("--topology")),
     ("--kubernetes", "", Like("--topology")),
+    ("--pod-overrides", "", Like("--topology")),
     ("--tiup-cluster", "", Like("--topology")),
     ("--topology DIR/a.yaml", "--target attach --topology DIR/b.yaml", InFile),
     ("--transport batch", "", InFile),

@@ -35,7 +35,7 @@ impl TopologyArgs {
 
     /// Reads the topology into a target, if one was given.
     pub fn apply(&self, attach: &mut AttachConfig) -> Result<(), Failure> {
-        let KubernetesArgs { kubernetes, image } = self.pods.clone();
+        let KubernetesArgs { kubernetes, image, .. } = self.pods.clone();
         let access = match (&self.tiup_cluster, &self.topology, kubernetes) {
             (Some(name), ..) => Access::TiupCluster(name.clone()),
             (_, Some(file), _) => {

@@ -2,7 +2,7 @@
 
 use crate::{
     cli::{
-        Cli, Command,
+        Cli, Command, VERSION,
         kubernetes::{KubernetesArgs, in_pod},
     },
     failure::{Exit, Failure},
@@ -47,7 +47,7 @@ pub fn command(cli: &mut Cli) -> Result<Option<Exit>, Failure> {
         && let Some(name) = &args.cluster.kubernetes
     {
         let saved_in = args.directory.as_deref().unwrap_or(Path::new("runs")).join(RECOVERED);
-        if !Launcher::new(name, args.cluster.image.as_deref())?.heal(&saved_in)? {
+        if !launcher(name, &args.cluster)?.heal(&saved_in)? {
             terminal::result(format_args!("nothing to heal beside {name}"));
         }
         return Ok(Some(Exit::Valid));
@@ -63,11 +63,19 @@ pub fn command(cli: &mut Cli) -> Result<Option<Exit>, Failure> {
         return Ok(None);
     }
     terminal::results_to_stderr();
-    let mut launcher = Launcher::new(name, flags.cluster.image.as_deref())?;
+    let mut launcher = launcher(name, flags.cluster)?;
     let task = task(&flags, cli.config.as_deref(), shrinks)?;
     launcher.heal(&flags.runs_dir.join(RECOVERED))?;
     launcher.announce(|what| Ok(flags.allows_faults || consent::is_given(what, "to allow it")?))?;
     launch(&mut launcher, &task).map(Some)
+}
+
+fn launcher(name: &str, flags: &KubernetesArgs) -> Result<Launcher, Failure> {
+    let mut launcher = Launcher::new(name, flags.image.as_deref())?;
+    if let Some(overrides) = &flags.pod_overrides {
+        launcher.override_pods(overrides)?;
+    }
+    Ok(launcher)
 }
 
 fn launch(launcher: &mut Launcher, task: &Task) -> Result<Exit, Failure> {
@@ -95,6 +103,7 @@ fn task(flags: &Flags<'_>, config: Option<&Path>, shrinks: bool) -> Result<Task,
         Failure::new(Exit::of_unread(&error), format!("cannot read {}: {error}", path.display()))
     };
     let mut task = Task::default();
+    task.version = Some(VERSION.into());
     task.arguments = std::env::args_os().skip(1).collect();
     for (name, value) in std::env::vars_os() {
         if name.to_string_lossy().starts_with(SETTINGS_PREFIX) || name == "NO_COLOR" {

@@ -1,5 +1,7 @@
 //! `--kubernetes` with a mock kubectl: what is checked, created, fetched and removed.
 
+mod connection;
+mod pods;
 mod testbed;
 
 use crate::place::{BINARY, Place};
@@ -33,9 +35,12 @@ impl Mock {
         };
         mock.write("servers", &json!({"items": [pod("pd"), pod("tikv")]}).to_string());
         mock.write("allowed", &"true ".repeat(100));
-        mock.write("container", r#"{"ready": true}"#);
+        mock.write("container", r#""ready": true"#);
         mock.write("tester", tester);
-        mock.write("created", "");
+        mock.write("version", &mock.0.expect("--version", 0));
+        for name in ["created", "applied", "log"] {
+            mock.write(name, "");
+        }
         mock
     }
 
@@ -53,9 +58,13 @@ impl Mock {
 
     fn command(&self, arguments: &str) -> Command {
         let mut command = self.0.command(arguments);
-        command.env("PATH", format!("{}:/usr/bin:/bin", self.path("bin").display()));
-        command.env("MOCK", self.path(""));
+        self.with_kubectl(&mut command);
         command
+    }
+
+    fn with_kubectl<'a>(&self, command: &'a mut Command) -> &'a mut Command {
+        command.env("PATH", format!("{}:/usr/bin:/bin", self.path("bin").display()));
+        command.env("MOCK", self.path(""))
     }
 
     #[track_caller]
@@ -129,7 +138,7 @@ fn a_missing_permission_cluster_or_image_is_named() {
     mock.assert_run(&format!("{check} basic"), 64, "NAMESPACE/CLUSTER");
     mock.assert_run(&format!("{check} ns/other"), 64, "its clusters are basic");
     assert_eq!(mock.read("created"), "");
-    mock.write("container", r#"{"state": {"waiting": {"reason": "ErrImagePull"}}}"#);
+    mock.write("container", r#""state": {"waiting": {"reason": "ErrImagePull"}}"#);
     mock.assert_run(&format!("{check} ns/basic --image a:1"), 74, "cannot pull the image a:1");
     mock.write("allowed", &format!("true false {}", "true ".repeat(100)));
     mock.assert_run(&format!("{check} ns/basic"), 64, "namespace ns: list pods.");

@@ -1,4 +1,4 @@
-//! `--kubernetes` on the one-node Kubernetes of `testbed.sh`, with real TiKV and PD in pods.
+//! `--kubernetes` on the three-node Kubernetes of `testbed.sh`, with real TiKV and PD in pods.
 
 use crate::{
     needs,
@@ -34,7 +34,7 @@ const FAULTS: [(&str, &str); 5] = [
 /// Copying and checking the history must leave the cluster most of the CPU.
 const LOOK_EVERY: Duration = Duration::from_secs(3);
 
-/// The script, which removes the node when its input ends.
+/// The script, which removes the nodes when its input ends.
 struct Bed {
     script: Child,
     directory: PathBuf,
@@ -63,10 +63,25 @@ impl Bed {
         output(kubectl.arg("--namespace=tikv").args(arguments.split(' ')))
     }
 
-    /// Runs a script among the node's mounts, where `/proc` has only the node's processes.
-    fn on_node(&self, script: &str) -> String {
-        let mounts = format!("--mount={}/mnt", self.directory.display());
-        output(Command::new("nsenter").args([&mounts, "sh", "-ec", script])).expect(script)
+    /// Runs a script among each node's mounts, where `/proc` has only that node's processes.
+    fn on_nodes(&self, script: &str) -> String {
+        let on = |node| {
+            let mounts = format!("--mount={}/nodes/node-{node}/mnt", self.directory.display());
+            output(Command::new("nsenter").args([&mounts, "sh", "-ec", script])).expect(script)
+        };
+        (1..=3).map(on).collect()
+    }
+
+    fn restart_api(&self) {
+        output(Command::new(SCRIPT).arg("--restart-api").arg(&self.directory)).expect("a restart");
+    }
+
+    /// Makes each store exit whenever it next starts.
+    fn damage_stores(&self) {
+        for store in 0..3 {
+            let mark = self.directory.join(format!("volumes/tikv-{store}/panic_mark_file"));
+            fs::write(mark, "").expect("written");
+        }
     }
 
     /// The names of all objects of the kinds that the tester creates.
@@ -105,7 +120,7 @@ fn output(command: &mut Command) -> Result<String, String> {
 
 #[test]
 #[ignore = "needs TIKV_SERVER, PD_SERVER and the programs of tests/kubernetes/testbed.sh"]
-fn servers_are_found_paused_killed_deleted_and_restarted_and_nothing_is_left() {
+fn faults_outlast_a_restart_of_the_api_and_leave_nothing_and_a_damaged_store_is_a_crash() {
     needs::root();
     kept_on_failure(|place| {
         let bed = Bed::start(place);
@@ -119,6 +134,11 @@ fn servers_are_found_paused_killed_deleted_and_restarted_and_nothing_is_left() {
             FAULTS.map(|it| it.0).join(",")
         );
         let mut tester = bed.start_tester(place, &test);
+        place.await_during(&mut tester, "a fault", || {
+            std::thread::sleep(LOOK_EVERY);
+            bed.assessment().is_some_and(|it| !it.faults().is_empty())
+        });
+        bed.restart_api();
         let is_done = |it: Assessment| {
             is_tested(&it) && FAULTS.iter().all(|(name, effect)| has_confirmed(&it, name, effect))
         };
@@ -131,6 +151,7 @@ fn servers_are_found_paused_killed_deleted_and_restarted_and_nothing_is_left() {
         println!("{}", place.said());
         assert_eq!(place.apart_from_interruption(code), Some(0));
         assert!(is_done(place.judgement()));
+        assert!(place.said().contains("reconnecting"));
 
         assert_ne!(bed.pods("tikv", "metadata.uid"), store_pods);
         assert_ne!(bed.pods("pd", "containerID"), pd);
@@ -139,11 +160,20 @@ fn servers_are_found_paused_killed_deleted_and_restarted_and_nothing_is_left() {
             ["true", "true true true"]
         );
         place.await_that("the removal of the tester's objects", || bed.objects() == objects);
-        let processes = bed.on_node("cat /proc/[0-9]*/stat || true");
+        let processes = bed.on_nodes("cat /proc/[0-9]*/stat || true");
         assert_eq!(processes.matches("(tikv-server)").count(), 3, "{processes}");
         assert!(!processes.contains(") T "), "{processes}");
         let tables = "for pod in /run/netns/*; do nsenter --net=$pod nft list tables; done";
-        assert_eq!(bed.on_node(tables), "");
+        assert_eq!(bed.on_nodes(tables), "");
+
+        bed.damage_stores();
+        let test = test.replace(&FAULTS.map(|it| it.0).join(","), "kill-one");
+        let (code, said) = place.await_exit(bed.start_tester(place, &test));
+        assert!(code == Some(3) && said.contains("CRASHED"), "{said}");
+        let logs = fs::read_dir(place.latest().join("logs")).expect("logs").flatten();
+        let logs: String = logs.filter_map(|it| fs::read_to_string(it.path()).ok()).collect();
+        assert!(logs.contains("panic_mark_file") && said.contains("panic_mark_file"), "{said}");
+        place.await_that("the removal of the tester's objects", || bed.objects() == objects);
 
         let group = format!("jepsen-tikv-testbed-{}", bed.script.id());
         drop(bed);

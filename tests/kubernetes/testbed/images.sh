@@ -41,7 +41,7 @@ base_images() {
   local root=$dir/layers/base programs program
   mapfile -t programs < <(
     dpkg -L coreutils | grep -E '^(/usr)?/bin/'
-    type -P sh bash awk sed grep tar gzip find xargs getent hostname nsenter setsid unshare flock
+    type -P sh bash awk sed grep tar gzip find xargs getent hostname nsenter setsid unshare flock script
   )
   mkdir -p "$root"/{usr/bin,etc,root,run,var}
   install -d -m 1777 "$root"/{tmp,var/tmp}

@@ -1,6 +1,6 @@
 //! A host's entry in the undo record, and the undoing of what a run left there.
 
-use super::{Login, Shell};
+use super::{Login, Shell, Transport, waiting::retried};
 use crate::user_commands;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
@@ -30,7 +30,11 @@ impl RecordedHost {
         if !shell.exists() {
             return Ok(Vec::new());
         }
-        let (undone, host) = (shell.call(&["undo_all"])?, &self.login.host);
+        let undo = || shell.call(&["undo_all"]);
+        // An agent is reached through the API server, which may be restarting.
+        let is_agent =
+            matches!(self.login.transport, Transport::Exec(_)) && crate::kubernetes::is_in_pod();
+        let (undone, host) = (if is_agent { retried(undo) } else { undo() }?, &self.login.host);
         let describe = |(kind, name): (&str, &str)| match kind {
             "pause" => Some(format!("resumed {name} on {host}")),
             "kill" => Some(format!("restarted {name} on {host}")),

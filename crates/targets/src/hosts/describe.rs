@@ -86,6 +86,13 @@ pub fn consent(attach: &AttachConfig, faults: &[Fault]) -> Result<Vec<String>, U
     ];
     let effects: Vec<_> = effects.into_iter().filter_map(|(has, it)| has.then_some(it)).collect();
     lines.extend(effects.iter().map(ToString::to_string));
+    if has(|it| it.action == Verb::DeletePod && !it.victim.is_pd()) && inventory.evicts_leaders() {
+        lines.push(
+            "tidb-operator moves leaders off a deleted store first: delete-pod tests a handover, \
+             and kill a failover"
+                .into(),
+        );
+    }
     lines.extend((!effects.is_empty() && inventory.has_watchdogs()).then(|| {
         format!("each host undoes its faults {} s after it loses the tester", LEASE.as_secs())
     }));

@@ -6,9 +6,9 @@ use super::{
     inventory_of,
     server::Server,
     topology::{Instance, Role},
-    zones::{ZONE_LABELS, zone_label},
+    zones::{ZONE_LABELS, zone_by_node, zone_label},
 };
-use crate::UnderTestError;
+use crate::{UnderTestError, kubernetes::NODE_ZONE};
 use client::{PdHttp, Security};
 use nemesis::{Capability, Deck, Family, FaultSpec, NetworkPlace, Verb, Who};
 use plan::config::{AttachConfig, TargetConfig};
@@ -20,8 +20,9 @@ use std::{
 
 const PD_PATIENCE: Duration = Duration::from_secs(5);
 
-/// The servers of a topology, each with its inspection or the reason why it failed.
-struct Listed(Vec<(Instance, Result<Inspected, String>)>);
+/// The servers of a topology, each with its inspection or the reason why it failed, and the words
+/// for a server that is not among them.
+struct Listed(Vec<(Instance, Result<Inspected, String>)>, &'static str);
 
 impl Listed {
     /// Finds the server that has one of these addresses.
@@ -44,7 +45,8 @@ impl Listed {
     ) -> Result<Server, UnderTestError> {
         let Some((_, inspected)) = index.map(|index| &self.0[index]) else {
             return Err(UnderTestError::Unsuited(format!(
-                "PD knows the server {known_as}, which is not in the topology: add it"
+                "PD knows the server {known_as}, which {}",
+                self.1
             )));
         };
         Ok(Server::new((place, known_as), inspected.clone().map_err(UnderTestError::Process)?))
@@ -74,8 +76,11 @@ fn assign_zones(
     };
     let stores: Vec<_> = servers.iter().filter(|it| it.store().is_some()).map(labels).collect();
     let label = zone_label(&Vec::from_iter(&stores), pd_settings);
+    let stores: Vec<_> = stores.iter().map(|it| (it.get(NODE_ZONE), it.zone(label))).collect();
     for server in servers {
-        server.zone = labels(server).zone(label).map(String::from);
+        let own = labels(server);
+        let of_node = own.get(NODE_ZONE).filter(|_| server.store().is_none());
+        server.zone = own.zone(label).or_else(|| zone_by_node(of_node?, &stores)).map(String::from);
     }
 }
 
@@ -97,7 +102,8 @@ impl Hosts {
             // PD never reports a store as down while it is leaving.
             stores.retain(|it| it.state != "Offline" || listens(&it.address));
             let hosts = inventory.inspect();
-            let listed = Listed(hosts.into_iter().flat_map(|host| host.servers).collect());
+            let servers = hosts.into_iter().flat_map(|host| host.servers).collect();
+            let listed = Listed(servers, inventory.describe_unlisted());
             let mut members: Vec<_> = members
                 .into_iter()
                 .map(|it| (listed.find(Role::Pd, &it.client_urls), it.name))
@@ -153,11 +159,14 @@ impl Hosts {
         for (why, names) in excluded {
             terminal::note(format_args!("note: mix leaves out {}: {why}", names.join(", ")));
         }
-        if given.iter().any(|it| it.fault.is(Verb::Kill, Who::Zone(None))) {
-            for host in self.by_host().iter().filter(|it| it.iter().all(|it| it.zone.is_none())) {
+        if let Some(spec) = given.iter().find(|it| matches!(it.fault.victim, Who::Zone(_))) {
+            let is_spared = |it: &&Server| it.store().is_none() && it.zone.is_none();
+            for host in self.by_host().iter().filter(|it| it.iter().all(is_spared)) {
                 terminal::note(format_args!(
-                    "note: kill-zone spares PD on {}: give its zone under config.labels",
-                    host[0].host()
+                    "note: {} spares PD on {}: {}",
+                    spec.name,
+                    host[0].host(),
+                    self.inventory.describe_pd_zones()
                 ));
             }
         }

@@ -24,6 +24,21 @@ pub trait Inventory: Send + Sync + std::fmt::Debug {
 
     fn describe_kills(&self) -> &'static str;
 
+    /// What it means that PD knows a server that is not listed.
+    fn describe_unlisted(&self) -> &'static str {
+        "is not in the topology: add it"
+    }
+
+    /// How to give a zone to a PD member whose host has no store.
+    fn describe_pd_zones(&self) -> &'static str {
+        "give its zone under config.labels"
+    }
+
+    /// True if the cluster's manager moves the leaders off a store whose pod is deleted.
+    fn evicts_leaders(&self) -> bool {
+        false
+    }
+
     /// True if something on each host undoes its faults when the tester is gone.
     fn has_watchdogs(&self) -> bool {
         true

@@ -9,8 +9,8 @@ use super::{
     zones::Labels,
 };
 use crate::{
-    host_shell::{Reply, Shell},
-    kubernetes::{self, Cluster, Pod, failover, recreation},
+    host_shell::{Reply, Shell, waiting::retried},
+    kubernetes::{self, Cluster, NODE_ZONE, Pod, failover, recreation},
 };
 use nemesis::gate::{Harm, Step};
 use plan::config::SecurityConfig;
@@ -28,6 +28,7 @@ pub struct Pods {
 
 impl Pods {
     pub fn find(cluster: Cluster) -> Result<Self, String> {
+        retried(|| cluster.pods())?;
         Ok(Self { pods: cluster.servers()?, cluster: Arc::new(cluster) })
     }
 
@@ -63,7 +64,9 @@ pub(super) fn inspect(
 ) -> Result<Inspected, String> {
     let container =
         pod.running().ok_or_else(|| format!("the pod {} is not running", pod.name()))?;
-    let (instance, shell) = (instance(pod), Arc::new(Shell::new(cluster.agent_login(pod.node()))?));
+    let (mut instance, shell) =
+        (instance(pod), Arc::new(Shell::new(cluster.agent_login(pod.node()))?));
+    instance.labels.set(NODE_ZONE, cluster.zone_of(pod).unwrap_or_default());
     let ports: BTreeSet<_> = cluster.pods()?.iter().flat_map(Pod::ports).collect();
     let ports: Vec<_> = ports.iter().map(u16::to_string).collect();
     let mut facts = vec![
@@ -130,6 +133,20 @@ impl Inventory for Pods {
             return "may delete servers' pods, which discards their logs";
         }
         "will kill servers with SIGKILL or delete their pods, which discards the pods' logs"
+    }
+
+    fn describe_unlisted(&self) -> &'static str {
+        "has no pod in this cluster: all servers must be in one namespace, in this cluster or in \
+         one that joins it with spec.cluster"
+    }
+
+    fn describe_pd_zones(&self) -> &'static str {
+        "its zone is unknown, because you may not list nodes or the node's label \
+         topology.kubernetes.io/zone matches no zone of the stores"
+    }
+
+    fn evicts_leaders(&self) -> bool {
+        self.pods.iter().any(Pod::is_of_v2)
     }
 
     fn has_watchdogs(&self) -> bool {

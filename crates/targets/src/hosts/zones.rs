@@ -41,6 +41,20 @@ pub fn zone_label<'a>(stores: &[&Labels], pd_settings: &'a Value) -> Option<&'a 
     usual.or_else(|| location.split(',').find(|name| zones(name) > 1))
 }
 
+/// Returns the zone of a PD member whose node is in `node_zone`. Each store is given by the zone of
+/// its node and its own, which may have another name.
+pub fn zone_by_node<'a>(
+    node_zone: &'a str,
+    stores: &[(Option<&str>, Option<&'a str>)],
+) -> Option<&'a str> {
+    let beside = stores.iter().filter(|it| it.0 == Some(node_zone)).map(|it| it.1);
+    match Vec::from_iter(beside.collect::<BTreeSet<_>>())[..] {
+        [zone] => zone,
+        [] if stores.iter().all(|it| it.0.is_some() && it.0 == it.1) => Some(node_zone),
+        _ => None,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -52,6 +66,24 @@ mod tests {
             labels.set(name, value);
         }
         labels
+    }
+
+    #[test]
+    fn pd_has_the_zone_of_the_stores_whose_nodes_are_in_its_own() {
+        for (stores, expected) in [
+            ("x=x y=y", Some("x")),
+            ("x=east x=east y=west", Some("east")),
+            ("y=y z=z", Some("x")),
+            ("y=west", None),
+            ("x=rack1 x=rack2", None),
+            ("x= y=", None),
+            ("=x =y", None),
+        ] {
+            let known = |it: &'static str| Some(it).filter(|it| !it.is_empty());
+            let pairs = stores.split(' ').filter_map(|it| it.split_once('='));
+            let pairs: Vec<_> = pairs.map(|(node, own)| (known(node), known(own))).collect();
+            assert_eq!(zone_by_node("x", &pairs), expected, "{stores}");
+        }
     }
 
     #[test]

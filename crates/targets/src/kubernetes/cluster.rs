@@ -1,6 +1,9 @@
 //! Calls `kubectl` for one cluster, and names the objects that the tester creates beside it.
 
-use super::Pod;
+use super::{
+    Pod,
+    members::{self, INSTANCE, Members, SERVERS},
+};
 use crate::{
     host_shell::{Login, Transport},
     locks::lock,
@@ -8,17 +11,16 @@ use crate::{
 use nemesis::shell;
 use serde_json::{Value, json};
 use std::{
+    collections::BTreeSet,
     sync::Mutex,
     time::{Duration, Instant},
 };
 
 /// The variables by which the launcher informs the tester in its pod.
-const VARIABLES: [&str; 3] =
-    ["JEPSEN_POD_CLUSTER", "JEPSEN_POD_NO_AGENTS", "JEPSEN_POD_NO_DELETION"];
+const VARIABLES: [&str; 4] =
+    ["JEPSEN_POD_CLUSTER", "JEPSEN_POD_NO_AGENTS", "JEPSEN_POD_NO_DELETION", "JEPSEN_POD_MEMBERS"];
 /// The label of all our objects. Its value is the cluster's name.
 const LABEL: &str = "jepsen-tikv/cluster";
-const INSTANCE: &str = "app.kubernetes.io/instance";
-const SERVERS: &str = "app.kubernetes.io/component in (pd,tikv)";
 const PATIENCE: Duration = Duration::from_mins(1);
 /// All servers share one list of pods for this long.
 const LIST_LASTS: Duration = Duration::from_secs(1);
@@ -35,6 +37,8 @@ pub struct Cluster {
     pub why_no_deletion: Option<String>,
     /// True if the user may read the `Cluster` of the operator's v2, and so may let the tester.
     pub(super) reads_v2: bool,
+    /// Without them, as under the launcher of an earlier release, the instance label selects pods.
+    pub(super) members: Option<Members>,
     listed: Mutex<Option<(Instant, Vec<Pod>)>>,
 }
 
@@ -59,20 +63,28 @@ impl Cluster {
             why_no_agents: None,
             why_no_deletion: None,
             reads_v2: false,
+            members: None,
             listed: Mutex::default(),
         })
     }
 
     #[expect(clippy::disallowed_methods, reason = "only real runs have pods")]
     pub fn of_this_pod() -> Option<Self> {
-        let [name, why_no_agents, why_no_deletion] = VARIABLES.map(|it| std::env::var(it).ok());
-        Some(Self { why_no_agents, why_no_deletion, ..Self::named(&name?).ok()? })
+        let [name, why_no_agents, why_no_deletion, members] =
+            VARIABLES.map(|it| std::env::var(it).ok());
+        let members = members.and_then(|it| serde_json::from_str(&it).ok());
+        Some(Self { why_no_agents, why_no_deletion, members, ..Self::named(&name?).ok()? })
     }
 
     /// The environment from which [`Self::of_this_pod`] returns this cluster.
     pub(super) fn variables(&self) -> impl Iterator<Item = (&str, String)> {
-        let values =
-            [Some(self.to_string()), self.why_no_agents.clone(), self.why_no_deletion.clone()];
+        let members = self.members.as_ref().map(|it| json!(it).to_string());
+        let values = [
+            Some(self.to_string()),
+            self.why_no_agents.clone(),
+            self.why_no_deletion.clone(),
+            members,
+        ];
         VARIABLES.into_iter().zip(values).filter_map(|(name, value)| Some((name, value?)))
     }
 
@@ -110,8 +122,27 @@ impl Cluster {
         if let Some((_, pods)) = listed.as_ref().filter(|it| it.0.elapsed() < LIST_LASTS) {
             return Ok(pods.clone());
         }
-        let pods = self.list("pods", &format!("{INSTANCE}={},{SERVERS}", self.name))?;
-        Ok(listed.insert((Instant::now(), pods.into_iter().map(Pod).collect())).1.clone())
+        let selector = match &self.members {
+            Some(members) => members.selector.clone(),
+            None => format!("{INSTANCE}={},{SERVERS}", self.name),
+        };
+        let is_member = |pod: &Pod| {
+            self.members.is_none() || self.resources().iter().any(|it| it == pod.cluster())
+        };
+        let pods = self.list("pods", &selector)?.into_iter().map(Pod).filter(is_member);
+        Ok(listed.insert((Instant::now(), pods.collect())).1.clone())
+    }
+
+    /// The names of the operator's resources that own the servers. The first has PD.
+    pub(super) fn resources(&self) -> &[String] {
+        let found = self.members.as_ref().filter(|it| !it.resources.is_empty());
+        found.map_or(std::slice::from_ref(&self.name), |it| &it.resources)
+    }
+
+    /// The zone of a pod's node, if it is known.
+    pub fn zone_of<'a>(&'a self, pod: &'a Pod) -> Option<&'a str> {
+        let of_node = self.members.as_ref().and_then(|it| it.zones.get(pod.node()));
+        of_node.map(String::as_str).or_else(|| pod.zone())
     }
 
     #[cfg(test)]
@@ -122,12 +153,15 @@ impl Cluster {
     /// Like [`Self::pods`], but fails if there is no such cluster.
     pub fn servers(&self) -> Result<Vec<Pod>, String> {
         let pods = self.pods()?;
-        if pods.iter().any(Pod::is_pd) && !pods.iter().all(Pod::is_pd) {
+        let with_pd: BTreeSet<_> = pods.iter().filter(|it| it.is_pd()).map(Pod::cluster).collect();
+        // Unrelated clusters can have the same instance label.
+        let is_one = with_pd.len() == 1 || self.members.is_some() && !with_pd.is_empty();
+        if is_one && !pods.iter().all(Pod::is_pd) {
             return Ok(pods);
         }
-        let all = self.list("pods", SERVERS)?;
-        let names = all.iter().filter_map(|it| it["metadata"]["labels"][INSTANCE].as_str());
-        let names: std::collections::BTreeSet<_> = names.filter(|it| *it != self.name).collect();
+        let all = members::all_servers(self)?;
+        let names = all.iter().map(Pod::cluster);
+        let names: BTreeSet<_> = names.filter(|it| *it != self.name).collect();
         let others = match Vec::from_iter(names).join(", ") {
             none if none.is_empty() => none,
             names => format!("; its clusters are {names}"),
@@ -139,7 +173,7 @@ impl Cluster {
     }
 
     pub fn client_secret(&self) -> String {
-        format!("{}-cluster-client-secret", self.name)
+        format!("{}-cluster-client-secret", self.resources()[0])
     }
 
     /// The name of our Job, its account and role, and the copy of the undo record.

@@ -9,23 +9,25 @@ use serde_json::Value;
 const OUTAGE_MS_MAX: u64 = 120_000;
 const UNHEALTHY_S_MAX: i64 = 60;
 
-/// The cluster's resource, which is `Null` without an operator. `None` if there is no failover.
-fn resource(cluster: &Cluster, pods: &[Pod]) -> Result<Option<Value>, String> {
+/// The cluster's resources that can fail over. Without an operator they are `Null`.
+fn resources(cluster: &Cluster, pods: &[Pod]) -> Result<Vec<Value>, String> {
     if pods.iter().all(Pod::is_of_v2) {
-        return Ok(None);
+        return Ok(Vec::new());
     }
-    let resource = match cluster.get(&["tidbclusters.pingcap.com", &cluster.name]) {
-        Err(why) if why.contains("doesn't have a resource type") => Value::Null,
+    let read = |name: &String| match cluster.get(&["tidbclusters.pingcap.com", name]) {
+        Err(why) if why.contains("doesn't have a resource type") => Ok(Value::Null),
         Ok(Value::Null) => {
-            return Err(format!("cannot rule out a failover: there is no TidbCluster {cluster}"));
+            Err(format!("cannot rule out a failover: there is no TidbCluster {name}"))
         }
-        resource => resource?,
+        resource => resource,
     };
-    Ok(Some(resource).filter(|it| it["spec"]["paused"] != true))
+    let mut all = cluster.resources().iter().map(read).collect::<Result<Vec<_>, _>>()?;
+    all.retain(|it| it["spec"]["paused"] != true);
+    Ok(all)
 }
 
 pub fn reject_outage(cluster: &Cluster, pods: &[Pod], length_ms: u64) -> Result<(), String> {
-    if length_ms <= OUTAGE_MS_MAX || resource(cluster, pods)?.is_none() {
+    if length_ms <= OUTAGE_MS_MAX || resources(cluster, pods)?.is_empty() {
         return Ok(());
     }
     Err(format!(
@@ -39,8 +41,9 @@ pub fn reject_outage(cluster: &Cluster, pods: &[Pod], length_ms: u64) -> Result<
 /// The operator only samples health, so successive faults can look like one outage to it.
 #[expect(clippy::disallowed_methods, reason = "the operator records dates")]
 pub fn admit_pd_fault(cluster: &Cluster, pods: &[Pod]) -> Result<(), String> {
-    let resource = resource(cluster, pods)?.unwrap_or_default();
-    for (name, member) in resource["status"]["pd"]["members"].as_object().into_iter().flatten() {
+    let resources = resources(cluster, pods)?;
+    let members = resources.iter().filter_map(|it| it["status"]["pd"]["members"].as_object());
+    for (name, member) in members.flatten() {
         let since = text(&member["lastTransitionTime"]).parse().unwrap_or(Timestamp::UNIX_EPOCH);
         let seconds = Timestamp::now().duration_since(since).as_secs();
         if member["health"] != true && seconds > UNHEALTHY_S_MAX {

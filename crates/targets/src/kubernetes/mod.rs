@@ -8,6 +8,7 @@ mod cluster;
 pub(crate) mod failover;
 mod launcher;
 mod logs;
+mod members;
 mod pod;
 pub(crate) mod recreation;
 #[cfg(test)]
@@ -17,7 +18,7 @@ pub(crate) mod undo_copy;
 pub(crate) use cluster::Cluster;
 pub use launcher::{Launcher, Task};
 pub(crate) use logs::ContainerLog;
-pub(crate) use pod::Pod;
+pub(crate) use pod::{NODE_ZONE, Pod};
 
 /// Where the tester's pod has the client's certificates.
 pub(crate) const TLS: &str = "/tls";

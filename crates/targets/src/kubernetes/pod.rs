@@ -1,7 +1,11 @@
 //! Reads a server's pod, as versions 1 and 2 of tidb-operator lay it out. Pure.
 
+use super::members::{INSTANCE, V2_CLUSTER};
 use serde_json::Value;
 use std::net::{IpAddr, SocketAddr};
+
+/// The standard label for the zone of a node.
+pub const NODE_ZONE: &str = "topology.kubernetes.io/zone";
 
 #[derive(Debug, Clone)]
 pub struct Pod(pub(crate) Value);
@@ -37,9 +41,29 @@ impl Pod {
         text(&self.0["spec"]["nodeName"])
     }
 
+    /// Empty if there is no such label.
+    pub(super) fn label(&self, name: &str) -> &str {
+        text(&self.0["metadata"]["labels"][name])
+    }
+
+    /// The name of the operator's resource that it belongs to.
+    pub(super) fn cluster(&self) -> &str {
+        let set = text(&self.owner()["name"]).strip_suffix(self.component());
+        let of_v1 = set.and_then(|it| it.strip_suffix('-')).filter(|_| !self.is_of_v2());
+        let of_v2 = self.0["metadata"]["labels"][V2_CLUSTER].as_str();
+        of_v1.or(of_v2).unwrap_or_else(|| self.label(INSTANCE))
+    }
+
+    /// The zone of its node, where the pod itself shows it.
+    pub(super) fn zone(&self) -> Option<&str> {
+        let places = [&self.0["metadata"]["labels"], &self.0["spec"]["nodeSelector"]];
+        places.into_iter().find_map(|it| it[NODE_ZONE].as_str())
+    }
+
     /// `pd` or `tikv`, which is also the name of the server's container.
     fn component(&self) -> &str {
-        text(&self.0["metadata"]["labels"]["app.kubernetes.io/component"])
+        let labels = ["app.kubernetes.io/component", "pingcap.com/component"];
+        labels.into_iter().map(|it| self.label(it)).find(|it| !it.is_empty()).unwrap_or_default()
     }
 
     pub fn is_pd(&self) -> bool {
@@ -50,13 +74,17 @@ impl Pod {
         !self.0["metadata"]["deletionTimestamp"].is_null()
     }
 
-    fn controller(&self) -> Option<&str> {
+    fn owner(&self) -> &Value {
         let owners = items(&self.0["metadata"]["ownerReferences"]);
-        owners.iter().find(|it| it["controller"] == true)?["kind"].as_str()
+        owners.iter().find(|it| it["controller"] == true).unwrap_or(&Value::Null)
+    }
+
+    fn controller(&self) -> Option<&str> {
+        self.owner()["kind"].as_str()
     }
 
     /// Version 2 has a resource of its own for each server.
-    pub(super) fn is_of_v2(&self) -> bool {
+    pub fn is_of_v2(&self) -> bool {
         matches!(self.controller(), Some("PD" | "TiKV"))
     }
 
@@ -116,7 +144,11 @@ impl Pod {
     }
 
     fn status(&self) -> &Value {
-        named(&self.0["status"]["containerStatuses"], self.component())
+        self.status_of(self.component())
+    }
+
+    pub(super) fn status_of(&self, container: &str) -> &Value {
+        named(&self.0["status"]["containerStatuses"], container)
     }
 
     /// The ID of the server's container, if it runs.

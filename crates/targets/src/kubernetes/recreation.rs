@@ -11,7 +11,7 @@ pub fn check(cluster: &Cluster, pods: &[Pod]) -> Result<bool, String> {
     if !pods.iter().any(Pod::is_of_v2) {
         return Ok(true);
     }
-    let resource = cluster.get(&["clusters.core.pingcap.com", &cluster.name]);
+    let resource = cluster.get(&["clusters.core.pingcap.com", &cluster.resources()[0]]);
     if resource.as_ref().is_err_and(|why| why.contains("is forbidden")) {
         return Ok(false);
     }

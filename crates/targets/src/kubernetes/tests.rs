@@ -128,7 +128,13 @@ fn the_shipped_role_has_exactly_the_checked_permissions() {
 #[test]
 fn the_tester_can_change_only_named_objects_and_no_more_than_its_user() {
     let (cluster, servers) = (cluster(""), [pod("pd", "PD", &json!([]))]);
-    let manifests = Manifests { cluster: &cluster, image: "i", servers: &servers, owner: None };
+    let manifests = Manifests {
+        cluster: &cluster,
+        image: "i",
+        overrides: &Value::Null,
+        servers: &servers,
+        owner: None,
+    };
     for (agents, count) in [(vec![], 5), (vec!["agent".into()], 6)] {
         let [_, role, _] = manifests.account(&agents);
         assert_eq!(items(&role["rules"]).len(), count);

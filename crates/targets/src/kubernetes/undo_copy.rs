@@ -2,34 +2,32 @@
 //! files. Outside that pod, these functions do nothing.
 
 use super::Cluster;
-use crate::{UnderTestError, undo::Undo};
+use crate::{UnderTestError, host_shell::waiting::retried, undo::Undo};
 use serde_json::json;
 
 /// Writes the copy, or deletes it once everything is undone.
 pub fn write(undo: Option<&Undo>) -> Result<(), UnderTestError> {
     let Some(cluster) = Cluster::of_this_pod() else { return Ok(()) };
     let name = cluster.own_name();
-    let written = match undo {
-        Some(undo) => cluster.apply(&[json!({
+    let text = undo.map(serde_json::to_string).transpose()?;
+    let write = || match &text {
+        Some(text) => cluster.apply(&[json!({
             "apiVersion": "v1", "kind": "ConfigMap",
             "metadata": {"name": name, "labels": cluster.own_labels()},
-            "data": {
-                "undo": serde_json::to_string(undo)?,
-                "agents": cluster.why_no_agents.is_none().to_string(),
-            },
+            "data": {"undo": text, "agents": cluster.why_no_agents.is_none().to_string()},
         })]),
         None => cluster
             .run(&["delete", "configmap", &name, "--ignore-not-found", "--wait=false"])
             .map(drop),
     };
-    written.map_err(UnderTestError::StateDirectory)
+    retried(write).map_err(UnderTestError::StateDirectory)
 }
 
 /// Undoes the changes in the copy, deletes it, and returns what was done.
 pub fn heal() -> Result<Vec<String>, UnderTestError> {
     let Some(cluster) = Cluster::of_this_pod() else { return Ok(Vec::new()) };
     let name = cluster.own_name();
-    let copy = cluster.get(&["configmap", &name]).map_err(UnderTestError::NotUndone)?;
+    let copy = retried(|| cluster.get(&["configmap", &name])).map_err(UnderTestError::NotUndone)?;
     let Some(text) = copy["data"]["undo"].as_str() else { return Ok(Vec::new()) };
     let undo = || {
         let undo: Undo = serde_json::from_str(text)?;

@@ -3,7 +3,7 @@
 use super::Launcher;
 use crate::{
     UnderTestError::{self, Process, Unsuited},
-    kubernetes::{Pod, recreation},
+    kubernetes::{NODE_ZONE, Pod, recreation},
 };
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -21,12 +21,19 @@ impl Launcher {
             "will run {} in a pod beside {}{context}",
             self.image, self.cluster
         ));
+        if let [_, joined @ ..] = self.cluster.resources()
+            && !joined.is_empty()
+        {
+            let joined = joined.join(", ");
+            terminal::note(format_args!("the test includes {joined}, whose stores share its PD"));
+        }
         let nodes: BTreeSet<_> =
             servers.iter().map(Pod::node).filter(|it| !it.is_empty()).collect();
         // Reading nodes is optional, because no role of a namespace allows it.
         let cordoned = ["get", "nodes", "--field-selector=spec.unschedulable=true", "-oname"];
         let cordoned = self.cluster.run(&cordoned).unwrap_or_default();
         let cordoned = cordoned.lines().find(|it| nodes.contains(it.trim_start_matches("node/")));
+        self.note_zones(&nodes);
         let samples = [true, false].map(|pd| servers.iter().find(|it| it.is_pd() == pd));
         let rejected = || samples.into_iter().find_map(|it| self.why_not_recreated(it?));
         let recreates = recreation::check(&self.cluster, &servers);
@@ -41,7 +48,7 @@ impl Launcher {
         self.cluster.why_no_deletion =
             cordoned.map(|it| format!("{it} is cordoned")).or(unmanaged).or_else(rejected);
         self.cluster.reads_v2 = reads_v2;
-        let agent = self.manifests(&servers, None).agent(nodes.first().unwrap_or(&"none"));
+        let agent = self.manifests(&servers, None).agent(nodes.first().unwrap_or(&"none"), true);
         let agents = match nodes.len() {
             1 => "a privileged agent on the servers' node".into(),
             count => format!("a privileged agent on each of the servers' {count} nodes"),
@@ -55,6 +62,19 @@ impl Launcher {
             self.cluster.why_no_agents = None;
         }
         Ok(())
+    }
+
+    /// Reads the zones of these nodes, if the user may.
+    fn note_zones(&mut self, nodes: &BTreeSet<&str>) {
+        let label = NODE_ZONE.replace('.', r"\.");
+        let fields = format!("{{.metadata.name}}={{.metadata.labels.{label}}}");
+        let format = format!("-ojsonpath={{range .items[*]}}{fields},{{end}}");
+        let listed = self.cluster.run(&["get", "nodes", &format]).unwrap_or_default();
+        let zones = listed.split(',').filter_map(|it| it.split_once('='));
+        let zones = zones.filter(|(node, zone)| nodes.contains(node) && !zone.is_empty());
+        if let Some(members) = &mut self.cluster.members {
+            members.zones = zones.map(|(node, zone)| (node.into(), zone.into())).collect();
+        }
     }
 
     /// A policy that is newer than a server's pod may reject its replacement.

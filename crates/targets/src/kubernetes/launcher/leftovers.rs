@@ -1,6 +1,6 @@
 //! Finds what an earlier run left in the cluster, and removes it unless its launcher lives.
 
-use super::{Launcher, OWNED, REMOVED_WITHIN, Task, session::STARTS_WITHIN, tester_pod::TesterPod};
+use super::{Launcher, OWNED, REMOVED_WITHIN, Task, startup::STARTS_WITHIN, tester_pod::TesterPod};
 use crate::{
     UnderTestError::{self, NotUndone, Process, Unsuited},
     kubernetes::pod::{items, text},
@@ -50,6 +50,12 @@ impl Launcher {
         Ok(self.undo_lost_run()? || !left.is_empty())
     }
 
+    /// Returns true if an earlier run has left objects under the cluster's present name.
+    pub(super) fn has_leftovers(&self) -> Result<bool, String> {
+        let copy = self.cluster.get(&["configmap", &self.cluster.own_name()])?;
+        Ok(!copy.is_null() || !self.cluster.list(OWNED, &self.cluster.own_selector())?.is_empty())
+    }
+
     /// Undoes the changes of a tester that died, from a new pod. Returns true if there were any.
     pub fn undo_lost_run(&mut self) -> Result<bool, UnderTestError> {
         let copy = self.cluster.get(&["configmap", &self.cluster.own_name()]).map_err(Process)?;
@@ -72,7 +78,12 @@ impl Launcher {
 
     pub(super) fn heal_command(&self) -> String {
         let cluster = self.cluster.to_string();
-        let words = ["jepsen-tikv", "heal", "--kubernetes", &cluster, "--image", &self.image];
+        let mut words =
+            vec!["jepsen-tikv", "heal", "--kubernetes", &cluster, "--image", &self.image];
+        let overrides = self.overrides.to_string();
+        if !self.overrides.is_null() {
+            words.extend(["--pod-overrides", &overrides]);
+        }
         terminal::shell::shell_command(words)
     }
 

@@ -1,5 +1,6 @@
 //! The objects of a run. The Job owns all others, so Kubernetes removes them when its pod ends.
 
+use super::overrides;
 use crate::{
     host_shell,
     kubernetes::{Cluster, Pod, TLS},
@@ -13,6 +14,8 @@ const AGENT_READY: &str = "/tmp/ready";
 pub struct Manifests<'a> {
     pub cluster: &'a Cluster,
     pub image: &'a str,
+    /// The user's changes to our pods, or `Null`.
+    pub overrides: &'a Value,
     pub servers: &'a [Pod],
     /// The Job's UID, once it exists.
     pub owner: Option<&'a str>,
@@ -32,6 +35,16 @@ impl Manifests<'_> {
         fields["metadata"] =
             json!({"name": name, "labels": self.cluster.own_labels(), "ownerReferences": owner});
         fields
+    }
+
+    /// A pod with these parts of the user's overrides. Our label stays.
+    fn pod(&self, name: &str, spec: &Value, overridden: &[&str]) -> Value {
+        let mut pod = self.object(("v1", "Pod"), name, json!({"spec": spec}));
+        for part in overridden.iter().filter(|it| !self.overrides[**it].is_null()) {
+            overrides::merge(&mut pod[*part], &self.overrides[*part]);
+        }
+        overrides::merge(&mut pod["metadata"]["labels"], &self.cluster.own_labels());
+        pod
     }
 
     /// Completes a pod's spec and its one container.
@@ -79,16 +92,21 @@ impl Manifests<'_> {
             ],
         });
         let spec = self.pod_spec(spec, container);
-        self.object(("v1", "Pod"), &self.cluster.own_name(), json!({"spec": spec}))
+        self.pod(&self.cluster.own_name(), &spec, &["metadata", "spec"])
     }
 
     pub fn job(&self) -> Value {
-        let pod = json!({"metadata": {"labels": self.cluster.own_labels()}, "spec": self.tester()["spec"]});
+        let pod = self.tester();
+        let [labels, annotations] = ["labels", "annotations"].map(|it| &pod["metadata"][it]);
+        let pod = json!({"metadata": {"labels": labels, "annotations": annotations}, "spec": pod["spec"]});
         let spec = json!({"backoffLimit": 0, "ttlSecondsAfterFinished": 60, "template": pod});
         self.object(("batch/v1", "Job"), &self.cluster.own_name(), json!({"spec": spec}))
     }
 
-    pub fn agent(&self, node: &str) -> Result<Value, String> {
+    /// Requests give an agent CPU time on a busy node, but need room there.
+    pub fn agent(&self, node: &str, has_requests: bool) -> Result<Value, String> {
+        // Absent requests would get the defaults of a `LimitRange`.
+        let (cpu, memory) = if has_requests { ("50m", "32Mi") } else { ("0", "0") };
         let script = host_shell::script(&self.cluster.agent_login(node).run, &["agent"])?;
         let container = json!({
             "name": "agent",
@@ -99,7 +117,7 @@ impl Manifests<'_> {
             ],
             "startupProbe":
                 {"exec": {"command": ["test", "-e", AGENT_READY]}, "periodSeconds": 1, "failureThreshold": 120},
-            "resources": {"requests": {"cpu": "50m", "memory": "32Mi"}},
+            "resources": {"requests": {"cpu": cpu, "memory": memory}},
             "securityContext": {"privileged": true, "runAsUser": 0},
         });
         let spec = json!({
@@ -109,7 +127,7 @@ impl Manifests<'_> {
             "tolerations": [{"operator": "Exists"}],
         });
         let spec = self.pod_spec(spec, container);
-        Ok(self.object(("v1", "Pod"), &self.cluster.agent_name(node), json!({"spec": spec})))
+        Ok(self.pod(&self.cluster.agent_name(node), &spec, &["metadata"]))
     }
 
     /// The tester's account, which can change only these agents, the servers and its own record.
@@ -117,14 +135,13 @@ impl Manifests<'_> {
         let (name, version) = (self.cluster.own_name(), format!("{RBAC}/v1"));
         let servers: Vec<String> = self.servers.iter().map(|it| it.name().into()).collect();
         let deleted = if self.cluster.why_no_deletion.is_none() { &servers[..] } else { &[] };
-        let of_v2 =
-            if self.cluster.reads_v2 { std::slice::from_ref(&self.cluster.name) } else { &[] };
+        let of_v2 = if self.cluster.reads_v2 { self.cluster.resources() } else { &[] };
         let rules: [(&str, &str, &[&str], &[String]); _] = [
             ("", "pods", &["delete"], deleted),
             ("", "pods/log", &["get"], &servers),
             ("", "pods/exec", &["get", "create"], agents),
             ("", "configmaps", &["get", "create", "patch", "delete"], std::slice::from_ref(&name)),
-            ("pingcap.com", "tidbclusters", &["get"], std::slice::from_ref(&self.cluster.name)),
+            ("pingcap.com", "tidbclusters", &["get"], self.cluster.resources()),
             ("core.pingcap.com", "clusters", &["get"], of_v2),
         ];
         // A rule without names would apply to all objects.

@@ -4,19 +4,26 @@
 
 pub(super) mod access;
 mod admission;
+mod command;
 mod leftovers;
 pub(super) mod manifests;
+mod overrides;
 mod session;
+mod startup;
 mod tester_pod;
 
-use super::{Cluster, Pod, pod::text};
-use crate::UnderTestError::{self, NoMeans, NotUndone, Process, Unsuited};
+use super::{Cluster, Pod, members, pod::text};
+use crate::{
+    UnderTestError::{self, NoMeans, NotUndone, Process, Unsuited},
+    host_shell::waiting::retried_for,
+};
 use manifests::Manifests;
 use serde_json::Value;
-use session::{Broken, Session};
+use session::{Broken, RECONNECT_WITHIN, Session};
 use std::{
     ffi::OsString,
     path::PathBuf,
+    sync::Mutex,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -38,6 +45,8 @@ pub struct Task {
     pub inputs: Vec<(PathBuf, Vec<u8>)>,
     /// Directories in the pod, each with the local one that gets its contents.
     pub outputs: Vec<(PathBuf, PathBuf)>,
+    /// The launcher's own version. An image that has another gets a warning.
+    pub version: Option<String>,
     /// True if its output goes to stderr, where it cannot mix with the JSON of the user's command.
     is_aside: bool,
 }
@@ -48,6 +57,8 @@ pub struct Launcher {
     cluster: Cluster,
     context: Option<String>,
     image: String,
+    /// The user's changes to our pods, or `Null`.
+    overrides: Value,
 }
 
 impl Launcher {
@@ -73,7 +84,28 @@ impl Launcher {
         }
         let why = "it needs privileged agents: pass --allow-faults";
         cluster.why_no_agents = Some(why.into());
-        Ok(Self { cluster, context, image: image.unwrap_or(IMAGE).into() })
+        cluster.members = members::find(&cluster).map_err(Process)?;
+        let image = image.unwrap_or(IMAGE).into();
+        let mut launcher = Self { cluster, context, image, overrides: Value::Null };
+        launcher.take_own_name().map_err(Process)?;
+        Ok(launcher)
+    }
+
+    /// Gives our objects one name for all names of a cluster, so that its testers exclude each
+    /// other. What an earlier release left under another name is healed under that one.
+    fn take_own_name(&mut self) -> Result<(), String> {
+        let own = self.cluster.resources()[0].clone();
+        let is_valid = Cluster::named(&format!("{}/{own}", self.cluster.namespace)).is_ok();
+        if own != self.cluster.name && is_valid && !self.has_leftovers()? {
+            self.cluster.name = own;
+        }
+        Ok(())
+    }
+
+    /// Merges a part of a pod's manifest, in JSON, into the tester's pod. Agents get its metadata.
+    pub fn override_pods(&mut self, json: &str) -> Result<(), UnderTestError> {
+        self.overrides = overrides::parse(json).map_err(Unsuited)?;
+        Ok(())
     }
 
     /// Runs a task, and returns its exit code. `signals` counts the user's interruptions.
@@ -86,7 +118,9 @@ impl Launcher {
         let job = self.manifests(&servers, None).job().to_string();
         let create = ["create", "--validate=false", "-f-", "-ojsonpath={.metadata.uid}"];
         let job = self.cluster.feed(&create, job.as_bytes()).map_err(Process)?;
-        let code = match (Session { launcher: self, servers, job, signals }).run(task) {
+        let session =
+            Session { launcher: self, servers, job, signals, full_nodes: Mutex::default() };
+        let code = match session.run(task) {
             Ok(code) => Ok(code),
             Err(Broken::Empty(why)) => Err(Process(why)),
             Err(Broken::Unfetched(why)) => {
@@ -104,13 +138,15 @@ impl Launcher {
 
     /// Deletes the Job, and waits until all that it owns is gone.
     fn remove(&self) -> Result<(), String> {
-        if let Some(pod) = self.tester_pod()? {
+        if let Some(pod) = retried_for(RECONNECT_WITHIN, || self.tester_pod())? {
             // Without this, the pod would only end later.
             let _ = pod.call(&["release"]);
         }
         let (selector, deadline) = (self.cluster.own_selector(), Instant::now() + REMOVED_WITHIN);
-        self.cluster.run(&["delete", "jobs,pods", "--selector", &selector, "--wait=false"])?;
-        while let Some(left) = self.cluster.list(OWNED, &selector)?.first() {
+        let delete = ["delete", "jobs,pods", "--selector", &selector, "--wait=false"];
+        retried_for(RECONNECT_WITHIN, || self.cluster.run(&delete))?;
+        let list = || self.cluster.list(OWNED, &selector);
+        while let Some(left) = retried_for(RECONNECT_WITHIN, list)?.first() {
             if Instant::now() > deadline {
                 let (kind, name) = (text(&left["kind"]), text(&left["metadata"]["name"]));
                 return Err(format!("the {kind} {name} was not removed"));
@@ -121,7 +157,8 @@ impl Launcher {
     }
 
     fn manifests<'a>(&'a self, servers: &'a [Pod], owner: Option<&'a str>) -> Manifests<'a> {
-        Manifests { cluster: &self.cluster, image: &self.image, servers, owner }
+        let Self { cluster, image, overrides, .. } = self;
+        Manifests { cluster, image, overrides, servers, owner }
     }
 
     /// Asks whether the cluster would admit an object.

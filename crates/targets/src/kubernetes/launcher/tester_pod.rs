@@ -24,8 +24,9 @@ impl TesterPod<'_> {
         Ok(self.cluster.run(&self.exec("-q", words))?.trim().into())
     }
 
-    pub fn write(&self, file: &Path, bytes: &[u8]) -> Result<(), String> {
-        self.cluster.feed(&self.exec("-i", &["receive", &file.to_string_lossy()]), bytes).map(drop)
+    /// Calls a function that reads its input.
+    pub fn feed(&self, words: &[&str], bytes: &[u8]) -> Result<(), String> {
+        self.cluster.feed(&self.exec("-i", words), bytes).map(drop)
     }
 
     /// Adds the contents of a directory in the pod to a local one.
