@@ -54,7 +54,8 @@ impl Session<'_> {
         retried(|| pod.call(&layout)).map_err(Broken::Empty)?;
         std::thread::scope(|scope| {
             let relay = |stream| scope.spawn(move || self.relay(pod, stream));
-            let (relays, mut passed_on) = (Vec::from_iter(streams.into_iter().map(relay)), 0);
+            let relays: Vec<_> = streams.into_iter().map(relay).collect();
+            let mut passed_on = 0;
             while !relays.iter().all(ScopedJoinHandle::is_finished) {
                 if (self.signals)() > passed_on {
                     match pod.call(&["interrupt"]) {
