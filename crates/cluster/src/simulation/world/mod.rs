@@ -34,6 +34,9 @@ const WAKE_US_MAX: u64 = 150;
 const SYNC_US: std::ops::RangeInclusive<u64> = 150..=1_200;
 /// The duration of a write that nobody waits for, microseconds.
 const WRITE_US: u64 = 20;
+/// Behind a longer queue, writes share a sync, as in a real store's group commit. Otherwise the
+/// queue of a slow disk would outlast the fault by minutes.
+const BACKLOG_US_MAX: u64 = 2_000_000;
 /// The largest number of requests and reads that may wait in one region, as in real stores.
 const WAITING_MAX: usize = 4_096;
 
@@ -317,7 +320,9 @@ impl World {
             };
             let now_us = self.now_us;
             let store = self.store(id);
-            store.disk_idle_at_us = store.disk_idle_at_us.max(now_us) + takes_us;
+            let start_us = store.disk_idle_at_us.max(now_us);
+            store.disk_idle_at_us =
+                (start_us.min(now_us + BACKLOG_US_MAX) + takes_us).max(start_us);
             store.disk.submit(persist);
             let (at_us, incarnation) = (store.disk_idle_at_us, store.incarnation);
             self.queue.plan(at_us, Event::Written { store: id, incarnation });
