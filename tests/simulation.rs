@@ -425,3 +425,20 @@ fn a_single_replica_that_has_just_moved_survives_a_kill() {
                 --replicas 1 --stores 3 --nemesis kill-all --time 15";
     judged(test, 0);
 }
+
+#[test]
+fn a_slow_disk_leaves_no_backlog_that_outlasts_its_healing() {
+    let slow = "--nemesis slow-disk@follower=1s --fault-length 8s --time 20";
+    let simulate = format!("simulate --stores 3 --keys 20 --rate 30 --seed 1 {slow}");
+    crate::place::Place::new().expect(&simulate, 0);
+}
+
+#[test]
+fn one_phase_commits_of_the_load_alone_do_not_test_them() {
+    let place = crate::place::Place::new();
+    let simulate = "simulate --stores 3 --rate 50 --time 4 --seed 1 --nemesis none --workload bank \
+                    --keys 4 --1pc --regions";
+    place.expect(&format!("{simulate} 1"), 0);
+    let said = place.expect(&format!("{simulate} 4"), 2);
+    assert!(said.contains("--1pc was not tested"), "{said}");
+}

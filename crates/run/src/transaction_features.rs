@@ -85,10 +85,7 @@ pub(crate) fn option_events(plan: &Plan, libraries: &Libraries) -> Vec<What> {
     if options.is_empty() || !plan.kind().runs_workload() {
         return Vec::new();
     }
-    let count = |option: TransactionOption| {
-        let all = libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]);
-        (option.name(), all.map(|it| it.transaction_effects(TransactionEffect::Used(option))).sum())
-    };
+    let count = |option: TransactionOption| (option.name(), libraries.uses(option));
     judge::requests::option_events(&options.into_iter().map(count).collect()).into()
 }
 

@@ -28,6 +28,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             busy: library(self.op_timeout()),
             lone: self.plan.cuts_a_client().then(|| as_rows(self.plan, self.lone_library())),
             idle: idle.collect(),
+            used_by_load: std::sync::OnceLock::new(),
         }
     }
 

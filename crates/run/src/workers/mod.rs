@@ -18,14 +18,15 @@ use crate::{
     recording::{Client, Recording},
     service_meter::Stopwatch,
 };
-use client::{RawKv, ReadFrom, Supervisor};
+use client::{RawKv, ReadFrom, Supervisor, direct::TransactionEffect};
 use futures::future::{try_join, try_join_all};
 use histories::{ClientId, FaultEvent, FaultStep, Key, Operation, Outcome, What, fault::field};
 use plan::config;
+use script::TransactionOption;
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard, OnceLock, PoisonError,
         atomic::{AtomicU64, AtomicUsize, Ordering},
     },
     time::Duration,
@@ -80,9 +81,18 @@ pub struct Libraries {
     pub lone: Option<Arc<dyn RawKv>>,
     /// One library for each idle client.
     pub idle: Vec<Arc<dyn RawKv>>,
+    /// The uses of each option before the workload began.
+    pub used_by_load: OnceLock<BTreeMap<TransactionOption, u64>>,
 }
 
 impl Libraries {
+    /// Counts the uses of an option since the workload began. The load does not test it.
+    pub fn uses(&self, option: TransactionOption) -> u64 {
+        let all = self.idle.iter().chain(&self.lone).chain([&self.busy]);
+        let uses: u64 = all.map(|it| it.transaction_effects(TransactionEffect::Used(option))).sum();
+        uses.saturating_sub(self.used_by_load.get().map_or(0, |it| it[&option]))
+    }
+
     /// The supervisors of those that are programs.
     pub fn supervisors(&self) -> impl Iterator<Item = &Supervisor> {
         self.idle.iter().chain([&self.busy]).filter_map(|it| it.supervisor())
@@ -189,6 +199,8 @@ impl Workers {
 
     /// Awaits `work`, and records the time until the switch is thrown as that of the clients' work.
     pub(crate) async fn recorded_as_work(&self, stop: &watch::Receiver<bool>, work: impl Future) {
+        let uses = TransactionOption::ALL.iter().map(|it| (*it, self.libraries.uses(*it)));
+        let _ = self.libraries.used_by_load.set(uses.collect());
         let work_step = FaultEvent::new(FaultStep::ClientsWork);
         self.recording.nemesis(What::FaultInvoke(work_step.clone()));
         let mut stop_signal = stop.clone();

@@ -167,6 +167,7 @@ fn bench(
             busy: Arc::new(busy),
             lone: None,
             idle: idle.into_iter().map(|it| Arc::new(it) as Arc<dyn RawKv>).collect(),
+            used_by_load: std::sync::OnceLock::new(),
         },
         busy_clients: 4,
         op_timeout: OP_TIMEOUT,
