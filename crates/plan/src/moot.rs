@@ -135,8 +135,8 @@ impl Plan {
             ),
             (
                 "--read-staleness",
-                u64::from(it.transactions.read_staleness_ms) >= self.config.time_ms,
-                "every snapshot of that age is from before the run",
+                u64::from(it.transactions.read_staleness_ms) * 10 >= self.config.time_ms * 9,
+                "nearly every snapshot of that age is from before the run",
             ),
             (
                 "--region-max-keys",
