@@ -187,5 +187,8 @@ fn a_dry_run_lists_the_axes_that_vary_and_writes_nothing() {
     for words in ["a matrix of 2 tests", " s  split\n", "the fix of merged-gets cannot be tested"] {
         assert!(output.contains(words), "{output}");
     }
+    assert!(!output.contains("without a run for"), "{output}");
+    let short = "nightly --config nightly.toml --target embedded --dry-run --time-limit 35";
+    assert!(said(&place, short, 0).contains("without a run for the nemesis"));
     assert!(!place.at("nights").exists());
 }

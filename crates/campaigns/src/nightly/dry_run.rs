@@ -3,10 +3,11 @@
 use super::{
     agenda::{Agenda, OVERHEAD_MS},
     matrix::Matrix,
-    outcome::{NightRow, RunOutcome},
+    outcome::{NightRow, RunOutcome, StepReason},
     settings::NightSettings,
     steps::Step,
     swept::is_random,
+    untested,
 };
 use crate::plural::counted;
 use std::collections::BTreeMap;
@@ -47,12 +48,20 @@ pub fn print(rows: &[NightRow], not_run: &[String], matrix: &Matrix, settings: &
     }
 }
 
+/// Names the user's values that none of the rows would test.
+pub fn warn_of_untested(rows: &[NightRow], settings: &NightSettings) {
+    let cells: Vec<_> = rows.iter().filter(|it| it.kind == StepReason::Matrix).collect();
+    for value in untested::values(settings, &cells) {
+        terminal::note(format_args!("warning: without a run for {value}, the exit code is 2"));
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::nightly::{
         Span, earlier::Earlier, failing_plans::FailingPlans, journal::NightHeader,
-        known::KnownIssue, matrix::combine, outcome::StepReason, settings::SelfTestExtent,
+        known::KnownIssue, matrix::combine, settings::SelfTestExtent,
     };
     use plan::{Plan, config::Config};
     use std::{collections::BTreeSet, path::Path};

@@ -194,6 +194,9 @@ fn list(
         Vec::from_iter(self_tested.and_then(|it| earlier.reusable(&it))),
     );
     dry_run::print(&rows, &agenda.not_run, &matrix, &args.settings);
+    if header.shard.is_whole() {
+        dry_run::warn_of_untested(&rows, &header.settings);
+    }
     Ok(CommandEnd::Judged(judge::RunVerdict::Valid))
 }
 

@@ -49,7 +49,7 @@ fn fixes(fixed: &[String], settings: &NightSettings, rows: &[NightRow]) -> Vec<S
 }
 
 /// Returns the values that the user listed, and that no cell has tested.
-fn values(settings: &NightSettings, cells: &[&NightRow]) -> Vec<String> {
+pub fn values(settings: &NightSettings, cells: &[&NightRow]) -> Vec<String> {
     let (defaults, mut missed) = (NightSettings::default(), Vec::new());
     let axes = settings.axes().into_iter().zip(defaults.axes()).enumerate();
     for (axis, ((flag, values), _)) in axes.filter(|(_, (own, default))| own != default) {
