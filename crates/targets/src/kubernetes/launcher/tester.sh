@@ -33,7 +33,8 @@ prepare() {
 start() {
   if mkdir "$state/started" 2>/dev/null; then
     mkfifo "$state/input"
-    run "$@" <>"$state/input" >"$state/out" 2>"$state/err" &
+    # Without exec, the shell would keep copies of this connection's pipes, and the call would hang.
+    { exec <>"$state/input" >"$state/out" 2>"$state/err" && run "$@"; } &
   fi
   wait_while 20 test ! -s "$state/pid"
 }
