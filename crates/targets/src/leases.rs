@@ -52,12 +52,15 @@ impl Leases {
         let watch = |name: String| {
             let (servers, (stop, stopped)) = (Arc::clone(&servers), mpsc::channel());
             let thread = std::thread::Builder::new().spawn(move || {
+                let mut was_reached = true;
                 while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
                     let hosts = servers.hosts();
                     let host = hosts.iter().find(|(_, it)| it.keys().next() == Some(&name));
-                    if let Some(Err(error)) = host.map(|(shell, _)| servers.look(shell)) {
+                    let error = host.and_then(|(shell, _)| servers.look(shell).err());
+                    if let Some(error) = error.as_ref().filter(|_| was_reached) {
                         tracing::warn!(%error, "cannot reach a host");
                     }
+                    was_reached = error.is_none();
                 }
             });
             Ok((stop, thread.map_err(UnderTestError::System)?))
