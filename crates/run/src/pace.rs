@@ -151,10 +151,12 @@ fn warning(plan: &Plan, timing: &Timing) -> Option<String> {
     let long_ms = timing.outlasts_election_ms();
     longest_on_leader(plan).filter(|ms| *ms < long_ms)?;
     let NemesisConfig { interval_ms: given_ms, pause_ms_max, .. } = plan.config.nemesis;
+    let needed_s = (2 * given_ms.max(interval_ms(timing)) + long_ms).div_ceil(1_000);
     let advice = if pause_ms_max < long_ms {
         format!("the pauses are too short to be sure of one: use --pause-ms-max {long_ms}")
+    } else if needed_s * 1_000 <= plan.config.time_ms {
+        format!("no fault on a leader lasts that long: use --pause-ms-min {long_ms}")
     } else {
-        let needed_s = (2 * given_ms.max(interval_ms(timing)) + long_ms).div_ceil(1_000);
         format!("--time is too short to be sure of one: use --time {needed_s} or more")
     };
     Some(format!("warning: an election can take {}, and {advice}", seconds(long_ms)))
