@@ -165,11 +165,13 @@ pub fn is_given(what: &str, for_what: &str) -> Result<bool, UnderTestError> {
 
 fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String> {
     let (config, shape) = (&plan.config, &plan.config.cluster);
+    let is_setting = attach.found.as_ref().is_none_or(|it| it.max_replicas);
     let mut said = vec![format!(
-        "attached to the cluster at {}: {} {}, max-replicas {}",
+        "attached to the cluster at {}: {} {}, {} {}",
         attach.location(),
         shape.stores,
         if shape.stores == 1 { "store" } else { "stores" },
+        if is_setting { "max-replicas" } else { "voters per region" },
         shape.replicas
     )];
     said.push(format!(
