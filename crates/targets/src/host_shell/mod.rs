@@ -40,6 +40,15 @@ const AGENT_WITHIN: Duration = Duration::from_secs(40);
 const AGENT_IS_ABSENT: [&str; 4] =
     ["(NotFound)", "(Forbidden)", "unable to upgrade connection", "cannot exec"];
 
+/// The variable that names the cluster in the tester's pod.
+pub const POD_CLUSTER: &str = "JEPSEN_POD_CLUSTER";
+
+/// Returns true if hosts are reached through the API server of Kubernetes.
+#[expect(clippy::disallowed_methods, reason = "only real runs have pods")]
+fn is_in_pod() -> bool {
+    std::env::var(POD_CLUSTER).is_ok()
+}
+
 /// How a host is reached.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -32,8 +32,7 @@ impl RecordedHost {
         }
         let undo = || shell.call(&["undo_all"]);
         // An agent is reached through the API server, which may be restarting.
-        let is_agent =
-            matches!(self.login.transport, Transport::Exec(_)) && crate::kubernetes::is_in_pod();
+        let is_agent = matches!(self.login.transport, Transport::Exec(_)) && super::is_in_pod();
         let (undone, host) = (if is_agent { retried(undo) } else { undo() }?, &self.login.host);
         let describe = |(kind, name): (&str, &str)| match kind {
             "pause" => Some(format!("resumed {name} on {host}")),

@@ -10,7 +10,7 @@ const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// Repeats a call that does no harm twice, so that a brief error is not a failed healing.
 pub fn retried<T>(call: impl Fn() -> Result<T, String>) -> Result<T, String> {
-    retried_for(if crate::kubernetes::is_in_pod() { RETRY_IN_POD_FOR } else { RETRY_FOR }, call)
+    retried_for(if super::is_in_pod() { RETRY_IN_POD_FOR } else { RETRY_FOR }, call)
 }
 
 pub fn retried_for<T>(time: Duration, call: impl Fn() -> Result<T, String>) -> Result<T, String> {

@@ -5,7 +5,7 @@ use super::{
     members::{self, INSTANCE, Members, SERVERS},
 };
 use crate::{
-    host_shell::{Login, Transport},
+    host_shell::{Login, POD_CLUSTER, Transport},
     locks::lock,
 };
 use nemesis::shell;
@@ -18,7 +18,7 @@ use std::{
 
 /// The variables by which the launcher informs the tester in its pod.
 const VARIABLES: [&str; 4] =
-    ["JEPSEN_POD_CLUSTER", "JEPSEN_POD_NO_AGENTS", "JEPSEN_POD_NO_DELETION", "JEPSEN_POD_MEMBERS"];
+    [POD_CLUSTER, "JEPSEN_POD_NO_AGENTS", "JEPSEN_POD_NO_DELETION", "JEPSEN_POD_MEMBERS"];
 /// The label of all our objects. Its value is the cluster's name.
 const LABEL: &str = "jepsen-tikv/cluster";
 const PATIENCE: Duration = Duration::from_mins(1);
