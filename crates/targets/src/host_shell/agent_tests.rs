@@ -68,6 +68,6 @@ fn a_pause_ends_with_its_agent_or_with_the_start_of_the_next() {
 #[test]
 fn the_server_is_found_among_processes_in_other_network_namespaces() {
     let code = r#"nsenter() { echo State; [ $2 = 7 ] || echo 'users:(("tikv",pid=81,fd=3))'; }
-        listeners 20160 '7 8 81 90'; true"#;
+        container_listeners 20160 '7 8 81 90'; true"#;
     assert_eq!(super::Shell::local().call(&["eval", code]).expect("a reply").0, "81\n");
 }

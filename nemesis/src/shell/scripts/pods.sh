@@ -28,10 +28,10 @@ netns_file() {
   done | grep -m 1 .
 }
 
-# listeners PORT PIDS
+# container_listeners PORT PIDS
 # Prints those of the processes that listen on the port. Each is asked in its own network namespace,
 # because CRI-O's monitor has the container's ID in its cgroup, and the node's network.
-listeners() {
+container_listeners() {
   for member in $2; do
     nsenter -t "$member" -n ss -ltnp "sport = :$1" 2>/dev/null | grep -q "pid=$member," && echo "$member"
   done
@@ -41,7 +41,7 @@ listeners() {
 inspect_container() {
   for program in ss nsenter nft setsid; do has $program || fail "the image lacks $program"; done
   members=$(grep -lF -e "$1" /proc/[0-9]*/cgroup 2>/dev/null | cut -d/ -f3)
-  pid=$(listeners "$2" "$members")
+  pid=$(container_listeners "$2" "$members")
   identify "${pid:-none}" || fail "no single process of the container listens on port $2"
   echo "process $pid $start"
   if ! netns=$(netns_file); then
