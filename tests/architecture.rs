@@ -199,6 +199,7 @@ fn only_the_seam_asks_which_kind_of_run_it_is() {
         "crates/plan/src/kind/interleave.rs",
         "crates/plan/src/kind/mod.rs",
         "crates/plan/src/kind/raft.rs",
+        "crates/plan/src/kind/raw.rs",
         "crates/run/src/kinds/mod.rs",
         "src/cli/test.rs",
     ];

@@ -34,6 +34,8 @@ fn a_file_gives_the_plan_of_its_flags_or_a_warning() {
         ("nemesis = ['kill-one']", "--nemesis pause-one", "", ""),
         ("stores = 2\nregions = 2", raft, "--regions 2", "line 2: stores = 2 is ignored"),
         ("workload = 'bank'", raft, "", "workload = bank is ignored"),
+        ("workload = 'register'", "--interleave", "", "workload = register is ignored"),
+        ("workload = 'register'\ninterleave = true", "", "--interleave --workload register", ""),
         ("nemesis = 'kill-one'", "--interleave", "", "nemesis = kill-one is ignored"),
         (
             "p99-max = '200ms'",

@@ -52,6 +52,7 @@ mod place;
 mod plans;
 mod proofs;
 mod raft_faults;
+mod raw_sequences;
 mod real_tikv;
 mod releases;
 mod server_settings;

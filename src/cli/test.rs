@@ -95,8 +95,11 @@ pub struct TestArgs {
     ///
     /// They replace the workload and the faults, and failures are shrunk to a few requests. The
     /// cluster has one store unless --stores says otherwise, and a replica on every store.
+    ///
+    /// With --workload register, the episodes are sequences of raw calls and background work. They
+    /// run under API V1, V1 with TTL and V2, unless --api-version or --enable-ttl selects one.
     #[arg(long, help_heading = "Workload", hide_short_help = true)]
-    #[arg(conflicts_with_all = ["workload", "keys", "concurrency", "rate", "rotate_keys", "replicas"])]
+    #[arg(conflicts_with_all = ["keys", "concurrency", "rate", "rotate_keys", "replicas"])]
     pub interleave: bool,
     /// Subscribe to TiKV's change feed (CDC), and check it against the history
     ///
@@ -232,13 +235,22 @@ impl TestArgs {
         let mut it = Request::default();
         it.kind = match (self.interleave, self.raft_faults) {
             (true, true) => return Err(Failure::usage("omit --interleave or --raft-faults")),
-            (true, _) => Some(&kind::INTERLEAVINGS),
+            (true, _) => match self.workload {
+                Some(WorkloadName::Register) => Some(&kind::RAW_SEQUENCES),
+                Some(WorkloadName::TxnRegister) | None => Some(&kind::INTERLEAVINGS),
+                Some(_) => {
+                    return Err(Failure::usage(
+                        "--interleave takes --workload register or txn-register",
+                    ));
+                }
+            },
             (_, true) => Some(&kind::RAFT_FAULTS),
             _ => None,
         };
         (it.name, it.seed, it.execution) = (self.name.clone(), self.seed, self.execution());
         // The flags conflict, so this value is from a file.
         it.replicas = self.shape.replicas.filter(|_| !self.interleave);
+        it.api_version = self.shape.api_version;
         (it.workload, it.keys, it.atomic) = (self.workload, self.keys, self.atomic);
         (it.client, it.idle_clients, it.rate) = (self.client, self.idle_clients, self.rate);
         it.pause_ms_min = self.fault_length.map(|(least, _)| least).or(self.pause_ms_min);
@@ -355,8 +367,14 @@ mod tests {
             let Command::Test(args) = parsed.command else { panic!("not a test command") };
             args.plan(args.config().expect(line)).expect(line)
         };
-        for flags in ["--raft-faults", "--raft-faults --workload table --regions 5", "--interleave"]
-        {
+        for flags in [
+            "--raft-faults",
+            "--raft-faults --workload table --regions 5",
+            "--interleave",
+            "--interleave --workload register",
+            "--interleave --workload register --api-version 1",
+            "--interleave --workload register --enable-ttl --stores 3",
+        ] {
             let first = plan(&format!("jepsen-tikv test {flags}"));
             assert_eq!(plan(&first.command_line().expect("a command")), first);
         }

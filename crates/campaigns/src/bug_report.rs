@@ -7,7 +7,7 @@ use crate::{
     markdown_text::{Place, literal},
 };
 use cluster::profile::Profile;
-use episodes::Episode;
+use episodes::{Episode, raw::Sequence};
 use findings::{known, known_names};
 use judge::{Assessment, Details};
 use plan::{
@@ -167,7 +167,10 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
         section("Settings", &defaults, &settings(plan)),
     ];
     if let Some(first) = findings.first() {
-        let episode = plan.with_episodes(vec![Episode::default()]);
+        let episode = match first.setup {
+            Some(_) => plan.with_sequences(vec![Sequence::default()]),
+            None => plan.with_episodes(vec![Episode::default()]),
+        };
         parts.push(steps(&format!("episode-{}.json", first.number), &episode, &[]));
     } else {
         parts.push(steps("plan.json", plan, &[]));
@@ -190,9 +193,14 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
             literal(&it.symptom, Place::Inline),
             it.severity.name()
         );
-        let introduction = "Each request returned before the next was sent, unless its line says otherwise. \
-                            Timestamps are small numbers in the order of the real ones.";
-        parts.push(section(&heading, introduction, &report::finding_lines(it, form)));
+        let numbers = match it.setup {
+            Some(_) => "Keys are numbered in their order, and values by the write that made them.",
+            None => "Timestamps are small numbers in the order of the real ones.",
+        };
+        let introduction = format!(
+            "Each request returned before the next was sent, unless its line says otherwise. {numbers}"
+        );
+        parts.push(section(&heading, &introduction, &report::finding_lines(it, form)));
     }
     let meaning = |name| known::named(name).map(|bug| format!("{name}: {}", bug.meaning));
     let known: Vec<String> =

@@ -1,6 +1,6 @@
-//! An interleaving of transactions as plans store it, and what it needs of a testbed.
+//! Interleavings of transactions and raw sequences as plans store them.
 //!
-//! The crate `episodes` generates and executes it. The hidden items are for that crate alone.
+//! The crate `episodes` generates and executes them. The hidden items are for that crate alone.
 
 #[doc(hidden)]
 pub mod episode;
@@ -8,6 +8,8 @@ pub mod episode;
 pub mod method;
 #[doc(hidden)]
 pub mod path_read;
+#[doc(hidden)]
+pub mod raw;
 
 pub use episode::Episode;
 use read_paths::ReadPath;

@@ -126,6 +126,7 @@ impl<B: Bench> Findings<B> {
         let mut tree = Shrinker::new(failure.episode().clone(), B::Failure::smaller);
         let mut has_more = tree.simplify();
         while has_more && self.has_time(until) {
+            self.bench.foresee(failure, &|| tree.upcoming());
             let seen = self.bench.attempt(&tree.current())?;
             self.note_strays(failure, &seen);
             let same = seen.into_iter().find(|it| it.is_like(failure) && it.can_replace(failure));

@@ -45,6 +45,8 @@ pub trait Bench {
     fn should_stop(&self) -> bool;
     /// Executes an episode of the plan.
     fn replay(&mut self, episode: &EpisodeOf<Self>) -> Failures<Self>;
+    /// Announces the next attempts to shrink a failure, so that slow ones can run together.
+    fn foresee(&mut self, _failure: &Self::Failure, _attempts: &dyn Fn() -> Vec<EpisodeOf<Self>>) {}
     /// Executes an attempt of shrinking.
     fn attempt(&mut self, episode: &EpisodeOf<Self>) -> Failures<Self>;
     /// Returns false if a failure does not stand a closer look, whose failures it adds to `seen`.

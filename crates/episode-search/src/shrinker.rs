@@ -23,6 +23,13 @@ impl<E: Clone> Shrinker<E> {
         Self { smaller, accepted: episode.clone(), proposed: episode, position: 0, rejected: 0 }
     }
 
+    /// The current proposal, and those that follow while each is rejected.
+    pub(crate) fn upcoming(&self) -> Vec<E> {
+        let edits = (self.smaller)(&self.accepted);
+        let left = edits.len().saturating_sub(self.rejected);
+        edits.iter().cycle().skip(self.position).take(left).cloned().collect()
+    }
+
     fn propose(&mut self) -> bool {
         let mut edits = (self.smaller)(&self.accepted);
         let has_more = self.rejected < edits.len();

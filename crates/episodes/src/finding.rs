@@ -65,6 +65,9 @@ pub struct FindingReport {
     pub first_after_ms: u64,
     /// The region of each key.
     pub regions: BTreeMap<String, u8>,
+    /// For a raw sequence, the stores' settings and the form of its keys.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub setup: Option<String>,
     /// The smallest episode, with small timestamps in the order of the real ones.
     pub sequence: Vec<SequenceRow>,
     /// The MVCC records of each key at the end.
@@ -213,6 +216,7 @@ impl Finding {
             episodes: self.episodes,
             first_after_ms: self.first_after_ms,
             regions: keys.zip(self.episode.regions.iter().copied()).collect(),
+            setup: None,
             records: records.map(|(key, it)| (key.to_string(), sequence::records(it))).collect(),
         }
     }

@@ -5,12 +5,16 @@
 //! [`Testbed`] and records a trace. `check` compares the trace with the keys' MVCC records, `known`
 //! names the cause of a violation, and `search` generates episodes and shrinks those that fail.
 //!
+//! The module `raw` does the same for sequences of raw calls.
+//!
 //! All effects go through the testbed. This crate has no socket, clock or file.
 
 mod check;
 mod finding;
 mod known;
 mod limits;
+#[doc(hidden)]
+pub mod raw;
 mod scheduler;
 mod search;
 mod sequence;

@@ -8,11 +8,14 @@
 //! Locks expire because PD's clock is moved forward (`reset-ts`). While it is ahead of the wall
 //! clock it stands still and counts up by one, so equal timestamps are as repeatable as any step.
 //! All timestamps come from PD, and no store ever sees one from the future.
+//!
+//! `raw` is the testbed of raw sequences, which needs no gate.
 
 mod clients;
 mod cluster;
 mod gate;
 mod programs;
+mod raw;
 mod stores;
 mod testbed;
 
@@ -30,6 +33,8 @@ pub trait History {
     fn now_ns(&self) -> u64;
     /// Appends operations.
     fn record(&self, events: Vec<histories::Event>);
+    /// Counts operations for the progress, without recording them.
+    fn count(&self, _operations: u64) {}
 }
 
 /// Runs a plan's episodes on a healthy cluster. It must not be called on a thread of `runtime`.
@@ -40,7 +45,11 @@ pub fn run(
     history: &dyn History,
     observer: &mut dyn Observer,
 ) -> Result<Totals, String> {
-    let Interleave { episodes, shrink, .. } = plan.interleave.clone().unwrap_or_default();
+    let listed = plan.interleave.clone().unwrap_or_default();
+    if !plan.config.workload.name.is_transactional() {
+        return raw::run(plan, listed, (target, runtime), history, observer);
+    }
+    let Interleave { episodes, shrink, .. } = listed;
     let mut abilities = abilities(plan, target, runtime);
     let lacking = |path: &ReadPath| {
         let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();

@@ -118,6 +118,18 @@ impl Stores {
         in_time(encoded::call(self.connection(address)?, path, message.clone())).await
     }
 
+    /// The same for a request to a store that may have several messages.
+    pub(crate) async fn exchange(
+        &self,
+        store: u64,
+        path: &str,
+        request: Vec<Vec<u8>>,
+    ) -> Result<Vec<Vec<u8>>, Status> {
+        let connection = self.connection(self.addresses.get(&store).map_or("", String::as_str))?;
+        in_time(encoded::stream(connection, path, request.into_iter().map(Bytes::from).collect()))
+            .await
+    }
+
     /// Forwards a client's request. A rejection that only says "not yet" is retried here, because
     /// whether it comes depends on timing.
     pub(crate) async fn forward(&self, call: &Call) -> Result<Bytes, Status> {
@@ -190,7 +202,12 @@ impl Stores {
 
     /// The route of a key as stores take it.
     pub(crate) async fn route(&self, key: &[u8]) -> Result<Route, Status> {
-        let GetRegionResponse { region, leader, .. } = self.region(&keys::encoded(key)).await?;
+        self.route_at(&keys::encoded(key)).await
+    }
+
+    /// The route of a key in the form of regions' bounds.
+    pub(crate) async fn route_at(&self, key: &[u8]) -> Result<Route, Status> {
+        let GetRegionResponse { region, leader, .. } = self.region(key).await?;
         Ok(Route { region: region.unwrap_or_default(), leader: leader.unwrap_or_default() })
     }
 

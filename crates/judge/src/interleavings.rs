@@ -1,7 +1,8 @@
 //! The findings of scheduled interleavings, and the totals of their search.
 //!
 //! The history has a nemesis event `episode-failed` for each finding, with its trace, and one event
-//! `episodes-run` at the end. Each trace is checked again here.
+//! `episodes-run` at the end. Each trace is checked again here. Raw sequences have
+//! `sequence-failed` for their findings.
 
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{episode_failures as failures, only_known};
@@ -10,7 +11,7 @@ use crate::{
     Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
 };
-use episodes::{Finding, FindingReport, Severity, Totals};
+use episodes::{Finding, FindingReport, Severity, Totals, raw::RawFinding};
 use findings::{Kind, Requested, Status, Subject, Topic};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 use serde::{Deserialize, Serialize};
@@ -19,12 +20,15 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The header field that marks a history of interleavings.
 pub const HEADER_FIELD: &str = "interleave";
 const FAILED: &str = "episode-failed";
+const RAW_FAILED: &str = "sequence-failed";
 const RUN: &str = "episodes-run";
 /// Earlier releases counted an episode whose region change never happened as abandoned, with this
 /// reason.
 const NO_REGION_CHANGE: &str = "PD did not change the region";
 /// The name of the check.
 pub const INTERLEAVINGS: &str = "interleavings";
+/// Its name for raw sequences, and the header field that marks their history.
+pub const RAW_SEQUENCES: &str = "raw-sequences";
 
 /// What interleavings tested and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,6 +47,17 @@ pub fn finding_events(finding: &Finding) -> [What; 2] {
     events(FAILED, finding)
 }
 
+/// The events that record a finding of raw sequences.
+#[doc(hidden)]
+pub fn raw_finding_events(finding: &RawFinding) -> [What; 2] {
+    events(RAW_FAILED, finding)
+}
+
+/// Returns true for a history of raw sequences, which has their totals instead of operations.
+pub(crate) fn is_raw(header: &Header) -> bool {
+    header.fields.contains_key(HEADER_FIELD) && header.fields.contains_key(RAW_SEQUENCES)
+}
+
 /// The events that end a run of episodes.
 pub fn totals_events(totals: &Totals) -> [What; 2] {
     events(RUN, totals)
@@ -58,19 +73,24 @@ fn events(name: &str, value: &impl Serialize) -> [What; 2] {
 #[derive(Debug, Default)]
 pub(crate) struct InterleavingFinder {
     is_expected: bool,
+    is_raw: bool,
     totals: Option<Totals>,
     findings: BTreeMap<u32, Vec<FindingReport>>,
 }
 
 impl InterleavingFinder {
     pub(crate) fn of(header: &Header) -> Self {
-        Self { is_expected: header.fields.contains_key(HEADER_FIELD), ..Self::default() }
+        Self {
+            is_expected: header.fields.contains_key(HEADER_FIELD),
+            is_raw: is_raw(header),
+            ..Self::default()
+        }
     }
 }
 
 impl Check for InterleavingFinder {
     fn name(&self) -> &'static str {
-        INTERLEAVINGS
+        if self.is_raw { RAW_SEQUENCES } else { INTERLEAVINGS }
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
@@ -94,6 +114,11 @@ impl Check for InterleavingFinder {
             FAILED => {
                 let finding =
                     Finding::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?;
+                self.findings.insert(finding.number(), finding.reports().map_err(malformed)?);
+            }
+            RAW_FAILED => {
+                let finding =
+                    RawFinding::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?;
                 self.findings.insert(finding.number(), finding.reports().map_err(malformed)?);
             }
             _ => {}

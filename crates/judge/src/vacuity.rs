@@ -4,6 +4,7 @@
 
 use crate::{
     check::{Facts, OfFacts, Outcome, announced, missing, vacuous},
+    interleavings::is_raw,
     traffic::OutcomeCounts,
 };
 use histories::Header;
@@ -16,8 +17,11 @@ pub(crate) const TRANSACTION: &str = "txn";
 /// The header field that counts the modes whose effect a run promises to record.
 pub const MODES_FIELD: &str = "modes";
 
-pub(crate) const TRAFFIC: OfFacts =
-    OfFacts { name: "traffic", obliged: |_| Some("successful operations"), outcome: traffic };
+pub(crate) const TRAFFIC: OfFacts = OfFacts {
+    name: "traffic",
+    obliged: |header| (!is_raw(header)).then_some("successful operations"),
+    outcome: traffic,
+};
 
 pub(crate) const FAULTS: OfFacts = OfFacts {
     name: "faults",
@@ -38,6 +42,9 @@ pub(crate) const MODES: OfFacts = OfFacts {
 };
 
 fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
+    if is_raw(header) {
+        return Outcome::default();
+    }
     let (mut reasons, ok) = (Vec::new(), traffic.ok_before_probe());
     if let Some(clients) = header.fields.get("concurrency").and_then(serde_json::Value::as_u64) {
         let least = clients.saturating_mul(OK_PER_CLIENT_MIN);

@@ -15,8 +15,8 @@
 use crate::{
     Execution, LivenessConfig, Plan, PlanError,
     config::{
-        AtomicMode, ClientName, ClusterShape, Config, FaultTimes, ReplicaRead, TargetConfig,
-        Transport, WorkloadName, default_name,
+        ApiVersion, AtomicMode, ClientName, ClusterShape, Config, FaultTimes, ReplicaRead,
+        TargetConfig, Transport, WorkloadName, default_name,
     },
     kind::{Kind, SCHEDULE},
     read_paths::ReadPath,
@@ -42,6 +42,7 @@ pub struct Request {
     pub name: Option<String>,
     pub seed: Option<u64>,
     pub replicas: Option<u32>,
+    pub api_version: Option<ApiVersion>,
     pub workload: Option<WorkloadName>,
     pub keys: Option<u64>,
     pub client: Option<ClientName>,
@@ -182,6 +183,9 @@ impl Request {
         (plan.change_feed, plan.boundary_values) = (self.change_feed, self.boundary_values);
         (plan.zones, plan.execution, plan.strict) = (self.zones, self.execution, self.strict);
         plan.liveness = self.liveness.clone();
+        if self.api_version == Some(ApiVersion::V1) {
+            plan.require_api_v1();
+        }
     }
 }
 

@@ -65,6 +65,7 @@ impl Backup {
                 cipher: PLAINTEXT,
                 replica_read,
                 context: Some(Context { resolved_locks, committed_locks, ..Context::default() }),
+                ..BackupRequest::default()
             };
             let store = Server::Store(query.peer(&route).store_id);
             let responses =
@@ -112,12 +113,14 @@ impl Backup {
                     cf: file.cf.clone(),
                     region_id: route.region.id,
                     region_epoch: route.region.region_epoch,
+                    ..Sst::default()
                 };
                 let request = DownloadRequest {
                     sst: Some(sst.clone()),
                     name: file.name.clone(),
                     rewrite: Some(rewrite.clone()),
                     storage: Some(self.storage.clone()),
+                    is_raw_kv: false,
                     cipher: PLAINTEXT,
                 };
                 let mut range = None;

@@ -45,8 +45,14 @@ pub fn inspect(servers: &mut dyn Servers, table: &Table, start_ts: u64) -> Resul
 /// Moves a table's commit records into SST files. Some paths skip files by their timestamps.
 pub fn compact(servers: &mut dyn Servers, table: &Table) -> Result<(), Error> {
     let Range { start, end } = on_disk(&table.range());
-    let request =
-        CompactRequest { db: KV_DB, cf: "write".into(), from_key: start, to_key: end, threads: 1 };
+    let request = CompactRequest {
+        db: KV_DB,
+        cf: "write".into(),
+        from_key: start,
+        to_key: end,
+        threads: 1,
+        bottommost: 0,
+    };
     let peers = servers.route(&table.key(0))?.region.peers;
     peers.into_iter().try_for_each(|peer| servers.ask(peer, "/debugpb.Debug/Compact", &request))
 }

@@ -23,7 +23,8 @@ mod table;
 mod tests;
 
 #[allow(clippy::all, clippy::pedantic, reason = "generated code")]
-mod wire {
+#[doc(hidden)]
+pub mod wire {
     include!(concat!(env!("OUT_DIR"), "/wire.rs"));
 }
 

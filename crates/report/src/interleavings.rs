@@ -77,7 +77,10 @@ pub(crate) fn details(finding: &FindingReport, room: usize) -> Vec<EndingRow> {
         EndingRow::prose("violates", &finding.guarantee),
     ];
     rows.extend(finding.cause.iter().map(|cause| EndingRow::prose("cause", cause)));
-    rows.push(EndingRow::prose("keys", regions(finding)));
+    rows.push(match &finding.setup {
+        Some(setup) => EndingRow::prose("setup", setup),
+        None => EndingRow::prose("keys", regions(finding)),
+    });
     let width = finding.sequence.iter().map(|row| row.client.len()).max().unwrap_or_default();
     for (number, row) in (1..).zip(finding.sequence.iter().take(ROWS_MAX)) {
         let head = format!(

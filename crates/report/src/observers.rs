@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;
 /// The checks whose coverage other rows show.
-const SHOWN_ELSEWHERE: [&str; 20] = [
+const SHOWN_ELSEWHERE: [&str; 21] = [
     "operations",
     "scenario",
     "recovery",
@@ -30,6 +30,7 @@ const SHOWN_ELSEWHERE: [&str; 20] = [
     "modes",
     "replicas",
     "interleavings",
+    "raw-sequences",
     "client",
     "expiry",
     "requests",

@@ -123,6 +123,12 @@ impl Recording {
         self.records.store(records, Ordering::Relaxed);
     }
 
+    /// Counts successful operations that the history does not get.
+    pub(crate) fn count_unrecorded(&self, operations: u64) {
+        self.completed.fetch_add(operations, Ordering::Relaxed);
+        self.succeeded.fetch_add(operations, Ordering::Relaxed);
+    }
+
     /// The number of operations completed so far, with any outcome.
     pub fn completed(&self) -> u64 {
         self.completed.load(Ordering::Relaxed)

@@ -61,6 +61,15 @@ pub fn write_configuration(
     run_path: &Path,
 ) -> Result<(PathBuf, PathBuf), UnderTestError> {
     check(programs, shape)?;
+    write_unchecked(programs, shape, run_path)
+}
+
+/// Writes those files, even if the servers will refuse them.
+pub(crate) fn write_unchecked(
+    programs: &BinariesConfig,
+    shape: &ClusterShape,
+    run_path: &Path,
+) -> Result<(PathBuf, PathBuf), UnderTestError> {
     let folder = run_path.join("config");
     fs::create_dir_all(&folder).map_err(UnderTestError::Io)?;
     let pd = folder.join("pd.toml");

@@ -46,10 +46,15 @@ pub(super) fn merge(
     if !has_table && ["test", "simulate"].contains(&table) {
         merged.warnings.push(format!("it has no settings under [{table}]"));
     }
+    let is_given =
+        |flag: &str| matches!(given.try_get_one::<bool>(&flag.replace('-', "_")), Ok(Some(true)));
     for setting in open {
         let with_others = [&flags[..], &[setting]].concat();
         if setting.words.is_empty() {
             merged.defaults.push(setting.clone());
+        } else if setting.name == "workload" && is_given("interleave") {
+            // A file's workload is for its concurrent runs, and must not select another search.
+            merged.warn(setting, "is ignored: --interleave takes --workload only as a flag");
         } else if let Some(why) = line.conflict(&with_others) {
             if let Some(why) = line.conflict(&[setting]) {
                 merged.warn(setting, &format!("is ignored: {why}"));
@@ -62,9 +67,6 @@ pub(super) fn merge(
         }
     }
     if let Some(why) = line.misfit(&flags) {
-        let is_given = |flag: &str| {
-            matches!(given.try_get_one::<bool>(&flag.replace('-', "_")), Ok(Some(true)))
-        };
         if let Some(kind) = plan::kind::ALL.iter().find(|it| it.flag.is_some_and(is_given)) {
             let is_implied =
                 |it: &mut &Setting| kind.implies.iter().any(|(flag, _)| *flag == it.name);

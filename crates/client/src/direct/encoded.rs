@@ -15,11 +15,21 @@ pub fn call(
     path: &str,
     request: Bytes,
 ) -> BoxFuture<'_, Result<Vec<Vec<u8>>, Status>> {
+    stream(connection, path, vec![request])
+}
+
+/// The same for a request of several messages.
+pub fn stream(
+    connection: Connection,
+    path: &str,
+    request: Vec<Bytes>,
+) -> BoxFuture<'_, Result<Vec<Vec<u8>>, Status>> {
     Box::pin(async move {
         let mut grpc = Grpc::new(connection).max_decoding_message_size(ANSWER_BYTES_MAX);
         let path = path.parse().map_err(|_| Status::unimplemented(path))?;
         grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
-        let response = grpc.server_streaming(Request::new(request), path, Encoded).await?;
+        let response =
+            grpc.streaming(Request::new(futures::stream::iter(request)), path, Encoded).await?;
         response.into_inner().map_ok(Vec::from).try_collect().await
     })
 }

@@ -47,6 +47,10 @@ pub trait Observer {
     /// A finding is new, or has its final episode and count.
     fn found(&mut self, finding: &Finding, is_new: bool);
 
+    /// The same for a finding of raw sequences.
+    #[doc(hidden)]
+    fn found_raw(&mut self, _finding: &crate::raw::RawFinding, _is_new: bool) {}
+
     /// A given episode has run, with these requests and responses.
     fn replayed(&mut self, _sequence: &[SequenceRow]) {}
 

@@ -3,25 +3,37 @@
 //! A process is seen to be gone a moment before its exit is recorded. In that moment the list of
 //! lost processes holds only its earlier exits, whose messages say nothing about the new crash.
 
+use episodes::Trouble;
+use histories::fault::ExitDiagnosis;
 use std::collections::BTreeMap;
+use targets::under_test::UnderTest;
 
 /// A store, or `None` for PD.
 type Server = Option<u64>;
 
 /// For each server, the number of exits that it was restarted after.
 #[derive(Debug, Default)]
-pub(super) struct Exits(BTreeMap<Server, usize>);
+pub(crate) struct Exits(BTreeMap<Server, usize>);
 
 impl Exits {
     /// Marks these exits, all those of the servers that are down, as handled.
-    pub(super) fn note_restart(&mut self, exits: impl Iterator<Item = Server>) {
+    pub(crate) fn note_restart(&mut self, exits: impl Iterator<Item = Server>) {
         let mut counts = BTreeMap::new();
         exits.for_each(|server| *counts.entry(server).or_default() += 1);
         self.0.extend(counts);
     }
 
+    /// The last exit that is not handled, as a crash if the server is to blame.
+    pub(crate) fn trouble(&self, target: &UnderTest) -> Option<Trouble> {
+        let lost = target.lost_processes();
+        let lost = &lost[self.newest(lost.iter().map(|it| it.store))?];
+        let diagnosis = lost.exit.as_ref().map(|exit| &exit.diagnosis);
+        let quote = diagnosis.filter(|it| it.kind.is_finding()).and_then(ExitDiagnosis::quote);
+        Some(quote.map_or_else(|| super::other(lost), Trouble::Crash))
+    }
+
     /// Returns the position of the last exit that is not handled.
-    pub(super) fn newest(&self, exits: impl Iterator<Item = Server>) -> Option<usize> {
+    fn newest(&self, exits: impl Iterator<Item = Server>) -> Option<usize> {
         let mut counts: BTreeMap<Server, usize> = BTreeMap::new();
         let new = exits.enumerate().filter(|(_, server)| {
             let count = counts.entry(*server).or_default();

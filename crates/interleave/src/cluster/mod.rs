@@ -8,6 +8,8 @@ mod inspection;
 mod regions;
 mod tables;
 
+pub(crate) use exits::Exits;
+
 use crate::stores::Stores;
 use bytes::Bytes;
 use client::ApiVersion;
@@ -33,11 +35,11 @@ use tokio::{
 /// PD's clock starts this far ahead, so that the wall clock does not move it.
 const CLOCK_LEAD: Duration = Duration::from_hours(1);
 const LOGICAL_BITS: u32 = 18;
-const HEALTHY_WITHIN: Duration = Duration::from_mins(2);
+pub(crate) const HEALTHY_WITHIN: Duration = Duration::from_mins(2);
 /// A connection breaks a moment before its process is seen to have ended.
 const EXIT_WITHIN: Duration = Duration::from_secs(5);
 /// PD must not move leaders or regions by itself.
-const SCHEDULE_LIMITS: [&str; 3] =
+pub(crate) const SCHEDULE_LIMITS: [&str; 3] =
     ["leader-schedule-limit", "region-schedule-limit", "hot-region-schedule-limit"];
 
 pub(crate) struct Cluster {
@@ -243,13 +245,8 @@ impl Cluster {
 
     /// The last exit of a server that has not been restarted since.
     fn new_exit(&self) -> Option<Trouble> {
-        let lost = self.target.lost_processes();
-        let lost = &lost[self.exits.newest(lost.iter().map(|it| it.store))?];
-        let diagnosis = lost.exit.as_ref().map(|exit| &exit.diagnosis);
-        let quote = diagnosis
-            .filter(|it| it.kind.is_finding())
-            .and_then(histories::fault::ExitDiagnosis::quote);
-        self.has_reported_crash.fetch_or(quote.is_some(), Ordering::Relaxed);
-        Some(quote.map_or_else(|| other(lost), Trouble::Crash))
+        let exit = self.exits.trouble(&self.target)?;
+        self.has_reported_crash.fetch_or(matches!(exit, Trouble::Crash(_)), Ordering::Relaxed);
+        Some(exit)
     }
 }

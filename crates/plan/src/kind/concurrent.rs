@@ -16,6 +16,7 @@ pub const SCHEDULE: Kind = Kind {
     own_workload: None,
     has_schedule: true,
     schedules_transactions: false,
+    records_operations: true,
     continues_after_failure: false,
     leaves_cluster_reusable: true,
     tolerates_stress: true,

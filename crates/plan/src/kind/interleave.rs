@@ -3,10 +3,10 @@
 use super::{EPISODES_MAX, Kind, Reduction, SCHEDULE, concurrent::test_command, saved};
 use crate::{
     Plan,
-    config::{ClientName, Config, ReplicaRead, TransactionConfig, Transport},
+    config::{ClientName, Config, ReplicaRead, TransactionConfig, Transport, WorkloadConfig},
     counted,
 };
-use episode_format::Episode;
+use episode_format::{Episode, raw::Sequence};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -30,7 +30,7 @@ pub const INTERLEAVINGS: Kind = Kind {
     adopt: |plan| plan.interleave = Some(Interleave::default()),
     check,
     settings: |_| SETTINGS.to_vec(),
-    describe,
+    describe: |plan| describe(plan, "interleavings", listed(plan).len()),
     command,
     found: |plan, run| {
         saved(run, listed).map(|it| (!it.is_empty()).then(|| plan.with_episodes(it)))
@@ -49,8 +49,8 @@ const SETTINGS: [&str; 5] = [
     "gc.ratio-threshold=0.9",
 ];
 
-/// Episodes of a few transactions whose every step is scheduled. They replace the workload and the
-/// faults.
+/// Episodes of a few transactions whose every step is scheduled, or with the workload `register`,
+/// sequences of raw calls. They replace the workload and the faults.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
@@ -58,6 +58,12 @@ pub struct Interleave {
     /// The episodes to run once each. If there are none, the seed generates them for `time-ms`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub episodes: Vec<Episode>,
+    /// The raw sequences to run, instead of those that the seed generates.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sequences: Vec<Sequence>,
+    /// True if a search of raw sequences keeps to API V1, instead of taking each format in turn.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub only_api_v1: bool,
     /// True to shrink the episodes that fail, each for at most `time-ms`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shrink: bool,
@@ -79,7 +85,7 @@ impl Plan {
     /// The same plan with these episodes instead of a search.
     #[must_use]
     pub fn with_episodes(&self, episodes: Vec<Episode>) -> Self {
-        Self { interleave: Some(Interleave { episodes, shrink: false }), ..self.clone() }
+        Self { interleave: Some(Interleave { episodes, ..Interleave::default() }), ..self.clone() }
     }
 }
 
@@ -89,35 +95,21 @@ fn listed(plan: &Plan) -> &[Episode] {
 
 fn check(plan: &Plan) -> Result<(), String> {
     let Some(interleave) = &plan.interleave else { return Ok(()) };
-    let Config { target, cluster, workload, nemesis, .. } = &plan.config;
+    let Config { target, workload, .. } = &plan.config;
     let unfit = match () {
         () if !target.capabilities().own_processes => {
             "moves PD's clock and restarts stores: use --target binaries or embedded"
         }
-        () if !nemesis.faults.is_empty()
-            || !plan.schedule.is_empty()
-            || plan.scenario.is_some() =>
-        {
-            "chooses its own faults: omit --nemesis"
-        }
-        () if !workload.name.is_transactional()
-            || workload.transactions != TransactionConfig::default()
-            || workload.replica_read != ReplicaRead::Leader
-            || workload.transport != Transport::Unary =>
-        {
+        () if !workload.name.is_transactional() || has_workload_flags(workload) => {
             "generates its own transactions: omit the workload's flags, and choose with --txn-options"
         }
         () if !matches!(workload.client, ClientName::Direct | ClientName::Command) => {
             "needs --client direct or --client-command"
         }
-        () if cluster.replicas != cluster.stores => {
-            "needs a replica on every store: give --replicas the value of --stores"
-        }
-        () if cluster.pds != 1 || cluster.regions != 1 || cluster.region_max_keys.is_some() => {
-            "makes its own regions, on one PD: omit --regions, --region-max-keys and --pd"
-        }
+        () if !interleave.sequences.is_empty() => "needs the workload register for raw sequences",
         () if interleave.episodes.len() > EPISODES_MAX => "takes at most 1000 episodes",
         () => {
+            check_cluster(plan)?;
             return interleave.episodes.iter().enumerate().try_for_each(|(at, it)| {
                 it.check().map_err(|why| format!("interleave.episodes[{at}]: {why}"))
             });
@@ -126,9 +118,35 @@ fn check(plan: &Plan) -> Result<(), String> {
     Err(format!("--interleave {unfit}"))
 }
 
-fn describe(plan: &Plan) -> String {
-    let what = match listed(plan).len() {
-        0 => format!("interleavings for {:.0} s", plan.config.time_ms as f64 / 1e3),
+pub(super) fn has_workload_flags(workload: &WorkloadConfig) -> bool {
+    workload.transactions != TransactionConfig::default()
+        || workload.replica_read != ReplicaRead::Leader
+        || workload.transport != Transport::Unary
+}
+
+pub(super) fn check_cluster(plan: &Plan) -> Result<(), String> {
+    let Config { cluster, nemesis, .. } = &plan.config;
+    let unfit = match () {
+        () if !nemesis.faults.is_empty()
+            || !plan.schedule.is_empty()
+            || plan.scenario.is_some() =>
+        {
+            "chooses its own faults: omit --nemesis"
+        }
+        () if cluster.replicas != cluster.stores => {
+            "needs a replica on every store: give --replicas the value of --stores"
+        }
+        () if cluster.pds != 1 || cluster.regions != 1 || cluster.region_max_keys.is_some() => {
+            "makes its own regions, on one PD: omit --regions, --region-max-keys and --pd"
+        }
+        () => return Ok(()),
+    };
+    Err(format!("--interleave {unfit}"))
+}
+
+pub(super) fn describe(plan: &Plan, search: &str, episodes: usize) -> String {
+    let what = match episodes {
+        0 => format!("{search} for {:.0} s", plan.config.time_ms as f64 / 1e3),
         number => counted(number as u64, "episode"),
     };
     format!("{what}, {}", counted(plan.config.cluster.stores.into(), "store"))

@@ -5,21 +5,26 @@ mod compat;
 mod concurrent;
 mod interleave;
 mod raft;
+mod raw;
 #[cfg(test)]
 mod tests;
 
 pub use concurrent::{SCENARIO, SCHEDULE};
 pub use interleave::{INTERLEAVINGS, Interleave};
 pub use raft::RAFT_FAULTS;
+pub use raw::RAW_SEQUENCES;
 
-use crate::{Plan, PlanError, config::Config};
+use crate::{
+    Plan, PlanError,
+    config::{Config, WorkloadName},
+};
 use run_directory::RunDirectory;
 
 /// The most episodes in a plan.
 const EPISODES_MAX: usize = 1_000;
 
 /// All kinds.
-pub const ALL: [&Kind; 4] = [&SCHEDULE, &SCENARIO, &INTERLEAVINGS, &RAFT_FAULTS];
+pub const ALL: [&Kind; 5] = [&SCHEDULE, &SCENARIO, &INTERLEAVINGS, &RAW_SEQUENCES, &RAFT_FAULTS];
 
 /// A kind of run.
 #[derive(Debug)]
@@ -35,6 +40,9 @@ pub struct Kind {
     pub has_schedule: bool,
     /// True if it chooses each step of a transaction, and so can test flashbacks and any client.
     pub schedules_transactions: bool,
+    /// True if the history has its operations. If not, `own_workload` names the header field that
+    /// promises other evidence of them.
+    pub records_operations: bool,
     /// True if its failures are independent, so that campaigns and replays continue after one.
     pub continues_after_failure: bool,
     /// True if another run can use its cluster afterwards.
@@ -96,6 +104,9 @@ impl Plan {
     pub fn kind(&self) -> &'static Kind {
         match (&self.raft_faults, &self.interleave, &self.scenario) {
             (Some(_), ..) => &RAFT_FAULTS,
+            (_, Some(_), _) if self.config.workload.name == WorkloadName::Register => {
+                &RAW_SEQUENCES
+            }
             (_, Some(_), _) => &INTERLEAVINGS,
             (.., Some(_)) => &SCENARIO,
             _ => &SCHEDULE,

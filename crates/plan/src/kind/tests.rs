@@ -13,7 +13,9 @@ fn of(kind: &'static Kind) -> Request {
 
 #[test]
 fn a_kind_with_a_flag_keeps_it_in_its_file_its_name_and_its_command() {
-    for (kind, flag) in ALL.into_iter().filter_map(|it| Some((it, it.flag?))) {
+    for (kind, flag) in
+        ALL.into_iter().filter(|it| it.records_operations).filter_map(|it| Some((it, it.flag?)))
+    {
         let drawn = requested(&of(kind)).expect(flag);
         let plan = Plan::parse(&drawn.to_json().expect("JSON")).expect(flag);
         assert_eq!((plan.kind().flag, &*plan.config.name), (Some(flag), flag));

@@ -23,9 +23,13 @@ pub fn html(interleavings: &Interleavings) -> Markup {
             p { "Known as " code { (name) } ". " (cause) "." }
         }
         details open[index == 0 || finding.known.is_none()] {
-            summary { "Sequence of requests; keys " (regions(finding)) }
+            summary { "Sequence of requests" @if finding.setup.is_none() { "; keys " (regions(finding)) } }
             div.sequence tabindex="0" { (diagram(finding)) }
-            p.dim { "Timestamps are ranks: small numbers in the order of the real ones." }
+            @if let Some(setup) = &finding.setup {
+                p.dim { (setup) ". Keys are numbered in their order, and values by their writes." }
+            } @else {
+                p.dim { "Timestamps are ranks: small numbers in the order of the real ones." }
+            }
             @if !finding.records.is_empty() {
                 p { "MVCC records at the end, newest first:" }
                 ul { @for (key, records) in &finding.records { li { code { (key) ": " (records) } } } }

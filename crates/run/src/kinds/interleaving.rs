@@ -10,10 +10,10 @@ use crate::{
     recording::Recording,
     session::{Session, save_finding},
 };
-use episodes::{Finding, Observer, SequenceRow};
+use episodes::{Finding, FindingReport, Observer, SequenceRow, raw::RawFinding};
 use judge::{
     ended_early::{EndedEarly, Why},
-    interleavings::{finding_events, totals_events},
+    interleavings::{finding_events, raw_finding_events, totals_events},
 };
 use plan::{Interleave, Plan};
 use run_directory::RunDirectory;
@@ -42,7 +42,7 @@ struct StopOnDrop(Arc<AtomicBool>);
 
 impl Driver for Interleave {
     fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
-        Box::pin(session.run_scheduler(self.episodes.is_empty()))
+        Box::pin(session.run_scheduler(self.episodes.is_empty() && self.sequences.is_empty()))
     }
 }
 
@@ -51,7 +51,11 @@ impl Session<'_> {
     async fn run_scheduler(&self, is_search: bool) -> Result<Vec<String>, RunError> {
         let (plan, target, recording) = (self.stage.plan, &self.stage.cluster, self.recording);
         let time = is_search.then(|| Duration::from_millis(plan.config.time_ms));
-        self.progress.phase("interleaving transactions", time);
+        let is_raw = !plan.kind().schedules_transactions;
+        self.progress.phase(
+            if is_raw { "running raw sequences" } else { "interleaving transactions" },
+            time,
+        );
         let stop = StopOnDrop(Arc::default());
         let mut findings = Findings {
             plan: plan.clone(),
@@ -91,12 +95,8 @@ impl Session<'_> {
     }
 }
 
-impl Observer for Findings {
-    fn found(&mut self, finding: &Finding, is_new: bool) {
-        self.recording.nemesis_all(finding_events(finding));
-        let plan = self.plan.with_episodes(vec![finding.episode().clone()]);
-        save_finding(&self.run, finding.number(), &plan);
-        let Some(report) = finding.report().ok().flatten().filter(|_| is_new) else { return };
+impl Findings {
+    fn announce(&self, report: &FindingReport) {
         let known =
             report.known.as_ref().map(|name| format!(" (known: {name})")).unwrap_or_default();
         let at_s = self.recording.now_ns() as f64 / 1e9;
@@ -110,6 +110,25 @@ impl Observer for Findings {
             && report.severity != episodes::Severity::Leak
         {
             self.stop.store(true, Ordering::Relaxed);
+        }
+    }
+}
+
+impl Observer for Findings {
+    fn found(&mut self, finding: &Finding, is_new: bool) {
+        self.recording.nemesis_all(finding_events(finding));
+        let plan = self.plan.with_episodes(vec![finding.episode().clone()]);
+        save_finding(&self.run, finding.number(), &plan);
+        let Some(report) = finding.report().ok().flatten().filter(|_| is_new) else { return };
+        self.announce(&report);
+    }
+
+    fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
+        self.recording.nemesis_all(raw_finding_events(finding));
+        let plan = self.plan.with_sequences(vec![finding.sequence().clone()]);
+        save_finding(&self.run, finding.number(), &plan);
+        if is_new && let Some(report) = finding.reports().unwrap_or_default().first() {
+            self.announce(report);
         }
     }
 
@@ -127,6 +146,10 @@ impl Observer for Findings {
 impl interleave::History for Recording {
     fn now_ns(&self) -> u64 {
         Self::now_ns(self)
+    }
+
+    fn count(&self, operations: u64) {
+        self.count_unrecorded(operations);
     }
 
     fn record(&self, events: Vec<histories::Event>) {

@@ -51,6 +51,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
         // An episode's subscriptions are checked with its trace.
         (plan.change_feed && kind.runs_workload()).then_some(judge::observers::CHANGE_FEED),
         kind.flag,
+        kind.own_workload.filter(|_| !kind.records_operations),
         plan.row_prefix().and(Some(judge::observers::READ_PATHS)),
         plan.checks_liveness().then_some("liveness"),
         compares_replicas(plan).then_some("replica-comparison"),
@@ -135,6 +136,10 @@ mod tests {
     #[test]
     fn a_kind_promises_the_evidence_that_its_check_looks_for() {
         assert_eq!(plan::kind::INTERLEAVINGS.flag, Some(judge::interleavings::HEADER_FIELD));
+        assert_eq!(
+            plan::kind::RAW_SEQUENCES.own_workload,
+            Some(judge::interleavings::RAW_SEQUENCES)
+        );
         assert_eq!(plan::kind::RAFT_FAULTS.flag, Some(judge::observers::RAFT_FAULTS));
     }
 }

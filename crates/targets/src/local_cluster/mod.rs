@@ -19,6 +19,7 @@ mod exits;
 mod launcher;
 mod maintenance;
 mod pd_repair;
+mod reconfiguration;
 mod startup;
 
 pub use addresses::Addresses;

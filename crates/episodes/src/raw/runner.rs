@@ -1,0 +1,192 @@
+//! Executes waves for a search, counts what took effect, and finds the sequence behind a crash.
+
+use super::{
+    Bed, RawFinding, Response, Sequence, Trace,
+    finding::{Failed, is_slow},
+    rows, share_wave,
+};
+use crate::{Observer, Totals, Trouble};
+use episode_search::{Bench, Failure, Failures, Group};
+use std::time::Duration;
+
+/// A race does not show every time, so a replay executes its sequence up to this often.
+const REPLAYS_MAX: usize = 12;
+const SLOW_REPLAYS_MAX: usize = 3;
+/// An attempt with overlapping calls must fail this often in a row, so that shrinking stops while
+/// the race is still likely.
+const FAILURES_IN_A_ROW: usize = 3;
+/// The most attempts that share the slow steps of one wave.
+const ATTEMPTS_AHEAD_MAX: usize = 24;
+
+pub(super) struct Runner<'a> {
+    pub bed: &'a mut dyn Bed,
+    observer: &'a mut dyn Observer,
+    pub totals: Totals,
+    /// The first failure of each finding.
+    pub seen: Vec<Failed>,
+    /// The failure that is being shrunk.
+    wanted: Option<Failed>,
+    /// The next attempts of shrinking, and the results of those that have run ahead of their turn.
+    upcoming: Vec<Sequence>,
+    ahead: Vec<(Sequence, Vec<Failed>)>,
+}
+
+impl<'a> Runner<'a> {
+    pub fn new(bed: &'a mut dyn Bed, observer: &'a mut dyn Observer) -> Self {
+        let (totals, seen, upcoming, ahead) = Default::default();
+        Self { bed, observer, totals, seen, wanted: None, upcoming, ahead }
+    }
+
+    /// Returns the failures of each sequence.
+    pub fn check(&mut self, wave: &[Sequence]) -> Result<Vec<Vec<Failed>>, Trouble> {
+        let (traces, crash) = self.execute(wave)?;
+        let mut all =
+            Vec::from_iter(wave.iter().zip(&traces).map(|(it, trace)| Failed::all(it, trace)));
+        if let Some(message) = crash {
+            all[0].extend(self.blame(wave, traces, &message)?);
+        }
+        Ok(all)
+    }
+
+    /// Returns the traces, and the message of a store that crashed.
+    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<String>), Trouble> {
+        let (traces, trouble) = self.bed.execute(wave)?;
+        let (totals, count) = (&mut self.totals, wave.len() as u64);
+        match trouble {
+            Some(Trouble::Crash(message)) => {
+                (totals.episodes, totals.crashed) = (totals.episodes + 1, totals.crashed + 1);
+                return Ok((traces, Some(message)));
+            }
+            Some(trouble) => {
+                totals.incomplete += count;
+                totals.trouble.get_or_insert_with(|| trouble.to_string());
+            }
+            None => count_effects(totals, wave, &traces),
+        }
+        Ok((traces, None))
+    }
+
+    /// Finds the sequence that crashed a store: by a known cause, or else by running halves of the
+    /// wave again. Returns a failure for each crash that it met, even if that did not recur.
+    fn blame(&mut self, wave: &[Sequence], traces: Vec<Trace>, message: &str) -> Failures<Self> {
+        let crashed =
+            |(it, trace)| Failed::all(it, &Trace { crash: Some(message.into()), ..trace }).pop();
+        let suspects = wave.iter().zip(traces).filter_map(crashed);
+        let likeliest =
+            suspects.min_by_key(|it| (it.violation.known.is_none(), it.violation.call.is_none()));
+        let (Some(likeliest), mut found) = (likeliest, Vec::new()) else { return Ok(Vec::new()) };
+        let is_new = likeliest.violation.known.is_none()
+            && !self.seen.iter().any(|it| it.is_like(&likeliest));
+        for half in wave.chunks(wave.len().div_ceil(2)).filter(|_| is_new && wave.len() > 1) {
+            if !self.should_stop() {
+                found.extend(self.check(half)?.concat());
+            }
+            if found.iter().any(|it| it.is_like(&likeliest)) {
+                return Ok(found);
+            }
+        }
+        found.push(likeliest);
+        Ok(found)
+    }
+}
+
+/// Counts a step only if a store accepted it or was seen to do its work, and a shared one once.
+fn count_effects(totals: &mut Totals, wave: &[Sequence], traces: &[Trace]) {
+    let mut add = |name: &str| *totals.events.entry(name.into()).or_default() += 1;
+    for (at, (sequence, trace)) in wave.iter().zip(traces).enumerate() {
+        for call in trace.calls.iter().filter(|it| at == 0 || !it.verb.is_shared()) {
+            match call.response {
+                Response::Refused(_) => add("refused"),
+                Response::Idle | Response::Lost => {}
+                _ => add(call.verb.name()),
+            }
+            totals.requests += u64::from(!call.verb.is_shared());
+        }
+        if trace
+            .calls
+            .iter()
+            .any(|it| matches!(&it.response, Response::Pairs(it) if !it.0.is_empty()))
+        {
+            add(&format!("{} episodes", sequence.setup.format.name()));
+        }
+        totals.episodes += 1;
+    }
+}
+
+impl Bench for Runner<'_> {
+    type Failure = Failed;
+    type Trouble = Trouble;
+
+    fn elapsed(&self) -> Duration {
+        self.bed.elapsed()
+    }
+
+    fn should_stop(&self) -> bool {
+        self.observer.should_stop()
+    }
+
+    fn replay(&mut self, sequence: &Sequence) -> Failures<Self> {
+        self.bed.discard_data();
+        let mut left = if is_slow(sequence) { SLOW_REPLAYS_MAX } else { REPLAYS_MAX };
+        loop {
+            if self.should_stop() {
+                return Err(Trouble::Other("it was interrupted".into()));
+            }
+            let (mut traces, crash) = self.execute(std::slice::from_ref(sequence))?;
+            let trace = Trace { crash, ..traces.remove(0) };
+            let failures = Failed::all(sequence, &trace);
+            left -= 1;
+            if left == 0 || !failures.is_empty() || self.totals.incomplete > 0 {
+                self.observer.replayed(&rows::rows(sequence, &trace, None));
+                return Ok(failures);
+            }
+        }
+    }
+
+    fn foresee(&mut self, failure: &Failed, attempts: &dyn Fn() -> Vec<Sequence>) {
+        self.wanted = Some(failure.clone());
+        // A crash, or the refusal of a setting, could be the work of any sequence in a wave.
+        let is_alone =
+            failure.is_crash() || failure.sequence.steps.iter().any(|it| it.setup.is_some());
+        self.upcoming =
+            if is_slow(&failure.sequence) && !is_alone { attempts() } else { Vec::new() };
+    }
+
+    fn attempt(&mut self, sequence: &Sequence) -> Failures<Self> {
+        if let Some(at) = self.ahead.iter().position(|it| it.0 == *sequence) {
+            return Ok(self.ahead.swap_remove(at).1);
+        }
+        let others = self
+            .upcoming
+            .drain(..)
+            .filter(|it| is_slow(it) && it != sequence && share_wave(it, sequence));
+        let wave =
+            Vec::from_iter([sequence.clone()].into_iter().chain(others).take(ATTEMPTS_AHEAD_MAX));
+        let mut results = self.check(&wave)?;
+        let mut failures = results.remove(0);
+        let wanted = self.wanted.take();
+        let is_wanted = |it: &Failed| wanted.as_ref().is_some_and(|wanted| it.is_like(wanted));
+        if !results.is_empty() {
+            failures
+                .extend(results.iter_mut().flat_map(|it| it.extract_if(.., |it| !is_wanted(it))));
+            self.ahead = wave.into_iter().skip(1).zip(results).collect();
+        }
+        let is_race = !is_slow(sequence) && sequence.steps.iter().any(|it| it.during.is_some());
+        for _ in 1..FAILURES_IN_A_ROW {
+            if is_race && failures.iter().any(|it| is_wanted(it) && !it.is_crash()) {
+                failures.retain(|it| !is_wanted(it));
+                failures.extend(self.check(std::slice::from_ref(sequence))?.remove(0));
+            }
+        }
+        Ok(failures)
+    }
+
+    fn confirm(&mut self, _: &mut Failed, _: &mut Vec<Failed>) -> Result<bool, Trouble> {
+        Ok(true)
+    }
+
+    fn found(&mut self, group: &Group<Failed>, is_new: bool) {
+        self.seen.extend(is_new.then(|| group.failure.clone()));
+        self.observer.found_raw(&RawFinding::of(group), is_new);
+    }
+}

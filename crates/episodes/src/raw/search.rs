@@ -1,0 +1,126 @@
+//! Runs raw sequences until a goal is met.
+//!
+//! A search takes the storage formats in turn. Each turn has a new cluster with its own settings,
+//! whose data ages from wave to wave.
+
+use super::{Bed, Format, Sequence, Verb, generate::Generator, runner::Runner};
+use crate::{Observer, Totals, Trouble};
+use episode_search::{Bench, Failure, Findings};
+use std::time::Duration;
+
+const TURN_MAX: Duration = Duration::from_secs(50);
+/// A wave has this many sequences for each second of its turn, so that a short search stays short.
+const WAVE_PER_SECOND: usize = 2;
+const WAVE_MAX: usize = 32;
+/// The most sequences that are drawn for each that a wave needs.
+const DRAWS_MAX: usize = 8;
+/// A search gives up after this many sequences that did not end.
+const INCOMPLETE_MAX: u64 = 3 * WAVE_MAX as u64;
+
+/// What to run.
+#[derive(Debug, Clone)]
+pub enum Goal {
+    /// Sequences from a seed, under these formats, for a time.
+    Search(u64, Vec<Format>, Duration),
+    /// These sequences, and then for a time smaller ones that fail in the same way.
+    Replay(Vec<Sequence>, Duration),
+}
+
+/// Runs sequences on a cluster.
+pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Totals {
+    let mut findings = Findings::on(Runner::new(bed, observer));
+    let result = match goal {
+        Goal::Search(seed, formats, time) => search(&mut findings, *seed, formats, *time),
+        Goal::Replay(sequences, time) => findings.replay(sequences, *time),
+    };
+    let elapsed_ms = findings.bench.elapsed().as_millis() as u64;
+    Totals {
+        elapsed_ms,
+        stopped_by: result.err().map(|it| it.to_string()),
+        ..findings.finish().totals
+    }
+}
+
+fn search(
+    findings: &mut Findings<Runner<'_>>,
+    seed: u64,
+    formats: &[Format],
+    time: Duration,
+) -> Result<(), Trouble> {
+    let rounds = time.as_millis().div_ceil(TURN_MAX.as_millis() * formats.len() as u128).max(1);
+    let turns = rounds as u32 * formats.len() as u32;
+    let size = ((time / turns).as_secs() as usize * WAVE_PER_SECOND).clamp(WAVE_MAX / 2, WAVE_MAX);
+    for (turn, format) in (0..turns).zip(formats.iter().cycle()) {
+        let now = findings.bench.elapsed();
+        // Every format gets a turn, even if the time is over.
+        if findings.bench.should_stop() || now >= time && turn as usize >= formats.len() {
+            break;
+        }
+        let mut generator = Generator::new(seed, turn.into(), findings.bench.bed.is_tikv());
+        let cluster = generator.cluster(*format);
+        let mut explore = |findings: &mut Findings<Runner<'_>>, is_last| {
+            let shared = generator.wave(&cluster, is_last);
+            let drawn = (0..size * DRAWS_MAX).map(|_| generator.sequence(&shared));
+            let is_new = |it: &Sequence| !findings.bench.seen.iter().any(|seen| seen.warns_of(it));
+            let wave = Vec::from_iter(drawn.filter(is_new).take(size));
+            run_wave(findings, &wave, time)
+        };
+        findings.bench.bed.discard_data();
+        // The last wave takes about a fifth of a turn.
+        let until = now + time.saturating_sub(now) / (turns - turn) * 4 / 5;
+        findings.search(until, |findings| explore(findings, false))?;
+        explore(findings, true)?;
+        // A crash may have ended every wave so far.
+        for _ in 0..DRAWS_MAX {
+            if !has_tested(&findings.bench.totals, *format) {
+                explore(findings, false)?;
+            }
+        }
+    }
+    conclude(&mut findings.bench, formats)
+}
+
+fn run_wave(
+    findings: &mut Findings<Runner<'_>>,
+    wave: &[Sequence],
+    time: Duration,
+) -> Result<(), Trouble> {
+    if wave.is_empty() || findings.bench.should_stop() {
+        return Ok(());
+    }
+    let mut failures = findings.bench.check(wave)?.concat();
+    failures.sort_by_key(|it| (it.violation.symptom, it.sequence.steps.len()));
+    for failure in failures {
+        // After a stop, further forms of a bug could not be shrunk to tell them from the first.
+        if findings.bench.should_stop() && findings.bench.seen.iter().any(|it| it.is_like(&failure))
+        {
+            continue;
+        }
+        let shrinks = findings.bench.elapsed() < time || findings.bench.seen.is_empty();
+        findings.add(vec![failure], shrinks)?;
+    }
+    match &findings.bench.totals {
+        Totals { incomplete: INCOMPLETE_MAX.., trouble: Some(why), .. } => {
+            Err(Trouble::Other(why.clone()))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn has_tested(totals: &Totals, format: Format) -> bool {
+    totals.events.contains_key(&format!("{} episodes", format.name()))
+}
+
+/// Lists the steps that never took effect, and fails if a format was not tested.
+fn conclude(runner: &mut Runner<'_>, formats: &[Format]) -> Result<(), Trouble> {
+    let unused =
+        Verb::ALL.map(Verb::name).into_iter().filter(|it| !runner.totals.events.contains_key(*it));
+    let lacking = (!runner.bed.is_tikv()).then_some("column families, changed settings");
+    runner.totals.untested = unused.chain(lacking).map(str::to_owned).collect();
+    match formats.iter().find(|it| !has_tested(&runner.totals, **it) && !runner.should_stop()) {
+        Some(it) => {
+            Err(Trouble::Other(format!("no sequence read a value back under {}", it.name())))
+        }
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,102 @@
+//! The generator, and the search on a bed that only pretends to have stores.
+
+use super::{super::generate::Generator, *};
+use crate::{Finding, Observer, Totals};
+
+#[test]
+fn generated_sequences_are_valid_repeatable_and_use_every_verb_and_flag() {
+    let draw = |turn: u64| {
+        let mut generator = Generator::new(1, turn, true);
+        let cluster = generator.cluster(Format::ALL[turn as usize % 3]);
+        let shared = generator.wave(&cluster, turn.is_multiple_of(4));
+        let wave = Vec::from_iter((0..8).map(|_| generator.sequence(&shared)));
+        assert!(wave.iter().all(|it| share_wave(it, &shared) && it.check().is_ok()), "{wave:?}");
+        wave
+    };
+    assert_eq!(draw(0), draw(0));
+    let all = Vec::from_iter((0..40).flat_map(draw));
+    let steps = || all.iter().flat_map(Sequence::all_steps);
+    for verb in Verb::ALL {
+        assert!(steps().any(|it| it.verb == verb), "{verb:?}");
+        for flag in verb.flags() {
+            assert!(steps().any(|it| it.verb == verb && it.has(*flag)), "{verb:?} {flag:?}");
+        }
+    }
+    let sizes: [fn(&Step) -> u32; 3] =
+        [|it| it.count / 1_000, |it| it.times / 100, |it| it.bytes / 32_768];
+    assert!(sizes.iter().all(|size| steps().any(|it| size(it) > 0)));
+}
+
+/// Its stores crash at a reverse batch scan, and refuse all else. A wave takes 100 ms.
+#[derive(Default)]
+struct Brittle {
+    /// The size of each wave, and whether it crashed.
+    waves: Vec<(usize, bool)>,
+    is_silent: bool,
+}
+
+impl Bed for Brittle {
+    fn elapsed(&self) -> Duration {
+        Duration::from_millis(100) * self.waves.len() as u32
+    }
+
+    fn is_tikv(&self) -> bool {
+        true
+    }
+
+    fn discard_data(&mut self) {}
+
+    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
+        assert!(wave.iter().all(|it| share_wave(it, &wave[0])));
+        let crashes = wave
+            .iter()
+            .flat_map(Sequence::all_steps)
+            .any(|it| it.verb == Verb::BatchScan && it.has(Flag::Reverse));
+        self.waves.push((wave.len(), crashes));
+        let silence = self.is_silent.then(|| Trouble::Other("no response".into()));
+        Ok((
+            vec![Trace::default(); wave.len()],
+            silence.or(crashes.then(|| Trouble::Crash("oops (a.rs:1)".into()))),
+        ))
+    }
+}
+
+#[derive(Default)]
+struct Final(Vec<RawFinding>);
+
+impl Observer for Final {
+    fn found(&mut self, _: &Finding, _: bool) {}
+
+    fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
+        self.0.extend((!is_new).then(|| finding.clone()));
+    }
+
+    fn should_stop(&self) -> bool {
+        false
+    }
+}
+
+fn search(bed: &mut Brittle) -> (Totals, Vec<RawFinding>) {
+    let mut found = Final::default();
+    (run(&Goal::Search(1, vec![Format::V1], Duration::from_secs(6)), bed, &mut found), found.0)
+}
+
+#[test]
+fn a_crash_is_traced_to_its_sequence_shrunk_and_then_avoided() {
+    let mut bed = Brittle::default();
+    let (totals, found) = search(&mut bed);
+    let smallest = sequence("v1", json!([{"step": "batch-scan", "flags": ["reverse"]}]));
+    assert_eq!(Vec::from_iter(found.iter().map(RawFinding::sequence)), [&smallest]);
+    let whole = || bed.waves.iter().filter(|it| it.0 == bed.waves[0].0);
+    assert!(whole().count() > 8 && whole().filter(|it| it.1).count() == 1, "{:?}", bed.waves);
+    assert_eq!(totals.stopped_by.as_deref(), Some("no sequence read a value back under API V1"));
+}
+
+#[test]
+fn a_search_gives_up_on_stores_that_do_not_respond() {
+    let (totals, found) = search(&mut Brittle { is_silent: true, ..Brittle::default() });
+    assert_eq!(
+        (totals.episodes, totals.stopped_by.as_deref(), found.len()),
+        (0, Some("no response"), 0)
+    );
+}

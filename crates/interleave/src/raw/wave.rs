@@ -1,0 +1,127 @@
+//! Runs a wave. Each sequence runs up to its next shared step, which then happens once for all.
+
+use super::{
+    RawCluster,
+    client::{Client, Record, Task},
+    link::Link,
+};
+use crate::{cluster::other, stores::locked};
+use episodes::{
+    Trouble,
+    raw::{Sequence, Trace},
+};
+use read_paths::Error;
+use std::{
+    sync::{
+        Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
+    thread::{ScopedJoinHandle, scope},
+    time::Duration,
+};
+
+/// The number of sequences that run at once. With more, each call would mostly wait in a queue, and
+/// so overlap little of another.
+const THREADS: usize = 4;
+/// A call runs during a step until it has read or written this many keys or bytes.
+const OVERLAPPING_KEYS_MAX: u32 = 30_000;
+const OVERLAPPING_BYTES_MAX: u32 = 8 << 20;
+const OVERLAPPING_CALLS_MAX: u32 = 64;
+/// Its repetitions are this much further apart each time, so that they last through a long step.
+const SLOWDOWN: Duration = Duration::from_micros(250);
+
+impl RawCluster<'_> {
+    pub(super) fn run_wave(&self, wave: &[Sequence]) -> (Vec<Trace>, Result<(), Trouble>) {
+        let records = Vec::from_iter((self.used..).take(wave.len()).map(Record::new));
+        let clients = Vec::from_iter(
+            wave.iter().zip(&records).map(|(it, record)| Client::new(&self.link, it, record)),
+        );
+        let result = self.run_steps(&clients, &records).map_err(other);
+        (records.iter().map(Record::finish).collect(), result)
+    }
+
+    fn run_steps(&self, clients: &[Client<'_>], records: &[Record]) -> Result<(), Error> {
+        let bounds = |all: &mut dyn Iterator<Item = &Client<'_>>| {
+            let mut bounds = Vec::from_iter(all.flat_map(Client::bounds));
+            bounds.sort();
+            bounds
+        };
+        self.link.split(&bounds(&mut clients.iter().filter(|it| it.needs_region())))?;
+        let (all, mut setup) = (bounds(&mut clients.iter()), self.setup.clone());
+        let mut places = Vec::from_iter(clients.iter().map(|it| (it, 0)));
+        loop {
+            run_own_steps(&mut places)?;
+            let Some(step) = clients[0].sequence.steps.get(places[0].1) else { return Ok(()) };
+            let starts = Vec::from_iter(records.iter().map(Record::now_us));
+            let work = || self.work(step, [&all[0], &all[all.len() - 1]], &mut setup);
+            let result = self.prepare(step).and_then(|()| overlapped(&places, work));
+            let mut outcome = Ok(());
+            for (((_, at), record), start_us) in places.iter_mut().zip(records).zip(starts) {
+                let task = Task { at: *at, during: false, step };
+                outcome = record.add(task, (step.keys(), 0, start_us), result.clone()).map(drop);
+                *at += 1;
+            }
+            outcome?;
+        }
+    }
+}
+
+/// Advances each sequence to its next shared step, or to its end.
+pub(super) fn run_own_steps(places: &mut [(&Client<'_>, usize)]) -> Result<(), Error> {
+    let queue = Mutex::new(places.iter_mut());
+    let next = || locked(&queue).next();
+    let work = || {
+        while let Some((client, at)) = next() {
+            while let Some(step) = client.sequence.steps.get(*at).filter(|it| !it.verb.is_shared())
+            {
+                overlapped(&[(client, *at)], || {
+                    client.execute(Task { at: *at, during: false, step })
+                })?;
+                *at += 1;
+            }
+        }
+        Ok(())
+    };
+    scope(|scope| joined((0..THREADS).map(|_| scope.spawn(work)).collect()))
+}
+
+/// Does some work while the calls that belong during it are repeated.
+fn overlapped<T>(
+    places: &[(&Client<'_>, usize)],
+    work: impl FnOnce() -> Result<T, Error>,
+) -> Result<T, Error> {
+    let is_done = &AtomicBool::new(false);
+    scope(|scope| {
+        let mut threads = Vec::new();
+        for &(client, at) in places {
+            let Some(step) = client.sequence.steps[at].during.as_deref() else { continue };
+            let bytes = client.sequence.all_steps().map(|it| it.bytes).max().unwrap_or(0)
+                + client.sequence.keys.padding;
+            let calls = OVERLAPPING_KEYS_MAX.min(OVERLAPPING_BYTES_MAX / (bytes + 1))
+                / step.count
+                / step.times;
+            // One reader starts a request while the other waits for its response.
+            let (lanes, share) =
+                if step.verb.is_read() && places.len() == 1 { (2, 1) } else { (1, 4) };
+            let repeat = move || {
+                let turns = 0..(calls.min(OVERLAPPING_CALLS_MAX) / share).max(1);
+                turns.take_while(|it| *it == 0 || !is_done.load(Ordering::Relaxed)).try_for_each(
+                    |turn| {
+                        std::thread::sleep(SLOWDOWN * turn * share * share);
+                        client.execute(Task { at, during: true, step })
+                    },
+                )
+            };
+            threads.extend((0..lanes).map(|_| scope.spawn(repeat)));
+        }
+        let result = work();
+        is_done.store(true, Ordering::Relaxed);
+        joined(threads).and(result)
+    })
+}
+
+fn joined(threads: Vec<ScopedJoinHandle<'_, Result<(), Error>>>) -> Result<(), Error> {
+    threads
+        .into_iter()
+        .try_for_each(|it| it.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+}

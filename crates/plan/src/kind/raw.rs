@@ -1,0 +1,129 @@
+//! Runs of generated sequences of raw calls.
+
+use super::{
+    EPISODES_MAX, INTERLEAVINGS, Interleave, Kind, concurrent::test_command, interleave, saved,
+};
+use crate::{
+    Plan,
+    config::{ApiVersion, ClientName, ClusterShape, Config, DiskMode, WorkloadName},
+};
+use episode_format::raw::{Format, Sequence, Setup, Step};
+
+/// Sequences of raw calls and background work, each on its own keys.
+pub const RAW_SEQUENCES: Kind = Kind {
+    own_workload: Some("raw-sequences"),
+    schedules_transactions: false,
+    records_operations: false,
+    lists_episodes: |plan| !listed(plan).is_empty(),
+    allows_read_paths: false,
+    not_simulated: Some("raw sequences need real processes and cannot be simulated"),
+    defaults: |config| {
+        (config.cluster.replicas, config.workload.client) =
+            (config.cluster.stores, ClientName::Direct);
+        config.name = "raw-sequences".into();
+    },
+    check,
+    settings: |_| Vec::new(),
+    describe: |plan| interleave::describe(plan, "raw sequences", listed(plan).len()),
+    command,
+    found: |plan, run| {
+        saved(run, listed).map(|it| (!it.is_empty()).then(|| plan.with_sequences(it)))
+    },
+    ..INTERLEAVINGS
+};
+
+impl Plan {
+    /// The same plan with these raw sequences instead of a search.
+    #[must_use]
+    pub fn with_sequences(&self, sequences: Vec<Sequence>) -> Self {
+        let mut plan = self.clone();
+        if let Some(first) = sequences.first() {
+            set_format(&mut plan.config.cluster, first.setup.format);
+        }
+        Self { interleave: Some(Interleave { sequences, ..Interleave::default() }), ..plan }
+    }
+
+    /// The storage formats that a search of raw sequences takes in turn, the configured one first.
+    pub fn raw_formats(&self) -> Vec<Format> {
+        match &self.config.cluster {
+            it if it.api_version == ApiVersion::V2 => vec![Format::V2],
+            it if it.enable_ttl => vec![Format::V1Ttl],
+            _ if self.interleave.as_ref().is_some_and(|it| it.only_api_v1) => vec![Format::V1],
+            _ => Format::ALL.into(),
+        }
+    }
+
+    /// Keeps a search of raw sequences to API V1, which is also the default of its configuration.
+    pub(crate) fn require_api_v1(&mut self) {
+        let is_raw = self.config.workload.name == WorkloadName::Register;
+        self.interleave.iter_mut().for_each(|it| it.only_api_v1 = is_raw);
+    }
+
+    /// The configuration of the cluster for a raw sequence. The user's settings win.
+    pub fn started_with(&self, setup: &Setup) -> Config {
+        let mut config = self.started();
+        set_format(&mut config.cluster, setup.format);
+        if let Some(settings) = config.target.settings_mut() {
+            settings.splice(0..0, setup.lines().filter_map(|it| it.parse().ok()));
+        }
+        config
+    }
+}
+
+fn set_format(cluster: &mut ClusterShape, format: Format) {
+    cluster.api_version = if format == Format::V2 { ApiVersion::V2 } else { ApiVersion::V1 };
+    cluster.enable_ttl = format == Format::V1Ttl;
+}
+
+fn listed(plan: &Plan) -> &[Sequence] {
+    plan.interleave.as_ref().map_or(&[], |it| &it.sequences)
+}
+
+fn check(plan: &Plan) -> Result<(), String> {
+    let Config { target, cluster, workload, .. } = &plan.config;
+    let needs_tikv = |it: &Step| !it.verb.is_embedded() || it.cf.is_some() || it.setup.is_some();
+    let unfit = match () {
+        () if !target.capabilities().own_processes => {
+            "crashes stores and deletes their data: use --target binaries or embedded"
+        }
+        () if workload.client != ClientName::Direct || workload.lie.is_some() => {
+            "sends its own requests: omit --client, --client-command and --lie"
+        }
+        () if workload.operations.is_some()
+            || workload.atomic != workload.name.atomic()
+            || interleave::has_workload_flags(workload)
+            || plan.change_feed =>
+        {
+            "generates its own calls and GC: omit the workload's other flags and --change-feed"
+        }
+        () if matches!(cluster.disk_faults, DiskMode::Fuse | DiskMode::System)
+            || cluster.small_disks
+            || plan.zones > 0 =>
+        {
+            "starts its own clusters: omit --disk-faults and --zones"
+        }
+        () if plan.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty()) => {
+            "runs sequences, and not the episodes of transactions"
+        }
+        () if !target.capabilities().real_tikv
+            && listed(plan).iter().flat_map(Sequence::all_steps).any(needs_tikv) =>
+        {
+            "needs --target binaries for a step of this plan"
+        }
+        () if listed(plan).len() > EPISODES_MAX => "takes at most 1000 sequences",
+        () => {
+            interleave::check_cluster(plan)?;
+            return listed(plan).iter().enumerate().try_for_each(|(at, it)| {
+                it.check().map_err(|why| format!("interleave.sequences[{at}]: {why}"))
+            });
+        }
+    };
+    Err(format!("--interleave --workload register {unfit}"))
+}
+
+fn command(plan: &Plan) -> String {
+    let mut unsaid = Config { workload: plan.config.workload.clone(), ..Config::default() };
+    (unsaid.cluster.stores, unsaid.cluster.replicas) = (1, plan.config.cluster.replicas);
+    let api = if plan.raw_formats() == [Format::V1] { " --api-version 1" } else { "" };
+    format!("{} --workload register{api}", test_command(plan, unsaid))
+}

@@ -1,0 +1,64 @@
+//! Starts the servers of a local cluster again with another configuration, with or without data.
+
+use super::{
+    LocalCluster,
+    launcher::{start_pds, start_store},
+};
+use crate::{UnderTestError, server_configuration::write_unchecked};
+use plan::config::{Config, TargetConfig};
+
+impl LocalCluster {
+    /// Kills all servers, deletes their data, and starts a new cluster at the same addresses. A store
+    /// keeps its name and log, although PD may give it another id.
+    pub fn start_afresh(&mut self, config: &Config) -> Result<(), UnderTestError> {
+        let ids = self.stores_as_started();
+        self.kill(&ids, &Vec::from_iter(1..=self.pds.len() as u32))?;
+        for slot in self.pds.iter().chain(self.stores.values()) {
+            std::fs::remove_dir_all(&slot.data_dir).map_err(UnderTestError::Io)?;
+        }
+        self.configure(config)?;
+        let (launcher, pds) = (&self.launcher, self.pds_inside());
+        let started = start_pds(launcher, self.pds.iter_mut()).and_then(|()| {
+            // The first store bootstraps the cluster.
+            self.stores.values_mut().take(1).try_for_each(|it| start_store(launcher, &pds, it))
+        });
+        self.write_cluster_file()?;
+        started?;
+        self.start_side_by_side(&ids)
+    }
+
+    /// Kills the stores, and starts them with a new configuration. If they refuse it, they get the
+    /// old one again, and their message is returned. Only a failure of that start is a crash.
+    pub fn restart_stores(
+        &mut self,
+        new: &Config,
+        old: &Config,
+    ) -> Result<Option<String>, UnderTestError> {
+        let (ids, mut refusal) = (self.stores_as_started(), None);
+        self.kill(&ids, &[])?;
+        if self.stores.values().any(|it| !it.by_itself.is_empty()) {
+            return Err(UnderTestError::Process("a store exited before its restart".into()));
+        }
+        if new != old {
+            self.configure(new)?;
+            let Err(error) = self.start_side_by_side(&ids) else { return Ok(None) };
+            let exits =
+                Vec::from_iter(self.stores.values_mut().flat_map(|it| it.by_itself.drain(..)));
+            let exit = exits.into_iter().find_map(|it| it.exit).ok_or(error)?;
+            let last_line = || exit.log_tail.lines().last().unwrap_or_default().to_owned();
+            refusal = Some(exit.diagnosis.message.clone().unwrap_or_else(last_line));
+            self.kill(&ids, &[])?;
+            self.configure(old)?;
+        }
+        self.start_side_by_side(&ids).map(|()| refusal)
+    }
+
+    fn configure(&mut self, Config { target, cluster, .. }: &Config) -> Result<(), UnderTestError> {
+        let shape = &mut self.launcher.shape;
+        (shape.api_version, shape.enable_ttl) = (cluster.api_version, cluster.enable_ttl);
+        if let TargetConfig::Binaries(programs) = target {
+            write_unchecked(programs, shape, &self.run_path)?;
+        }
+        Ok(())
+    }
+}
