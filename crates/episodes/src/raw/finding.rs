@@ -120,6 +120,12 @@ impl Failed {
         self.violation.symptom == Symptom::Crash
     }
 
+    /// The duration of the call that shows it.
+    pub fn waited_us(&self) -> u64 {
+        let call = self.violation.call.map(|it| &self.trace.calls[it]);
+        call.map_or(0, |it| it.time_us.end - it.time_us.start)
+    }
+
     /// Returns true if another sequence would probably spend a cluster on the same bug.
     pub fn warns_of(&self, other: &Sequence) -> bool {
         match self.violation.known {

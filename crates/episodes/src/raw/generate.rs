@@ -17,11 +17,12 @@ use proptest::{
     test_runner::{Config, RngAlgorithm, TestRng, TestRunner},
 };
 
-/// The most keys, bytes and requests that one step writes. They bound the time of a wave.
-const STEP_KEYS_MAX: u32 = 8_000;
+/// The most keys and requests with which a sequence repeats its writes, and the most bytes of one
+/// step. They bound the time of a wave.
+const REPEATED_KEYS_MAX: u32 = 4_000;
 const STEP_BYTES_MAX: u32 = 1 << 20;
 const TIMES_MAX: u32 = 400;
-const KEYS_MAX: u32 = 4_000;
+const KEYS_MAX: u32 = 2_000;
 const VALUE_BYTES_MAX: u32 = 100_000;
 const PADDING_MAX: u32 = 4_000;
 const TTLS: [u64; 8] = [1, 1, 2, 5, 3_600, 1 << 32, 1 << 63, u64::MAX];
@@ -44,6 +45,7 @@ struct Swarm {
     cfs: Vec<Option<Cf>>,
     ttls: Vec<u64>,
     keys: u32,
+    times: u32,
     bytes: u32,
     padding: u32,
     overlaps: bool,
@@ -106,7 +108,12 @@ impl Generator {
         };
         let mut steps = vec![self.draw(swarm.call(of(|it| it.takes(Argument::Value))))];
         for shared in wave.steps.iter().map(Some).chain([None]) {
-            steps.extend(self.draw(vec(swarm.call(swarm.verbs.clone()), 1..=7)));
+            steps.extend(
+                self.draw(vec(
+                    swarm.call(swarm.verbs.clone()),
+                    1..=10 / (wave.steps.len() + 1) + 2,
+                )),
+            );
             steps.extend(shared.cloned());
         }
         for step in steps.iter_mut().skip(1).filter(|_| swarm.overlaps) {
@@ -118,6 +125,13 @@ impl Generator {
                 let other = self.draw(option::weighted(0.6, swarm.call(verbs)));
                 step.during = other.map(|it| Box::new(Step { times: 1, ..it }));
             }
+        }
+        let (mut keys_left, mut requests_left) = (REPEATED_KEYS_MAX, swarm.times);
+        for step in &mut steps {
+            let repeats = (step.times - 1).min(requests_left).min(keys_left / step.count);
+            (keys_left, requests_left) =
+                (keys_left - repeats * step.count, requests_left - repeats);
+            step.times = repeats + 1;
         }
         let mut has_backup = false;
         steps.retain(|it| {
@@ -161,6 +175,7 @@ impl Generator {
             cfs: if has_cfs && self.is_tikv { self.draw(cfs) } else { vec![None] },
             ttls: [vec![0], self.subset(TTLS, if has_ttls { 0.3 } else { 0.0 })].concat(),
             keys,
+            times: self.draw(size(TIMES_MAX)),
             bytes: self.draw(size(room.min(VALUE_BYTES_MAX))) + 3,
             padding: self.draw(prop_oneof![3 => Just(0), 1 => size(room.min(PADDING_MAX))]),
             overlaps: self.draw(weighted(0.6)),
@@ -175,7 +190,7 @@ impl Swarm {
         let arguments = (
             select(verbs),
             prop_oneof![3 => Just((0, keys)), 2 => part],
-            prop_oneof![2 => Just(1), 1 => size(TIMES_MAX)],
+            prop_oneof![6 => Just(1), 3 => size(self.times), 1 => Just(self.times)],
             prop_oneof![8 => Just(bytes), 3 => size(bytes), 1 => Just(0)],
             select(self.ttls.clone()),
             option::weighted(0.3, size(keys + 2).prop_map(|it| it - 1)),
@@ -199,7 +214,7 @@ impl Swarm {
                     ..Step::of(verb)
                 };
                 let step = step.normalized();
-                let most = STEP_KEYS_MAX.min(STEP_BYTES_MAX / (bytes + padding + 1)) / step.count;
+                let most = STEP_BYTES_MAX / (bytes + padding + 1) / step.count;
                 Step { times: step.times.min(most).max(1), ..step }
             })
             .boxed()

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{Observer, Totals, Trouble};
 use episode_search::{Bench, Failure, Failures, Group};
-use std::time::Duration;
+use std::{cmp::Reverse, time::Duration};
 
 /// A race does not show every time, so a replay executes its sequence up to this often.
 const REPLAYS_MAX: usize = 12;
@@ -16,7 +16,7 @@ const SLOW_REPLAYS_MAX: usize = 3;
 /// the race is still likely.
 const FAILURES_IN_A_ROW: usize = 3;
 /// The most attempts that share the slow steps of one wave.
-const ATTEMPTS_AHEAD_MAX: usize = 24;
+const ATTEMPTS_AHEAD_MAX: usize = 12;
 
 pub(super) struct Runner<'a> {
     pub bed: &'a mut dyn Bed,
@@ -71,13 +71,22 @@ impl<'a> Runner<'a> {
     fn blame(&mut self, wave: &[Sequence], traces: Vec<Trace>, message: &str) -> Failures<Self> {
         let crashed =
             |(it, trace)| Failed::all(it, &Trace { crash: Some(message.into()), ..trace }).pop();
-        let suspects = wave.iter().zip(traces).filter_map(crashed);
-        let likeliest =
-            suspects.min_by_key(|it| (it.violation.known.is_none(), it.violation.call.is_none()));
-        let (Some(likeliest), mut found) = (likeliest, Vec::new()) else { return Ok(Vec::new()) };
+        let mut suspects = Vec::from_iter(wave.iter().zip(traces).filter_map(crashed));
+        // The request that makes a store panic waits longest for its exit.
+        suspects.sort_by_key(|it| (it.violation.known.is_none(), Reverse(it.waited_us())));
+        let Some(likeliest) = suspects.first().cloned() else { return Ok(Vec::new()) };
         let is_new = likeliest.violation.known.is_none()
             && !self.seen.iter().any(|it| it.is_like(&likeliest));
-        for half in wave.chunks(wave.len().div_ceil(2)).filter(|_| is_new && wave.len() > 1) {
+        // A sequence that had ended may have left the data that another step stumbled on.
+        let at_own_step = likeliest.waited_us() > 0
+            && likeliest.sequence.steps.last().is_some_and(|it| !it.verb.is_shared());
+        let alone = at_own_step.then_some(std::slice::from_ref(&likeliest.sequence));
+        let mut found = Vec::new();
+        for half in alone
+            .into_iter()
+            .chain(wave.chunks(wave.len().div_ceil(2)))
+            .filter(|_| is_new && wave.len() > 1)
+        {
             if !self.should_stop() {
                 found.extend(self.check(half)?.concat());
             }

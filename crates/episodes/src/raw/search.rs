@@ -3,15 +3,15 @@
 //! A search takes the storage formats in turn. Each turn has a new cluster with its own settings,
 //! whose data ages from wave to wave.
 
-use super::{Bed, Format, Sequence, Verb, generate::Generator, runner::Runner};
+use super::{Bed, Format, Sequence, Verb, finding::is_slow, generate::Generator, runner::Runner};
 use crate::{Observer, Totals, Trouble};
 use episode_search::{Bench, Failure, Findings};
 use std::time::Duration;
 
 const TURN_MAX: Duration = Duration::from_secs(50);
-/// A wave has this many sequences for each second of its turn, so that a short search stays short.
-const WAVE_PER_SECOND: usize = 2;
-const WAVE_MAX: usize = 32;
+/// The number of sequences in a wave, and in one whose shared steps take seconds.
+const WAVE: usize = 12;
+const WAVE_MAX: usize = 24;
 /// The most sequences that are drawn for each that a wave needs.
 const DRAWS_MAX: usize = 8;
 /// A search gives up after this many sequences that did not end.
@@ -49,7 +49,6 @@ fn search(
 ) -> Result<(), Trouble> {
     let rounds = time.as_millis().div_ceil(TURN_MAX.as_millis() * formats.len() as u128).max(1);
     let turns = rounds as u32 * formats.len() as u32;
-    let size = ((time / turns).as_secs() as usize * WAVE_PER_SECOND).clamp(WAVE_MAX / 2, WAVE_MAX);
     for (turn, format) in (0..turns).zip(formats.iter().cycle()) {
         let now = findings.bench.elapsed();
         // Every format gets a turn, even if the time is over.
@@ -60,6 +59,7 @@ fn search(
         let cluster = generator.cluster(*format);
         let mut explore = |findings: &mut Findings<Runner<'_>>, is_last| {
             let shared = generator.wave(&cluster, is_last);
+            let size = if is_slow(&shared) && !is_last { WAVE_MAX } else { WAVE };
             let drawn = (0..size * DRAWS_MAX).map(|_| generator.sequence(&shared));
             let is_new = |it: &Sequence| !findings.bench.seen.iter().any(|seen| seen.warns_of(it));
             let wave = Vec::from_iter(drawn.filter(is_new).take(size));

@@ -44,6 +44,7 @@ pub(super) fn smaller(sequence: &Sequence) -> Vec<Sequence> {
     let without = |it: &mut Sequence, is_dropped: &dyn Fn(Verb) -> bool| {
         it.steps.extract_if(..length - 1, |it| is_dropped(it.verb)).for_each(drop);
     };
+    add(&|it| without(it, &|_| true));
     add(&|it| without(it, &Verb::is_shared));
     add(&|it| without(it, &Verb::is_read));
     for verb in Verb::ALL.into_iter().rev() {

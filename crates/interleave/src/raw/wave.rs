@@ -24,11 +24,11 @@ use std::{
 /// so overlap little of another.
 const THREADS: usize = 4;
 /// A call runs during a step until it has read or written this many keys or bytes.
-const OVERLAPPING_KEYS_MAX: u32 = 30_000;
-const OVERLAPPING_BYTES_MAX: u32 = 8 << 20;
-const OVERLAPPING_CALLS_MAX: u32 = 64;
+const OVERLAPPING_KEYS_MAX: u32 = 8_000;
+const OVERLAPPING_BYTES_MAX: u32 = 4 << 20;
+const OVERLAPPING_CALLS_MAX: u32 = 16;
 /// Its repetitions are this much further apart each time, so that they last through a long step.
-const SLOWDOWN: Duration = Duration::from_micros(250);
+const SLOWDOWN: Duration = Duration::from_micros(500);
 
 impl RawCluster<'_> {
     pub(super) fn run_wave(&self, wave: &[Sequence]) -> (Vec<Trace>, Result<(), Trouble>) {

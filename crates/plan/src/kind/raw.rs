@@ -23,7 +23,7 @@ pub const RAW_SEQUENCES: Kind = Kind {
         config.name = "raw-sequences".into();
     },
     check,
-    settings: |_| Vec::new(),
+    settings: |_| SETTINGS.to_vec(),
     describe: |plan| interleave::describe(plan, "raw sequences", listed(plan).len()),
     command,
     found: |plan, run| {
@@ -31,6 +31,13 @@ pub const RAW_SEQUENCES: Kind = Kind {
     },
     ..INTERLEAVINGS
 };
+
+/// TiKV's defaults, in the place of the profile's. With them the regions of past sequences cost little.
+const SETTINGS: [&str; 3] = [
+    "raftstore.hibernate-regions=true",
+    "raftstore.pd-heartbeat-tick-interval=1m",
+    "resolved-ts.advance-ts-interval=20s",
+];
 
 impl Plan {
     /// The same plan with these raw sequences instead of a search.

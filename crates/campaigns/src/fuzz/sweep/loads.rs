@@ -92,6 +92,8 @@ pub const INTERLEAVED: Load = Load {
     ..RAW_CONTENDED
 };
 
+pub const RAW_SEQUENCES: Load =
+    Load { workload: WorkloadName::Register, kind: &kind::RAW_SEQUENCES, ..INTERLEAVED };
 pub const INTERLEAVED_TABLES: Load = Load { read_paths: true, ..INTERLEAVED };
 pub const INTERLEAVED_FEED: Load = Load { change_feed: true, ..INTERLEAVED };
 

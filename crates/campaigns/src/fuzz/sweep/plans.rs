@@ -53,6 +53,8 @@ pub struct Step {
     pub seed: u64,
     pub probe: Probe,
     setup: Setup,
+    /// The only API that the user wants tested.
+    api_version: Option<ApiVersion>,
     /// The seed of the round's stress settings; `None` for the setup's own.
     stress_seed: Option<u64>,
 }
@@ -81,7 +83,7 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
             };
             let seed = u64::from(random.random::<u32>());
             let setup = Setup { fault_ms: fixed.and(like.setup.fault_ms), ..like.setup };
-            Step { round, seed, probe, setup, stress_seed }
+            Step { round, seed, probe, setup, api_version: space.api_version, stress_seed }
         };
         (0..count).map(step).collect::<Vec<_>>()
     })
@@ -224,7 +226,7 @@ impl Step {
     fn request(&self, config: &Config) -> Request {
         let (load, mut it) = (&self.probe.load, Request::default());
         (it.kind, it.replicas) = (Some(load.kind), Some(config.cluster.replicas));
-        it.boundary_values = load.kind.runs_workload();
+        (it.api_version, it.boundary_values) = (self.api_version, load.kind.runs_workload());
         let is_real = config.target.capabilities().controls_tikv();
         // Without a change feed, a probe without a workload would only repeat another.
         it.change_feed = load.change_feed && (is_real || !load.kind.runs_workload());

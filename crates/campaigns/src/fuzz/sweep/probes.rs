@@ -156,6 +156,10 @@ pub const FIRST_PASS: &[Round] = &[
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("read-paths", 180, loads::INTERLEAVED_TABLES, "")],
     },
+    Round {
+        setup: Setup { stores: 1, stress: &[], ..SMALL },
+        probes: &[probe("raw-sequences", 120, loads::RAW_SEQUENCES, "")],
+    },
     Round { setup: RAFT, probes: &[probe("raft-faults", 60, loads::RAFT_ATOMIC, "")] },
     Round {
         setup: Setup { stores: 5, ..SMALL },

@@ -87,7 +87,7 @@ fn a_crash_is_traced_to_its_sequence_shrunk_and_then_avoided() {
     let (totals, found) = search(&mut bed);
     let smallest = sequence("v1", json!([{"step": "batch-scan", "flags": ["reverse"]}]));
     assert_eq!(Vec::from_iter(found.iter().map(RawFinding::sequence)), [&smallest]);
-    let whole = || bed.waves.iter().filter(|it| it.0 == bed.waves[0].0);
+    let whole = || bed.waves.iter().filter(|it| it.0 >= bed.waves[0].0);
     assert!(whole().count() > 8 && whole().filter(|it| it.1).count() == 1, "{:?}", bed.waves);
     assert_eq!(totals.stopped_by.as_deref(), Some("no sequence read a value back under API V1"));
 }
