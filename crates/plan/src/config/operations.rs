@@ -80,7 +80,8 @@ impl OperationName {
         }
     }
 
-    /// Returns true if TiKV offers the operation where writes are made in this mode.
+    /// Returns true if the operation is linearizable where writes are made in this mode. TiKV
+    /// accepts it in any mode.
     pub fn is_possible(self, atomic: AtomicMode) -> bool {
         match self {
             Self::Cas => atomic != AtomicMode::Off,
@@ -172,7 +173,7 @@ impl OperationWeights {
                 "--atomic off does not support CAS: remove cas from --operations, or use --atomic on".into(),
             )),
             Some(_) => Err(PlanError::Config(
-                "--operations delete-range needs --atomic off: TiKV does not support it in atomic mode".into(),
+                "--operations delete-range needs --atomic off: it takes no latch, so a concurrent CAS can survive it".into(),
             )),
             None => Ok(()),
         }
