@@ -54,7 +54,8 @@ pub struct TransactionArgs {
     pub read_paths: Vec<String>,
     /// Run garbage collection, with long-running snapshots that read across it
     ///
-    /// Only on real clusters that the tester starts. Needs a --time of 40 seconds or more.
+    /// Only on real clusters that the tester starts. Needs a --time of 40 seconds or more. A raw
+    /// workload needs --api-version 2, and gets compactions instead of snapshots.
     #[arg(long, hide_short_help = true)]
     pub gc: bool,
 }

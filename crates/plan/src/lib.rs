@@ -314,7 +314,9 @@ impl Plan {
             if self.skews_clocks() {
                 binaries.settings.splice(0..0, clock_drift::lease_setting(&self.config));
             }
-            if config.workload.transactions.gc && binaries.stress.is_none() {
+            // Only compactions remove raw versions, and the run forces those.
+            let is_transactional = config.workload.name.is_transactional();
+            if config.workload.transactions.gc && is_transactional && binaries.stress.is_none() {
                 // They come first, so that the user's settings win.
                 binaries.settings.splice(0..0, PROMPT_GC.iter().filter_map(|it| it.parse().ok()));
             }

@@ -13,12 +13,17 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
+use targets::under_test::UnderTest;
 use tokio::{
     sync::watch,
     time::{Instant, sleep, timeout},
 };
 use workload::transactions::Draft;
 
+/// Stores give raw writes cached timestamps of up to this age.
+pub(crate) const RAW_TIMESTAMP_AGE: Duration = Duration::from_secs(3);
+/// The time between two compactions of raw keys.
+const COMPACT_EVERY: Duration = Duration::from_secs(3);
 /// The time between two rounds.
 const ROUND_EVERY: Duration = Duration::from_secs(1);
 /// The time limit of a round, and of each half of a long-running snapshot.
@@ -39,7 +44,7 @@ pub(crate) struct Collector {
     range: (Key, Key),
     /// The longest time from the start of a client's transaction to the arrival of its last request.
     life: Duration,
-    /// The age of the snapshots of stale reads.
+    /// The age of the snapshots of stale reads, or of the timestamps of raw writes.
     staleness: Duration,
     state: Mutex<State>,
 }
@@ -82,24 +87,47 @@ impl Collector {
 
     /// Collects until the clients stop, and records how often that took effect.
     pub(crate) async fn run(&self, stop: &watch::Receiver<bool>) {
-        let rounds = async {
-            tokio::select! {
-                biased;
-                () = stopped(stop) => {}
-                () = self.rounds() => {}
+        let offset = (self.life + COLLECTED_WITHIN) / 2;
+        tokio::join!(
+            self.advance(stop),
+            self.snapshots(ROUND_EVERY * 2, stop),
+            self.snapshots(offset, stop)
+        );
+        let rereads = self.state().rereads;
+        self.record("--gc (snapshots reread)", rereads);
+    }
+
+    /// Like [`Self::run`] for raw keys. They have no snapshots, and only compactions collect them.
+    pub(crate) async fn run_raw(&self, cluster: &UnderTest, stop: &watch::Receiver<bool>) {
+        let compactions = async {
+            loop {
+                sleep(COMPACT_EVERY).await;
+                // A store that is paused or down catches up in a later round.
+                let _ = timeout(WITHIN, cluster.compact_raw_keys()).await;
             }
         };
-        let offset = (self.life + COLLECTED_WITHIN) / 2;
-        tokio::join!(rounds, self.snapshots(ROUND_EVERY * 2, stop), self.snapshots(offset, stop));
-        let State { advances, rereads, .. } = *self.state();
+        tokio::select! {
+            biased;
+            () = self.advance(stop) => {}
+            () = compactions => {}
+        }
+    }
+
+    async fn advance(&self, stop: &watch::Receiver<bool>) {
+        tokio::select! {
+            biased;
+            () = stopped(stop) => {}
+            () = self.rounds() => {}
+        }
+        let advances = self.state().advances;
         if let Some(error) = self.state().last_error.take().filter(|_| advances == 0) {
             terminal::note(format_args!("warning: --gc never advanced the safe point: {error}"));
         }
-        for (name, times) in [("--gc (safe point)", advances), ("--gc (snapshots reread)", rereads)]
-        {
-            self.recording
-                .nemesis_all((ModeEffect { name: name.into(), times, tries: None }).events());
-        }
+        self.record("--gc (safe point)", advances);
+    }
+
+    fn record(&self, name: &str, times: u64) {
+        self.recording.nemesis_all((ModeEffect { name: name.into(), times, tries: None }).events());
     }
 
     async fn rounds(&self) {

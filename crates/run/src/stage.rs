@@ -10,8 +10,15 @@ pub(crate) mod header;
 mod real;
 
 use crate::{
-    RunError, clock::Clock, counting, gc::Collector, reading_again, recording::Recording,
-    table_rows::as_rows, transaction_features, workers::Workers,
+    RunError,
+    clock::Clock,
+    counting,
+    gc::{Collector, RAW_TIMESTAMP_AGE},
+    reading_again,
+    recording::Recording,
+    table_rows::as_rows,
+    transaction_features,
+    workers::Workers,
 };
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
 use cluster::profile::Profile;
@@ -19,7 +26,7 @@ use histories::{Recorder, RecorderOptions, fault::ModeEffect};
 use judge::promises;
 use plan::{Plan, config::Config, key_range::CountedRange};
 use std::{path::Path, sync::Arc, time::Duration};
-use targets::observed_cluster::ObservedCluster;
+use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::sync::watch;
 use workload::Workload;
 
@@ -146,26 +153,6 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         Ok(unhealed)
     }
 
-    /// Runs garbage collection until the clients stop, if the plan has it.
-    pub(crate) async fn collect_garbage(
-        &self,
-        recording: &Arc<Recording>,
-        stop: &watch::Receiver<bool>,
-    ) {
-        let config = &self.plan.config;
-        if !config.workload.transactions.gc {
-            return;
-        }
-        let options = transactional_options(config, self.idle_op_timeout());
-        let client = DirectTransactions::new(self.direct_library(), options, Arc::default());
-        let CountedRange { start, end, .. } = self.counted_range();
-        let range = (start.into_bytes(), end.into_bytes());
-        let staleness =
-            Duration::from_millis(config.workload.transactions.read_staleness_ms.into());
-        let recording = Arc::clone(recording);
-        Collector::new(client, recording, range, self.idle_op_timeout(), staleness).run(stop).await;
-    }
-
     /// Counts the keys; puts one more and counts again unless that was done. Keys written by
     /// transactions are read again instead.
     pub async fn count(&self, recording: &Arc<Recording>, one_more_is_put: bool, within: Duration) {
@@ -210,5 +197,31 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// The range of keys to count.
     pub fn counted_range(&self) -> CountedRange {
         self.workload.counted_range()
+    }
+}
+
+impl Stage<'_, UnderTest> {
+    /// Runs garbage collection until the clients stop, if the plan has it.
+    pub(crate) async fn collect_garbage(
+        &self,
+        recording: &Arc<Recording>,
+        stop: &watch::Receiver<bool>,
+    ) {
+        let config = &self.plan.config;
+        if !config.workload.transactions.gc {
+            return;
+        }
+        let options = transactional_options(config, self.idle_op_timeout());
+        let client = DirectTransactions::new(self.direct_library(), options, Arc::default());
+        let CountedRange { start, end, .. } = self.counted_range();
+        let range = (start.into_bytes(), end.into_bytes());
+        let (recording, longest) = (Arc::clone(recording), self.idle_op_timeout());
+        let collector = |staleness| Collector::new(client, recording, range, longest, staleness);
+        if self.workload.is_transactional() {
+            let staleness_ms = config.workload.transactions.read_staleness_ms;
+            collector(Duration::from_millis(staleness_ms.into())).run(stop).await;
+        } else {
+            collector(RAW_TIMESTAMP_AGE).run_raw(&self.cluster, stop).await;
+        }
     }
 }

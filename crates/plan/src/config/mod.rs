@@ -564,7 +564,7 @@ impl Config {
         if workload.op_timeout_ms == 0 {
             return refuse("--op-timeout is 0: every operation would time out".into());
         }
-        workload.check_transactions(&self.target)?;
+        workload.check_transactions(&self.target, self.cluster.api_version)?;
         workload.check_transport(&self.target)?;
         if let Some(operations) = &workload.operations {
             operations.check(workload.name, workload.atomic)?;

@@ -3,7 +3,7 @@
 //! In: values as the command line gives them. Out: [`TransactionConfig`], or one sentence that says
 //! which flag to leave out, where a target or a client has no transactions.
 
-use super::{AtomicMode, ClientName, TargetConfig, WorkloadConfig, WorkloadName};
+use super::{ApiVersion, AtomicMode, ClientName, TargetConfig, WorkloadConfig, WorkloadName};
 use crate::PlanError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -131,17 +131,27 @@ impl TransactionConfig {
 
 impl WorkloadConfig {
     /// Refuses settings that do not go together with transactions, or without them.
-    pub(super) fn check_transactions(&self, target: &TargetConfig) -> Result<(), PlanError> {
+    pub(super) fn check_transactions(
+        &self,
+        target: &TargetConfig,
+        api_version: ApiVersion,
+    ) -> Result<(), PlanError> {
         let name = self.name.name();
         let refuse = |sentence: String| Err(PlanError::Config(sentence));
+        if self.transactions.gc
+            && let Some(obstacle) = self.gc_obstacle(target, api_version)
+        {
+            return refuse(obstacle.into());
+        }
         if !self.name.is_transactional() {
-            return if self.transactions.is_default() {
+            let without_gc = TransactionConfig { gc: false, ..self.transactions.clone() };
+            return if without_gc.is_default() {
                 self.name.check_keys(self.keys)
             } else {
                 let names: Vec<_> = WorkloadName::transactional().map(WorkloadName::name).collect();
                 refuse(format!(
-                    "--txn-mode, --async-commit, --1pc, --max-txn-length, --read-staleness, \
-                     --txn-features and --gc apply to transactions, and workload {name} has none: use one of --workload {}",
+                    "--txn-mode, --async-commit, --1pc, --max-txn-length, --read-staleness and \
+                     --txn-features apply to transactions, and workload {name} has none: use one of --workload {}",
                     names.join(", ")
                 ))
             };
@@ -154,12 +164,6 @@ impl WorkloadConfig {
         let may_have_all_steps = is_direct || self.client == ClientName::Command;
         let capabilities = target.capabilities();
         let instead = match () {
-            () if capabilities.shared && transactions.gc => {
-                "--gc moves the safe point of the whole cluster, so it is not allowed on an attached one"
-            }
-            () if !capabilities.real_tikv && transactions.gc => {
-                "the embedded cluster has no GC: use --gc with --target binaries"
-            }
             () if capabilities.shared
                 && self.transactions.read_staleness_ms > ATTACHED_STALENESS_MS_MAX =>
             {
@@ -188,5 +192,22 @@ impl WorkloadConfig {
             },
         };
         refuse(format!("--workload {name} uses transactions, and {instead}"))
+    }
+
+    /// Returns what keeps `--gc` from taking effect, and the remedy.
+    fn gc_obstacle(&self, target: &TargetConfig, api_version: ApiVersion) -> Option<&'static str> {
+        let capabilities = target.capabilities();
+        Some(match () {
+            () if capabilities.shared => {
+                "--gc moves the safe point of the whole cluster, so it is not allowed on an attached one"
+            }
+            () if !capabilities.real_tikv => {
+                "the embedded cluster has no GC: use --gc with --target binaries"
+            }
+            () if !self.name.is_transactional() && api_version != ApiVersion::V2 => {
+                "--gc removes old versions, which raw keys have only under API v2: add --api-version 2"
+            }
+            () => return None,
+        })
     }
 }

@@ -16,7 +16,7 @@ const ADVANCE_MS_MAX: u64 = 60_000;
 /// The checks that must have a result at the end of a real run.
 pub(crate) fn required_checks(stage: &Stage<'_, UnderTest>, timing: &Timing) -> Vec<Check> {
     let is_transactional = stage.workload.is_transactional();
-    // Embedded stores have no safe-ts, and do not show their safe point.
+    // Embedded stores have no safe-ts.
     let has_mvcc = is_transactional && stage.plan.config.target.capabilities().real_tikv;
     let collects = stage.plan.config.workload.transactions.gc;
     let checks = [
@@ -30,7 +30,7 @@ pub(crate) fn required_checks(stage: &Stage<'_, UnderTest>, timing: &Timing) -> 
         (Check::Busy, stage.cluster.shared_range().is_none()),
         (Check::Locks, is_transactional),
         (Check::SafeTs, has_mvcc && (1..=ADVANCE_MS_MAX).contains(&timing.advance_ts_ms)),
-        (Check::Gc, has_mvcc && collects),
+        (Check::Gc, collects),
     ];
     checks.into_iter().filter_map(|(check, is_required)| is_required.then_some(check)).collect()
 }

@@ -236,6 +236,16 @@ pub const RAW_RANGE_DELETES: Load = Load {
     ..RAW_DELETES
 };
 
+/// Under API v2 each replica collects on its own. Keys rest for long enough that deleted and
+/// expired values fall behind the safe point.
+pub const RAW_COLLECTED: Load = Load {
+    operations: &[(Get, 8), (Scan, 2), (BatchGet, 2), (Put, 4), (PutTtl, 1), (Cas, 1), (Delete, 3)],
+    keys: 300,
+    rate: Some(80),
+    gc: true,
+    ..RAW_CONTENDED
+};
+
 /// Every step of a transaction, with clients that stall and requests that arrive late or twice.
 pub const TWO_PHASE: Load = Load {
     workload: WorkloadName::Table,

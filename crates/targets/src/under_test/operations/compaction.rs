@@ -5,6 +5,10 @@ use crate::{
     under_test::{UnderTest, faults::failed},
 };
 use client::{DirectOptions, direct::Connection};
+use futures::{
+    FutureExt,
+    future::{BoxFuture, join_all},
+};
 use nemesis::{RegionId, StoreId, TargetError, abilities::Cluster};
 use proto::debugpb::{
     BottommostLevelCompaction, CompactRequest, Db, GetRegionPropertiesRequest,
@@ -20,24 +24,22 @@ const COMPACTS_WITHIN: Duration = Duration::from_mins(1);
 const REGIONS_MAX: usize = 8;
 
 impl UnderTest {
+    /// Compacts the column family of raw keys on all stores that respond.
+    pub fn compact_raw_keys(&self) -> BoxFuture<'_, ()> {
+        let stores: Vec<StoreId> = lock(&self.places).keys().copied().collect();
+        let compact =
+            |store| async move { compact_family(&mut self.debug_client(store)?, "default").await };
+        join_all(stores.into_iter().map(compact)).map(drop).boxed()
+    }
+
     /// Compacts a store. Returns the result in words, if the workload's data is in new files.
     pub(super) async fn compact(&self, store: StoreId) -> Result<Option<String>, TargetError> {
-        let address = lock(&self.places).get(&store).map(|place| place.address.clone());
-        let address = address.ok_or(TargetError::NoSuchStore(store))?;
-        let connector = DirectOptions::default().with_security(self.security()).connector;
-        let mut debug =
-            DebugClient::new(connector.connect(&address, CONNECTS_WITHIN).map_err(failed)?);
+        let mut debug = self.debug_client(store)?;
         let regions = self.regions().await?.into_iter().filter(|it| it.voters.contains(&store));
         let regions: Vec<RegionId> = regions.map(|it| it.id).take(REGIONS_MAX).collect();
         let before = sst_files(&mut debug, &regions).await?;
         for cf in COLUMN_FAMILIES {
-            let request = CompactRequest {
-                db: Db::Kv.into(),
-                cf: cf.to_owned(),
-                threads: 1,
-                bottommost_level_compaction: BottommostLevelCompaction::Force.into(),
-            };
-            in_time(debug.compact(request)).await?;
+            compact_family(&mut debug, cf).await?;
         }
         let after = sst_files(&mut debug, &regions).await?;
         let (removed, new) = (before.difference(&after).count(), after.difference(&before).count());
@@ -45,6 +47,23 @@ impl UnderTest {
             format!("store-{store} was compacted, SST files: {removed} removed, {new} new")
         }))
     }
+
+    fn debug_client(&self, store: StoreId) -> Result<DebugClient<Connection>, TargetError> {
+        let address = lock(&self.places).get(&store).map(|place| place.address.clone());
+        let address = address.ok_or(TargetError::NoSuchStore(store))?;
+        let connector = DirectOptions::default().with_security(self.security()).connector;
+        Ok(DebugClient::new(connector.connect(&address, CONNECTS_WITHIN).map_err(failed)?))
+    }
+}
+
+async fn compact_family(debug: &mut DebugClient<Connection>, cf: &str) -> Result<(), TargetError> {
+    let request = CompactRequest {
+        db: Db::Kv.into(),
+        cf: cf.to_owned(),
+        threads: 1,
+        bottommost_level_compaction: BottommostLevelCompaction::Force.into(),
+    };
+    in_time(debug.compact(request)).await.map(drop)
 }
 
 /// Returns the names of the files with data of these regions.
