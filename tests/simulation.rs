@@ -442,3 +442,24 @@ fn one_phase_commits_of_the_load_alone_do_not_test_them() {
     let said = place.expect(&format!("{simulate} 4"), 2);
     assert!(said.contains("--1pc was not tested"), "{said}");
 }
+
+#[test]
+fn boundary_values_are_empty_once_a_key_or_noisy_and_a_correct_cluster_stays_valid() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let flags = "simulate --workload register --boundary-values --api-version 2 --regions 3 \
+                 --nemesis kill-one --time 15 --rate 150 --seed 1";
+    let output = jepsen_tikv(dir.path(), &flags.split_whitespace().collect::<Vec<_>>(), &[]);
+    assert_eq!(output.status.code(), Some(0), "{output:?}");
+    let history = history(dir.path());
+    let events = serde_json::Deserializer::from_slice(&history).into_iter::<serde_json::Value>();
+    let (mut emptied, mut large) = (std::collections::BTreeSet::new(), 0);
+    for put in events.flatten().filter(|it| it["type"] == "invoke" && it["f"] == "put") {
+        let value = put["value"].as_str().expect("text");
+        assert!(!value.is_empty() || emptied.insert(put["key"].to_string()), "{put}");
+        if value.len() > 250 {
+            assert_eq!(value.matches('.').count(), 1, "{put}");
+            large += 1;
+        }
+    }
+    assert!(large > 0 && !emptied.is_empty(), "{large} large values, empty ones in {emptied:?}");
+}

@@ -50,6 +50,10 @@ pub trait RawKv: Send + Sync {
     /// Lets each later transaction use a random subset of these options.
     fn use_options(&self, _options: &Options) {}
 
+    /// Sends some later raw operations in another form that must have the same result: scans as
+    /// `RawBatchScan`, and batches with a repeated key. Only the direct client does.
+    fn vary_requests(&self) {}
+
     /// Begins a transaction and carries out its first steps, which cannot take effect before the
     /// commit. The whole transaction ends within `timeout`. Clients of the raw API refuse it.
     fn begin<'a>(

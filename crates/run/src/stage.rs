@@ -136,6 +136,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let txn_options = transaction_features::options(self.plan, &self.cluster.server_builds());
         for library in libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]) {
             library.use_options(&txn_options);
+            // A change feed would deliver both values of a repeated key.
+            if self.plan.boundary_values && !self.plan.change_feed {
+                library.vary_requests();
+            }
         }
         if self.plan.kind().runs_workload() {
             libraries.prepare(self.busy_clients() as usize).await.map_err(RunError::Clients)?;

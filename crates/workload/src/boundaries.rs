@@ -2,8 +2,8 @@
 //! their code path or overflow. The draws have their own random stream.
 
 use super::Values;
-use histories::{Key, Operation};
-use rand::{RngExt, seq::IndexedRandom};
+use histories::{ClientId, Key, Operation, Value};
+use rand::{RngExt, SeedableRng, distr::Alphanumeric, seq::IndexedRandom};
 use rand_chacha::ChaCha12Rng;
 use std::sync::Arc;
 
@@ -20,6 +20,9 @@ const BATCH_KEYS: [usize; 5] = [1, 10, 11, 33, 129];
 pub(crate) struct Boundaries {
     pub random: ChaCha12Rng,
     pub keys: Arc<[Key]>,
+    pub allows_empty_values: bool,
+    /// The last client that wrote its empty value.
+    pub emptied_by: Option<ClientId>,
 }
 
 impl Boundaries {
@@ -40,6 +43,11 @@ impl Boundaries {
         }
         match operation {
             Operation::Put { ttl_s: Some(ttl_s), .. } => *ttl_s = self.one(&TTLS_S),
+            Operation::Put { key, value, .. } => {
+                if let Some(own) = self.key_to_empty(values.client) {
+                    (*key, *value) = (own, Value::new());
+                }
+            }
             Operation::BatchGet { keys } | Operation::BatchDelete { keys } => *keys = self.batch(),
             Operation::BatchPut { pairs } => {
                 values.length = values.length.min(256);
@@ -60,6 +68,13 @@ impl Boundaries {
         }
     }
 
+    /// Client n empties key n, once. A key's values so stay unique, as the fast check needs.
+    fn key_to_empty(&mut self, client: ClientId) -> Option<Key> {
+        let key = self.keys.get(usize::try_from(client).ok()?)?;
+        let is_first = self.emptied_by.replace(client) != Some(client);
+        (self.allows_empty_values && is_first).then(|| key.clone())
+    }
+
     fn one<T: Copy>(&mut self, choices: &[T]) -> T {
         choices[self.random.random_range(0..choices.len())]
     }
@@ -74,6 +89,23 @@ impl Boundaries {
         let mut key = self.keys.choose(&mut self.random).cloned().unwrap_or_default();
         key.extend(self.random.random_bool(0.5).then_some(0));
         key
+    }
+}
+
+/// Replaces the padding of new values after its first dot, so that they stay large on disk.
+/// Letters and digits defeat LZ4, and need no escapes in a history.
+pub(crate) fn pad_with_noise(operation: &mut Operation, values: &Values) {
+    let mut random = ChaCha12Rng::seed_from_u64(values.sequence);
+    random.set_stream(values.client);
+    let mut pad = |value: &mut Value| {
+        for byte in value.iter_mut().skip_while(|byte| **byte != b'.').skip(1) {
+            *byte = random.sample(Alphanumeric);
+        }
+    };
+    match operation {
+        Operation::Put { value, .. } | Operation::Cas { new: value, .. } => pad(value),
+        Operation::BatchPut { pairs } => pairs.iter_mut().for_each(|(_, value)| pad(value)),
+        _ => {}
     }
 }
 

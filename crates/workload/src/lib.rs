@@ -41,6 +41,8 @@ pub struct Workload {
     /// The bounds of a table, or of a part that [`Self::by_region`] made.
     part: Option<(Key, Key)>,
     has_boundary_values: bool,
+    /// True if all readers tell an empty value from an absent one.
+    allows_empty_values: bool,
     /// The operations and arguments that are left out because the client lacks them.
     withheld: Vec<&'static str>,
 }
@@ -95,6 +97,7 @@ impl Workload {
     /// The workload of a plan, whose keys may be the rows of a table.
     pub fn of_plan(plan: &plan::Plan) -> Self {
         let mut workload = Self::of(&plan.config).with_boundary_values(plan.boundary_values);
+        workload.allows_empty_values &= !plan.change_feed;
         if let Some(prefix) = plan.row_prefix() {
             let row = |number| format!("{prefix}{number:04}").into_bytes();
             workload.keys = (0..workload.config.keys).map(row).collect();
@@ -135,6 +138,7 @@ impl Workload {
             has_wide_scans: false,
             part: None,
             has_boundary_values: false,
+            allows_empty_values: config.client == ClientName::Direct,
             withheld: Vec::new(),
         }
     }
@@ -297,6 +301,8 @@ impl Workload {
         let boundaries = self.has_boundary_values.then(|| Boundaries {
             random: ChaCha12Rng::from_rng(&mut random),
             keys: Arc::clone(&self.keys),
+            allows_empty_values: self.allows_empty_values,
+            emptied_by: None,
         });
         Generator { kind, values, random, boundaries, withheld: self.withheld.clone() }
     }
@@ -333,7 +339,11 @@ impl Generator {
             Kind::Transactions(workload) => Request::Transaction(workload.next(values)),
         };
         if let (Some(boundaries), Request::Single(operation)) = (boundaries, &mut request) {
+            let is_unusual = values.length != usual;
             boundaries.alter(operation, values);
+            if is_unusual {
+                boundaries::pad_with_noise(operation, values);
+            }
         }
         values.length = usual;
         request.clear_arguments(&self.withheld);

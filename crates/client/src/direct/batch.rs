@@ -15,6 +15,10 @@ use proto::kvrpcpb::{
 };
 use std::collections::BTreeMap;
 
+/// The first of two values of a key in one request. The last one wins, so the history omits this
+/// one, and a read of it is a phantom.
+const SUPERSEDED: &[u8] = b"superseded in its batch";
+
 /// A range in which `None` is no bound.
 type Range = (Vec<u8>, Option<Vec<u8>>);
 
@@ -30,7 +34,7 @@ impl DirectClient {
                 &route,
                 log,
                 async |mut store, context| {
-                    let keys = keys.into_iter().cloned().collect();
+                    let keys = self.wire_keys(&keys);
                     let context = Some(context);
                     let request = RawBatchGetRequest { context, keys, ..Default::default() };
                     store.raw_batch_get(request).await.map(tonic::Response::into_inner)
@@ -65,10 +69,12 @@ impl DirectClient {
                     value: value.clone(),
                     error: None,
                 };
+                let repeated = pairs.last().filter(|_| self.varies());
+                let superseded = repeated.map(|(key, _)| (key.clone(), SUPERSEDED.to_vec()));
                 let ask = async |mut store: super::StoreClient<_>, context| {
                     let request = RawBatchPutRequest {
                         context: Some(context),
-                        pairs: pairs.into_iter().map(pair).collect(),
+                        pairs: superseded.iter().chain(pairs).map(pair).collect(),
                         for_cas: self.options.atomic,
                         ..Default::default()
                     };
@@ -94,7 +100,7 @@ impl DirectClient {
                 let ask = async |mut store: super::StoreClient<_>, context| {
                     let request = RawBatchDeleteRequest {
                         context: Some(context),
-                        keys: keys.into_iter().cloned().collect(),
+                        keys: self.wire_keys(&keys),
                         for_cas: self.options.atomic,
                         ..Default::default()
                     };
@@ -144,6 +150,12 @@ impl DirectClient {
             }))
             .await,
         )
+    }
+
+    /// The keys of one request. If it is varied, the last one also comes first.
+    fn wire_keys(&self, keys: &[&Vec<u8>]) -> Vec<Vec<u8>> {
+        let repeated = keys.last().filter(|_| self.varies());
+        repeated.into_iter().chain(keys).copied().cloned().collect()
     }
 
     /// Items by the region of their keys, in the order of the regions' first appearance.

@@ -48,7 +48,7 @@ pub use replicas::{ReplicaPages, ReplicaScan};
 use script::Support;
 use std::collections::BTreeMap;
 use std::sync::{
-    Arc, Mutex, MutexGuard, PoisonError,
+    Arc, Mutex, MutexGuard, OnceLock, PoisonError,
     atomic::{AtomicUsize, Ordering},
 };
 use std::time::Duration;
@@ -58,6 +58,7 @@ pub use transactions::{
 
 /// The largest answer that is taken, bytes: a page of large values.
 const ANSWER_BYTES_MAX: usize = 64 << 20;
+const VARIED_ONE_IN: usize = 3;
 
 /// The replicas of a region that answer reads.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -129,6 +130,8 @@ pub struct DirectClient {
     /// The number of reads so far that any of several replicas may answer.
     replica_reads: AtomicUsize,
     replica_read_counts: Mutex<ReplicaReads>,
+    /// The number of requests since [`RawKv::vary_requests`] that have another form.
+    variable_requests: OnceLock<AtomicUsize>,
     /// True if routes are asked by raw keys, while regions have them encoded: under API V2.
     decodes_bounds: bool,
     options: DirectOptions,
@@ -154,6 +157,7 @@ impl DirectClient {
             support: Mutex::default(),
             replica_reads: AtomicUsize::new(0),
             replica_read_counts: Mutex::default(),
+            variable_requests: OnceLock::new(),
             decodes_bounds: options.api_version == ApiVersion::V2,
             options,
         }
@@ -197,6 +201,12 @@ impl DirectClient {
             }
             Operation::Transaction(_) => settle(Err(ClientError::no_transactions()), Sent::Read),
         }
+    }
+
+    /// Returns true if it is this request's turn to take its other form.
+    fn varies(&self) -> bool {
+        let number = self.variable_requests.get().map(|it| it.fetch_add(1, Ordering::Relaxed));
+        number.is_some_and(|it| it.is_multiple_of(VARIED_ONE_IN))
     }
 
     /// The region that holds a key, from the cache or from PD.
@@ -424,6 +434,10 @@ impl DirectClient {
 }
 
 impl RawKv for DirectClient {
+    fn vary_requests(&self) {
+        self.variable_requests.get_or_init(AtomicUsize::default);
+    }
+
     fn replica_reads(&self) -> ReplicaReads {
         *self.replica_read_counts()
     }

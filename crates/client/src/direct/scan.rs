@@ -7,7 +7,7 @@ use super::regions::Route;
 use super::{DirectClient, Refusal};
 use crate::attempts::AttemptLog;
 use crate::{Answer, ClientError, spoken_api};
-use proto::kvrpcpb::{KvPair, RawScanRequest};
+use proto::kvrpcpb::{KeyRange, KvPair, RawBatchScanRequest, RawScanRequest, RawScanResponse};
 use std::time::Duration;
 
 /// Pairs a page: far below what a store allows (10,240), so that pages of large values stay small.
@@ -97,6 +97,18 @@ impl DirectClient {
             (start.to_vec(), end.unwrap_or_default().to_vec())
         };
         let ask = async |mut store: super::StoreClient<_>, context| {
+            if self.varies() {
+                let request = RawBatchScanRequest {
+                    context: Some(context),
+                    ranges: vec![KeyRange { start_key: from, end_key: to }],
+                    each_limit: limit as u32,
+                    key_only: scan.key_only,
+                    reverse: scan.reverse,
+                    ..Default::default()
+                };
+                let found = store.raw_batch_scan(request).await?.into_inner();
+                return Ok(RawScanResponse { region_error: found.region_error, kvs: found.kvs });
+            }
             let request = RawScanRequest {
                 context: Some(context),
                 start_key: from,
