@@ -2,7 +2,7 @@
 
 use super::fake::FakeCluster;
 use super::{PATIENCE, both, bytes, direct, get, not_applied, ok, put};
-use client::{Answer, Cause, Operation};
+use client::{Answer, Cause, Operation, RawKv};
 
 #[tokio::test]
 async fn every_operation_is_answered_over_three_regions() {
@@ -145,4 +145,29 @@ async fn a_scan_goes_on_after_a_leader_moved_and_a_region_split() {
     cluster.set_regions(&[(1, "", "g", 1), (4, "g", "k", 2), (2, "k", "p", 2), (3, "p", "", 1)]);
     cluster.state().leaders.insert(4, 2);
     assert_eq!(ok(&client, scan()).await, all);
+}
+
+#[tokio::test]
+async fn varied_requests_differ_only_on_the_wire() {
+    for (varies, on_the_wire) in [(false, (6, 0)), (true, (7, 2))] {
+        let cluster = FakeCluster::start().await;
+        let client = direct(&cluster, false);
+        if varies {
+            client.vary_requests();
+        }
+        let pairs = vec![(b"a".to_vec(), Vec::new()), (b"b".to_vec(), b"1".to_vec())];
+        for _ in 0..3 {
+            ok(&client, Operation::BatchPut { pairs: pairs.clone() }).await;
+            assert_eq!(ok(&client, get("b")).await, Answer::Got(Some("1".into())));
+        }
+        for reverse in [false, true].repeat(3) {
+            let end = Some("c".into());
+            let scan =
+                Operation::Scan { start: "a".into(), end, limit: 1, reverse, key_only: false };
+            let first = pairs[usize::from(reverse)].clone();
+            assert_eq!(ok(&client, scan).await, Answer::Scanned(vec![first]));
+        }
+        let state = cluster.state();
+        assert_eq!((state.batched_pairs, state.batch_scans), on_the_wire);
+    }
 }

@@ -211,3 +211,16 @@ impl WorkloadConfig {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_attached_cluster_gets_no_gc_of_raw_keys() {
+        let mut workload = WorkloadConfig::default();
+        workload.transactions.gc = true;
+        let checked = workload.check_transactions(&crate::fixtures::attached(), ApiVersion::V2);
+        assert!(checked.expect_err("rejected").to_string().contains("not allowed on an attached"));
+    }
+}

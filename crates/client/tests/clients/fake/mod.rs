@@ -56,6 +56,9 @@ pub struct State {
     pub writes_applied: usize,
     /// Requests that reached a store.
     pub requests: usize,
+    pub batch_scans: usize,
+    /// The pairs of all batch puts.
+    pub batched_pairs: usize,
 }
 
 pub struct FakeCluster {

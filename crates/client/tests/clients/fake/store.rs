@@ -60,7 +60,7 @@ macro_rules! answers_of_pairs {
         }
     )*};
 }
-answers_of_pairs!(RawBatchGetResponse: pairs, RawScanResponse: kvs);
+answers_of_pairs!(RawBatchGetResponse: pairs, RawScanResponse: kvs, RawBatchScanResponse: kvs);
 
 impl FakeStore {
     async fn serve<T: Answer>(
@@ -233,6 +233,7 @@ impl Tikv for FakeStore {
     ) -> Result<Response<RawBatchPutResponse>, Status> {
         let ask = ask.into_inner();
         self.serve(ask.context, true, |state| {
+            state.batched_pairs += ask.pairs.len();
             state.data.extend(ask.pairs.into_iter().map(|pair| (pair.key, pair.value)));
             RawBatchPutResponse::default()
         })
@@ -287,6 +288,21 @@ impl Tikv for FakeStore {
         self.serve(context, false, |state| RawScanResponse {
             kvs: scan(state, &ask),
             region_error: None,
+        })
+        .await
+    }
+
+    async fn raw_batch_scan(
+        &self,
+        ask: Request<RawBatchScanRequest>,
+    ) -> Result<Response<RawBatchScanResponse>, Status> {
+        let RawBatchScanRequest { context, mut ranges, each_limit: limit, key_only, cf, reverse } =
+            ask.into_inner();
+        let KeyRange { start_key, end_key } = ranges.remove(0);
+        let ask = RawScanRequest { context, start_key, limit, key_only, cf, reverse, end_key };
+        self.serve(ask.context.clone(), false, |state| {
+            state.batch_scans += 1;
+            RawBatchScanResponse { kvs: scan(state, &ask), region_error: None }
         })
         .await
     }
