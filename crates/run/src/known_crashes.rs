@@ -179,13 +179,15 @@ mod tests {
 
     #[test]
     fn every_known_crash_has_a_trigger() {
-        // They need a debug build, or a fault or read path that no attached cluster gets.
+        // They need a debug build, or a fault, read path or raw call that no attached cluster gets.
         let exempt = [
             "entry-cache-warm-up-panic",
             "pd-leveldb-manifest",
             "lookup-lock-panic",
             "scan-mvcc-panic",
             "flashback-lock-panic",
+            "key-ttl-panic",
+            "raw-cf-panic",
         ];
         let crashes = known::REGISTRY.iter().filter(|it| it.severity == findings::Severity::Crash);
         assert_eq!(

@@ -19,7 +19,7 @@ pub const KEYS_MAX: u32 = 8_192;
 pub const KEYSPACE_MAX: u32 = 0xff_ffff;
 const STEPS_MAX: usize = 200;
 const PADDING_MAX: u32 = 10_000;
-/// The most keys and bytes that one step writes, with all its repetitions.
+/// The most keys and bytes that one step sends, with all its repetitions.
 const WRITTEN_KEYS_MAX: u64 = 100_000;
 const WRITTEN_BYTES_MAX: u64 = 64 << 20;
 
@@ -62,7 +62,7 @@ pub struct KeyShape {
 impl Sequence {
     /// The steps, and those that run during them.
     pub fn all_steps(&self) -> impl Iterator<Item = &Step> {
-        self.steps.iter().flat_map(|it| std::iter::once(it).chain(it.during.as_deref()))
+        self.steps.iter().flat_map(Step::chain)
     }
 
     /// Returns true if a step does this.
@@ -101,8 +101,8 @@ impl Sequence {
             keys > WRITTEN_KEYS_MAX
                 || keys * (u64::from(it.bytes) + u64::from(self.keys.padding)) > WRITTEN_BYTES_MAX
         };
-        if is_large(step) || step.during.as_deref().is_some_and(is_large) {
-            return Err(format!("a step writes at most {WRITTEN_KEYS_MAX} keys and 64 MiB"));
+        if step.chain().any(is_large) {
+            return Err(format!("a step sends at most {WRITTEN_KEYS_MAX} keys and 64 MiB"));
         }
         Ok(())
     }

@@ -47,6 +47,8 @@ pub enum Setting {
     EagerCleanup,
     /// Range deletes write range tombstones.
     RangeTombstones,
+    /// Stores keep no resolved timestamps, which only transactions need.
+    NoResolvedTs,
 }
 
 impl Format {
@@ -65,12 +67,13 @@ impl Format {
 
 impl Setting {
     /// All groups.
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 6] = [
         Self::SmallFiles,
         Self::SmallBlobs,
         Self::NoTitan,
         Self::EagerCleanup,
         Self::RangeTombstones,
+        Self::NoResolvedTs,
     ];
 
     fn lines(self) -> &'static [&'static str] {
@@ -78,8 +81,8 @@ impl Setting {
             Self::SmallFiles => &[
                 "rocksdb.defaultcf.write-buffer-size=1MB",
                 "rocksdb.defaultcf.block-size=4KB",
-                "rocksdb.defaultcf.target-file-size-base=32KB",
-                "rocksdb.defaultcf.max-bytes-for-level-base=1MB",
+                "rocksdb.defaultcf.target-file-size-base=16KB",
+                "rocksdb.defaultcf.max-bytes-for-level-base=256KB",
                 "rocksdb.defaultcf.enable-compaction-guard=false",
             ],
             Self::SmallBlobs => &["rocksdb.defaultcf.titan.min-blob-size=64B"],
@@ -88,6 +91,7 @@ impl Setting {
                 &["gc.ratio-threshold=0.9", "storage.ttl-check-poll-interval=10s"]
             }
             Self::RangeTombstones => &["raftstore.use-delete-range=true"],
+            Self::NoResolvedTs => &["resolved-ts.enable=false"],
         }
     }
 

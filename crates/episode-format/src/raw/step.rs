@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::Range};
 
 const BYTES_MAX: u32 = 1 << 20;
-const TIMES_MAX: u32 = 5_000;
+const TIMES_MAX: u32 = 100_000;
 
 /// A call, or work of the stores.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -24,7 +24,7 @@ pub struct Step {
     /// The number of its keys.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     pub count: u32,
-    /// How often it writes, each time with new values.
+    /// How often it writes, each time with new values, or how often a batch get names its keys.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     pub times: u32,
     /// The length of its values.
@@ -48,7 +48,8 @@ pub struct Step {
     /// The configuration after a restart. Stores that refuse it keep their present one.
     #[serde(default, skip_serializing_if = "is_default")]
     pub setup: Option<Setup>,
-    /// A call that another client repeats meanwhile. Only one of the two may write.
+    /// A call that another client repeats meanwhile. It may have such a call of its own. Only one of
+    /// them all may write.
     #[serde(default, skip_serializing_if = "is_default")]
     pub during: Option<Box<Step>>,
 }
@@ -167,7 +168,7 @@ impl Verb {
         use Flag::{EachTtl, ExpectAbsent, ExpectEmpty, KeyOnly, Open, Repeat, Reverse};
         match self {
             Self::Get => ("RawGet", &[Key, Cf], &[]),
-            Self::BatchGet => ("RawBatchGet", &[Key, Count, Cf], &[Reverse, Repeat]),
+            Self::BatchGet => ("RawBatchGet", &[Key, Count, Times, Cf], &[Reverse, Repeat]),
             Self::Scan => ("RawScan", &[Key, Count, Limit, Cf], &[Reverse, KeyOnly, Open]),
             Self::BatchScan => {
                 ("RawBatchScan", &[Key, Count, Limit, Ranges, Cf], &[Reverse, KeyOnly, Open])
@@ -287,6 +288,11 @@ impl Step {
         }
     }
 
+    /// The step itself, and the calls that run during it.
+    pub fn chain(&self) -> impl Iterator<Item = &Self> {
+        std::iter::successors(Some(self), |it| it.during.as_deref())
+    }
+
     pub fn has(&self, flag: Flag) -> bool {
         self.flags.contains(&flag)
     }
@@ -317,6 +323,9 @@ impl Step {
         if self.has(Flag::Reverse) {
             batch.reverse();
         }
+        if self.verb.is_read() {
+            batch = batch.repeat(self.times as usize);
+        }
         batch.extend(batch.first().copied().filter(|_| self.has(Flag::Repeat)));
         batch
     }
@@ -334,7 +343,8 @@ impl Step {
     pub(super) fn check(&self) -> Result<(), String> {
         let name = self.verb.name();
         if let Some(other) = &self.during {
-            if other.during.is_some() || !self.verb.allows_during(other.verb) {
+            if self.chain().count() > 3 || other.chain().any(|it| !self.verb.allows_during(it.verb))
+            {
                 return Err(format!("this {} cannot run during {name}", other.verb.name()));
             }
             other.check()?;

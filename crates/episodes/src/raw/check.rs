@@ -80,7 +80,7 @@ pub(super) fn violations(sequence: &Sequence, trace: &Trace) -> Vec<Violation> {
     let (model, mut found) = (Model::of(sequence, trace), Vec::<Violation>::new());
     let mut add = |mut it: Violation| {
         it.known = known::cause(&model, &it);
-        if it.symptom == Symptom::Crash || found.iter().all(|other| other.known != it.known) {
+        if found.iter().all(|other| other.known != it.known) {
             found.push(it);
         }
     };
@@ -101,11 +101,19 @@ pub(super) fn violations(sequence: &Sequence, trace: &Trace) -> Vec<Violation> {
         }
     }
     overlaps.violations(&model).into_iter().for_each(&mut add);
-    if trace.crash.is_some() {
-        let call = trace.calls.iter().position(|it| it.response == Response::Lost);
-        add(Violation { symptom: Symptom::Crash, call, key: None, known: None });
-    }
+    found.extend(trace.crash.as_ref().map(|_| crash(sequence, trace)));
     found
+}
+
+/// The violation of a trace that ends with a crash.
+pub(super) fn crash(sequence: &Sequence, trace: &Trace) -> Violation {
+    let call = trace.calls.iter().position(|it| it.response == Response::Lost);
+    Violation {
+        symptom: Symptom::Crash,
+        call,
+        key: None,
+        known: known::cause_of_crash(sequence, trace),
+    }
 }
 
 fn symptom(model: &Model<'_>, read: &Call, key: u32, seen: Seen) -> Symptom {

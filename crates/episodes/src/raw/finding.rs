@@ -2,7 +2,7 @@
 
 use super::{
     Sequence, Step, Trace, Verb,
-    check::{Symptom, Violation, violations},
+    check::{Symptom, Violation, crash, violations},
     known,
     model::Model,
     rows, shrink,
@@ -101,19 +101,25 @@ pub(super) struct Failed {
 }
 
 impl Failed {
+    fn new(sequence: &Sequence, trace: &Trace, violation: Violation) -> Self {
+        let (mut sequence, mut trace) = (sequence.clone(), trace.clone());
+        if let Some(last) = violation.call.map(|it| trace.calls[it].step) {
+            sequence.for_cas = sequence.is_atomic();
+            sequence.steps.truncate(last + 1);
+            sequence.for_cas &= !sequence.has(Verb::Cas);
+            trace.calls.retain(|it| it.step <= last);
+        }
+        Self { violation, sequence, trace }
+    }
+
     pub fn all(sequence: &Sequence, trace: &Trace) -> Vec<Self> {
-        let failed = |violation: Violation| {
-            let (mut sequence, mut trace) = (sequence.clone(), trace.clone());
-            if let Some(last) = violation.call.map(|it| trace.calls[it].step) {
-                sequence.for_cas = sequence.is_atomic();
-                sequence.steps.truncate(last + 1);
-                sequence.for_cas &= !sequence.has(Verb::Cas);
-                trace.calls.retain(|it| it.step <= last);
-            }
-            trace.crash.take_if(|_| violation.symptom != Symptom::Crash);
-            Self { violation, sequence, trace }
-        };
-        violations(sequence, trace).into_iter().map(failed).collect()
+        violations(sequence, trace).into_iter().map(|it| Self::new(sequence, trace, it)).collect()
+    }
+
+    /// The failure that blames a crash on this execution.
+    pub fn by_crash(sequence: &Sequence, trace: &Trace, message: &str) -> Self {
+        let trace = Trace { crash: Some(message.into()), ..trace.clone() };
+        Self::new(sequence, &trace, crash(sequence, &trace))
     }
 
     pub fn is_crash(&self) -> bool {

@@ -22,6 +22,9 @@ use proptest::{
 const REPEATED_KEYS_MAX: u32 = 4_000;
 const STEP_BYTES_MAX: u32 = 1 << 20;
 const TIMES_MAX: u32 = 400;
+/// The size of a read that lasts.
+const LONG_READ_KEYS: u32 = 16_000;
+const LONG_READ_BYTES: u32 = 8 << 20;
 const KEYS_MAX: u32 = 2_000;
 const VALUE_BYTES_MAX: u32 = 100_000;
 const PADDING_MAX: u32 = 4_000;
@@ -73,7 +76,7 @@ impl Generator {
 
     /// Draws what all sequences of one cluster have in common.
     pub fn cluster(&mut self, format: Format) -> Sequence {
-        let first_byte = self.draw(option::weighted(0.75, select(&FIRST_BYTES[..])));
+        let first_byte = self.draw(option::weighted(0.9, select(&FIRST_BYTES[..])));
         let keys = KeyShape { first_byte, ..KeyShape::default() };
         Sequence { setup: self.setup(format), keys, ..Sequence::default() }
     }
@@ -81,15 +84,17 @@ impl Generator {
     /// Adds what those of one wave have in common. Only a cluster's last wave changes its settings.
     pub fn wave(&mut self, cluster: &Sequence, is_last: bool) -> Sequence {
         let verbs = SHARED.iter().flat_map(|&(weight, verb)| vec![verb; weight]);
-        let mut verbs = self.draw(vec(select(Vec::from_iter(verbs)), 0..=3));
+        let mut verbs =
+            self.draw(vec(select(Vec::from_iter(verbs)), 0..=if is_last { 1 } else { 3 }));
         verbs.retain(|it| self.is_tikv || it.is_embedded());
         let mut wave = cluster.clone();
         for verb in verbs {
             let flags = self.subset(verb.flags().iter().copied(), 0.25).into_iter().collect();
             wave.steps.push(Step { flags, ..Step::of(verb) });
         }
-        for _ in 0..if is_last { self.draw(1..=2) } else { 0 } {
-            let (format, at) = self.draw((select(&Format::ALL[..]), 0..=wave.steps.len()));
+        let formats = subsequence(&Format::ALL[..], if is_last { 2 } else { 0 });
+        for format in self.draw(formats) {
+            let at = self.draw(0..=wave.steps.len());
             let setup = self.is_tikv.then(|| self.setup(format));
             wave.steps.insert(at, Step { setup, ..Step::of(Verb::Restart) });
         }
@@ -117,14 +122,7 @@ impl Generator {
             steps.extend(shared.cloned());
         }
         for step in steps.iter_mut().skip(1).filter(|_| swarm.overlaps) {
-            let mut verbs = swarm.verbs.clone();
-            verbs.retain(|it| {
-                step.verb.allows_during(*it) && !(step.verb.is_read() && it.is_read())
-            });
-            if !verbs.is_empty() {
-                let other = self.draw(option::weighted(0.6, swarm.call(verbs)));
-                step.during = other.map(|it| Box::new(Step { times: 1, ..it }));
-            }
+            step.during = self.overlap(&swarm, step.verb, step.verb.is_shared());
         }
         let (mut keys_left, mut requests_left) = (REPEATED_KEYS_MAX, swarm.times);
         for step in &mut steps {
@@ -146,6 +144,24 @@ impl Generator {
         let (binary, for_cas) = self.draw((weighted(0.4), weighted(0.2)));
         let keys = KeyShape { binary, padding: swarm.padding, ..wave.keys };
         Sequence { setup: wave.setup.clone(), keys, for_cas, steps }
+    }
+
+    /// Draws a call that runs during a step. During the stores' own work, a write may have a read
+    /// during it in turn, and that read is long enough to outlast both.
+    fn overlap(&mut self, swarm: &Swarm, step: Verb, is_shared: bool) -> Option<Box<Step>> {
+        let mut verbs = swarm.verbs.clone();
+        verbs.retain(|it| step.allows_during(*it) && !(step.is_read() && it.is_read()));
+        if verbs.is_empty() || self.draw(weighted(0.3)) {
+            return None;
+        }
+        let mut call = Step { times: 1, ..self.draw(swarm.call(verbs)) };
+        if is_shared && call.verb.is_write() {
+            call.during = self.overlap(swarm, call.verb, true);
+        } else if is_shared && step.is_write() {
+            let keys = LONG_READ_KEYS.min(LONG_READ_BYTES / (swarm.bytes + swarm.padding));
+            call.times = (keys / call.count).max(1);
+        }
+        Some(Box::new(call.normalized()))
     }
 
     fn swarm(&mut self, format: Format) -> Swarm {
@@ -186,6 +202,7 @@ impl Generator {
 impl Swarm {
     fn call(&self, verbs: Vec<Verb>) -> BoxedStrategy<Step> {
         let &Self { keys, bytes, padding, .. } = self;
+        let usual = bytes;
         let part = (0..keys, size(keys)).prop_map(move |(key, count)| (key, count.min(keys - key)));
         let arguments = (
             select(verbs),
@@ -214,7 +231,7 @@ impl Swarm {
                     ..Step::of(verb)
                 };
                 let step = step.normalized();
-                let most = STEP_BYTES_MAX / (bytes + padding + 1) / step.count;
+                let most = STEP_BYTES_MAX / (usual + padding) / step.count;
                 Step { times: step.times.min(most).max(1), ..step }
             })
             .boxed()

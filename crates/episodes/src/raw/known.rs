@@ -4,7 +4,7 @@
 //! the read can then see. It explains a response only if one of those gives exactly that response.
 
 use super::{
-    Call, Format, Response, Sequence, Verb,
+    Call, Cf, Format, Response, Sequence, Setting, Setup, Trace, Verb,
     check::{Symptom, Violation, written_keys},
     model::{Model, Seen, Version},
 };
@@ -14,8 +14,12 @@ const CACHED_FOR_US: u64 = 15_000_000;
 
 type Exposed = for<'a> fn(&Model<'a>, &Call, u32) -> Vec<Version<'a>>;
 
-const WRONG_VERSIONS: [(&str, Exposed); 2] =
-    [("range-delete-old-versions", older_versions), ("write-after-import", imported_version)];
+const WRONG_VERSIONS: [(&str, Exposed); 4] = [
+    ("range-delete-old-versions", older_versions),
+    ("write-after-import", imported_version),
+    ("range-delete-drops-files", lower_levels),
+    ("gc-during-read", collected),
+];
 
 /// A bug that crashes a store.
 struct Crash {
@@ -26,25 +30,50 @@ struct Crash {
     needs: fn(&Sequence) -> bool,
 }
 
-const CRASHES: [Crash; 1] = [Crash {
-    name: "key-ttl-panic",
-    message: &["get ttl on non-ttl store"],
-    needs: |it| it.has(Verb::GetTtl) && formats(it).any(|it| it == Format::V1),
-}];
+const CRASHES: &[Crash] = &[
+    Crash {
+        name: "key-ttl-panic",
+        message: &["get ttl on non-ttl store"],
+        needs: |it| it.has(Verb::GetTtl) && setups(it).any(|it| it.format == Format::V1),
+    },
+    Crash {
+        name: "raw-cf-panic",
+        message: &["components/resolved_ts/src/"],
+        needs: |it| {
+            (writes_to(it, Cf::Lock) || writes_to(it, Cf::Write))
+                && setups(it).any(|it| !it.settings.contains(&Setting::NoResolvedTs))
+        },
+    },
+];
 
-/// Returns the bug that explains a violation.
+/// Returns the bug that explains the crash of a trace, by the steps that had begun.
+pub(super) fn cause_of_crash(sequence: &Sequence, trace: &Trace) -> Option<&'static str> {
+    let (message, last) = (trace.crash.as_deref()?, trace.calls.last()?.step);
+    let begun = Sequence { steps: sequence.steps[..=last].into(), ..sequence.clone() };
+    let fits = |it: &&Crash| it.message.iter().all(|it| message.contains(it)) && (it.needs)(&begun);
+    CRASHES.iter().find(fits).map(|it| it.name)
+}
+
+/// Returns the bug that explains a wrong response.
 pub(super) fn cause(model: &Model<'_>, violation: &Violation) -> Option<&'static str> {
-    if violation.symptom == Symptom::Crash {
-        let message = model.trace.crash.as_deref()?;
-        let begun = model.trace.calls.last().map_or(0, |it| it.step + 1);
-        let begun =
-            Sequence { steps: model.sequence.steps[..begun].into(), ..model.sequence.clone() };
-        let fits =
-            |it: &&Crash| it.message.iter().all(|it| message.contains(it)) && (it.needs)(&begun);
-        return CRASHES.iter().find(fits).map(|it| it.name);
-    }
     let read = &model.trace.calls[violation.call?];
+    if let Some((key, Seen::Ttl(0))) = violation.key
+        && is_v2(model)
+    {
+        let is_tombstone = |it: &Version<'_>| it.is_by(Verb::Delete) || it.is_by(Verb::BatchDelete);
+        if model.visible(read, key).iter().chain(&lower_levels(model, read, key)).any(is_tombstone)
+        {
+            return Some("deleted-key-ttl");
+        }
+    }
+    if follows_switch(model, read, violation.symptom) {
+        return Some("api-switch-hides-keys");
+    }
     let explains = |(_, exposed): &&(_, Exposed)| match (violation.key, &read.response) {
+        // Some keys of a batch delete then seem to be gone already.
+        (Some((key, _)), _) if violation.symptom == Symptom::TornBatch => {
+            exposed(model, read, key).iter().any(|it| it.write.is_none())
+        }
         (Some((key, seen)), _) => exposed(model, read, key).iter().any(|it| it.admits(read, seen)),
         (None, Response::Checksum(sum)) => has_possible_count(model, read, sum.pairs, *exposed),
         _ => false,
@@ -57,10 +86,14 @@ pub(super) fn risks(bug: &str, sequence: &Sequence) -> bool {
     CRASHES.iter().any(|it| it.name == bug && (it.needs)(sequence))
 }
 
-/// The format of its stores at first, and those that its restarts ask for.
-fn formats(sequence: &Sequence) -> impl Iterator<Item = Format> {
-    let later = sequence.steps.iter().filter_map(|it| it.setup.as_ref());
-    [&sequence.setup].into_iter().chain(later).map(|it| it.format)
+/// The setup of its stores at first, and those that its restarts ask for.
+fn setups(sequence: &Sequence) -> impl Iterator<Item = &Setup> {
+    [&sequence.setup].into_iter().chain(sequence.steps.iter().filter_map(|it| it.setup.as_ref()))
+}
+
+fn writes_to(sequence: &Sequence, cf: Cf) -> bool {
+    sequence.setup.format != Format::V2
+        && sequence.all_steps().any(|it| it.verb.is_write() && it.cf == Some(cf))
 }
 
 fn is_v2(model: &Model<'_>) -> bool {
@@ -113,4 +146,40 @@ fn imported_version<'a>(model: &Model<'a>, read: &Call, key: u32) -> Vec<Version
         found.extend(base.filter(|it| it.is_by(Verb::Import) && it.write.is_some_and(is_recent)));
     }
     found
+}
+
+/// During a range delete: any earlier version, which a file of a lower level may still hold.
+fn lower_levels<'a>(model: &Model<'a>, read: &Call, key: u32) -> Vec<Version<'a>> {
+    let all = model.until(read, key);
+    let is_removing = |it: &Version<'_>| {
+        it.write.is_some_and(|it| it.verb == Verb::DeleteRange && it.overlaps(read))
+    };
+    let earlier = all.iter().rposition(is_removing).map(|last| &all[1..last]);
+    earlier.filter(|it| it.len() > 1).unwrap_or_default().into()
+}
+
+/// Under API V2: nothing at all, if a version from before a safe point is replaced during the read.
+fn collected<'a>(model: &Model<'a>, read: &Call, key: u32) -> Vec<Version<'a>> {
+    let [Version { origin: Some(old), .. }, _, ..] = model.visible(read, key) else {
+        return Vec::new();
+    };
+    let is_later_gc = |it: &Call| it.verb == Verb::Gc && (old.step..=read.step).contains(&it.step);
+    Vec::from_iter(
+        (is_v2(model) && model.trace.calls.iter().any(is_later_gc)).then(Version::default),
+    )
+}
+
+/// Returns true if a store with keys like TiDB's has accepted API V2. It then refuses to read them,
+/// and misreads them if it goes on to the other format of API V1.
+fn follows_switch(model: &Model<'_>, read: &Call, symptom: Symptom) -> bool {
+    let Sequence { setup, keys, steps, .. } = model.sequence;
+    let accepted =
+        model.trace.calls.iter().filter(|it| it.step < read.step && it.response == Response::Done);
+    let formats = accepted.filter_map(|it| Some(steps[it.step].setup.as_ref()?.format));
+    let last = formats.skip_while(|it| *it != Format::V2).last();
+    !is_v2(model)
+        && matches!(keys.first_byte, Some(b'm' | b't'))
+        && last.is_some_and(|it| {
+            it != setup.format && (it != Format::V2 || symptom == Symptom::Unreadable)
+        })
 }

@@ -42,6 +42,9 @@ pub trait Bed {
     /// Executes sequences that have the same setup and shared steps. Returns their traces, and the trouble
     /// that cut them short. It fails only if no more can run.
     fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble>;
+
+    /// Waits a moment for the exit of a store, which can come after its last response.
+    fn late_exit(&mut self) -> Option<Trouble>;
 }
 
 /// Returns true if two sequences need the same stores, and the same work of them in the same order.

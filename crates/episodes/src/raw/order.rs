@@ -22,7 +22,9 @@ impl Overlaps {
         let visible = all.len() - model.visible(read, key).len()..all.len();
         let mut fitting = visible.filter(|it| all[*it].admits(read, seen));
         if let (Some(only), None) = (fitting.next(), fitting.next()) {
-            self.reads.entry((model.cf(read), key)).or_default().push((at, only, seen));
+            // A batch may name its key many times.
+            let reads = self.reads.entry((model.cf(read), key)).or_default();
+            reads.extend(Some((at, only, seen)).filter(|it| reads.last() != Some(it)));
         }
     }
 

@@ -32,8 +32,8 @@ fn settings(setup: &Setup) -> String {
 /// Returns a row for each step and for each call during one, with a mark on that of one call.
 pub(super) fn rows(sequence: &Sequence, trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
     let mut rows = Vec::new();
-    for (at, during) in (0..sequence.steps.len()).flat_map(|at| [(at, false), (at, true)]) {
-        let is_own = |it: &&Call| (it.step, it.during) == (at, during);
+    for (at, client) in (0..sequence.steps.len()).flat_map(|at| [(at, 0), (at, 1), (at, 2)]) {
+        let is_own = |it: &&Call| (it.step, it.client) == (at, client);
         let calls: Vec<&Call> = trace.calls.iter().filter(is_own).collect();
         let marked = marked.map(|it| &trace.calls[it]).filter(is_own);
         let Some(shown) = marked.or(calls.last().copied()) else { continue };
@@ -49,9 +49,9 @@ pub(super) fn rows(sequence: &Sequence, trace: &Trace, marked: Option<usize>) ->
                 String::new()
             };
             (row.request, row.response) = (request, response + &part);
-            row.client = if during { "B" } else { "A" }.into();
-            if during {
-                row.request = format!("during step {}: {}", rows.len(), row.request);
+            row.client = ["A", "B", "C"][client].into();
+            if client > 0 {
+                row.request = format!("meanwhile {}", row.request);
             }
         } else if shown.response == Response::Done {
             row.remark = request;
@@ -81,6 +81,10 @@ fn request(step: &Step, calls: &[&Call]) -> String {
         let turns = if first == last { "" } else { " in turn" };
         words.push(format!("= {}{turns} ({} bytes)", span('v', first, last), step.bytes));
     }
+    words.extend(
+        (step.verb.is_read() && step.times > 1)
+            .then(|| format!("{} times in one request", step.times)),
+    );
     words.extend((step.ttl > 0).then(|| format!("ttl={}", step.ttl)));
     words.extend(step.limit.map(|it| format!("limit={it}")));
     words.extend((step.ranges > 1).then(|| format!("in {} ranges", step.ranges)));
@@ -122,7 +126,8 @@ fn response(call: &Call, step: &Step) -> String {
                 keys if step.has(Flag::KeyOnly) => keys,
                 keys => format!("{keys} = {}", value(it)),
             };
-            let more = (pairs.0.len() > RUNS_MAX).then(|| "…".to_owned());
+            let more =
+                (pairs.0.len() > RUNS_MAX).then(|| format!("… ({} pairs)", pairs.listed().len()));
             Vec::from_iter(pairs.0.iter().take(RUNS_MAX).map(run).chain(more)).join(", ")
         }
     }

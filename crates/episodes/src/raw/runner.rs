@@ -17,6 +17,8 @@ const SLOW_REPLAYS_MAX: usize = 3;
 const FAILURES_IN_A_ROW: usize = 3;
 /// The most attempts that share the slow steps of one wave.
 const ATTEMPTS_AHEAD_MAX: usize = 12;
+/// The most waves in which the cause of a later crash is sought.
+const PAST_WAVES_MAX: usize = 200;
 
 pub(super) struct Runner<'a> {
     pub bed: &'a mut dyn Bed,
@@ -24,6 +26,8 @@ pub(super) struct Runner<'a> {
     pub totals: Totals,
     /// The first failure of each finding.
     pub seen: Vec<Failed>,
+    /// The waves whose data the stores may still have.
+    past: Vec<(Vec<Sequence>, Vec<Trace>)>,
     /// The failure that is being shrunk.
     wanted: Option<Failed>,
     /// The next attempts of shrinking, and the results of those that have run ahead of their turn.
@@ -34,27 +38,40 @@ pub(super) struct Runner<'a> {
 impl<'a> Runner<'a> {
     pub fn new(bed: &'a mut dyn Bed, observer: &'a mut dyn Observer) -> Self {
         let (totals, seen, upcoming, ahead) = Default::default();
-        Self { bed, observer, totals, seen, wanted: None, upcoming, ahead }
+        Self { bed, observer, totals, seen, past: Vec::new(), wanted: None, upcoming, ahead }
     }
 
-    /// Returns the failures of each sequence.
-    pub fn check(&mut self, wave: &[Sequence]) -> Result<Vec<Vec<Failed>>, Trouble> {
-        let (traces, crash) = self.execute(wave)?;
+    /// Makes the next wave begin on a new cluster.
+    pub fn discard_data(&mut self) {
+        self.bed.discard_data();
+        self.past.clear();
+    }
+
+    /// Returns the failures of each sequence. With `lingers`, it also waits for a late crash.
+    pub fn check(&mut self, wave: &[Sequence], lingers: bool) -> Result<Vec<Vec<Failed>>, Trouble> {
+        let (traces, crash) = self.execute(wave, lingers)?;
         let mut all =
             Vec::from_iter(wave.iter().zip(&traces).map(|(it, trace)| Failed::all(it, trace)));
+        self.past.drain(..self.past.len().saturating_sub(PAST_WAVES_MAX));
+        self.past.push((wave.into(), traces));
         if let Some(message) = crash {
-            all[0].extend(self.blame(wave, traces, &message)?);
+            all[0].extend(self.blame(&message)?);
         }
         Ok(all)
     }
 
     /// Returns the traces, and the message of a store that crashed.
-    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<String>), Trouble> {
+    fn execute(
+        &mut self,
+        wave: &[Sequence],
+        lingers: bool,
+    ) -> Result<(Vec<Trace>, Option<String>), Trouble> {
         let (traces, trouble) = self.bed.execute(wave)?;
         let (totals, count) = (&mut self.totals, wave.len() as u64);
-        match trouble {
+        match trouble.or_else(|| lingers.then(|| self.bed.late_exit())?) {
             Some(Trouble::Crash(message)) => {
                 (totals.episodes, totals.crashed) = (totals.episodes + 1, totals.crashed + 1);
+                totals.requests += traces.iter().map(|it| it.calls.len() as u64).sum::<u64>();
                 return Ok((traces, Some(message)));
             }
             Some(trouble) => {
@@ -66,29 +83,32 @@ impl<'a> Runner<'a> {
         Ok((traces, None))
     }
 
-    /// Finds the sequence that crashed a store: by a known cause, or else by running halves of the
-    /// wave again. Returns a failure for each crash that it met, even if that did not recur.
-    fn blame(&mut self, wave: &[Sequence], traces: Vec<Trace>, message: &str) -> Failures<Self> {
-        let crashed =
-            |(it, trace)| Failed::all(it, &Trace { crash: Some(message.into()), ..trace }).pop();
-        let mut suspects = Vec::from_iter(wave.iter().zip(traces).filter_map(crashed));
+    /// Finds the sequence that crashed a store: by a known cause, or else by running parts of the
+    /// last waves again. Returns a failure for each crash that it met, even if that did not recur.
+    fn blame(&mut self, message: &str) -> Failures<Self> {
+        let past = std::mem::take(&mut self.past);
+        let all = past.iter().rev().flat_map(|(wave, traces)| wave.iter().zip(traces));
+        let suspects = all.map(|(it, trace)| Failed::by_crash(it, trace, message));
         // The request that makes a store panic waits longest for its exit.
-        suspects.sort_by_key(|it| (it.violation.known.is_none(), Reverse(it.waited_us())));
-        let Some(likeliest) = suspects.first().cloned() else { return Ok(Vec::new()) };
-        let is_new = likeliest.violation.known.is_none()
-            && !self.seen.iter().any(|it| it.is_like(&likeliest));
-        // A sequence that had ended may have left the data that another step stumbled on.
-        let at_own_step = likeliest.waited_us() > 0
-            && likeliest.sequence.steps.last().is_some_and(|it| !it.verb.is_shared());
-        let alone = at_own_step.then_some(std::slice::from_ref(&likeliest.sequence));
-        let mut found = Vec::new();
-        for half in alone
-            .into_iter()
-            .chain(wave.chunks(wave.len().div_ceil(2)))
-            .filter(|_| is_new && wave.len() > 1)
+        let likeliest =
+            suspects.min_by_key(|it| (it.violation.known.is_none(), Reverse(it.waited_us())));
+        let (Some(likeliest), [earlier @ .., (last, _)]) = (likeliest, &past[..]) else {
+            return Ok(Vec::new());
+        };
+        let mut parts = Vec::new();
+        if likeliest.violation.known.is_none()
+            && !self.seen.iter().chain(&self.wanted).any(|it| it.is_like(&likeliest))
+            && last.len() > 1
         {
+            parts.push(std::slice::from_ref(&likeliest.sequence));
+            parts.extend(last.chunks(last.len().div_ceil(2)));
+            parts.extend(earlier.last().map(|it| &it.0[..]));
+        }
+        let mut found = Vec::new();
+        for part in parts {
             if !self.should_stop() {
-                found.extend(self.check(half)?.concat());
+                self.past.clear();
+                found.extend(self.check(part, true)?.concat());
             }
             if found.iter().any(|it| it.is_like(&likeliest)) {
                 return Ok(found);
@@ -118,7 +138,14 @@ fn count_effects(totals: &mut Totals, wave: &[Sequence], traces: &[Trace]) {
         {
             add(&format!("{} episodes", sequence.setup.format.name()));
         }
-        totals.episodes += 1;
+        if trace.calls.iter().any(|it| it.response == Response::Lost) {
+            totals.abandoned += 1;
+            totals
+                .abandoned_because
+                .get_or_insert_with(|| "the outcome of a write is unknown".into());
+        } else {
+            totals.episodes += 1;
+        }
     }
 }
 
@@ -135,15 +162,19 @@ impl Bench for Runner<'_> {
     }
 
     fn replay(&mut self, sequence: &Sequence) -> Failures<Self> {
-        self.bed.discard_data();
+        self.discard_data();
         let mut left = if is_slow(sequence) { SLOW_REPLAYS_MAX } else { REPLAYS_MAX };
+        let mut first = None;
         loop {
             if self.should_stop() {
                 return Err(Trouble::Other("it was interrupted".into()));
             }
-            let (mut traces, crash) = self.execute(std::slice::from_ref(sequence))?;
-            let trace = Trace { crash, ..traces.remove(0) };
-            let failures = Failed::all(sequence, &trace);
+            let (mut traces, crash) = self.execute(std::slice::from_ref(sequence), left == 1)?;
+            let trace = traces.remove(0);
+            let mut failures = Failed::all(sequence, &trace);
+            // A late crash cuts the next execution short, perhaps before the step that causes it.
+            let whole = first.get_or_insert_with(|| trace.clone());
+            failures.extend(crash.map(|it| Failed::by_crash(sequence, whole, &it)));
             left -= 1;
             if left == 0 || !failures.is_empty() || self.totals.incomplete > 0 {
                 self.observer.replayed(&rows::rows(sequence, &trace, None));
@@ -165,13 +196,16 @@ impl Bench for Runner<'_> {
         if let Some(at) = self.ahead.iter().position(|it| it.0 == *sequence) {
             return Ok(self.ahead.swap_remove(at).1);
         }
+        if self.wanted.as_ref().is_some_and(Failed::is_crash) {
+            self.past.clear();
+        }
         let others = self
             .upcoming
             .drain(..)
             .filter(|it| is_slow(it) && it != sequence && share_wave(it, sequence));
         let wave =
             Vec::from_iter([sequence.clone()].into_iter().chain(others).take(ATTEMPTS_AHEAD_MAX));
-        let mut results = self.check(&wave)?;
+        let mut results = self.check(&wave, self.wanted.as_ref().is_some_and(Failed::is_crash))?;
         let mut failures = results.remove(0);
         let wanted = self.wanted.take();
         let is_wanted = |it: &Failed| wanted.as_ref().is_some_and(|wanted| it.is_like(wanted));
@@ -184,7 +218,7 @@ impl Bench for Runner<'_> {
         for _ in 1..FAILURES_IN_A_ROW {
             if is_race && failures.iter().any(|it| is_wanted(it) && !it.is_crash()) {
                 failures.retain(|it| !is_wanted(it));
-                failures.extend(self.check(std::slice::from_ref(sequence))?.remove(0));
+                failures.extend(self.check(std::slice::from_ref(sequence), false)?.remove(0));
             }
         }
         Ok(failures)

@@ -63,9 +63,9 @@ fn search(
             let drawn = (0..size * DRAWS_MAX).map(|_| generator.sequence(&shared));
             let is_new = |it: &Sequence| !findings.bench.seen.iter().any(|seen| seen.warns_of(it));
             let wave = Vec::from_iter(drawn.filter(is_new).take(size));
-            run_wave(findings, &wave, time)
+            run_wave(findings, &wave, is_last, time)
         };
-        findings.bench.bed.discard_data();
+        findings.bench.discard_data();
         // The last wave takes about a fifth of a turn.
         let until = now + time.saturating_sub(now) / (turns - turn) * 4 / 5;
         findings.search(until, |findings| explore(findings, false))?;
@@ -83,12 +83,13 @@ fn search(
 fn run_wave(
     findings: &mut Findings<Runner<'_>>,
     wave: &[Sequence],
+    is_last: bool,
     time: Duration,
 ) -> Result<(), Trouble> {
     if wave.is_empty() || findings.bench.should_stop() {
         return Ok(());
     }
-    let mut failures = findings.bench.check(wave)?.concat();
+    let mut failures = findings.bench.check(wave, is_last)?.concat();
     failures.sort_by_key(|it| (it.violation.symptom, it.sequence.steps.len()));
     for failure in failures {
         // After a stop, further forms of a bug could not be shrunk to tell them from the first.
@@ -117,6 +118,11 @@ fn conclude(runner: &mut Runner<'_>, formats: &[Format]) -> Result<(), Trouble> 
         Verb::ALL.map(Verb::name).into_iter().filter(|it| !runner.totals.events.contains_key(*it));
     let lacking = (!runner.bed.is_tikv()).then_some("column families, changed settings");
     runner.totals.untested = unused.chain(lacking).map(str::to_owned).collect();
+    if runner.totals.abandoned > runner.totals.episodes {
+        return Err(Trouble::Abandoned(
+            "most sequences ended at a write of unknown outcome".into(),
+        ));
+    }
     match formats.iter().find(|it| !has_tested(&runner.totals, **it) && !runner.should_stop()) {
         Some(it) => {
             Err(Trouble::Other(format!("no sequence read a value back under {}", it.name())))

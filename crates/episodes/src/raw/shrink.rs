@@ -9,7 +9,10 @@ const BYTES_MIN: u32 = 8;
 /// Simpler arguments, which are tried on all steps together and then on each.
 const EDITS: &[fn(&mut Step)] = &[
     |it| it.during = None,
+    |it| it.during.iter_mut().for_each(|it| it.during = None),
+    |it| it.during = it.during.take().and_then(|it| it.during),
     |it| it.times = 1,
+    |it| it.times = if it.verb.is_read() { it.times } else { 1 },
     |it| it.flags.clear(),
     |it| it.ttl = 0,
     |it| it.cf = None,

@@ -29,9 +29,9 @@ pub struct Trace {
 pub struct Call {
     /// The index of its step, which has its arguments.
     pub step: usize,
-    /// True if it belongs to the call that runs during that step.
+    /// 0 for the step itself, and from 1 on for the calls that run during it.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub during: bool,
+    pub client: usize,
     /// That of its step, except for the get before a CAS and the range delete before a restore.
     pub verb: Verb,
     /// Those of the step's keys that lie in the region.
@@ -123,7 +123,7 @@ impl Checksum {
 impl Call {
     pub(super) fn arguments<'a>(&self, sequence: &'a Sequence) -> &'a Step {
         let step = &sequence.steps[self.step];
-        step.during.as_deref().filter(|_| self.during).unwrap_or(step)
+        step.chain().nth(self.client).unwrap_or(step)
     }
 
     /// Returns true if it has changed its keys, or may have.
@@ -154,6 +154,8 @@ impl Trace {
             covered +=
                 call.keys.len() + runs.iter().map(|it| it.0.abs_diff(it.1) as usize).sum::<usize>();
             if call.step >= sequence.steps.len()
+                || call.verb == Verb::BatchGet
+                    && call.keys.len() > call.arguments(sequence).count as usize
                 || call.keys.is_empty()
                 || call.keys.end > KEYS_MAX
                 || call.time_us.start > call.time_us.end

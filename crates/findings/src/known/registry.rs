@@ -2,7 +2,7 @@
 //!
 //! A first version is the first release whose source has the faulty code. A bug without a matcher
 //! cannot be told from others by its findings, so it excuses nothing. The causes of traced bugs are
-//! recognised in `episodes::known` and `judge::known`.
+//! recognised in `episodes::known`, `episodes::raw` and `judge::known`.
 
 use super::{Affected, KnownBug, Matcher};
 use crate::{
@@ -474,6 +474,91 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: all_of("tikv-client 0.4.0"),
         workaround: Some("Turn off async commit"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "write-after-import",
+        meaning: "Raw writes just after an import are acknowledged and lost under API V2",
+        cause: "The import has a fresh timestamp from PD, and later writes get older ones that \
+                the store has cached",
+        severity: WrongData,
+        affected: TIKV,
+        workaround: Some("Wait five seconds after an import before writing its keys"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "range-delete-old-versions",
+        meaning: "Reads return overwritten and deleted values during a raw range delete under API V2",
+        cause: "A range delete removes the versions of a key newest first, in batches of 256",
+        severity: WrongData,
+        affected: TIKV,
+        workaround: Some("Do not read a range while it is being deleted"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "range-delete-drops-files",
+        meaning: "Reads return overwritten and deleted values during a raw range delete under any API",
+        cause: "A range delete first drops the SST files within its range, which uncovers \
+                older values in the files that remain",
+        severity: WrongData,
+        affected: TIKV,
+        workaround: Some("Do not read a range while it is being deleted"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "gc-during-read",
+        meaning: "A long raw read can miss a key that is overwritten meanwhile under API V2",
+        cause: "The compaction filter removes a replaced version from before the safe point, \
+                even if its successor is newer than a running read's snapshot",
+        severity: WrongData,
+        affected: TIKV,
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "deleted-key-ttl",
+        meaning: "RawGetKeyTTL reports a deleted key as existing under API V2",
+        cause: "It looks at the expiry of the newest version, and not at its delete flag",
+        severity: WrongData,
+        affected: TIKV,
+        workaround: Some("Use a get to find out whether a key exists"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "key-ttl-panic",
+        meaning: "RawGetKeyTTL crashes a store that has TTL off, which is the default",
+        cause: "The raw store panics for this call under API V1, instead of returning an error",
+        severity: Crash,
+        affected: TIKV,
+        upstream: Some("https://github.com/tikv/tikv/issues/14413"),
+        workaround: Some("Send the call only to stores with storage.enable-ttl"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "raw-cf-panic",
+        meaning: "Raw writes to the column families lock and write crash the store",
+        cause: "The resolved-ts observer takes them for a transaction's, and panics on their \
+                keys",
+        severity: Crash,
+        affected: TIKV,
+        workaround: Some("Set resolved-ts.enable = false, or use only the default column family"),
+        matcher: Matcher { settings: &["resolved-ts.enable"], ..TRACED },
+        ..BLANK
+    },
+    KnownBug {
+        name: "api-switch-hides-keys",
+        meaning: "A store accepts API V2 despite raw keys that begin with m or t, and then hides them",
+        cause: "The check before a switch takes every key that begins with m or t for one of \
+                TiDB's",
+        severity: Stall,
+        affected: TIKV,
+        workaround: Some("Migrate raw data to API V2 with a backup, never by changing the setting"),
+        matcher: TRACED,
         ..BLANK
     },
 ];

@@ -1,6 +1,6 @@
 //! The request and the response of each raw call.
 
-use super::client::{Client, Part, Task};
+use super::client::{Client, Part, STALE, Task};
 use crate::stores::region_error;
 use episodes::raw::{Cf, Checksum, Flag, Pairs, Response, Step, Value, Verb};
 use prost::Message;
@@ -37,13 +37,7 @@ impl Client<'_> {
         // That field comes first, so a long response is not decoded twice.
         let error =
             response.first().filter(|it| it.first() == Some(&0x0a)).and_then(|it| region_error(it));
-        match error {
-            // A second attempt would meet the first one's value.
-            Some(it) if verb == Verb::Cas && it.stale_command.is_some() => {
-                Err(Error::Unavailable(it.message))
-            }
-            error => served(error).and_then(|()| only(&response)),
-        }
+        served(error).and_then(|()| only(&response))
     }
 
     /// Sends a call other than CAS. `id` is that of its values.
@@ -254,7 +248,9 @@ pub(super) fn served(error: Option<errorpb::Error>) -> Result<(), Error> {
     match error {
         None => Ok(()),
         Some(it) if it.raft_entry_too_large.is_some() => Err(Error::Rejected(it.message)),
-        Some(it) if it.undetermined_result.is_some() => Err(Error::Unavailable(it.message)),
+        Some(it) if it.stale_command.is_some() || it.undetermined_result.is_some() => {
+            Err(Error::NotServed(STALE.into()))
+        }
         Some(it) => Err(Error::NotServed(it.message)),
     }
 }

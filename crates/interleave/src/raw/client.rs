@@ -13,14 +13,16 @@ use std::{
     ops::Range,
     sync::{
         Mutex,
-        atomic::{AtomicU32, Ordering},
+        atomic::{AtomicBool, AtomicU32, Ordering},
     },
     time::Instant,
 };
 
+/// The error of a request that its region dropped when it changed. A write may still take effect.
+pub(super) const STALE: &str = "stale command";
 /// After an error with one of these words, a write may have taken effect or the machine is at fault.
 const UNDETERMINED: [&str; 6] =
-    ["stale command", "ndetermined", "eadline", "Timeout", "No space", "Too many open files"];
+    [STALE, "ndetermined", "eadline", "Timeout", "No space", "Too many open files"];
 
 pub(super) struct Client<'a> {
     pub link: &'a dyn Link,
@@ -28,6 +30,7 @@ pub(super) struct Client<'a> {
     pub keys: Keys,
     pub backups: Mutex<Vec<Backup>>,
     record: &'a Record,
+    is_abandoned: AtomicBool,
 }
 
 /// The calls of one execution so far.
@@ -42,7 +45,7 @@ pub(super) struct Record {
 #[derive(Clone, Copy)]
 pub(super) struct Task<'a> {
     pub at: usize,
-    pub during: bool,
+    pub client: usize,
     pub step: &'a Step,
 }
 
@@ -81,10 +84,10 @@ impl Record {
         };
         let (response, time_us) =
             (result.clone().unwrap_or(Response::Lost), start_us..self.now_us());
-        let Task { at: step, during, step: Step { verb, .. } } = task;
+        let Task { at: step, client, step: Step { verb, .. } } = task;
         locked(&self.trace).calls.push(Call {
             step,
-            during,
+            client,
             verb: *verb,
             keys,
             id,
@@ -104,7 +107,12 @@ impl Record {
 impl<'a> Client<'a> {
     pub fn new(link: &'a dyn Link, sequence: &'a Sequence, record: &'a Record) -> Self {
         let keys = Keys::new(sequence, locked(&record.trace).number);
-        Self { link, sequence, keys, backups: Mutex::default(), record }
+        Self { link, sequence, keys, backups: Mutex::default(), record, is_abandoned: false.into() }
+    }
+
+    /// Returns true after a write of unknown outcome. The order of later ones would be unknown too.
+    fn is_abandoned(&self) -> bool {
+        self.is_abandoned.load(Ordering::Relaxed)
     }
 
     pub fn is_v2(&self) -> bool {
@@ -134,7 +142,8 @@ impl<'a> Client<'a> {
     pub fn execute(&self, task: Task<'_>) -> Result<(), Error> {
         let (step, start_us) = (task.step, self.record.now_us());
         let whole = |result| self.record.add(task, (step.keys(), 0, start_us), result).map(drop);
-        (0..step.times).try_for_each(|_| {
+        let requests = if step.verb.is_write() { step.times } else { 1 };
+        (0..requests).take_while(|_| !self.is_abandoned()).try_for_each(|_| {
             let has_values = step.verb.takes(Argument::Value);
             let id =
                 if has_values { self.record.values.fetch_add(1, Ordering::Relaxed) + 1 } else { 0 };
@@ -160,16 +169,17 @@ impl<'a> Client<'a> {
         id: u32,
         mut send: impl FnMut(&Part) -> Result<Response, Error>,
     ) -> Result<bool, Error> {
-        // A write keeps the time of its first attempt, which may be the one that took effect.
-        let (deadline, mut is_accepted, mut retried_us) =
-            (Instant::now() + DONE_WITHIN, true, None);
-        while !rest.is_empty() {
+        let (deadline, mut is_accepted) = (Instant::now() + DONE_WITHIN, true);
+        while !rest.is_empty() && !self.is_abandoned() {
             let part = self.first_part(&rest)?;
-            let start_us = retried_us.take().unwrap_or_else(|| self.record.now_us());
+            let start_us = self.record.now_us();
             match send(&part) {
+                Err(Error::NotServed(why)) if task.step.verb.is_write() && why == STALE => {
+                    self.is_abandoned.store(true, Ordering::Relaxed);
+                    self.record.add(task, (part.keys, id, start_us), Ok(Response::Lost))?;
+                }
                 Err(Error::NotServed(why)) if Instant::now() < deadline => {
                     tracing::trace!(why, "not served");
-                    retried_us = Some(start_us);
                     self.link.pause();
                 }
                 result => {

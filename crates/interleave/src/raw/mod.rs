@@ -37,6 +37,8 @@ use tokio::runtime::Handle;
 const SEQUENCES_MAX: u16 = 1_500;
 /// A connection breaks a moment before its process is seen to have ended.
 const EXIT_WITHIN: Duration = Duration::from_secs(5);
+/// TiKV goes on serving while it collects the backtrace of a panic.
+const PANIC_TAKES: Duration = Duration::from_secs(2);
 
 struct RawCluster<'a> {
     plan: &'a Plan,
@@ -98,13 +100,18 @@ impl Bed for RawCluster<'_> {
         tracing::info!(sequences = wave.len(), ?shared, time = ?began.elapsed(), ?result, "wave");
         let trouble = match result {
             Ok(()) => self.exits.trouble(&self.link.target),
-            Err(error) => Some(self.diagnose(error)),
+            Err(error) => Some(self.await_exit(EXIT_WITHIN).unwrap_or(error)),
         };
         self.history.count(traces.iter().map(|it| it.calls.len() as u64).sum());
         self.used += wave.len() as u16;
         // A store remembers even the settings that it has refused.
         self.is_spent = trouble.is_some() || first.steps.iter().any(|it: &Step| it.setup.is_some());
         Ok((traces, trouble))
+    }
+
+    fn late_exit(&mut self) -> Option<Trouble> {
+        let time = if self.is_tikv() { PANIC_TAKES } else { Duration::ZERO };
+        self.await_exit(time).inspect(|_| self.is_spent = true)
     }
 }
 
@@ -134,13 +141,12 @@ impl RawCluster<'_> {
         Ok(done)
     }
 
-    /// Turns the failure of a call into a crash if a server has crashed.
-    fn diagnose(&self, error: Trouble) -> Trouble {
-        let deadline = Instant::now() + EXIT_WITHIN;
+    fn await_exit(&self, time: Duration) -> Option<Trouble> {
+        let deadline = Instant::now() + time;
         loop {
             match self.exits.trouble(&self.link.target) {
                 None if Instant::now() < deadline => std::thread::sleep(EXIT_WITHIN / 100),
-                exit => return exit.unwrap_or(error),
+                exit => return exit,
             }
         }
     }

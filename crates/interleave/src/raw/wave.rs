@@ -16,7 +16,7 @@ use std::{
         Mutex,
         atomic::{AtomicBool, Ordering},
     },
-    thread::{ScopedJoinHandle, scope},
+    thread::{ScopedJoinHandle, scope, sleep},
     time::Duration,
 };
 
@@ -26,9 +26,11 @@ const THREADS: usize = 4;
 /// A call runs during a step until it has read or written this many keys or bytes.
 const OVERLAPPING_KEYS_MAX: u32 = 8_000;
 const OVERLAPPING_BYTES_MAX: u32 = 4 << 20;
-const OVERLAPPING_CALLS_MAX: u32 = 16;
+const OVERLAPPING_CALLS_MAX: u32 = 30;
 /// Its repetitions are this much further apart each time, so that they last through a long step.
 const SLOWDOWN: Duration = Duration::from_micros(500);
+/// Of three overlapping calls, the innermost begins this long before the step.
+const HEAD_START: Duration = Duration::from_millis(400);
 
 impl RawCluster<'_> {
     pub(super) fn run_wave(&self, wave: &[Sequence]) -> (Vec<Trace>, Result<(), Trouble>) {
@@ -57,7 +59,7 @@ impl RawCluster<'_> {
             let result = self.prepare(step).and_then(|()| overlapped(&places, work));
             let mut outcome = Ok(());
             for (((_, at), record), start_us) in places.iter_mut().zip(records).zip(starts) {
-                let task = Task { at: *at, during: false, step };
+                let task = Task { at: *at, client: 0, step };
                 outcome = record.add(task, (step.keys(), 0, start_us), result.clone()).map(drop);
                 *at += 1;
             }
@@ -74,9 +76,7 @@ pub(super) fn run_own_steps(places: &mut [(&Client<'_>, usize)]) -> Result<(), E
         while let Some((client, at)) = next() {
             while let Some(step) = client.sequence.steps.get(*at).filter(|it| !it.verb.is_shared())
             {
-                overlapped(&[(client, *at)], || {
-                    client.execute(Task { at: *at, during: false, step })
-                })?;
+                overlapped(&[(client, *at)], || client.execute(Task { at: *at, client: 0, step }))?;
                 *at += 1;
             }
         }
@@ -94,29 +94,40 @@ fn overlapped<T>(
     scope(|scope| {
         let mut threads = Vec::new();
         for &(client, at) in places {
-            let Some(step) = client.sequence.steps[at].during.as_deref() else { continue };
-            let bytes = client.sequence.all_steps().map(|it| it.bytes).max().unwrap_or(0)
-                + client.sequence.keys.padding;
-            let calls = OVERLAPPING_KEYS_MAX.min(OVERLAPPING_BYTES_MAX / (bytes + 1))
-                / step.count
-                / step.times;
-            // One reader starts a request while the other waits for its response.
-            let (lanes, share) =
-                if step.verb.is_read() && places.len() == 1 { (2, 1) } else { (1, 4) };
-            let repeat = move || {
-                let turns = 0..(calls.min(OVERLAPPING_CALLS_MAX) / share).max(1);
-                turns.take_while(|it| *it == 0 || !is_done.load(Ordering::Relaxed)).try_for_each(
-                    |turn| {
-                        std::thread::sleep(SLOWDOWN * turn * share * share);
-                        client.execute(Task { at, during: true, step })
-                    },
-                )
-            };
-            threads.extend((0..lanes).map(|_| scope.spawn(repeat)));
+            let main = &client.sequence.steps[at];
+            for (number, step) in main.chain().enumerate().skip(1) {
+                // One reader starts a request while the other waits for its response.
+                let lanes = if step.verb.is_read() && !main.verb.is_shared() { 2 } else { 1 };
+                let repeat = move || repeat(client, Task { at, client: number, step }, is_done);
+                threads.extend((0..lanes).map(|_| scope.spawn(repeat)));
+            }
+        }
+        if places.iter().any(|(it, at)| it.sequence.steps[*at].chain().count() > 2) {
+            sleep(HEAD_START);
         }
         let result = work();
         is_done.store(true, Ordering::Relaxed);
         joined(threads).and(result)
+    })
+}
+
+/// Repeats a call until its step is done, and at least once.
+fn repeat(client: &Client<'_>, task: Task<'_>, is_done: &AtomicBool) -> Result<(), Error> {
+    let (sequence, step) = (client.sequence, task.step);
+    let bytes = sequence.all_steps().map(|it| it.bytes).max().unwrap_or(0) + sequence.keys.padding;
+    let calls =
+        OVERLAPPING_KEYS_MAX.min(OVERLAPPING_BYTES_MAX / (bytes + 1)) / step.count / step.times;
+    // A whole wave overlaps a shared step, which also takes longer.
+    let (share, slowdown) = match sequence.steps[task.at].verb {
+        verb if verb.is_shared() => (5, SLOWDOWN * 100),
+        _ if step.verb.is_write() => (5, SLOWDOWN * 10),
+        _ => (1, SLOWDOWN),
+    };
+    let turns = 0..(calls.min(OVERLAPPING_CALLS_MAX) / share).max(1);
+    sleep(if step.during.is_some() { HEAD_START / 2 } else { Duration::ZERO });
+    turns.take_while(|it| *it == 0 || !is_done.load(Ordering::Relaxed)).try_for_each(|turn| {
+        sleep(slowdown * turn);
+        client.execute(task)
     })
 }
 

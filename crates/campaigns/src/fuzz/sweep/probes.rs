@@ -366,6 +366,10 @@ pub const FIRST_PASS: &[Round] = &[
         setup: Setup { pds: 3, fault_ms: Some(42_000), ..SMALL },
         probes: &[probe("pd-failover", 46, loads::RAW_SLOW, "pause-pd-leader")],
     },
+    Round {
+        setup: Setup { stores: 4, api_version: ApiVersion::V2, ..LONG_LOG },
+        probes: &[probe("raw-gc", 40, loads::RAW_COLLECTED, "pause-one,move-replica")],
+    },
 ];
 
 /// Returns the names of the probes of the first pass, in order.

@@ -46,6 +46,10 @@ impl Bed for Brittle {
 
     fn discard_data(&mut self) {}
 
+    fn late_exit(&mut self) -> Option<Trouble> {
+        None
+    }
+
     fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
         assert!(wave.iter().all(|it| share_wave(it, &wave[0])));
         let crashes = wave
