@@ -33,7 +33,7 @@ stage_format() { cargo fmt --all --check -- --color never; }
 
 stage_scripts() {
   from_apt shellcheck:shellcheck
-  shellcheck -ax .ci/run .cargo/runner packaging/release.sh tests/drivers/*.sh tests/kubernetes/*.sh
+  shellcheck -ax .ci/run .cargo/runner packaging/*.sh tests/drivers/*.sh tests/kubernetes/*.sh
   shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
 
   # The clock library has no warnings, and no import that could allocate.

@@ -29,17 +29,15 @@ main() {
   trap 'rm -rf "$work"' EXIT
   contents=$work/$name
   binary=$contents/jepsen-tikv
-  mkdir "$contents" "$work/dist"
   # A failed build must not leave an earlier one's files to be taken for its own.
   rm -f "$build_dir"/dist/jepsen-tikv-*"$target".tar*
 
-  build_binary
-  build_archive "$work/dist/$name.tar.gz"
+  build_archive
   build_image
   smoke_test
   save_image "$work/dist/jepsen-tikv-image-$target.tar"
 
-  (cd "$work/dist" && for file in *; do sha256sum "$file" >"$file.sha256"; done)
+  (cd "$work/dist" && for file in *.tar; do sha256sum "$file" >"$file.sha256"; done)
   mkdir -p "$build_dir/dist"
   echo "Built $("$binary" --version), the image $image, and these files:"
   for file in "$work"/dist/*; do
@@ -74,28 +72,14 @@ check_requirements() {
   "$engine" info >/dev/null || fail "$engine does not work; CONTAINER_ENGINE selects another engine"
 }
 
-build_binary() {
+# Unpacks the archive again, so that the image and the checks get what a user downloads.
+build_archive() {
   local headers
   cargo build --release --locked --features parquet --target "$target"
-  install --strip "$build_dir/$target/release/jepsen-tikv" "$binary"
+  packaging/archive.sh "$build_dir/$target/release/jepsen-tikv" "$target" "$work/dist" >/dev/null
+  tar --extract --file "$work/dist/$name.tar.gz" --directory "$work"
   headers=$(readelf --program-headers --dynamic "$binary")
   if grep -E 'INTERP|NEEDED' <<<"$headers"; then fail "the binary is not static"; fi
-}
-
-# build_archive FILE
-build_archive() {
-  local shell time
-  cp LICENSE README.md CHANGELOG.md packaging/*.service packaging/*.timer "$contents"
-  packaging/licences.py "$target" >"$contents/LICENSES-OF-DEPENDENCIES.txt"
-  "$binary" man --out "$contents/man"
-  mkdir "$contents/completions"
-  for shell in bash fish zsh; do
-    "$binary" completions "$shell" >"$contents/completions/jepsen-tikv.$shell"
-  done
-  # Owner, order and times do not depend on the machine.
-  time=$(git log -1 --format=%ct 2>/dev/null || echo 0)
-  tar --create --gzip --file "$1" --directory "$work" \
-    --owner=0 --group=0 --numeric-owner --sort=name --mtime="@$time" "$name"
 }
 
 build_image() {
