@@ -113,3 +113,21 @@ pub fn output(mut command: Command, input: &[u8], patience: Duration) -> io::Res
     let line = text.lines().find(|it| it.contains("Error: ")).or(text.lines().rfind(is_cause));
     Err(io::Error::other(line.map_or_else(|| status.to_string(), |it| it.trim().into())))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::LIBRARY;
+    use std::collections::BTreeSet;
+
+    /// The scripts share one shell, in which a second definition silently replaces the first.
+    #[test]
+    fn the_functions_of_all_scripts_have_different_names() {
+        let is_name = |it: &&str| it.chars().all(|it| it.is_ascii_alphanumeric() || it == '_');
+        let heads = LIBRARY.lines().filter_map(|line| Some(line.split_once("()")?.0.trim()));
+        let mut names = BTreeSet::new();
+        for name in heads.filter(is_name) {
+            assert!(names.insert(name), "{name} is defined twice");
+        }
+        assert!(names.contains("main"), "{names:?}");
+    }
+}
