@@ -37,6 +37,15 @@ struct Stream {
     is_terminal: bool,
 }
 
+/// What a stream has delivered so far, over all its connections.
+#[derive(Default)]
+struct Relayed {
+    bytes: u64,
+    /// True after a progress bar or a prompt, which do not end their line.
+    is_mid_line: bool,
+    unwritten: Option<io::Error>,
+}
+
 impl Session<'_> {
     /// Runs the command with the user's terminal or output, and passes signals on to it.
     pub fn execute(&self, pod: &TesterPod<'_>, task: &Task) -> Result<Ended, Broken> {
@@ -80,24 +89,28 @@ impl Session<'_> {
 
     /// Copies a stream until the command has ended, and reconnects as often as it breaks.
     fn relay(&self, pod: &TesterPod<'_>, stream: Stream) -> Result<Ended, Broken> {
-        let (mut offset, mut unwritten) = (0, None);
+        let mut relayed = Relayed::default();
         loop {
-            let copied = copy(pod, stream, &mut offset, &mut unwritten);
+            let copied = copy(pod, stream, &mut relayed);
             copied.map_err(|why| Broken::Unfetched(format!("kubectl exec: {why}")))?;
             // kubectl's exit code does not tell a broken stream from a complete one.
             let status = pod.call(&["status", stream.file]);
             if stream.file == "out" && !status.as_deref().is_ok_and(|it| it != "running") {
+                if stream.is_terminal && std::mem::take(&mut relayed.is_mid_line) {
+                    terminal::note("");
+                }
                 terminal::note("lost the connection to the tester's pod: reconnecting");
             }
             let status = status.or_else(|_| self.reconnect(pod, &["status", stream.file]))?;
             let mut words = status.split(' ');
             let mut number = || words.next()?.parse::<u64>().ok();
             match number().zip(number()) {
-                Some((code, bytes)) if offset >= bytes => {
+                Some((code, bytes)) if relayed.bytes >= bytes => {
                     let cut = status.ends_with("cut-short").then_some(
                         "the run was cut short, because its pod was deleted or its connection lost",
                     );
-                    let unwritten = unwritten.map(|why| format!("cannot write the output: {why}"));
+                    let unwritten =
+                        relayed.unwritten.map(|why| format!("cannot write the output: {why}"));
                     return Ok(Ended { code: code as u8, flaw: cut.map(Into::into).or(unwritten) });
                 }
                 _ => sleep(5 * POLL),
@@ -125,13 +138,8 @@ impl Session<'_> {
 }
 
 /// Copies what one connection delivers. Output that cannot be written does not stop the run.
-fn copy(
-    pod: &TesterPod<'_>,
-    stream: Stream,
-    offset: &mut u64,
-    unwritten: &mut Option<io::Error>,
-) -> io::Result<()> {
-    let (kubectl, from) = (&pod.cluster.kubectl, offset.to_string());
+fn copy(pod: &TesterPod<'_>, stream: Stream, relayed: &mut Relayed) -> io::Result<()> {
+    let (kubectl, from) = (&pod.cluster.kubectl, relayed.bytes.to_string());
     let mut command;
     if stream.is_terminal {
         // It reads the terminal, so it stays in the foreground process group.
@@ -146,9 +154,10 @@ fn copy(
         if stream.is_stderr { Box::new(stderr()) } else { Box::new(stdout()) };
     let (mut pipe, mut buffer) = (child.stdout.take().expect("it is piped"), [0; 8192]);
     while let Ok(count @ 1..) = pipe.read(&mut buffer) {
-        *offset += count as u64;
+        relayed.bytes += count as u64;
+        relayed.is_mid_line = buffer[count - 1] != b'\n';
         match output.write_all(&buffer[..count]).and_then(|()| output.flush()) {
-            Err(why) if why.kind() != io::ErrorKind::BrokenPipe => *unwritten = Some(why),
+            Err(why) if why.kind() != io::ErrorKind::BrokenPipe => relayed.unwritten = Some(why),
             _ => {}
         }
     }
