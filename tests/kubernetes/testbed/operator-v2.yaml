@@ -35,9 +35,7 @@ provisioner: kubernetes.io/no-provisioner
 apiVersion: core.pingcap.com/v1alpha1
 kind: Cluster
 metadata: {namespace: tikv, name: testbed}
-spec:
-  tlsCluster:
-    enabled: ${HAS_TLS}
+spec: ${CLUSTER_SPEC}
 ---
 apiVersion: core.pingcap.com/v1alpha1
 kind: PDGroup

@@ -30,7 +30,9 @@ operator_image() {
 }
 
 deploy_with_operator() {
-  local indent='      '
+  local indent='      ' cluster_spec='{}'
+  # Version 2 drops `enabled: false` when it updates a Cluster, which its own validation rejects.
+  ! $has_tls || cluster_spec='{tlsCluster: {enabled: true}}'
   [ "$layout" = v1 ] || indent+='  '
   create --validate=false -f "$operator/crd.yaml"
   await 'the resource definitions' kubectl wait --for=condition=Established crd --all --timeout=0
@@ -38,6 +40,6 @@ deploy_with_operator() {
   create clusterrolebinding tidb-operator --clusterrole cluster-admin \
     --serviceaccount tidb-admin:default
   render "operator-$layout.yaml" "PREFIX=$prefix" "PDS=$pds" "STORES=$stores" "HAS_TLS=$has_tls" \
-    "PD_CONFIG=$(pd_config | sed "2,\$s/^/$indent/")" \
+    "CLUSTER_SPEC=$cluster_spec" "PD_CONFIG=$(pd_config | sed "2,\$s/^/$indent/")" \
     "TIKV_CONFIG=$(tikv_config all | sed "2,\$s/^/$indent/")" | kubectl create -f - >/dev/null
 }
