@@ -3,9 +3,7 @@
 //! Each sequence first draws a *swarm*: the few verbs and arguments that it may use, and the order of
 //! magnitude of its data. Every verb of a swarm is then equally likely. Nothing here knows a bug.
 
-use super::{
-    Argument, Cf, Flag, Format, KEYSPACE_MAX, KeyShape, Sequence, Setting, Setup, Step, Verb,
-};
+use super::{Cf, Flag, Format, KEYSPACE_MAX, KeyShape, Sequence, Setting, Setup, Step, Verb};
 use proptest::{
     bool::weighted,
     collection::vec,
@@ -19,13 +17,13 @@ use proptest::{
 
 /// The most keys and requests with which a sequence repeats its writes, and the most bytes of one
 /// step. They bound the time of a wave.
-const REPEATED_KEYS_MAX: u32 = 4_000;
+const REPEATED_KEYS_MAX: u32 = 3_000;
 const STEP_BYTES_MAX: u32 = 1 << 20;
-const TIMES_MAX: u32 = 400;
+const TIMES_MAX: u32 = 255;
 /// The size of a read that lasts.
 const LONG_READ_KEYS: u32 = 16_000;
 const LONG_READ_BYTES: u32 = 8 << 20;
-const KEYS_MAX: u32 = 2_000;
+const KEYS_MAX: u32 = 1_023;
 const VALUE_BYTES_MAX: u32 = 100_000;
 const PADDING_MAX: u32 = 4_000;
 const TTLS: [u64; 8] = [1, 1, 2, 5, 3_600, 1 << 32, 1 << 63, u64::MAX];
@@ -83,9 +81,9 @@ impl Generator {
 
     /// Adds what those of one wave have in common. Only a cluster's last wave changes its settings.
     pub fn wave(&mut self, cluster: &Sequence, is_last: bool) -> Sequence {
+        let count = self.draw(select(if is_last { &[0, 1][..] } else { &[0, 0, 0, 1, 1, 2, 3] }));
         let verbs = SHARED.iter().flat_map(|&(weight, verb)| vec![verb; weight]);
-        let mut verbs =
-            self.draw(vec(select(Vec::from_iter(verbs)), 0..=if is_last { 1 } else { 3 }));
+        let mut verbs = self.draw(vec(select(Vec::from_iter(verbs)), count));
         verbs.retain(|it| self.is_tikv || it.is_embedded());
         let mut wave = cluster.clone();
         for verb in verbs {
@@ -108,10 +106,13 @@ impl Generator {
     /// Draws calls around the shared steps of a wave.
     pub fn sequence(&mut self, wave: &Sequence) -> Sequence {
         let swarm = self.swarm(wave.setup.format);
-        let of = |is_wanted: fn(Verb) -> bool| {
-            Vec::from_iter(swarm.verbs.iter().copied().filter(|it| is_wanted(*it)))
-        };
-        let mut steps = vec![self.draw(swarm.call(of(|it| it.takes(Argument::Value))))];
+        // Most sequences first age all their keys with as many versions as the swarm has.
+        let mut steps = vec![self.draw(swarm.call(vec![Verb::BatchPut]))];
+        if self.draw(weighted(0.7)) {
+            let most = STEP_BYTES_MAX / (swarm.bytes + swarm.padding) / swarm.keys;
+            (steps[0].key, steps[0].count, steps[0].times) =
+                (0, swarm.keys, swarm.times.min(most).max(1));
+        }
         for shared in wave.steps.iter().map(Some).chain([None]) {
             steps.extend(
                 self.draw(vec(
@@ -194,7 +195,7 @@ impl Generator {
             times: self.draw(size(TIMES_MAX)),
             bytes: self.draw(size(room.min(VALUE_BYTES_MAX))) + 3,
             padding: self.draw(prop_oneof![3 => Just(0), 1 => size(room.min(PADDING_MAX))]),
-            overlaps: self.draw(weighted(0.6)),
+            overlaps: self.draw(weighted(0.8)),
         }
     }
 }

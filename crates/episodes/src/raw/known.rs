@@ -67,7 +67,11 @@ pub(super) fn cause(model: &Model<'_>, violation: &Violation) -> Option<&'static
         }
     }
     if follows_switch(model, read, violation.symptom) {
-        return Some("api-switch-hides-keys");
+        return match model.sequence.keys.first_byte? {
+            b'm' | b't' => Some("api-switch-hides-keys"),
+            b'u'.. => Some("api-switch-skips-keys"),
+            _ => None,
+        };
     }
     let explains = |(_, exposed): &&(_, Exposed)| match (violation.key, &read.response) {
         // Some keys of a batch delete then seem to be gone already.
@@ -169,16 +173,15 @@ fn collected<'a>(model: &Model<'a>, read: &Call, key: u32) -> Vec<Version<'a>> {
     )
 }
 
-/// Returns true if a store with keys like TiDB's has accepted API V2. It then refuses to read them,
+/// Returns true if a store with V1's raw keys has accepted API V2. It then refuses to read them,
 /// and misreads them if it goes on to the other format of API V1.
 fn follows_switch(model: &Model<'_>, read: &Call, symptom: Symptom) -> bool {
-    let Sequence { setup, keys, steps, .. } = model.sequence;
+    let Sequence { setup, steps, .. } = model.sequence;
     let accepted =
         model.trace.calls.iter().filter(|it| it.step < read.step && it.response == Response::Done);
     let formats = accepted.filter_map(|it| Some(steps[it.step].setup.as_ref()?.format));
     let last = formats.skip_while(|it| *it != Format::V2).last();
     !is_v2(model)
-        && matches!(keys.first_byte, Some(b'm' | b't'))
         && last.is_some_and(|it| {
             it != setup.format && (it != Format::V2 || symptom == Symptom::Unreadable)
         })

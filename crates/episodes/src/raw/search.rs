@@ -8,7 +8,9 @@ use crate::{Observer, Totals, Trouble};
 use episode_search::{Bench, Failure, Findings};
 use std::time::Duration;
 
-const TURN_MAX: Duration = Duration::from_secs(50);
+const TURN_MAX: Duration = Duration::from_secs(100);
+/// It restarts the stores twice.
+const LAST_WAVE_TAKES: Duration = Duration::from_secs(12);
 /// The number of sequences in a wave, and in one whose shared steps take seconds.
 const WAVE: usize = 12;
 const WAVE_MAX: usize = 24;
@@ -59,15 +61,21 @@ fn search(
         let cluster = generator.cluster(*format);
         let mut explore = |findings: &mut Findings<Runner<'_>>, is_last| {
             let shared = generator.wave(&cluster, is_last);
-            let size = if is_slow(&shared) && !is_last { WAVE_MAX } else { WAVE };
+            let size = match () {
+                () if is_last => WAVE / 3,
+                () if is_slow(&shared) => WAVE_MAX,
+                () => WAVE,
+            };
             let drawn = (0..size * DRAWS_MAX).map(|_| generator.sequence(&shared));
             let is_new = |it: &Sequence| !findings.bench.seen.iter().any(|seen| seen.warns_of(it));
             let wave = Vec::from_iter(drawn.filter(is_new).take(size));
             run_wave(findings, &wave, is_last, time)
         };
         findings.bench.discard_data();
-        // The last wave takes about a fifth of a turn.
-        let until = now + time.saturating_sub(now) / (turns - turn) * 4 / 5;
+        let weights =
+            formats.iter().cycle().take(turns as usize).skip(turn as usize).map(|it| weight(*it));
+        let share = time.saturating_sub(now) * weight(*format) / weights.sum();
+        let until = now + share.saturating_sub(LAST_WAVE_TAKES).max(share / 2);
         findings.search(until, |findings| explore(findings, false))?;
         explore(findings, true)?;
         // A crash may have ended every wave so far.
@@ -80,6 +88,11 @@ fn search(
     conclude(&mut findings.bench, formats)
 }
 
+/// Each API gets half of the time, and V1 has two formats.
+fn weight(format: Format) -> u32 {
+    if format == Format::V2 { 2 } else { 1 }
+}
+
 fn run_wave(
     findings: &mut Findings<Runner<'_>>,
     wave: &[Sequence],
@@ -90,7 +103,13 @@ fn run_wave(
         return Ok(());
     }
     let mut failures = findings.bench.check(wave, is_last)?.concat();
-    failures.sort_by_key(|it| (it.violation.symptom, it.sequence.steps.len()));
+    failures.sort_by_key(|it| (it.violation.symptom, it.violation.known, it.sequence.steps.len()));
+    // A shared step can fail every sequence of its wave. The shortest one stands for them.
+    failures.dedup_by(|it, first| {
+        it.violation.known.is_none()
+            && it.is_like(first)
+            && it.violation.symptom == first.violation.symptom
+    });
     for failure in failures {
         // After a stop, further forms of a bug could not be shrunk to tell them from the first.
         if findings.bench.should_stop() && findings.bench.seen.iter().any(|it| it.is_like(&failure))

@@ -6,6 +6,9 @@ use episode_search::runs;
 /// A shorter value would not tell which write made it.
 const BYTES_MIN: u32 = 8;
 
+/// The first of the edits below, which together leave plain calls on one key.
+const PLAIN_EDITS: usize = 12;
+
 /// Simpler arguments, which are tried on all steps together and then on each.
 const EDITS: &[fn(&mut Step)] = &[
     |it| it.during = None,
@@ -48,7 +51,17 @@ pub(super) fn smaller(sequence: &Sequence) -> Vec<Sequence> {
         it.steps.extract_if(..length - 1, |it| is_dropped(it.verb)).for_each(drop);
     };
     add(&|it| without(it, &|_| true));
+    add(&|it| {
+        it.steps
+            .extract_if(1.min(length - 1)..length - 1, |it| !it.verb.is_shared())
+            .for_each(drop);
+    });
     add(&|it| without(it, &Verb::is_shared));
+    add(&|it| {
+        EDITS[..PLAIN_EDITS]
+            .iter()
+            .for_each(|edit| it.steps.iter_mut().for_each(|it| apply(*edit, it)))
+    });
     add(&|it| without(it, &Verb::is_read));
     for verb in Verb::ALL.into_iter().rev() {
         add(&|it| without(it, &|other| other == verb));

@@ -561,6 +561,17 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         matcher: TRACED,
         ..BLANK
     },
+    KnownBug {
+        name: "api-switch-skips-keys",
+        meaning: "A store accepts API V2 despite keys from u upwards, and then hides them",
+        cause: "The check before a switch encodes the open end of its last range as the first key, \
+                so that range is empty",
+        severity: Stall,
+        affected: TIKV,
+        workaround: Some("Migrate raw data to API V2 with a backup, never by changing the setting"),
+        matcher: TRACED,
+        ..BLANK
+    },
 ];
 
 /// Returns the cause of a registered bug. In a constant, an unknown name fails the build.

@@ -45,8 +45,8 @@ impl LocalCluster {
             let exits =
                 Vec::from_iter(self.stores.values_mut().flat_map(|it| it.by_itself.drain(..)));
             let exit = exits.into_iter().find_map(|it| it.exit).ok_or(error)?;
-            let last_line = || exit.log_tail.lines().last().unwrap_or_default().to_owned();
-            refusal = Some(exit.diagnosis.message.clone().unwrap_or_else(last_line));
+            // TiKV often exits before its logger has written the reason.
+            refusal = Some(exit.diagnosis.message.unwrap_or_else(|| "the store exited".into()));
             self.kill(&ids, &[])?;
             self.configure(old)?;
         }

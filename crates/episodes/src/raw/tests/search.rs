@@ -23,7 +23,7 @@ fn generated_sequences_are_valid_repeatable_and_use_every_verb_and_flag() {
         }
     }
     let sizes: [fn(&Step) -> u32; 3] =
-        [|it| it.count / 1_000, |it| it.times / 100, |it| it.bytes / 32_768];
+        [|it| it.count / 512, |it| it.times / 100, |it| it.bytes / 32_768];
     assert!(sizes.iter().all(|size| steps().any(|it| size(it) > 0)));
 }
 
