@@ -109,7 +109,6 @@ impl Link for Live {
     }
 
     fn call(&self, store: u64, method: &str, request: Vec<Vec<u8>>) -> Result<Vec<Vec<u8>>, Error> {
-        tracing::trace!("{method} {request:?}");
         let response = self.runtime.block_on(self.stores.exchange(store, method, request));
         tracing::trace!("{method} → {response:?}");
         response.map_err(|status| {

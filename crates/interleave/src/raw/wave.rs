@@ -12,10 +12,7 @@ use episodes::{
 };
 use read_paths::Error;
 use std::{
-    sync::{
-        Mutex,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::{Condvar, Mutex},
     thread::{ScopedJoinHandle, scope, sleep},
     time::Duration,
 };
@@ -24,13 +21,29 @@ use std::{
 /// so overlap little of another.
 const THREADS: usize = 4;
 /// A call runs during a step until it has read or written this many keys or bytes.
-const OVERLAPPING_KEYS_MAX: u32 = 8_000;
+const OVERLAPPING_KEYS_MAX: u32 = 4_000;
 const OVERLAPPING_BYTES_MAX: u32 = 4 << 20;
 const OVERLAPPING_CALLS_MAX: u32 = 30;
 /// Its repetitions are this much further apart each time, so that they last through a long step.
 const SLOWDOWN: Duration = Duration::from_micros(500);
 /// Of three overlapping calls, the innermost begins this long before the step.
 const HEAD_START: Duration = Duration::from_millis(400);
+/// A long read takes its snapshot only once, so further readers begin this long after the step.
+const LATER_READERS_MS: [u64; 4] = [8, 20, 45, 100];
+
+/// The end of a step.
+#[derive(Default)]
+struct End {
+    has_come: Mutex<bool>,
+    signal: Condvar,
+}
+
+impl End {
+    fn comes_within(&self, time: Duration) -> bool {
+        let waited = self.signal.wait_timeout_while(locked(&self.has_come), time, |it| !*it);
+        waited.map_or(true, |it| *it.0)
+    }
+}
 
 impl RawCluster<'_> {
     pub(super) fn run_wave(&self, wave: &[Sequence]) -> (Vec<Trace>, Result<(), Trouble>) {
@@ -90,29 +103,39 @@ fn overlapped<T>(
     places: &[(&Client<'_>, usize)],
     work: impl FnOnce() -> Result<T, Error>,
 ) -> Result<T, Error> {
-    let is_done = &AtomicBool::new(false);
+    let end = &End::default();
     scope(|scope| {
         let mut threads = Vec::new();
         for &(client, at) in places {
             let main = &client.sequence.steps[at];
             for (number, step) in main.chain().enumerate().skip(1) {
-                // One reader starts a request while the other waits for its response.
-                let lanes = if step.verb.is_read() && !main.verb.is_shared() { 2 } else { 1 };
-                let repeat = move || repeat(client, Task { at, client: number, step }, is_done);
-                threads.extend((0..lanes).map(|_| scope.spawn(repeat)));
+                let is_staggered = step.verb.is_read() && !main.verb.is_shared();
+                let first = if step.during.is_some() { HEAD_START / 2 } else { Duration::ZERO };
+                let task = Task { at, client: number, step };
+                threads.push(scope.spawn(move || {
+                    sleep(first);
+                    repeat(client, task, end)
+                }));
+                for ms in LATER_READERS_MS.into_iter().filter(|_| is_staggered) {
+                    let is_late = move || end.comes_within(Duration::from_millis(ms));
+                    threads.push(
+                        scope.spawn(move || if is_late() { Ok(()) } else { client.execute(task) }),
+                    );
+                }
             }
         }
         if places.iter().any(|(it, at)| it.sequence.steps[*at].chain().count() > 2) {
             sleep(HEAD_START);
         }
         let result = work();
-        is_done.store(true, Ordering::Relaxed);
+        *locked(&end.has_come) = true;
+        end.signal.notify_all();
         joined(threads).and(result)
     })
 }
 
 /// Repeats a call until its step is done, and at least once.
-fn repeat(client: &Client<'_>, task: Task<'_>, is_done: &AtomicBool) -> Result<(), Error> {
+fn repeat(client: &Client<'_>, task: Task<'_>, end: &End) -> Result<(), Error> {
     let (sequence, step) = (client.sequence, task.step);
     let bytes = sequence.all_steps().map(|it| it.bytes).max().unwrap_or(0) + sequence.keys.padding;
     let calls =
@@ -124,11 +147,9 @@ fn repeat(client: &Client<'_>, task: Task<'_>, is_done: &AtomicBool) -> Result<(
         _ => (1, SLOWDOWN),
     };
     let turns = 0..(calls.min(OVERLAPPING_CALLS_MAX) / share).max(1);
-    sleep(if step.during.is_some() { HEAD_START / 2 } else { Duration::ZERO });
-    turns.take_while(|it| *it == 0 || !is_done.load(Ordering::Relaxed)).try_for_each(|turn| {
-        sleep(slowdown * turn);
-        client.execute(task)
-    })
+    turns
+        .take_while(|it| *it == 0 || !end.comes_within(slowdown * *it))
+        .try_for_each(|_| client.execute(task))
 }
 
 fn joined(threads: Vec<ScopedJoinHandle<'_, Result<(), Error>>>) -> Result<(), Error> {
