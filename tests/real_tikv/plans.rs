@@ -24,7 +24,10 @@ macro_rules! plans {
 }
 
 plans! {
+    api_switch_hides_keys
+    api_switch_skips_keys
     cached_weak_read
+    deleted_key_ttl
     early_log_checkpoint
     feed_overlapped_rollback
     flashback_lock_panic
@@ -32,12 +35,17 @@ plans! {
     flushed_lock_over_write
     flushed_lock_panic
     foreign_rollback
+    gc_during_read
+    key_ttl_panic
     lookup_lock_panic
     memory_lock_after_gc
     overlapped_rollback
     pd_power_failure
     prewrite_after_commit
     prewrite_after_rollback
+    range_delete_drops_files
+    range_delete_old_versions
+    raw_cf_panic
     reflushed_value
     repeated_shared_lock
     restored_gc_fence
@@ -47,6 +55,7 @@ plans! {
     shared_locks_panic
     unchecked_async_commit
     value_after_rollback
+    write_after_import
 }
 
 fn bug_of(plan: &str) -> &'static known::KnownBug<'static> {

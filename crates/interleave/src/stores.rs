@@ -23,6 +23,8 @@ use tonic::{Code, Status};
 const CONNECT_WITHIN: Duration = Duration::from_secs(5);
 /// A store that panics can take this long to write its backtrace and exit.
 pub(crate) const RESPONSE_WITHIN: Duration = Duration::from_secs(40);
+/// A raw sequence has calls that take seconds even on an idle machine.
+const LONG_CALL_WITHIN: Duration = Duration::from_mins(2);
 /// The time for which a request is repeated while its region is not ready.
 const READY_WITHIN: Duration = Duration::from_secs(5);
 pub(crate) const POLL: Duration = Duration::from_millis(3);
@@ -126,8 +128,11 @@ impl Stores {
         request: Vec<Vec<u8>>,
     ) -> Result<Vec<Vec<u8>>, Status> {
         let connection = self.connection(self.addresses.get(&store).map_or("", String::as_str))?;
-        in_time(encoded::stream(connection, path, request.into_iter().map(Bytes::from).collect()))
-            .await
+        within(
+            LONG_CALL_WITHIN,
+            encoded::stream(connection, path, request.into_iter().map(Bytes::from).collect()),
+        )
+        .await
     }
 
     /// Forwards a client's request. A rejection that only says "not yet" is retried here, because
@@ -242,7 +247,13 @@ impl Stores {
 }
 
 async fn in_time<T>(call: impl Future<Output = Result<T, Status>>) -> Result<T, Status> {
-    let late =
-        || Status::deadline_exceeded(format!("no response in {} s", RESPONSE_WITHIN.as_secs()));
-    timeout(RESPONSE_WITHIN, call).await.unwrap_or_else(|_| Err(late()))
+    within(RESPONSE_WITHIN, call).await
+}
+
+async fn within<T>(
+    time: Duration,
+    call: impl Future<Output = Result<T, Status>>,
+) -> Result<T, Status> {
+    let late = || Status::deadline_exceeded(format!("no response in {} s", time.as_secs()));
+    timeout(time, call).await.unwrap_or_else(|_| Err(late()))
 }

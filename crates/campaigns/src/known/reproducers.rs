@@ -22,7 +22,10 @@ macro_rules! plans {
 }
 
 const PLANS: &[(&str, &str)] = plans![
+    "api-switch-hides-keys",
+    "api-switch-skips-keys",
     "cached-weak-read",
+    "deleted-key-ttl",
     "early-log-checkpoint",
     "feed-lock-panic",
     "feed-overlapped-rollback",
@@ -32,12 +35,17 @@ const PLANS: &[(&str, &str)] = plans![
     "flushed-lock-over-write",
     "flushed-lock-panic",
     "foreign-rollback",
+    "gc-during-read",
+    "key-ttl-panic",
     "lookup-lock-panic",
     "memory-lock-after-gc",
     "overlapped-rollback",
     "pd-power-failure",
     "prewrite-after-commit",
     "prewrite-after-rollback",
+    "range-delete-drops-files",
+    "range-delete-old-versions",
+    "raw-cf-panic",
     "reflushed-value",
     "repeated-shared-lock",
     "restored-gc-fence",
@@ -47,6 +55,7 @@ const PLANS: &[(&str, &str)] = plans![
     "shared-locks-panic",
     "unchecked-async-commit",
     "value-after-rollback",
+    "write-after-import",
 ];
 
 impl Reproducer {

@@ -166,7 +166,7 @@ fn ingredients(sequence: &Sequence) -> BTreeSet<String> {
             it.setup.as_ref().map(|it| it.format.name()),
         ];
         let flags = it.flags.iter().map(|it| format!("{it:?}"));
-        Vec::from_iter(names.into_iter().flatten().map(str::to_owned).chain(flags))
+        names.into_iter().flatten().map(str::to_owned).chain(flags).collect::<Vec<_>>()
     };
     let own = [
         Some(format!("{:?}", sequence.setup.format)),

@@ -83,7 +83,7 @@ impl Generator {
     pub fn wave(&mut self, cluster: &Sequence, is_last: bool) -> Sequence {
         let count = self.draw(select(if is_last { &[0, 1][..] } else { &[0, 0, 0, 1, 1, 2, 3] }));
         let verbs = SHARED.iter().flat_map(|&(weight, verb)| vec![verb; weight]);
-        let mut verbs = self.draw(vec(select(Vec::from_iter(verbs)), count));
+        let mut verbs = self.draw(vec(select(verbs.collect::<Vec<_>>()), count));
         verbs.retain(|it| self.is_tikv || it.is_embedded());
         let mut wave = cluster.clone();
         for verb in verbs {
@@ -167,16 +167,16 @@ impl Generator {
 
     fn swarm(&mut self, format: Format) -> Swarm {
         let own = Verb::ALL.into_iter().filter(|it| !it.is_shared());
-        let own = Vec::from_iter(own.filter(|it| self.is_tikv || it.is_embedded()));
+        let own: Vec<_> = own.filter(|it| self.is_tikv || it.is_embedded()).collect();
         let mut verbs = self.subset(own, 0.4);
         let needed = [(Verb::Restore, Verb::Backup), (Verb::Merge, Verb::Split)];
-        verbs.extend(Vec::from_iter(
-            needed.iter().filter(|it| verbs.contains(&it.0)).map(|it| it.1),
-        ));
+        verbs.extend(
+            needed.iter().filter(|it| verbs.contains(&it.0)).map(|it| it.1).collect::<Vec<_>>(),
+        );
         let keys = self.draw(size(KEYS_MAX));
         // Only a batch can fill many keys.
         verbs.push(if keys > 4 { Verb::BatchPut } else { Verb::Put });
-        let mut flags = Vec::from_iter(Verb::ALL.iter().flat_map(|it| it.flags()).copied());
+        let mut flags: Vec<_> = Verb::ALL.iter().flat_map(|it| it.flags()).copied().collect();
         flags.sort();
         flags.dedup();
         // Arguments that a format must refuse are rarer.
@@ -184,7 +184,8 @@ impl Generator {
             weighted(if format == Format::V2 { 0.03 } else { 0.2 }),
             weighted(if format == Format::V1 { 0.05 } else { 0.4 }),
         ));
-        let cfs = subsequence(Vec::from_iter(Cf::ALL.map(Some).into_iter().chain([None])), 1..=2);
+        let cfs =
+            subsequence(Cf::ALL.map(Some).into_iter().chain([None]).collect::<Vec<_>>(), 1..=2);
         let room = STEP_BYTES_MAX / keys / 2;
         Swarm {
             verbs,

@@ -4,7 +4,7 @@
 //! the read can then see. It explains a response only if one of those gives exactly that response.
 
 use super::{
-    Call, Cf, Format, Response, Sequence, Setting, Setup, Trace, Verb,
+    Call, Cf, Flag, Format, Response, Sequence, Setting, Setup, Step, Trace, Verb,
     check::{Symptom, Violation, written_keys},
     model::{Model, Seen, Version},
 };
@@ -36,13 +36,28 @@ const CRASHES: &[Crash] = &[
         message: &["get ttl on non-ttl store"],
         needs: |it| it.has(Verb::GetTtl) && setups(it).any(|it| it.format == Format::V1),
     },
+    // Two keys of one request seem to be the same row.
     Crash {
         name: "raw-cf-panic",
-        message: &["components/resolved_ts/src/"],
+        message: &["resolved_ts/src/cmd.rs", ".is_none()"],
         needs: |it| {
-            (writes_to(it, Cf::Lock) || writes_to(it, Cf::Write))
-                && setups(it).any(|it| !it.settings.contains(&Setting::NoResolvedTs))
+            observed_writes(it).any(|it| {
+                it.verb == Verb::BatchPut
+                    && (it.has(Flag::Repeat) || it.count > 1 && it.cf == Some(Cf::Write))
+            })
         },
+    },
+    // A key is not encoded.
+    Crash {
+        name: "raw-cf-panic",
+        message: &["resolved_ts/src/endpoint.rs", "unwrap()"],
+        needs: |it| observed_writes(it).next().is_some(),
+    },
+    // A value begins like a lock or a commit record.
+    Crash {
+        name: "raw-cf-panic",
+        message: &["components/txn_types/src/"],
+        needs: |it| observed_writes(it).any(|it| it.bytes > 0),
     },
 ];
 
@@ -74,9 +89,9 @@ pub(super) fn cause(model: &Model<'_>, violation: &Violation) -> Option<&'static
         };
     }
     let explains = |(_, exposed): &&(_, Exposed)| match (violation.key, &read.response) {
-        // Some keys of a batch delete then seem to be gone already.
-        (Some((key, _)), _) if violation.symptom == Symptom::TornBatch => {
-            exposed(model, read, key).iter().any(|it| it.write.is_none())
+        // One key with a wrong version makes the others seem to be ahead of it, or behind.
+        _ if violation.symptom == Symptom::TornBatch => {
+            written_keys(model, read).any(|key| !exposed(model, read, key).is_empty())
         }
         (Some((key, seen)), _) => exposed(model, read, key).iter().any(|it| it.admits(read, seen)),
         (None, Response::Checksum(sum)) => has_possible_count(model, read, sum.pairs, *exposed),
@@ -95,9 +110,13 @@ fn setups(sequence: &Sequence) -> impl Iterator<Item = &Setup> {
     [&sequence.setup].into_iter().chain(sequence.steps.iter().filter_map(|it| it.setup.as_ref()))
 }
 
-fn writes_to(sequence: &Sequence, cf: Cf) -> bool {
-    sequence.setup.format != Format::V2
-        && sequence.all_steps().any(|it| it.verb.is_write() && it.cf == Some(cf))
+/// The raw writes that the resolved-ts observer takes for a transaction's.
+fn observed_writes(sequence: &Sequence) -> impl Iterator<Item = &Step> {
+    let is_observed = sequence.setup.format != Format::V2
+        && setups(sequence).any(|it| !it.settings.contains(&Setting::NoResolvedTs));
+    sequence
+        .all_steps()
+        .filter(move |it| is_observed && it.verb.is_write() && it.cf > Some(Cf::Default))
 }
 
 fn is_v2(model: &Model<'_>) -> bool {
@@ -162,15 +181,16 @@ fn lower_levels<'a>(model: &Model<'a>, read: &Call, key: u32) -> Vec<Version<'a>
     earlier.filter(|it| it.len() > 1).unwrap_or_default().into()
 }
 
-/// Under API V2: nothing at all, if a version from before a safe point is replaced during the read.
+/// Under API V2: any older version or none, if one from before a safe point is replaced during the
+/// read. Each compaction removes only the versions in its own files.
 fn collected<'a>(model: &Model<'a>, read: &Call, key: u32) -> Vec<Version<'a>> {
-    let [Version { origin: Some(old), .. }, _, ..] = model.visible(read, key) else {
+    let (all, visible) = (model.until(read, key), model.visible(read, key));
+    let Some(old) = visible[0].origin.or(visible[0].write).filter(|_| visible.len() > 1) else {
         return Vec::new();
     };
     let is_later_gc = |it: &Call| it.verb == Verb::Gc && (old.step..=read.step).contains(&it.step);
-    Vec::from_iter(
-        (is_v2(model) && model.trace.calls.iter().any(is_later_gc)).then(Version::default),
-    )
+    let is_collected = is_v2(model) && model.trace.calls.iter().any(is_later_gc);
+    all[..if is_collected { all.len() - visible.len() } else { 0 }].into()
 }
 
 /// Returns true if a store with V1's raw keys has accepted API V2. It then refuses to read them,

@@ -8,11 +8,13 @@ use super::{
 use histories::{Answer, Event, Operation, Outcome, Process, What};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What those reads saw.
+/// The index of a read, that of the one version which fits its response, and that response.
+type Read = (usize, usize, Seen);
+
+/// What those reads saw of each key.
 #[derive(Default)]
 pub(super) struct Overlaps {
-    /// For each key, the index of each read, and that of the one version which fits its response.
-    reads: BTreeMap<(Cf, u32), Vec<(usize, usize, Seen)>>,
+    reads: BTreeMap<(Cf, u32), Vec<Read>>,
 }
 
 impl Overlaps {
@@ -32,14 +34,14 @@ impl Overlaps {
         let (mut found, mut checked, mut sides) = (Vec::new(), BTreeSet::new(), BTreeMap::new());
         for (&(_, key), reads) in &self.reads {
             // The keys of a batch mostly have the same history.
-            let saw = |&(at, version, _): &(usize, usize, Seen)| {
+            let saw = |&(at, version, _): &Read| {
                 let all = &model.until(&model.trace.calls[at], key)[version..];
                 (at, all.len(), all[0].write.map(|it| it.time_us.start))
             };
             if !checked.insert(reads.iter().map(saw).collect::<Vec<_>>()) {
                 continue;
             }
-            let violation = |symptom, &(at, _, seen): &(usize, usize, Seen)| Violation {
+            let violation = |symptom, &(at, _, seen): &Read| Violation {
                 symptom,
                 call: Some(at),
                 key: Some((key, seen)),
@@ -70,7 +72,7 @@ impl Overlaps {
 }
 
 /// Has the checker decide a register whose values are the indexes of a key's versions.
-fn is_linearizable(model: &Model<'_>, key: u32, reads: &[(usize, usize, Seen)]) -> bool {
+fn is_linearizable(model: &Model<'_>, key: u32, reads: &[Read]) -> bool {
     let value = |version: usize| (version > 0).then(|| version.to_string().into_bytes());
     let until = reads.iter().map(|it| model.until(&model.trace.calls[it.0], key));
     let versions: &[Version<'_>] = until.max_by_key(|it| it.len()).unwrap_or_default();

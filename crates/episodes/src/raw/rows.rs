@@ -26,7 +26,7 @@ pub(super) fn setup(sequence: &Sequence, trace: &Trace) -> String {
 }
 
 fn settings(setup: &Setup) -> String {
-    Vec::from_iter([setup.format.name()].into_iter().chain(setup.lines())).join(", ")
+    [setup.format.name()].into_iter().chain(setup.lines()).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns a row for each step and for each call during one, with a mark on that of one call.
@@ -128,7 +128,7 @@ fn response(call: &Call, step: &Step) -> String {
             };
             let more =
                 (pairs.0.len() > RUNS_MAX).then(|| format!("… ({} pairs)", pairs.listed().len()));
-            Vec::from_iter(pairs.0.iter().take(RUNS_MAX).map(run).chain(more)).join(", ")
+            pairs.0.iter().take(RUNS_MAX).map(run).chain(more).collect::<Vec<_>>().join(", ")
         }
     }
 }

@@ -50,8 +50,8 @@ impl<'a> Runner<'a> {
     /// Returns the failures of each sequence. With `lingers`, it also waits for a late crash.
     pub fn check(&mut self, wave: &[Sequence], lingers: bool) -> Result<Vec<Vec<Failed>>, Trouble> {
         let (traces, crash) = self.execute(wave, lingers)?;
-        let mut all =
-            Vec::from_iter(wave.iter().zip(&traces).map(|(it, trace)| Failed::all(it, trace)));
+        let mut all: Vec<_> =
+            wave.iter().zip(&traces).map(|(it, trace)| Failed::all(it, trace)).collect();
         self.past.drain(..self.past.len().saturating_sub(PAST_WAVES_MAX));
         self.past.push((wave.into(), traces));
         if let Some(message) = crash {
@@ -203,8 +203,8 @@ impl Bench for Runner<'_> {
             .upcoming
             .drain(..)
             .filter(|it| is_slow(it) && it != sequence && share_wave(it, sequence));
-        let wave =
-            Vec::from_iter([sequence.clone()].into_iter().chain(others).take(ATTEMPTS_AHEAD_MAX));
+        let wave: Vec<_> =
+            [sequence.clone()].into_iter().chain(others).take(ATTEMPTS_AHEAD_MAX).collect();
         let mut results = self.check(&wave, self.wanted.as_ref().is_some_and(Failed::is_crash))?;
         let mut failures = results.remove(0);
         let wanted = self.wanted.take();

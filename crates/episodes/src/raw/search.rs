@@ -68,7 +68,7 @@ fn search(
             };
             let drawn = (0..size * DRAWS_MAX).map(|_| generator.sequence(&shared));
             let is_new = |it: &Sequence| !findings.bench.seen.iter().any(|seen| seen.warns_of(it));
-            let wave = Vec::from_iter(drawn.filter(is_new).take(size));
+            let wave: Vec<_> = drawn.filter(is_new).take(size).collect();
             run_wave(findings, &wave, is_last, time)
         };
         findings.bench.discard_data();

@@ -58,9 +58,9 @@ pub(super) fn smaller(sequence: &Sequence) -> Vec<Sequence> {
     });
     add(&|it| without(it, &Verb::is_shared));
     add(&|it| {
-        EDITS[..PLAIN_EDITS]
-            .iter()
-            .for_each(|edit| it.steps.iter_mut().for_each(|it| apply(*edit, it)))
+        for edit in &EDITS[..PLAIN_EDITS] {
+            it.steps.iter_mut().for_each(|it| apply(*edit, it));
+        }
     });
     add(&|it| without(it, &Verb::is_read));
     for verb in Verb::ALL.into_iter().rev() {
@@ -70,8 +70,9 @@ pub(super) fn smaller(sequence: &Sequence) -> Vec<Sequence> {
     for at in 0..length {
         add(&|it| it.steps[at] = it.steps[at].during.as_deref().unwrap_or(&it.steps[at]).clone());
         add(&|it| {
-            let afterwards = it.steps[at].during.take();
-            afterwards.into_iter().for_each(|step| it.steps.insert(at + 1, *step));
+            if let Some(step) = it.steps[at].during.take() {
+                it.steps.insert(at + 1, *step);
+            }
         });
     }
     add(&|it| it.keys = KeyShape::default());

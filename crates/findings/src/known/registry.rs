@@ -499,7 +499,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "range-delete-drops-files",
-        meaning: "Reads return overwritten and deleted values during a raw range delete under any API",
+        meaning: "Reads return overwritten values during a raw range delete, also under API V1",
         cause: "A range delete first drops the SST files within its range, which uncovers \
                 older values in the files that remain",
         severity: WrongData,
@@ -510,7 +510,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "gc-during-read",
-        meaning: "A long raw read can miss a key that is overwritten meanwhile under API V2",
+        meaning: "A long raw batch get under API V2 can miss a key or return a deleted value during GC",
         cause: "The compaction filter removes a replaced version from before the safe point, \
                 even if its successor is newer than a running read's snapshot",
         severity: WrongData,
@@ -541,9 +541,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "raw-cf-panic",
-        meaning: "Raw writes to the column families lock and write crash the store",
+        meaning: "Raw writes to the column families lock and write can crash the store",
         cause: "The resolved-ts observer takes them for a transaction's, and panics on their \
-                keys",
+                keys or values",
         severity: Crash,
         affected: TIKV,
         workaround: Some("Set resolved-ts.enable = false, or use only the default column family"),
@@ -556,7 +556,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The check before a switch takes every key that begins with m or t for one of \
                 TiDB's",
         severity: Stall,
-        affected: TIKV,
+        affected: all_of("TiKV, if misused"),
         workaround: Some("Migrate raw data to API V2 with a backup, never by changing the setting"),
         matcher: TRACED,
         ..BLANK
@@ -570,6 +570,16 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: TIKV,
         workaround: Some("Migrate raw data to API V2 with a backup, never by changing the setting"),
         matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "ingest-tears-batch",
+        meaning: "A read can see a part of a batch while the store ingests a file for other keys",
+        cause: "An ingestion that lets writes go on publishes RocksDB's next sequence number, \
+                which a write in progress is using",
+        severity: WrongData,
+        affected: all_of("tikv"),
+        upstream: Some("https://github.com/tikv/tikv/issues/19891"),
         ..BLANK
     },
 ];

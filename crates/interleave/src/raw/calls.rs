@@ -62,7 +62,7 @@ impl Client<'_> {
                     value: value.bytes_for(*it),
                     ..KvPair::default()
                 };
-                let mut pairs = Vec::from_iter(batch.iter().map(pair));
+                let mut pairs: Vec<_> = batch.iter().map(pair).collect();
                 if step.has(Flag::Repeat) {
                     pairs[0].value = b"replaced in its own batch".into();
                 }

@@ -199,7 +199,7 @@ impl<'a> Client<'a> {
         let inside = if is_inside(&(keys.end - 1)) {
             keys.len()
         } else {
-            Vec::from_iter(keys.clone()).partition_point(is_inside)
+            keys.clone().collect::<Vec<_>>().partition_point(is_inside)
         };
         Ok(Part { route, keys: keys.start..keys.start + inside as u32 })
     }

@@ -40,6 +40,7 @@ pub(super) struct Live {
     pub stores: Stores,
     pub status_addresses: Vec<String>,
     scratch: Mutex<Scratch>,
+    connected: Instant,
 }
 
 impl Live {
@@ -58,9 +59,14 @@ impl Live {
                 runtime: runtime.clone(),
                 stores: Stores::new(target.pd_endpoints()[0].clone(), id, addresses),
                 status_addresses: all.into_iter().map(|it| it.status_address).collect(),
+                connected: Instant::now(),
                 scratch: Mutex::new(Scratch::new().map_err(other)?),
             })
         })
+    }
+
+    pub fn age(&self) -> Duration {
+        self.connected.elapsed()
     }
 
     /// Gives up on PD as soon as a server has exited.
@@ -144,7 +150,7 @@ impl Link for Live {
             let is_inside = |it: &&Vec<u8>| {
                 region.start_key < **it && (region.end_key.is_empty() || **it < region.end_key)
             };
-            let inside = Vec::from_iter(keys.iter().filter(is_inside).cloned());
+            let inside: Vec<_> = keys.iter().filter(is_inside).cloned().collect();
             self.target.pd().split_region(region.id, &inside).await.is_ok()
         };
         keys.iter().try_for_each(|key| self.until(key, |it| it.region.start_key == *key, ask))

@@ -37,8 +37,10 @@ use tokio::runtime::Handle;
 const SEQUENCES_MAX: u16 = 1_500;
 /// A connection breaks a moment before its process is seen to have ended.
 const EXIT_WITHIN: Duration = Duration::from_secs(5);
-/// TiKV goes on serving while it collects the backtrace of a panic.
+/// TiKV goes on serving while it collects the backtrace of a panic. After its start, it first has
+/// to load its symbols.
 const PANIC_TAKES: Duration = Duration::from_secs(2);
+const SYMBOLS_TAKE: Duration = Duration::from_secs(15);
 
 struct RawCluster<'a> {
     plan: &'a Plan,
@@ -95,8 +97,8 @@ impl Bed for RawCluster<'_> {
         }
         let began = Instant::now();
         let (traces, result) = self.run_wave(wave);
-        let shared =
-            Vec::from_iter(first.steps.iter().map(|it| it.verb).filter(|it| it.is_shared()));
+        let shared: Vec<_> =
+            first.steps.iter().map(|it| it.verb).filter(|it| it.is_shared()).collect();
         tracing::info!(sequences = wave.len(), ?shared, time = ?began.elapsed(), ?result, "wave");
         let trouble = match result {
             Ok(()) => self.exits.trouble(&self.link.target),
@@ -110,7 +112,11 @@ impl Bed for RawCluster<'_> {
     }
 
     fn late_exit(&mut self) -> Option<Trouble> {
-        let time = if self.is_tikv() { PANIC_TAKES } else { Duration::ZERO };
+        let time = if self.is_tikv() {
+            PANIC_TAKES.max(SYMBOLS_TAKE.saturating_sub(self.link.age()))
+        } else {
+            Duration::ZERO
+        };
         self.await_exit(time).inspect(|_| self.is_spent = true)
     }
 }

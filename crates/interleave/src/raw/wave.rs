@@ -47,27 +47,29 @@ impl End {
 
 impl RawCluster<'_> {
     pub(super) fn run_wave(&self, wave: &[Sequence]) -> (Vec<Trace>, Result<(), Trouble>) {
-        let records = Vec::from_iter((self.used..).take(wave.len()).map(Record::new));
-        let clients = Vec::from_iter(
-            wave.iter().zip(&records).map(|(it, record)| Client::new(&self.link, it, record)),
-        );
+        let records: Vec<_> = (self.used..).take(wave.len()).map(Record::new).collect();
+        let clients: Vec<_> = wave
+            .iter()
+            .zip(&records)
+            .map(|(it, record)| Client::new(&self.link, it, record))
+            .collect();
         let result = self.run_steps(&clients, &records).map_err(other);
         (records.iter().map(Record::finish).collect(), result)
     }
 
     fn run_steps(&self, clients: &[Client<'_>], records: &[Record]) -> Result<(), Error> {
         let bounds = |all: &mut dyn Iterator<Item = &Client<'_>>| {
-            let mut bounds = Vec::from_iter(all.flat_map(Client::bounds));
+            let mut bounds: Vec<_> = all.flat_map(Client::bounds).collect();
             bounds.sort();
             bounds
         };
         self.link.split(&bounds(&mut clients.iter().filter(|it| it.needs_region())))?;
         let (all, mut setup) = (bounds(&mut clients.iter()), self.setup.clone());
-        let mut places = Vec::from_iter(clients.iter().map(|it| (it, 0)));
+        let mut places: Vec<_> = clients.iter().map(|it| (it, 0)).collect();
         loop {
             run_own_steps(&mut places)?;
             let Some(step) = clients[0].sequence.steps.get(places[0].1) else { return Ok(()) };
-            let starts = Vec::from_iter(records.iter().map(Record::now_us));
+            let starts: Vec<_> = records.iter().map(Record::now_us).collect();
             let work = || self.work(step, [&all[0], &all[all.len() - 1]], &mut setup);
             let result = self.prepare(step).and_then(|()| overlapped(&places, work));
             let mut outcome = Ok(());

@@ -12,7 +12,7 @@ impl LocalCluster {
     /// keeps its name and log, although PD may give it another id.
     pub fn start_afresh(&mut self, config: &Config) -> Result<(), UnderTestError> {
         let ids = self.stores_as_started();
-        self.kill(&ids, &Vec::from_iter(1..=self.pds.len() as u32))?;
+        self.kill(&ids, &(1..=self.pds.len() as u32).collect::<Vec<_>>())?;
         for slot in self.pds.iter().chain(self.stores.values()) {
             std::fs::remove_dir_all(&slot.data_dir).map_err(UnderTestError::Io)?;
         }
@@ -42,8 +42,8 @@ impl LocalCluster {
         if new != old {
             self.configure(new)?;
             let Err(error) = self.start_side_by_side(&ids) else { return Ok(None) };
-            let exits =
-                Vec::from_iter(self.stores.values_mut().flat_map(|it| it.by_itself.drain(..)));
+            let exits: Vec<_> =
+                self.stores.values_mut().flat_map(|it| it.by_itself.drain(..)).collect();
             let exit = exits.into_iter().find_map(|it| it.exit).ok_or(error)?;
             // TiKV often exits before its logger has written the reason.
             refusal = Some(exit.diagnosis.message.unwrap_or_else(|| "the store exited".into()));

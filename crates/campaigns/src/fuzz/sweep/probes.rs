@@ -156,10 +156,6 @@ pub const FIRST_PASS: &[Round] = &[
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("read-paths", 180, loads::INTERLEAVED_TABLES, "")],
     },
-    Round {
-        setup: Setup { stores: 1, stress: &[], ..SMALL },
-        probes: &[probe("raw-sequences", 120, loads::RAW_SEQUENCES, "")],
-    },
     Round { setup: RAFT, probes: &[probe("raft-faults", 60, loads::RAFT_ATOMIC, "")] },
     Round {
         setup: Setup { stores: 5, ..SMALL },
@@ -173,6 +169,25 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { stores: 2, stress: &[], ..SMALL },
         probes: &[probe("interleaved-leaders", 90, loads::INTERLEAVED, "")],
+    },
+    Round {
+        setup: Setup { stores: 1, stress: &[], ..SMALL },
+        probes: &[probe("raw-sequences", 120, loads::RAW_SEQUENCES, "")],
+    },
+    Round {
+        setup: ONE_STORE,
+        probes: &[
+            probe("batched-async-reads", 15, loads::QUEUED_ASYNC_READS, ""),
+            probe("raw-contention", 3, loads::RAW_CONTENDED, ""),
+            probe("slow-apply", 4, loads::RAW_SLOW_APPLY, ""),
+            probe("raw-regions", 8, loads::RAW_RANGES, "split,merge"),
+            probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
+            probe("async-commit", 12, loads::ASYNC_RACES, ""),
+            probe("overtaken-commits", 8, loads::ASYNC_OVERTAKEN, ""),
+            probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
+            probe("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
+            probe("batched-reads", 8, loads::QUEUED_READS, ""),
+        ],
     },
     Round {
         setup: Setup { pds: 3, ..SMALL },
@@ -195,21 +210,6 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: SMALL,
         probes: &[probe("clocks", 20, loads::RAW_CONTENDED, "clock-jump,clock-skew,cpu-pressure")],
-    },
-    Round {
-        setup: ONE_STORE,
-        probes: &[
-            probe("batched-async-reads", 15, loads::QUEUED_ASYNC_READS, ""),
-            probe("raw-contention", 3, loads::RAW_CONTENDED, ""),
-            probe("slow-apply", 4, loads::RAW_SLOW_APPLY, ""),
-            probe("raw-regions", 8, loads::RAW_RANGES, "split,merge"),
-            probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
-            probe("async-commit", 12, loads::ASYNC_RACES, ""),
-            probe("overtaken-commits", 8, loads::ASYNC_OVERTAKEN, ""),
-            probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
-            probe("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
-            probe("batched-reads", 8, loads::QUEUED_READS, ""),
-        ],
     },
     Round {
         setup: Setup { stores: 2, stress: &[], ..SMALL },

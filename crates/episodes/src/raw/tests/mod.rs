@@ -1,4 +1,5 @@
 mod checks;
+mod known;
 mod search;
 
 use super::*;

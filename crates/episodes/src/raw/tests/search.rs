@@ -9,12 +9,12 @@ fn generated_sequences_are_valid_repeatable_and_use_every_verb_and_flag() {
         let mut generator = Generator::new(1, turn, true);
         let cluster = generator.cluster(Format::ALL[turn as usize % 3]);
         let shared = generator.wave(&cluster, turn.is_multiple_of(4));
-        let wave = Vec::from_iter((0..8).map(|_| generator.sequence(&shared)));
+        let wave: Vec<_> = (0..8).map(|_| generator.sequence(&shared)).collect();
         assert!(wave.iter().all(|it| share_wave(it, &shared) && it.check().is_ok()), "{wave:?}");
         wave
     };
     assert_eq!(draw(0), draw(0));
-    let all = Vec::from_iter((0..40).flat_map(draw));
+    let all: Vec<_> = (0..40).flat_map(draw).collect();
     let steps = || all.iter().flat_map(Sequence::all_steps);
     for verb in Verb::ALL {
         assert!(steps().any(|it| it.verb == verb), "{verb:?}");
@@ -90,7 +90,7 @@ fn a_crash_is_traced_to_its_sequence_shrunk_and_then_avoided() {
     let mut bed = Brittle::default();
     let (totals, found) = search(&mut bed);
     let smallest = sequence("v1", json!([{"step": "batch-scan", "flags": ["reverse"]}]));
-    assert_eq!(Vec::from_iter(found.iter().map(RawFinding::sequence)), [&smallest]);
+    assert_eq!(found.iter().map(RawFinding::sequence).collect::<Vec<_>>(), [&smallest]);
     let whole = || bed.waves.iter().filter(|it| it.0 >= bed.waves[0].0);
     assert!(whole().count() > 8 && whole().filter(|it| it.1).count() == 1, "{:?}", bed.waves);
     assert_eq!(totals.stopped_by.as_deref(), Some("no sequence read a value back under API V1"));
