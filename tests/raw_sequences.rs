@@ -13,7 +13,8 @@ fn read(place: &Place, file: &str) -> Value {
 fn write_plan(place: &Place, flags: &str, steps: &Value) {
     let (_, drawn) = place.run(&format!("plan draw {SEARCH} {flags}"));
     let mut plan: Value = serde_json::from_str(&drawn).expect(&drawn);
-    plan["interleave"]["sequences"] = json!([{"setup": {"format": "v2"}, "steps": steps}]);
+    let format = if flags.contains("--api-version 2") { "v2" } else { "v1" };
+    plan["interleave"]["sequences"] = json!([{"setup": {"format": format}, "steps": steps}]);
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
 }
 
@@ -65,7 +66,7 @@ fn a_failing_sequence_is_shrunk_checked_again_and_replayed() {
     let smallest = json!([{"step": "cas", "bytes": 8, "flags": ["expect-empty"]}, {"step": "get"}]);
     assert_eq!(read(&place, "episode-1.json")["interleave"]["sequences"][0]["steps"], smallest);
     let found = read(&place, "verdict.json")["interleavings"]["findings"].take();
-    let sentence = "RawGet returned v1 for k0, but no write of that key had succeeded";
+    let sentence = "RawGet returned v1 (8 bytes) for k0, but no write of that key had succeeded";
     assert_eq!(found[0]["sentence"], sentence);
     assert!(
         fs::read_to_string(place.latest().join("report.html")).expect("a page").contains(sentence)
@@ -81,6 +82,19 @@ fn a_failing_sequence_is_shrunk_checked_again_and_replayed() {
     assert!(code == Some(1) && said.contains(sentence), "{said}");
     let (code, said) = place.run("check cut.jsonl");
     assert!(code == Some(2) && said.contains("did not end"), "{said}");
+}
+
+#[test]
+fn a_replay_that_tests_nothing_is_unknown() {
+    let place = Place::new();
+    let refused = json!([{"step": "put", "ttl": 9}, {"step": "get"}]);
+    for (steps, cause) in
+        [(refused, "RawPut (refused)"), (json!([{"step": "merge"}]), "neither reads")]
+    {
+        write_plan(&place, "", &steps);
+        let (code, said) = place.run("replay plan.json");
+        assert!(code == Some(2) && said.contains(cause), "{said}");
+    }
 }
 
 #[test]

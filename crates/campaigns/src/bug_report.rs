@@ -208,7 +208,9 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
     if !known.is_empty() {
         parts.push(section("Known bugs", "The tester's track record already has these.", &known));
     }
-    if !log_lines.is_empty() {
+    // A store that refuses the settings of a raw sequence writes such a record too.
+    let has_crash = judgement.details.of_kind(findings::Kind::Crash).next().is_some();
+    if !log_lines.is_empty() && (has_crash || findings.iter().all(|it| it.setup.is_none())) {
         parts.push(section("Logs", "The records of crashes.", log_lines));
     }
     parts.concat()

@@ -118,6 +118,11 @@ impl Plan {
             return applying([
                 ("--distribution", it.distribution != usual.distribution, why),
                 ("--value-bytes", it.value_bytes != usual.value_bytes, why),
+                (
+                    "--op-timeout",
+                    !self.kind().records_operations && it.op_timeout_ms != usual.op_timeout_ms,
+                    why,
+                ),
                 ("--failpoint", !target.failpoints().is_empty(), why),
             ]);
         }

@@ -7,7 +7,10 @@ use crate::{
 };
 use episodes::{FindingReport, Severity};
 use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
-use judge::{Details, interleavings::Interleavings};
+use judge::{
+    Details,
+    interleavings::{Interleavings, RAW_SEQUENCES},
+};
 use plan::Plan;
 use terminal::shell::shell_word;
 
@@ -21,6 +24,13 @@ pub(crate) fn headline(it: &Interleavings, details: &Details) -> Option<String> 
     let of_episodes: Vec<_> = details.of_kind(Kind::Episode).collect();
     if !of_episodes.iter().any(|it| it.severity.is_failure()) {
         let is_valid = details.verdict() == RunVerdict::Valid;
+        // Raw sequences leave no operations that the usual summary could describe.
+        let is_raw = details.checks.iter().any(|it| it.check == RAW_SEQUENCES);
+        if is_raw && details.verdict() == RunVerdict::Unknown {
+            return Some(format!(
+                "no guarantee was violated in {episodes}, but the test is incomplete"
+            ));
+        }
         return is_valid.then(|| format!("no guarantee was violated in {episodes}"));
     }
     let new = bugs(&details.findings).filter(|it| it.known.is_none()).count() as u64;

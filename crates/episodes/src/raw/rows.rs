@@ -173,7 +173,7 @@ pub(super) fn sentence(model: &Model<'_>, violation: &Violation) -> String {
         Seen::Absent => format!("did not find k{key}"),
         Seen::Present => format!("found k{key}"),
         Seen::Value(it) if violation.symptom == Symptom::PhantomValue && it.id.is_some() => {
-            format!("returned {} bytes of {} for k{key}", it.bytes, value(it))
+            format!("returned {} ({} bytes) for k{key}", value(it), it.bytes)
         }
         Seen::Value(it) => format!("returned {} for k{key}", value(it)),
         Seen::Ttl(ttl) => format!("found k{key} with ttl={ttl}"),

@@ -1,7 +1,7 @@
 //! Executes waves for a search, counts what took effect, and finds the sequence behind a crash.
 
 use super::{
-    Bed, RawFinding, Response, Sequence, Trace,
+    Bed, Call, RawFinding, Response, Sequence, Trace,
     finding::{Failed, is_slow},
     rows, share_wave,
 };
@@ -81,6 +81,28 @@ impl<'a> Runner<'a> {
             None => count_effects(totals, wave, &traces),
         }
         Ok((traces, None))
+    }
+
+    /// Lists the steps of a replay that took no effect. A refusal may be the fix for a crash, but
+    /// reads prove nothing if all writes were refused.
+    fn note_untested(&mut self, Trace { calls, .. }: &Trace) {
+        let is_void = |it: &Call| matches!(it.response, Response::Refused(_) | Response::Idle);
+        for call in calls.iter().filter(|it| is_void(it)) {
+            let why = if call.response == Response::Idle { "nothing to do" } else { "refused" };
+            let name = format!("{} ({why})", call.verb.name());
+            if !self.totals.untested.contains(&name) {
+                self.totals.untested.push(name);
+            }
+        }
+        let writes = || calls.iter().filter(|it| it.verb.is_write());
+        let why = match (calls.iter().any(|it| it.verb.is_read()), writes().next()) {
+            (false, None) => "a sequence neither reads nor writes",
+            (true, Some(_)) if writes().all(is_void) => {
+                "the store refused every write of a sequence"
+            }
+            _ => return,
+        };
+        self.totals.stopped_by = Some(why.into());
     }
 
     /// Finds the sequence that crashed a store: by a known cause, or else by running parts of the
@@ -178,6 +200,9 @@ impl Bench for Runner<'_> {
             left -= 1;
             if left == 0 || !failures.is_empty() || self.totals.incomplete > 0 {
                 self.observer.replayed(&rows::rows(sequence, &trace, None));
+                if failures.is_empty() {
+                    self.note_untested(&trace);
+                }
                 return Ok(failures);
             }
         }

@@ -36,10 +36,11 @@ pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Total
         Goal::Replay(sequences, time) => findings.replay(sequences, *time),
     };
     let elapsed_ms = findings.bench.elapsed().as_millis() as u64;
+    let totals = findings.finish().totals;
     Totals {
         elapsed_ms,
-        stopped_by: result.err().map(|it| it.to_string()),
-        ..findings.finish().totals
+        stopped_by: result.err().map(|it| it.to_string()).or(totals.stopped_by),
+        ..totals
     }
 }
 

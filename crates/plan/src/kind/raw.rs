@@ -89,6 +89,8 @@ fn listed(plan: &Plan) -> &[Sequence] {
 fn check(plan: &Plan) -> Result<(), String> {
     let Config { target, cluster, workload, .. } = &plan.config;
     let needs_tikv = |it: &Step| !it.verb.is_embedded() || it.cf.is_some() || it.setup.is_some();
+    let mut steps = listed(plan).iter().flat_map(Sequence::all_steps);
+    let unsupported = steps.find(|it| !target.capabilities().real_tikv && needs_tikv(it));
     let unfit = match () {
         () if !target.capabilities().own_processes => {
             "crashes stores and deletes their data: use --target binaries or embedded"
@@ -101,7 +103,7 @@ fn check(plan: &Plan) -> Result<(), String> {
             || interleave::has_workload_flags(workload)
             || plan.change_feed =>
         {
-            "generates its own calls and GC: omit the workload's other flags and --change-feed"
+            "generates its own calls and GC: omit flags such as --operations, --atomic and --gc"
         }
         () if matches!(cluster.disk_faults, DiskMode::Fuse | DiskMode::System)
             || cluster.small_disks
@@ -112,11 +114,10 @@ fn check(plan: &Plan) -> Result<(), String> {
         () if plan.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty()) => {
             "runs sequences, and not the episodes of transactions"
         }
-        () if !target.capabilities().real_tikv
-            && listed(plan).iter().flat_map(Sequence::all_steps).any(needs_tikv) =>
-        {
-            "needs --target binaries for a step of this plan"
-        }
+        () if let Some(step) = unsupported => &format!(
+            "needs --target binaries for this plan's {}",
+            step.cf.map_or(step.verb.name(), |_| "column family")
+        ),
         () if listed(plan).len() > EPISODES_MAX => "takes at most 1000 sequences",
         () => {
             interleave::check_cluster(plan)?;

@@ -142,6 +142,7 @@ fn tried(page: &PageContent<'_>) -> Markup {
         (Some(before), Some(after), None) => {
             format!("{}, then {} after one more put", count(before), count(after))
         }
+        _ if page.judged.details.interleavings.is_some() => String::new(),
         _ => "count incomplete".to_owned(),
     };
     let confirmed = page.judged.confirmed_faults().count();
