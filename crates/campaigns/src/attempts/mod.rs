@@ -172,9 +172,14 @@ impl Attempt {
         self.judged.as_ref().map_or(Validity::Unknown, Assessment::validity)
     }
 
-    /// Returns the number of operations, of all outcomes.
+    /// Returns the number of operations, of all outcomes. Raw sequences only count theirs.
     pub fn operations(&self) -> u64 {
-        self.judged.as_ref().map_or(0, Assessment::operation_count)
+        self.judged.as_ref().map_or(0, |it| {
+            match (it.operation_count(), &it.details.interleavings) {
+                (0, Some(episodes)) => episodes.totals.requests,
+                (recorded, _) => recorded,
+            }
+        })
     }
 
     /// Returns everything that the checks found.
