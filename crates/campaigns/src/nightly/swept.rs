@@ -209,6 +209,7 @@ mod tests {
                 "{workload:?}"
             );
         }
-        assert!(fixed.iter().map(|it| it.time_ms).sum::<u64>() < settings.budget.ms / 2);
+        // New tests get four fifths of the budget, and clients run for three quarters of that.
+        assert!(fixed.iter().map(|it| it.time_ms).sum::<u64>() < settings.budget.ms * 3 / 5);
     }
 }
