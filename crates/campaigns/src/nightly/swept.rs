@@ -209,7 +209,7 @@ mod tests {
                 "{workload:?}"
             );
         }
-        // New tests get four fifths of the budget, and clients run for three quarters of that.
-        assert!(fixed.iter().map(|it| it.time_ms).sum::<u64>() < settings.budget.ms * 3 / 5);
+        let time_ms: u64 = fixed.iter().map(|it| it.time_ms).sum();
+        assert!(time_ms < settings.budget.ms / 2, "{time_ms} ms");
     }
 }

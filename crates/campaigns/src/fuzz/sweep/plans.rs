@@ -30,6 +30,8 @@ const PROBES_PER_ROUND: usize = 4;
 /// With this weight, generated searches get about two thirds of the time after the first pass.
 const GENERATED_WEIGHT: usize = 20;
 const RANDOM_SECONDS: u64 = 30;
+/// The embedded cluster has no read paths, so their probes only repeat others there.
+const REPEATED_SECONDS_MAX: u64 = 60;
 /// Clients get this long between two faults. The nemesis waits longer if they do not succeed.
 const INTERVAL_MS: u64 = 700;
 /// A cluster needs no time to recover from a leader transfer.
@@ -147,6 +149,8 @@ impl Step {
     /// Returns the configuration, which lasts `time_ms_max` at most.
     pub fn config(&self, space: &Space, time_ms_max: u64) -> Result<Config, CampaignError> {
         let Probe { load, faults, seconds, .. } = &self.probe;
+        let repeats = load.read_paths && !space.target.capabilities().real_tikv;
+        let seconds = if repeats { REPEATED_SECONDS_MAX.min(*seconds) } else { *seconds };
         let mut faults: Vec<&str> = faults.split(',').filter(|name| !name.is_empty()).collect();
         // If the target has none of them, the plan is refused with the reason.
         if faults.iter().any(|name| can_suffer(&space.target, name).is_ok()) {
