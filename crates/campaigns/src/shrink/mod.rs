@@ -7,6 +7,7 @@
 
 mod clue;
 mod deadline;
+mod difference;
 pub(crate) mod journal;
 mod plan_hash;
 mod search;

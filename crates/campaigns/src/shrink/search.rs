@@ -80,10 +80,11 @@ impl Search<'_> {
         }
         // Every short plan gets one attempt before any gets a second.
         let rounds = 0..self.trial.journal.attempts_per_step();
-        let short = rounds.flat_map(|round| short.iter().map(move |plan| (plan, round)));
+        let first_long = short.len() + 1;
+        let short = rounds.flat_map(|round| short.iter().zip(1_usize..).map(move |it| (it, round)));
         let long = long.iter().chain((cut != self.best).then_some(&cut));
-        for (plan, round) in short.chain(long.map(|plan| (plan, 0))) {
-            if let Some((failed, clue)) = self.trial.probe(plan, round)? {
+        for ((plan, guess), round) in short.chain(long.zip(first_long..).map(|it| (it, 0))) {
+            if let Some((failed, clue)) = self.trial.probe(plan, guess, round)? {
                 self.keep(failed)?;
                 return Ok(clue);
             }
@@ -110,7 +111,7 @@ impl Search<'_> {
             candidate.config.seed = self.best.config.seed;
             // A number that another one limits stays unchanged.
             goes_on = if candidate != self.best
-                && let Some(failed) = self.trial.failing(&candidate)?
+                && let Some(failed) = self.trial.failing(&self.best, &candidate)?
             {
                 self.keep(failed)?;
                 tree.simplify()

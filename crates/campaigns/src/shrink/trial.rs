@@ -10,6 +10,7 @@
 use super::{
     clue::Clue,
     deadline::Deadline,
+    difference,
     journal::{ShrinkJournal, ShrinkStep, TrialPurpose},
 };
 use crate::{
@@ -127,26 +128,34 @@ impl<'a> Trial<'a> {
     }
 
     /// Tries a plan once, with the seed of this round. Returns it and its clue if it failed.
-    pub fn probe(&mut self, plan: &Plan, round: u32) -> Result<Option<(Plan, Option<Clue>)>, Stop> {
+    /// `guess` numbers the plans of a clue.
+    pub fn probe(
+        &mut self,
+        plan: &Plan,
+        guess: usize,
+        round: u32,
+    ) -> Result<Option<(Plan, Option<Clue>)>, Stop> {
         if plan.check().is_err() {
             return Ok(None);
         }
         let plan = seeded(plan, plan.config.seed.wrapping_add(round.into()));
-        let step = self.step(&plan, TrialPurpose::Probe, |step| step.attempts == 0)?;
+        let detail = format!("guess {guess}, attempt {}", round + 1);
+        let step = self.step(&plan, TrialPurpose::Probe, &detail, |step| step.attempts == 0)?;
         Ok((step.failed > 0).then_some((plan, step.clue)))
     }
 
     /// Returns the plan as it failed, with the failure of the original run; `None` if it
     /// did not fail so.
-    pub fn failing(&mut self, candidate: &Plan) -> Result<Option<Plan>, Stop> {
+    pub fn failing(&mut self, best: &Plan, candidate: &Plan) -> Result<Option<Plan>, Stop> {
         if candidate.check().is_err() {
             return Ok(None);
         }
         let (most, reference) = (self.journal.attempts_per_step(), self.reference);
+        let detail = difference::between(best, candidate);
         let step = match self.journal.answer(&self.journal.hash(candidate)?) {
             Some(step) => step.clone(),
             // Ends when the remaining attempts cannot change the answer.
-            None => self.step(candidate, TrialPurpose::Step, |step| {
+            None => self.step(candidate, TrialPurpose::Step, &detail, |step| {
                 !is_often(step.failed, most, reference) && can_be_often(step, most, reference)
             })?,
         };
@@ -168,7 +177,7 @@ impl<'a> Trial<'a> {
     pub fn measure_reference(&mut self, plan: &Plan) -> Result<(), Stop> {
         if !self.has_reference() {
             let most = self.journal.attempts_per_step();
-            let step = self.step(plan, TrialPurpose::Reference, |step| step.attempts < most)?;
+            let step = self.step(plan, TrialPurpose::Reference, "", |step| step.attempts < most)?;
             self.reference = Some((step.failed, step.attempts));
         }
         Ok(())
@@ -177,7 +186,8 @@ impl<'a> Trial<'a> {
     /// Runs a kept plan `times` times, or until its rate is certainly too low.
     pub fn fails_often(&mut self, plan: &Plan, times: u32) -> Result<bool, Stop> {
         let reference = self.reference;
-        let step = self.step(plan, TrialPurpose::Rate, |it| can_be_often(it, times, reference))?;
+        let step =
+            self.step(plan, TrialPurpose::Rate, "", |it| can_be_often(it, times, reference))?;
         Ok(self.is_often(&step))
     }
 
@@ -192,10 +202,12 @@ impl<'a> Trial<'a> {
     }
 
     /// Returns a step from the journal, or makes attempts while `goes_on` and records them.
+    /// `detail` distinguishes its line from those of other plans of the same size.
     fn step(
         &mut self,
         candidate: &Plan,
         purpose: TrialPurpose,
+        detail: &str,
         goes_on: impl Fn(&ShrinkStep) -> bool,
     ) -> Result<ShrinkStep, Stop> {
         let plan_hash = self.journal.hash(candidate)?;
@@ -225,7 +237,11 @@ impl<'a> Trial<'a> {
         if self.is_often(&step) {
             self.kept = self.failed.take();
         }
-        terminal::note(format_args!("step {}: {}: {result}", step.number, step.description));
+        let detail = if detail.is_empty() { String::new() } else { format!(" ({detail})") };
+        terminal::note(format_args!(
+            "step {}: {}{detail}: {result}",
+            step.number, step.description
+        ));
         self.journal.note(step.clone())?;
         Ok(step)
     }
