@@ -5,6 +5,7 @@
 
 use histories::{
     FaultEvent, FaultStep, StepKind, What,
+    cluster_sample::ProcessWord,
     fault::field::{self, Cut, NetworkPlace, StoreRole, StoreSaid},
 };
 use nemesis::{clock_off, clock_pace};
@@ -86,6 +87,17 @@ fn operation(invoked: &FaultEvent) -> Option<String> {
     Some(format!("began to {} {store}", invoked.get(field::OPERATION)?))
 }
 
+/// Returns the line for a restart. The lack of an error does not show that a store runs: the final
+/// healing has none for a store that has already failed to start.
+fn restart(servers: &str, seen: &FaultEvent) -> String {
+    let all_run = seen.stores().iter().all(|it| it.state == Some(ProcessWord::Running));
+    match seen.get(field::ERROR) {
+        Some(error) => format!("could not restart {servers}: {error}"),
+        None if all_run => format!("restarted {servers}"),
+        None => format!("tried to restart {servers}"),
+    }
+}
+
 /// Returns a step in words. `affected` names the stores of its fault.
 #[expect(clippy::too_many_lines, reason = "one arm for each step")]
 fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<String> {
@@ -110,11 +122,11 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
             format!("cut the power of {}: {lost}", hurt(invoked))
         }
         FaultStep::Resume => format!("resumed {}", names(invoked)),
-        FaultStep::Start => format!("restarted {}", names(invoked)),
+        FaultStep::Start => return Some(restart(&names(invoked), seen)),
         FaultStep::PausePd => format!("paused {}", of(invoked)),
         FaultStep::ResumePd => "resumed PD".to_owned(),
         FaultStep::KillPd => format!("killed {}", of(invoked)),
-        FaultStep::StartPd => "restarted PD".to_owned(),
+        FaultStep::StartPd => return Some(restart("PD", seen)),
         FaultStep::StartPartition => cuts(invoked),
         FaultStep::StopPartition => ended("healed the network", seen) + &new_leaders(seen),
         FaultStep::StartDelay => {
@@ -502,12 +514,25 @@ mod tests {
                 "start",
                 &two,
                 &json!({ "fault": 0, "error": "no" }),
-                "16.2 s  restarted store-1 and store-2: failed: no",
+                "16.2 s  could not restart store-1 and store-2: no",
             ),
         ] {
             assert_eq!(line(f, invoked.clone(), seen.clone()).as_deref(), Some(said));
         }
         assert_eq!(line("quiet", json!({}), json!({})), None);
+    }
+
+    #[test]
+    fn a_store_is_restarted_only_if_it_was_seen_running() {
+        let asked = json!({ "stores": [{ "id": 3 }] });
+        let in_state = |state: &str| json!({ "stores": [{ "id": 3, "state": state }] });
+        for (seen, said) in [
+            (in_state("running"), "16.2 s  restarted store-3"),
+            (in_state("gone"), "16.2 s  tried to restart store-3"),
+            (asked.clone(), "16.2 s  tried to restart store-3"),
+        ] {
+            assert_eq!(line("start", asked.clone(), seen).as_deref(), Some(said));
+        }
     }
 
     #[test]
