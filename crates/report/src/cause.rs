@@ -387,7 +387,7 @@ fn what(finding: &Finding, clock: Clock) -> String {
     let acknowledged = |newer: &Participant| match newer.finish_ns {
         Some(_) if !clock.is_real => " earlier".to_owned(),
         Some(at_ns) if at_ns <= observer.invoke_ns => {
-            format!(", acknowledged {} earlier", length(observer.invoke_ns - at_ns))
+            format!(", acknowledged {}", how_much_earlier(observer.invoke_ns - at_ns))
         }
         _ => ", which other clients had already seen".to_owned(),
     };
@@ -638,12 +638,8 @@ pub fn why(judged: &Assessment, span: Span) -> String {
             stores => format!(" of {}", listed(stores)),
         };
         if fault.end_ns < invoked_ns {
-            let before = length(invoked_ns - fault.end_ns);
-            return format!(
-                "{}{stores} ended at {}, {before} earlier",
-                fault.name,
-                about(fault.end_ns)
-            );
+            let before = how_much_earlier(invoked_ns - fault.end_ns);
+            return format!("{}{stores} ended at {}, {before}", fault.name, about(fault.end_ns));
         }
         format!(
             "{}{stores} was active from {} to {}",
@@ -696,4 +692,21 @@ fn preceded(fault: &FaultSeen, until_ns: u64) -> Option<String> {
         }
     }
     Some(parts.join("; "))
+}
+
+/// Says how long one event preceded another. In virtual time, both may have the same time.
+fn how_much_earlier(ns: u64) -> String {
+    if ns < 500 { "just before".to_owned() } else { format!("{} earlier", length(ns)) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_event_is_zero_milliseconds_earlier() {
+        assert_eq!(how_much_earlier(0), "just before");
+        assert_eq!(how_much_earlier(400), "just before");
+        assert_eq!(how_much_earlier(1_000), format!("0.001{JOINT}ms earlier"));
+    }
 }
