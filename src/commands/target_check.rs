@@ -53,6 +53,8 @@ const TRIES_WITHOUT_LEADER: u32 = 100;
 /// The time that PD may take to carry out a request.
 const PD_TIMEOUT: Duration = Duration::from_mins(2);
 const POLL: Duration = Duration::from_millis(200);
+/// The width of the table's first column.
+const NAME_WIDTH: usize = 32;
 
 /// The result of trying a capability: it works, or is not offered. An error says why it failed.
 type Tried<T = CheckResult> = Result<T, Box<dyn Error>>;
@@ -67,7 +69,7 @@ impl Table {
     fn add(&mut self, what: impl Into<String>, tried: Tried) {
         let result = tried.unwrap_or_else(|why| Bad(why.to_string()));
         let row = Check { what: what.into(), result };
-        row.print(32, ["works", "not supported", "FAILED"]);
+        row.print(NAME_WIDTH, ["works", "not supported", "FAILED"]);
         self.rows.push(row);
     }
 }
@@ -227,7 +229,7 @@ fn operations(key: &dyn Fn(&str) -> Vec<u8>) -> Vec<Step> {
         ("scan", false, scan(false), Answer::Scanned(three)),
         ("reverse scan", false, scan(true), Answer::Scanned(reversed)),
         ("delete", false, Operation::Delete { key: b.clone() }, Answer::Done),
-        ("get of a deleted key", false, Operation::Get { key: b.clone() }, Answer::Got(None)),
+        ("get after delete", false, Operation::Get { key: b.clone() }, Answer::Got(None)),
         ("batch delete", false, Operation::BatchDelete { keys: both }, Answer::Done),
         ("put with TTL", false, put(&b, "4", Some(600)), Answer::Done),
         (
@@ -236,20 +238,15 @@ fn operations(key: &dyn Fn(&str) -> Vec<u8>) -> Vec<Step> {
             Operation::DeleteRange { start: key(""), end: Some(key("~")) },
             Answer::Done,
         ),
-        ("scan of an empty range", false, scan(false), Answer::Scanned(Vec::new())),
+        ("empty scan", false, scan(false), Answer::Scanned(Vec::new())),
+        ("CAS of a new key", true, cas(None, "5"), Answer::Cas { swapped: true, previous: None }),
         (
-            "CAS of an absent key",
-            true,
-            cas(None, "5"),
-            Answer::Cas { swapped: true, previous: None },
-        ),
-        (
-            "CAS that must not swap",
+            "mismatched CAS",
             true,
             cas(Some("x"), "6"),
             Answer::Cas { swapped: false, previous: Some(value("5")) },
         ),
-        ("delete in atomic mode", true, Operation::Delete { key: d.clone() }, Answer::Done),
+        ("atomic delete", true, Operation::Delete { key: d.clone() }, Answer::Done),
     ]
 }
 
@@ -436,4 +433,16 @@ async fn until<A: Future<Output = bool>>(ask: impl Fn() -> A) -> Option<()> {
         tokio::time::sleep(POLL).await;
     }
     Some(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_operation_fits_the_first_column() {
+        for (what, ..) in operations(&|key: &str| key.as_bytes().to_vec()) {
+            assert!("tikv-client: ".len() + what.len() <= NAME_WIDTH, "{what}");
+        }
+    }
 }
