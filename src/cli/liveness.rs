@@ -27,8 +27,8 @@ pub struct LivenessArgs {
     failover_max: Option<u64>,
     /// The least throughput under a fault, such as 80% of that before the first fault
     ///
-    /// With this, --p99-max or --recovery-max, the run measures a baseline and then holds each
-    /// fault once (docs/experiments.md). --pause-ms-max and --nemesis-interval set those lengths,
+    /// With this, --p99-max or --recovery-max, the run measures a baseline and then injects each
+    /// fault once (docs/experiments.md). --fault-length and --nemesis-interval set the lengths,
     /// and the default client is direct. Without --recovery-max, a bound applies all the time.
     #[arg(long, help_heading = "Liveness", value_name = "PERCENT", value_parser = quantities::percent::<u8>, hide_short_help = true, conflicts_with = "rotate_keys")]
     throughput_min: Option<u8>,

@@ -157,7 +157,7 @@ pub enum Command {
     Ycsb(YcsbArgs),
     /// Count the distinct keys in all regions
     Count(CountArgs),
-    /// Run an experiment of TiKV's fault tolerance walk-through, and check its result
+    /// Run a scenario of TiKV's fault tolerance walk-through, and check its result
     Scenario(Box<ScenarioArgs>),
     /// Write a plan, validate an edited one, or print the format's schema
     Plan(PlanArgs),

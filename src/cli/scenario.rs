@@ -18,7 +18,7 @@ use targets::UnderTestError;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ScenarioArgs {
-    /// The experiment
+    /// The scenario
     #[arg(value_enum)]
     pub scenario: ScenarioName,
     /// two-stores: pause the stores without waiting for the new replicas (a deliberate race)

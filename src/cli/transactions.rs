@@ -29,7 +29,7 @@ pub struct TransactionArgs {
     /// Read-only transactions read a snapshot of this age, from any replica (seconds, or with a
     /// unit: 500ms)
     ///
-    /// These are TiKV's stale reads. They need --client direct, which is the default.
+    /// These historical reads use TiKV's Stale Read feature. They need --client direct, the default.
     #[arg(long, value_name = "TIME", default_value = "0", value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub read_staleness: u64,

@@ -40,7 +40,7 @@ pub(super) fn counterexample(
         }
         let note = match (taken.txn.fate, taken.txn.stale_ms) {
             (Fate::Failed, _) => " (failed)",
-            (_, Some(_)) => " (stale read)",
+            (_, Some(_)) => " (historical read)",
             (_, None) if taken.txn.is_latest => " (maximum timestamp)",
             (_, None) => "",
         };

@@ -236,7 +236,7 @@ impl Defect {
                 "a lock that is resolved because its transaction was rolled back is committed instead"
             }
             Self::SafeTsIgnored => {
-                "a replica serves stale reads at any timestamp, even beyond its safe timestamp"
+                "a replica serves historical reads at any timestamp, even beyond its safe timestamp"
             }
         }
     }

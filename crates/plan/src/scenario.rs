@@ -4,15 +4,15 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The experiment.
+/// The scenario.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum ScenarioName {
-    /// Experiment 1: the store of the leader is paused, another one takes over
+    /// The store of the leader is paused, another one takes over
     OneStore,
-    /// Experiment 2: two stores of five replicas are paused at once, and clients are unaffected
+    /// Two stores of five replicas are paused at once, and clients are unaffected
     TwoStores,
 }
 
@@ -20,15 +20,15 @@ pub enum ScenarioName {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct ScenarioConfig {
-    /// The experiment's name.
+    /// The scenario's name.
     pub name: ScenarioName,
     /// The time over which each load measurement runs, milliseconds.
     pub window_ms: u64,
-    /// True if experiment 2 waits until every region has its voters before it pauses any store.
+    /// True if `two-stores` waits until every region has its voters before it pauses any store.
     pub wait: bool,
-    /// The longest gap in service that experiment 2 allows, milliseconds.
+    /// The longest gap in service that `two-stores` allows, milliseconds.
     pub gap_max_ms: u64,
-    /// The throughput that must recover in experiment 1, percent of the baseline.
+    /// The throughput that must recover in `one-store`, percent of the baseline.
     pub ops_back_percent: u64,
     /// The timeout of each step, milliseconds.
     pub patience_ms: u64,

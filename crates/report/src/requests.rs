@@ -122,9 +122,9 @@ pub(crate) fn html(details: &Details) -> Markup {
     let row = |it: &Requested| {
         [&it.name, it.topic.name(), it.result.name(), &it.detail].map(str::to_owned).to_vec()
     };
-    let columns = ["Request", "Kind", "Result", "Figure or reason"].map(Prose);
+    let columns = ["Goal", "Kind", "Result", "Figure or reason"].map(Prose);
     html! { @if !all.is_empty() {
-        h2 { "Requests" }
-        (parts::cards("Requests", &columns, all.into_iter().map(row)))
+        h2 { "Goals" }
+        (parts::cards("Goals", &columns, all.into_iter().map(row)))
     } }
 }

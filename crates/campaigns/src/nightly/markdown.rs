@@ -318,7 +318,7 @@ mod tests {
         night.not_run.push("the-last".into());
         let text = text(&night);
         let folded =
-            "- <details><summary>21 runs did not fit in the budget</summary>\n\n  `cell-0.`, ";
+            "- <details><summary>21 runs did not fit in the time limit</summary>\n\n  `cell-0.`, ";
         assert!(text.contains(folded), "{text}");
         assert!(text.contains(", `the-last`\n\n  </details>\n"), "{text}");
     }

@@ -241,7 +241,7 @@ impl Summary {
     /// Returns the reason why some runs were not begun.
     pub fn why_not_run(&self) -> &'static str {
         let lacks_shards = self.rows.iter().any(|row| row.kind == StepReason::Shard);
-        if lacks_shards { "did not start" } else { "did not fit in the budget" }
+        if lacks_shards { "did not start" } else { "did not fit in the time limit" }
     }
 
     fn in_short(&self) -> Trend {

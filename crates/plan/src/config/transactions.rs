@@ -173,7 +173,7 @@ impl WorkloadConfig {
                 "only --client tikv-client and direct, and --client-command, support them: use one of these clients"
             }
             () if self.transactions.read_staleness_ms > 0 && !may_have_all_steps => {
-                "tikv-client has no stale reads for --read-staleness: use --client direct"
+                "tikv-client has no historical reads for --read-staleness: use --client direct"
             }
             () if self.lie.is_some() => "--lie applies only to raw operations: omit it",
             () if self.name.spec().needs_direct_client && !may_have_all_steps => {

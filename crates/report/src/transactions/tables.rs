@@ -21,7 +21,7 @@ pub fn transaction(number: usize, txn: &Involved) -> [String; 5] {
     let mode = match txn.mode {
         Mode::Optimistic => "optimistic",
         Mode::Pessimistic => "pessimistic",
-        Mode::Stale(_) => "stale read",
+        Mode::Stale(_) => "historical read",
         Mode::Latest => "read at max-ts",
     };
     let outcome = match txn.outcome {

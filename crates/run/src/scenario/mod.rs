@@ -25,9 +25,9 @@ pub async fn carry_out(script: &Script) -> Vec<String> {
     let mut troubles = script.heal().await;
     match result {
         Ok(()) => {}
-        Err(script::ScriptEnd::CutShort) => script.print("the experiment ended early"),
+        Err(script::ScriptEnd::CutShort) => script.print("the scenario ended early"),
         Err(script::ScriptEnd::Failed(reason)) => {
-            troubles.push(format!("the experiment failed: {reason}"));
+            troubles.push(format!("the scenario failed: {reason}"));
         }
     }
     troubles
