@@ -162,7 +162,10 @@ impl Course<'_> {
         let course = async |workers: &Workers, recorder: &Recorder| match purpose {
             Purpose::Test => {
                 let session = self.session(workers, recorder, interrupt);
-                kinds::driver(self.stage.plan).drive(&session, looking).await
+                let unhealed = kinds::driver(self.stage.plan).drive(&session, looking).await?;
+                self.stage.cluster.await_panics().await;
+                session.note_ended();
+                Ok(unhealed)
             }
             Purpose::RecordingCost => Ok(recording_cost::measure(workers).await),
         };

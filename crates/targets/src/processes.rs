@@ -41,7 +41,7 @@ pub const FOREIGN_END_WITHIN: Duration = Duration::from_secs(10);
 /// The time in which a foreign program must serve.
 const FOREIGN_READY_WITHIN: Duration = Duration::from_mins(2);
 /// The interval of asking a foreign program if it serves.
-const FOREIGN_POLL_EVERY: Duration = Duration::from_millis(200);
+const FOREIGN_POLL_EVERY: Duration = Duration::from_millis(50);
 /// The time for one of our processes to terminate in order before it is killed.
 pub const END_WITHIN: Duration = Duration::from_secs(3);
 /// The interval of looks while waiting.

@@ -37,10 +37,9 @@ pub(super) trait Link: Sync {
 pub(super) struct Live {
     pub target: Arc<UnderTest>,
     pub runtime: Handle,
-    pub stores: Stores,
+    pub stores: Arc<Stores>,
     pub status_addresses: Vec<String>,
     scratch: Mutex<Scratch>,
-    connected: Instant,
 }
 
 impl Live {
@@ -57,16 +56,11 @@ impl Live {
             Ok(Self {
                 target: Arc::clone(target),
                 runtime: runtime.clone(),
-                stores: Stores::new(target.pd_endpoints()[0].clone(), id, addresses),
+                stores: Arc::new(Stores::new(target.pd_endpoints()[0].clone(), id, addresses)),
                 status_addresses: all.into_iter().map(|it| it.status_address).collect(),
-                connected: Instant::now(),
                 scratch: Mutex::new(Scratch::new().map_err(other)?),
             })
         })
-    }
-
-    pub fn age(&self) -> Duration {
-        self.connected.elapsed()
     }
 
     /// Gives up on PD as soon as a server has exited.
@@ -115,7 +109,10 @@ impl Link for Live {
     }
 
     fn call(&self, store: u64, method: &str, request: Vec<Vec<u8>>) -> Result<Vec<Vec<u8>>, Error> {
-        let response = self.runtime.block_on(self.stores.exchange(store, method, request));
+        // glibc keeps freed memory for each thread, so only the runtime's few get the large buffers.
+        let (stores, path) = (Arc::clone(&self.stores), method.to_owned());
+        let task = self.runtime.spawn(async move { stores.exchange(store, &path, request).await });
+        let response = self.runtime.block_on(task).map_err(Error::unavailable)?;
         tracing::trace!("{method} → {response:?}");
         response.map_err(|status| {
             // An error of the transport has a source.

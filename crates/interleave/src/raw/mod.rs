@@ -37,10 +37,6 @@ use tokio::runtime::Handle;
 const SEQUENCES_MAX: u16 = 1_500;
 /// A connection breaks a moment before its process is seen to have ended.
 const EXIT_WITHIN: Duration = Duration::from_secs(5);
-/// TiKV goes on serving while it collects the backtrace of a panic. After its start, it first has
-/// to load its symbols.
-const PANIC_TAKES: Duration = Duration::from_secs(2);
-const SYMBOLS_TAKE: Duration = Duration::from_secs(15);
 
 struct RawCluster<'a> {
     plan: &'a Plan,
@@ -112,12 +108,8 @@ impl Bed for RawCluster<'_> {
     }
 
     fn late_exit(&mut self) -> Option<Trouble> {
-        let time = if self.is_tikv() {
-            PANIC_TAKES.max(SYMBOLS_TAKE.saturating_sub(self.link.age()))
-        } else {
-            Duration::ZERO
-        };
-        self.await_exit(time).inspect(|_| self.is_spent = true)
+        self.link.runtime.block_on(self.link.target.await_panics());
+        self.exits.trouble(&self.link.target).inspect(|_| self.is_spent = true)
     }
 }
 

@@ -217,7 +217,7 @@ impl LocalCluster {
         }
     }
 
-    /// Kills every process, for a cluster whose data and logs nobody needs.
+    /// Kills every process, for a cluster whose data nobody needs.
     pub(crate) fn kill_all(&mut self) {
         for slot in self.stores.values_mut().chain(&mut self.pds) {
             slot.process = None;

@@ -17,6 +17,7 @@ mod guard;
 mod late_exits;
 mod operations;
 pub(crate) mod own_processes;
+mod panics;
 mod progress;
 
 use super::{
