@@ -2,6 +2,7 @@
 
 use super::client::{Client, Part, STALE, Task};
 use crate::stores::region_error;
+use bytes::Bytes;
 use episodes::raw::{Cf, Checksum, Flag, Pairs, Response, Step, Value, Verb};
 use prost::Message;
 use proto::{
@@ -13,6 +14,24 @@ use std::ops::Range;
 
 /// The largest limit that TiKV's clients allow. No sequence has so many keys.
 const LIMIT_MAX: u32 = 10_240;
+
+/// The response to a batch get or a scan. It can have thousands of pairs, so they are small, and
+/// share the buffer of their message.
+#[derive(Message)]
+struct PairsResponse {
+    #[prost(message, repeated, tag = "2")]
+    kvs: Vec<SharedPair>,
+}
+
+#[derive(Message)]
+struct SharedPair {
+    #[prost(message, optional, boxed, tag = "1")]
+    error: Option<Box<kv::KeyError>>,
+    #[prost(bytes = "bytes", tag = "2")]
+    key: Bytes,
+    #[prost(bytes = "bytes", tag = "3")]
+    value: Bytes,
+}
 
 impl Client<'_> {
     pub fn context(&self, Part { route, .. }: &Part) -> Context {
@@ -37,7 +56,7 @@ impl Client<'_> {
         // That field comes first, so a long response is not decoded twice.
         let error =
             response.first().filter(|it| it.first() == Some(&0x0a)).and_then(|it| region_error(it));
-        served(error).and_then(|()| only(&response))
+        served(error).and_then(|()| only(response))
     }
 
     /// Sends a call other than CAS. `id` is that of its values.
@@ -102,8 +121,7 @@ impl Client<'_> {
         let (context, cf, verb) = (Some(self.context(part)), cf(step), step.verb);
         let (key_only, reverse) = (step.has(Flag::KeyOnly), step.has(Flag::Reverse));
         let limit = step.limit.unwrap_or(LIMIT_MAX);
-        // Batch gets and scans have the same response.
-        let response: kv::RawScanResponse = match verb {
+        let response: PairsResponse = match verb {
             Verb::Get => return self.get(step, part).map(|it| single(step.key, it.as_deref())),
             Verb::GetTtl => {
                 let request = kv::RawGetKeyTtlRequest { context, key: self.keys.key(step.key), cf };
@@ -149,7 +167,7 @@ impl Client<'_> {
             }
         }?;
         let mut pairs = Pairs::default();
-        for KvPair { error, key, value, .. } in &response.kvs {
+        for SharedPair { error, key, value } in &response.kvs {
             match (error, self.keys.number(key)) {
                 (Some(error), _) => {
                     return Err(Error::Rejected(format!("{}{}", error.abort, error.retryable)));
@@ -256,9 +274,9 @@ pub(super) fn served(error: Option<errorpb::Error>) -> Result<(), Error> {
 }
 
 /// Decodes a response that has one message.
-pub(super) fn only<R: Message + Default>(response: &[Vec<u8>]) -> Result<R, Error> {
-    match response {
-        [only] => R::decode(&only[..]).map_err(Error::unavailable),
-        _ => Err(Error::Unavailable(format!("a response has {} messages", response.len()))),
+pub(super) fn only<R: Message + Default>(response: Vec<Vec<u8>>) -> Result<R, Error> {
+    match <[_; 1]>::try_from(response) {
+        Ok([only]) => R::decode(Bytes::from(only)).map_err(Error::unavailable),
+        Err(all) => Err(Error::Unavailable(format!("a response has {} messages", all.len()))),
     }
 }

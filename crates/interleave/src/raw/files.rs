@@ -64,7 +64,7 @@ impl Client<'_> {
                 "/import_sstpb.ImportSST/RawWrite",
                 request.to_vec(),
             )?;
-            let response: wire::RawWriteResponse = only(&response)?;
+            let response: wire::RawWriteResponse = only(response)?;
             imported(response.error)?;
             ssts = response.ssts;
         }
@@ -80,7 +80,7 @@ impl Client<'_> {
                 method,
                 vec![request.encode_to_vec()],
             )?;
-            match only::<wire::IngestResponse>(&response)?.region_error {
+            match only::<wire::IngestResponse>(response)?.region_error {
                 // The store has changed its API since this client began.
                 Some(it) if it.message.contains("different api version") => {
                     return Err(Error::Rejected(it.message));
@@ -138,7 +138,7 @@ impl Client<'_> {
         )?;
         // A store skips the regions that it does not know yet, or does not lead.
         let skipped = || Error::NotServed("a backup did not cover its range".into());
-        let response: wire::BackupResponse = only(&responses).map_err(|_| skipped())?;
+        let response: wire::BackupResponse = only(responses).map_err(|_| skipped())?;
         if let Some(error) = response.error {
             served(error.region_error)?;
             return Err(Error::Rejected(error.message));
@@ -185,7 +185,7 @@ impl Client<'_> {
                     "/import_sstpb.ImportSST/Download",
                     vec![request.encode_to_vec()],
                 )?;
-                let response: wire::DownloadResponse = only(&response)?;
+                let response: wire::DownloadResponse = only(response)?;
                 imported(response.error)?;
                 range = response.range.filter(|_| !response.is_empty);
             }
