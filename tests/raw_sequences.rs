@@ -61,7 +61,7 @@ fn a_failing_sequence_is_shrunk_checked_again_and_replayed() {
 
     write_plan(&place, "--api-version 2 --defect failed-cas-writes", &steps);
     let (code, said) = place.run("shrink plan.json");
-    assert_eq!(code, Some(1), "{said}");
+    assert!(code == Some(1) && said.contains("shrunk finding 1: steps 4 → 2"), "{said}");
     place.follow_newest();
     let smallest = json!([{"step": "cas", "bytes": 8, "flags": ["expect-empty"]}, {"step": "get"}]);
     assert_eq!(read(&place, "episode-1.json")["interleave"]["sequences"][0]["steps"], smallest);

@@ -17,6 +17,7 @@ mod failpoints;
 mod maintenance;
 mod options;
 mod plans;
+mod raw_sequences;
 
 pub use execution::{binary, kept_on_failure};
 

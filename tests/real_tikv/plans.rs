@@ -36,6 +36,7 @@ plans! {
     flushed_lock_panic
     foreign_rollback
     gc_during_read
+    ingest_tears_batch
     key_ttl_panic
     lookup_lock_panic
     memory_lock_after_gc

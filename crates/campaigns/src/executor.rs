@@ -1,7 +1,8 @@
 //! The loop of `fuzz`, `nightly` and `self-test`.
 //!
 //! A [`Campaign`] yields labelled tasks and records their results. The executor owns the jobs, the
-//! cluster that each job reuses, the time limit of a run, and interrupts.
+//! cluster that each job reuses, the time limit of a run, and interrupts. It tells each run which known
+//! bugs have been seen, so that the run spends no time on shrinking them again.
 
 use crate::{
     CampaignError,
@@ -10,6 +11,7 @@ use crate::{
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::{
+    collections::BTreeSet,
     panic::resume_unwind,
     path::PathBuf,
     sync::{
@@ -64,13 +66,20 @@ impl Executor<'_> {
     pub fn run<C: Campaign>(&self, campaign: &mut C) -> Result<(), CampaignError> {
         let (shared, has_failed) = (Mutex::new(campaign), AtomicBool::new(false));
         let lock = || shared.lock().unwrap_or_else(PoisonError::into_inner);
+        let seen_bugs = Mutex::new(BTreeSet::new());
+        let seen_bugs = || seen_bugs.lock().unwrap_or_else(PoisonError::into_inner);
         let work = |job| {
             let mut held =
                 if self.fail_fast { HeldCluster::failing_fast() } else { HeldCluster::default() };
             while !self.attempts.are_interrupted() && !has_failed.load(Relaxed) {
                 let next = lock().next(job)?;
-                let Some(task) = next else { break };
+                let Some(mut task) = next else { break };
+                if let Work::Plan(plan) | Work::PlanAsCommand(plan) = &mut task.work {
+                    plan.seen_bugs.clone_from(&seen_bugs());
+                }
                 let result = self.execute(&task, &mut held)?;
+                seen_bugs()
+                    .extend(result.attempt.findings().iter().filter_map(|it| it.known.clone()));
                 lock().record(task.label, result)?;
             }
             Ok(())

@@ -124,7 +124,7 @@ impl<B: Bench> Findings<B> {
     fn shrink(&mut self, failure: &mut B::Failure, time: Duration) -> Done<B> {
         let until = self.bench.elapsed() + time;
         let mut tree = Shrinker::new(failure.episode().clone(), B::Failure::smaller);
-        let mut has_more = tree.simplify();
+        let mut has_more = !self.bench.has_example(failure) && tree.simplify();
         while has_more && self.has_time(until) {
             self.bench.foresee(failure, &|| tree.upcoming());
             let seen = self.bench.attempt(&tree.current())?;

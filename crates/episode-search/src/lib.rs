@@ -43,6 +43,10 @@ pub trait Bench {
     fn elapsed(&self) -> Duration;
     /// Returns true if the run should end now.
     fn should_stop(&self) -> bool;
+    /// Returns true if an earlier run has an example of a failure, so that it needs no shrinking.
+    fn has_example(&self, _failure: &Self::Failure) -> bool {
+        false
+    }
     /// Executes an episode of the plan.
     fn replay(&mut self, episode: &EpisodeOf<Self>) -> Failures<Self>;
     /// Announces the next attempts to shrink a failure, so that slow ones can run together.

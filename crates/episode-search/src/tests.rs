@@ -55,6 +55,10 @@ impl Bench for Words {
         false
     }
 
+    fn has_example(&self, bug: &Bug) -> bool {
+        bug.0 == 'S'
+    }
+
     fn replay(&mut self, word: &String) -> Failures<Self> {
         self.attempt(word)
     }
@@ -85,6 +89,15 @@ fn a_search_shrinks_and_counts_confirmed_failures_and_keeps_those_that_shrinking
     let words = findings.finish();
     assert_eq!((searched, words.executed), (Ok(()), 50));
     assert_eq!(words.reported, [(1, 2, Bug('A', "A".into())), (2, 1, Bug('!', "!Ab".into()))]);
+}
+
+#[test]
+fn a_bug_that_an_earlier_run_has_shown_is_reported_but_not_shrunk() {
+    let mut findings = Findings::on(Words::default());
+    findings.add(vec![Bug('S', "abS".into())], true).expect("no trouble");
+    findings.shrink_all(|it| Some(it.shrink_time())).expect("no trouble");
+    let words = findings.finish();
+    assert_eq!((words.executed, words.reported), (0, vec![(1, 1, Bug('S', "abS".into()))]));
 }
 
 #[test]

@@ -6,6 +6,7 @@
 use crate::{Plan, PlanError};
 use serde::{Deserialize, Serialize};
 use std::{
+    collections::BTreeSet,
     net::SocketAddr,
     path::{Path, PathBuf},
 };
@@ -58,6 +59,8 @@ pub struct Unstored {
     upgrade_to: Option<PathBuf>,
     allow_faults: bool,
     allow_mixed_apis: bool,
+    #[serde(default)]
+    seen_bugs: BTreeSet<String>,
 }
 
 impl From<Execution> for Unstored {
@@ -76,13 +79,15 @@ impl Plan {
             upgrade_to: target.upgrade_to().map(Path::to_owned),
             allow_faults,
             allow_mixed_apis,
+            seen_bugs: self.seen_bugs.clone(),
         }
     }
 
     /// Reads a plan that the parent process has written, and completes it.
     pub fn read_whole(path: &Path, unstored: Unstored) -> Result<Self, PlanError> {
-        let Unstored { execution, upgrade_to, allow_faults, allow_mixed_apis } = unstored;
-        let mut plan = Self { execution, ..Self::read(path)? };
+        let Unstored { execution, upgrade_to, allow_faults, allow_mixed_apis, seen_bugs } =
+            unstored;
+        let mut plan = Self { execution, seen_bugs, ..Self::read(path)? };
         plan.config.target.set_upgrade_to(upgrade_to);
         plan.config.target.grant((allow_faults, allow_mixed_apis));
         Ok(plan)

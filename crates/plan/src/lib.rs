@@ -126,6 +126,9 @@ pub struct Plan {
     /// The choices for this execution, which are never in a file.
     #[serde(skip)]
     pub execution: Execution,
+    /// The known bugs that earlier runs of the same search have shown. They are never in a file.
+    #[serde(skip)]
+    pub seen_bugs: BTreeSet<String>,
 }
 
 /// A point at which a simulated run continues with another seed: delays, losses and disk latencies
@@ -138,6 +141,9 @@ pub struct Branch {
     /// The other seed.
     pub seed: u64,
 }
+
+/// Even a lone PD waits for up to one election interval before it serves.
+const PROMPT_PD: [&str; 2] = ["pd:tick-interval=20ms", "pd:election-interval=200ms"];
 
 /// Settings with which TiKV removes old versions as soon as it has a new safe point. By default it
 /// waits for a compaction, which a short run never has. `--stress` draws its own.
@@ -184,6 +190,7 @@ impl Plan {
             liveness: LivenessConfig::default(),
             strict: false,
             execution: Execution::default(),
+            seen_bugs: BTreeSet::new(),
         };
         plan.deal_faults()?;
         Ok(plan)
@@ -304,8 +311,13 @@ impl Plan {
             binaries.consistency_check = self.kind().runs_workload()
                 && self.liveness.idle_regions == 0
                 && replicas_stay_identical(&config.workload);
+            // The bounds of liveness follow from PD's timers, and the user's may conflict with these.
+            let hastens_pd = !self.kind().allows_liveness
+                && config.cluster.pds == 1
+                && binaries.settings.iter().all(|it| it.servers() != config::Servers::Pd);
             let own: Vec<&str> = (self.kind().settings)(&self.config)
                 .into_iter()
+                .chain(PROMPT_PD.into_iter().filter(|_| hastens_pd))
                 .chain(self.read_path_settings())
                 .chain(self.liveness_settings())
                 .chain(self.change_feed.then_some(change_feed::SETTING))

@@ -36,6 +36,7 @@ const PLANS: &[(&str, &str)] = plans![
     "flushed-lock-panic",
     "foreign-rollback",
     "gc-during-read",
+    "ingest-tears-batch",
     "key-ttl-panic",
     "lookup-lock-panic",
     "memory-lock-after-gc",

@@ -132,7 +132,7 @@ fn symptom(model: &Model<'_>, read: &Call, key: u32, seen: Seen) -> Symptom {
 }
 
 /// Returns what a response says about each key, or how it is wrong as a whole.
-fn seen_by(model: &Model<'_>, call: &Call) -> Result<Vec<(u32, Seen)>, Symptom> {
+pub(super) fn seen_by(model: &Model<'_>, call: &Call) -> Result<Vec<(u32, Seen)>, Symptom> {
     let only = |seen: Option<Seen>| Ok(vec![(call.keys.start, seen.unwrap_or(Seen::Absent))]);
     match &call.response {
         Response::Pairs(pairs) => in_pairs(model, call, &pairs.listed()).ok_or(Symptom::Malformed),

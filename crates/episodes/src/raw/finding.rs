@@ -135,7 +135,7 @@ impl Failed {
     /// Returns true if another sequence would probably spend a cluster on the same bug.
     pub fn warns_of(&self, other: &Sequence) -> bool {
         match self.violation.known {
-            Some(bug) => known::risks(bug, other),
+            Some(bug) => known::risks(other).any(|it| it == bug),
             None => self.is_crash() && ingredients(&self.sequence).is_subset(&ingredients(other)),
         }
     }
@@ -178,6 +178,11 @@ fn ingredients(sequence: &Sequence) -> BTreeSet<String> {
 /// Returns true if a sequence takes seconds.
 pub(super) fn is_slow(sequence: &Sequence) -> bool {
     [Verb::Gc, Verb::Wait, Verb::Restart].into_iter().any(|it| sequence.has(it))
+}
+
+/// Returns true if a sequence has overlapping calls, and is quick enough to repeat often.
+pub(super) fn is_race(sequence: &Sequence) -> bool {
+    !is_slow(sequence) && sequence.steps.iter().any(|it| it.during.is_some())
 }
 
 impl Failure for Failed {

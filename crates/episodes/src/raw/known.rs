@@ -5,7 +5,7 @@
 
 use super::{
     Call, Cf, Flag, Format, Response, Sequence, Setting, Setup, Step, Trace, Verb,
-    check::{Symptom, Violation, written_keys},
+    check::{Symptom, Violation, seen_by, written_keys},
     model::{Model, Seen, Version},
 };
 
@@ -97,12 +97,33 @@ pub(super) fn cause(model: &Model<'_>, violation: &Violation) -> Option<&'static
         (None, Response::Checksum(sum)) => has_possible_count(model, read, sum.pairs, *exposed),
         _ => false,
     };
-    WRONG_VERSIONS.iter().find(explains).map(|it| it.0)
+    let is_torn = violation.symptom == Symptom::TornBatch && is_torn_by_ingestion(model, read);
+    WRONG_VERSIONS.iter().find(explains).map(|it| it.0).or(is_torn.then_some("ingest-tears-batch"))
 }
 
-/// Returns true if a sequence can meet a bug that ends its whole wave.
-pub(super) fn risks(bug: &str, sequence: &Sequence) -> bool {
-    CRASHES.iter().any(|it| it.name == bug && (it.needs)(sequence))
+/// Each ingestion during a batch publishes one sequence number of it, and so one of its first keys.
+fn is_torn_by_ingestion(model: &Model<'_>, read: &Call) -> bool {
+    let all_seen = seen_by(model, read).unwrap_or_default();
+    model.trace.calls.iter().filter(|it| it.is_batch() && it.overlaps(read)).any(|batch| {
+        let (start, end) = (batch.time_us.start, batch.end_us().min(read.end_us()));
+        let ingestions =
+            model.trace.ingestions_us.iter().filter(|it| it.start <= end && start <= it.end);
+        let mut first = batch.arguments(model.sequence).batch_of(&batch.keys);
+        first.truncate(ingestions.count());
+        // The read's snapshot lies within this batch, so it has every earlier write and no later one.
+        all_seen.iter().all(|&(key, seen)| {
+            let all = model.until(read, key);
+            let earlier =
+                all.partition_point(|it| it.write.is_none_or(|it| it.time_us.start < start));
+            let versions = 1 + usize::from(first.contains(&key));
+            all[earlier - 1..].iter().take(versions).any(|it| it.admits(read, seen))
+        })
+    })
+}
+
+/// Returns the bugs with which a sequence could end its whole wave.
+pub(super) fn risks(sequence: &Sequence) -> impl Iterator<Item = &'static str> {
+    CRASHES.iter().filter(|it| (it.needs)(sequence)).map(|it| it.name)
 }
 
 /// The setup of its stores at first, and those that its restarts ask for.

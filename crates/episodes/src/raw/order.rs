@@ -1,7 +1,7 @@
 //! Checks the reads that overlap writes against each other. The model has admitted each on its own.
 
 use super::{
-    Call, Cf, Verb,
+    Call, Cf,
     check::{Symptom, Violation},
     model::{Model, Seen, Version},
 };
@@ -50,8 +50,8 @@ impl Overlaps {
             for read @ &(at, version, _) in reads {
                 let call = &model.trace.calls[at];
                 for (index, it) in model.until(call, key).iter().enumerate() {
-                    let is_batch = it.is_by(Verb::BatchPut) || it.is_by(Verb::BatchDelete);
-                    let Some(write) = it.write.filter(|it| is_batch && it.overlaps(call)) else {
+                    let Some(write) = it.write.filter(|it| it.is_batch() && it.overlaps(call))
+                    else {
                         continue;
                     };
                     let is_after = index <= version;

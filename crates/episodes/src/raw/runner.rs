@@ -2,8 +2,8 @@
 
 use super::{
     Bed, Call, RawFinding, Response, Sequence, Trace,
-    finding::{Failed, is_slow},
-    rows, share_wave,
+    finding::{Failed, is_race, is_slow},
+    known, rows, share_wave,
 };
 use crate::{Observer, Totals, Trouble};
 use episode_search::{Bench, Failure, Failures, Group};
@@ -12,6 +12,10 @@ use std::{cmp::Reverse, time::Duration};
 /// A race does not show every time, so a replay executes its sequence up to this often.
 const REPLAYS_MAX: usize = 12;
 const SLOW_REPLAYS_MAX: usize = 3;
+/// Some races need other sequences on the same store. So the last executions of a race are waves of
+/// its copies.
+const REPLAYED_WAVES: usize = 4;
+const COPIES: usize = 12;
 /// An attempt with overlapping calls must fail this often in a row, so that shrinking stops while
 /// the race is still likely.
 const FAILURES_IN_A_ROW: usize = 3;
@@ -41,6 +45,12 @@ impl<'a> Runner<'a> {
         Self { bed, observer, totals, seen, past: Vec::new(), wanted: None, upcoming, ahead }
     }
 
+    /// Returns true if a sequence would probably spend a cluster on a crash that has been seen.
+    pub fn would_crash_again(&self, sequence: &Sequence) -> bool {
+        self.seen.iter().any(|it| it.warns_of(sequence))
+            || known::risks(sequence).any(|bug| self.observer.has_seen(bug))
+    }
+
     /// Makes the next wave begin on a new cluster.
     pub fn discard_data(&mut self) {
         self.bed.discard_data();
@@ -66,7 +76,8 @@ impl<'a> Runner<'a> {
         wave: &[Sequence],
         lingers: bool,
     ) -> Result<(Vec<Trace>, Option<String>), Trouble> {
-        let (traces, trouble) = self.bed.execute(wave)?;
+        let (mut traces, trouble) = self.bed.execute(wave)?;
+        Trace::note_ingestions(&mut traces);
         let (totals, count) = (&mut self.totals, wave.len() as u64);
         match trouble.or_else(|| lingers.then(|| self.bed.late_exit())?) {
             Some(Trouble::Crash(message)) => {
@@ -183,6 +194,10 @@ impl Bench for Runner<'_> {
         self.observer.should_stop()
     }
 
+    fn has_example(&self, failure: &Failed) -> bool {
+        failure.violation.known.is_some_and(|bug| self.observer.has_seen(bug))
+    }
+
     fn replay(&mut self, sequence: &Sequence) -> Failures<Self> {
         self.discard_data();
         let mut left = if is_slow(sequence) { SLOW_REPLAYS_MAX } else { REPLAYS_MAX };
@@ -191,9 +206,13 @@ impl Bench for Runner<'_> {
             if self.should_stop() {
                 return Err(Trouble::Other("it was interrupted".into()));
             }
-            let (mut traces, crash) = self.execute(std::slice::from_ref(sequence), left == 1)?;
-            let trace = traces.remove(0);
-            let mut failures = Failed::all(sequence, &trace);
+            let copies = if is_race(sequence) && left <= REPLAYED_WAVES { COPIES } else { 1 };
+            let (mut traces, crash) = self.execute(&vec![sequence.clone(); copies], left == 1)?;
+            let failed = traces.iter().position(|it| !Failed::all(sequence, it).is_empty());
+            let trace = traces.swap_remove(failed.unwrap_or(0));
+            let others = traces.iter().flat_map(|it| Failed::all(sequence, it));
+            let mut failures: Vec<_> =
+                Failed::all(sequence, &trace).into_iter().chain(others).collect();
             // A late crash cuts the next execution short, perhaps before the step that causes it.
             let whole = first.get_or_insert_with(|| trace.clone());
             failures.extend(crash.map(|it| Failed::by_crash(sequence, whole, &it)));
@@ -239,9 +258,8 @@ impl Bench for Runner<'_> {
                 .extend(results.iter_mut().flat_map(|it| it.extract_if(.., |it| !is_wanted(it))));
             self.ahead = wave.into_iter().skip(1).zip(results).collect();
         }
-        let is_race = !is_slow(sequence) && sequence.steps.iter().any(|it| it.during.is_some());
         for _ in 1..FAILURES_IN_A_ROW {
-            if is_race && failures.iter().any(|it| is_wanted(it) && !it.is_crash()) {
+            if is_race(sequence) && failures.iter().any(|it| is_wanted(it) && !it.is_crash()) {
                 failures.retain(|it| !is_wanted(it));
                 failures.extend(self.check(std::slice::from_ref(sequence), false)?.remove(0));
             }

@@ -59,7 +59,11 @@ fn search(
             break;
         }
         let mut generator = Generator::new(seed, turn.into(), findings.bench.bed.is_tikv());
-        let cluster = generator.cluster(*format);
+        let mut cluster = generator.cluster(*format);
+        // The cluster that the run has started serves as the one with default settings.
+        if turn == 0 && turns > 1 {
+            cluster.setup.settings.clear();
+        }
         let mut explore = |findings: &mut Findings<Runner<'_>>, is_last| {
             let shared = generator.wave(&cluster, is_last);
             let size = match () {
@@ -68,7 +72,7 @@ fn search(
                 () => WAVE,
             };
             let drawn = (0..size * DRAWS_MAX).map(|_| generator.sequence(&shared));
-            let is_new = |it: &Sequence| !findings.bench.seen.iter().any(|seen| seen.warns_of(it));
+            let is_new = |it: &Sequence| !findings.bench.would_crash_again(it);
             let wave: Vec<_> = drawn.filter(is_new).take(size).collect();
             run_wave(findings, &wave, is_last, time)
         };

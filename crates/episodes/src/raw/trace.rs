@@ -21,6 +21,9 @@ pub struct Trace {
     /// The message of a store that this sequence crashed.
     #[serde(default, skip_serializing_if = "is_default")]
     pub crash: Option<String>,
+    /// The times at which other sequences of its wave had the stores ingest a file.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub ingestions_us: Vec<Range<u64>>,
 }
 
 /// One request to one region, or one piece of background work.
@@ -135,6 +138,11 @@ impl Call {
             )
     }
 
+    /// Returns true if it writes its keys atomically.
+    pub(super) fn is_batch(&self) -> bool {
+        matches!(self.verb, Verb::BatchPut | Verb::BatchDelete)
+    }
+
     /// The time by which it had taken effect.
     pub(super) fn end_us(&self) -> u64 {
         if matches!(self.response, Response::Lost) { u64::MAX } else { self.time_us.end }
@@ -146,6 +154,17 @@ impl Call {
 }
 
 impl Trace {
+    /// Tells each trace of a wave of the others' ingestions that overlap one of its batches.
+    pub(super) fn note_ingestions(wave: &mut [Self]) {
+        let ingests = |it: &&Call| matches!(it.verb, Verb::Import | Verb::Restore) && it.writes();
+        let all: Vec<Call> =
+            wave.iter().flat_map(|it| &it.calls).filter(ingests).cloned().collect();
+        for Self { calls, ingestions_us, .. } in wave {
+            let matters = |it: &&Call| calls.iter().any(|own| own.is_batch() && own.overlaps(it));
+            *ingestions_us = all.iter().filter(matters).map(|it| it.time_us.clone()).collect();
+        }
+    }
+
     /// Says why a stored trace cannot be of a sequence.
     pub(super) fn check(&self, sequence: &Sequence) -> Result<(), String> {
         let mut covered = 0;

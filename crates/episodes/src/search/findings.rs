@@ -116,6 +116,10 @@ impl Bench for Runner<'_> {
         self.observer.should_stop()
     }
 
+    fn has_example(&self, failure: &Failed) -> bool {
+        failure.known.is_some_and(|bug| self.observer.has_seen(bug))
+    }
+
     fn replay(&mut self, episode: &Episode) -> Failures<Self> {
         if self.should_stop() {
             return Err(Trouble::Other("it was interrupted".into()));

@@ -84,7 +84,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "foreign-rollback",
-        meaning: "Safe-ts can pass an unresolved commit, so stale reads may be unsafe",
+        meaning: "Safe-ts can pass an unresolved commit, so historical reads may be unsafe",
         cause: "The resolved-ts observer forgets a key's lock when another transaction \
                 writes a rollback record on that key",
         severity: WrongData,
@@ -116,7 +116,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "overlapped-rollback",
-        meaning: "A region's safe-ts stops after a rollback, so newer stale reads cannot be served",
+        meaning: "A region's safe-ts stops after a rollback, so newer historical reads fail",
         cause: "The resolved-ts observer ignores a rollback that is folded into a commit \
                 record, and keeps its lock (tikv#16634)",
         severity: Stall,
@@ -580,6 +580,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: all_of("tikv"),
         upstream: Some("https://github.com/tikv/tikv/issues/19891"),
+        matcher: TRACED,
         ..BLANK
     },
 ];

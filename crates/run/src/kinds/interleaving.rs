@@ -18,6 +18,7 @@ use judge::{
 use plan::{Interleave, Plan};
 use run_directory::RunDirectory;
 use std::{
+    collections::BTreeMap,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -35,6 +36,8 @@ struct Findings {
     progress: Progress,
     stop: Arc<AtomicBool>,
     stops_at_first: bool,
+    /// The steps that each finding had when it was last saved.
+    steps: BTreeMap<u32, usize>,
 }
 
 /// Stops the scheduler however its caller ends.
@@ -64,6 +67,7 @@ impl Session<'_> {
             progress: self.progress.clone(),
             stop: Arc::clone(&stop.0),
             stops_at_first: self.options.fail_fast,
+            steps: BTreeMap::new(),
         };
         let (cluster, runtime) = (Arc::clone(target), tokio::runtime::Handle::current());
         let mut scheduler = tokio::task::spawn_blocking(move || {
@@ -96,6 +100,16 @@ impl Session<'_> {
 }
 
 impl Findings {
+    /// Writes the plan of a finding, and says what `shrink` has made of it.
+    fn save(&mut self, number: u32, plan: &Plan, steps: usize) {
+        save_finding(&self.run, number, plan);
+        if let Some(before) = self.steps.insert(number, steps)
+            && self.plan.interleave.as_ref().is_some_and(|it| it.shrink)
+        {
+            self.progress.line(&format!("shrunk finding {number}: steps {before} → {steps}"));
+        }
+    }
+
     fn announce(&self, report: &FindingReport) {
         let known =
             report.known.as_ref().map(|name| format!(" (known: {name})")).unwrap_or_default();
@@ -118,7 +132,7 @@ impl Observer for Findings {
     fn found(&mut self, finding: &Finding, is_new: bool) {
         self.recording.nemesis_all(finding_events(finding));
         let plan = self.plan.with_episodes(vec![finding.episode().clone()]);
-        save_finding(&self.run, finding.number(), &plan);
+        self.save(finding.number(), &plan, finding.episode().steps.len());
         let Some(report) = finding.report().ok().flatten().filter(|_| is_new) else { return };
         self.announce(&report);
     }
@@ -126,7 +140,7 @@ impl Observer for Findings {
     fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
         self.recording.nemesis_all(raw_finding_events(finding));
         let plan = self.plan.with_sequences(vec![finding.sequence().clone()]);
-        save_finding(&self.run, finding.number(), &plan);
+        self.save(finding.number(), &plan, finding.sequence().steps.len());
         if is_new && let Some(report) = finding.reports().unwrap_or_default().first() {
             self.announce(report);
         }
@@ -136,6 +150,10 @@ impl Observer for Findings {
         for (number, row) in (1..).zip(sequence).filter(|_| terminal::is_verbose()) {
             self.progress.line(&format!("{number:>2} {:<7} {}", row.client, row.text()));
         }
+    }
+
+    fn has_seen(&self, bug: &str) -> bool {
+        self.plan.seen_bugs.contains(bug)
     }
 
     fn should_stop(&self) -> bool {

@@ -166,3 +166,28 @@ fn overlapping_reads_need_one_order_and_whole_batches() {
         assert_eq!(symptom(&it, calls), expected, "{write} {first:?} {second:?} {second_ms}");
     }
 }
+
+#[test]
+fn an_ingestion_by_another_sequence_explains_only_the_first_key_of_a_batch() {
+    let write = json!({"step": "batch-put", "count": 3, "bytes": 8, "during": {"step": "scan", "count": 3}});
+    let [it, other] = [write, json!({"step": "import"})].map(|it| sequence("v1", json!([it])));
+    for (import_ms, seen, is_known) in [
+        (5..22, &[(0, 1)][..], true),
+        (5..22, &[(1, 1)], false),
+        (5..22, &[(0, 1), (1, 1)], false),
+        (5..9, &[(0, 1)], false),
+        (26..40, &[(0, 1)], false),
+    ] {
+        let own = vec![call(&it, 0, false, 10..50, Done), call(&it, 0, true, 20..25, pairs(seen))];
+        let import = vec![call(&other, 0, false, import_ms, Done)];
+        let mut wave = [own, import].map(|calls| Trace { calls, ..Trace::default() });
+        Trace::note_ingestions(&mut wave);
+        let found: Vec<_> =
+            violations(&it, &wave[0]).iter().map(|it| (it.symptom, it.known)).collect();
+        assert_eq!(
+            found,
+            [(Symptom::TornBatch, is_known.then_some("ingest-tears-batch"))],
+            "{seen:?}"
+        );
+    }
+}

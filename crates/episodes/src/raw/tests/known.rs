@@ -11,7 +11,7 @@ fn recorded() -> Vec<(String, RawFinding)> {
         (name, finding)
     };
     let all: Vec<_> = files.expect("a directory").flatten().map(read).collect();
-    assert_eq!(all.len(), 11);
+    assert_eq!(all.len(), 12);
     all
 }
 
@@ -53,6 +53,7 @@ fn the_same_violation_without_its_cause_is_new() {
                 replace(Verb::DeleteRange, Verb::BatchDelete);
             }
             "deleted-key-ttl" | "key-ttl-panic" => sequence.setup.format = Format::V1Ttl,
+            "ingest-tears-batch" => trace.ingestions_us.clear(),
             "raw-cf-panic" => sequence.setup.settings.extend([Setting::NoResolvedTs]),
             _ => sequence.keys.first_byte = Some(b'a'),
         }

@@ -33,6 +33,7 @@ struct Brittle {
     /// The size of each wave, and whether it crashed.
     waves: Vec<(usize, bool)>,
     is_silent: bool,
+    has_read_ttl: bool,
 }
 
 impl Bed for Brittle {
@@ -56,6 +57,7 @@ impl Bed for Brittle {
             .iter()
             .flat_map(Sequence::all_steps)
             .any(|it| it.verb == Verb::BatchScan && it.has(Flag::Reverse));
+        self.has_read_ttl |= wave.iter().any(|it| it.has(Verb::GetTtl));
         self.waves.push((wave.len(), crashes));
         let silence = self.is_silent.then(|| Trouble::Other("no response".into()));
         Ok((
@@ -66,13 +68,17 @@ impl Bed for Brittle {
 }
 
 #[derive(Default)]
-struct Final(Vec<RawFinding>);
+struct Final(Vec<RawFinding>, &'static str);
 
 impl Observer for Final {
     fn found(&mut self, _: &Finding, _: bool) {}
 
     fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
         self.0.extend((!is_new).then(|| finding.clone()));
+    }
+
+    fn has_seen(&self, bug: &str) -> bool {
+        self.1 == bug
     }
 
     fn should_stop(&self) -> bool {
@@ -103,4 +109,23 @@ fn a_search_gives_up_on_stores_that_do_not_respond() {
         (totals.episodes, totals.stopped_by.as_deref(), found.len()),
         (0, Some("no response"), 0)
     );
+}
+
+#[test]
+fn a_crash_that_an_earlier_run_has_shown_is_avoided_from_the_start() {
+    for (seen, is_risked) in [("raw-cf-panic", true), ("key-ttl-panic", false)] {
+        let (mut bed, time) = (Brittle::default(), Duration::from_secs(1));
+        run(&Goal::Search(1, vec![Format::V1], time), &mut bed, &mut Final(Vec::new(), seen));
+        assert_eq!(bed.has_read_ttl, is_risked, "{seen}");
+    }
+}
+
+#[test]
+fn a_race_is_replayed_alone_and_then_beside_its_copies() {
+    let race = json!({"step": "put", "during": {"step": "get"}});
+    for (step, has_copies) in [(race, true), (json!({"step": "put"}), false)] {
+        let (mut bed, all) = (Brittle::default(), vec![sequence("v1", json!([step]))]);
+        run(&Goal::Replay(all, Duration::ZERO), &mut bed, &mut Final::default());
+        assert_eq!((bed.waves[0].0, bed.waves.iter().any(|it| it.0 > 1)), (1, has_copies));
+    }
 }
