@@ -307,11 +307,12 @@ fn is_real(plan: &Plan) -> bool {
 /// Ends a cluster and removes its data. Its logs go to the run that needs them, if there is one.
 async fn end(held: Option<Held>, logs_to: Option<&RunDirectory>) {
     let Some(held) = held else { return };
+    if logs_to.is_some() {
+        held.target.await_panics().await;
+    }
+    held.target.discard().await;
     if let Some(run) = logs_to {
-        held.target.terminate().await;
         keep_logs(&held.home, run);
-    } else {
-        held.target.discard().await;
     }
     let _ = std::fs::remove_dir_all(held.home.path());
 }

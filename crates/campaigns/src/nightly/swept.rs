@@ -191,7 +191,7 @@ mod tests {
         let labels: std::collections::BTreeSet<&str> =
             matrix.cells.iter().map(|it| &*it.label).collect();
         assert_eq!(labels.len(), matrix.cells.len());
-        assert!(labels.contains("raw-contention.embedded-2"), "{labels:?}");
+        assert!(labels.contains("slow-apply.embedded-2"), "{labels:?}");
     }
 
     #[test]

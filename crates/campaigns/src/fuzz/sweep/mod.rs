@@ -35,7 +35,7 @@ struct Sweep<'a, S: Iterator<Item = Step>> {
 }
 
 /// Runs the sweep on `jobs` clusters at once. The target must be real binaries. Named `probes` run
-/// once each; without any, all do, and then random combinations.
+/// once each; without any, the default ones do, and then random combinations.
 pub fn run_sweep(
     fuzzing: &Fuzzing,
     jobs: u32,
@@ -121,7 +121,8 @@ pub(crate) fn planned(
     random_rounds: u64,
 ) -> Result<Vec<Planned>, CampaignError> {
     let (space, fixed) = (inspected(space), probes::FIRST_PASS.len() as u64);
-    let steps = plans::steps(seed, &space).take_while(|step| step.round < fixed + random_rounds);
+    let steps = plans::chosen_steps(seed, &space, &[])
+        .take_while(|step| step.round < fixed + random_rounds);
     let planned = |(number, step): (usize, Step)| {
         let (name, is_random) = (step.probe.name, step.round >= fixed);
         let name = if is_random { format!("{name}-{number}") } else { name.to_owned() };

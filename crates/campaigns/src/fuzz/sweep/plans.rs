@@ -4,7 +4,7 @@
 
 use super::{
     loads::Load,
-    probes::{FIRST_PASS, Probe, Round, Setup},
+    probes::{FIRST_PASS, Probe, Round, Setup, is_default},
 };
 use crate::{CampaignError, fuzz::Space};
 use cluster::profile::Profile;
@@ -91,11 +91,14 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
     })
 }
 
-/// Returns the steps of these probes, or all steps if none is named.
+/// Returns the steps of these probes, or the default ones if none is named.
 pub fn chosen_steps(seed: u64, space: &Space, names: &[String]) -> impl Iterator<Item = Step> {
     steps(seed, space)
         .take_while(|step| names.is_empty() || step.round < FIRST_PASS.len() as u64)
-        .filter(|step| names.is_empty() || names.iter().any(|name| name == step.probe.name))
+        .filter(move |step| match names {
+            [] => is_default(step.probe.name),
+            _ => names.iter().any(|name| name == step.probe.name),
+        })
 }
 
 /// Draws a probe: one of these workloads, with up to three faults or with all of them overlapping.

@@ -174,20 +174,10 @@ pub const FIRST_PASS: &[Round] = &[
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("raw-sequences", 120, loads::RAW_SEQUENCES, "")],
     },
+    // A known bug ends this cluster.
     Round {
         setup: ONE_STORE,
-        probes: &[
-            probe("batched-async-reads", 15, loads::QUEUED_ASYNC_READS, ""),
-            probe("raw-contention", 3, loads::RAW_CONTENDED, ""),
-            probe("slow-apply", 4, loads::RAW_SLOW_APPLY, ""),
-            probe("raw-regions", 8, loads::RAW_RANGES, "split,merge"),
-            probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
-            probe("async-commit", 12, loads::ASYNC_RACES, ""),
-            probe("overtaken-commits", 8, loads::ASYNC_OVERTAKEN, ""),
-            probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
-            probe("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
-            probe("batched-reads", 8, loads::QUEUED_READS, ""),
-        ],
+        probes: &[probe("batched-async-reads", 15, loads::QUEUED_ASYNC_READS, "")],
     },
     Round {
         setup: Setup { pds: 3, ..SMALL },
@@ -210,6 +200,20 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: SMALL,
         probes: &[probe("clocks", 20, loads::RAW_CONTENDED, "clock-jump,clock-skew,cpu-pressure")],
+    },
+    Round {
+        setup: ONE_STORE,
+        probes: &[
+            probe("raw-contention", 3, loads::RAW_CONTENDED, ""),
+            probe("slow-apply", 4, loads::RAW_SLOW_APPLY, ""),
+            probe("raw-regions", 8, loads::RAW_RANGES, "split,merge"),
+            probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
+            probe("async-commit", 12, loads::ASYNC_RACES, ""),
+            probe("overtaken-commits", 8, loads::ASYNC_OVERTAKEN, ""),
+            probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
+            probe("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
+            probe("batched-reads", 8, loads::QUEUED_READS, ""),
+        ],
     },
     Round {
         setup: Setup { stores: 2, stress: &[], ..SMALL },
@@ -372,7 +376,21 @@ pub const FIRST_PASS: &[Round] = &[
     },
 ];
 
-/// Returns the names of the probes of the first pass, in order.
+/// The probes that run only if they are named, each with one that sends the same operations under
+/// faults or delays. Random combinations still use their workloads.
+pub const RETIRED: [(&str, &str); 4] = [
+    ("raw-contention", "slow-apply"),
+    ("late-async-commit", "txn-network"),
+    ("ttl", "raw-gc"),
+    ("ttl-cas", "raw-gc"),
+];
+
+/// Returns true if a sweep runs a probe without being asked for it.
+pub fn is_default(probe: &str) -> bool {
+    RETIRED.iter().all(|it| it.0 != probe)
+}
+
+/// Returns the names that `--probe` takes, in the order of the first pass.
 pub fn probe_names() -> impl Iterator<Item = &'static str> {
     FIRST_PASS.iter().flat_map(|round| round.probes).map(|probe| probe.name)
 }

@@ -2,7 +2,7 @@
 
 use super::{
     bugs::Bugs,
-    probes::{FIRST_PASS, probe_names},
+    probes::{FIRST_PASS, is_default, probe_names},
 };
 use crate::{attempts::Attempt, fuzz::Space};
 use checker::Validity;
@@ -111,9 +111,15 @@ impl Summary {
         }
     }
 
+    /// Returns the default probes, and the retired ones that have run.
+    fn probes(&self) -> impl Iterator<Item = &'static str> {
+        let has_run = |it| self.decided.contains(it) || self.undecided.contains(it);
+        probe_names().filter(move |it| is_default(it) || has_run(*it))
+    }
+
     /// Returns the rows of what was tested, each with its label.
     fn tested(&self, elapsed: Duration) -> Vec<(&'static str, String)> {
-        let probes = probe_names;
+        let probes = || self.probes();
         let share = 100.0 * self.under_test.as_secs_f64() / elapsed.as_secs_f64().max(1.0);
         let tested = format!(
             "{} of {} probes, {share:.0} % of the time under test; workloads: {}",
@@ -130,7 +136,7 @@ impl Summary {
 
     /// Returns the probes and faults that were not tested, by the reason.
     pub(super) fn untested(&self, space: &Space) -> Vec<(String, Vec<&'static str>)> {
-        let (probes, mut untested) = (probe_names, Vec::new());
+        let (probes, mut untested) = (|| self.probes(), Vec::new());
         let mut add = |what: &str, names: Vec<&'static str>| {
             untested.extend((!names.is_empty()).then(|| (what.to_owned(), names)));
         };

@@ -1,6 +1,6 @@
 use super::{
-    plans::{Step, steps},
-    probes::FIRST_PASS,
+    plans::{Step, chosen_steps, steps},
+    probes::{FIRST_PASS, RETIRED, is_default},
     summary::Summary,
 };
 use crate::{bug_report, fuzz::Space};
@@ -30,7 +30,8 @@ fn first_pass(space: &Space) -> Vec<(Step, Plan)> {
 
 #[test]
 fn the_first_pass_has_every_workload_and_fault_family() {
-    let plans = first_pass(&space(BinariesConfig::default()));
+    let mut plans = first_pass(&space(BinariesConfig::default()));
+    plans.retain(|(step, _)| is_default(step.probe.name));
     for workload in WorkloadName::all() {
         assert!(plans.iter().any(|(_, it)| it.config.workload.name == *workload), "{workload:?}");
     }
@@ -39,6 +40,21 @@ fn the_first_pass_has_every_workload_and_fault_family() {
     assert_eq!(families, FaultKind::ALL.iter().map(|it| it.spec().family.name()).collect());
     for name in FIRST_PASS.iter().flat_map(|round| round.setup.stress) {
         assert!(GROUPS.iter().any(|group| group.name == *name), "{name}");
+    }
+}
+
+#[test]
+fn a_retired_probe_runs_only_by_name_and_another_sends_its_operations() {
+    let space = space(BinariesConfig::default());
+    let load = |names: &[String], name| {
+        let mut steps = chosen_steps(1, &space, names).take(100);
+        steps.find(|it| it.probe.name == name).map(|it| it.probe.load)
+    };
+    for (name, successor) in RETIRED {
+        assert!(load(&[], name).is_none(), "{name}");
+        let (old, new) = load(&[name.into()], name).zip(load(&[], successor)).expect(name);
+        assert_eq!((old.workload, old.async_commit), (new.workload, new.async_commit), "{name}");
+        assert!(old.operations.iter().all(|old| new.operations.iter().any(|it| it.0 == old.0)));
     }
 }
 
@@ -105,7 +121,7 @@ fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
     let not_run = &summary.untested(&space(BinariesConfig::default()))[0].1;
     for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
         let is_listed = not_run.contains(&probe.name);
-        assert_eq!(is_listed, probe.name != "clocks", "{}", probe.name);
+        assert_eq!(is_listed, probe.name != "clocks" && is_default(probe.name), "{}", probe.name);
     }
 }
 
