@@ -67,7 +67,8 @@ impl EndedEarly {
 impl fmt::Display for EndedEarly {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let after_s = self.after_ms as f64 / 1e3;
-        match self.of_ms {
+        // Episodes finish their shrinking after the time is over.
+        match self.of_ms.filter(|it| *it >= self.after_ms) {
             Some(of_ms) => write!(f, "ended early: {after_s:.0} of {:.0} s", of_ms as f64 / 1e3)?,
             None => write!(f, "ended early, after {after_s:.0} s")?,
         }

@@ -158,7 +158,10 @@ fn tried(page: &PageContent<'_>) -> Markup {
         ("Never led when a fault began", page.judged.leaders().describe().unwrap_or_default()),
         ("Seed", text("seed")),
         ("Duration", format!("{:.1} s", page.facts.end_s())),
-        ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
+        match &page.judged.details.interleavings {
+            Some(it) if sum.total() == 0 => ("Requests", count(it.totals.requests)),
+            _ => ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
+        },
         ("By kind", kinds.join(", ")),
         ("Operations of the load", load.map(count).unwrap_or_default()),
         ("Keys", keys),
