@@ -49,7 +49,7 @@ fn report(browser: &mut Browser, runs: &Path, folder: &Path) {
     let drawn = "!!window.panels && document.querySelectorAll('#panels canvas').length > 0";
     browser.open(&url, 1280, false);
     browser.wait_for(drawn);
-    browser.clip("main", 1280, 1080, &folder.join("report.png"));
+    browser.clip("main", 1280, 1200, &folder.join("report.png"));
     browser.clip("#over-time", 1280, 1100, &folder.join("over-time.png"));
     browser.evaluate("document.querySelector('details.whole').open = true");
     browser.wait_for("!!document.querySelector('.key-panels').panels");

@@ -96,7 +96,8 @@ fn failures(summary: &Summary, text: &mut String) {
             .join(", ")
     };
     let seen = |group: &Group| {
-        group.last_seen.as_deref().map_or("new".into(), |it| format!("last seen {}", inline(it)))
+        let first = if group.found.known { "not seen here before" } else { "new" };
+        group.last_seen.as_deref().map_or(first.into(), |it| format!("last seen {}", inline(it)))
     };
     let (known, others): (Vec<&Group>, Vec<_>) =
         summary.findings.iter().partition(|it| it.found.known);

@@ -60,7 +60,6 @@ mod tests {
     use tokio::time::Instant;
 
     /// Returns the seconds waited for the thread that is busy at each millisecond.
-    #[expect(clippy::disallowed_methods, reason = "the clock is paused")]
     async fn waited(busy_at: fn(i32) -> Option<i32>) -> u64 {
         let began = Instant::now();
         let now_ms = || i32::try_from(began.elapsed().as_millis()).expect("a short time");
