@@ -96,7 +96,7 @@ fn failures(summary: &Summary, text: &mut String) {
             .join(", ")
     };
     let seen = |group: &Group| {
-        let first = if group.found.known { "not seen here before" } else { "new" };
+        let first = if group.found.known { "first seen" } else { "new" };
         group.last_seen.as_deref().map_or(first.into(), |it| format!("last seen {}", inline(it)))
     };
     let (known, others): (Vec<&Group>, Vec<_>) =

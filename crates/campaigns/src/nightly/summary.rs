@@ -142,7 +142,12 @@ impl Summary {
             untested::rows(journal, matrix),
         ]
         .concat();
-        let (outcome, end) = worst(&rows, codes);
+        let (outcome, end) = match worst(&rows, codes) {
+            (RunOutcome::Valid | RunOutcome::Known, _) if journal.over.is_none() => {
+                (RunOutcome::Unknown, CommandEnd::Judged(RunVerdict::Unknown))
+            }
+            decided => decided,
+        };
         let impossible = matrix.impossible.iter();
         let impossible = impossible
             .map(|(label, reason)| Impossible { label: label.clone(), reason: reason.clone() });
@@ -419,6 +424,21 @@ pub mod tests {
         }
         journal.is_over().expect("noted");
         Summary::of(&journal, &Matrix::default(), vec!["later".into()], &[], ExitCodes::EXAMPLE)
+    }
+
+    #[test]
+    fn an_interrupted_nightly_run_can_fail_but_not_pass() {
+        use RunOutcome::{Invalid, Known, Unknown, Valid};
+        for (outcome, expected) in [(Valid, Unknown), (Known, Unknown), (Invalid, Invalid)] {
+            let folder = tempfile::tempdir().expect("a directory");
+            let header = NightHeader::now(7, NightSettings::default());
+            let mut journal =
+                NightJournal::create(&folder.path().join("j"), header).expect("begun");
+            journal.ended(row("a", StepReason::Matrix, outcome, None)).expect("noted");
+            let summary =
+                Summary::of(&journal, &Matrix::default(), Vec::new(), &[], ExitCodes::EXAMPLE);
+            assert_eq!((summary.outcome, summary.exit_code == 0), (expected, false));
+        }
     }
 
     #[test]
