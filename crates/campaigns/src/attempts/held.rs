@@ -314,6 +314,8 @@ async fn end(held: Option<Held>, logs_to: Option<&RunDirectory>) {
     if let Some(run) = logs_to {
         keep_logs(&held.home, run);
     }
+    // It writes `cluster.json` once more when it is dropped.
+    drop(held.target);
     let _ = std::fs::remove_dir_all(held.home.path());
 }
 
