@@ -578,7 +578,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "An ingestion that lets writes go on publishes RocksDB's next sequence number, \
                 which a write in progress is using",
         severity: WrongData,
-        affected: all_of("tikv"),
+        affected: TIKV,
         upstream: Some("https://github.com/tikv/tikv/issues/19891"),
         matcher: TRACED,
         ..BLANK
