@@ -1,7 +1,8 @@
 //! The first pass of the sweep, as data: clusters, and the probes that share each of them.
 //!
-//! The generated searches come first, because they have found the most real bugs, and with them the
-//! headline faults. Each later probe pairs faults with a workload that they can break.
+//! The probes that find the most bugs for their time come first, so that a slow machine reaches
+//! them, and with them the headline faults. Each later probe pairs faults with a workload that they
+//! can break.
 
 use super::loads::{self, Load};
 use cluster::profile::Profile;
@@ -156,29 +157,29 @@ pub const FIRST_PASS: &[Round] = &[
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("read-paths", 180, loads::INTERLEAVED_TABLES, "")],
     },
-    Round { setup: RAFT, probes: &[probe("raft-faults", 60, loads::RAFT_ATOMIC, "")] },
-    Round {
-        setup: Setup { stores: 5, ..SMALL },
-        probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
-    },
-    Round {
-        setup: Setup { stores: 1, stress: &[], ..SMALL },
-        probes: &[probe("interleaved-feed", 45, loads::INTERLEAVED_FEED, "")],
-    },
-    Round { setup: RAFT, probes: &[probe("raft-transactions", 40, loads::RAFT_TRANSACTIONS, "")] },
-    Round {
-        setup: Setup { stores: 2, stress: &[], ..SMALL },
-        probes: &[probe("interleaved-leaders", 90, loads::INTERLEAVED, "")],
-    },
     Round {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("raw-sequences", 120, loads::RAW_SEQUENCES, "")],
+    },
+    Round {
+        setup: Setup { stores: 5, ..SMALL },
+        probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
     },
     // A known bug ends this cluster.
     Round {
         setup: ONE_STORE,
         probes: &[probe("batched-async-reads", 15, loads::QUEUED_ASYNC_READS, "")],
     },
+    Round {
+        setup: Setup { stores: 1, stress: &[], ..SMALL },
+        probes: &[probe("interleaved-feed", 45, loads::INTERLEAVED_FEED, "")],
+    },
+    Round {
+        setup: Setup { stores: 2, stress: &[], ..SMALL },
+        probes: &[probe("interleaved-leaders", 90, loads::INTERLEAVED, "")],
+    },
+    Round { setup: RAFT, probes: &[probe("raft-faults", 60, loads::RAFT_ATOMIC, "")] },
+    Round { setup: RAFT, probes: &[probe("raft-transactions", 40, loads::RAFT_TRANSACTIONS, "")] },
     Round {
         setup: Setup { pds: 3, ..SMALL },
         probes: &[probe(
