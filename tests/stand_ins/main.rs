@@ -63,7 +63,7 @@ const TIKV_KEYS: &[&str] = &[
     "raftstore.consistency-check-interval",
     "coprocessor.consistency-check-method",
 ];
-const PD_KEYS: [&str; 1] = ["replication.max-replicas"];
+const PD_KEYS: [&str; 3] = ["election-interval", "tick-interval", "replication.max-replicas"];
 
 /// The flags of pd-server that are used.
 #[derive(Debug, Parser)]

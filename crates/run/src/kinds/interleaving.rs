@@ -36,6 +36,7 @@ struct Findings {
     progress: Progress,
     stop: Arc<AtomicBool>,
     stops_at_first: bool,
+    shrinks: bool,
     /// The steps that each finding had when it was last saved.
     steps: BTreeMap<u32, usize>,
 }
@@ -45,13 +46,14 @@ struct StopOnDrop(Arc<AtomicBool>);
 
 impl Driver for Interleave {
     fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
-        Box::pin(session.run_scheduler(self.episodes.is_empty() && self.sequences.is_empty()))
+        Box::pin(session.run_scheduler(self))
     }
 }
 
 impl Session<'_> {
     #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
-    async fn run_scheduler(&self, is_search: bool) -> Result<Vec<String>, RunError> {
+    async fn run_scheduler(&self, listed: &Interleave) -> Result<Vec<String>, RunError> {
+        let is_search = listed.episodes.is_empty() && listed.sequences.is_empty();
         let (plan, target, recording) = (self.stage.plan, &self.stage.cluster, self.recording);
         let time = is_search.then(|| Duration::from_millis(plan.config.time_ms));
         let is_raw = !plan.kind().schedules_transactions;
@@ -67,6 +69,7 @@ impl Session<'_> {
             progress: self.progress.clone(),
             stop: Arc::clone(&stop.0),
             stops_at_first: self.options.fail_fast,
+            shrinks: listed.shrink,
             steps: BTreeMap::new(),
         };
         let (cluster, runtime) = (Arc::clone(target), tokio::runtime::Handle::current());
@@ -104,7 +107,7 @@ impl Findings {
     fn save(&mut self, number: u32, plan: &Plan, steps: usize) {
         save_finding(&self.run, number, plan);
         if let Some(before) = self.steps.insert(number, steps)
-            && self.plan.interleave.as_ref().is_some_and(|it| it.shrink)
+            && self.shrinks
         {
             self.progress.line(&format!("shrunk finding {number}: steps {before} → {steps}"));
         }
