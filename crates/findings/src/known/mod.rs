@@ -3,6 +3,8 @@
 //! A match concerns one finding, and never changes the verdict of a run. Only searches and nightly
 //! runs tolerate known bugs, by [`crate::standing`].
 
+#[cfg(test)]
+mod claims;
 mod matcher;
 mod registry;
 #[cfg(test)]
@@ -130,8 +132,8 @@ mod tests {
 
     #[test]
     fn no_bug_of_tikv_is_expected_after_its_latest_version() {
-        for bug in REGISTRY.iter().filter(|it| it.affected.component == "tikv" && it.matcher.traced)
-        {
+        let unfixed = REGISTRY.iter().filter(|it| it.affected.fixed.is_empty());
+        for bug in unfixed.filter(|it| it.affected.component == "tikv" && it.matcher.traced) {
             for (version, is_known) in [
                 ("8.5.7", true),
                 ("8.5.9", true),
@@ -220,9 +222,8 @@ mod tests {
             assert_eq!(cause_of(bug.name), bug.cause);
             assert!((10..=91).contains(&bug.meaning.len()), "{}", bug.name);
             assert!(bug.workaround.is_none_or(|it| it.len() <= 79), "{}", bug.name);
-            for version in
-                bug.affected.fixed.iter().chain(&bug.affected.since).chain(&bug.affected.latest)
-            {
+            let firsts = bug.affected.first_versions();
+            for version in bug.affected.fixed.iter().chain(&firsts).chain(&bug.affected.latest) {
                 assert!(semver::Version::parse(version).is_ok(), "{}", bug.name);
             }
         }

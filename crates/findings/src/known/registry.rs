@@ -1,4 +1,5 @@
-//! The bugs that this tester has found. The table in docs/track-record.md is generated from here.
+//! The bugs that this tester has found. The tables in docs/track-record.md are generated from here
+//! and from `claims.rs`, which says which entries count as distinct bugs.
 //!
 //! A first version is the first release whose source has the faulty code. A bug without a matcher
 //! cannot be told from others by its findings, so it excuses nothing. The causes of traced bugs are
@@ -84,7 +85,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "foreign-rollback",
-        meaning: "Safe-ts can pass an unresolved commit, so historical reads may be unsafe",
+        meaning: "Safe-ts can pass an unresolved commit, although no wrong read has been seen",
         cause: "The resolved-ts observer forgets a key's lock when another transaction \
                 writes a rollback record on that key",
         severity: WrongData,
@@ -154,6 +155,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A key is locked again while a new subscription merges its lock scan, and the \
                 change feed missed the end of the scanned lock (tikv#19048)",
         severity: Crash,
+        // 8.3 and 8.4 notice the rollback, but then unwrap the record that it did not write. They
+        // stay in the range, because it also protects attached clusters from that crash.
         affected: tikv_from("8.3.0"),
         upstream: Some("https://github.com/tikv/tikv/issues/19048"),
         matcher: Matcher { crash: Some("left: MiniLock"), ..TRACED },
@@ -165,7 +168,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The change feed misses a rollback whose timestamp already has a commit \
                 record, and keeps its lock",
         severity: Stall,
-        affected: TIKV,
+        affected: tikv_from("8.5.0"),
         upstream: Some("https://github.com/tikv/tikv/pull/19025"),
         workaround: Some("Write the key again with a two-phase commit"),
         matcher: TRACED,
@@ -323,7 +326,10 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "After a lost ReadIndex response, `assertion failed: \
                 read.read_index.is_some()`",
         severity: Crash,
-        affected: tikv_from("6.5.12"),
+        affected: Affected {
+            also_since: &["7.1.7", "7.5.5", "8.1.2", "8.5.0"],
+            ..tikv_from("6.5.12")
+        },
         upstream: Some("https://github.com/tikv/tikv/issues/20000"),
         matcher: Matcher { crash: Some("assertion failed: read.read_index.is_some()"), ..NOTHING },
         ..BLANK
@@ -432,7 +438,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "tikv-client-unsent-batch",
-        meaning: "A batch put can be acknowledged without being sent while PD is unreachable",
+        meaning: "A batch put or delete can be acknowledged without being sent while PD is unreachable",
         cause: "If the region is not cached, PD's error ends the list of requests instead of \
                 being returned (`raw/requests.rs`)",
         severity: WrongData,
@@ -455,6 +461,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 (`transaction/lock.rs`), and does not retry a failed rollback",
         severity: Stall,
         affected: all_of("tikv-client 0.4.0"),
+        upstream: Some("https://github.com/tikv/client-rust/issues/543"),
         workaround: Some("Resolve the locks with another client"),
         ..BLANK
     },
@@ -464,6 +471,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "Reads and writes never resolve them (`transaction/lock.rs`)",
         severity: Stall,
         affected: all_of("tikv-client 0.4.0"),
+        upstream: Some("https://github.com/tikv/client-rust/issues/528"),
         workaround: Some("Resolve the locks with another client, or turn off async commit"),
         ..BLANK
     },
@@ -578,7 +586,11 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "An ingestion that lets writes go on publishes RocksDB's next sequence number, \
                 which a write in progress is using",
         severity: WrongData,
-        affected: TIKV,
+        affected: Affected {
+            also_since: &["8.5.3"],
+            fixed: &["7.5.8", "8.5.8"],
+            ..tikv_from("7.5.7")
+        },
         upstream: Some("https://github.com/tikv/tikv/issues/19891"),
         matcher: TRACED,
         ..BLANK

@@ -1,10 +1,11 @@
 //! Keeps the track record, the reports and the README in step with the registry. `BLESS_GOLDENS=1`
-//! rewrites the table and the counts.
+//! rewrites the tables and the counts.
 
-use super::{KnownBug, REGISTRY};
+use super::{
+    KnownBug, REGISTRY,
+    claims::{Class, claim_of},
+};
 use std::path::{Path, PathBuf};
-
-const HEAD: &str = "| Name | Effect | Cause | Affects | Workaround | Upstream |\n";
 
 fn docs() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs")
@@ -22,67 +23,138 @@ fn assert_page(page: &str, expected: &str) {
 }
 
 fn report_of(bug: &str) -> String {
-    format!("reports/{}.md", bug.replace("merged-gets", "batched-reads"))
+    let name = match bug {
+        "merged-gets" => "batched-reads",
+        "tikv-client-skips-writes" => "tikv-client-unsent-batch",
+        other => other,
+    };
+    format!("reports/{name}.md")
 }
 
-/// Returns a page with the current counts, which stand between "lists **" and "**".
-fn with_counts(page: &str) -> String {
-    let [tikv, pd, go, client, misuse] =
-        ["tikv", "pd", "client-go", "tikv-client 0.4.0", "TiKV, if misused"]
-            .map(|of| REGISTRY.iter().filter(|bug| bug.affected.component == of).count());
-    assert_eq!(tikv + pd + go + client + misuse, REGISTRY.len(), "a component is not counted");
-    let (before, rest) = page.split_once("lists **").expect("the counts");
-    let (_, after) = rest.split_once("**").expect("the end of the counts");
-    let others = format!("{go} in client-go and {client} in the Rust client");
-    format!("{before}lists **{tikv} bugs in TiKV, {pd} in PD, {others}**{after}")
+fn is_counted(bug: &KnownBug<'_>) -> bool {
+    !matches!(claim_of(bug.name).0, Class::NotCounted(_))
 }
 
-fn row(bug: &KnownBug<'_>, docs: &Path) -> String {
+/// Replaces the rest of the paragraph or table that has `start`.
+fn with_block(page: &str, start: &str, block: &str) -> String {
+    let (before, rest) = page.split_once(start).expect(start);
+    let (_, after) = rest.split_once("\n\n").expect("text after the block");
+    format!("{before}{start}{block}\n\n{after}")
+}
+
+fn with_headline(page: &str) -> String {
+    let counted = || REGISTRY.iter().filter(|bug| is_counted(bug));
+    let of = |name: &'static str| counted().filter(move |bug| bug.affected.component == name);
+    let [tikv, pd, go, rust] =
+        ["tikv", "pd", "client-go", "tikv-client 0.4.0"].map(|name| of(name).count());
+    assert_eq!(tikv + pd + go + rust, counted().count(), "a component is not counted");
+    let is_new = |bug: &&KnownBug<'_>| bug.upstream.is_none();
+    let usual = || of("tikv").filter(|bug| matches!(claim_of(bug.name).0, Class::Defaults(_)));
+    let headline = format!(
+        "{tikv} distinct bugs in TiKV**. Of these, {} have no upstream report that we could \
+         find,\n{} need no special setting, and {} are in both groups. It also lists {pd} in PD, \
+         {go} in client-go and {rust} in the Rust client.",
+        of("tikv").filter(is_new).count(),
+        usual().count(),
+        usual().filter(is_new).count(),
+    );
+    with_block(page, "lists **", &headline)
+}
+
+fn row(bug: &KnownBug<'_>) -> String {
     let KnownBug { name, meaning, cause, affected, .. } = bug;
+    let (class, first) = claim_of(name);
+    let (Class::Defaults(remark) | Class::Special(remark) | Class::NotCounted(remark)) = class;
     let report = report_of(name);
-    let name =
-        if docs.join(&report).is_file() { format!("[{name}]({report})") } else { (*name).into() };
+    let (name, effect) = if docs().join(&report).is_file() {
+        (format!("[{name}]({report})"), (*meaning).to_owned())
+    } else {
+        ((*name).to_owned(), format!("{meaning}. {cause}"))
+    };
     let link = |address: &str| {
         let parts: Vec<&str> = address.rsplit('/').collect();
         format!("[{}#{}]({address})", parts[2], parts[0])
     };
     let upstream = bug.upstream.map_or_else(|| "–".to_owned(), link);
     let workaround = bug.workaround.unwrap_or("–");
-    format!("| {name} | {meaning} | {cause} | {affected} | {workaround} | {upstream} |\n")
+    format!(
+        "\n| {name} | {effect} | {remark} | {affected} | {workaround} | {upstream} | {first:?} |"
+    )
+}
+
+/// The heading of each table, and the title of its third column.
+const TABLES: [(&str, &str); 4] = [
+    ("TiKV with default settings", "Needs"),
+    ("TiKV with a special setting", "Needs"),
+    ("PD and clients", "Needs"),
+    ("Not counted", "Reason"),
+];
+
+fn table_of(bug: &KnownBug<'_>) -> (&'static str, &'static str) {
+    let [defaults, special, others, not_counted] = TABLES;
+    match claim_of(bug.name).0 {
+        Class::NotCounted(_) => not_counted,
+        _ if bug.affected.component != "tikv" => others,
+        Class::Defaults(_) => defaults,
+        Class::Special(_) => special,
+    }
 }
 
 #[test]
 fn the_track_record_lists_the_registry() {
-    let (docs, page) = (docs(), with_counts(&read("track-record.md")));
-    let (before, rest) = page.split_once(HEAD).expect("the table");
-    let (_, after) = rest.split_once("\n\n").expect("text after the table");
+    let mut page = with_headline(&read("track-record.md"));
     let mut bugs: Vec<&KnownBug<'_>> = REGISTRY.iter().collect();
     bugs.sort_by_key(|bug| (bug.affected.component.starts_with("tikv-client"), bug.severity));
-    let rows: String = bugs.iter().map(|bug| row(bug, &docs)).collect();
-    let expected = format!("{before}{HEAD}|---|---|---|---|---|---|\n{rows}\n{after}");
-    assert_page("track-record.md", &expected);
+    for table @ (heading, column) in TABLES {
+        let rows: String =
+            bugs.iter().filter(|it| table_of(it) == table).map(|it| row(it)).collect();
+        let block = format!(
+            "| Name | Effect | {column} | Affects | Workaround | Upstream | First |\n\
+             |---|---|---|---|---|---|---|{rows}"
+        );
+        page = with_block(&page, &format!("### {heading}\n\n"), &block);
+    }
+    assert_page("track-record.md", &page);
 }
 
 #[test]
 fn the_readme_counts_the_registry() {
-    assert_page("../README.md", &with_counts(&read("../README.md")));
+    assert_page("../README.md", &with_headline(&read("../README.md")));
 }
 
 #[test]
 fn every_report_agrees_with_the_track_record() {
-    for bug in REGISTRY.iter().filter(|bug| bug.matcher.traced) {
-        let (name, report) = (bug.name, read(&report_of(bug.name)));
+    for bug in REGISTRY {
+        let name = bug.name;
+        let is_required = bug.matcher.traced || (is_counted(bug) && bug.upstream.is_none());
+        if !is_required && !docs().join(report_of(name)).is_file() {
+            continue;
+        }
+        let report = read(&report_of(name));
         let versions = report.split("## ").find(|it| it.starts_with("Versions")).expect(name);
-        let mut sentences = versions.lines().flat_map(|line| line.split(". "));
-        let was_run = sentences.any(|it| it.contains("TiKV 8.5.7") && !it.contains("not run"));
-        assert_eq!(was_run, name != "feed-lock-panic", "{name}");
-        assert!(versions.contains("track-record.md#tested-builds"), "{name}");
         assert!(bug.upstream.is_none_or(|address| report.contains(address)), "{name}");
-        assert_eq!(report.contains(&format!("docs/plans/{name}.json")), name != "merged-gets");
+        if let Class::Defaults(needs) | Class::Special(needs) = claim_of(name).0 {
+            assert!(versions.contains(&format!("It needs {needs}.")), "{name}");
+        }
+        if bug.matcher.traced {
+            let mut sentences = versions.lines().flat_map(|line| line.split(". "));
+            let was_run = sentences.any(|it| it.contains("TiKV 8.5.7") && !it.contains("not run"));
+            assert_eq!(was_run, name != "feed-lock-panic", "{name}");
+            assert!(versions.contains("from source"), "{name}");
+            assert_eq!(report.contains(&format!("docs/plans/{name}.json")), name != "merged-gets");
+        }
     }
+}
+
+#[test]
+fn every_report_is_listed_and_has_no_link_that_breaks_in_an_issue() {
     let page = read("track-record.md");
-    for file in std::fs::read_dir(docs().join("reports")).expect("the reports").flatten() {
-        let link = format!("(reports/{})", file.file_name().display());
-        assert!(file.path().is_dir() || page.contains(&link), "the track record lacks {link}");
+    let files = std::fs::read_dir(docs().join("reports")).expect("the reports").flatten();
+    for file in files.filter(|it| it.path().is_file()) {
+        let path = format!("reports/{}", file.file_name().display());
+        assert!(page.contains(&format!("({path})")), "the track record lacks {path}");
+        let report = read(&path);
+        let prose: String = report.split("```").step_by(2).collect();
+        assert!(prose.split("](").skip(1).all(|it| it.starts_with("https://")), "{path}");
     }
 }

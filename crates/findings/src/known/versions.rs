@@ -11,6 +11,9 @@ pub struct Affected<'a> {
     pub component: &'a str,
     /// The first version that can have it; `None` if that is not known.
     pub since: Option<&'a str>,
+    /// If the cause was backported, the first version that has it on each later release branch.
+    /// Branches between these lack it, and branches after the last have it.
+    pub(super) also_since: &'a [&'a str],
     /// The first version with the fix on each release branch. Branches after the last have it too.
     pub fixed: &'a [&'a str],
     /// The latest version that is known to have it; `None` if the version does not matter.
@@ -19,7 +22,8 @@ pub struct Affected<'a> {
 
 impl Affected<'_> {
     /// Every version of everything.
-    pub const ALL: Self = Self { component: "", since: None, fixed: &[], latest: None };
+    pub const ALL: Self =
+        Self { component: "", since: None, also_since: &[], fixed: &[], latest: None };
 
     /// Returns true if one of a run's builds, each a component and a version, can have the bug. So
     /// can a component whose version is not recorded or not understood.
@@ -45,12 +49,22 @@ impl Affected<'_> {
     }
 
     fn includes(&self, version: &Version) -> bool {
-        let fixed = || self.fixed.iter().filter_map(|it| parsed(it));
-        let branch = |it: &Version| (it.major, it.minor);
-        let is_fixed = fixed().any(|fix| branch(&fix) == branch(version) && fix <= *version)
-            || fixed().max().is_some_and(|last| last <= *version);
-        !is_fixed && self.since.and_then(parsed).is_none_or(|first| first <= release(version))
+        let has_cause = self.since.and_then(parsed).is_none()
+            || has_change(&release(version), &self.first_versions());
+        has_cause && !has_change(version, self.fixed)
     }
+
+    pub(super) fn first_versions(&self) -> Vec<&str> {
+        self.since.iter().chain(self.also_since).copied().collect()
+    }
+}
+
+/// Returns true if a version has a change, given the change's first version on each branch.
+fn has_change(version: &Version, firsts: &[&str]) -> bool {
+    let firsts = || firsts.iter().filter_map(|it| parsed(it));
+    let branch = |it: &Version| (it.major, it.minor);
+    firsts().any(|first| branch(&first) == branch(version) && first <= *version)
+        || firsts().max().is_some_and(|last| last <= *version)
 }
 
 /// A build before a release, such as an alpha, may already have the release's code.
@@ -69,8 +83,8 @@ impl fmt::Display for Affected<'_> {
             "pd" => "PD",
             other => other,
         })?;
-        if let Some(since) = self.since {
-            write!(f, " from {since}")?;
+        if self.since.is_some() {
+            write!(f, " from {}", self.first_versions().join(", "))?;
         }
         if !self.fixed.is_empty() {
             write!(f, ", fixed in {}", self.fixed.join(", "))?;
@@ -87,7 +101,7 @@ mod tests {
         component: "tikv",
         since: Some("7.1.0"),
         fixed: &["7.5.4", "8.5.1"],
-        latest: None,
+        ..Affected::ALL
     };
 
     fn includes(builds: &[(&str, &str)]) -> bool {
@@ -103,6 +117,20 @@ mod tests {
             assert!(!includes(&[("tikv", version), ("pd", "8.1.0")]), "{version}");
         }
         assert_eq!(BUG.to_string(), "TiKV from 7.1.0, fixed in 7.5.4, 8.5.1");
+    }
+
+    #[test]
+    fn a_bug_is_expected_only_on_the_branches_that_have_its_cause() {
+        for (bug, with, without) in [
+            ("ingest-tears-batch", "7.5.7 8.5.3 8.5.7", "7.5.6 8.1.2 8.5.2 8.5.8 9.0.0-beta.2"),
+            ("follower-read-index-panic", "6.5.12 7.5.5 8.1.2 9.0.0-beta.2", "7.1.6 7.5.4 8.4.0"),
+            ("feed-overlapped-rollback", "8.5.0 9.0.0-beta.2", "7.5.7 8.4.0"),
+        ] {
+            let affected = crate::known::named(bug).expect(bug).affected;
+            let is_expected = |it: &str| affected.excludes(&[("tikv".into(), it.into())]).is_none();
+            assert!(with.split(' ').all(is_expected), "{bug}");
+            assert!(!without.split(' ').any(is_expected), "{bug}");
+        }
     }
 
     #[test]

@@ -1,0 +1,103 @@
+//! What the documents claim about each entry of the registry: whether it counts as a distinct bug,
+//! what it needs, and how it was first noticed. No verdict depends on these model-labelled classes.
+
+use Class::{Defaults, NotCounted, Special};
+use First::{Experiment, Reading, Search, Unrecorded};
+
+/// How an entry counts in the headline.
+#[derive(Clone, Copy)]
+pub(super) enum Class {
+    /// A distinct bug that needs this, but no setting beyond those of a new TiDB cluster.
+    Defaults(&'static str),
+    /// A distinct bug that has been seen only with this setting or option.
+    Special(&'static str),
+    /// Not a distinct bug, for this reason.
+    NotCounted(&'static str),
+}
+
+/// How an entry was first noticed. The track record defines these words.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum First {
+    Search,
+    Reading,
+    Experiment,
+    Unrecorded,
+}
+
+pub(super) fn claim_of(bug: &str) -> (Class, First) {
+    let claim = CLAIMS.iter().find(|it| it.0 == bug);
+    let (_, first, class) = claim.unwrap_or_else(|| panic!("claims.rs lacks {bug}"));
+    (*class, *first)
+}
+
+const ASYNC: Class = Defaults("async commit");
+const API_V2: Class = Special("API V2");
+const SHARED: Class = Special("shared locks");
+const PIPELINED: Class = Special("a pipelined transaction");
+const PIPELINED_LOCK: Class = Special("`LockKeys` in a pipelined transaction");
+const FLASHBACK: Class = Defaults("a flashback over a leftover lock");
+const MISUSE: Class = NotCounted("Misuse");
+
+const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
+    ("prewrite-after-rollback", Search, ASYNC),
+    ("prewrite-after-commit", Experiment, NotCounted("Same cause as `prewrite-after-rollback`")),
+    ("flushed-lock-over-write", Unrecorded, PIPELINED_LOCK),
+    ("unchecked-async-commit", Unrecorded, Special("an optimistic transaction with async commit")),
+    ("foreign-rollback", Unrecorded, ASYNC),
+    ("repeated-shared-lock", Unrecorded, SHARED),
+    ("shared-lock-on-primary", Search, SHARED),
+    ("overlapped-rollback", Experiment, Defaults("async or one-phase commit")),
+    ("shared-locks-panic", Experiment, SHARED),
+    ("flushed-lock-panic", Unrecorded, PIPELINED_LOCK),
+    ("feed-lock-panic", Experiment, NotCounted("Follows from `feed-overlapped-rollback`")),
+    (
+        "feed-overlapped-rollback",
+        Experiment,
+        Defaults("a change feed, and async or one-phase commit"),
+    ),
+    ("value-after-rollback", Unrecorded, Defaults("a pessimistic transaction")),
+    ("reflushed-value", Unrecorded, PIPELINED),
+    ("memory-lock-after-gc", Unrecorded, Defaults("a pessimistic transaction")),
+    ("restored-gc-fence", Experiment, Defaults("a backup, and async or one-phase commit")),
+    ("flashback-tears-commit", Experiment, NotCounted("TiDB's manual warns of it")),
+    ("early-log-checkpoint", Unrecorded, Special("a pipelined transaction and a log backup")),
+    ("cached-weak-read", Unrecorded, Special("`tidb_read_consistency = weak`")),
+    ("reverse-check-ts", Unrecorded, Special("`tidb_rc_read_check_ts`")),
+    ("lookup-lock-panic", Experiment, Special("a hint or policy that pushes index lookups down")),
+    ("flashback-lock-panic", Unrecorded, FLASHBACK),
+    ("flashback-stays-closed", Unrecorded, FLASHBACK),
+    ("scan-mvcc-panic", Unrecorded, SHARED),
+    ("merged-gets", Unrecorded, Defaults("a busy read pool, and async or one-phase commit")),
+    ("follower-read-index-panic", Search, Special("replica reads")),
+    ("entry-cache-warm-up-panic", Search, NotCounted("Only in debug builds")),
+    (
+        "leader-read-behind-follower",
+        Unrecorded,
+        Special("raw replica reads; seen only with a failpoint"),
+    ),
+    ("busy-store-after-merge", Search, NotCounted("Seen once, and its cause is unconfirmed")),
+    ("pd-leveldb-manifest", Search, Defaults("a power failure soon after a restart")),
+    ("cas-beside-plain-puts", Unrecorded, MISUSE),
+    ("lease-longer-than-election", Unrecorded, MISUSE),
+    ("tikv-client-repeats-writes", Unrecorded, Defaults("a lost or late response")),
+    ("tikv-client-scans", Unrecorded, Defaults("a raw scan")),
+    ("tikv-client-unsent-batch", Search, Defaults("a failed lookup of a region")),
+    ("tikv-client-skips-writes", Search, NotCounted("Same mistake as `tikv-client-unsent-batch`")),
+    ("tikv-client-missing-primary", Search, Defaults("a transaction across regions")),
+    ("tikv-client-async-locks", Unrecorded, NotCounted("Upstream calls it unimplemented")),
+    ("tikv-client-gc-tears-commit", Search, Special("`use_async_commit`")),
+    ("write-after-import", Reading, API_V2),
+    ("range-delete-old-versions", Reading, API_V2),
+    (
+        "range-delete-drops-files",
+        Reading,
+        Special("changed compaction settings, at least in a small store"),
+    ),
+    ("gc-during-read", Reading, Special("API V2, and a read that outlasts a compaction")),
+    ("deleted-key-ttl", Reading, API_V2),
+    ("key-ttl-panic", Reading, Defaults("one raw request")),
+    ("raw-cf-panic", Reading, Defaults("a raw write that names a column family")),
+    ("api-switch-hides-keys", Reading, MISUSE),
+    ("api-switch-skips-keys", Search, Special("a mistaken switch to API V2")),
+    ("ingest-tears-batch", Search, Defaults("an import concurrent with a batch")),
+];
