@@ -131,10 +131,13 @@ runs:
         code=0
         jepsen-tikv nightly --config "$CONFIG" --budget "$BUDGET" --out "$OUT" --github-annotations ${SEED:+--seed "$SEED"} $FLAGS || code=$?
         echo "code=$code" >> "$GITHUB_OUTPUT"
+        latest=$OUT/latest
+        # Without symbolic links, it is a file that names the directory.
+        if [ -f "$latest" ]; then latest=$OUT/$(cat "$latest"); fi
         # After a refusal the newest results are those of an earlier night.
-        if [ "$OUT/latest/summary.md" -nt "$RUNNER_TEMP/begun" ]; then
-          cat "$OUT/latest/summary.md" >> "$GITHUB_STEP_SUMMARY"
-          echo "results=$OUT/latest" >> "$GITHUB_OUTPUT"
+        if [ "$latest/summary.md" -nt "$RUNNER_TEMP/begun" ]; then
+          cat "$latest/summary.md" >> "$GITHUB_STEP_SUMMARY"
+          echo "results=$latest" >> "$GITHUB_OUTPUT"
         fi
 
     - if: always() && steps.night.outputs.results != ''

@@ -10,7 +10,7 @@ use crate::{
 };
 use campaigns::{next::path_word, shrink::SMALLEST_PLAN};
 use plan::Plan;
-use run_directory::{RunDirectory, plain_file, unpacking::unpack};
+use run_directory::{RunDirectory, latest, plain_file, unpacking::unpack};
 use std::{
     io::Read,
     path::{Path, PathBuf},
@@ -104,6 +104,7 @@ fn find_plan(path: &mut PathBuf) -> Result<(), Failure> {
 
 /// Replaces an archive by its run, and the directory of `shrink` by its plan.
 fn open_container(path: &mut PathBuf) -> Result<(), Failure> {
+    *path = latest::follow(path);
     if head(path).starts_with("PK\x03\x04") {
         let word = path_word(path);
         *path = unpack(path).map_err(|error| {

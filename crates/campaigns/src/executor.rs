@@ -9,7 +9,7 @@ use crate::{
     attempts::{Attempt, Attempts, RunResult, held::HeldCluster},
 };
 use plan::Plan;
-use run_directory::RunDirectory;
+use run_directory::{RunDirectory, latest};
 use std::{
     collections::BTreeSet,
     panic::resume_unwind,
@@ -124,10 +124,12 @@ impl Executor<'_> {
             .map_err(|error| CampaignError::File("create", folder.clone(), error))?;
         // The link of an earlier command must not be taken for this one's.
         let latest = folder.join("latest");
-        let _ = std::fs::remove_file(&latest);
+        latest::clear(folder)
+            .map_err(|error| CampaignError::File("remove", latest.clone(), error))?;
         let arguments = [arguments, &[format!("--runs-dir={}", folder.display())]].concat();
         let ended = self.attempts.children().run(&arguments, &output, *time_max)?;
-        let run = RunDirectory::at(std::fs::canonicalize(&latest).unwrap_or(latest));
+        let run =
+            RunDirectory::at(std::fs::canonicalize(latest::follow(&latest)).unwrap_or(latest));
         Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })
     }
 }

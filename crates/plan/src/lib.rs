@@ -355,6 +355,7 @@ impl Plan {
     /// Reads the plan at the path that the user gave: a run directory or a file. A run of
     /// episodes stands for its findings.
     pub fn named(path: &Path) -> Result<Self, PlanError> {
+        let path = &run_directory::latest::follow(path);
         let plan = reading::named(path)?;
         let run = RunDirectory::at(path.to_owned());
         let found = if path.is_dir() { (plan.kind().found)(&plan, &run)? } else { None };

@@ -6,6 +6,8 @@
 
 mod error;
 pub mod file_name;
+#[doc(hidden)]
+pub mod latest;
 pub mod plain_file;
 pub mod run_archive;
 pub mod run_files;
@@ -53,10 +55,7 @@ impl RunDirectory {
     pub fn become_latest(&self, runs_dir: &Path) -> io::Result<()> {
         let name = self.path.file_name().unwrap_or_default();
         let test = self.path.parent().and_then(Path::file_name).unwrap_or_default();
-        // Linked under another name first: at every moment `latest` is a whole link.
-        let fresh = self.path.join(".latest");
-        std::os::unix::fs::symlink(Path::new(test).join(name), &fresh)?;
-        std::fs::rename(&fresh, runs_dir.join("latest"))
+        latest::point(runs_dir, &Path::new(test).join(name))
     }
 
     /// Makes a new directory below `runs_dir` for a run that may be removed again, and leaves

@@ -1,10 +1,12 @@
 //! Unpacks the archive of a run, so that commands can read it as a directory.
 //!
 //! The archive may be somebody else's. Only plain files with plain names are created, in a new
-//! directory, and their total size is bounded.
+//! directory, and their total size is bounded. The run may lie at any depth, and its stores' data
+//! is left out.
 
-use crate::run_files::is_plain;
+use crate::{latest, run_files::is_plain};
 use std::{
+    collections::{BTreeMap, BTreeSet},
     fs::{self, File},
     io::{self, Read},
     path::{Path, PathBuf},
@@ -23,12 +25,25 @@ pub fn unpack(path: &Path) -> io::Result<PathBuf> {
     let file = File::open(path)?;
     let mut room = file.metadata()?.len().saturating_mul(GROWTH_MAX).saturating_add(SPARE_BYTES);
     let mut archive = ZipArchive::new(file)?;
-    if archive.len() > FILES_MAX {
-        return Err(malformed(&format!("it has more than {FILES_MAX} files")));
-    }
-    let mut hash = crc32fast::Hasher::new();
+    let (mut hash, mut files) = (crc32fast::Hasher::new(), Vec::new());
     for index in 0..archive.len() {
-        hash.update(&archive.by_index_raw(index)?.crc32().to_le_bytes());
+        let entry = archive.by_index_raw(index)?;
+        hash.update(&entry.crc32().to_le_bytes());
+        let name = entry.enclosed_name().filter(|_| entry.is_file());
+        files.extend(name.map(|name| Entry { index, name, checksum: entry.crc32() }));
+    }
+    let folder = only_run(&files)?;
+    let is_wanted = |name: &&Path| {
+        !name.starts_with("data")
+            && name.file_name().is_some()
+            && name.iter().all(|it| it.to_str().is_some_and(is_plain))
+    };
+    let wanted: Vec<_> = files
+        .iter()
+        .filter_map(|it| Some((it.index, it.name.strip_prefix(folder).ok().filter(is_wanted)?)))
+        .collect();
+    if wanted.len() > FILES_MAX {
+        return Err(malformed(&format!("it has more than {FILES_MAX} files")));
     }
     let stem = path.file_stem().unwrap_or_default().display();
     let run = path.with_file_name(format!("{stem}-{:08x}", hash.finalize()));
@@ -36,29 +51,56 @@ pub fn unpack(path: &Path) -> io::Result<PathBuf> {
         return Ok(run);
     }
     let fresh = tempfile::tempdir_in(std::path::absolute(path)?.with_file_name("."))?;
-    for index in 0..archive.len() {
-        let entry = archive.by_index(index)?;
-        let is_safe = |name: &PathBuf| name.iter().all(|it| it.to_str().is_some_and(is_plain));
-        let Some(name) = entry.enclosed_name().filter(|it| entry.is_file() && is_safe(it)) else {
-            continue;
-        };
-        let to = fresh.path().join(name);
+    let unpacked = fresh.path().join("run");
+    for (index, name) in wanted {
+        let (entry, to) = (archive.by_index(index)?, unpacked.join(name));
         to.parent().map(fs::create_dir_all).transpose()?;
         room -= io::copy(&mut entry.take(room), &mut File::create_new(to)?)?;
         if room == 0 {
             return Err(malformed(&format!("it grows to more than {GROWTH_MAX} times its size")));
         }
     }
-    fs::rename(only_run(fresh.path())?, &run)?;
+    fs::rename(unpacked, &run)?;
     Ok(run)
 }
 
-fn only_run(unpacked: &Path) -> io::Result<PathBuf> {
-    let inner = fs::read_dir(unpacked)?.flatten().map(|it| it.path());
-    let is_run = |it: &PathBuf| ["history.jsonl", "plan.json"].iter().any(|f| it.join(f).exists());
-    let runs: Vec<PathBuf> = inner.chain([unpacked.to_owned()]).filter(is_run).collect();
-    let [run] = runs.try_into().map_err(|_| malformed("it does not hold exactly one run"))?;
-    Ok(run)
+/// A plain file of an archive.
+struct Entry {
+    index: usize,
+    name: PathBuf,
+    checksum: u32,
+}
+
+/// Returns the folder of the archive's run. Copies of it, such as `latest`, are the same run.
+fn only_run(files: &[Entry]) -> io::Result<&Path> {
+    let mut folders: BTreeMap<&Path, [Option<u32>; 2]> = BTreeMap::new();
+    for file in files {
+        let kind = ["history.jsonl", "plan.json"].iter().position(|it| file.name.ends_with(it));
+        if let Some((kind, folder)) = kind.zip(file.name.parent()) {
+            folders.entry(folder).or_default()[kind] = Some(file.checksum);
+        }
+    }
+    // A run may contain others, such as its parts.
+    let mut runs: Vec<_> = folders.into_iter().collect();
+    runs.dedup_by(|inner, outer| inner.0.starts_with(outer.0));
+    runs.sort_by_key(|(folder, _)| latest::is_copy(folder));
+    // A run at the top takes precedence over those in other folders.
+    let is_at_top = |folder: &Path| folder.iter().count() <= 1;
+    if runs.iter().any(|it| is_at_top(it.0)) {
+        runs.retain(|it| is_at_top(it.0));
+    }
+    let mut seen = BTreeSet::new();
+    runs.retain(|(_, checksums)| seen.insert(*checksums));
+    match runs[..] {
+        [] => Err(malformed("it holds no run, since it has no history.jsonl or plan.json")),
+        [(folder, _)] => Ok(folder),
+        [(one, _), (other, _), ..] => Err(malformed(&format!(
+            "it holds {} different runs, including {} and {}",
+            runs.len(),
+            one.display(),
+            other.display()
+        ))),
+    }
 }
 
 fn malformed(reason: &str) -> io::Error {
@@ -88,6 +130,30 @@ mod tests {
         let of = |plan: &[u8]| unpacked(folder.path(), &[("a/plan.json", plan)]).expect("a run");
         assert_eq!(of(b"1"), of(b"1"));
         assert_eq!(fs::read(of(b"2").join("plan.json")).expect("a plan"), b"2");
+    }
+
+    #[test]
+    fn one_run_is_found_however_it_was_packed() {
+        for names in [
+            &["plan.json", "data/store-1/keys"][..],
+            &["home/.cache/runs/a/1/plan.json", "home/notes.txt"],
+            &["runs\\latest\\plan.json"],
+            &["run/plan.json", "run/.DS_Store", "__MACOSX/run/._plan.json"],
+            &["runs/a/1/plan.json", "runs/latest/plan.json"],
+        ] {
+            let folder = tempfile::tempdir().expect("a directory");
+            let files: Vec<_> = names.iter().map(|name| (*name, &b"1"[..])).collect();
+            let run = unpacked(folder.path(), &files).expect(names[0]);
+            assert!(run.join("plan.json").is_file(), "{names:?}");
+            assert_eq!(fs::read_dir(run).expect("a directory").count(), 1, "{names:?}");
+        }
+    }
+
+    #[test]
+    fn different_runs_are_named() {
+        let folder = tempfile::tempdir().expect("a directory");
+        let error = unpacked(folder.path(), &[("a/1/plan.json", b"1"), ("a/2/plan.json", b"2")]);
+        assert!(error.expect_err("ambiguous").to_string().ends_with("a/1 and a/2"));
     }
 
     #[test]

@@ -28,6 +28,7 @@ use crate::{
     seed_shards::{self, SeedRecord},
 };
 use histories::Shard;
+use run_directory::latest::follow;
 use run_directory::plain_file::{self, Fresh};
 use std::{
     io,
@@ -75,8 +76,8 @@ impl ShardNight {
 pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
     let (mut shards, mut of_seeds, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
     for path in &args.shards {
-        let latest = path.join("latest");
-        let folder = if latest.is_dir() { latest } else { path.clone() };
+        let latest = follow(&path.join("latest"));
+        let folder = if latest.is_dir() { latest } else { follow(path) };
         let records = SeedRecord::all_in(path);
         let has_seeds = !records.is_empty();
         of_seeds.extend(records);

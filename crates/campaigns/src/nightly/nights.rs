@@ -6,7 +6,7 @@
 
 use super::journal::{NightHeader, NightJournal};
 use crate::CampaignError;
-use run_directory::plain_file;
+use run_directory::{latest, plain_file};
 use std::{
     fs::{File, OpenOptions, TryLockError},
     path::{Path, PathBuf},
@@ -27,7 +27,7 @@ pub struct Nights {
 pub fn all_in(folder: &Path) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     let own = |entry: &std::fs::DirEntry| entry.file_type().is_ok_and(|kind| kind.is_dir());
-    let nights = entries.filter(own).map(|entry| entry.path());
+    let nights = entries.filter(own).map(|entry| entry.path()).filter(|it| !latest::is_copy(it));
     let mut nights: Vec<PathBuf> = nights.filter(|night| night.join(JOURNAL).is_file()).collect();
     nights.sort();
     nights
@@ -95,11 +95,8 @@ impl Nights {
         let night = self.path.join(&name);
         let cannot = |error: std::io::Error| CampaignError::File("create", night.clone(), error);
         std::fs::create_dir_all(&night).map_err(cannot)?;
-        // Linked under another name first, so that `latest` is a whole link at every moment.
-        let fresh = self.path.join(".latest");
-        let _ = std::fs::remove_file(&fresh);
-        std::os::unix::fs::symlink(&name, &fresh).map_err(cannot)?;
-        std::fs::rename(&fresh, self.path.join("latest")).map_err(cannot)?;
+        latest::point(&self.path, name.as_ref())
+            .map_err(|error| CampaignError::File("create", self.path.join("latest"), error))?;
         let journal = NightJournal::create(&night.join(JOURNAL), header)?;
         Ok((night, journal))
     }
@@ -130,6 +127,20 @@ mod tests {
         assert!(nights.interrupted().expect("readable").is_none());
         std::fs::write(directory.path().join("latest").join(JOURNAL), "{\"form").expect("cut");
         assert!(nights.interrupted().expect("readable").is_none(), "it had not begun");
+    }
+
+    #[test]
+    fn a_copied_latest_is_kept_but_is_not_another_night() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let copy = directory.path().join("latest");
+        let header = || NightHeader::now(7, NightSettings::default());
+        std::fs::create_dir(&copy).expect("created");
+        NightJournal::create(&copy.join(JOURNAL), header()).expect("begun");
+        let nights = Nights::open(directory.path()).expect("opened");
+        assert!(nights.interrupted().expect("readable").is_none());
+        let (night, _) = nights.begin(header()).expect("begun");
+        assert_eq!(nights.all(), [night]);
+        assert!(directory.path().join("latest.copy-1").join(JOURNAL).is_file());
     }
 
     #[test]
