@@ -20,6 +20,7 @@ mod launcher;
 mod maintenance;
 mod pd_repair;
 mod reconfiguration;
+mod reserved_space;
 mod startup;
 
 pub use addresses::Addresses;
@@ -254,6 +255,9 @@ impl LocalCluster {
         }
         self.remove_groups();
         self.unmount_small_disks();
+        if is_foreign {
+            reserved_space::release(&self.run_path.join("data"));
+        }
         if let Err(failure) = self.write_cluster_file() {
             tracing::warn!(%failure, "cluster.json still lists processes that have exited");
         }
