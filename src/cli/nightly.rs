@@ -137,7 +137,10 @@ pub fn read_test_flags(words: &[String]) -> Result<Plan, String> {
     args.watching.tui = false;
     let plan = || {
         watching::check(&args.execution())?;
-        args.plan(args.config()?)
+        let config = args.config()?;
+        // The cell may not run until hours later.
+        targets::programs::hold(&config)?;
+        args.plan(config)
     };
     plan().map_err(|failure| failure.sentence)
 }

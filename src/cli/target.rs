@@ -318,7 +318,8 @@ pub(super) fn program(given: Option<&Path>, name: &str, flag: &str) -> Result<Pa
             Failure::usage(format!("{name} is not on PATH: pass {flag} PATH, or let tiup install it with --version v8.5.4"))
         })?,
     };
-    if !path.is_file() {
+    let is_held = std::path::absolute(&path).is_ok_and(|it| targets::programs::is_held(&it));
+    if !path.is_file() && !is_held {
         return Err(Failure::usage(format!(
             "{flag} {} is not a file: pass the path of {name}",
             path.display()
@@ -330,5 +331,7 @@ pub(super) fn program(given: Option<&Path>, name: &str, flag: &str) -> Result<Pa
 /// Returns the program of that name on PATH.
 pub fn on_path(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
-    std::env::split_paths(&path).map(|folder| folder.join(name)).find(|program| program.is_file())
+    std::env::split_paths(&path)
+        .map(|folder| folder.join(name))
+        .find(|it| it.is_file() || targets::programs::is_held(it))
 }

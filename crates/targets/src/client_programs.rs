@@ -4,8 +4,13 @@
 //! A process and its children end when it is dropped, and when the tester ends. Knows nothing of
 //! what is said on its stdin and stdout.
 
-use crate::processes::{Spawner, exec_arguments, log_file};
+use crate::{
+    own_program,
+    processes::{Spawner, exec_arguments, log_file},
+    programs, proxies,
+};
 use client::{ChildProcess, Program, StartProgram};
+use nemesis::ProcessIdentity;
 use nix::{
     sys::{
         signal::{Signal, killpg},
@@ -17,17 +22,20 @@ use std::{
     io,
     os::unix::process::{CommandExt, ExitStatusExt},
     path::PathBuf,
-    process::{Child, Command, ExitStatus, Stdio},
+    process::{Child, ExitStatus, Stdio},
     sync::Arc,
 };
 use tokio::process::{ChildStdin, ChildStdout};
 
-/// Returns how a process of the program is started. Its stderr goes to the log.
-pub fn starter(words: Vec<String>, log: PathBuf) -> StartProgram {
+/// Returns how a process of the program is started. Its stderr goes to the log, and it reaches the
+/// addresses of `servers` without a proxy.
+pub fn starter(words: Vec<String>, log: PathBuf, servers: Vec<String>) -> StartProgram {
     let spawner = Spawner::new().map_err(|error| error.to_string());
     Arc::new(move || {
         let spawner = spawner.as_ref().map_err(|error| io::Error::other(error.clone()))?;
-        let mut command = Command::new(std::env::current_exe()?);
+        let mut command = own_program::command();
+        proxies::bypass(&mut command, &servers);
+        let words = programs::resolve_all(&words)?;
         command.args(exec_arguments(None)).arg("--").args(&words).process_group(0);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log_file(&log)?);
         let mut process = Ended(spawner.spawn(command, None)?);
@@ -68,6 +76,8 @@ impl ChildProcess for Ended {
 
 impl Drop for Ended {
     fn drop(&mut self) {
+        // By now a wrapper has started the client itself.
+        ProcessIdentity::of(self.0.id()).inspect(programs::note_running);
         let _ = killpg(Pid::from_raw(self.0.id().cast_signed()), Signal::SIGKILL);
         let _ = self.0.wait();
     }

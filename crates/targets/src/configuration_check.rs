@@ -3,7 +3,7 @@
 //! In: a server's binary and a configuration file. Out: success, or the server's own message. A
 //! running server ignores unknown keys, so a misspelt setting would otherwise test nothing.
 
-use crate::UnderTestError;
+use crate::{UnderTestError, programs::resolve};
 use std::{collections::BTreeSet, path::Path, process::Stdio, time::Duration};
 
 /// The longest time that a server may take for the check.
@@ -52,7 +52,7 @@ async fn silently_ignored<'a>(
 
 /// Runs `--config-check`, and returns all that it printed.
 async fn output(program: &Path, file: &Path, scratch: &Path) -> Result<String, UnderTestError> {
-    let mut command = tokio::process::Command::new(program);
+    let mut command = tokio::process::Command::new(resolve(program)?);
     command.arg("--config-check").arg("--config").arg(file);
     command.current_dir(scratch).env("RUST_BACKTRACE", "0");
     printed(command, program, "--config-check").await
@@ -60,14 +60,14 @@ async fn output(program: &Path, file: &Path, scratch: &Path) -> Result<String, U
 
 /// Runs `--version`, and returns all that it printed.
 pub async fn version(program: &Path) -> Result<String, UnderTestError> {
-    let mut command = tokio::process::Command::new(program);
+    let mut command = tokio::process::Command::new(resolve(program)?);
     command.arg("--version");
     printed(command, program, "--version").await
 }
 
 /// Returns the keys that a tikv-server lists with `--config-info`, if it lists any.
 pub async fn keys(program: &Path) -> Option<BTreeSet<String>> {
-    let mut command = tokio::process::Command::new(program);
+    let mut command = tokio::process::Command::new(resolve(program).ok()?);
     command.args(["--config-info", "json"]);
     listed_keys(&printed(command, program, "--config-info").await.ok()?)
 }

@@ -38,10 +38,15 @@ mod network;
 pub mod observe;
 pub mod observed_cluster;
 mod outages;
+#[doc(hidden)]
+pub mod own_program;
 mod parts;
 mod playground;
 pub mod processes;
 mod processor;
+#[doc(hidden)]
+pub mod programs;
+mod proxies;
 mod running;
 mod schedulers;
 mod server_configuration;

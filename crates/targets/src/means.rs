@@ -7,7 +7,6 @@
 use crate::{UnderTestError, groups::hierarchy::Control, network};
 use nemesis::{Capability, Family, Fault, FaultSpec};
 use plan::config::{Config, DiskMode};
-use std::process::Command;
 
 /// The way to get FUSE.
 const FUSE_ADVICE: &str = "run modprobe fuse and give this user access to /dev/fuse (in a \
@@ -117,8 +116,8 @@ fn why_not_in_memory() -> Result<Option<String>, UnderTestError> {
 /// Lets a process of its own try a mount, which ends with it.
 fn why_not_mounted(flags: &[&str]) -> Result<Option<String>, UnderTestError> {
     let directory = tempfile::tempdir().map_err(UnderTestError::Io)?;
-    let this = std::env::current_exe().map_err(UnderTestError::System)?;
-    let probe = Command::new(this).arg("internal-probe").arg(directory.path()).args(flags).output();
+    let mut this = crate::own_program::command();
+    let probe = this.arg("internal-probe").arg(directory.path()).args(flags).output();
     let probe = probe.map_err(UnderTestError::System)?;
     let said = String::from_utf8_lossy(&probe.stderr);
     let reason = said.trim().trim_start_matches("jepsen-tikv: ").to_owned();

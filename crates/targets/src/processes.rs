@@ -7,7 +7,7 @@
 //! - Every started process is ended and reaped, at the latest when the [`ServingProcess`] is
 //!   dropped, even if paused.
 
-use crate::{clocks::Orders, groups::Group, network::Namespace};
+use crate::{clocks::Orders, groups::Group, network::Namespace, own_program, programs, proxies};
 use cluster::process::Ready;
 use disk::Disk;
 use nemesis::ProcessIdentity;
@@ -155,11 +155,11 @@ impl Spawner {
     ) -> Result<ServingProcess, StartError> {
         let refused = |error| StartError::Refused { name: name.to_owned(), error };
         let log_file = log_file(at.log).map_err(refused)?;
-        let this = std::env::current_exe().map_err(refused)?;
-        let mut command = Command::new(&this);
+        let mut command = own_program::command();
         if let Some(disk) = at.disk {
             command.args(exec_arguments(Some(disk)));
-            command.arg("--called").arg(OsStr::from_bytes(program.to_bytes())).arg("--").arg(this);
+            command.arg("--called").arg(OsStr::from_bytes(program.to_bytes()));
+            command.args(["--", own_program::PATH]);
         } else {
             command.arg0(OsStr::from_bytes(program.to_bytes()));
         }
@@ -241,7 +241,12 @@ impl Spawner {
     ) -> Result<ServingProcess, StartError> {
         let refused = |error| StartError::Refused { name: name.to_owned(), error };
         let log_file = log_file(at.log).map_err(refused)?;
-        let mut program = Command::new(std::env::current_exe().map_err(refused)?);
+        let mut program = own_program::command();
+        match at.namespace {
+            Some(_) => proxies::remove(&mut program),
+            None => proxies::bypass(&mut program, &[]),
+        }
+        let command = programs::resolve_all(command).map_err(refused)?;
         program.args(exec_arguments(at.disk)).arg("--").args(command);
         program.stdout(log_file.try_clone().map_err(refused)?).stderr(log_file);
         let (ours, theirs) = UnixStream::pair().map_err(refused)?;
@@ -255,6 +260,7 @@ impl Spawner {
             if let Some(ready) = serves()
                 && let Some(identity) = ProcessIdentity::of(child.id())
             {
+                programs::note_running(&identity);
                 return Ok(ServingProcess::new(child, identity, ready, at));
             }
             let ended = child.try_wait().map_err(refused)?.is_some();

@@ -64,6 +64,8 @@ pub fn carry_out(words: &[String]) -> Result<(), String> {
     let shown = words.join(" ");
     let (program, arguments) = words.split_first().ok_or("the command is empty")?;
     let mut command = Command::new(program);
+    // The command may start a store.
+    crate::proxies::bypass(&mut command, &[]);
     command.args(arguments).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
     // A group of its own: Ctrl-C is for the tester, which then starts the stores again.
     command.process_group(0);

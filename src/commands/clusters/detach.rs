@@ -45,7 +45,7 @@ async fn spawn(options: &ClusterOptions) -> io::Result<(Child, UnixStream)> {
     let (mut ours, theirs) = UnixStream::pair()?;
     let theirs = theirs.into_std()?;
     theirs.set_nonblocking(false)?;
-    let supervisor = Command::new(std::env::current_exe()?)
+    let supervisor = Command::new(targets::own_program::PATH)
         // This name is not found by a search for "tikv".
         .arg0("jepsen-cluster")
         .arg("internal-supervisor")

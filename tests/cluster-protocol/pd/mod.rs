@@ -246,7 +246,7 @@ async fn a_port_in_use_is_said_so() {
 /// The library requires a TLS provider, though nothing here needs it.
 fn http() -> reqwest::Client {
     let _ = rustls::crypto::ring::default_provider().install_default();
-    reqwest::Client::new()
+    reqwest::Client::builder().no_proxy().build().expect("a client")
 }
 
 async fn post(pd: &Running, path: &str, body: Value) -> (u16, Value) {

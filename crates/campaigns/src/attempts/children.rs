@@ -14,10 +14,11 @@ use run::interrupt::{Interrupt, Urgency};
 use std::{
     fs::File,
     os::unix::process::CommandExt as _,
-    path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    path::Path,
+    process::{Child, Stdio},
     time::{Duration, Instant},
 };
+use targets::{own_program, programs};
 
 /// The prefix of the environment variables that stand for flags.
 pub const SETTINGS_PREFIX: &str = "JEPSEN_TIKV_";
@@ -45,15 +46,15 @@ pub struct ChildEnd {
 /// Starts this program again, and waits for it.
 #[derive(Debug)]
 pub struct Children {
-    program: PathBuf,
+    /// The name of a child in process listings.
+    name: String,
     interrupt: Interrupt,
 }
 
 impl Children {
     /// Children that are asked to end when we are.
     pub fn new(interrupt: Interrupt) -> Result<Self, CampaignError> {
-        let program = std::env::current_exe().map_err(CampaignError::System)?;
-        Ok(Self { program, interrupt })
+        Ok(Self { name: own_program::installed_path().display().to_string(), interrupt })
     }
 
     /// Returns true if this program was asked to end.
@@ -92,10 +93,14 @@ impl Children {
         // The file is created anew, never written through a link of that name.
         let _ = std::fs::remove_file(output);
         let said = File::create_new(output)?;
-        without_settings(&mut Command::new(&self.program))
+        let mut command = own_program::command();
+        programs::pass_on(&mut command)?;
+        without_settings(&mut command)
             .arg("internal-exec")
             .arg(format!("--parent-pid={}", std::process::id()))
-            .arg(&self.program)
+            .arg("--called")
+            .arg(&self.name)
+            .arg(own_program::PATH)
             .args(arguments)
             .stdin(input)
             .stdout(said.try_clone()?)

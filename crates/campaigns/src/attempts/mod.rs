@@ -127,6 +127,7 @@ impl Attempts {
         }
         // The attempt before this one may have been killed.
         heal::before_a_run()?;
+        targets::programs::hold(&plan.config)?;
         // The process that holds a cluster serves no pages.
         let held = held.filter(|_| target.is_ours() && !plan.execution.is_watched());
         let ended = if let Some(held) = held {

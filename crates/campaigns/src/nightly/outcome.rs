@@ -176,7 +176,7 @@ pub struct SelfTested {
 impl SelfTested {
     /// Returns `None` if the executable cannot be read.
     pub fn of_this_binary(extent: SelfTestExtent) -> Option<Self> {
-        let bytes = std::fs::read(std::env::current_exe().ok()?).ok()?;
+        let bytes = std::fs::read(targets::own_program::PATH).ok()?;
         Some(Self { binary: format!("{}-{:08x}", bytes.len(), crc32fast::hash(&bytes)), extent })
     }
 }

@@ -55,7 +55,7 @@ pub fn refuse_without_library(config: &Config) -> Result<(), UnderTestError> {
         return Ok(());
     }
     for program in std::iter::once(&programs.tikv_server).chain(&programs.upgrade_to) {
-        if ignores_library(program)? {
+        if ignores_library(&crate::programs::resolve(program)?)? {
             return Err(UnderTestError::NoMeans(format!(
                 "clock faults cannot be used here: {} does not load the tester's library; use a \
                  dynamically linked build without setuid or file capabilities, or another --nemesis",

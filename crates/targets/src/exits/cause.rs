@@ -22,7 +22,7 @@ const INJECTED: [&str; 7] = [
     "cannot allocate memory",
 ];
 /// Messages of a machine that lacks memory, ports, descriptors, threads or a working disk.
-const MACHINE: [&str; 22] = [
+const MACHINE: [&str; 23] = [
     "already in use",
     "another instance",
     "failed to bind",
@@ -35,6 +35,8 @@ const MACHINE: [&str; 22] = [
     "too many open files",
     "open file descriptors",
     "resource temporarily unavailable",
+    // Go could not start a thread.
+    "newosproc",
     "no space left",
     "quota exceeded",
     "file too large",
@@ -126,6 +128,7 @@ mod tests {
             (Some("Input/output error"), plain, Some(Machine)),
             (Some("[region 6] 7 hash at 533 not correct"), after(1), Some(Divergence)),
             (Some("IO Error: Custom { kind: Uncategorized }"), plain, Some(Machine)),
+            (Some("fatal error: newosproc"), starting, Some(Machine)),
             (Some("manifest corrupted"), starting, Some(FailedRestart)),
             (Some("bind: address already in use"), starting, Some(Machine)),
             (Some("context deadline exceeded"), starting, Some(Unexplained)),

@@ -13,7 +13,8 @@ use std::collections::BTreeMap;
 /// The number of characters kept of a message.
 const MESSAGE_MAX: usize = 600;
 /// Messages that runtimes print before they abort a process.
-const ABORTS: [&str; 8] = [
+const ABORTS: [&str; 9] = [
+    "pthread_create failed",
     ": Assertion `",
     "terminate called ",
     "pure virtual method called",
@@ -86,6 +87,10 @@ fn printed(line: &str, following: &[&str]) -> Option<ExitDiagnosis> {
         && let Some((_, location)) = line.split_once(" panicked at ")
     {
         return Some(record(following.first().unwrap_or(&line), location.strip_suffix(':')));
+    }
+    // Only the next line tells whether the machine was at fault, as when it refuses a thread.
+    if line.starts_with("terminate called ") && line.contains("std::system_error") {
+        return Some(record(&format!("{line} {}", following.first().unwrap_or(&"")), None));
     }
     ABORTS.iter().any(|it| line.contains(it)).then(|| record(line, None))
 }

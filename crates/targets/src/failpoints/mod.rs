@@ -30,7 +30,7 @@ pub fn are_built_into(program: &Path) -> bool {
     let is_listed =
         |line: &str| line.starts_with("Enable Features:") && line.contains("failpoints");
     let version = || blocking(async { configuration_check::version(program).await.ok() });
-    has_build_marker(program).unwrap_or_default()
+    crate::programs::resolve(program).is_ok_and(|it| has_build_marker(&it).unwrap_or_default())
         || version().is_some_and(|printed| printed.lines().any(is_listed))
 }
 

@@ -5,7 +5,7 @@
 //! Ctrl-C to both. So signals go to the group. A playground's servers are in other groups: the
 //! playground stops them, and the kernel kills them if it dies.
 
-use crate::UnderTestError;
+use crate::{UnderTestError, own_program, proxies};
 use nemesis::{ProcessIdentity, ProcessState};
 use nix::sys::signal::Signal;
 use std::{
@@ -13,7 +13,7 @@ use std::{
     fs::File,
     os::unix::process::CommandExt,
     path::Path,
-    process::{Child, Command, ExitStatus, Stdio},
+    process::{Child, ExitStatus, Stdio},
     time::{Duration, Instant},
 };
 
@@ -40,7 +40,8 @@ impl TiupProcess {
     ) -> Result<Self, UnderTestError> {
         let open =
             |path| File::options().create(true).append(true).open(path).map_err(UnderTestError::Io);
-        let mut command = Command::new(std::env::current_exe().map_err(UnderTestError::System)?);
+        let mut command = own_program::command();
+        proxies::bypass(&mut command, &[]);
         command.arg("internal-exec").arg(format!("--parent-pid={}", std::process::id()));
         command.arg("--").arg(tiup).args(arguments).process_group(0);
         command.stdin(Stdio::null()).stdout(open(stdout)?).stderr(open(stderr)?);

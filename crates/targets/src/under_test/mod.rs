@@ -141,6 +141,7 @@ impl UnderTest {
         async move {
             let (shape, run_path) = (config.cluster.clone(), run.path().to_owned());
             let offers = config.target.offers();
+            crate::programs::hold(config)?;
             refuse_without_disks(config)?;
             refuse_without_library(config)?;
             refuse_without_namespaces(config)?;
@@ -269,7 +270,9 @@ impl UnderTest {
     /// of the cluster's processes.
     pub fn client_program(&self, words: Vec<String>) -> (StartProgram, PathBuf) {
         let log = self.record.directory().join("logs").join("clients.log");
-        (client_programs::starter(words, log.clone()), log)
+        let mut servers = self.pd_endpoints.clone();
+        servers.extend(lock(&self.places).values().map(|place| place.address.clone()));
+        (client_programs::starter(words, log.clone(), servers), log)
     }
 
     /// The certificates of a cluster with TLS.
