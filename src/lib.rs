@@ -15,28 +15,64 @@ pub mod fuzz_entry_points;
 mod logging;
 mod watch;
 
-use crate::failure::{Exit, Failure, ending};
+use crate::{
+    cli::defaults::environment,
+    failure::{Exit, Failure, ending, process_limit},
+};
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 use std::process::ExitCode;
+use std::time::Duration;
 use targets::survey::surveyed;
 
 /// All of the program: reads the command line, does what it says, and tells how it ended.
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
+    environment::normalize();
+    targets::own_program::restore_name();
     run::open_files::allow_all();
     run::interrupt::at_second_signal(forced_exit::after_grace_period);
     let ended = cli::parse().and_then(|mut cli| {
-        if !cli.command.logs_by_itself() {
-            logging::begin(&cli.verbosity);
+        if cli.command.logs_by_itself() {
+            return dispatch(cli.command);
         }
-        commands::named_run::resolve(&mut cli.command)?;
-        commands::in_pod::command(&mut cli)?.map_or_else(|| dispatch(cli.command), Ok)
+        logging::begin(&cli.verbosity);
+        process_limit::guard(|| {
+            watch_process_limit(&cli.command)?;
+            commands::named_run::resolve(&mut cli.command)?;
+            commands::in_pod::command(&mut cli)?.map_or_else(|| dispatch(cli.command), Ok)
+        })
     });
-    match ended {
+    targets::programs::release();
+    match ended.map_err(environment::explain) {
         // Nobody reads "valid" in an empty file.
         Ok(Exit::Valid) if terminal::output_is_lost() => ExitCode::from(Exit::TargetOrDisk.code()),
         Ok(exit) => ExitCode::from(exit.code()),
         Err(failure) => ExitCode::from(failure.report()),
+    }
+}
+
+/// Starts the watch for the commands that could hang without further threads.
+fn watch_process_limit(command: &cli::Command) -> Result<(), Failure> {
+    use cli::Command as C;
+    match command {
+        C::Test(_)
+        | C::Scenario(_)
+        | C::Replay(_)
+        | C::Fuzz(_)
+        | C::Shrink(_)
+        | C::Bisect(_)
+        | C::Nightly(_)
+        | C::SelfTest(_)
+        | C::TargetCheck(_)
+        | C::Load(_)
+        | C::Ycsb(_)
+        | C::InternalRun(_)
+        | C::InternalRuns(_) => process_limit::watch(None, forced_exit::with),
+        C::Cluster(args) if !matches!(args.command, cli::ClusterCommand::Up(_)) => Ok(()),
+        C::Cluster(_) | C::InternalSupervisor(_) | C::Monitor(_) | C::Serve(_) => {
+            process_limit::watch(Some(Duration::from_mins(1)), forced_exit::with)
+        }
+        _ => Ok(()),
     }
 }
 

@@ -47,6 +47,7 @@ mod main_job;
 mod namespaces;
 mod needs;
 mod network;
+mod ordinary_machines;
 mod pages;
 mod place;
 mod plans;

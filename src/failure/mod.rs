@@ -4,6 +4,7 @@
 //! in `--help` is made from this list, so that it cannot disagree.
 
 mod of_libraries;
+pub mod process_limit;
 
 use judge::JudgeError;
 use run_directory::{RunDirectory, shown};
@@ -154,12 +155,14 @@ impl Failure {
 
     /// Prints the sentence, and returns the exit code.
     pub fn report(&self) -> u8 {
-        if self.has_lines {
-            terminal::failure_in_lines(&self.sentence);
+        let explained = process_limit::explain(self);
+        let failure = explained.as_ref().unwrap_or(self);
+        if failure.has_lines {
+            terminal::failure_in_lines(&failure.sentence);
         } else {
-            terminal::failure(self);
+            terminal::failure(failure);
         }
-        self.exit.code()
+        failure.exit.code()
     }
 }
 

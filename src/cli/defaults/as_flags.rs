@@ -32,8 +32,14 @@ pub(super) fn merge(
     settings: &[Setting],
 ) -> Merged {
     let (table, given) = running(given);
+    let is_switched_off = |it: &Setting| {
+        let mut args =
+            command.find_subcommand(table).into_iter().flat_map(clap::Command::get_arguments);
+        args.any(|arg| *arg.get_id() == it.flag && super::environment::is_switched_off(arg))
+    };
     let is_open = |it: &&Setting| {
         it.command == table
+            && !is_switched_off(it)
             && given.value_source(it.flag.as_str()).is_none_or(|it| it == ValueSource::DefaultValue)
     };
     let mut open: Vec<&Setting> = settings.iter().filter(is_open).collect();

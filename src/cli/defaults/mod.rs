@@ -15,6 +15,7 @@
 //! results must not depend on a shell's settings.
 
 mod as_flags;
+pub mod environment;
 #[cfg(test)]
 mod tests;
 
@@ -40,15 +41,8 @@ pub fn of_environment() -> impl Iterator<Item = String> {
 }
 
 fn with_environment(command: clap::Command) -> clap::Command {
-    let command = command.mut_args(|arg| match arg.get_long() {
-        // The file is named on the command line only: `nightly` has another file under that flag.
-        Some(long) if is_settable(&arg) && long != "config" => {
-            // clap reads one variable for a flag: that of a visible alias, if it is set.
-            let aliases = arg.get_visible_aliases().unwrap_or_default();
-            let set = aliases.into_iter().map(variable).find(|it| std::env::var_os(it).is_some());
-            let name = set.unwrap_or_else(|| variable(long));
-            arg.env(leaked(name)).hide_env(true)
-        }
+    let command = command.mut_args(|arg| match variable_of(&arg) {
+        Some(name) if !environment::is_switched_off(&arg) => arg.env(leaked(name)).hide_env(true),
         _ => arg,
     });
     command.mut_subcommands(
@@ -65,6 +59,15 @@ pub fn with_implied(arg: Arg) -> Arg {
         let Some((flag, (_, value))) = kind.flag.zip(implied) else { return arg };
         arg.default_value_if(leaked(flag.replace('-', "_")), "true", *value)
     })
+}
+
+/// Returns the one variable that is read for a flag: that of a visible alias, if it is set.
+fn variable_of(arg: &Arg) -> Option<String> {
+    // The file is named on the command line only: `nightly` has another file under that flag.
+    let long = arg.get_long().filter(|long| is_settable(arg) && *long != "config")?;
+    let aliases = arg.get_visible_aliases().unwrap_or_default();
+    let set = aliases.into_iter().map(variable).find(|it| std::env::var_os(it).is_some());
+    Some(set.unwrap_or_else(|| variable(long)))
 }
 
 fn variable(flag: &str) -> String {

@@ -1,0 +1,142 @@
+//! The tester on machines as people have them: with a proxy, rebuilds during a run, loosely written
+//! variables, copied runs and a limit on processes.
+
+use crate::place::{BINARY, Place, STAND_IN, outcome, tested::LONG_TIME};
+use std::{
+    fs::{self, Permissions},
+    os::unix::{fs::PermissionsExt, process::CommandExt},
+};
+
+const SMALL: &str = "--stores 3 --keys 20 --concurrency 4 --rate 40 --seed 1";
+
+/// Writes an executable script.
+fn script(place: &Place, name: &str, body: &str) {
+    fs::write(place.at(name), format!("#!/bin/sh\n{body}\n")).expect("written");
+    fs::set_permissions(place.at(name), Permissions::from_mode(0o755)).expect("executable");
+}
+
+/// Puts a program into the place. Another process writes it, so that no thread of this one holds
+/// it open when it is executed.
+fn install(place: &Place, program: &str, name: &str) {
+    let copy = r#"ln "$0" "$1" || cp "$0" "$1""#;
+    assert_eq!(outcome(place.wrapper("sh").args(["-c", copy, program, name])).0, Some(0));
+}
+
+#[test]
+fn servers_and_tiup_keep_the_proxy_only_for_other_hosts() {
+    for target in ["binaries --tikv-server ./tiup --pd-server ./tiup", "playground"] {
+        let place = Place::new();
+        script(
+            &place,
+            "tiup",
+            r#"echo "$https_proxy|${grpc_proxy-unset}|$NO_PROXY" >seen; exit 1"#,
+        );
+        let mut test = place.command(&format!("test {SMALL} --nemesis none --target {target}"));
+        test.env("https_proxy", "http://127.0.0.1:0").env("NO_PROXY", "corp");
+        let (code, said) = outcome(test.env("PATH", place.path()));
+        assert_eq!(code, Some(74), "{said}");
+        let seen = fs::read_to_string(place.at("seen")).expect("it was started");
+        assert!(seen.starts_with("http://127.0.0.1:0||corp,127.0.0.1,"), "{seen}");
+    }
+}
+
+#[test]
+fn a_store_restarts_after_the_tester_and_the_server_were_replaced() {
+    let place = Place::new();
+    for (program, name) in [(BINARY, "tester"), (STAND_IN, "tikv-server"), (STAND_IN, "pd-server")]
+    {
+        install(&place, program, name);
+    }
+    let test = format!(
+        "test {SMALL} {LONG_TIME} --nemesis kill-one --fault-length 1s --target binaries \
+         --tikv-server tikv-server --pd-server pd-server"
+    );
+    let mut tester = place.spawn(place.wrapper(place.at("tester")).args(test.split_whitespace()));
+    place.await_during(&mut tester, "the cluster", || place.latest().join("cluster.json").exists());
+    for name in ["tester", "tikv-server"] {
+        script(&place, "new", "exit 1");
+        fs::rename(place.at("new"), place.at(name)).expect("replaced");
+    }
+    place.await_output(&mut tester, "tikv-server has changed");
+    place.ends_valid(tester, &[("kill-one", "")]);
+}
+
+#[test]
+fn every_run_of_a_campaign_starts_the_same_build() {
+    let place = Place::new();
+    let rebuilds = "echo old >>starts; rm -f tester; echo 'echo new >>starts' >server; exit 1";
+    script(&place, "server", &format!("case $* in *--data-dir*) {rebuilds};; esac"));
+    install(&place, BINARY, "tester");
+    let programs = "--tikv-server server --pd-server server";
+    place.plan(
+        &format!("{SMALL} --nemesis none --target binaries {programs}"),
+        &serde_json::json!([]),
+    );
+    let replay = format!("replay plan.json --times 2 {programs}");
+    let (_, said) = outcome(place.wrapper(place.at("tester")).args(replay.split(' ')));
+    assert_eq!(fs::read_to_string(place.at("starts")).expect(&said), "old\nold\n", "{said}");
+}
+
+#[test]
+fn a_variable_means_what_its_flag_means() {
+    let place = Place::new();
+    fs::write(place.at("on.toml"), "[test]\nenable-ttl = true").expect("written");
+    for (name, value, others, flags) in [
+        ("STORES", "", "", ""),
+        ("ENABLE_TTL", "1", "", "--enable-ttl"),
+        ("ENABLE_TTL", "Off", "--config on.toml", ""),
+        ("INTERLEAVE", "yes", "", "--interleave"),
+        ("QUIET", "0", "-v", ""),
+        ("LIVE", "on", "", "--live"),
+        ("CONCURRENCY", "1", "", "--concurrency 1"),
+    ] {
+        let mut draw = place.command(&format!("plan draw --seed 1 {others}"));
+        let expected = (Some(0), place.expect(&format!("plan draw --seed 1 {flags}"), 0));
+        assert_eq!(outcome(draw.env(format!("JEPSEN_TIKV_{name}"), value)), expected, "{name}");
+    }
+}
+
+#[test]
+fn an_error_names_only_the_variable_at_fault() {
+    let place = Place::new();
+    for (name, value) in [("STORES", "three"), ("STORES", "0"), ("NEMESIS", "gremlins")] {
+        let name = format!("JEPSEN_TIKV_{name}");
+        let mut draw = place.command("plan draw");
+        let (code, said) = outcome(draw.env(&name, value).env("JEPSEN_TIKV_SEED", "1"));
+        assert_eq!(code, Some(64), "{said}");
+        assert!(said.contains(&name) && !said.contains("JEPSEN_TIKV_SEED"), "{said}");
+    }
+}
+
+#[test]
+fn latest_may_be_a_directory_or_a_text_file() {
+    let place = Place::new();
+    fs::create_dir_all(place.latest().join("mine")).expect("created");
+    place.expect(&format!("simulate {SMALL} --nemesis none --time 5"), 0);
+    assert!(place.at("runs/latest.copy-1/mine").is_dir());
+    let target = fs::read_link(place.latest()).expect("a link");
+    fs::remove_file(place.latest()).expect("removed");
+    fs::write(place.latest(), target.display().to_string()).expect("written");
+    place.expect("check runs/latest", 0);
+    place.expect("plan check runs/latest", 0);
+}
+
+#[test]
+fn a_limit_on_processes_is_named() {
+    let place = Place::new();
+    install(&place, BINARY, "tester");
+    fs::set_permissions(place.path(), Permissions::from_mode(0o777)).expect("opened");
+    fs::write(place.at("history.edn"), "").expect("written");
+    let test = format!("test {SMALL} --nemesis none");
+    for (limit, command) in [(1, "check history.edn"), (1, "simulate"), (2, &test), (12, &test)] {
+        let mut limited = place.wrapper("bash");
+        limited.args(["-c", &format!("ulimit -u {limit}; exec ./tester {command}")]);
+        // The limit does not apply to root.
+        if nix::unistd::getuid().is_root() {
+            limited.uid(54_321);
+        }
+        let (code, said) = outcome(&mut limited);
+        assert_eq!(code, Some(74), "{limit}, {command}: {said}");
+        assert!(said.contains("ulimit -u") && !said.contains("panicked"), "{said}");
+    }
+}
