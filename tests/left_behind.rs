@@ -288,6 +288,27 @@ fn a_host_behind_ssh_keeps_a_pause_only_while_the_tester_lives() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters, and needs root"]
+fn a_host_without_a_writable_directory_gets_a_warning_and_is_healed() {
+    crate::needs::root();
+    let place = Attached::new();
+    let ssh = over_ssh(&place);
+    for (options, cause) in [("ro", "Read-only file system"), ("size=4k", "No space left")] {
+        let mounts =
+            format!("for it in /run /tmp /dev/shm; do mount -t tmpfs -o {options} none $it; done");
+        let login = format!("#!/bin/sh\nexec unshare --mount sh -ec '{mounts}; sh -s'\n");
+        fs::write(place.at("ssh"), login).expect("written");
+        let mut tester =
+            place.start(&format!("test ATTACH --allow-faults --time 600 {HURT} {ssh}"));
+        place.kill_when_paused(&mut tester);
+        let said = place.said();
+        let warning = "warning: 127.0.0.1 has no writable temporary directory";
+        assert!(said.matches(warning).count() == 1 && said.contains(cause), "{said}");
+        place.heals(&ssh);
+    }
+}
+
+#[test]
 #[ignore = "long: runs real clusters"]
 fn stores_behind_ssh_are_paused_between_kills_by_the_users_commands() {
     let place = Attached::new();

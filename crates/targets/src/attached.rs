@@ -10,6 +10,7 @@ mod machines;
 mod ssh;
 #[cfg(test)]
 mod tests;
+mod without_timer;
 
 pub use machines::SshMachines;
 pub use ssh::SshStores;
@@ -127,6 +128,7 @@ impl AttachedCluster {
         record: Arc<OwnRecord>,
     ) -> Result<Option<Arc<SshStores>>, UnderTestError> {
         self.leases = Some(Leases::begin(self.ssh.clone(), Arc::clone(&record))?);
+        self.ssh.record_in(&record);
         self.record = Some(record);
         Ok((!self.ssh.hosts().is_empty()).then(|| Arc::clone(&self.ssh)))
     }

@@ -4,11 +4,12 @@
 //! Unlike a topology's, these logins use no sudo and set no `ControlPath`, because the user's own
 //! shared connection may be the only way in without a password.
 
-use super::{addresses, host_and_port};
+use super::{addresses, host_and_port, without_timer::HostWithoutTimer};
 use crate::{
-    host_shell::{Login, Process, Shell, Transport, new_run},
+    host_shell::{Login, Process, Shell, Transport, in_parallel, new_run},
     leases::Leased,
     locks::lock,
+    state::OwnRecord,
 };
 use nemesis::{ProcessState, StoreId, shell};
 use std::{
@@ -21,6 +22,7 @@ use std::{
 pub struct SshStores {
     /// Each host, with the name and the addresses that stores may have there.
     hosts: Vec<(Arc<Shell>, String, Vec<IpAddr>)>,
+    without_timer: Vec<HostWithoutTimer>,
     stores: Mutex<BTreeMap<StoreId, SshStore>>,
     /// Set before the last undoing, and locked during a pause, so that none comes after it.
     pub(super) is_closed: Mutex<bool>,
@@ -39,18 +41,26 @@ pub struct SshStore {
 impl SshStores {
     /// Logs in to each host.
     pub fn reach(ssh: &[String], destinations: &[String]) -> Result<Self, String> {
+        let mut without_timer = Vec::new();
         let reach = |host: &String| {
             let transport = Transport::Exec(shell::ssh(ssh, host));
             let login = Login { host: host.clone(), transport, sudo: false, run: new_run() };
-            let shell = Shell::new(login)?;
-            shell.call(&["true"]).map_err(|why| {
+            let shell = Arc::new(Shell::new(login)?);
+            let reply = shell.call(&["try_timer_files"]).map_err(|why| {
                 format!("ssh {why}; --ssh needs a host that ssh can log in to without a password")
             })?;
+            without_timer
+                .extend(reply.get("unwritable").map(|why| HostWithoutTimer::new(&shell, why)));
             let name = shell::hostname(ssh, host).unwrap_or_else(|| host.clone());
-            Ok((Arc::new(shell), name.clone(), addresses(&name)))
+            Ok((shell, name.clone(), addresses(&name)))
         };
         let hosts = destinations.iter().map(reach).collect::<Result<_, String>>()?;
-        Ok(Self { hosts, ..Self::default() })
+        Ok(Self { hosts, without_timer, ..Self::default() })
+    }
+
+    /// Names the undo record for the pauses that the hosts cannot record themselves.
+    pub fn record_in(&self, record: &Arc<OwnRecord>) {
+        self.without_timer.iter().for_each(|host| host.record_in(record));
     }
 
     /// Finds a store's current process. Returns false if its address is on none of the hosts.
@@ -97,13 +107,18 @@ impl SshStores {
             return Ok(Vec::new());
         }
         let names: Vec<_> = stores.iter().map(|it| format!("store-{}", it.id)).collect();
-        let mut words = vec![function];
-        for (name, it) in names.iter().zip(&stores) {
-            words.extend([name.as_str(), &it.process.pid, &it.process.start]);
-        }
-        let states = host.call(&words)?.states();
+        let servers: Vec<_> = names.iter().zip(stores.iter().map(|it| &it.process)).collect();
+        let states = match self.without_timer(host) {
+            Some(host) if function == "pause" => host.pause(&servers),
+            Some(host) => host.resume(&servers),
+            None => host.signal(function, servers),
+        }?;
         self.note(&stores, &states);
         Ok(stores.iter().map(|it| it.id).zip(states).collect())
+    }
+
+    fn without_timer(&self, host: &Shell) -> Option<&HostWithoutTimer> {
+        self.without_timer.iter().find(|it| it.shell.login == host.login)
     }
 
     fn on(&self, host: &Shell) -> Vec<SshStore> {
@@ -134,5 +149,16 @@ impl Leased for SshStores {
         let stores = self.on(host);
         self.note(&stores, &host.look(stores.iter().map(|it| &it.process))?);
         Ok(())
+    }
+
+    fn paused_without_timer(&self, host: &Shell) -> BTreeMap<String, Process> {
+        self.without_timer(host).map(HostWithoutTimer::paused).unwrap_or_default()
+    }
+
+    fn undo_all(&self) {
+        in_parallel(&self.hosts(), |(shell, _)| match self.without_timer(shell) {
+            Some(host) => drop(host.resume(&host.paused().iter().collect::<Vec<_>>())),
+            None => drop(shell.call(&["undo_all"])),
+        });
     }
 }

@@ -54,19 +54,24 @@ impl Drop for Store {
 struct Bed {
     stores: [Store; 3],
     directory: TempDir,
+    has_timer: bool,
 }
 
 impl Bed {
-    fn new() -> Self {
+    fn new(has_timer: bool) -> Self {
         Self {
             stores: ALL.map(|_| Store::start()),
             directory: tempfile::tempdir().expect("a directory"),
+            has_timer,
         }
     }
 
     /// While the file `lossy` exists, calls take effect and then fail.
     fn join(&self) -> (SshMachines, Arc<OwnProcesses>) {
-        let ssh = format!("sh -s && [ ! -e '{}/lossy' ]", self.directory.path().display());
+        // Not even root can create a directory in /proc.
+        let records = if self.has_timer { "" } else { "AGENT_RECORDS=/proc" };
+        let ssh =
+            format!("{records} sh -s && [ ! -e '{}/lossy' ]", self.directory.path().display());
         let ssh = SshStores::reach(&["sh".into(), "-c".into(), ssh], &["127.0.0.1".into()]);
         let stores = Arc::new(ssh.expect("reached"));
         let mut cluster = AttachedCluster { ssh: stores.clone(), ..AttachedCluster::default() };
@@ -95,8 +100,9 @@ impl Bed {
 
 #[test]
 fn every_way_out_resumes_the_stores() {
-    for way in ["resume", "undo", "terminate", "drop", "heal"] {
-        let bed = Bed::new();
+    let ways = ["resume", "undo", "terminate", "drop", "heal"];
+    for (way, has_timer) in ways.into_iter().flat_map(|way| [(way, true), (way, false)]) {
+        let bed = Bed::new(has_timer);
         let (machines, own) = bed.join();
         let seen = machines.control(Control::Pause, &ALL).expect("paused");
         let seen: Vec<_> = seen.iter().map(|it| (it.pid, it.state)).collect();
@@ -119,18 +125,35 @@ fn every_way_out_resumes_the_stores() {
                 assert!(machines.control(Control::Pause, &ALL[..1]).is_err(), "{way}");
             }
         }
-        assert_eq!(bed.states(), [Running; 3], "{way}");
+        assert_eq!(bed.states(), [Running; 3], "{way}, timer: {has_timer}");
     }
 }
 
 #[test]
 fn a_pause_without_a_response_is_taken_back() {
-    let bed = Bed::new();
-    let ((machines, _own), lossy) = (bed.join(), bed.directory.path().join("lossy"));
-    fs::write(&lossy, "").expect("written");
-    assert!(machines.control(Control::Pause, &ALL).is_err());
-    fs::remove_file(lossy).expect("removed");
-    assert_eq!(bed.states(), [Running; 3]);
+    for bed in [true, false].map(Bed::new) {
+        let ((machines, _own), lossy) = (bed.join(), bed.directory.path().join("lossy"));
+        fs::write(&lossy, "").expect("written");
+        assert!(machines.control(Control::Pause, &ALL).is_err());
+        fs::remove_file(lossy).expect("removed");
+        assert_eq!(bed.states(), [Running; 3]);
+    }
+}
+
+#[test]
+fn without_a_timer_the_undo_record_lists_exactly_the_paused_stores() {
+    let bed = Bed::new(false);
+    let (machines, _own) = bed.join();
+    let recorded = || {
+        let left = crate::state::of_directory(bed.directory.path()).expect("a record");
+        left.record.hosts[0].paused.keys().cloned().collect::<Vec<_>>()
+    };
+    machines.control(Control::Pause, &ALL).expect("paused");
+    assert_eq!(recorded(), ["store-1", "store-3"]);
+    machines.control(Control::Resume, &ALL[..2]).expect("resumed");
+    assert_eq!(recorded(), ["store-3"]);
+    machines.undo_now();
+    assert_eq!(recorded(), [""; 0]);
 }
 
 #[test]

@@ -91,7 +91,7 @@ pub struct Shell {
 pub struct Reply(pub String);
 
 /// A process on a host.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Process {
     pub pid: String,
     pub start: String,
@@ -155,6 +155,16 @@ impl Shell {
     ) -> Result<Vec<ProcessState>, String> {
         let words = processes.flat_map(|it| [it.pid.as_str(), it.start.as_str()]);
         Ok(self.call(&std::iter::once("look").chain(words).collect::<Vec<_>>())?.states())
+    }
+
+    /// Calls a function such as `pause` or `resume` on named processes, and returns their states.
+    pub fn signal<'a>(
+        &self,
+        function: &'a str,
+        servers: impl IntoIterator<Item = (&'a String, &'a Process)>,
+    ) -> Result<Vec<ProcessState>, String> {
+        let words = servers.into_iter().flat_map(|(name, it)| [name.as_str(), &it.pid, &it.start]);
+        Ok(self.call(&std::iter::once(function).chain(words).collect::<Vec<_>>())?.states())
     }
 
     /// Calls a function. An error begins with the host's name.

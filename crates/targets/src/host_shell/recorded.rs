@@ -1,6 +1,6 @@
 //! A host's entry in the undo record, and the undoing of what a run left there.
 
-use super::{Login, Shell, Transport, waiting::retried};
+use super::{Login, Process, Shell, Transport, waiting::retried};
 use crate::user_commands;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
@@ -8,13 +8,16 @@ use std::{collections::BTreeMap, time::Duration};
 /// The time in which a started server must listen.
 pub const SERVES_WITHIN: Duration = Duration::from_mins(2);
 
-/// A host on which a run may have left faults. The host itself knows which.
+/// A host on which a run may have left faults. A host with an undo timer knows which.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct RecordedHost {
     pub login: Login,
     /// The addresses of its servers, by name.
     pub servers: BTreeMap<String, String>,
+    /// The servers that may be paused, by name, if the host has no timer.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub paused: BTreeMap<String, Process>,
 }
 
 impl RecordedHost {
@@ -30,6 +33,9 @@ impl RecordedHost {
         if !shell.exists() {
             return Ok(Vec::new());
         }
+        if !self.paused.is_empty() {
+            shell.signal("resume", &self.paused)?;
+        }
         let undo = || shell.call(&["undo_all"]);
         // An agent is reached through the API server, which may be restarting.
         let is_agent = matches!(self.login.transport, Transport::Exec(_)) && super::is_in_pod();
@@ -41,7 +47,9 @@ impl RecordedHost {
             "network" => Some(format!("removed the rules of a network fault on {host}")),
             _ => None,
         };
-        Ok(undone.0.lines().filter_map(|line| describe(line.split_once('-')?)).collect())
+        let resumed = self.paused.keys().map(|name| ("pause", name.as_str()));
+        let undone = undone.0.lines().filter_map(|line| line.split_once('-'));
+        Ok(resumed.chain(undone).filter_map(describe).collect())
     }
 
     /// Waits until the servers that were reported as restarted listen.

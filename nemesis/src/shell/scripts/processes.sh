@@ -83,7 +83,9 @@ undo_pause() { undo "pause-$1"; }
 check() { state "$2" "$3"; }
 
 # pause [SERVER PID START]...
-pause() { each arm_pause "$@" && each send_stop "$@" && each await_stop "$@" && each check "$@"; }
+pause() { each arm_pause "$@" && pause_without_timer "$@"; }
+
+pause_without_timer() { each send_stop "$@" && each await_stop "$@" && each check "$@"; }
 
 # resume [SERVER PID START]...: works even if the faults' files are lost.
 resume() { each send_cont "$@" && each undo_pause "$@" && each check "$@"; }

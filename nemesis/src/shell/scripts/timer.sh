@@ -64,6 +64,13 @@ start_timer() {
   $(command -v setsid || command -v nohup) "$@" </dev/null >/dev/null 2>&1 &
 }
 
+# Prints why the timer's files cannot be written, if they cannot. It is called before any fault.
+try_timer_files() {
+  why=$({ mkdir -m 700 "$dir" && printf '%s\n' "$library" | cat >"$dir/timer.sh"; } 2>&1) ||
+    printf '%s\n' "unwritable ${dir%/*}: ${why##*: }"
+  rm -rf "$dir" 2>/dev/null || :
+}
+
 # arm FAULT FUNCTION ARGUMENT...
 arm() {
   file=$dir/$1
