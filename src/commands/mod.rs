@@ -28,6 +28,7 @@ pub mod serve;
 pub mod target_check;
 mod target_check_apis;
 mod target_check_hosts;
+mod target_check_transfer;
 pub mod test;
 pub mod transactions_check;
 pub mod verify;

@@ -13,7 +13,7 @@ use crate::{
             CheckResult::{self, Bad, Good, Limits},
         },
         target_check_apis::{self, SkippedApis},
-        target_check_hosts,
+        target_check_hosts, target_check_transfer,
         transactions_check::transactions,
     },
     failure::{Exit, Failure},
@@ -308,25 +308,11 @@ async fn transfer(target: &UnderTest) -> Tried {
     if !target.offers().faults.schedule {
         return Ok(Limits("PD operators are not used on this target".into()));
     }
-    target.gate().admit(gate::Step::request(0)).await?;
-    let (region, leader) = led(target).await?;
-    let Some(to) = region.voters.iter().copied().find(|store| *store != leader) else {
-        return Ok(Limits("the region has only one replica".into()));
+    let request = async |region, to| {
+        target.gate().admit(gate::Step::request(0)).await?;
+        Ok(target.transfer_leader(region, to).await.map_err(|error| error.to_string()))
     };
-    if let Err(error) = target.transfer_leader(region.id, to).await {
-        // PD rejects the transfer if it has just moved the leader there, or that replica away.
-        let (now, by) = led(target).await?;
-        if now.id != region.id || (by != to && now.voters.contains(&to)) {
-            return Err(error.into());
-        }
-        return Box::pin(transfer(target)).await;
-    }
-    until(|| async { led(target).await.is_ok_and(|(now, by)| now.id != region.id || by == to) })
-        .await
-        .ok_or_else(|| {
-            format!("PD accepted the transfer, but store-{to} does not lead region {}", region.id)
-        })?;
-    Ok(Good(format!("region {}: from store-{leader} to store-{to}", region.id)))
+    target_check_transfer::move_leader(async || led(target).await, request).await
 }
 
 async fn replicas(config: &Config, target: &UnderTest, stores: usize) -> Tried {
