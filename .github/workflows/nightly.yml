@@ -158,15 +158,25 @@ jobs:
           # A release has no failpoints.
           sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" TESTS='not test(failpoints::)' .ci/run real-tikv
 
-  histories:
+  # Property tests have a fixed seed everywhere else (docs/testing.md).
+  properties:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
       - name: Rust
         run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+      - name: Seed
+        id: seed
+        run: |
+          seed=${SEED:-$SRANDOM}
+          echo "seed=$seed" >> "$GITHUB_OUTPUT"
+          echo "To repeat the property tests: PROPTEST_RNG_SEED=$seed CHECKER_HISTORIES=1000000 .ci/run histories" \
+            "&& PROPTEST_RNG_SEED=$seed .ci/run quick" | tee -a "$GITHUB_STEP_SUMMARY"
       - name: A million random histories against the exhaustive oracles
-        run: CHECKER_HISTORIES=1000000 .ci/run histories
+        run: PROPTEST_RNG_SEED=${{ steps.seed.outputs.seed }} CHECKER_HISTORIES=1000000 .ci/run histories
+      - name: All other property tests
+        run: PROPTEST_RNG_SEED=${{ steps.seed.outputs.seed }} .ci/run quick
 
   # Everything that reads what others wrote, a minute each (fuzz/Cargo.toml).
   fuzz:

@@ -116,3 +116,26 @@ fn a_repeated_slurm_task_is_still_one_shard_of_ten() {
     assert_eq!(runner.shell(&script, &variables.map(|(name, it)| (name, it.into()))), 0);
     assert!(runner.log.contains("--shard 3/10 --out 7/3"), "{}", runner.log);
 }
+
+#[test]
+fn property_tests_have_a_seed() {
+    use proptest::test_runner::{Config, RngSeed};
+    assert_ne!(Config::default().rng_seed, RngSeed::Random, "see .cargo/config.toml");
+}
+
+#[test]
+fn each_nightly_run_gives_the_property_tests_another_seed_and_prints_it() {
+    let steps = steps(&source(".github/workflows/nightly.yml"), "properties");
+    let [first, second] = [(); 2].map(|()| {
+        let mut runner = Runner::new();
+        runner.mock("rustup", "true");
+        runner.mock("run", "printf %s \"$PROPTEST_RNG_SEED\" >\"seed-$1\"");
+        assert_eq!(runner.shell("ln -s bin .ci", &[]), 0);
+        assert_eq!(runner.steps(&steps), [0; 0], "{}", runner.log);
+        let seed = runner.read("seed-quick");
+        assert_eq!(runner.read("seed-histories"), seed);
+        assert!(runner.log.contains(&format!("PROPTEST_RNG_SEED={seed} ")), "{}", runner.log);
+        seed.parse::<u64>().expect("a number")
+    });
+    assert_ne!(first, second);
+}
