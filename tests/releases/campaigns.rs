@@ -66,8 +66,9 @@ fn shrinking_continues_an_old_journal() {
         assert!(fixture.text(&journal).starts_with(&old), "{release}");
         let steps = documents(&fixture.text(&journal));
         let first = &steps[1]["in-words"];
-        let tries = steps.iter().filter(|step| step["in-words"] == *first).count();
-        assert_eq!(tries, 1, "{release}: a recorded step is not run again");
+        let added = &steps[documents(&old).len()..];
+        let tries = added.iter().filter(|step| step["in-words"] == *first).count();
+        assert_eq!(tries, 0, "{release}: a recorded step is not run again");
     }
 }
 

@@ -11,16 +11,19 @@ mod experiments;
 mod fixture;
 mod json_fields;
 mod public_items;
+mod requests;
 mod runs;
 mod warnings;
 
 /// The release that kept no records in the user's state directory.
 const FIRST: &str = "0b92a08d";
 /// The released commits, oldest first.
-const RELEASES: [&str; 5] = [FIRST, "52cc0916", "df8dd1ec", "f8bc7652", "3a542091"];
+const RELEASES: [&str; 6] = [FIRST, "52cc0916", "df8dd1ec", "f8bc7652", "3a542091", "ab5fe04a"];
 /// The releases that have transactions, shards, coverage, the monitor and state records.
 const AFTER_FIRST: &[&str] = RELEASES.split_at(1).1;
 /// The releases that have interleavings, Raft faults, the change feed, liveness checks and hosts.
 const WITH_EPISODES: &[&str] = RELEASES.split_at(3).1;
 /// The releases that have aimed faults, zones, read paths, Kubernetes, end records and findings.
 const WITH_EXPERIMENTS: &[&str] = RELEASES.split_at(4).1;
+/// The releases that have raw sequences, the standard test and requests.
+const WITH_REQUESTS: &[&str] = RELEASES.split_at(5).1;

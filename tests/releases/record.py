@@ -221,6 +221,16 @@ def episodes(has):
     run("raft", "test --raft-faults --regions 2 --time 30 --seed 1", "run", codes=(0, 2))
 
 
+def requests(has):
+    if not has("fuzz --fixed="):
+        return
+    run("sequences", "test --interleave --workload register --defect failed-cas-writes --time 300 --fail-fast --seed 1", "run", codes=(1,))
+    run("standard", "test --nemesis pause-two --keys 50 --value-bytes 16 --rate 40 --time 40 --seed 1", "run")
+    # The time is too short for all of these faults.
+    faults = "--nemesis kill-one,pause-one,kill-all,partition-one,split"
+    run("untested", f"simulate {SMALL} --workload register {faults} --time 10 --seed 1", "run", codes=(2,))
+
+
 def change_feed(has):
     if not has("test --change-feed"):
         return
@@ -286,7 +296,7 @@ def cluster(has):
         run("cluster", "cluster down --tag old")
 
 
-STEPS = [runs, real, plans, later_plans, experiments, episodes, change_feed, campaigns, cluster, nightly]
+STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, change_feed, campaigns, cluster, nightly]
 
 
 def anonymise():

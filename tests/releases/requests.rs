@@ -1,0 +1,49 @@
+//! The releases' raw sequences, standard test, and requests in histories and verdicts.
+
+use super::{WITH_REQUESTS, episodes::assert_same_verdict, fixture::Fixture};
+use plan::Plan;
+use serde_json::{Value, json};
+
+#[test]
+fn old_plans_keep_their_raw_sequences_standard_test_and_strictness() {
+    for release in WITH_REQUESTS {
+        for (folder, file, part) in [
+            ("sequences", "runs/latest/episode-1.json", "/interleave/sequences/0/steps/0"),
+            ("standard", "runs/latest/plan.json", "/standard-test/count-during"),
+            ("untested", "runs/latest/plan.json", "/strict"),
+        ] {
+            let fixture = Fixture::of(release, folder);
+            let old = fixture.json(file);
+            assert!(old.pointer(part).is_some(), "{folder}");
+            assert_eq!(json!(Plan::read(&fixture.at(file)).expect(file)), old, "{folder}");
+        }
+    }
+}
+
+#[test]
+fn old_requests_get_the_same_results_and_a_report() {
+    let results = |verdict: &Value| -> Vec<Value> {
+        let requests = verdict["requests"].as_array().expect("requests").iter();
+        requests.map(|it| json!([it["topic"], it["name"], it["result"]])).collect()
+    };
+    for release in WITH_REQUESTS {
+        for (folder, result) in
+            [("sequences", "failed"), ("standard", "passed"), ("untested", "not-tested")]
+        {
+            let (fixture, file) = (Fixture::of(release, folder), "runs/latest/verdict.json");
+            let (old, code) = (results(&fixture.json(file)), fixture.recorded_code("run"));
+            assert!(old.iter().any(|it| it[2] == result), "{folder}: {old:?}");
+            let new = assert_same_verdict(&fixture, "runs/latest", code, &fixture.text(file));
+            assert_eq!(results(&new), old, "{folder}");
+            fixture.run("report runs/latest", 0);
+        }
+    }
+}
+
+#[test]
+#[ignore = "long: runs a real cluster"]
+fn an_old_raw_sequence_fails_again() {
+    for release in WITH_REQUESTS {
+        Fixture::of(release, "sequences").run("replay runs/latest/episode-1.json", 1);
+    }
+}
