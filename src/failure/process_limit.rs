@@ -49,6 +49,10 @@ pub fn guard(command: impl FnOnce() -> Result<Exit, Failure>) -> Result<Exit, Fa
         // A wrong response is wrong on any machine.
         Ok(Ok(Exit::Invalid)) => Ok(Exit::Invalid),
         _ if REACHED.load(Relaxed) => Err(reached()),
+        Ok(Ok(exit @ (Exit::Unknown | Exit::Stuck))) => {
+            suspicion().inspect(|it| terminal::note(format_args!("note: {it}")));
+            Ok(exit)
+        }
         Ok(ended) => ended,
         Err(_) => Err(Failure::software("the tester panicked; please report the message above")),
     }
@@ -89,11 +93,8 @@ pub(super) fn explain(failure: &Failure) -> Option<Failure> {
         Some(reached())
     } else if is_refusal(&failure.sentence) && is_below(WATCHED_BELOW) {
         Some(Failure::target_or_disk(format!("{failure}; {}", reached())))
-    } else if failure.exit == Exit::TargetOrDisk && is_below(SUSPECT_BELOW) {
-        let (limit, source) = lowest_limit()?;
-        Some(Failure::target_or_disk(format!(
-            "{failure} (the limit of {limit} processes and threads from {source} may be too low)"
-        )))
+    } else if failure.exit == Exit::TargetOrDisk {
+        Some(Failure::target_or_disk(format!("{failure} ({})", suspicion()?)))
     } else {
         None
     }
@@ -124,6 +125,12 @@ fn reached() -> Failure {
                  pids.max) or on memory (`ulimit -v`)"
             .into(),
     })
+}
+
+/// Describes a limit that may be why a server failed, since not every server says so.
+fn suspicion() -> Option<String> {
+    let (limit, source) = lowest_limit().filter(|it| it.0 < SUSPECT_BELOW)?;
+    Some(format!("the limit of {limit} processes and threads from {source} may be too low"))
 }
 
 /// Recognises `EAGAIN` in the words of the C library.

@@ -115,6 +115,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn an_abort_for_lack_of_a_thread_keeps_its_reason() {
+        for head in [
+            "terminate called after throwing an instance of 'std::system_error'\n  what(): ",
+            "runtime/cgo: pthread_create failed:",
+        ] {
+            let record = first(&format!("{head} Resource temporarily unavailable\n"));
+            assert!(record.and_then(|it| it.message).is_some_and(|it| it.ends_with("unavailable")));
+        }
+    }
+
+    #[test]
     fn message_and_location_are_found_in_every_format() {
         for (text, quote) in [
             (
