@@ -60,6 +60,7 @@ mod server_settings;
 mod simulation;
 mod standard_test;
 mod targets;
+mod timelines;
 mod tiup;
 mod transaction_findings;
 mod transcript;

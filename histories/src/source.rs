@@ -12,7 +12,7 @@ use crate::borrowed::EventRef;
 use crate::compressed;
 use crate::edn::Dialect;
 use crate::error::ReadError;
-use crate::event::{Event, Header};
+use crate::event::{Attempt, Event, Header};
 use crate::folder::{self, Holds};
 use crate::import::{
     self, Assumed, Conventions, FilePosition, FilePositions, Imported, Importer,
@@ -93,7 +93,7 @@ impl Source {
     ) -> Result<(), E> {
         match self.events {
             Events::Streamed(reader) => reader.visit(listener),
-            Events::Values(reader) => reader.visit(listener),
+            Events::Values(reader) => reader.visit(|event, _| listener(event)),
             Events::Imported(importer) => importer.visit(None, listener).map(drop),
             Events::Read(events, _) => {
                 events.into_iter().try_for_each(|event| listener(event?.borrowed()))
@@ -111,14 +111,30 @@ impl Source {
 
     /// Like [`Self::visit_with_positions`], and returns what a streamed import inferred.
     pub fn visit_with_assumptions<E: From<ReadError> + Send>(
+        self,
+        mut listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
+    ) -> Result<(FilePositions, Assumed), E> {
+        self.visit_with_attempts(|event, _| listener(event))
+    }
+
+    /// Like [`Self::visit_with_assumptions`], with the attempts that a client recorded.
+    #[doc(hidden)]
+    pub fn visit_with_attempts<E: From<ReadError> + Send>(
         mut self,
-        listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
+        mut listener: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,
     ) -> Result<(FilePositions, Assumed), E> {
         let mut positions = FilePositions::listed(std::mem::take(&mut self.places));
-        let assumed = match self.events {
-            Events::Imported(importer) => importer.visit(Some(&mut positions), listener)?,
-            _ => self.visit(listener).map(|()| Assumed::default())?,
-        };
+        let mut assumed = Assumed::default();
+        match self.events {
+            Events::Streamed(reader) => reader.visit_with_attempts(listener)?,
+            Events::Values(reader) => reader.visit(listener)?,
+            Events::Imported(importer) => {
+                assumed = importer.visit(Some(&mut positions), |event| listener(event, &[]))?;
+            }
+            Events::Read(events, _) => {
+                events.into_iter().try_for_each(|event| listener(event?.borrowed(), &[]))?;
+            }
+        }
         Ok((positions, assumed))
     }
 

@@ -21,8 +21,7 @@ use run_directory::{
     shown_path, write_whole,
 };
 use std::{
-    fs::File,
-    io::{BufRead, BufReader},
+    collections::BTreeMap,
     path::{Path, PathBuf},
 };
 
@@ -219,26 +218,13 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
 /// Returns the last fatal lines of each server's log. Errors are routine under faults and at
 /// shutdown; the summary quotes those that concern a finding.
 fn log_lines(run: &RunDirectory) -> Vec<String> {
-    let logs = std::fs::read_dir(run.path().join("logs")).into_iter().flatten().flatten();
-    // A link is the second name of a store's log.
-    let logs = logs.filter(|log| log.file_type().is_ok_and(|kind| kind.is_file()));
-    let mut logs: Vec<PathBuf> = logs.map(|log| log.path()).collect();
-    logs.sort();
-    let mut quoted = Vec::new();
-    for log in logs {
-        let (Ok(file), Some(name)) = (File::open(&log), log.file_name()) else { continue };
-        let lines = BufReader::new(file).split(b'\n').map_while(Result::ok);
-        let errors: Vec<String> = lines
-            .map(|line| String::from_utf8_lossy(&line).into_owned())
-            .filter(|line| line.contains("] [FATAL] ["))
-            .map(|line| {
-                let message = line.split(" [backtrace=").next().unwrap_or_default();
-                format!("{}: {message:.LINE_CHARS_MAX$}", name.display())
-            })
-            .collect();
-        quoted.extend_from_slice(&errors[errors.len().saturating_sub(LOG_LINES_MAX)..]);
-    }
-    quoted
+    let mut quoted: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    timeline::visit_fatal_lines(run, &mut |file, line| {
+        let lines = quoted.entry(file.to_owned()).or_default();
+        lines.push(format!("{file}: {line:.LINE_CHARS_MAX$}"));
+        lines.drain(..lines.len().saturating_sub(LOG_LINES_MAX));
+    });
+    quoted.into_values().flatten().collect()
 }
 
 #[cfg(test)]

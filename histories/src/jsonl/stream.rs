@@ -16,7 +16,7 @@ use rayon::prelude::*;
 use crate::borrowed::{EventRef, OutcomeRef, WhatRef};
 use crate::compressed;
 use crate::error::{MalformedReason, ReadError};
-use crate::event::Process;
+use crate::event::{Attempt, Process};
 use crate::jsonl::line;
 use crate::jsonl::plain_line::{Kind, PlainLine};
 use crate::jsonl::read::{Gap, Reader, refusal, says_nothing};
@@ -75,6 +75,14 @@ impl<R: BufRead + Send> Reader<R> {
     pub fn visit<E: From<ReadError> + Send>(
         self,
         mut listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
+    ) -> Result<(), E> {
+        self.visit_with_attempts(|event, _| listener(event))
+    }
+
+    /// Like [`Self::visit`], with the attempts of each event. A plain line has none.
+    pub(crate) fn visit_with_attempts<E: From<ReadError> + Send>(
+        self,
+        mut listener: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,
     ) -> Result<(), E> {
         let is_compressed = self.is_compressed();
         let (mut source, mut order, mut line) = self.into_parts();
@@ -200,7 +208,7 @@ impl Batch {
         order: &mut EventOrder,
         line: &mut u64,
         gap: &mut Gap,
-        listener: &mut impl FnMut(EventRef<'_>) -> Result<(), E>,
+        listener: &mut impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E>,
     ) -> Result<(), Stop<E>> {
         let bytes = &self.bytes[..self.filled];
         for parsed in self.pieces.iter().flat_map(|piece| &piece.lines) {
@@ -210,7 +218,7 @@ impl Batch {
                     let malformed =
                         |reason| Stop::Line(ReadError::Malformed { line: *line, reason });
                     let event = plain_event(plain, bytes, order).map_err(malformed)?;
-                    listener(event).map_err(Stop::Listener)?;
+                    listener(event, &[]).map_err(Stop::Listener)?;
                     *gap = Gap::default();
                 }
                 Parsed::Blank(lines, bytes) => {
@@ -228,7 +236,7 @@ impl Batch {
                     let event = line::event(text, order);
                     let malformed = |error| Stop::Line(refusal(*line, whole, error));
                     let event = event.map_err(malformed)?;
-                    listener(event.borrowed()).map_err(Stop::Listener)?;
+                    listener(event.borrowed(), &event.attempts).map_err(Stop::Listener)?;
                 }
             }
         }

@@ -7,7 +7,7 @@
 use crate::borrowed::EventRef;
 use crate::compressed;
 use crate::error::ReadError;
-use crate::event::Header;
+use crate::event::{Attempt, Header};
 use crate::json_values::JsonValues;
 use crate::jsonl::line;
 use crate::jsonl::read::{parse_header, refusal, says_nothing};
@@ -36,7 +36,7 @@ impl ValueReader {
     /// Passes every event to the listener, up to the first error.
     pub(crate) fn visit<E: From<ReadError>>(
         mut self,
-        mut listener: impl FnMut(EventRef<'_>) -> Result<(), E>,
+        mut listener: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E>,
     ) -> Result<(), E> {
         let mut order = EventOrder::new();
         loop {
@@ -48,7 +48,7 @@ impl ValueReader {
                 event.map(Some).map_err(|error| refusal(value.line, true, error))
             });
             match next {
-                Ok(Some(event)) => event.map_or(Ok(()), |event| listener(event.borrowed()))?,
+                Ok(Some(event)) => event.map_or(Ok(()), |it| listener(it.borrowed(), &it.attempts))?,
                 Ok(None) => return Ok(()),
                 Err(error) => return Err(self.cause(error).into()),
             }

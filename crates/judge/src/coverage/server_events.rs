@@ -4,24 +4,13 @@
 //! Every replica reports an event for itself, so a split of three replicas counts three times.
 
 use super::{ServerEvent, ServerEventCounts};
-use crate::{faults_seen::FaultSeen, logs};
+use crate::faults_seen::FaultSeen;
 use run_directory::RunDirectory;
 use std::collections::BTreeMap;
+use timeline::Kind;
 
 /// The time after a fault's end in which events count as the recovery from it.
 const RECOVERY_NS: u64 = 2_000_000_000;
-/// The beginnings of messages: TiKV's first, then those that only the embedded stores write.
-const MESSAGES: [(&str, ServerEvent); 9] = [
-    ("became leader at term", ServerEvent::Election),
-    ("begin to apply snapshot", ServerEvent::Snapshot),
-    ("split region", ServerEvent::Split),
-    ("execute CommitMerge", ServerEvent::Merge),
-    ("exec ConfChange", ServerEvent::Members),
-    ("execute BatchSplit", ServerEvent::Split),
-    ("is taken in by region", ServerEvent::Merge),
-    ("execute Add", ServerEvent::Members),
-    ("execute RemoveNode", ServerEvent::Members),
-];
 
 /// The times of each event in order, nanoseconds since the run's start.
 #[derive(Debug)]
@@ -31,10 +20,16 @@ impl ServerEventTimes {
     /// Reads the logs of a run. Returns `None` if they have no event, not even the first election.
     pub fn read(run: &RunDirectory) -> Option<Self> {
         let mut times: BTreeMap<ServerEvent, Vec<u64>> = BTreeMap::new();
-        logs::visit(run, |at_ns, _, line| {
-            if let Some((_, event)) = MESSAGES.iter().find(|it| line.message.starts_with(it.0)) {
-                times.entry(*event).or_default().push(at_ns);
-            }
+        timeline::visit_logged_events(run, &mut |at_ns, kind| {
+            let event = match kind {
+                Kind::Elected => ServerEvent::Election,
+                Kind::SnapshotApplied => ServerEvent::Snapshot,
+                Kind::Split => ServerEvent::Split,
+                Kind::Merged => ServerEvent::Merge,
+                Kind::MembershipChanged => ServerEvent::Members,
+                _ => return,
+            };
+            times.entry(event).or_default().push(at_ns);
         });
         for times in times.values_mut() {
             times.sort_unstable();

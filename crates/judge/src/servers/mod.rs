@@ -5,17 +5,15 @@
 //! and decides nothing: the verdict rests on the history alone. Unknown facts are left out: logs
 //! of other machines, and all times while a fault bends the stores' clocks.
 
+use crate::Assessment;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::read_servers as read;
-use crate::{
-    Assessment,
-    logs::{self, LogLine},
-};
 use checker::FindingRole;
-use histories::jsonl::{self, Text};
-use run_directory::{RunDirectory, plain_file};
+use histories::{ReadError, ReadOptions, jsonl::Text};
+use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, path::Path};
+use std::{collections::BTreeSet, ops::RangeInclusive};
+use timeline::{Kind, Recording, Timeline};
 
 /// Lines are kept if they were written this long before the first finding or later.
 const BEFORE_NS: u64 = 10_000_000_000;
@@ -98,6 +96,23 @@ impl Servers {
 
 /// Reads what the run's files say about the servers' part in the findings.
 pub(crate) fn of_run(run: &RunDirectory, judged: &Assessment) -> Servers {
+    if judged.checked().findings.is_empty() && judged.transaction_evidence().is_empty() {
+        return Servers::default();
+    }
+    let mut recording = Recording::default();
+    // A history that cannot be read to its end costs only its later responses.
+    let _ =
+        histories::source::stream_found(&run.history(), ReadOptions::default()).and_then(|it| {
+            it.visit_with_attempts(|event, attempts| {
+                recording.observe(event, attempts);
+                Ok::<(), ReadError>(())
+            })
+        });
+    of_timeline(run, judged, &recording.finish(Some(run)))
+}
+
+/// Like [`of_run`], without reading the history again.
+pub(crate) fn of_timeline(run: &RunDirectory, judged: &Assessment, timeline: &Timeline) -> Servers {
     let findings = &judged.checked().findings;
     let transactions = || judged.transaction_evidence().iter().flat_map(|it| &it.transactions);
     let invoked = findings.iter().map(|it| it.invoke_ns);
@@ -109,7 +124,7 @@ pub(crate) fn of_run(run: &RunDirectory, judged: &Assessment) -> Servers {
     let answers: BTreeSet<(u64, u64)> = answers.take(ANSWERS_MAX).collect();
     let finished = transactions().map(|it| it.finish_ns.unwrap_or(it.invoke_ns));
     let last_ns = answers.iter().map(|(_, ns)| *ns).chain(finished).max().unwrap_or(first_ns);
-    let answered = answered(&run.history(), &answers);
+    let answered = answered(timeline, &answers);
     let faults = judged.faults().iter().map(|fault| &fault.seen);
     let regions: BTreeSet<u64> = faults
         .filter(|fault| fault.begin_ns <= last_ns)
@@ -117,74 +132,50 @@ pub(crate) fn of_run(run: &RunDirectory, judged: &Assessment) -> Servers {
         .chain(answered.iter().map(|it| it.region))
         .chain(transactions().flat_map(|it| &it.served_by).map(|it| it.region))
         .collect();
-    let mut lines = lines(run, judged, &regions);
-    lines.retain(|(at_ns, ..)| *at_ns <= last_ns);
-    lines.sort_by_key(|(at_ns, store, _)| (*at_ns, *store));
-    let elected = lines.iter().filter_map(|(at_ns, store, line)| {
-        Some(Elected { region: line.region?, store: *store, term: line.elected()?, at_ns: *at_ns })
+    if regions.is_empty() || judged.faults().iter().any(|it| it.seen.bends_clocks()) {
+        return Servers { answered, ..Servers::default() };
+    }
+    let won = timeline.events().iter().filter(|it| it.kind == Kind::Elected && it.at_ns <= last_ns);
+    let elected = won.filter_map(|it| {
+        let region = it.region.filter(|it| regions.contains(it))?;
+        Some(Elected { region, store: it.store?, term: it.term?, at_ns: it.at_ns })
     });
-    let elected = elected.collect();
-    lines.retain(|(at_ns, ..)| at_ns + BEFORE_NS >= first_ns);
-    let said = lines.into_iter().rev().take(LINES_MAX).filter_map(|(at_ns, store, line)| {
-        Some(SaidLine { region: line.region?, store, at_ns, text: Text(line.message.into()) })
-    });
-    let mut lines: Vec<SaidLine> = said.collect();
-    lines.reverse();
-    Servers { elected, lines, answered }
+    let lines = last_lines(run, &regions, &(first_ns.saturating_sub(BEFORE_NS)..=last_ns));
+    Servers { elected: elected.collect(), lines, answered }
 }
 
-/// Returns the lines of all stores' logs about these regions: time, store, line.
-fn lines(
+/// Returns the stores' last lines about these regions in a time span.
+fn last_lines(
     run: &RunDirectory,
-    judged: &Assessment,
     regions: &BTreeSet<u64>,
-) -> Vec<(u64, u64, LogLine)> {
-    let bends_clocks = judged.faults().iter().any(|it| it.seen.bends_clocks());
-    if regions.is_empty() || bends_clocks {
-        return Vec::new();
-    }
-    let mut found = Vec::new();
-    logs::visit(run, |at_ns, store, line| {
-        if line.region.is_some_and(|region| regions.contains(&region)) {
-            found.push((at_ns, store, line));
+    during: &RangeInclusive<u64>,
+) -> Vec<SaidLine> {
+    let trim = |lines: &mut Vec<SaidLine>| {
+        lines.sort_by_key(|it| (it.at_ns, it.store));
+        lines.drain(..lines.len().saturating_sub(LINES_MAX));
+    };
+    let mut lines = Vec::new();
+    timeline::visit_logs_during(run, during, &mut |it| {
+        if let Some((store, region)) = it.store.zip(it.region.filter(|it| regions.contains(it))) {
+            lines.push(SaidLine { region, store, at_ns: it.at_ns, text: Text(it.message.into()) });
+        }
+        if lines.len() > 10 * LINES_MAX {
+            trim(&mut lines);
         }
     });
-    found
+    trim(&mut lines);
+    lines
 }
 
 /// Returns the stores that gave these answers (client and time), where the client recorded them.
-fn answered(history: &Path, answers: &BTreeSet<(u64, u64)>) -> Vec<Answered> {
-    /// The fields of an event that matter here.
-    #[derive(Deserialize)]
-    struct Completion {
-        time: u64,
-        process: u64,
-        attempts: Vec<RecordedAttempt>,
-    }
-    #[derive(Deserialize)]
-    struct RecordedAttempt {
-        store: Option<u64>,
-        region: Option<u64>,
-        error: Option<String>,
-    }
-    let mut found = Vec::new();
-    if answers.is_empty() {
-        return found;
-    }
-    let Ok(text) = jsonl::text(history) else { return found };
-    plain_file::each_line(text, |line| {
-        if !line.ends_with(b"]}") {
-            return;
-        }
-        let Ok(it) = serde_json::from_slice::<Completion>(line) else { return };
-        if !answers.contains(&(it.process, it.time)) {
-            return;
-        }
-        let answer = it.attempts.iter().find(|attempt| attempt.error.is_none());
-        if let Some((store, region)) = answer.and_then(|it| it.store.zip(it.region)) {
-            found.push(Answered { client: it.process, finish_ns: it.time, store, region });
-        }
+fn answered(timeline: &Timeline, answers: &BTreeSet<(u64, u64)>) -> Vec<Answered> {
+    let found = timeline.operations().iter().filter_map(|it| {
+        let &(client, finish_ns) = answers.get(&(it.client.cast_unsigned(), it.finish_ns?))?;
+        let (store, region) = timeline.first_response(it)?;
+        Some(Answered { client, finish_ns, store, region })
     });
+    let mut found: Vec<Answered> = found.collect();
+    found.sort_by_key(|it| it.finish_ns);
     found
 }
 

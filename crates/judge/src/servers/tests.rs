@@ -1,4 +1,5 @@
 use super::*;
+use crate::logs::LogLine;
 
 /// Lines as real TiKV writes them.
 const BEGUN: &str = r#"[2024/07/23 14:56:00.000 +00:00] [INFO] [node.rs:386] ["start raft store thread"] [store_id=7]"#;

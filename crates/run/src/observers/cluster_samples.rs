@@ -9,10 +9,11 @@ use super::Observer;
 use crate::{clock::Clock, session::Session};
 use cluster::simulation::{SimulatedProcessState, Simulation, store_address};
 use histories::cluster_sample::{ProcessWord, RegionSeen, Sample, StoreSeen};
-use judge::logs::LogLine;
+use histories::jsonl::Text;
 use run_directory::RunDirectory;
 use std::{collections::BTreeMap, fs::File, io::Write, sync::Arc, time::Duration};
 use targets::observe::{Processes, Sampler};
+use timeline::{RegionBounds, SIMULATED_EPOCH_MS, SampleLines};
 use tokio::{
     task::JoinHandle,
     time::{MissedTickBehavior, interval},
@@ -22,8 +23,6 @@ use tokio::{
 const EVERY: Duration = Duration::from_secs(1);
 /// The time between two samples in virtual time, where a sample costs next to nothing.
 const SIMULATED_EVERY: Duration = Duration::from_millis(200);
-/// The beginning of virtual time, milliseconds since 1970.
-const SIMULATED_EPOCH_MS: u64 = 1_700_000_000_000;
 
 /// Samples until this is dropped.
 #[derive(Debug)]
@@ -53,16 +52,22 @@ pub fn watch(session: &Session<'_>) -> Watch {
         return Watch(None);
     };
     Watch(Some(tokio::spawn(async move {
-        let mut ticks = interval(EVERY);
+        let (mut ticks, mut lines) = (interval(EVERY), SampleLines::default());
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             ticks.tick().await;
             let begun_ns = clock.now_ns();
             let mut sample = sampler.look().await;
             sample.run_ns = Some(begun_ns);
-            // Nothing drawn from the file needs the bounds, which would be most of it.
+            // Bounds in every line would be most of the file, so only their changes are kept.
             sample.regions.iter_mut().for_each(|region| region.range.clear());
-            if !is_kept(&mut file, &sample) {
+            let bounds = sampler.regions().iter().map(|it| RegionBounds {
+                id: it.id,
+                version: it.epoch.version,
+                start: Text(it.start_key.clone()),
+                end: Text(it.end_key.clone().unwrap_or_default()),
+            });
+            if !is_kept(&mut file, &lines.line(&sample, bounds.collect())) {
                 return;
             }
         }
@@ -71,38 +76,73 @@ pub fn watch(session: &Session<'_>) -> Watch {
 
 /// Begins to sample a simulated cluster, and to write its logs. This is a task of its own: it wakes
 /// nobody else, so the run is the same without it.
-pub fn watch_simulated(files: RunDirectory, simulation: Simulation, clock: Clock) -> Watch {
-    let Ok(mut file) = File::create_new(files.samples()) else { return Watch(None) };
-    Watch(Some(tokio::spawn(async move {
-        while is_kept(&mut file, &simulated(&simulation, clock.now_ns())) {
-            if let Err(error) = append_logs(&files, &simulation, clock.now_ns()) {
-                tracing::debug!(%error, "log lines were lost");
+pub fn watch_simulated(
+    files: RunDirectory,
+    simulation: Simulation,
+    clock: Clock,
+) -> (Watch, SimulatedLogs) {
+    let opened = File::create_new(files.samples());
+    let start_us = SIMULATED_EPOCH_MS * 1_000 + clock.now_ns() / 1_000 - simulation.now_us();
+    let logs = SimulatedLogs { files, simulation: simulation.clone(), start_us };
+    let Ok(mut file) = opened else { return (Watch(None), logs) };
+    let last_lines = logs.clone();
+    let task = tokio::spawn(async move {
+        let mut lines = SampleLines::default();
+        loop {
+            let bounds = simulation.regions().into_iter().map(|it| RegionBounds {
+                id: it.region.id,
+                version: it.region.region_epoch.unwrap_or_default().version,
+                start: Text(it.region.start_key),
+                end: Text(it.region.end_key),
+            });
+            let sample = simulated(&simulation, clock.now_ns());
+            if !is_kept(&mut file, &lines.line(&sample, bounds.collect())) {
+                return;
             }
+            logs.append();
             tokio::time::sleep(SIMULATED_EVERY).await;
         }
-    })))
+    });
+    (Watch(Some(task)), last_lines)
 }
 
-/// Appends the new notes of simulated processes to their logs, in TiKV's format.
-fn append_logs(files: &RunDirectory, simulation: &Simulation, now_ns: u64) -> std::io::Result<()> {
-    let start_us = SIMULATED_EPOCH_MS * 1_000 + now_ns / 1_000 - simulation.now_us();
-    let mut logs: BTreeMap<u64, String> = BTreeMap::new();
-    for (at_us, store, region, text) in simulation.take_notes() {
-        *logs.entry(store).or_default() +=
-            &LogLine::text((start_us + at_us) / 1_000, &text, region);
+/// The logs of simulated processes. Dropping this writes the lines since the last sample.
+#[derive(Clone)]
+pub struct SimulatedLogs {
+    files: RunDirectory,
+    simulation: Simulation,
+    /// The simulation's start, in microseconds since 1970.
+    start_us: u64,
+}
+
+impl SimulatedLogs {
+    /// Appends the processes' new notes to their logs, in TiKV's format.
+    fn append(&self) {
+        let mut logs: BTreeMap<u64, String> = BTreeMap::new();
+        for (at_us, store, region, text) in self.simulation.take_notes() {
+            *logs.entry(store).or_default() +=
+                &timeline::format_line((self.start_us + at_us) / 1_000, &text, region);
+        }
+        for (store, lines) in logs {
+            let name = if store == 0 { "pd.log".into() } else { format!("store-{store}.log") };
+            let path = self.files.path().join("logs").join(name);
+            let file = File::options().create(true).append(true).open(path);
+            if let Err(error) = file.and_then(|mut it| it.write_all(lines.as_bytes())) {
+                tracing::debug!(%error, "log lines were lost");
+            }
+        }
     }
-    logs.into_iter().try_for_each(|(store, lines)| {
-        let name = if store == 0 { "pd.log".into() } else { format!("store-{store}.log") };
-        let path = files.path().join("logs").join(name);
-        File::options().create(true).append(true).open(path)?.write_all(lines.as_bytes())
-    })
 }
 
-/// Appends a sample to the file. Returns false if that failed.
-fn is_kept(file: &mut File, sample: &Sample) -> bool {
-    let Ok(mut line) = serde_json::to_vec(sample) else { return true };
-    line.push(b'\n');
-    let written = file.write_all(&line);
+impl Drop for SimulatedLogs {
+    fn drop(&mut self) {
+        self.append();
+    }
+}
+
+/// Appends a sample's line to the file. Returns false if that failed.
+fn is_kept(file: &mut File, line: &[u8]) -> bool {
+    let written = file.write_all(line);
     if let Err(error) = &written {
         tracing::warn!(%error, "stopped sampling the cluster");
     }

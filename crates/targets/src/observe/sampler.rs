@@ -10,7 +10,7 @@
 use super::{backoff::Backoff, prometheus, rates::Rates};
 use client::{
     Security,
-    pd_http::{PdHttp, PdHttpError},
+    pd_http::{PdHttp, PdHttpError, PdRegion},
 };
 use futures::future::try_join_all;
 use histories::{
@@ -66,6 +66,7 @@ pub struct Sampler {
     processes: Option<Arc<dyn Processes>>,
     rates: Rates,
     last: Sample,
+    regions: Vec<PdRegion>,
     regions_at: Option<Instant>,
     pd_backoff: Backoff,
     metrics_round: Backoff,
@@ -92,6 +93,7 @@ impl Sampler {
             processes,
             rates: Rates::default(),
             last: Sample::default(),
+            regions: Vec::new(),
             regions_at: None,
             pd_backoff: Backoff::default(),
             metrics_round: Backoff::default(),
@@ -151,6 +153,12 @@ impl Sampler {
         sample
     }
 
+    /// The regions in PD's last response, with their exact bounds.
+    #[doc(hidden)]
+    pub fn regions(&self) -> &[PdRegion] {
+        &self.regions
+    }
+
     fn shared_range(&self) -> Option<(Key, Key)> {
         self.processes.as_ref()?.shared_range()
     }
@@ -207,8 +215,8 @@ impl Sampler {
         pd: &PdHttp,
     ) -> Result<(Vec<StoreSeen>, Vec<RegionSeen>), PdHttpError> {
         if let Some((start, end)) = self.shared_range() {
-            let regions = pd.first_regions(&start, Some(&end), SHARED_REGIONS_MAX).await?;
-            let regions: Vec<RegionSeen> = regions.iter().map(region_seen).collect();
+            self.regions = pd.first_regions(&start, Some(&end), SHARED_REGIONS_MAX).await?;
+            let regions: Vec<RegionSeen> = self.regions.iter().map(region_seen).collect();
             let ids: BTreeSet<u64> = regions.iter().flat_map(|it| it.voters.clone()).collect();
             let requests = ids.into_iter().take(SHARED_STORES_MAX).map(|id| pd.store(id));
             let stores = try_join_all(requests).await?;
@@ -220,7 +228,8 @@ impl Sampler {
         if known.len() > REGIONS_MANY && recent {
             return Ok((stores, known.clone()));
         }
-        let regions = pd.regions().await?.into_iter().map(|region| region_seen(&region)).collect();
+        self.regions = pd.regions().await?;
+        let regions = self.regions.iter().map(region_seen).collect();
         self.regions_at = Some(Instant::now());
         Ok((stores, regions))
     }
@@ -255,7 +264,7 @@ fn store_seen(store: client::pd_http::PdStore) -> StoreSeen {
     }
 }
 
-fn region_seen(region: &client::pd_http::PdRegion) -> RegionSeen {
+fn region_seen(region: &PdRegion) -> RegionSeen {
     RegionSeen {
         id: region.id,
         leader: region.leader_store(),

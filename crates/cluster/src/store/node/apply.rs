@@ -183,6 +183,8 @@ impl Peer {
         if !fits {
             return refused(&storage.region);
         }
+        let text = format!("execute BatchSplit into {} regions", split.parts.len() + 1);
+        shared.out.note_with_region(&storage.region, &text);
         let epoch = metapb::RegionEpoch {
             version: epoch.version + split.parts.len() as u64,
             conf_ver: epoch.conf_ver,
@@ -219,7 +221,6 @@ impl Peer {
         // else.
         storage.note_applied(&mut shared.batch);
         let parent = storage.region.clone();
-        shared.out.note(parent.id, format!("execute BatchSplit into {} regions", parts.len() + 1));
         shared.effects.push(Effect::Split { parts, leads, parent });
         self.heartbeat_due |= leads;
         Applied::Done
@@ -245,7 +246,6 @@ impl Peer {
             peer.id,
             peer.store_id
         );
-        shared.out.note(region.id, format!("execute {to}"));
         region.peers.retain(|member| member.id != peer.id);
         match change.get_change_type() {
             ConfChangeType::AddNode => {
@@ -259,6 +259,7 @@ impl Peer {
         if let Some(epoch) = &mut region.region_epoch {
             epoch.conf_ver += 1;
         }
+        shared.out.note_with_region(region, &format!("execute {to}"));
         let removed = change.get_change_type() == ConfChangeType::RemoveNode;
         if removed && peer.id == storage.peer_id {
             self.gone = true;

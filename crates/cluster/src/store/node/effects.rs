@@ -180,6 +180,20 @@ impl Outputs {
     pub fn note(&mut self, region: u64, text: impl Into<String>) {
         self.notes.push(Note { region, text: text.into() });
     }
+
+    /// Adds a line that ends with the region's bounds, epoch and peers, as TiKV prints them.
+    pub(super) fn note_with_region(&mut self, region: &metapb::Region, text: &str) {
+        let mut parts = vec![format!("{text}; region id: {}", region.id)];
+        for (name, key) in [("start_key", &region.start_key), ("end_key", &region.end_key)] {
+            parts.extend((!key.is_empty()).then(|| format!("{name}: {}", hex::encode_upper(key))));
+        }
+        let metapb::RegionEpoch { conf_ver, version } = region.region_epoch.unwrap_or_default();
+        parts.push(format!("region_epoch {{ conf_ver: {conf_ver} version: {version} }}"));
+        parts.extend(region.peers.iter().map(|it| {
+            format!("peers {{ id: {} store_id: {} role: {:?} }}", it.id, it.store_id, it.role())
+        }));
+        self.note(region.id, parts.join(" "));
+    }
 }
 
 /// An action that a peer cannot do alone: the node does it when the peer's turn is over.

@@ -81,6 +81,7 @@ impl Node {
         let promised = known
             .filter(|peer| peer.peer_id() == peer_id)
             .map(|peer| peer.raw.store().hard_state().clone());
+        self.shared.out.note_with_region(&region, "insert new region");
         let (region_id, batch) = (region.id, &mut self.shared.batch);
         let storage = PeerStorage::initial(region, peer_id, data, promised, batch);
         let alone = storage.region.peers.len() == 1;
@@ -223,6 +224,7 @@ impl Node {
             }
             return false;
         }
+        self.shared.out.note(region_id, format!("replicate peer {}", to.id));
         let storage = PeerStorage::uninitialized(region_id, to.id);
         storage.note_region(&mut self.shared.batch);
         self.insert_peer(storage);

@@ -77,6 +77,8 @@ pub struct Peer {
     /// to.
     pub(super) mute_until_ms: u64,
     role: StateRole,
+    /// The role and term that the log last stated.
+    logged: (StateRole, u64),
     elections: u64,
     /// True if the peer was removed from its region and only waits to be destroyed.
     pub(super) gone: bool,
@@ -131,6 +133,7 @@ impl Peer {
             safe_ts: SafeTs::default(),
             mute_until_ms: 0,
             role: StateRole::Follower,
+            logged: (StateRole::Follower, 0),
             elections: 0,
             gone: false,
         };
@@ -279,8 +282,10 @@ impl Peer {
         let snapshot_index = ready.snapshot().get_metadata().index;
         if snapshot_index != 0 {
             self.raw.mut_store().restore(ready.snapshot(), &mut shared.batch);
-            let at = format!("begin to apply snapshot at index {snapshot_index}");
-            shared.out.note(self.region().id, at);
+            let sender = self.find(self.raw.raft.leader_id);
+            let from = sender.map(|it| format!(" from store {}", it.store_id)).unwrap_or_default();
+            let text = format!("begin to apply snapshot at index {snapshot_index}{from}");
+            shared.out.note_with_region(self.region(), &text);
             if shared.config.defects.has(Defect::ForgetfulSnapshot) {
                 self.raw.mut_store().forget_every_third_key(&mut shared.batch);
             }
@@ -380,6 +385,7 @@ impl Peer {
     }
 
     fn note_role(&mut self, shared: &mut Shared) {
+        self.log_role(shared);
         let role = self.raw.raft.state;
         if role == self.role {
             return;
@@ -399,7 +405,14 @@ impl Peer {
             self.acknowledge_puts(shared);
         }
         self.role = role;
-        let role = match role {
+    }
+
+    fn log_role(&mut self, shared: &mut Shared) {
+        let now = (self.raw.raft.state, self.term());
+        if std::mem::replace(&mut self.logged, now) == now {
+            return;
+        }
+        let role = match now.0 {
             StateRole::Follower => "follower",
             StateRole::Candidate => "candidate",
             StateRole::Leader => "leader",

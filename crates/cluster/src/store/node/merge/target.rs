@@ -91,7 +91,8 @@ impl Peer {
         }
         storage.data.append(data);
         storage.note_region(&mut shared.batch);
-        shared.out.note(source.id, format!("is taken in by region {}", storage.region.id));
+        let text = format!("is taken in by region {}", storage.region.id);
+        shared.out.note_with_region(source, &text);
         self.heartbeat_due |= self.is_leader();
         self.forget_reads(shared);
         self.apply_committed(shared);

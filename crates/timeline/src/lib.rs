@@ -1,0 +1,108 @@
+//! What happened in a run, as typed events on the run's clock.
+//!
+//! A [`Recording`] observes a history, and then reads the servers' logs and the samples of the
+//! cluster. The resulting [`Timeline`] is plain data. It explains a verdict and never changes one,
+//! and it does not know which defect was switched on. The whole crate is internal.
+#![doc(hidden)]
+
+mod clock;
+mod event;
+mod fact;
+mod faults;
+mod key_space;
+mod logs;
+mod recording;
+mod replay;
+mod requests;
+mod responder;
+mod routes;
+mod samples;
+mod series;
+mod state;
+#[cfg(test)]
+mod tests;
+
+pub use clock::SIMULATED_EPOCH_MS;
+pub use event::{Event, Kind, LogRef};
+pub use logs::{
+    Line, LogEntry, format_line, visit_fatal_lines, visit_logged_events, visit_logs,
+    visit_logs_during,
+};
+pub use recording::{Operation, Outcome, Recording};
+pub use responder::Responder;
+pub use samples::{RegionBounds, SampleLines};
+pub use state::Role;
+
+/// A millisecond in nanoseconds, which is also the resolution of the times in logs.
+const MS: u64 = 1_000_000;
+const SECOND: u64 = 1_000 * MS;
+
+/// The operations and events of a run, and the state of its cluster at any time.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Timeline {
+    events: Vec<Event>,
+    operations: Vec<Operation>,
+    attempts: Vec<recording::StoreAttempt>,
+    keys: key_space::KeySpace,
+    state: state::ClusterState,
+    routes: routes::Routes,
+    gaps: Vec<String>,
+}
+
+impl Timeline {
+    /// The events in order of time. Those of the cluster's setup have the time 0.
+    pub fn events(&self) -> &[Event] {
+        &self.events
+    }
+
+    /// The operations in order of their invocations.
+    pub fn operations(&self) -> &[Operation] {
+        &self.operations
+    }
+
+    /// The operation whose invocation has this index in the history.
+    pub fn operation(&self, event: u64) -> Option<&Operation> {
+        let found = self.operations.binary_search_by_key(&event, |it| it.event);
+        found.ok().map(|at| &self.operations[at])
+    }
+
+    /// The region that held a client's key.
+    pub fn region_of(&self, key: &[u8], at_ns: u64) -> Option<u64> {
+        self.keys.region_of(key, at_ns)
+    }
+
+    /// A replica's role and term. A paused store keeps its role, and a dead one has none.
+    pub fn role(&self, store: u64, region: u64, at_ns: u64) -> Option<(Role, Option<u64>)> {
+        self.state.role(store, region, at_ns)
+    }
+
+    /// The stores with a voter of the region, in order. A joint configuration has old and new ones.
+    pub fn voters(&self, region: u64, at_ns: u64) -> &[u64] {
+        let members = self.state.regions.get(&region).and_then(|it| it.members.at(at_ns));
+        members.map_or(&[], |it| &it.voters)
+    }
+
+    /// Returns true if the store was paused or dead.
+    pub fn is_down(&self, store: u64, at_ns: u64) -> bool {
+        self.state.process(store, at_ns) != state::Process::Running
+    }
+
+    /// What the run's files lack, in short sentences.
+    pub fn gaps(&self) -> &[String] {
+        &self.gaps
+    }
+}
+
+/// Formats a time of the run.
+fn seconds(ns: u64) -> String {
+    format!("{:.1} s", ns as f64 / 1e9)
+}
+
+/// Returns the beginning of a text from outside, which may have any length.
+fn cut(text: &str) -> &str {
+    const CHARS_MAX: usize = 300;
+    if text.len() <= CHARS_MAX {
+        return text;
+    }
+    text.char_indices().nth(CHARS_MAX).map_or(text, |(at, _)| &text[..at])
+}
