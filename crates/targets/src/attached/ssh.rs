@@ -60,7 +60,9 @@ impl SshStores {
 
     /// Names the undo record for the pauses that the hosts cannot record themselves.
     pub fn record_in(&self, record: &Arc<OwnRecord>) {
-        self.without_timer.iter().for_each(|host| host.record_in(record));
+        for host in &self.without_timer {
+            host.record_in(record);
+        }
     }
 
     /// Finds a store's current process. Returns false if its address is on none of the hosts.
