@@ -1,6 +1,6 @@
 //! Keeps the user's servers and client program as they were when a command first used them.
 //!
-//! [`hold`] opens their files, and [`resolve`] returns the path to execute. That is the user's own
+//! [`hold`] opens their files, and `resolve` returns the path to execute. That is the user's own
 //! path until the file there changes, and then a `replica` of the `held` file. The subprocesses of
 //! a campaign inherit the descriptors, so all its runs test one build. The programs that a wrapper
 //! script starts cannot be held; `wrapped` reports when they change.
