@@ -33,7 +33,7 @@ stage_format() { cargo fmt --all --check -- --color never; }
 
 stage_scripts() {
   from_apt shellcheck:shellcheck
-  shellcheck -ax .ci/run .cargo/runner packaging/*.sh tests/drivers/*.sh tests/kubernetes/*.sh
+  shellcheck -ax .ci/run .cargo/runner packaging/*.sh tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
   shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
 
   # The clock library has no warnings, and no import that could allocate.
@@ -73,8 +73,13 @@ stage_go() (
 
 stage_lints() {
   cargo clippy --workspace --all-targets --all-features --locked --quiet -- -D warnings
-  RUSTDOCFLAGS="-D warnings" \
+  # One pass of rustdoc checks the comments and lists the public items.
+  from_apt python3:python3
+  rm -f "$target"/doc/*.json
+  RUSTDOC=$PWD/tests/released-api/rustdoc-json.sh RUSTDOCFLAGS="-D warnings" \
     cargo doc --workspace --all-features --no-deps --document-private-items --locked --quiet
+  python3 -B tests/released-api/visible_test.py
+  tests/released-api/visible.py "$target/doc"
   # This sees what users build, without the features that only tests need.
   cargo check --locked --quiet
   # With the workspace's versions and profiles, the fuzz targets share its build.

@@ -8,3 +8,4 @@
 
 include!("f8bc7652.rs");
 include!("3a542091.rs");
+include!("ab5fe04a.rs");
