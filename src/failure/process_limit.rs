@@ -33,6 +33,8 @@ const CLEAN_UP_WITHIN: Duration = Duration::from_secs(20);
 
 /// True once a panic or the probes showed that the limit keeps the command from working.
 static REACHED: AtomicBool = AtomicBool::new(false);
+/// True for a command that may have something to undo, which [`watch`] ends in order.
+static ENDS_IN_ORDER: AtomicBool = AtomicBool::new(false);
 
 /// Runs a command, and turns its panic into a failure with a documented exit code.
 pub fn guard(command: impl FnOnce() -> Result<Exit, Failure>) -> Result<Exit, Failure> {
@@ -41,6 +43,9 @@ pub fn guard(command: impl FnOnce() -> Result<Exit, Failure>) -> Result<Exit, Fa
         let message = panic.payload_as_str().unwrap_or_default();
         if is_refusal(message) && message.contains("thread") {
             REACHED.store(true, Relaxed);
+            if !ENDS_IN_ORDER.load(Relaxed) {
+                exit_without_unwinding();
+            }
         } else if !REACHED.load(Relaxed) {
             print(panic);
         }
@@ -61,6 +66,7 @@ pub fn guard(command: impl FnOnce() -> Result<Exit, Failure>) -> Result<Exit, Fa
 /// Under a low limit, stops the command once no thread can be started any more. `period` bounds the
 /// watch, for a service that should outlast a later shortage.
 pub fn watch(period: Option<Duration>, exit: fn(&Failure) -> !) -> Result<(), Failure> {
+    ENDS_IN_ORDER.store(true, Relaxed);
     if !is_below(WATCHED_BELOW) {
         return Ok(());
     }
@@ -114,6 +120,14 @@ fn stop() -> Failure {
     }
     let sentence = format!("{}; then run `jepsen-tikv heal` to undo what is left", reached());
     Failure::target_or_disk(sentence)
+}
+
+/// Unwinding out of a half-built tokio runtime can block for ever.
+#[expect(clippy::disallowed_methods, reason = "the program knows exit codes")]
+fn exit_without_unwinding() -> ! {
+    let code = reached().report();
+    terminal::outlet::drain(|stalled| stalled > CLEAN_UP_WITHIN);
+    std::process::exit(code.into())
 }
 
 fn reached() -> Failure {

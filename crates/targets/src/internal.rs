@@ -261,6 +261,14 @@ fn begin(parent_pid: u32, program: &CStr) -> Result<(), UnderTestError> {
     cluster::process::die_with_parent(parent_pid).map_err(UnderTestError::System)?;
     cluster::process::take_name(program).map_err(UnderTestError::System)?;
     refuse_before_1970()?;
+    let print = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |panic| {
+        print(panic);
+        // Unwinding out of a half-built tokio runtime can block for ever.
+        if panic.payload_as_str().is_some_and(|it| it.contains("can't spawn worker thread")) {
+            std::process::abort();
+        }
+    }));
     cluster::process::obey().map_err(UnderTestError::System)?;
     tracing_subscriber::fmt()
         .with_env_filter(
