@@ -12,18 +12,21 @@ pub struct ReportArgs {
     /// A run directory, or any history that `check` takes
     #[arg(default_value = "runs/latest")]
     pub run: PathBuf,
-    /// Open it in a browser
-    #[arg(long, conflicts_with_all = ["list", "key", "client", "during"])]
+    /// Open it in a browser, at the selected key, clients, store and time
+    #[arg(long, conflicts_with = "list")]
     pub open: bool,
     /// Print the operations and faults as text, instead of writing a page
     #[arg(long)]
     pub list: bool,
-    /// List the operations on this key
+    /// List the operations on this key; a unique part of it is enough
     #[arg(long)]
     pub key: Option<String>,
     /// List the operations of these clients; `nemesis` lists only the faults
     #[arg(long, value_name = "N,…", value_delimiter = ',', value_parser = parse_process)]
     pub client: Vec<ListedProcess>,
+    /// List the responses and events of this store, such as 4 or store-4
+    #[arg(long, value_name = "N", value_parser = parse_store)]
+    pub store: Option<u64>,
     /// List the events in this span of seconds, such as 17..18.5; either end may be omitted
     #[arg(long, value_name = "FROM..TO", value_parser = parse_span_ms)]
     pub during: Option<RangeInclusive<u64>>,
@@ -42,8 +45,17 @@ pub struct ListedProcess {
 impl ReportArgs {
     /// Returns true if the user asked for text.
     pub fn lists(&self) -> bool {
-        self.list || self.key.is_some() || !self.client.is_empty() || self.during.is_some()
+        let selects = self.key.is_some()
+            || !self.client.is_empty()
+            || self.store.is_some()
+            || self.during.is_some();
+        self.list || selects && !self.open
     }
+}
+
+fn parse_store(text: &str) -> Result<u64, &'static str> {
+    let id = text.strip_prefix("store-").unwrap_or(text);
+    id.parse().map_err(|_| "expected a store, such as 4 or store-4")
 }
 
 fn parse_process(text: &str) -> Result<ListedProcess, &'static str> {
