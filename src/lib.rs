@@ -35,6 +35,8 @@ pub fn main() -> ExitCode {
         if cli.command.logs_by_itself() {
             return dispatch(cli.command);
         }
+        terminal::outlet::detach();
+        run::interrupt::keep_exit_statuses();
         logging::begin(&cli.verbosity);
         process_limit::guard(|| {
             watch_process_limit(&cli.command)?;
@@ -43,11 +45,13 @@ pub fn main() -> ExitCode {
         })
     });
     targets::programs::release();
-    match ended.map_err(environment::explain) {
+    let ended = ended.map_err(|failure| environment::explain(failure).report());
+    forced_exit::await_output();
+    match ended {
         // Nobody reads "valid" in an empty file.
         Ok(Exit::Valid) if terminal::output_is_lost() => ExitCode::from(Exit::TargetOrDisk.code()),
         Ok(exit) => ExitCode::from(exit.code()),
-        Err(failure) => ExitCode::from(failure.report()),
+        Err(code) => ExitCode::from(code),
     }
 }
 

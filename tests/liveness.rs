@@ -34,6 +34,17 @@ fn a_failover_beyond_the_users_bound_is_stuck_for_check_replay_and_shrink_too() 
 }
 
 #[test]
+fn fail_fast_stops_at_an_exceeded_bound_in_a_replay_too() {
+    let place = Place::new();
+    let flags = "--pause-ms-min 4000 --time 300 --failover-max 500ms --fail-fast";
+    for command in [&format!("simulate {PAUSES} {flags}"), "replay runs/latest"] {
+        let said = place.expect(command, 3);
+        let early = place.judgement().ended_early();
+        assert!(early.is_some_and(|it| it.is_at_violation() && it.after_ms < 30_000), "{said}");
+    }
+}
+
+#[test]
 fn pauses_that_allow_no_election_get_a_warning() {
     let place = Place::new();
     let short = "--pause-ms-min 300 --pause-ms-max 400 --time 15 --liveness on";

@@ -1,6 +1,8 @@
 //! What signals do to a run: the first skips no check, the second always ends the tester, and no
 //! process of the cluster stays running or paused.
 
+mod surroundings;
+
 use crate::{
     excerpt,
     place::{
@@ -183,11 +185,10 @@ fn two_signals_heal_and_leave() {
     tester.assert_clean_exit(130);
 }
 
-/// A terminal that is stopped, as by Ctrl-S, blocks every thread that prints. Without `--tui` that
-/// is the thread of the run, before it heals. With it, it is the one that restores the terminal.
+/// A terminal that is stopped, as by Ctrl-S, holds up neither the healing nor the exit.
 #[test]
-#[ignore = "long: waits for the forced exit"]
-fn a_second_signal_ends_a_stuck_tester_and_heal_does_the_rest() {
+#[ignore = "long: runs real clusters"]
+fn two_signals_heal_and_leave_on_a_frozen_terminal() {
     let place = Place::new();
     let cluster = Tester::start(&place, "cluster up --kv 3");
     cluster.await_output("PD client endpoints:");
@@ -210,16 +211,12 @@ fn a_second_signal_ends_a_stuck_tester_and_heal_does_the_rest() {
         stuck(&format!("{ONE_STORE} --tui"), &|| place.latest().join("history.jsonl").exists());
     let (mut attached, _terminal) = stuck(&attach, &|| has_paused(&place));
     assert!(!echoes(&screen));
-    for signal in [Signal::SIGHUP, Signal::SIGTERM] {
+    for signal in [Signal::SIGINT, Signal::SIGTERM] {
         with_screen.send(signal);
         attached.send(signal);
-        // Nothing shows that a thread has begun to block.
-        std::thread::sleep(std::time::Duration::from_secs(2));
     }
     assert_eq!([with_screen.exit_code(), attached.exit_code()], [Some(130); 2]);
-    assert!(echoes(&screen) && has_paused(&place));
-    let (code, said) = place.run("heal");
-    assert!(code == Some(0) && !has_paused(&place), "{said}");
+    assert!(echoes(&screen) && !has_paused(&place));
 }
 
 #[test]

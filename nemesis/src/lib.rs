@@ -15,6 +15,8 @@
 pub mod abilities;
 mod action;
 mod admission;
+#[doc(hidden)]
+pub mod awake;
 mod capability;
 mod choice;
 mod compat;
@@ -41,6 +43,8 @@ mod schedule;
 mod select;
 mod shared_state;
 pub mod shell;
+#[doc(hidden)]
+pub mod signals;
 mod spec;
 mod stored;
 mod table;

@@ -8,6 +8,7 @@
 use crate::{
     Verb,
     abilities::Cluster,
+    awake,
     disturbance::{Disturbance, NetworkPlace},
     gate::{Gate, Harm},
     options::Options,
@@ -198,12 +199,12 @@ impl SharedState {
         patience: Duration,
         mut ask: impl FnMut() -> A,
     ) -> Result<Option<T>, CutShort> {
-        let deadline = Instant::now() + patience;
+        let deadline = awake::Instant::now() + patience;
         loop {
             if let Some(answer) = self.in_time(ask()).await? {
                 return Ok(Some(answer));
             }
-            if Instant::now() >= deadline {
+            if awake::Instant::now() >= deadline {
                 return Ok(None);
             }
             if self.hold(POLL).await {

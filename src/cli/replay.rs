@@ -22,7 +22,7 @@ pub struct ReplayArgs {
     /// Run in virtual time, regardless of the plan's target
     #[arg(long, conflicts_with_all = ["live", "metrics", "tui"])]
     pub simulate: bool,
-    /// Stop at the first violation; =false to run the whole plan [default: as the given run did]
+    /// Stop at the first failure; =false to run the whole plan [default: as the given run did]
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true)]
     #[arg(default_missing_value = "true")]
     pub fail_fast: Option<bool>,
@@ -41,12 +41,11 @@ pub struct ReplayArgs {
 }
 
 impl ReplayArgs {
-    /// Returns true if the replay stops at its first violation. Episodes are all replayed.
-    fn fails_fast(&self, plan: &Plan) -> bool {
+    /// Returns true if the replay stops at its first failure. Episodes are all replayed.
+    fn fails_fast(&self, plan: &Plan, original: Option<&Assessment>) -> bool {
         self.fail_fast.unwrap_or_else(|| {
-            let original = Assessment::read(&RunDirectory::at(self.run.clone()));
             !plan.kind().continues_after_failure
-                && original.as_ref().is_some_and(campaigns::replay::failed_fast)
+                && original.is_some_and(campaigns::replay::failed_fast)
         })
     }
 
@@ -57,7 +56,10 @@ impl ReplayArgs {
         if self.times.is_none() {
             plan.execution = self.watching.execution(self.ending);
         }
-        plan.execution.fail_fast = self.fails_fast(&plan);
+        let original = Assessment::read(&RunDirectory::at(self.run.clone()));
+        plan.execution.fail_fast = self.fails_fast(&plan, original.as_ref());
+        plan.execution.stops_at_known =
+            original.as_ref().is_some_and(campaigns::replay::has_only_known_bugs);
         Ok(plan)
     }
 }

@@ -182,7 +182,7 @@ pub struct TestArgs {
     /// Random seed [default: random, and printed]
     #[arg(long, help_heading = "Time")]
     pub seed: Option<u64>,
-    /// Stop the run as soon as the history so far shows a violation
+    /// Stop the run at its first failure: wrong data, a crash or an exceeded bound
     #[arg(long, help_heading = "Time", hide_short_help = true)]
     pub fail_fast: bool,
     /// Switch to new keys at this interval, then check and discard the history of the old ones (for

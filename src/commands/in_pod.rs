@@ -79,6 +79,7 @@ fn launcher(name: &str, flags: &KubernetesArgs) -> Result<Launcher, Failure> {
 }
 
 fn launch(launcher: &mut Launcher, task: &Task) -> Result<Exit, Failure> {
+    run::interrupt::heal_at_ctrl_z();
     let listener = SignalListener::start()?;
     let interrupt = listener.interrupt();
     let signals = || interrupt.urgency() as u8;

@@ -51,7 +51,7 @@ pub fn record(plan: &Plan, files: &RunDirectory) -> Result<(Vec<String>, EndedPa
     Ok((troubles, page))
 }
 
-/// Announces the judging. A signal quits the process for as long as the returned value lives.
+/// Announces the judging. Ctrl-C quits the process for as long as the returned value lives.
 pub fn begin_judging(files: &RunDirectory, page: &EndedPage) -> Result<SignalListener, Failure> {
     let check = shell_command(["jepsen-tikv", "check", &shown(files)]);
     let quits =
@@ -62,12 +62,11 @@ pub fn begin_judging(files: &RunDirectory, page: &EndedPage) -> Result<SignalLis
 }
 
 /// Quits the process at the next signal, with the sentence, for as long as the value lives: for
-/// work that no longer has anything to heal, which tokio's handlers would let nobody interrupt.
-#[expect(clippy::disallowed_methods, reason = "the program knows exit codes")]
+/// work that no longer has anything to heal, which the signal handlers would let nobody interrupt.
 fn quits_at_once(sentence: String) -> Result<SignalListener, Failure> {
     let listener = SignalListener::start()?;
     let failure = Failure::new(Exit::Interrupted, sentence);
-    listener.at_first_signal(move || std::process::exit(failure.report().into()));
+    listener.at_first_signal(move || crate::forced_exit::with(&failure));
     Ok(listener)
 }
 

@@ -83,6 +83,9 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     let plan = Plan::draw(config)?;
     let limits = consent::obtain_for_check(&plan, skipped.transactions.is_none())?;
     let config = plan.config;
+    if config.target.capabilities().shared {
+        run::interrupt::heal_at_ctrl_z();
+    }
     let run = RunDirectory::create(&args.runs_dir, &config.name)?;
     let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
     let table = runtime.block_on(async {

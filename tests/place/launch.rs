@@ -2,9 +2,11 @@
 //! records apart from those of the user and of other tests.
 
 use super::admission::admit;
+use nix::sys::signal::Signal::{SIGHUP, SIGINT, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU};
 use std::{
     ffi::OsStr,
     process::{Command, Stdio},
+    sync::Arc,
 };
 use tempfile::TempDir;
 
@@ -23,6 +25,12 @@ pub fn tester() -> Command {
 /// Returns a command of a program that goes on to start the built binary, such as a shell.
 pub fn wrapper(program: impl AsRef<OsStr>) -> Command {
     admit();
+    // Tests may run under `nohup` or in the background. A child inherits "ignore", but no handler.
+    for signal in [SIGHUP, SIGINT, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU] {
+        if nemesis::signals::is_ignored(std::process::id(), signal) {
+            signal_hook::flag::register(signal as i32, Arc::default()).expect("a handler");
+        }
+    }
     let mut command = Command::new(program);
     STATE.with(|state| command.env("XDG_STATE_HOME", state.path()).stdin(Stdio::null()));
     command

@@ -75,6 +75,7 @@ impl Executor<'_> {
                 let next = lock().next(job)?;
                 let Some(mut task) = next else { break };
                 if let Work::Plan(plan) | Work::PlanAsCommand(plan) = &mut task.work {
+                    run::interrupt::protect_cluster_of(plan);
                     plan.seen_bugs.clone_from(&seen_bugs());
                 }
                 let result = self.execute(&task, &mut held)?;

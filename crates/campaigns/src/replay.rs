@@ -155,6 +155,12 @@ pub fn failed_fast(run: &Assessment) -> bool {
     run.ended_early().is_some_and(EndedEarly::is_at_violation)
 }
 
+/// Returns true if a run failed, but only by known bugs. Repeating it is then about those.
+#[doc(hidden)]
+pub fn has_only_known_bugs(run: &Assessment) -> bool {
+    run.failure().is_some() && !run.findings().iter().any(findings::Finding::is_new_failure)
+}
+
 /// Prints a note if a replay failed, but not as its original did.
 pub fn note_other_failure(original: &Failure, replay: &RunDirectory) {
     let Some(replay) = Assessment::read(replay) else { return };

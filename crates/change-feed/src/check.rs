@@ -37,7 +37,7 @@ pub struct Checker {
     attached: Option<u64>,
     has_ranges: bool,
     has_own_resolved_ts: bool,
-    checked: Checked,
+    pub(crate) checked: Checked,
 }
 
 #[derive(Debug)]

@@ -20,6 +20,8 @@ pub use check::Checker;
 pub use record::{HEADER, Record, Row, RowKind, read};
 pub use result::{Checked, Violation};
 pub use script::Support;
+#[doc(hidden)]
+pub use stream::violations_so_far;
 pub use stream::{check, check_on};
 pub use writes::Writes;
 

@@ -35,6 +35,18 @@ pub fn check_on<R: BufRead>(
     Ok(result)
 }
 
+/// Returns the violations in the first lines of a feed that is still being recorded. The history must
+/// be at least as recent.
+pub fn violations_so_far<R: BufRead>(
+    stores: &Support,
+    history: impl Iterator<Item = Event>,
+    open: impl Fn() -> io::Result<R>,
+) -> Result<Vec<crate::Violation>, String> {
+    let end = serde_json::to_vec(&Record::End).map_err(|error| error.to_string())?;
+    let ended = || Ok(open()?.chain(&end[..]));
+    Ok(check_in_windows(stores, history, ended, WINDOW)?.checked.violations)
+}
+
 pub(crate) fn check_in_windows<R: BufRead>(
     stores: &Support,
     history: impl Iterator<Item = Event>,

@@ -5,6 +5,7 @@
 use crate::gate::Call;
 use bytes::Bytes;
 use client::direct::{Connection, Connector, Tcp, encoded, unary};
+use nemesis::awake::Instant;
 use prost::Message;
 use proto::{
     errorpb,
@@ -17,7 +18,7 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{sleep, timeout};
 use tonic::{Code, Status};
 
 const CONNECT_WITHIN: Duration = Duration::from_secs(5);

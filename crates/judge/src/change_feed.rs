@@ -2,8 +2,8 @@
 
 use crate::{
     Details,
-    check::{Check, Facts, Outcome, announced, missing, vacuous},
-    observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
+    check::{Check, Facts, Found, Outcome, announced, missing, vacuous},
+    observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport, violation},
     promises::{END_CHECK, END_FIELD},
     versions::TestedVersion,
 };
@@ -12,7 +12,7 @@ use findings::{Finding, Kind};
 use histories::Header;
 use run_directory::{RunDirectory, plain_file};
 use std::{
-    io::BufReader,
+    io::{BufReader, Read},
     path::{Path, PathBuf},
 };
 
@@ -24,16 +24,30 @@ pub(crate) struct FeedCheck {
     is_expected: bool,
     file: PathBuf,
     history: PathBuf,
+    stores: Support,
+    /// The length of the file at the last look. The history has caught up with that part.
+    seen_bytes: u64,
 }
 
 impl FeedCheck {
     pub(crate) fn of(header: &Header, history: &Path) -> Self {
         let run = RunDirectory::at(history.parent().unwrap_or(history).to_owned());
         let is_expected = header.fields.contains_key(CHANGE_FEED);
-        Self { is_expected, file: run.change_feed(), history: history.to_owned() }
+        let versions = TestedVersion::all_of(header);
+        let stores = Support::of(versions.iter().map(|it| (&*it.component, &*it.version)));
+        let (file, history) = (run.change_feed(), history.to_owned());
+        Self { is_expected, file, history, stores, seen_bytes: 0 }
     }
 
-    fn checked(self, header: &Header) -> Result<Checked, String> {
+    /// Returns `None` if the growing files cannot be read just now.
+    fn violations_so_far(&mut self) -> Option<Vec<Violation>> {
+        let bytes = std::mem::replace(&mut self.seen_bytes, self.file.metadata().ok()?.len());
+        let events = histories::jsonl::open(&self.history).ok()?.map_while(Result::ok);
+        let open = || Ok(BufReader::new(plain_file::open(&self.file)?.take(bytes)));
+        change_feed::violations_so_far(&self.stores, events, open).ok()
+    }
+
+    fn checked(self) -> Result<Checked, String> {
         if !self.history.is_file() {
             return Err(
                 "its history cannot be read twice: pass the run directory, not a pipe".into()
@@ -41,9 +55,7 @@ impl FeedCheck {
         }
         // The history is read again, beside the feed. Its first reading has reported any bad line.
         let events = histories::jsonl::open(&self.history).map_err(|error| error.to_string())?;
-        let versions = TestedVersion::all_of(header);
-        let stores = Support::of(versions.iter().map(|it| (&*it.component, &*it.version)));
-        change_feed::check_on(&stores, events.map_while(Result::ok), || {
+        change_feed::check_on(&self.stores, events.map_while(Result::ok), || {
             plain_file::open(&self.file).map(BufReader::new)
         })
     }
@@ -58,11 +70,16 @@ impl Check for FeedCheck {
         announced(header, CHANGE_FEED, "a change feed that covers every written key")
     }
 
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        let all = self.is_expected.then(|| self.violations_so_far())?.into_iter().flatten();
+        Some(Box::new(Found(CHANGE_FEED, all.map(|it| violation(it.name, it.sentence)).collect())))
+    }
+
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
         if !self.is_expected {
             return Outcome::default();
         }
-        let (mut report, gap) = match self.checked(facts.header) {
+        let (mut report, gap) = match self.checked() {
             Ok(checked) => reported(checked, may_be_cut(facts.header, details)),
             Err(why) => {
                 let sentence = format!("change-feed.jsonl was not checked: {why}");

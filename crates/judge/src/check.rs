@@ -7,7 +7,6 @@ use crate::{
     Assessment, AuxiliaryKeys, Details, ended_early::Why, extent::counted_range, known,
     traffic::Traffic,
 };
-use checker::Validity;
 use findings::{Coverage, Finding, Kind, Requested};
 use histories::{EventRef, Header};
 use std::collections::BTreeMap;
@@ -31,11 +30,18 @@ pub(crate) trait Check: Send {
         Ok(())
     }
 
+    /// Returns a check of the events so far, whose failures no later event can undo. `None` if it
+    /// always needs the end of the run.
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        None
+    }
+
     /// Returns its result. It may store more for the report in `details`.
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome;
 }
 
 /// A check that reads no events of its own.
+#[derive(Clone)]
 pub(crate) struct OfFacts {
     pub name: &'static str,
     pub obliged: fn(&Header) -> Option<&'static str>,
@@ -51,8 +57,29 @@ impl Check for OfFacts {
         (self.obliged)(header)
     }
 
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(self.clone()))
+    }
+
     fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
         (self.outcome)(facts)
+    }
+}
+
+/// The name of a check, and what it has found so far.
+pub(crate) struct Found(pub &'static str, pub Vec<Finding>);
+
+impl Check for Found {
+    fn name(&self) -> &'static str {
+        self.0
+    }
+
+    fn obliged(&self, _: &Header) -> Option<&'static str> {
+        None
+    }
+
+    fn finish(self: Box<Self>, _: &Facts<'_>, _: &mut Details) -> Outcome {
+        Outcome::of(self.1)
     }
 }
 
@@ -141,11 +168,13 @@ pub(crate) fn conclude(
         {
             findings.push(missing(format!("the history lacks {evidence}")));
         }
-        findings.retain(|it| it.kind != Kind::Vacuous || !facts.stopped_at_violation());
         for finding in &mut findings {
             name.clone_into(&mut finding.check);
         }
         details.findings.append(&mut findings);
+        if facts.stopped_at_one_of(&details.findings) {
+            details.findings.retain(|it| it.kind != Kind::Vacuous);
+        }
         if obliged.is_some() || !covered.is_empty() {
             details.checks.push(Coverage::new(name, obliged, covered));
         }
@@ -163,8 +192,8 @@ impl Facts<'_> {
     }
 
     /// Returns true if `--fail-fast` ended the run. It has then tested enough to fail.
-    fn stopped_at_violation(&self) -> bool {
-        self.measured.checked().validity == Validity::Invalid
+    fn stopped_at_one_of(&self, findings: &[Finding]) -> bool {
+        findings.iter().any(|it| it.severity.is_failure())
             && self.measured.ended_early().is_some_and(|it| it.why == Why::BrokenPromise)
     }
 }

@@ -55,6 +55,10 @@ pub struct Details {
     /// The drift of clocks, if it exceeded what leases tolerate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub excessive_drift: Option<crate::clock_drift::ExcessiveDrift>,
+    /// The beginning and end of each time in which the tester did not run.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub suspensions_ns: Vec<(u64, u64)>,
     /// What was inferred about an imported file, each with the flag that overrides it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assumed: Vec<String>,

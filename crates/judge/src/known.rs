@@ -4,7 +4,7 @@ mod merged_gets;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use merged_gets::with_merged_gets;
+pub(crate) use merged_gets::{may_be_merged_get, with_merged_gets};
 
 use crate::{Assessment, Details, crashes::signature};
 use checker::AnomalyKind;
@@ -103,6 +103,12 @@ pub(crate) fn mark_registered(header: &Header, measured: &Assessment, details: &
 
 /// A history cannot show which gets were merged, so only a run that was made for it counts.
 fn merges_gets(header: &Header, measured: &Assessment) -> bool {
+    may_merge_gets(header, measured)
+        && measured.modes().iter().any(|it| it.name == "--transport batch")
+}
+
+/// The part of that which is known before the run has ended.
+fn may_merge_gets(header: &Header, measured: &Assessment) -> bool {
     let field = |name| header.fields.get(name);
     let commits_early = ["async-commit", "one-pc"]
         .iter()
@@ -110,7 +116,6 @@ fn merges_gets(header: &Header, measured: &Assessment) -> bool {
     commits_early
         && !measured.versions().is_empty()
         && measured.faults().is_empty()
-        && measured.modes().iter().any(|it| it.name == "--transport batch")
         && field("concurrency").and_then(serde_json::Value::as_u64) >= Some(MERGING_CLIENTS_MIN)
 }
 

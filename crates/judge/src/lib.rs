@@ -48,6 +48,8 @@ pub mod mvcc;
 pub mod not_whole;
 pub mod observers;
 pub mod parts;
+#[doc(hidden)]
+pub mod prefix;
 pub mod progress;
 pub mod raft_episodes;
 mod reading;
@@ -56,6 +58,8 @@ pub mod requests;
 pub mod servers;
 pub mod shards;
 mod stale_or_lost;
+#[doc(hidden)]
+pub mod suspensions;
 #[cfg(test)]
 mod tests;
 pub mod timestamps;

@@ -29,7 +29,7 @@ use crate::{
 };
 use checker::Verdict;
 use findings::{Finding, Kind};
-use histories::{EventRef, FaultStep, Header, Shard, fault::field, jsonl::Text};
+use histories::{EventRef, FaultStep, Header, Process, Shard, fault::field, jsonl::Text};
 use std::collections::BTreeMap;
 
 /// The finders of one history.
@@ -86,6 +86,27 @@ impl Finders {
         self.endless.iter_mut().for_each(|it| it.observe(event));
         self.scenario.iter_mut().for_each(|it| it.observe(event));
         self.counts.iter_mut().for_each(|it| it.observe(event));
+    }
+
+    /// Like [`Self::observe`], but keeps only what [`Self::so_far`] needs.
+    pub fn observe_prefix(&mut self, event: EventRef<'_>) {
+        match event.process {
+            Process::Nemesis => self.observe(event),
+            Process::Client(_) => self.transactions.iter_mut().for_each(|it| it.observe(event)),
+        }
+    }
+
+    /// A copy of the finders that can prove a failure before the run has ended.
+    pub fn so_far(&self) -> Self {
+        Self {
+            direct: Judgement { ended_ns: self.direct.ended_ns, ..Judgement::default() },
+            traffic: self.traffic.clone(),
+            faults: self.faults.clone(),
+            exits: self.exits.clone(),
+            timestamps: self.timestamps.clone(),
+            transactions: self.transactions.as_ref().map(PromiseFinder::so_far),
+            ..Self::default()
+        }
     }
 
     pub fn finish(self, header: &Header) -> (Assessment, Traffic) {

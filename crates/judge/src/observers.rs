@@ -210,6 +210,10 @@ impl Check for ReportFinder {
         Ok(())
     }
 
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(Self { report: None, reads: None, ..*self }))
+    }
+
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
         if !self.is_expected && self.report.is_none() {
             return Outcome::default();

@@ -17,7 +17,7 @@ use liveness::{Absence, Checker, Context, Violation};
 pub const LIVENESS: &str = "liveness";
 
 /// Collects the observations of liveness.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct LivenessCheck(Checker);
 
 impl Check for LivenessCheck {
@@ -31,6 +31,10 @@ impl Check for LivenessCheck {
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         self.0.observe(event)
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(self.clone()))
     }
 
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
@@ -60,6 +64,7 @@ fn context(facts: &Facts<'_>) -> Context {
     let stopped = measured.not_whole().into_iter().flat_map(|it| &it.paused);
     context.absences = facts.exits().chain(stopped.map(|it| Absence::stopped(it))).collect();
     context.confirmed_ns = Some(measured.confirmed_faults().map(|it| it.seen.begin_ns).collect());
+    context.suspensions_ns = facts.traffic.suspensions().all();
     let planned = facts.header.fields.get("planned").and_then(|it| it.as_object());
     for (name, count) in planned.into_iter().flatten() {
         let seen = measured.confirmed_faults().filter(|it| it.seen.name == *name);

@@ -198,6 +198,12 @@ impl PromiseFinder {
         }
     }
 
+    /// A copy without the keys, of which only the final reads say anything.
+    pub(crate) fn so_far(&self) -> Self {
+        let (seen, broken) = (self.seen.clone(), self.broken.clone());
+        Self { seen, broken, invoked: HashMap::default(), keys: BTreeMap::new(), ..*self }
+    }
+
     /// The transactions, and the promise.
     pub fn finish(mut self) -> TransactionsSeen {
         for (name, key) in &self.keys {

@@ -32,7 +32,7 @@ fn deposes_leader(name: &str) -> bool {
 }
 
 /// The liveness checks of one history.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Checker {
     setup: Option<Setup>,
     impairments: Impairments,
@@ -123,7 +123,8 @@ impl Checker {
             |it| service::results::check((&self.series, &periods), it, context, stopped_for);
         let of_service = bounds.map(check).unwrap_or_default();
 
-        let stalls = self.stalls(&Excuses { absences: &context.absences, impairments, setup });
+        let mut stalls = self.stalls(&Excuses { absences: &context.absences, impairments, setup });
+        stalls.drop_unwatched(context);
         let trials = Trials { all: &stalls.trials, impairments, setup, end_ns: self.end_ns };
         let violations = first_of_each(stalls.violations().chain(&of_service.violations));
         let gaps = self.results.gaps(setup, &self.waits, &stalls.abandoned);
@@ -131,7 +132,8 @@ impl Checker {
             && stalls.abandoned.is_empty()
             && self.waits.iter().all(|it| it.0.missing.is_none());
 
-        let mut faults = fault_times(impairments, &self.outages, &self.degraded, &self.waits);
+        let mut faults =
+            fault_times(impairments, &self.outages, &self.degraded, &self.waits, context);
         trials.note_bounds(&mut faults);
         let unrecovered = self.faults_of_evicted_stores();
         for it in faults.iter_mut().filter(|it| unrecovered.contains(&it.fault)) {
@@ -143,6 +145,8 @@ impl Checker {
         let mut results = trials.results(&self.outages, no_failover.as_deref());
         let are_all_of_leaders = impairments.names.values().all(|it| deposes_leader(it));
         let derived = |check| setup.timing.bound(check, false);
+        let service =
+            service::faults::measured(&self.series, &periods, bounds.unwrap_or_default(), context);
         let liveness = Liveness {
             timing: setup.timing.clone(),
             failover_bound: setup.own_failover_bound().unwrap_or_else(|| derived(Check::Failover)),
@@ -154,7 +158,7 @@ impl Checker {
             violations,
             no_failover,
             gaps: [of_service.gaps, gaps].concat(),
-            service: service::faults::measured(&self.series, &periods, bounds.unwrap_or_default()),
+            service,
             service_bounds: bounds,
             service_limits: of_service.limits,
             skipped: self.results.skipped,

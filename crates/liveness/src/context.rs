@@ -25,6 +25,17 @@ pub struct Context {
     pub ineffective: Vec<String>,
     /// The start of each fault that took effect; `None` if all did.
     pub confirmed_ns: Option<BTreeSet<u64>>,
+    /// The times in which the tester did not run.
+    #[doc(hidden)]
+    pub suspensions_ns: Vec<(u64, u64)>,
+}
+
+impl Context {
+    /// The part of a window in which the tester did not run.
+    pub(crate) fn suspended_ms(&self, (from, to): (u64, u64)) -> u64 {
+        let all = self.suspensions_ns.iter();
+        all.map(|it| it.1.min(to).saturating_sub(it.0.max(from)) / NS_PER_MS).sum()
+    }
 }
 
 /// A process that was absent.

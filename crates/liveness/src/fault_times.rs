@@ -2,6 +2,7 @@
 
 use crate::{
     checker::{AFTERMATH_NS, NS_PER_MS},
+    context::Context,
     impairments::{Effect, Impairment, Impairments},
     observation::{Degraded, Outage, Wait},
     result::FaultTimes,
@@ -15,6 +16,7 @@ const LOOK_MS: u64 = 200;
 /// The observations, sorted for searching.
 struct Timeline<'a> {
     impairments: &'a Impairments,
+    context: &'a Context,
     /// In the order of their ends.
     outages: Vec<&'a Outage>,
     /// The beginning of each outage or degraded time in order, with the latest end so far.
@@ -29,6 +31,7 @@ pub(crate) fn fault_times(
     outages: &[Outage],
     degraded: &[Degraded],
     waits: &[(Wait, u64)],
+    context: &Context,
 ) -> Vec<FaultTimes> {
     let mut unhealthy: Vec<_> = outages.iter().map(|it| (it.begin_ns, it.end_ns)).collect();
     unhealthy.extend(degraded.iter().map(|it| (it.begin_ns, it.end_ns)));
@@ -42,7 +45,8 @@ pub(crate) fn fault_times(
         .iter()
         .filter(|(it, _)| it.check == Check::Replicas && it.waited_ms >= LOOK_MS)
         .map(|(it, at_ns)| (at_ns.saturating_sub(it.waited_ms.saturating_mul(NS_PER_MS)), *at_ns));
-    let timeline = Timeline { impairments, outages, unhealthy, repairs: repairs.collect() };
+    let timeline =
+        Timeline { impairments, context, outages, unhealthy, repairs: repairs.collect() };
 
     let mut by_fault = BTreeMap::<u64, Vec<&Impairment>>::new();
     for it in &impairments.all {
@@ -69,6 +73,7 @@ impl Timeline<'_> {
         let failed_over = ended.filter(|it| {
             it.leader_before.is_some_and(is_affected)
                 && it.leader_after.is_some_and(|store| !is_affected(store))
+                && self.context.suspended_ms((impairment.begin_ns, it.end_ns)) == 0
         });
         failed_over
             .map(|it| (it.end_ns - it.begin_ns.clamp(impairment.begin_ns, it.end_ns)) / NS_PER_MS)
@@ -87,6 +92,7 @@ impl Timeline<'_> {
             }
         }
         let is_alone = self.impairments.during((healed_ns, end_ns)).next().is_none();
-        is_alone.then(|| (end_ns - healed_ns) / NS_PER_MS)
+        let is_watched = self.context.suspended_ms((healed_ns, end_ns)) == 0;
+        (is_alone && is_watched).then(|| (end_ns - healed_ns) / NS_PER_MS)
     }
 }

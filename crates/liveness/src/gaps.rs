@@ -14,7 +14,7 @@ use histories::{
 };
 
 /// What a history shows about the end of its checks, besides the waits.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts of a history")]
 pub(crate) struct Results {
     /// The number of regions that served after healing.

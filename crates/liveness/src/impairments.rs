@@ -39,7 +39,7 @@ pub(crate) struct Impairment {
     is_of_process: bool,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Impairments {
     pub(crate) all: Vec<Impairment>,
     /// The name of each fault.

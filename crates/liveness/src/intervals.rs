@@ -1,7 +1,7 @@
 //! Finds the intervals that overlap a window, in logarithmic time for each.
 
 /// Intervals `[begin, end)` in the order of their beginnings.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Intervals {
     begins: Vec<u64>,
     /// A complete binary tree of the highest end below each node. Node `n` has the children `2n`

@@ -22,7 +22,7 @@ const PROMPT_NS: u64 = 200 * NS_PER_MS;
 const HEALING_NS: u64 = 500 * NS_PER_MS;
 
 /// The times at which PD issued a timestamp.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Issued {
     times_ns: BTreeSet<u64>,
     pub(crate) is_damaged: bool,

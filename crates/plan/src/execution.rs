@@ -16,8 +16,12 @@ use std::{
 #[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct Execution {
-    /// True to end the run at its first violation.
+    /// True to end the run at its first failure.
     pub fail_fast: bool,
+    /// True if a known bug counts as one, because the run is meant to repeat it.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub stops_at_known: bool,
     /// True if the time between faults may follow the target's timers.
     pub free_interval: bool,
     /// True if the longest pause may follow the target's timers.

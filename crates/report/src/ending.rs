@@ -202,6 +202,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         rows.push(EndingRow::prose("note", text));
     }
     rows.extend(crate::pauses::limits(judged));
+    rows.extend(judge::suspensions::warning(judged).map(|it| EndingRow::prose("warning", it)));
     rows.extend(labelled("note", judged.details.assumed.clone()));
     if let Some(reads) = judged.unchecked_reads() {
         let reads = counted(reads, "read");

@@ -159,6 +159,12 @@ pub fn conclude_with(
             return Err(failure.into());
         }
     };
+    // An earlier judge may have refused the history.
+    let _ = std::fs::remove_file(run.refusal());
+    let listed = if output.per_key { KeysListed::All } else { KeysListed::Remarkable };
+    complain(judged.write(&run.verdict(), listed));
+    complain(counterexamples::write_with_faults(&judged, run.path(), || html::open(run).ok()));
+    complain(html::write_report(run, Ok(&judged)));
     if output.json {
         terminal::data(judged.json(KeysListed::None)?);
     } else {
@@ -171,12 +177,6 @@ pub fn conclude_with(
         };
         print_summary(&judged, &around, output);
     }
-    // An earlier judge may have refused the history.
-    let _ = std::fs::remove_file(run.refusal());
-    let listed = if output.per_key { KeysListed::All } else { KeysListed::Remarkable };
-    complain(judged.write(&run.verdict(), listed));
-    complain(counterexamples::write_with_faults(&judged, run.path(), || html::open(run).ok()));
-    complain(html::write_report(run, Ok(&judged)));
     match (judged.verdict(), troubles.first()) {
         // A target that was in trouble of its own did not just keep its promises.
         (RunVerdict::Valid, Some(trouble)) => Err(ReportError::TargetTrouble(trouble.clone())),

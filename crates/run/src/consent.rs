@@ -3,7 +3,7 @@
 //! The risks follow from the cluster's versions and timers. A run reads both again when it starts,
 //! and takes no risk without consent.
 
-use crate::{crash_risk::line, known_crashes, pace};
+use crate::{crash_risk::line, interrupt::protect_cluster_of, known_crashes, pace};
 use plan::{Plan, PlanError};
 use targets::{UnderTestError, consent::obtain_with_risks, survey};
 
@@ -18,7 +18,7 @@ pub fn obtain_for_parts(
     plan: &Plan,
     parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
 ) -> Result<Plan, UnderTestError> {
-    obtain_with_risks(plan, parts, &risks_on_cluster_of(plan)?)
+    obtain_with_risks(plan, parts, &risks_on_cluster_of(plan)?).inspect(protect_cluster_of)
 }
 
 /// Returns the lines that announce a plan's risks, for a campaign that was allowed as a whole.

@@ -62,6 +62,7 @@ impl Run<'_> {
         interrupt: &'a Interrupt,
     ) -> BoxFuture<'a, Result<Arc<UnderTest>, RunError>> {
         async move {
+            crate::interrupt::protect_cluster_of(self.plan);
             let range = Workload::of_plan(self.plan).range();
             self.progress.phase(self.plan.config.target.beginning(), None);
             let started = self.plan.started();
@@ -155,13 +156,16 @@ impl Course<'_> {
             self.progress.line(&warning);
         }
         let looks = self.options.fail_fast && self.stage.plan.kind().runs_workload();
-        let (looking, listener) =
-            looks.then(FailFast::begin).transpose().map_err(RunError::System)?.unzip();
+        let (listener, events) = looks.then(std::sync::mpsc::channel).unzip();
+        let history = self.run.history();
         let options =
             RecorderOptions { segment_bytes_max: self.options.history_segment_bytes, listener };
         let course = async |workers: &Workers, recorder: &Recorder| match purpose {
             Purpose::Test => {
                 let session = self.session(workers, recorder, interrupt);
+                let look =
+                    |it| FailFast::begin(self.stage.early_checks(&history), it, session.recording);
+                let looking = events.map(look).transpose().map_err(RunError::System)?;
                 let unhealed = kinds::driver(self.stage.plan).drive(&session, looking).await?;
                 self.stage.cluster.await_panics().await;
                 session.note_ended();
@@ -169,7 +173,6 @@ impl Course<'_> {
             }
             Purpose::RecordingCost => Ok(recording_cost::measure(workers).await),
         };
-        let history = self.run.history();
         let acknowledge = async {
             interrupt.at_least(Urgency::Early).await;
             self.progress.line(INTERRUPTED);

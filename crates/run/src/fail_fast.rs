@@ -1,26 +1,28 @@
-//! Ends a run soon after a violation, instead of at the planned end.
+//! Ends a run soon after its first failure, instead of at the planned end.
 //!
-//! In: every event, from the recorder, in the order of its index. Out: a description of the
-//! violation, as soon as a key or the transactions have no valid order. The events recorded so far
-//! are a prefix of the history. An invocation is recorded before anyone can see its effect, and an
-//! open operation counts as unknown. A violation in the prefix is therefore a violation in the
-//! whole history. The verdict is not decided here: the run ends early, and the judge reads the
-//! whole file as always.
+//! In: every event, from the recorder, in the order of its index, and the observers' previews. Out:
+//! the first failure that `judge::prefix` finds. The events recorded so far are a prefix of the
+//! history. An invocation is recorded before anyone can see its effect, and an open operation counts
+//! as unknown. A violation in the prefix is therefore a violation in the whole history. The verdict
+//! is not decided here: the run ends early, and the judge reads the whole file as always.
 //!
 //! Judged events are forgotten at once (`checker`'s settling), so memory grows with the keys and
 //! the operations open on them, not with time. Transactions stay: only all of them show that one is
 //! wrong. After each look it rests nine times as long as the look took, so it uses at most a tenth
-//! of a core. If too many operations are open to be forgotten, it gives up and says so.
+//! of a core. If too many operations are open to be forgotten, it leaves them to the judge.
 
-#![expect(clippy::disallowed_types, reason = "only real runs use the thread")]
-
-use checker::{Budget, Collector, Options};
-use findings::Subject;
+use crate::recording::Recording;
+use checker::{Budget, Collector, Options, Verdict};
+use findings::{Finding, Subject};
 use histories::Event;
+use judge::prefix::Prefix;
+use nemesis::awake::Instant;
 use std::{
-    sync::mpsc::{self, Receiver, RecvTimeoutError, Sender},
-    thread,
-    time::{Duration, Instant},
+    sync::{
+        Arc, Weak,
+        mpsc::{Receiver, RecvTimeoutError},
+    },
+    time::Duration,
 };
 use tokio::sync::watch;
 
@@ -37,111 +39,123 @@ const HELD_CALLS_MAX: usize = 2 << 20;
 /// The number of events taken from the queue at once.
 const AT_ONCE: usize = 10_000;
 
-/// Looks for violations in a growing history. Ends with the recorder, or when it is dropped.
+/// Looks for failures in a growing history. Ends with the recorder, or when it is dropped.
 #[derive(Debug)]
 pub struct FailFast {
-    seen: watch::Receiver<Option<String>>,
+    seen: watch::Receiver<Option<Finding>>,
 }
 
 impl FailFast {
-    /// Begins to look. The recorder sends the events to the returned sender.
-    pub fn begin() -> std::io::Result<(Self, Sender<Event>)> {
-        let (events, receiver) = mpsc::channel();
-        let (violation_sender, seen) = watch::channel(None);
-        thread::Builder::new()
-            .name("fail-fast".into())
-            .spawn(move || look(&receiver, &violation_sender))?;
-        Ok((Self { seen }, events))
+    /// Begins to look at the events that the recorder sends.
+    pub fn begin(
+        checks: Prefix,
+        events: Receiver<Event>,
+        recording: &Arc<Recording>,
+    ) -> std::io::Result<Self> {
+        let (found, seen) = watch::channel(None);
+        let pool =
+            rayon::ThreadPoolBuilder::new().num_threads(1).thread_name(|_| "fail-fast".into());
+        // Without a handler, a panic would abort the tester with its faults active.
+        let pool = pool.panic_handler(drop).build().map_err(std::io::Error::other)?;
+        recording.previews.enable();
+        let recording = Arc::downgrade(recording);
+        pool.spawn(move || look(SoFar::new(checks), &events, &recording, &found));
+        Ok(Self { seen })
     }
 }
 
-/// Waits for a violation and describes it. Waits forever if nobody looks.
-pub async fn broken(looking: Option<&FailFast>) -> String {
+/// Waits for a failure. Waits forever if nobody looks.
+pub async fn failure(looking: Option<&FailFast>) -> Finding {
     if let Some(looking) = looking
-        && let Ok(said) = looking.seen.clone().wait_for(Option::is_some).await
+        && let Ok(found) = looking.seen.clone().wait_for(Option::is_some).await
+        && let Some(found) = &*found
     {
-        return said.clone().unwrap_or_default();
+        return found.clone();
     }
     std::future::pending().await
 }
 
-fn look(events: &Receiver<Event>, violation_sender: &watch::Sender<Option<String>>) {
-    let Ok(pool) = rayon::ThreadPoolBuilder::new().num_threads(1).build() else { return };
-    let mut collector = collector();
+/// Names a failure in a line of progress.
+pub fn describe(failure: &Finding) -> String {
+    match &failure.subject {
+        Some(Subject::Key(key)) => format!("a violation (key {key})"),
+        _ if failure.check == judge::OPERATIONS => {
+            format!("a violation ({}: {})", failure.name, failure.sentence)
+        }
+        _ => format!("a failure ({})", failure.sentence),
+    }
+}
+
+fn look(
+    mut so_far: SoFar,
+    events: &Receiver<Event>,
+    recording: &Weak<Recording>,
+    found: &watch::Sender<Option<Finding>>,
+) {
     let mut next = Instant::now() + REST_MIN;
-    let mut fresh = false;
-    while !violation_sender.is_closed() {
-        match events.recv_timeout(next.saturating_duration_since(Instant::now())) {
+    while !found.is_closed() {
+        match events.recv_timeout(next - Instant::now()) {
             Ok(event) => {
-                fresh = true;
-                let mut all = vec![event];
-                all.extend(events.try_iter().take(AT_ONCE));
-                let pushed =
-                    pool.install(|| all.into_iter().try_for_each(|event| collector.push(event)));
-                if pushed.is_err() {
-                    // The judge will name the broken rule of histories.
-                    return;
-                }
+                so_far.push(event);
+                events.try_iter().take(AT_ONCE).for_each(|event| so_far.push(event));
             }
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => return,
         }
-        let began = Instant::now();
-        if began < next {
+        if Instant::now() < next {
             continue;
         }
-        if std::mem::take(&mut fresh) {
-            match pool.install(|| look_at(&collector)) {
-                Look::Nothing => {}
-                Look::Violation(said) => {
-                    // The receiver may be gone.
-                    let _ = violation_sender.send(Some(said));
-                    return;
-                }
-                Look::GivenUp => return,
-            }
+        let began = Instant::now();
+        let Some(previews) = recording.upgrade().map(|it| it.previews.all()) else { return };
+        let checked = so_far.check_operations();
+        if let Some(failure) = so_far.checks.failure(checked, previews, so_far.latest_ns) {
+            found.send_replace(Some(failure));
+            return;
         }
         next = Instant::now() + REST_MIN.max(began.elapsed() * REST);
     }
 }
 
-/// The result of checking the history so far.
-pub enum Look {
-    Nothing,
-    Violation(String),
-    /// The history cannot be checked while it grows. The user has been told.
-    GivenUp,
+/// The history so far.
+pub struct SoFar {
+    pub checks: Prefix,
+    /// `None` once they cannot be checked while they grow.
+    operations: Option<Collector>,
+    latest_ns: u64,
 }
 
-/// Returns an empty history that forgets what has been checked.
-pub fn collector() -> Collector {
-    Collector::settling(HELD_CALLS).holding_transactions()
-}
+impl SoFar {
+    pub fn new(checks: Prefix) -> Self {
+        let operations = Some(Collector::settling(HELD_CALLS).holding_transactions());
+        Self { checks, operations, latest_ns: 0 }
+    }
 
-/// Checks the history so far.
-pub fn look_at(so_far: &Collector) -> Look {
-    let reason = if so_far.is_late() {
-        "an operation was recorded too far out of order"
-    } else if so_far.held() > HELD_CALLS_MAX {
-        "too many operations on the same keys overlap"
-    } else {
-        return violation(so_far).map_or(Look::Nothing, Look::Violation);
-    };
-    terminal::note(format_args!("--fail-fast is disabled, the verdict comes at the end: {reason}"));
-    Look::GivenUp
-}
+    pub fn push(&mut self, event: Event) {
+        self.latest_ns = self.latest_ns.max(event.time_ns);
+        self.checks.observe(event.borrowed());
+        // The judge will name the broken rule of histories.
+        self.operations.take_if(|it| it.push(event).is_err());
+    }
 
-/// Describes a violation in the history so far, or returns None if there is none.
-fn violation(so_far: &Collector) -> Option<String> {
-    let budget = Budget { configurations: CONFIGURATIONS, ..Budget::default() };
-    let options = Options { budget, ..Options::default() };
-    let verdict = checker::check(&so_far.clone().finish(), &options);
-    let findings = judge::findings_of_operations(&verdict);
-    let first = findings.iter().find(|it| it.severity.is_failure())?;
-    Some(match &first.subject {
-        Some(Subject::Key(key)) => format!("key {key}"),
-        _ => format!("{}: {}", first.name, first.sentence),
-    })
+    /// The number of calls and steps that a check has to copy.
+    pub fn held(&self) -> usize {
+        self.operations.as_ref().map_or(0, |it| it.held() + it.held_steps())
+    }
+
+    pub fn check_operations(&mut self) -> Verdict {
+        if let Some(all) = self.operations.take_if(|it| it.is_late() || it.held() > HELD_CALLS_MAX)
+        {
+            let reason = if all.is_late() {
+                "one was recorded too far out of order"
+            } else {
+                "too many on the same keys overlap"
+            };
+            terminal::note(format_args!("--fail-fast no longer checks the operations: {reason}"));
+        }
+        let budget = Budget { configurations: CONFIGURATIONS, ..Budget::default() };
+        let history = self.operations.clone().unwrap_or_default().finish();
+        checker::check(&history, &Options { budget, ..Options::default() })
+    }
 }
 
 #[cfg(test)]
@@ -164,25 +178,29 @@ mod tests {
         reader.collect::<Result<_, _>>().expect("well-formed")
     }
 
-    #[tokio::test]
-    async fn a_violation_is_seen_while_the_run_goes_and_not_before() {
+    fn empty() -> SoFar {
+        SoFar::new(Prefix::new(histories::Header::default(), "history.jsonl".as_ref(), false))
+    }
+
+    fn violation(so_far: &mut SoFar) -> Option<String> {
+        let checked = so_far.check_operations();
+        so_far.checks.failure(checked, Vec::new(), 0).as_ref().map(describe)
+    }
+
+    #[test]
+    fn a_violation_is_seen_while_the_run_goes_and_not_before() {
         let all = events(&[
             ("invoke", "put", "\"1\""),
             ("ok", "put", "\"1\""),
             ("invoke", "get", "null"),
             ("ok", "get", "null"),
         ]);
-        let mut collector = collector();
-        for event in &all[..3] {
-            collector.push(event.clone()).expect("taken");
-        }
-        assert_eq!(violation(&collector), None);
-        let (looking, receiver) = FailFast::begin().expect("begun");
+        let mut so_far = empty();
         for event in all {
-            receiver.send(event).expect("heard");
+            assert_eq!(violation(&mut so_far), None);
+            so_far.push(event);
         }
-        let said = tokio::time::timeout(Duration::from_mins(1), broken(Some(&looking)));
-        assert_eq!(said.await.expect("seen"), "key a");
+        assert_eq!(violation(&mut so_far).as_deref(), Some("a violation (key a)"));
     }
 
     #[test]
@@ -195,12 +213,12 @@ mod tests {
         let header = r#"{"format":"jepsen-tikv history","version":2}"#.to_owned();
         let text = [header, line(0, "invoke", "null"), line(1, "ok", r#""1""#), String::new()];
         let text = text.join("\n");
-        let mut collector = collector();
+        let mut so_far = empty();
         for event in Reader::new(text.as_bytes()).expect("a header") {
-            assert_eq!(violation(&collector), None);
-            collector.push(event.expect("well-formed")).expect("taken");
+            assert_eq!(violation(&mut so_far), None);
+            so_far.push(event.expect("well-formed"));
         }
-        let said = violation(&collector).expect("a value that nobody wrote");
+        let said = violation(&mut so_far).expect("a value that nobody wrote");
         assert!(said.contains("T1 saw a = 1, which no transaction wrote"), "{said}");
     }
 }

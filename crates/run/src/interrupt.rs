@@ -1,44 +1,23 @@
 //! Ctrl-C and SIGTERM: the first ends the run early and in order, the second heals and ends it at
 //! once.
 //!
-//! In: signals. Out: an [`Interrupt`] that any waiting code can wait for too. Knows nothing of
-//! runs.
+//! In: signals. Out: an [`Interrupt`] that any waiting code can wait for too.
+
+mod signals;
+
+pub use signals::at_second_signal;
+#[doc(hidden)]
+pub use signals::{heal_at_ctrl_z, keep_exit_statuses, received};
 
 use crate::RunError;
-use std::sync::{Mutex, PoisonError};
-use tokio::{
-    runtime::Runtime,
-    signal::unix::{SignalKind, signal},
-    sync::watch,
-};
+use tokio::{runtime::Runtime, sync::watch};
 
-/// The action of [`at_second_signal`], until the first listener starts its thread.
-static AT_SECOND_SIGNAL: Mutex<Option<fn()>> = Mutex::new(None);
-
-/// Has `act` called at the second signal that the process handles, on a thread and runtime of its
-/// own, so that no stuck code can hold it up. Signals keep their default action until the next
-/// [`Interrupt::listen`].
-pub fn at_second_signal(act: fn()) {
-    *AT_SECOND_SIGNAL.lock().unwrap_or_else(PoisonError::into_inner) = Some(act);
-}
-
-fn await_second_signal(act: fn()) -> std::io::Result<()> {
-    let (sender, listening) = std::sync::mpsc::channel();
-    std::thread::Builder::new().name("second-signal".into()).spawn(move || {
-        let listen = || {
-            let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
-            Ok((runtime.block_on(async { Interrupt::count_signals() })?, runtime))
-        };
-        match listen() {
-            Ok((interrupt, runtime)) => {
-                let _ = sender.send(Ok(()));
-                runtime.block_on(interrupt.at_least(Urgency::Now));
-                act();
-            }
-            Err(error) => _ = sender.send(Err(error)),
-        }
-    })?;
-    listening.recv().map_err(std::io::Error::other)?
+/// Calls [`heal_at_ctrl_z`] if a plan disturbs a cluster that others may use.
+#[doc(hidden)]
+pub fn protect_cluster_of(plan: &plan::Plan) {
+    if plan.config.target.capabilities().shared && plan.is_destructive() {
+        heal_at_ctrl_z();
+    }
 }
 
 /// The urgency of the request to end the run.
@@ -59,35 +38,11 @@ pub struct Interrupt {
 }
 
 impl Interrupt {
-    /// Listens for SIGINT, SIGTERM and SIGHUP from now on.
+    /// Listens for SIGINT, SIGTERM and SIGHUP from now on, unless the parent ignores them.
     pub fn listen() -> std::io::Result<Self> {
-        let interrupt = Self::count_signals()?;
-        let act = AT_SECOND_SIGNAL.lock().unwrap_or_else(PoisonError::into_inner).take();
-        act.map(await_second_signal).transpose()?;
-        Ok(interrupt)
-    }
-
-    #[expect(clippy::disallowed_methods, reason = "only real runs wait for signals")]
-    fn count_signals() -> std::io::Result<Self> {
-        let (sender, urgency) = watch::channel(Urgency::None);
-        let mut interrupt = signal(SignalKind::interrupt())?;
-        let mut terminate = signal(SignalKind::terminate())?;
-        let mut hangup = signal(SignalKind::hangup())?;
-        tokio::spawn(async move {
-            loop {
-                tokio::select! {
-                    _ = interrupt.recv() => {}
-                    _ = terminate.recv() => {}
-                    _ = hangup.recv() => {}
-                }
-                sender.send_modify(|urgency| {
-                    *urgency = match urgency {
-                        Urgency::None => Urgency::Early,
-                        Urgency::Early | Urgency::Now => Urgency::Now,
-                    };
-                });
-            }
-        });
+        nemesis::awake::watch()?;
+        let urgency = signals::subscribe(true);
+        signals::start()?;
         Ok(Self { urgency })
     }
 
@@ -100,7 +55,7 @@ impl Interrupt {
     pub async fn at_least(&self, urgency: Urgency) {
         let mut receiver = self.urgency.clone();
         if receiver.wait_for(|now| *now >= urgency).await.is_err() {
-            // The listener lives as long as the runtime; without it no signal can arrive.
+            // Without a sender, the urgency stays as it is.
             std::future::pending::<()>().await;
         }
     }
@@ -112,6 +67,8 @@ pub struct SignalListener {
     /// The thread that listens.
     runtime: Runtime,
     interrupt: Interrupt,
+    /// The same without hangups and Ctrl-Z.
+    insistent: Interrupt,
 }
 
 impl SignalListener {
@@ -122,9 +79,9 @@ impl SignalListener {
             .enable_all()
             .build()
             .map_err(RunError::System)?;
-        let interrupt =
-            runtime.block_on(async { Interrupt::listen() }).map_err(RunError::System)?;
-        Ok(Self { runtime, interrupt })
+        let interrupt = Interrupt::listen().map_err(RunError::System)?;
+        let insistent = Interrupt { urgency: signals::subscribe(false) };
+        Ok(Self { runtime, interrupt, insistent })
     }
 
     /// The interrupt that the signals set.
@@ -148,9 +105,9 @@ impl SignalListener {
         Interrupt { urgency }
     }
 
-    /// Calls `act` at the first signal, unless the listener is dropped before.
+    /// Calls `act` at the first SIGINT or SIGTERM, unless the listener is dropped before.
     pub fn at_first_signal(&self, act: impl FnOnce() + Send + 'static) {
-        let interrupt = self.interrupt();
+        let interrupt = self.insistent.clone();
         self.runtime.spawn(async move {
             interrupt.at_least(Urgency::Early).await;
             act();

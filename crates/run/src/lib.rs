@@ -30,6 +30,7 @@ mod mvcc_dump;
 mod observers;
 pub mod open_files;
 pub mod pace;
+mod previews;
 mod program_transactions;
 mod reading_again;
 pub mod recording;

@@ -7,8 +7,9 @@
 use crate::recording::{Client, WAIT_AFTER_FAILURE};
 use client::RawKv;
 use histories::{Key, Outcome};
+use nemesis::awake::Instant;
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 use workload::transactions::Draft;
 
 /// The most keys that one transaction reads. All accounts of a bank are among them.

@@ -38,6 +38,10 @@ pub struct Recording {
     recorder: RecorderHandle,
     /// Receives a copy of every event.
     copies: OnceLock<Sender<RecordedEvent>>,
+    /// The end of the last suspension of the tester that was recorded, or the recording's start.
+    resumed: Mutex<tokio::time::Instant>,
+    /// What observers will record later, for `--fail-fast`.
+    pub(crate) previews: crate::previews::Previews,
     /// False only while the cost of recording is measured.
     records: AtomicBool,
     next_client: AtomicU64,
@@ -80,6 +84,8 @@ impl Recording {
             clock,
             recorder,
             copies: OnceLock::new(),
+            resumed: Mutex::new(tokio::time::Instant::now()),
+            previews: crate::previews::Previews::default(),
             records: AtomicBool::new(true),
             next_client: AtomicU64::new(0),
             completed: AtomicU64::new(0),
@@ -104,7 +110,20 @@ impl Recording {
         receiver
     }
 
+    /// Records the tester's new suspensions. Each precedes every event with a later time.
+    fn record_suspensions(&self) {
+        let mut resumed = self.resumed.lock().unwrap_or_else(PoisonError::into_inner);
+        for (begin, end) in nemesis::awake::suspensions_after(*resumed) {
+            let end_ns = self.clock.at_ns(end);
+            for what in judge::suspensions::events(self.clock.at_ns(begin)) {
+                self.recorder.record(RecordedEvent::new(end_ns, Process::Nemesis, what));
+            }
+            *resumed = end;
+        }
+    }
+
     fn record(&self, event: RecordedEvent) {
+        self.record_suspensions();
         if let Some(copies) = self.copies.get() {
             // The receiver may be gone.
             let _ = copies.send(event.clone());

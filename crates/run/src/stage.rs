@@ -23,7 +23,7 @@ use crate::{
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
 use cluster::profile::Profile;
 use histories::{Recorder, RecorderOptions, fault::ModeEffect};
-use judge::promises;
+use judge::{prefix::Prefix, promises};
 use plan::{Plan, config::Config, key_range::CountedRange};
 use std::{path::Path, sync::Arc, time::Duration};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
@@ -155,6 +155,11 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             .nemesis_all(effects.iter().flat_map(ModeEffect::events).chain(promises::end_events()));
         recorder.finish().map_err(RunError::Recording)?;
         Ok(unhealed)
+    }
+
+    /// The checks of `--fail-fast` for this history.
+    pub(crate) fn early_checks(&self, history: &Path) -> Prefix {
+        Prefix::new(self.header(0), history, self.plan.execution.stops_at_known)
     }
 
     /// Counts the keys; puts one more and counts again unless that was done. Keys written by

@@ -6,7 +6,7 @@ use crate::{
 };
 use histories::What;
 use judge::{JudgeError, ended_early::Why};
-use nemesis::Observer;
+use nemesis::{Observer, awake::Instant};
 use std::{
     collections::VecDeque,
     sync::{Arc, Mutex, PoisonError},
@@ -14,7 +14,6 @@ use std::{
 };
 use targets::observed_cluster::ObservedCluster;
 use terminal::progress::{Pace, Progress};
-use tokio::time::Instant;
 
 /// The interval of showing the progress and of asking the recorder if it still records.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
@@ -52,6 +51,7 @@ impl Session<'_> {
                 return Err(JudgeError::HistoryLost(self.run.history()).into());
             }
             self.note_ended();
+            self.preview_client_exits();
             let elapsed = started.elapsed();
             if looks.len() > LOOKS_AVERAGED {
                 looks.pop_front();
@@ -124,7 +124,7 @@ struct Look {
 
 impl Look {
     fn since(&self, before: &Self) -> Pace {
-        let apart_s = self.at.duration_since(before.at).as_secs_f64().max(1e-3);
+        let apart_s = (self.at - before.at).as_secs_f64().max(1e-3);
         let succeeded = self.succeeded - before.succeeded;
         let latency_us = (self.latency_us - before.latency_us) as f64 / succeeded.max(1) as f64;
         Pace {

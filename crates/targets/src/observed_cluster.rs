@@ -8,6 +8,7 @@
 
 use crate::UnderTestError;
 use histories::Key;
+use nemesis::awake;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -76,13 +77,14 @@ pub trait ObservedCluster: Sync {
         &self,
         until: Instant,
     ) -> impl Future<Output = Result<Option<String>, UnderTestError>> + Send {
+        let until = awake::Instant::now() + until.saturating_duration_since(Instant::now());
         async move {
             loop {
                 let Some(missing) = self.missing().await else { return Ok(None) };
                 if let Some(ended) = self.lost() {
                     return Err(UnderTestError::Process(ended));
                 }
-                if Instant::now() >= until {
+                if awake::Instant::now() >= until {
                     return Ok(Some(missing));
                 }
                 sleep(Self::LOOK_EVERY).await;
@@ -98,7 +100,7 @@ pub trait ObservedCluster: Sync {
         patience: Duration,
     ) -> impl Future<Output = Result<(), UnderTestError>> + Send {
         async move {
-            let deadline = Instant::now() + patience;
+            let deadline = awake::Instant::now() + patience;
             let mut requested_at = None;
             loop {
                 let regions = self.bounds().await?;
@@ -112,7 +114,7 @@ pub trait ObservedCluster: Sync {
                     self.note_splits(keys.len());
                     return Ok(());
                 }
-                if Instant::now() >= deadline {
+                if awake::Instant::now() >= deadline {
                     return Err(UnderTestError::NotServing(format!(
                         "{} of {} splits did not finish within {} s",
                         open.len(),

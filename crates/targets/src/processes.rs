@@ -10,7 +10,7 @@
 use crate::{clocks::Orders, groups::Group, network::Namespace, own_program, programs, proxies};
 use cluster::process::Ready;
 use disk::Disk;
-use nemesis::ProcessIdentity;
+use nemesis::{ProcessIdentity, awake};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -255,7 +255,7 @@ impl Spawner {
             None => Stdio::null(),
         });
         let mut child = self.fork(name, program, at, Some(&ours))?;
-        let until = Instant::now() + FOREIGN_READY_WITHIN;
+        let until = awake::Instant::now() + FOREIGN_READY_WITHIN;
         loop {
             if let Some(ready) = serves()
                 && let Some(identity) = ProcessIdentity::of(child.id())
@@ -264,7 +264,7 @@ impl Spawner {
                 return Ok(ServingProcess::new(child, identity, ready, at));
             }
             let ended = child.try_wait().map_err(refused)?.is_some();
-            if ended || Instant::now() >= until {
+            if ended || awake::Instant::now() >= until {
                 return Err(explain(name, child, at.log));
             }
             std::thread::sleep(FOREIGN_POLL_EVERY);

@@ -5,14 +5,18 @@
 //! direction, are invisible, or begin a new line that looks like a verdict. Each is shown as an
 //! escape (`\u{1b}`, `\n`).
 //!
-//! If the reader has gone (a closed pipe), the run goes on without a panic. Such lines are lost,
+//! If the reader has gone (a closed pipe or terminal), the run goes on. Such lines are lost,
 //! the files of the run directory are not. Lines that are lost in another way, as on a full disk,
 //! are complained of.
 
+mod bar_frames;
+#[doc(hidden)]
+pub mod outlet;
 pub mod progress;
 pub mod reading_progress;
 pub mod shell;
 
+use outlet::Stream;
 use std::{
     fmt::{self, Display, Write as _},
     io::{self, Write},
@@ -53,22 +57,15 @@ pub fn silence_notes(silenced: bool) {
     NOTES_ARE_SILENCED.store(silenced, Ordering::Relaxed);
 }
 
-/// True if lines for standard output were lost, though somebody wants them.
-static OUTPUT_IS_LOST: AtomicBool = AtomicBool::new(false);
-
 /// Returns true if lines for standard output were lost, though somebody wants them.
 pub fn output_is_lost() -> bool {
-    OUTPUT_IS_LOST.load(Ordering::Relaxed)
+    outlet::is_lost()
 }
 
-/// Prints a line on standard output. Returns false if it was lost.
+/// Prints a line on standard output. Returns false once a line was lost.
 fn print(line: impl Display) -> bool {
-    let Err(error) = writeln!(io::stdout().lock(), "{line}") else { return true };
-    let is_wanted = error.kind() != io::ErrorKind::BrokenPipe;
-    if is_wanted && !OUTPUT_IS_LOST.swap(true, Ordering::Relaxed) {
-        let _ = writeln!(io::stderr().lock(), "jepsen-tikv: cannot write the output: {error}");
-    }
-    false
+    Stream::Out.send(format!("{line}\n"));
+    !outlet::has_failed()
 }
 
 /// Prints a line of the result.
@@ -85,7 +82,7 @@ pub fn prepared(line: &str) {
 }
 
 /// Prints lines in a format whose strings can hold `\u` and four digits, as JSON and EDN. Returns
-/// false if they were lost.
+/// false once lines were lost.
 pub fn data(text: impl Display) -> bool {
     print(EscapedData(text))
 }
@@ -93,22 +90,19 @@ pub fn data(text: impl Display) -> bool {
 /// Prints a line about the progress.
 pub fn note(line: impl Display) {
     if !NOTES_ARE_SILENCED.load(Ordering::Relaxed) {
-        let _ = writeln!(io::stderr().lock(), "{}", Escaped(line));
+        Stream::Err.offer(format!("{}\n", Escaped(line)));
     }
 }
 
 /// Prints the failure that ends the program, even if notes are left out.
 pub fn failure(sentence: impl Display) {
-    let _ = writeln!(io::stderr().lock(), "jepsen-tikv: {}", Escaped(sentence));
+    Stream::Err.send(format!("jepsen-tikv: {}\n", Escaped(sentence)));
 }
 
 /// Prints a failure whose line breaks are our own, and keeps them.
 pub fn failure_in_lines(text: &str) {
-    let mut err = io::stderr().lock();
-    let _ = text.lines().enumerate().try_for_each(|(number, line)| {
-        let name = if number == 0 { "jepsen-tikv: " } else { "" };
-        writeln!(err, "{name}{}", Escaped(line))
-    });
+    let lines: Vec<String> = text.lines().map(escaped).collect();
+    Stream::Err.send(format!("jepsen-tikv: {}\n", lines.join("\n")));
 }
 
 /// Prints on stderr that a file beside the verdict could not be written.
@@ -200,17 +194,13 @@ impl Write for Log {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let text = String::from_utf8_lossy(bytes);
         let line = text.strip_suffix('\n').unwrap_or(&text);
-        let mut err = io::stderr().lock();
-        if self.json {
-            writeln!(err, "{}", EscapedData(line))?;
-        } else {
-            writeln!(err, "{}", Escaped(line))?;
-        }
+        let line = if self.json { EscapedData(line).to_string() } else { escaped(line) };
+        Stream::Err.offer(line + "\n");
         Ok(bytes.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        io::stderr().flush()
+        Ok(())
     }
 }
 

@@ -4,8 +4,8 @@
 //! In: the phase, counts, the faults in force. Out: stderr. Results go to stdout and are not made
 //! here. While the TUI has the terminal all lines are kept, and printed when it is over.
 
-use crate::escaped;
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
+use crate::{bar_frames, escaped};
+use indicatif::{ProgressBar, ProgressState, ProgressStyle};
 use std::{
     fmt,
     io::IsTerminal,
@@ -65,7 +65,7 @@ impl Progress {
         if !std::io::stderr().is_terminal() || crate::is_quiet() {
             return Self { bar: None, phase, kept: None };
         }
-        let bar = ProgressBar::with_draw_target(Some(1), ProgressDrawTarget::stderr_with_hz(5));
+        let bar = ProgressBar::with_draw_target(Some(1), bar_frames::on_stderr());
         bar.set_style(style(false));
         Self { bar: Some(bar), phase, kept: None }
     }
@@ -155,8 +155,13 @@ impl Progress {
     /// Shows the position in the phase, the pace of operations, and the faults in force.
     /// `succeeded` is the number of operations so far.
     pub fn update(&self, elapsed: Duration, succeeded: u64, pace: Pace, faults: &[String]) {
+        let operations = {
+            let mut phase = self.phase.lock().unwrap_or_else(PoisonError::into_inner);
+            // The caller's time leaves out suspensions.
+            phase.since = Instant::now().checked_sub(elapsed).unwrap_or(phase.since);
+            phase.operations
+        };
         let Some(bar) = &self.bar else { return };
-        let operations = self.phase.lock().unwrap_or_else(PoisonError::into_inner).operations;
         bar.set_position(operations.map_or(elapsed.as_millis() as u64, |_| succeeded));
         let mut message = self.describe(pace, faults);
         if let Some(operations) = operations {

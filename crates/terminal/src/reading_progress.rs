@@ -3,9 +3,9 @@
 //! In: the position in the file, polled ten times a second. Out: stderr, if it is a terminal. Short
 //! files, which are nearly all, draw nothing.
 
-use crate::escaped;
+use crate::{bar_frames, escaped};
 use histories::jsonl::Position;
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::{ProgressBar, ProgressStyle};
 use std::{
     path::Path,
     sync::{
@@ -38,7 +38,7 @@ fn show(path: &Path, position: &OnceLock<Position>, ended: &mpsc::Receiver<()>) 
     if !waits(QUIET) {
         return;
     }
-    let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::stderr_with_hz(5));
+    let bar = ProgressBar::with_draw_target(None, bar_frames::on_stderr());
     bar.set_message(format!("reading {}", escaped(path.display())));
     loop {
         if let Some(position) = position.get() {

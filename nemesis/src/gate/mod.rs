@@ -11,7 +11,7 @@ mod rules;
 
 pub use rules::{Evidence, Harm, Outage, Step};
 
-use crate::{Limits, NetworkPlace, Pending, TargetError, abilities::Cluster};
+use crate::{Limits, NetworkPlace, Pending, TargetError, abilities::Cluster, awake};
 use futures::{FutureExt, future::BoxFuture};
 use rules::{Decision, State};
 use std::{
@@ -77,7 +77,7 @@ impl<'a> Gate<'a> {
     /// Without `takes`, it only waits until the step would be admitted.
     pub(crate) async fn pass(self, step: Step, takes: bool) -> Result<(), TargetError> {
         let Some(cluster) = self.0 else { return Ok(()) };
-        let mut since = Instant::now();
+        let mut since = awake::Instant::now();
         loop {
             if let Some(why) = self.why_closed() {
                 return Err(TargetError::Failed(why));
@@ -98,7 +98,7 @@ impl<'a> Gate<'a> {
                         return Err(TargetError::Failed(why));
                     }
                     // One of our own faults may be the cause, and each of them has a deadline.
-                    Decision::Wait(_) if state.is_busy() => since = Instant::now(),
+                    Decision::Wait(_) if state.is_busy() => since = awake::Instant::now(),
                     Decision::Wait(why) if since.elapsed() >= PATIENCE => state.closed = Some(why),
                     Decision::Wait(_) => {}
                 }

@@ -9,7 +9,7 @@
 use super::{control, options::ClusterOptions, supervisor};
 use crate::failure::{Exit, Failure};
 use nix::{
-    sys::signal::{Signal, kill},
+    sys::signal::kill,
     unistd::{self, Pid},
 };
 use run::interrupt::{Interrupt, Urgency};
@@ -31,7 +31,7 @@ pub async fn up(options: &ClusterOptions) -> Result<Exit, Failure> {
         ended = supervisor.wait() => ended.ok().and_then(|it| it.code()).filter(|it| *it != 0),
         () = interrupt.at_least(Urgency::Early) => {
             if let Some(pid) = supervisor.id() {
-                let _ = kill(Pid::from_raw(pid.cast_signed()), Signal::SIGTERM);
+                let _ = kill(Pid::from_raw(pid.cast_signed()), nemesis::signals::request_to_end(pid));
             }
             let _ = supervisor.wait().await;
             return Err(Failure::new(Exit::Interrupted, "interrupted: the cluster was shut down"));
@@ -69,6 +69,7 @@ pub fn supervise() -> Result<Exit, Failure> {
     options.directory.make()?;
     let log = log_file(&options.directory.logs().join("supervisor.log")).map_err(not_started)?;
     supervisor::run(&options, &|| {
+        crate::forced_exit::await_output();
         unistd::dup2_stdout(&log).and(unistd::dup2_stderr(&log)).map_err(not_started)?;
         let exit = if terminal::output_is_lost() { Exit::TargetOrDisk } else { Exit::Valid };
         unistd::write(io::stdin(), &[exit.code()]).map(drop).map_err(|error| {

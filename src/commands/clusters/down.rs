@@ -90,7 +90,7 @@ fn end_supervisor(tag: &str, supervisor: &ProcessIdentity) -> Result<(), Failure
         );
         return Err(Failure::new(Exit::Unknown, sentence));
     }
-    supervisor.signal(Signal::SIGTERM).map_err(refused)?;
+    supervisor.signal(nemesis::signals::request_to_end(supervisor.pid)).map_err(refused)?;
     supervisor.signal(Signal::SIGCONT).map_err(refused)?;
     if gone(supervisor.await_state(gone, END_WITHIN)) {
         return Ok(());

@@ -48,9 +48,11 @@ async fn watch(
         ProgressBar::with_draw_target(None, ProgressDrawTarget::stdout()).with_style(plain)
     });
     let mut last = String::new();
-    // Returns false if the reader is gone.
+    // Returns false if the reader is gone. One that is behind misses the round.
     let mut show = |text: String| {
-        let Some(bar) = &bar else { return terminal::data(text) };
+        let Some(bar) = &bar else {
+            return terminal::outlet::Stream::Out.is_behind() || terminal::data(text);
+        };
         let now = jiff::Timestamp::now().strftime("%H:%M:%S UTC");
         bar.set_message(format!("{text}\n\n{now}, refreshed every second; press Ctrl-C to quit"));
         last = text;

@@ -6,8 +6,12 @@
 //! message; only SIGKILL leaves it as it is (`reset` helps).
 
 use super::{draw, shown::ScreenContents};
-use nix::sys::termios::{
-    FlushArg, LocalFlags, SetArg, SpecialCharacterIndices, Termios, tcflush, tcgetattr, tcsetattr,
+use nix::sys::{
+    signal::{SigSet, SigmaskHow, Signal},
+    termios::{
+        FlushArg, LocalFlags, SetArg, SpecialCharacterIndices, Termios, tcflush, tcgetattr,
+        tcsetattr,
+    },
 };
 use ratatui::{
     Terminal,
@@ -19,9 +23,10 @@ use ratatui::{
     },
 };
 use std::{
-    io::{Stderr, stderr, stdin},
+    io::{self, Write, stdin},
     sync::{Mutex, Once, PoisonError},
 };
+use terminal::outlet::Stream;
 
 /// The terminal's state before it was taken over, until it is restored.
 static TAKEN: Mutex<Option<Taken>> = Mutex::new(None);
@@ -34,7 +39,22 @@ struct Taken {
 
 /// The terminal, taken over.
 #[derive(Debug)]
-pub struct Screen(Terminal<CrosstermBackend<Stderr>>);
+pub struct Screen(Terminal<CrosstermBackend<Frame>>);
+
+/// Collects a frame for standard error. Each changes the one before, so none may be dropped.
+#[derive(Debug, Default)]
+struct Frame(Vec<u8>);
+
+impl Write for Frame {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Stream::Err.send(std::mem::take(&mut self.0));
+        Ok(())
+    }
+}
 
 impl Screen {
     /// Takes over the terminal.
@@ -43,6 +63,8 @@ impl Screen {
             let earlier_hook = std::panic::take_hook();
             std::panic::set_hook(Box::new(move |panic| {
                 give_back();
+                // The message bypasses the queue, and must not land on the alternate screen.
+                terminal::outlet::drain(|stalled| stalled.as_secs() > 0);
                 earlier_hook(panic);
             }));
         });
@@ -55,17 +77,19 @@ impl Screen {
                 nix::libc::_POSIX_VDISABLE;
             let _ = tcsetattr(stdin(), SetArg::TCSANOW, &quiet);
         }
-        let entered = execute!(stderr(), EnterAlternateScreen, Hide);
-        let terminal = entered.and_then(|()| Terminal::new(CrosstermBackend::new(stderr())));
+        let mut frame = Frame::default();
+        let entered = execute!(&mut frame, EnterAlternateScreen, Hide);
+        let terminal = entered.and_then(|()| Terminal::new(CrosstermBackend::new(frame)));
         terminal.map(Self).inspect_err(|_| give_back())
     }
 
-    /// Draws a frame. Returns true if the terminal is still ours.
+    /// Draws a frame if the terminal has taken the last. Returns true if it is still ours.
     pub fn show(&mut self, shown: &ScreenContents) -> bool {
         // After a panic the terminal belongs to the panic's message. The lock is not held while
         // drawing: a panic in there restores the terminal, too.
         let is_ours = taken().is_some();
-        is_ours && self.0.draw(|frame| draw::draw(frame, shown)).is_ok()
+        is_ours
+            && (Stream::Err.is_behind() || self.0.draw(|frame| draw::draw(frame, shown)).is_ok())
     }
 }
 
@@ -80,12 +104,16 @@ pub fn give_back() {
     let Some(Taken { settings }) = taken().take() else { return };
     // The settings come first, and do not wait for the output, which may be blocked.
     if let Some(settings) = settings {
+        // A job that was moved to the background must not be suspended before its verdict.
+        let mask = SigSet::from(Signal::SIGTTOU).thread_swap_mask(SigmaskHow::SIG_BLOCK);
         // Keys that were typed meanwhile are discarded.
         let _ = tcflush(stdin(), FlushArg::TCIFLUSH);
         let _ = tcsetattr(stdin(), SetArg::TCSANOW, &settings);
+        let _ = mask.and_then(|it| it.thread_set_mask());
     }
     // A terminal that went away needs no restoring.
-    let _ = execute!(stderr(), LeaveAlternateScreen, Show);
+    let mut frame = Frame::default();
+    let _ = execute!(&mut frame, LeaveAlternateScreen, Show);
 }
 
 fn taken() -> std::sync::MutexGuard<'static, Option<Taken>> {

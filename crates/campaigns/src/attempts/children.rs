@@ -6,6 +6,7 @@
 //! it started. A shell's settings do not reach it.
 
 use crate::CampaignError;
+use nemesis::awake::Instant;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -16,7 +17,7 @@ use std::{
     os::unix::process::CommandExt as _,
     path::Path,
     process::{Child, Stdio},
-    time::{Duration, Instant},
+    time::Duration,
 };
 use targets::{own_program, programs};
 
@@ -141,7 +142,7 @@ impl Children {
             // Signals in quick succession may arrive as one, so the second is repeated.
             if signalled < wanted || wanted == Urgency::Now {
                 signalled = wanted;
-                signal(child, Signal::SIGINT);
+                signal(child, nemesis::signals::request_to_end(child.id()));
             }
             if overdue > CHECKS_WITHIN + END_WITHIN && !killed {
                 killed = true;

@@ -199,7 +199,10 @@ pub fn serve(
         rustix::stdio::dup2_stderr(&output).map_err(|errno| CampaignError::System(errno.into()))?;
         let files = RunDirectory::at(order.run.clone());
         let ended = runtime.block_on(one(&order, &files, &mut held, clusters, &interrupt));
-        write_whole(&order.ended(), exit_code(ended, &files).to_string().as_bytes())?;
+        let code = exit_code(ended, &files);
+        // The campaign reads the output as soon as the run has ended.
+        terminal::outlet::drain(|_| false);
+        write_whole(&order.ended(), code.to_string().as_bytes())?;
         if interrupt.urgency() != Urgency::None {
             break;
         }

@@ -69,7 +69,8 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     // The link `latest` may point to another run later.
     let run = std::fs::canonicalize(&args.run).map_err(CampaignError::Io)?;
     let recorded = replay::recorded(&run);
-    plan.execution.fail_fast = !recorded.as_ref().is_some_and(has_unwanted_violation);
+    plan.execution.fail_fast = !recorded.as_ref().is_some_and(has_earlier_failure);
+    plan.execution.stops_at_known = recorded.as_ref().is_some_and(replay::has_only_known_bugs);
     heal::before_a_run()?;
     let mut runner = Runner::new(&args.runs_dir, deadline)?;
     let (journal_file, file) = (folder.join("journal.jsonl"), folder.join(SMALLEST_PLAN));
@@ -86,11 +87,18 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     Ok(verdict)
 }
 
-/// Returns true if `--fail-fast` would stop at a known bug instead of the run's failure.
-fn has_unwanted_violation(run: &Assessment) -> bool {
-    let Some(failure) = run.failure() else { return false };
-    let mut violations = run.findings().iter().filter(|it| it.check == judge::OPERATIONS);
-    violations.any(|it| it.severity.is_failure() && !failure.recurs_in(std::slice::from_ref(it)))
+/// Returns true if `--fail-fast` may stop at another failure before the one to shrink shows.
+fn has_earlier_failure(run: &Assessment) -> bool {
+    let Some(failure) = run.failure().filter(|_| !replay::failed_fast(run)) else { return false };
+    let stops_at_known = replay::has_only_known_bugs(run);
+    let failures = run.findings().iter().filter(|it| it.severity.is_failure());
+    let (wanted, others): (Vec<_>, Vec<_>) = failures
+        .filter(|it| stops_at_known || it.known.is_none())
+        .partition(|it| failure.recurs_in(std::slice::from_ref(*it)));
+    let first_ns = wanted.iter().filter_map(|it| it.at_ns).min().unwrap_or(u64::MAX);
+    others
+        .iter()
+        .any(|it| it.check == judge::OPERATIONS || it.at_ns.is_some_and(|ns| ns < first_ns))
 }
 
 fn print(sentence: &str) {

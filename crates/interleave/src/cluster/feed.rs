@@ -8,6 +8,7 @@ use client::{
 };
 use episodes::Trouble;
 use histories::Key;
+use nemesis::awake::Instant;
 use proto::{
     keys::KeyMode,
     unreleased::kvrpcpb::{MvccInfo, Op},
@@ -16,10 +17,7 @@ use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
-use tokio::{
-    task::JoinSet,
-    time::{Instant, sleep},
-};
+use tokio::{task::JoinSet, time::sleep};
 
 use crate::stores::{POLL, locked};
 

@@ -8,6 +8,7 @@ use crate::{
 use episodes::Trouble;
 use futures::future::try_join_all;
 use histories::Key;
+use nemesis::awake::Instant;
 use prost::Message;
 use proto::{
     debugpb::{
@@ -20,7 +21,7 @@ use proto::{
     },
 };
 use std::time::Duration;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::sleep;
 use tonic::Status;
 
 const SERVES_WITHIN: Duration = Duration::from_secs(30);
@@ -149,7 +150,7 @@ impl Cluster {
 
     pub(super) async fn compact(&self) -> Result<(), Trouble> {
         if let Some(moved) = self.safe_point_at {
-            sleep_until(moved + SAFE_POINT_KNOWN_AFTER).await;
+            sleep(moved + SAFE_POINT_KNOWN_AFTER - Instant::now()).await;
         }
         let compact = |address| {
             let request = CompactRequest {

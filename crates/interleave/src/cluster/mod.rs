@@ -15,7 +15,7 @@ use bytes::Bytes;
 use client::ApiVersion;
 use episodes::{ClusterEvent, Trouble};
 use histories::Key;
-use nemesis::abilities::Kills;
+use nemesis::{abilities::Kills, awake::Instant};
 use plan::Plan;
 use proto::keys::{KeyMode, physical_ms};
 use std::{
@@ -27,10 +27,7 @@ use std::{
     time::Duration,
 };
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
-use tokio::{
-    runtime::Handle,
-    time::{Instant, sleep},
-};
+use tokio::{runtime::Handle, time::sleep};
 
 /// PD's clock starts this far ahead, so that the wall clock does not move it.
 const CLOCK_LEAD: Duration = Duration::from_hours(1);

@@ -8,9 +8,10 @@ use crate::stores::{POLL, Route};
 use client::PdHttpError;
 use episodes::Trouble;
 use histories::Key;
+use nemesis::awake::Instant;
 use proto::keys::encoded;
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 pub(super) const LANES: u8 = 3;
 /// A change takes milliseconds. One that misses this bound makes the run unknown, so the bound

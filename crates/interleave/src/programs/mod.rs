@@ -16,6 +16,7 @@ use crate::{
 use activity::Activity;
 use client::{ProgramOptions, ScheduledProgram, StartProgram};
 use episodes::{Abilities, Episode, Job, Trouble};
+use nemesis::awake::Instant;
 use plan::Plan;
 use proxy::{Backend, Proxy};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
@@ -23,7 +24,7 @@ use targets::{client_process_id, under_test::UnderTest};
 use tokio::{
     runtime::{Builder, Runtime},
     task::{JoinSet, yield_now},
-    time::{Instant, sleep},
+    time::sleep,
 };
 
 /// A program whose threads never all wait counts as settled after this time.

@@ -5,13 +5,11 @@ use super::{
     link::{DONE_WITHIN, Link},
 };
 use episodes::raw::{Cf, Flag, Response, Setup, Step, Verb};
+use nemesis::awake::Instant;
 use prost::Message;
 use proto::debugpb::{BottommostLevelCompaction, Db};
 use read_paths::{Error, wire};
-use std::{
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::{thread::sleep, time::Duration};
 
 /// TTLs of up to two seconds have certainly ended after this time.
 const WAIT: Duration = Duration::from_millis(2_500);

@@ -5,10 +5,11 @@ use crate::{
     stores::{Route, Stores, locked},
 };
 use episodes::Trouble;
+use nemesis::awake::Instant;
 use read_paths::{Error, Scratch};
 use std::{
     sync::{Arc, Mutex},
-    time::{Duration, Instant},
+    time::Duration,
 };
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::runtime::Handle;

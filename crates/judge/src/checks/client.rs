@@ -132,7 +132,7 @@ impl ClientReport {
 }
 
 /// Finds the report, and turns it into findings.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct ClientCheck(Option<ClientReport>);
 
 impl Check for ClientCheck {
@@ -152,6 +152,10 @@ impl Check for ClientCheck {
             self.0 = Some(report.map_err(|it| format!("event {}: {FIELD}: {it}", event.index))?);
         }
         Ok(())
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(self.clone()))
     }
 
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {

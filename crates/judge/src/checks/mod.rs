@@ -3,6 +3,7 @@
 #[cfg(test)]
 mod cases;
 pub mod client;
+pub(crate) mod early_stop;
 pub(crate) mod end;
 pub(crate) mod exits;
 pub(crate) mod expiry;
@@ -48,6 +49,8 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(end::EndCheck::default()),
         // It needs to know whether the history is whole.
         Box::new(FeedCheck::of(header, history)),
+        Box::new(crate::suspensions::SuspensionCheck),
+        Box::new(early_stop::StopCheck::default()),
         // It reads the results of all others.
         Box::new(crate::requests::RequestCheck::default()),
     ]

@@ -43,6 +43,11 @@ impl Run {
     }
 
     pub fn assess_with(&self, judging: &Judging) -> Assessment {
+        assess_file(&self.write().path().join("history.jsonl"), judging).expect("well formed")
+    }
+
+    /// Returns its run directory.
+    pub fn write(&self) -> tempfile::TempDir {
         let folder = tempfile::tempdir().expect("a directory");
         let mut header = json!({ "format": "jepsen-tikv history", "version": 2, "nemesis": [] });
         header.as_object_mut().expect("an object").extend(self.header.clone());
@@ -56,7 +61,7 @@ impl Run {
         std::fs::write(&history, lines.collect::<String>()).expect("written");
         let feed: String = self.feed.iter().flat_map(|line| [line, "\n"]).collect();
         std::fs::write(folder.path().join("change-feed.jsonl"), feed).expect("written");
-        assess_file(&history, judging).expect("well formed")
+        folder
     }
 }
 
@@ -77,7 +82,7 @@ pub(crate) fn nemesis(at_s: u64, f: &str, value: Value) -> Vec<Value> {
     pair(at_s, &"nemesis".into(), f, &Value::Null, [value.clone(), value])
 }
 
-pub(super) fn put(at_s: u64, key: &str) -> Vec<Value> {
+pub(crate) fn put(at_s: u64, key: &str) -> Vec<Value> {
     pair(at_s, &0.into(), "put", &key.into(), ["v".into(), "v".into()])
 }
 
@@ -101,7 +106,7 @@ pub(crate) fn exit(at_s: u64, kind: &str, message: &str) -> Vec<Value> {
     )
 }
 
-pub(super) fn pause(from_s: u64, to_s: u64) -> Vec<Value> {
+pub(crate) fn pause(from_s: u64, to_s: u64) -> Vec<Value> {
     let stores = |state| json!({ "fault": 0, "name": "pause-leader", "stores": [{ "id": 1, "state": state }] });
     [nemesis(from_s, "pause", stores("stopped")), nemesis(to_s, "resume", stores("running"))]
         .concat()
@@ -233,6 +238,8 @@ fn made() -> Vec<Sample> {
     vec![
         sample("operations", no_header(), &[], stale),
         sample("processes", no_header(), &[], exit(900, "crash", "an assertion failed")),
+        sample("suspensions", no_header(), &[], none()),
+        sample("fail-fast", no_header(), &[], none()),
         // `endless_calls::tests` has its violations.
         sample("client-calls", no_header(), &[], none()),
         sample(

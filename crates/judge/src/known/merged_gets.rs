@@ -47,14 +47,22 @@ struct Version<'a> {
     visible_ns: u64,
 }
 
+fn is_candidate(it: &Finding) -> bool {
+    it.kind == Kind::Isolation && EFFECTS.iter().any(|effect| effect.to_string() == it.name)
+}
+
+/// Returns true if only the whole history can tell a finding from this bug.
+pub(crate) fn may_be_merged_get(it: &Finding, header: &Header, so_far: &Assessment) -> bool {
+    is_candidate(it) && super::may_merge_gets(header, so_far)
+}
+
 /// Marks a run's anomalies as `merged-gets` if that bug accounts for all of them.
 pub(crate) fn with_merged_gets(
     mut assessed: Assessment,
     (header, options): (&Header, &Options),
     open: impl FnOnce() -> Option<Source>,
 ) -> Assessment {
-    let (run, names) = (circumstances(header, &assessed), EFFECTS.map(|it| it.to_string()));
-    let is_candidate = |it: &Finding| it.kind == Kind::Isolation && names.contains(&it.name);
+    let run = circumstances(header, &assessed);
     if !run.merges_gets || !assessed.findings().iter().any(is_candidate) {
         return assessed;
     }

@@ -46,6 +46,12 @@ fn is_known(run: &Run) -> bool {
 }
 
 #[test]
+fn fail_fast_stops_at_a_known_bug_only_to_repeat_it() {
+    let stops = |repeats| crate::prefix::tests::stop(&merged_gets(), 0, repeats).is_some();
+    assert_eq!([false, true].map(stops), [false, true]);
+}
+
+#[test]
 fn merged_gets_excuse_only_gets_that_miss_a_concurrent_commit() {
     assert!(is_known(&merged_gets()));
     let write = |timestamps: &[u64]| transaction((100, 120), ["w", "a", "3"], timestamps);

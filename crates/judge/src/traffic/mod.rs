@@ -2,12 +2,15 @@
 //!
 //! In: the events of a history. Out: counts, and the longest time without a success inside a
 //! window. "Unavailable" and "wrong" are different findings; this is the first of the two.
+//! Inside, all times are on a clock that stands still while the tester is suspended.
 
+pub(crate) mod awake;
 mod served;
 mod successes;
 
 pub use served::Served;
 
+use awake::Suspensions;
 use histories::{
     Answer, AnswerRef, EventRef, FaultStep, OperationRef, OutcomeRef, Process, WhatRef,
     import::INITIAL_CLIENT,
@@ -74,6 +77,7 @@ pub struct Traffic {
     before_probe: Option<u64>,
     work_period: WorkPeriod,
     service: ServiceGaps,
+    suspensions: Suspensions,
     open: HashMap<u64, Open, FxBuildHasher>,
 }
 
@@ -110,6 +114,9 @@ impl Traffic {
 
     /// Takes one event of the history, in order. Returns the begin of the operation that it ends.
     pub fn observe(&mut self, event: EventRef<'_>) -> Option<u64> {
+        self.suspensions.observe(event);
+        let recorded_ns = event.time_ns;
+        let event = EventRef { time_ns: self.suspensions.awake_ns(recorded_ns), ..event };
         let Process::Client(client) = event.process else {
             self.successes.mark(event.time_ns);
             self.failures.mark(event.time_ns);
@@ -121,16 +128,17 @@ impl Traffic {
             WhatRef::Invoke(operation) => {
                 let kind = self.kind(operation.name());
                 self.by_kind[kind].1.info += 1;
-                self.open.insert(client, Open { kind, invoked_ns: event.time_ns });
+                self.open.insert(client, Open { kind, invoked_ns: recorded_ns });
                 self.service.requested(event.time_ns);
                 None
             }
             WhatRef::Complete(operation, outcome) => {
                 let Open { kind, invoked_ns } = self.open.remove(&client)?;
+                let awake_ns = self.suspensions.awake_ns(invoked_ns);
                 let is_success = matches!(outcome, OutcomeRef::Ok(_));
                 self.service.answered(event.time_ns, is_success);
                 if !is_success {
-                    self.failures.push(invoked_ns, event.time_ns);
+                    self.failures.push(awake_ns, event.time_ns);
                 }
                 let counts = &mut self.by_kind[kind].1;
                 match outcome {
@@ -144,7 +152,7 @@ impl Traffic {
                         counts.ok += 1;
                         let is_read = matches!(operation, OperationRef::Get { .. });
                         self.silent += u64::from(is_read && answer == AnswerRef::Done);
-                        self.successes.push(invoked_ns, event.time_ns);
+                        self.successes.push(awake_ns, event.time_ns);
                     }
                     OutcomeRef::Info => {}
                 }
@@ -226,7 +234,7 @@ impl Traffic {
     /// Returns true if an operation was open in a window, and one succeeded in it or after it.
     pub(crate) fn exercises(&self, window: Window) -> bool {
         self.ok_during(window) > 0
-            || self.failures.during(window) > 0
+            || self.failures.during(self.suspensions.awake(window)) > 0
                 && self.completed_ok_in(Window { end_ns: u64::MAX, ..window }) > 0
     }
 
@@ -246,26 +254,32 @@ impl Traffic {
 
     /// The number of successful operations that were at least partly inside a window.
     pub fn ok_during(&self, window: Window) -> u64 {
-        self.successes.during(window)
+        self.successes.during(self.suspensions.awake(window))
     }
 
     /// The number of operations that completed with success inside a window.
     pub fn completed_ok_in(&self, window: Window) -> usize {
-        self.successes.completed_in(window)
+        self.successes.completed_in(self.suspensions.awake(window))
     }
 
     /// The longest time between two successes that touches a window, in nanoseconds. It counts from
     /// the window's begin if nothing succeeded before it, and to its end if nothing did after it.
     /// Time in which clients were not asked to work does not count.
     pub fn longest_gap_ns(&self, window: Window) -> u64 {
-        self.successes.longest_gap_ns(window, self.work_period.window())
+        self.successes.longest_gap_ns(self.suspensions.awake(window), self.work_period.window())
     }
 
     /// The time when the first operation succeeded that was invoked after a moment, while clients
-    /// were asked to work.
+    /// were asked to work. Suspensions of the tester since that moment are taken off.
     pub fn first_success_invoked_after(&self, moment_ns: u64) -> Option<u64> {
         let end_ns = self.work_period.window().end_ns;
-        self.successes.first_invoked_in(Window { begin_ns: moment_ns, end_ns })
+        let begin_ns = self.suspensions.awake_ns(moment_ns);
+        let first_ns = self.successes.first_invoked_in(Window { begin_ns, end_ns })?;
+        Some(first_ns.saturating_add(moment_ns - begin_ns))
+    }
+
+    pub(crate) fn suspensions(&self) -> &Suspensions {
+        &self.suspensions
     }
 }
 

@@ -3,7 +3,7 @@
 use super::{Checker, LOSE_STORE, NS_PER_MS};
 use crate::{
     bound_results::Trial,
-    context::{Excuses, MAYBE_STOPPED},
+    context::{Context, Excuses, MAYBE_STOPPED},
     impairments::Impairment,
     observation::{Outage, Setup, Wait},
     outages::stretches,
@@ -23,6 +23,18 @@ pub(super) struct Stalls {
 }
 
 impl Stalls {
+    /// Drops the stretches whose length is unknown because the tester did not run. They neither pass
+    /// nor fail. One that is too long even without that time stays, in doubt.
+    pub fn drop_unwatched(&mut self, context: &Context) {
+        self.trials.retain_mut(|Trial { stretch, violation }| {
+            let ms = context.suspended_ms(stretch.window);
+            if let Some(it) = violation.as_mut().filter(|_| ms > 0) {
+                it.doubt = Some(format!("the tester was suspended for {} of that", seconds(ms)));
+            }
+            ms == 0 || stretch.length_ms().saturating_sub(ms) > stretch.bound.ms
+        });
+    }
+
     pub fn violations(&self) -> impl Iterator<Item = &Violation> {
         self.trials.iter().filter_map(|it| it.violation.as_ref()).chain(&self.of_waits)
     }

@@ -61,7 +61,7 @@ pub(crate) struct Period {
 }
 
 /// Collects the times of faults, including those that impair no server.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Periods(BTreeMap<u64, Period>);
 
 impl Periods {
@@ -170,6 +170,7 @@ pub(crate) fn measured(
     series: &Series,
     all: &[Period],
     bounds: ServiceBounds,
+    context: &crate::Context,
 ) -> Vec<FaultService> {
     let Some(first) = all.first() else { return Vec::new() };
     let initial = series.level(baseline(series, first.begin_ns));
@@ -177,7 +178,9 @@ pub(crate) fn measured(
     let usual =
         if initial.successes > 0 { initial } else { series.level(series.within((0, u64::MAX))) };
     let measure = |it: &Period| {
-        if series.within((it.begin_ns, it.next_ns)).is_empty() {
+        if series.within((it.begin_ns, it.next_ns)).is_empty()
+            || context.suspended_ms((it.begin_ns, it.next_ns.min(series.covered().1))) > 0
+        {
             return None;
         }
         let end_ns = it.end_ns.min(it.next_ns);

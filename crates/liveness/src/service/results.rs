@@ -126,6 +126,10 @@ fn of_goal<'a>(
     // A bound is about each fault, so another fault's effect cannot stand in for one.
     own.flaw = context.ineffective.first().map(|it| format!("{it} did not take effect as planned"));
     for fault in faults {
+        if context.suspended_ms((fault.begin_ns, fault.next_ns.min(it.series.covered().1))) > 0 {
+            own.flaw.get_or_insert(format!("the tester was suspended under {}", fault.name));
+            continue;
+        }
         if !it.has_watched(fault, goal) {
             own.flaw.get_or_insert(format!("{} was watched for too short a time", fault.name));
         }

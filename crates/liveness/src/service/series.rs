@@ -29,14 +29,14 @@ impl Level {
     }
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 struct Slice {
     successes: u32,
     latencies: Vec<(u32, u32)>,
 }
 
 /// The service over time.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Series {
     slices: BTreeMap<u32, Slice>,
     /// The samples up to the first gap, without their slices.

@@ -1,6 +1,7 @@
 //! Gathers the evidence on the client under test: what it lacks, its exits, and its recovery.
 
 use crate::{
+    previews::Source,
     reading_again::read_again,
     session::Session,
     stage::{COUNT_WITHIN, transactional_options},
@@ -35,11 +36,7 @@ impl Session<'_> {
             return;
         }
         self.recording.nemesis(ClientReport::invocation());
-        let (config, mut report) = (&self.stage.plan.config.workload, ClientReport::default());
-        report.client = match &config.client_command {
-            Some(command) => format!("`{command}`"),
-            None => value_name(&config.client),
-        };
+        let (config, mut report) = (&self.stage.plan.config.workload, self.empty_report());
         if is_healthy {
             report.recovery = self.await_client().await;
             self.workers.read_expired().await;
@@ -48,10 +45,29 @@ impl Session<'_> {
             config.operations.iter().flat_map(OperationWeights::weights).map(|it| it.0.name());
         let lacking = named.filter(|name| self.workers.workload.withheld().contains(name));
         report.lacking = lacking.map(str::to_owned).collect();
+        self.workers.libraries.supervisors().for_each(client::Supervisor::kill_overdue);
         report.exits = self.client_exits();
         report.malformed =
             self.workers.libraries.supervisors().find_map(client::Supervisor::malformed);
         self.recording.nemesis(report.completion());
+    }
+
+    /// Shows `--fail-fast` the exits of a client program.
+    pub(crate) fn preview_client_exits(&self) {
+        self.recording.previews.set(&Source::Client, || {
+            let mut report = self.empty_report();
+            report.exits = self.client_exits();
+            self.stage.tests_client().then(|| report.completion())
+        });
+    }
+
+    fn empty_report(&self) -> ClientReport {
+        let (config, mut report) = (&self.stage.plan.config.workload, ClientReport::default());
+        report.client = match &config.client_command {
+            Some(command) => format!("`{command}`"),
+            None => value_name(&config.client),
+        };
+        report
     }
 
     async fn await_client(&self) -> Recovery {
@@ -72,11 +88,10 @@ impl Session<'_> {
         recovery
     }
 
-    /// Kills the overdue processes, and returns the exits of all others by status.
+    /// Returns the unrequested exits by status.
     fn client_exits(&self) -> Vec<ClientExit> {
         let mut exits = Vec::new();
         for supervisor in self.workers.libraries.supervisors() {
-            supervisor.kill_overdue();
             exits.extend(supervisor.exits());
         }
         exits.sort_by_key(|it| (it.status.map(ExitStatusExt::into_raw), it.at));

@@ -19,11 +19,9 @@ use crate::{
 use futures::{FutureExt, future::join_all};
 use histories::fault::ModeEffect;
 use judge::ended_early::{EndedEarly, Why};
+use nemesis::awake::Instant;
 use std::{sync::Arc, time::Duration};
-use tokio::{
-    sync::{oneshot, watch},
-    time::Instant,
-};
+use tokio::sync::{oneshot, watch};
 
 impl<A: Activity> Driver for A {
     fn drive<'a>(&'a self, session: &'a Session<'a>, looking: Option<FailFast>) -> Driving<'a> {
@@ -108,7 +106,7 @@ async fn work(
     Ok(worked)
 }
 
-/// Stops clients and faults at the end of the time or the script, a violation, a signal or an error.
+/// Stops clients and faults at the end of the time or the script, a failure, a signal or an error.
 async fn until_over(
     session: &Session<'_>,
     observers: &Observers<'_>,
@@ -119,8 +117,9 @@ async fn until_over(
 ) -> Result<(Ending, Duration), RunError> {
     let ended = tokio::select! {
         ended = session.watch(time) => ended,
-        said = fail_fast::broken(looking) => {
-            session.announce(&format!("found a violation ({said}): ending the run early"));
+        found = fail_fast::failure(looking) => {
+            session.recording.nemesis_all(judge::prefix::stop_events(&found));
+            session.announce(&format!("found {}: ending the run early", fail_fast::describe(&found)));
             session.lines(began);
             Ok(Ending::Early(Why::BrokenPromise))
         }

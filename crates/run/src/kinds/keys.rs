@@ -5,9 +5,10 @@
 use crate::{RunError, liveness::Monitor, mvcc_dump, session::Session, stage::COUNT_WITHIN};
 use histories::jsonl::Text;
 use judge::not_whole::NotWhole;
+use nemesis::awake::Instant;
 use std::time::Duration;
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
-use tokio::{sync::watch, time::Instant};
+use tokio::sync::watch;
 
 /// The time for counting once a process of the cluster has ended by itself and stays down.
 const COUNT_AFTER_LOSS_WITHIN: Duration = Duration::from_secs(10);

@@ -23,6 +23,9 @@ const CONTROL_EVERY: Duration = Duration::from_millis(500);
 const SAMPLES_MAX: usize = 14_400;
 /// Slow control requests that follow each other this closely count as one time.
 const JOINED_NS: u64 = 2_000_000_000;
+/// After a stall of this length, clients and the tester's proxies need some time to catch up.
+const LONG_STALL_MS: u64 = 1_000;
+const AFTERMATH_NS: u64 = 3_000_000_000;
 
 #[derive(Debug, Clone, Copy, Default)]
 struct Sample {
@@ -37,6 +40,8 @@ struct Sample {
 pub(super) struct Machine {
     is_real: bool,
     samples: Mutex<VecDeque<Sample>>,
+    /// When the timer of the next sample was set.
+    waits_since: Mutex<Option<Instant>>,
     slow_controls: Mutex<BTreeMap<u64, Vec<(u64, u64)>>>,
     /// The number of outages and waits in progress.
     overdue: AtomicU64,
@@ -70,7 +75,13 @@ impl Machine {
         let (mut conditions, samples) = (Conditions::default(), locked(&self.samples));
         let first = samples.partition_point(|it| it.at_ns < begin_ns).saturating_sub(1);
         let late = samples.iter().skip(first + 1).map(|it| it.late_ms);
-        conditions.stall_ms = late.max().unwrap_or_default();
+        let earlier = samples.iter().take(first + 1).rev();
+        let recent = earlier.take_while(|it| it.at_ns + AFTERMATH_NS > begin_ns);
+        let recent = recent.map(|it| it.late_ms).filter(|ms| *ms >= LONG_STALL_MS);
+        // After a stall, the caller may run before the sampler does.
+        let unsampled = locked(&self.waits_since)
+            .map(|it| it.elapsed().saturating_sub(SAMPLE_EVERY).as_millis() as u64);
+        conditions.stall_ms = late.chain(recent).chain(unsampled).max().unwrap_or_default();
         if let Some((first, last)) = samples.get(first).zip(samples.back()) {
             let percent = |us: u64| us * 100_000 / (last.at_ns - first.at_ns).max(1);
             conditions.cpu_percent = percent(last.cpu_us.saturating_sub(first.cpu_us));
@@ -95,11 +106,12 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
     }
 
     async fn sample(&self) {
-        let mut queued_us = 0;
+        let (mut queued_us, mut began) = (0, Instant::now());
         loop {
-            let began = Instant::now();
+            *locked(&self.machine.waits_since) = Some(began);
             sleep(SAMPLE_EVERY).await;
             let elapsed = began.elapsed();
+            began += elapsed;
             let late_ms = elapsed.saturating_sub(SAMPLE_EVERY).as_millis() as u64;
             let cpu_us = pressure_us("cpu", "some").unwrap_or_else(|| {
                 queued_us += u64::from(is_queue_long()) * elapsed.as_micros() as u64;
@@ -155,4 +167,20 @@ fn is_queue_long() -> bool {
     let running = text.split(' ').nth(3).and_then(|it| it.split('/').next()?.parse::<usize>().ok());
     let cpus = std::thread::available_parallelism().map_or(1, usize::from);
     running.is_none_or(|running| running > cpus + 1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_stall_counts_before_it_is_sampled_and_shortly_after_it() {
+        let machine = Machine::new(true);
+        *locked(&machine.waits_since) = Some(Instant::now());
+        tokio::time::advance(SAMPLE_EVERY + Duration::from_secs(20)).await;
+        assert_eq!(machine.since(0).stall_ms, 20_000);
+        *locked(&machine.waits_since) = Some(Instant::now());
+        locked(&machine.samples).push_back(Sample { late_ms: 20_000, ..Sample::default() });
+        assert_eq!([1, AFTERMATH_NS].map(|ns| machine.since(ns).stall_ms), [20_000, 0]);
+    }
 }

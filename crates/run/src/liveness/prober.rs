@@ -4,7 +4,7 @@
 //! again and again, so that neither a stale route nor a slow client can lengthen an outage.
 
 use super::{Activity, Monitor, locked, waits::from_pd};
-use crate::stage::ClusterUnderTest;
+use crate::{previews::Source, stage::ClusterUnderTest};
 use ::liveness::{Check, Observation, Outage};
 use client::direct::{Probe, ProbeFailure, ProbedRegion};
 use futures::{
@@ -13,6 +13,7 @@ use futures::{
     stream::FuturesUnordered,
 };
 use histories::Key;
+use nemesis::awake;
 use std::{
     collections::BTreeSet,
     sync::{Mutex, atomic::Ordering},
@@ -158,6 +159,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         let (began, mut overdue, mut healed_at) = (Instant::now(), None, None);
         let mut next_round = Box::pin(sleep(PROMPT));
         let mut pd = self.follow_pd(&attempts).boxed();
+        let source = Source::Outage(key.clone());
         let served_by = loop {
             tokio::select! {
                 biased;
@@ -170,6 +172,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 () = &mut pd, if overdue.is_some() => {}
             }
             overdue.get_or_insert_with(|| self.machine.overdue());
+            self.recording.previews.set(&source, || self.outage(&attempts, None).events());
             let (stores, needs_snapshot) = {
                 let attempts = locked(&attempts);
                 (attempts.region.stores(), !attempts.outage.pending.is_empty())
@@ -177,7 +180,8 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             let timing = self.timing();
             let patience = Duration::from_millis(timing.bound(Check::Service, needs_snapshot).ms);
             if self.activity.borrow().is_over
-                && (healed_at.get_or_insert_with(Instant::now).elapsed() > patience + ROUND_EVERY
+                && (healed_at.get_or_insert_with(awake::Instant::now).elapsed()
+                    > patience + ROUND_EVERY
                     || self.cluster.lost().is_some())
             {
                 break None;
@@ -189,21 +193,25 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 * self.machine.overdue_count().div_ceil(8);
             next_round = Box::pin(sleep(Duration::from_millis(every_ms)));
         };
+        self.recording.previews.set(&source, Vec::new);
         if began.elapsed() >= PROMPT {
-            let (mut outage, region) = {
-                let attempts = locked(&attempts);
-                (attempts.outage.clone(), attempts.region.id())
-            };
-            (outage.region, outage.leader_after) = (region, served_by);
-            outage.end_ns = self.recording.now_ns();
-            outage.conditions = self.machine.since(outage.begin_ns);
-            self.record(&Observation::Outage(Box::new(outage)));
+            self.record(&self.outage(&attempts, served_by));
         }
         locked(&self.regions)
             .iter_mut()
             .filter(|it| it.key == key)
             .for_each(|it| it.leader = served_by);
         (key, served_by.is_some())
+    }
+
+    /// The outage as it would be if it ended now.
+    fn outage(&self, attempts: &Mutex<Attempts>, served_by: Option<u64>) -> Observation {
+        let attempts = locked(attempts);
+        let mut outage = attempts.outage.clone();
+        (outage.region, outage.leader_after) = (attempts.region.id(), served_by);
+        outage.end_ns = self.recording.now_ns();
+        outage.conditions = self.machine.since(outage.begin_ns);
+        Observation::Outage(Box::new(outage))
     }
 
     async fn attempt(

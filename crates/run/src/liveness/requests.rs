@@ -7,8 +7,9 @@ use crate::stage::ClusterUnderTest;
 use ::liveness::{Check, Observation, Wait};
 use client::direct::{Probe, ProbedRegion};
 use futures::{StreamExt, stream::FuturesUnordered};
+use nemesis::awake::Instant;
 use std::{sync::atomic::Ordering, time::Duration};
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{sleep, timeout};
 
 const NEXT_REGION_AFTER: Duration = Duration::from_millis(20);
 

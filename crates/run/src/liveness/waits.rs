@@ -7,8 +7,9 @@
 use super::Monitor;
 use crate::stage::ClusterUnderTest;
 use ::liveness::{Check, Observation, Unchecked, Wait};
+use nemesis::awake::Instant;
 use std::{collections::BTreeSet, fmt::Display, time::Duration};
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 /// A wait that keeps making progress is given up after this many bounds.

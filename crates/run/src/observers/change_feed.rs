@@ -24,6 +24,7 @@ use futures::{
     future::{BoxFuture, ready},
 };
 use histories::Key;
+use nemesis::awake::Instant;
 use proto::keys::KeyMode;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
@@ -39,7 +40,7 @@ use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::Und
 use terminal::progress::Progress;
 use tokio::{
     sync::watch,
-    time::{Instant, sleep, timeout},
+    time::{sleep, timeout},
 };
 
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -230,8 +231,8 @@ fn transactions(stage: &Stage<'_, UnderTest>) -> Arc<DirectTransactions> {
 fn write(mut file: impl Write, records: &mpsc::Receiver<Record>) -> io::Result<()> {
     writeln!(file, "{HEADER}")?;
     for record in records {
-        serde_json::to_writer(&mut file, &record)?;
-        writeln!(file)?;
+        // In one piece, so that `--fail-fast` finds whole lines in the file.
+        file.write_all((serde_json::to_string(&record)? + "\n").as_bytes())?;
         if record == Record::End {
             break;
         }

@@ -19,11 +19,12 @@ use histories::{
     fault::{NotCompared, ReplicaComparison, ReplicaDifference, ReplicaEntry},
     jsonl::Text,
 };
+use nemesis::awake::Instant;
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 const ROUNDS: u32 = 3;
 /// The time between two rounds. Two of these outlast the granularity of TTLs, a second.

@@ -3,9 +3,8 @@
 //! a new one can be put.
 
 use super::script::{Script, ScriptEnd, described, pid};
-use nemesis::{Region, Store, abilities::Operators};
+use nemesis::{Region, Store, abilities::Operators, awake::Instant};
 use plan::scenario::ScenarioConfig;
-use tokio::time::Instant;
 
 /// The number of replicas that survives two paused stores.
 const REPLICAS: u32 = 5;

@@ -66,8 +66,11 @@ impl SimulatedCourse<'_> {
     }
 
     async fn record(&self, workers: &Workers) -> Result<Vec<String>, RunError> {
+        // Only the check of a change feed reads files, and a simulation has none.
+        let look = || (self.stage.early_checks("".as_ref()), workers.recording.copies());
+        let looking = self.stage.plan.execution.fail_fast.then(look);
         let monitor = self.stage.plan.checks_liveness().then(|| self.monitor(&workers.recording));
-        let work = self.work(workers, monitor.as_ref());
+        let work = self.work(workers, monitor.as_ref(), looking);
         let report = match &monitor {
             Some(monitor) => Box::pin(monitor.during(work)).await?.0,
             None => work.await?,
@@ -102,10 +105,10 @@ impl SimulatedCourse<'_> {
         &self,
         workers: &Workers,
         monitor: Option<&Monitor<'_, SimulatedTarget>>,
+        looking: Option<fail_fast::Looking>,
     ) -> Result<Option<NemesisReport>, RunError> {
         let (stop, stop_signal) = watch::channel(false);
         let time_ms = self.stage.plan.config.time_ms;
-        let events = self.stage.plan.execution.fail_fast.then(|| workers.recording.copies());
         if self.stage.workload.loads() {
             let missing = tokio::select! {
                 biased;
@@ -134,7 +137,8 @@ impl SimulatedCourse<'_> {
                     workers.recording.ended_early(early);
                 }
                 () = sleep(Duration::from_millis(time_ms)) => {}
-                () = fail_fast::violation(&workers.recording, events) => {
+                found = fail_fast::failure(&workers.recording, looking) => {
+                    workers.recording.nemesis_all(judge::prefix::stop_events(&found));
                     let early = EndedEarly::now(began.elapsed(), Some(time_ms), Why::BrokenPromise);
                     workers.recording.ended_early(early);
                 }

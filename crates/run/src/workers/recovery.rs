@@ -9,12 +9,13 @@ use client::{RawKv, Supervisor};
 use futures::future::join_all;
 use histories::{Key, Operation, Outcome};
 use judge::client::Recovery;
+use nemesis::awake::Instant;
 use std::{
     collections::BTreeSet,
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 use workload::Request;
 
 const BETWEEN_ROUNDS: Duration = Duration::from_millis(250);

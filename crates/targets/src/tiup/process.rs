@@ -72,6 +72,11 @@ impl TiupProcess {
         for (signal, within) in SIGNALS {
             let (group, deadline) = (leader.group(), Instant::now() + within);
             for process in &group {
+                let signal = if nemesis::signals::is_ignored(process.pid, signal) {
+                    Signal::SIGTERM
+                } else {
+                    signal
+                };
                 if let Err(error) = process.signal(signal) {
                     tracing::warn!(%error, %process, "cannot signal a tiup process");
                 }

@@ -13,7 +13,7 @@ pub use clocks::LOCAL_GRACE;
 
 use crate::{
     Details,
-    check::{Check, Facts, Outcome, announced, vacuous},
+    check::{Check, Facts, Found, Outcome, announced, vacuous},
     observers::violation,
     traffic::Window,
 };
@@ -204,6 +204,10 @@ impl Check for ExpiryCheck {
             _ => self.clocks.observe(event),
         }
         Ok(())
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(Found(NAME, Vec::from_iter(self.finding()))))
     }
 
     fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {

@@ -13,11 +13,11 @@ mod range;
 mod suspects;
 
 use super::activity::{Activity, Phase};
-use crate::{RunError, session::Session, workers::Workers};
+use crate::{RunError, previews::Source, session::Session, workers::Workers};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
-use nemesis::{Observer, abilities::Kills};
+use nemesis::{Observer, abilities::Kills, awake::Instant};
 use plan::raft::{PROMPT_STALE_CHECK, RaftFaults};
 use raft_faults::{Proxy, Search, Traffic};
 use range::Range;
@@ -28,10 +28,7 @@ use std::{
 };
 use suspects::Suspects;
 use targets::under_test::UnderTest;
-use tokio::{
-    sync::watch,
-    time::{Instant, sleep},
-};
+use tokio::{sync::watch, time::sleep};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// PD's default would allow a few changes of membership a minute.
@@ -239,6 +236,11 @@ impl Shared<'_> {
         let mut finding = ObserverFinding::new(kind, name, sentence, evidence);
         finding.at_ns = Some(self.workers.recording.now_ns());
         suspects.findings.push(finding);
+        self.session.recording.previews.set(&Source::RaftFaults, || {
+            let mut report = ObserverReport::default();
+            report.findings.clone_from(&suspects.findings);
+            report.events(RAFT_FAULTS)
+        });
     }
 
     fn record_report(&self, is_search: bool) {

@@ -6,13 +6,13 @@ use client::DirectClient;
 use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
 use judge::{observers::ObserverFindingKind, raft_episodes::RaftEpisode};
-use nemesis::abilities::Kills;
+use nemesis::{abilities::Kills, awake::Instant};
 use plan::{config::DiskMode, raft::RaftStep};
 use raft_faults::Cast;
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::watch,
-    time::{Instant, sleep, timeout},
+    time::{sleep, timeout},
 };
 use workload::Workload;
 

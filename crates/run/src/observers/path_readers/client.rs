@@ -5,11 +5,12 @@ use crate::recording::Client;
 use client::{Cause, ClientError, Reply, RequestOutcome};
 use histories::{Answer, Committed, Operation, Seen};
 use judge::observers::PathEnd;
+use nemesis::awake::Instant;
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 use read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
 use std::{collections::BTreeSet, time::Duration};
-use tokio::{sync::watch, time::Instant};
+use tokio::sync::watch;
 
 /// It rests for twice the time of its last read, within these bounds.
 const REST: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
@@ -45,6 +46,7 @@ impl PathClient {
         client: &mut Client,
         read: &Operation,
         stop: &watch::Receiver<bool>,
+        on_flaw: impl Fn(&Tally),
     ) {
         self.tally.client = client.id();
         for turn in (0..u64::MAX).take_while(|_| stop.has_changed().is_ok() && !*stop.borrow()) {
@@ -57,6 +59,9 @@ impl PathClient {
             let via = self.vias.choose(&mut self.rng).copied();
             if self.attempt(client, read, via) && !self.served.contains(&via) {
                 self.served.push(via);
+            }
+            if self.tally.first_flaw.is_some() {
+                on_flaw(&self.tally);
             }
             let rest = if self.vias.is_empty() { REST.1 } else { began.elapsed() * 2 };
             std::thread::sleep(rest.clamp(REST.0, REST.1));

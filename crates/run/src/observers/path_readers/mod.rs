@@ -15,7 +15,7 @@ use self::{
 };
 use super::{Client, Observer};
 use crate::{
-    RunError, liveness::Monitor, recording::Recording, session::Session,
+    RunError, liveness::Monitor, previews::Source, recording::Recording, session::Session,
     transaction_features::support,
 };
 use ::liveness::Check;
@@ -222,8 +222,12 @@ impl PathReaders {
     ) -> Option<Stopped> {
         let threads = std::mem::take(&mut self.clients).into_iter().map(|mut it| {
             let (mut client, read, stop) = (recording.client(), self.read.clone(), stop.clone());
+            let recording = Arc::clone(recording);
             spawn_blocking(move || {
-                it.run(&mut client, &read, &stop);
+                it.run(&mut client, &read, &stop, |tally| {
+                    let events = || report(std::slice::from_ref(tally)).events(READ_PATHS);
+                    recording.previews.set(&Source::ReadPaths, events);
+                });
                 (it, client)
             })
         });

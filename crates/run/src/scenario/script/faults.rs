@@ -94,7 +94,7 @@ impl Script {
         old: StoreId,
         led: &[Region],
     ) -> Result<Option<Duration>, ScriptEnd> {
-        let begun = Instant::now();
+        let begun = nemesis::awake::Instant::now();
         let mut waiting: Vec<&Region> = led.iter().collect();
         while begun.elapsed() < self.step_timeout() {
             if let Ok(now) = self.unless_over(self.parts.target.regions()).await? {
@@ -144,7 +144,7 @@ impl Script {
         let step = || FaultEvent::new(FaultStep::MaxReplicas);
         let wanted = u64::from(to);
         self.begin(fault, step().with(field::FROM, u64::from(from)).with(field::TO, wanted));
-        let begun = Instant::now();
+        let begun = nemesis::awake::Instant::now();
         let set = target.set_max_replicas(to).await;
         let settled = match (&set, wait) {
             (Ok(()), true) => self.unless_over(target.await_whole(self.step_timeout())).await,

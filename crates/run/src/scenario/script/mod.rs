@@ -17,7 +17,9 @@ use histories::{
     fault::field::{self, WindowNs},
 };
 use judge::key_count::KeyCounts;
-use nemesis::{Observer, Region, SharedState, Store, TargetError, abilities::Cluster};
+use nemesis::{
+    Observer, Region, SharedState, Store, TargetError, abilities::Cluster, awake::Instant,
+};
 use plan::{key_range::CountedRange, scenario::ScenarioConfig};
 use std::{
     collections::BTreeMap,
@@ -26,7 +28,7 @@ use std::{
 };
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use terminal::progress::Progress;
-use tokio::{sync::watch, time::Instant};
+use tokio::sync::watch;
 
 /// The time between two questions to PD.
 const POLL: Duration = Duration::from_millis(100);

@@ -12,12 +12,13 @@ use crate::host_shell::waiting::retried;
 use nemesis::shell;
 use std::{
     ffi::OsString,
-    io::{self, IsTerminal, Read, Write, stderr, stdin, stdout},
+    io::{self, IsTerminal, Read, stderr, stdin, stdout},
     os::unix::ffi::OsStrExt,
     process::{Command, Stdio},
     thread::{ScopedJoinHandle, sleep},
     time::{Duration, Instant},
 };
+use terminal::outlet;
 
 const POLL: Duration = Duration::from_millis(100);
 
@@ -43,7 +44,6 @@ struct Relayed {
     bytes: u64,
     /// True after a progress bar or a prompt, which do not end their line.
     is_mid_line: bool,
-    unwritten: Option<io::Error>,
 }
 
 impl Session<'_> {
@@ -109,9 +109,7 @@ impl Session<'_> {
                     let cut = status.ends_with("cut-short").then_some(
                         "the run was cut short, because its pod was deleted or its connection lost",
                     );
-                    let unwritten =
-                        relayed.unwritten.map(|why| format!("cannot write the output: {why}"));
-                    return Ok(Ended { code: code as u8, flaw: cut.map(Into::into).or(unwritten) });
+                    return Ok(Ended { code: code as u8, flaw: cut.map(Into::into) });
                 }
                 _ => sleep(5 * POLL),
             }
@@ -150,16 +148,12 @@ fn copy(pod: &TesterPod<'_>, stream: Stream, relayed: &mut Relayed) -> io::Resul
         command.stdin(Stdio::null());
     }
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
-    let mut output: Box<dyn Write> =
-        if stream.is_stderr { Box::new(stderr()) } else { Box::new(stdout()) };
+    let output = if stream.is_stderr { outlet::Stream::Err } else { outlet::Stream::Out };
     let (mut pipe, mut buffer) = (child.stdout.take().expect("it is piped"), [0; 8192]);
     while let Ok(count @ 1..) = pipe.read(&mut buffer) {
         relayed.bytes += count as u64;
         relayed.is_mid_line = buffer[count - 1] != b'\n';
-        match output.write_all(&buffer[..count]).and_then(|()| output.flush()) {
-            Err(why) if why.kind() != io::ErrorKind::BrokenPipe => relayed.unwritten = Some(why),
-            _ => {}
-        }
+        output.send(&buffer[..count]);
     }
     drop(pipe);
     child.wait().map(drop)

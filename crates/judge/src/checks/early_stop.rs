@@ -1,0 +1,49 @@
+//! A run that `--fail-fast` stopped is never valid, even if its whole history has no failure.
+
+use crate::{
+    Details, OPERATIONS,
+    check::{Check, Facts, Outcome, missing},
+    ended_processes::quoted,
+};
+use findings::Finding;
+use histories::{EventRef, FaultEvent, Header, What, WhatRef};
+
+pub(crate) const EVENT: &str = "failing-fast";
+
+/// The events of a run that stops at this failure. Wrong operations need none, since every longer
+/// history has them too.
+pub fn stop_events(failure: &Finding) -> impl Iterator<Item = What> + use<> {
+    let event =
+        FaultEvent::read(EVENT.to_owned(), serde_json::json!({ "reason": failure.sentence }));
+    (failure.check != OPERATIONS).then(|| event.pair()).into_iter().flatten()
+}
+
+/// Finds those events. It follows every check that can find a failure.
+#[derive(Default)]
+pub(crate) struct StopCheck(Option<String>);
+
+impl Check for StopCheck {
+    fn name(&self) -> &'static str {
+        "fail-fast"
+    }
+
+    fn obliged(&self, _: &Header) -> Option<&'static str> {
+        None
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        if let WhatRef::FaultComplete(it) = event.what
+            && it.step.name() == EVENT
+        {
+            self.0 = Some(quoted(it.value()["reason"].as_str().unwrap_or_default()));
+        }
+        Ok(())
+    }
+
+    fn finish(self: Box<Self>, _: &Facts<'_>, details: &mut Details) -> Outcome {
+        let has_failed = details.findings.iter().any(|it| it.severity.is_failure());
+        Outcome::of(self.0.filter(|_| !has_failed).map(|why| {
+            missing(format!("--fail-fast stopped at a failure that was not confirmed: {why}"))
+        }))
+    }
+}

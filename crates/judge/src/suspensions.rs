@@ -1,0 +1,138 @@
+//! The times in which the tester did not run. They say nothing about the cluster, for or against it.
+//!
+//! A run records each as a nemesis event at its end, before any later event. `traffic` and the
+//! liveness checks leave them out of their measurements. This check casts doubt on the stalls that
+//! other checks found around them, and keeps a run that slept through its test from being valid.
+
+use crate::{
+    Assessment, Details,
+    check::{Check, Facts, Outcome, vacuous},
+    progress::LIVENESS,
+    traffic::{
+        Window,
+        awake::{BEGIN, EVENT, Suspensions},
+    },
+};
+use findings::{Kind, Severity};
+use histories::{FaultEvent, Header, What};
+use liveness::seconds;
+use std::collections::BTreeSet;
+
+/// A stall is taken to rest on observations of at most this age.
+const STALL_NS_MAX: u64 = 120_000_000_000;
+
+/// The events of a suspension that began at this time, and ends with them.
+pub fn events(begin_ns: u64) -> [What; 2] {
+    FaultEvent::read(EVENT.to_owned(), serde_json::json!({ BEGIN: begin_ns })).pair()
+}
+
+/// Says for how long the tester did not run, and which faults stayed active meanwhile.
+pub fn warning(run: &Assessment) -> Option<String> {
+    let mut all = Suspensions::default();
+    for (begin_ns, end_ns) in &run.details.suspensions_ns {
+        all.add(*begin_ns, *end_ns);
+    }
+    let length = seconds(all.total_ns()? / 1_000_000);
+    let held = run.faults().iter().filter(|it| all.within(it.seen.window()) > 0);
+    let held: BTreeSet<&str> = held.map(|it| &*it.seen.name).collect();
+    let sentence = format!("the tester was suspended for {length}, and observed nothing");
+    Some(match Vec::from_iter(held).join(", ") {
+        names if names.is_empty() => sentence,
+        names => format!("{sentence}; it could not heal {names} meanwhile"),
+    })
+}
+
+/// It follows every check that can find a stall.
+pub(crate) struct SuspensionCheck;
+
+impl Check for SuspensionCheck {
+    fn name(&self) -> &'static str {
+        "suspensions"
+    }
+
+    fn obliged(&self, _: &Header) -> Option<&'static str> {
+        None
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(Self))
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+        let all = facts.traffic.suspensions();
+        details.suspensions_ns = all.all();
+        let end_ns = facts.measured.ended_ns().unwrap_or_default();
+        let stalls = details.findings.iter_mut().filter(|it| it.severity == Severity::Stall);
+        for it in stalls.filter(|it| it.check != LIVENESS) {
+            let is_episode = it.kind == Kind::Episode;
+            let at_ns = if is_episode { 0 } else { it.at_ns.unwrap_or(end_ns) };
+            let ns = all.within(Window {
+                begin_ns: at_ns.saturating_sub(STALL_NS_MAX),
+                end_ns: if is_episode { end_ns } else { at_ns.saturating_add(STALL_NS_MAX) },
+            });
+            if ns > 0 {
+                let length = seconds(ns / 1_000_000);
+                it.sentence = format!("{}, but the tester was suspended for {length}", it.sentence);
+                it.severity = Severity::Undecided;
+                it.kind = if is_episode { Kind::Episode } else { Kind::DoubtfulStall };
+            }
+        }
+        // Clients make up for the lost time, but a fault or a search of episodes does not.
+        let (missed, seen): (Vec<_>, Vec<_>) =
+            facts.measured.confirmed_faults().partition(|it| all.cover_most_of(it.seen.window()));
+        let seen: BTreeSet<_> = seen.iter().map(|it| &it.seen.name).collect();
+        let fault = missed.iter().map(|it| &it.seen.name).find(|name| !seen.contains(name));
+        let misses_search =
+            details.interleavings.is_some() && all.cover_most_of(Window { begin_ns: 0, end_ns });
+        let missed =
+            fault.map(|it| format!("every {it}")).or(misses_search.then(|| "the run".into()));
+        Outcome::of(missed.map(|it| vacuous(format!("the tester was suspended for most of {it}"))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        RunVerdict,
+        checks::samples::{Run, liveness, nemesis, pause, put, stall, traffic},
+    };
+    use serde_json::{Value, json};
+
+    const SECOND: u64 = 1_000_000_000;
+
+    fn suspended(from_s: u64, to_s: u64) -> Vec<Value> {
+        nemesis(to_s, EVENT, json!({ BEGIN: from_s * SECOND }))
+    }
+
+    #[test]
+    fn an_outage_that_the_tester_slept_through_neither_fails_nor_passes() {
+        let kinds = |from_s, to_s| {
+            let run = liveness().with(&traffic()).with(&stall()).with(&suspended(from_s, to_s));
+            Vec::from_iter(run.assess().findings().iter().map(|it| it.kind))
+        };
+        assert_eq!(kinds(101, 159), [Kind::Vacuous]);
+        assert_eq!(kinds(101, 103), [Kind::DoubtfulStall]);
+        assert_eq!(kinds(10, 60), [Kind::Stall]);
+    }
+
+    #[test]
+    fn gaps_and_the_served_share_leave_it_out() {
+        let mut slow = put(3, "b");
+        slow[1]["time"] = (33 * SECOND + 5).into();
+        let run = Run::new(json!({ "concurrency": 1 }), &[&put(1, "a"), &slow, &put(35, "c")]);
+        let run = run.with(&pause(2, 34)).with(&suspended(3, 33)).assess();
+        assert_eq!(run.details.served_percent, Some(100));
+        assert_eq!(run.faults()[0].longest_gap_ns / SECOND, 2);
+        assert!(warning(&run).is_some_and(|it| it.contains("could not heal pause-leader")));
+    }
+
+    #[test]
+    fn it_casts_doubt_on_the_stalls_of_other_checks() {
+        let hanging = json!({ "hanging": { "processes": 1, "waited-s": 60 } });
+        let report = nemesis(500, "client-recovery", json!({ "client": "c", "recovery": hanging }));
+        let run = Run::new(json!({}), &[&traffic(), &report]);
+        let verdict = |to_s| run.clone().with(&suspended(10, to_s)).assess().verdict();
+        assert_eq!([20, 490].map(verdict), [RunVerdict::Stuck, RunVerdict::Unknown]);
+    }
+}

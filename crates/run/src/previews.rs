@@ -1,0 +1,42 @@
+//! The events that observers would record if the run ended now.
+//!
+//! An outage is recorded when it ends, and a report at the end of the run. `--fail-fast` cannot wait
+//! for either.
+
+use histories::{Key, What};
+use std::{
+    collections::BTreeMap,
+    sync::{Mutex, OnceLock, PoisonError},
+};
+
+/// What a preview is about.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Source {
+    /// The outage of the region with this key.
+    Outage(Key),
+    Client,
+    RaftFaults,
+    ReadPaths,
+}
+
+/// The latest preview of each source, if `--fail-fast` reads them.
+#[derive(Debug, Default)]
+pub struct Previews(OnceLock<Mutex<BTreeMap<Source, Vec<What>>>>);
+
+impl Previews {
+    pub fn enable(&self) {
+        self.0.get_or_init(Mutex::default);
+    }
+
+    /// Replaces a source's preview.
+    pub fn set<I: IntoIterator<Item = What>>(&self, source: &Source, events: impl FnOnce() -> I) {
+        let Some(all) = self.0.get() else { return };
+        let events = Vec::from_iter(events());
+        all.lock().unwrap_or_else(PoisonError::into_inner).insert(source.clone(), events);
+    }
+
+    pub fn all(&self) -> Vec<What> {
+        let Some(all) = self.0.get() else { return Vec::new() };
+        all.lock().unwrap_or_else(PoisonError::into_inner).values().flatten().cloned().collect()
+    }
+}
