@@ -1,5 +1,7 @@
 //! The way from a failure to its cause, by the commands that the tester prints.
 
+mod listing;
+
 use crate::place::{Place, history_lines, judgement};
 use plan::Plan;
 use run_directory::{RunDirectory, run_archive};

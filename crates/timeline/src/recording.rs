@@ -69,6 +69,8 @@ pub struct Recording {
     open: HashMap<u64, usize, FxBuildHasher>,
     served: HashMap<Vec<u8>, Series<u64>, FxBuildHasher>,
     faults: Faults,
+    /// The open operations of a second reading, by client.
+    followed: HashMap<u64, Operation, FxBuildHasher>,
 }
 
 impl Recording {
@@ -105,6 +107,28 @@ impl Recording {
             }
             (_, Process::Nemesis) => {}
         }
+    }
+
+    /// Takes the next event of a second reading, and keeps only the open operations. Returns the one
+    /// that completed, whose responder the timeline can find until the next call.
+    pub fn follow(
+        &mut self,
+        timeline: &mut Timeline,
+        event: EventRef<'_>,
+        attempts: &[Attempt],
+    ) -> Option<Operation> {
+        let Process::Client(client) = event.process else { return None };
+        self.operations.extend(self.followed.remove(&client));
+        self.observe(event, attempts);
+        let operation = self.operations.drain(..).next_back()?;
+        if operation.finish_ns.is_none() {
+            self.open.insert(client, 0);
+            self.followed.insert(client, operation);
+            return None;
+        }
+        timeline.attempts = std::mem::take(&mut self.attempts);
+        timeline.routes.observe(&operation);
+        Some(operation)
     }
 
     /// The number of operations so far.
@@ -161,6 +185,15 @@ impl Recording {
             })
         }));
         first..self.attempts.len() as u32
+    }
+}
+
+impl Timeline {
+    /// Prepares the timeline for [`Recording::follow`].
+    #[must_use]
+    pub fn without_operations(self) -> Self {
+        let routes = Routes::of(&[], &self.events);
+        Self { operations: Vec::new(), attempts: Vec::new(), routes, ..self }
     }
 }
 

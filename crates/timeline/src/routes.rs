@@ -17,33 +17,43 @@ pub(crate) fn waited_for(resume_ns: u64, (begin_ns, end_ns): (u64, u64)) -> bool
         && end_ns.checked_sub(resume_ns).is_some_and(|it| it <= BACKLOG_NS)
 }
 
-/// For each client, the times of its last request that waited, unless one has failed since.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct Routes(BTreeMap<i64, Series<Option<(u64, u64)>>>);
+pub(crate) struct Routes {
+    /// For each client, the times of its last request that waited, unless one has failed since.
+    waits: BTreeMap<i64, Series<Option<(u64, u64)>>>,
+    resumes: Vec<u64>,
+}
 
 impl Routes {
     pub fn of(operations: &[Operation], events: &[Event]) -> Self {
         let resumes = events.iter().filter(|it| it.kind == Kind::Resumed).map(|it| it.at_ns);
-        let (resumes, mut routes) = (resumes.collect::<Vec<_>>(), Self::default());
+        let mut routes = Self { resumes: resumes.collect(), ..Self::default() };
         for operation in operations {
-            let Operation { client, invoke_ns, finish_ns: Some(end_ns), .. } = *operation else {
-                continue;
-            };
-            if operation.outcome != Outcome::Ok {
-                routes.0.entry(client).and_modify(|it| it.set(end_ns, None));
-            } else if end_ns.saturating_sub(invoke_ns) >= WAITED_NS
-                && let [.., resume_ns] = resumes[..resumes.partition_point(|it| *it <= end_ns)]
-                && waited_for(resume_ns, (invoke_ns, end_ns))
-            {
-                routes.0.entry(client).or_default().set(end_ns, Some((invoke_ns, end_ns)));
-            }
+            routes.observe(operation);
         }
         routes
     }
 
+    /// Takes a client's next operation.
+    pub fn observe(&mut self, operation: &Operation) {
+        let Operation { client, invoke_ns, finish_ns: Some(end_ns), .. } = *operation else {
+            return;
+        };
+        let Self { waits, resumes } = self;
+        if operation.outcome != Outcome::Ok {
+            waits.entry(client).and_modify(|it| it.set(end_ns, None));
+        } else if end_ns.saturating_sub(invoke_ns) >= WAITED_NS
+            && let [.., resume_ns] = resumes[..resumes.partition_point(|it| *it <= end_ns)]
+            && waited_for(resume_ns, (invoke_ns, end_ns))
+        {
+            waits.entry(client).or_default().set(end_ns, Some((invoke_ns, end_ns)));
+        }
+    }
+
     /// Returns true if the operation's client has kept its route since it waited for this resume.
     pub fn is_kept(&self, operation: &Operation, resume_ns: u64) -> bool {
-        let waiting = self.0.get(&operation.client).and_then(|it| *it.at(operation.invoke_ns)?);
+        let waiting =
+            self.waits.get(&operation.client).and_then(|it| *it.at(operation.invoke_ns)?);
         waiting.is_some_and(|it| waited_for(resume_ns, it))
     }
 }

@@ -52,6 +52,18 @@ pub(crate) struct ClusterState {
     pub processes: BTreeMap<u64, Series<Process>>,
 }
 
+impl crate::Timeline {
+    /// The region, store and role of each replica that believed it led.
+    pub fn leaders(&self, at_ns: u64) -> impl Iterator<Item = (u64, u64, Role)> {
+        self.state.regions.iter().flat_map(move |(&region, state)| {
+            state.replicas.keys().filter_map(move |&store| {
+                let (role, _) = self.role(store, region, at_ns)?;
+                matches!(role, Role::Leader | Role::StaleLeader).then_some((region, store, role))
+            })
+        })
+    }
+}
+
 impl ClusterState {
     pub fn process(&self, store: u64, at_ns: u64) -> Process {
         *self.processes.get(&store).and_then(|it| it.at(at_ns)).unwrap_or(&Process::Running)

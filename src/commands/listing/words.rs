@@ -1,87 +1,25 @@
-//! `report --list`: the events of a history as text, selected by key, client and time.
-//!
-//! Each event is one line, in the history's order, so a history of any size is listed while it is
-//! read. Faults are listed with every key and client.
+//! Describes the operations and faults of a history.
 
-use super::check;
-use crate::{
-    cli::ReportArgs,
-    failure::{Exit, Failure},
-};
 use histories::{
-    Answer, EventRef, FaultEvent, Key, Operation, Outcome, Process, ReadError, StepKind, What,
-    WhatRef,
+    Answer, EventRef, FaultEvent, Key, Operation, Outcome, StepKind, What, WhatRef,
     fault::field::{self, StoreRole},
-    import::number_in_file,
     jsonl::Text,
     transaction::{Seen, Step},
 };
 
 /// The number of items shown of a batch, a scan or a list.
-const ITEMS_MAX: usize = 8;
+pub(super) const ITEMS_MAX: usize = 8;
 /// The number of characters shown of a value.
 const VALUE_CHARS_MAX: usize = 40;
 
-/// Lists the selected events.
-pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
-    let source = check::open(&args.run, args.reading)?;
-    let has_times = !source.lacks_times();
-    let words = Words { key: args.key.as_deref().map(key_bytes) };
-    let print = |[time, process, kind, what]: [&str; 4]| {
-        terminal::result(format_args!("{time:>11}  {process:<10}  {kind:<6}  {what}"));
-    };
-    print([if has_times { "time (s)" } else { "event" }, "process", "type", "operation"]);
-    let wants_operations = args.key.is_some() || args.client.iter().any(|it| it.number.is_some());
-    let mut listed = 0_u64;
-    let visited = source.visit(|event| {
-        if is_selected(args, event)
-            && let Some((kind, what)) = words.event(event)
-        {
-            let seconds = || format!("{:.6}", event.time_ns as f64 / 1e9);
-            let time = if has_times { seconds() } else { event.index.to_string() };
-            let process = match event.process {
-                Process::Client(client) => format!("client {}", number_in_file(client)),
-                Process::Nemesis => "nemesis".to_owned(),
-            };
-            listed += u64::from(event.process != Process::Nemesis || !wants_operations);
-            print([&time, &process, kind, &what]);
-        }
-        Ok::<(), ReadError>(())
-    });
-    visited.map_err(|error| judge::unreadable(&args.run, &error))?;
-    if listed == 0 {
-        terminal::note("no operation matches");
-    }
-    Ok(Exit::Valid)
-}
-
-fn is_selected(args: &ReportArgs, event: EventRef<'_>) -> bool {
-    let is_of_client = match event.process {
-        Process::Client(client) if !args.client.is_empty() => {
-            args.client.iter().any(|it| it.number == Some(number_in_file(client)))
-        }
-        _ => true,
-    };
-    is_of_client && args.during.as_ref().is_none_or(|it| it.contains(&(event.time_ns / 1_000_000)))
-}
-
-/// Returns the bytes of a key as it is printed: text, or `hex:` and digits.
-fn key_bytes(key: &str) -> Key {
-    let decoded = key.strip_prefix("hex:").and_then(|digits| {
-        let byte = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-        (0..digits.len()).step_by(2).map(byte).collect::<Option<Key>>()
-    });
-    decoded.filter(|it| str::from_utf8(it).is_err()).unwrap_or_else(|| key.into())
-}
-
 /// Describes events. Batches and scans are reduced to the key, if there is one.
-struct Words {
-    key: Option<Key>,
+pub(super) struct Words {
+    pub key: Option<Key>,
 }
 
 impl Words {
     /// Returns an event's type and description, unless it is of no interest.
-    fn event(&self, event: EventRef<'_>) -> Option<(&'static str, String)> {
+    pub fn event(&self, event: EventRef<'_>) -> Option<(&'static str, String)> {
         match event.what {
             WhatRef::FaultInvoke(step) => return Some(("invoke", fault(step, false)?)),
             WhatRef::FaultComplete(step) => return Some(("info", fault(step, true)?)),
@@ -187,7 +125,7 @@ fn seen(seen: &Seen) -> String {
     format!("[{list}]")
 }
 
-fn items(mut all: impl Iterator<Item = String>) -> Option<String> {
+pub(super) fn items(mut all: impl Iterator<Item = String>) -> Option<String> {
     let shown: Vec<String> = all.by_ref().take(ITEMS_MAX).collect();
     match all.count() {
         0 => (!shown.is_empty()).then(|| shown.join(", ")),

@@ -1,0 +1,170 @@
+//! Gathers what a listing adds to a history: the timeline, and the responses that were wrong.
+//!
+//! Nothing here fails a listing. Whatever cannot be found out becomes a gap.
+
+use super::{is_during, words::items};
+use crate::{cli::ReportArgs, commands::check};
+use checker::{Collector, History, KeyVerdict, Validity, trace::KeyTrace};
+use histories::{Format, Key, Process, ReadError, jsonl::Text};
+use judge::{Assessment, Judging, explaining::run_of};
+use std::{collections::BTreeMap, sync::OnceLock};
+use timeline::{Recording, Timeline};
+
+/// The timeline learns the kind of keys, and regions that no log states, from this many operations.
+const OPERATIONS_MAX: usize = 100_000;
+/// The number of calls on invalid keys that are held in memory.
+const CALLS_MAX: u64 = 4_000_000;
+
+/// The marks of each operation, by the index of its invocation.
+pub(super) type Marks = BTreeMap<u64, Vec<Mark>>;
+
+/// Why a response is wrong.
+pub(super) enum Mark {
+    /// It has a state that the key cannot have had.
+    State { key: Key, found: Option<String>, expected: String },
+    /// Its transaction is part of an anomaly.
+    Anomaly(String),
+}
+
+impl Mark {
+    pub fn key(&self) -> Option<&[u8]> {
+        match self {
+            Self::State { key, .. } => Some(key),
+            Self::Anomaly(_) => None,
+        }
+    }
+
+    pub fn describe(&self, names_key: bool) -> String {
+        match self {
+            Self::State { key, found: Some(found), expected } if names_key => {
+                format!("{} = {found}, {expected}", Text(key.clone()))
+            }
+            Self::State { expected: text, .. } | Self::Anomaly(text) => text.clone(),
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Evidence {
+    pub timeline: Timeline,
+    pub marks: Marks,
+    /// What the listing lacks, in sentences.
+    pub gaps: Vec<String>,
+}
+
+impl Evidence {
+    pub fn gather(args: &ReportArgs, key: Option<&Key>) -> Self {
+        let (Ok(path), Some(source)) =
+            (check::history(&args.run), check::reopen(&args.run, args.reading))
+        else {
+            let gap = "a pipe is read only once, so wrong responses are not marked, and --key needs a whole key";
+            return Self { gaps: vec![gap.into()], ..Self::default() };
+        };
+        let (run, mut recording) = (run_of(&path), Recording::default());
+        // The listing reports a malformed line when it gets there.
+        let _malformed = source.visit_with_attempts(|event, attempts| {
+            if event.process == Process::Nemesis || recording.operation_count() < OPERATIONS_MAX {
+                recording.observe(event, attempts);
+            }
+            Ok::<(), ReadError>(())
+        });
+        let timeline = recording.finish(run.as_ref());
+        let mut evidence = Self { gaps: timeline.gaps().to_vec(), timeline, marks: Marks::new() };
+
+        let (reading, assumptions) = (args.reading.options(), args.reading.assumptions());
+        let judging = Judging { reading, named: !args.run.is_dir(), ..Judging::default() };
+        let judged = match run.filter(|it| it.history() == path) {
+            Some(run) => report::html::assessed(&run),
+            None => judge::assess_assuming(&path, &judging, assumptions, &OnceLock::new()),
+        };
+        let marked = judged.ok().and_then(|it| {
+            evidence.mark_transactions(&it);
+            evidence.mark_keys(&it, args, key)
+        });
+        if marked.is_none() {
+            evidence.gaps.push(
+                "wrong responses are not marked, because `check` rejects this history".into(),
+            );
+        }
+        evidence
+    }
+
+    fn mark_transactions(&mut self, judged: &Assessment) {
+        let Some(verdict) = &judged.checked().transactions else { return };
+        for (anomaly, number) in verdict.ranked().into_iter().zip(1..) {
+            for (event, place) in anomaly.counterexample.operations.iter().zip(1..) {
+                let text = format!("T{place} of anomaly {number}: {}", verdict.title(anomaly.kind));
+                self.marks.entry(*event).or_default().push(Mark::Anomaly(text));
+            }
+        }
+        if !self.marks.is_empty() {
+            self.gaps.push("only the transactions in the checker's examples are marked".into());
+        }
+    }
+
+    fn mark_keys(
+        &mut self,
+        judged: &Assessment,
+        args: &ReportArgs,
+        key: Option<&Key>,
+    ) -> Option<()> {
+        let selected =
+            judged.checked().keys.iter().filter(|it| key.is_none_or(|key| it.key.0 == *key));
+        let mut room = CALLS_MAX;
+        let (traced, others): (Vec<&KeyVerdict>, Vec<_>) =
+            selected.filter(|it| it.validity != Validity::Valid).partition(|it| {
+                let fits = it.validity == Validity::Invalid && it.calls <= room;
+                room -= if fits { it.calls } else { 0 };
+                fits
+            });
+        let has_clock = judged.has_clock();
+        let mut incomplete = others.len();
+        if !traced.is_empty() {
+            let history = read(args, &traced)?;
+            for trace in history.traces(&traced) {
+                incomplete += usize::from(!trace.is_complete);
+                self.mark(&trace, |ns| !has_clock || is_during(args, ns));
+            }
+        }
+        if incomplete > 0 {
+            self.gaps.push(format!(
+                "marks may be missing on {incomplete} of the keys, which are undecided or too costly to trace"
+            ));
+        }
+        Some(())
+    }
+
+    fn mark(&mut self, trace: &KeyTrace<'_>, is_listed: impl Fn(u64) -> bool) {
+        for (_, access, wrong) in trace.wrong().filter(|it| it.1.finish_ns.is_none_or(&is_listed)) {
+            let mut allowed = wrong.allowed.iter().map(|it| trace.name(*it));
+            let expected = match (allowed.next(), items(allowed)) {
+                _ if wrong.rival.is_some() => "another CAS from this value succeeded".into(),
+                (Some(last), Some(others)) => format!("expected {last} (or {others})"),
+                (Some(last), None) => format!("expected {last}"),
+                (None, _) => "no order of the operations allows this".into(),
+            };
+            let (key, found) = (trace.key.to_vec(), access.found.map(|it| trace.name(it)));
+            self.marks.entry(access.operation).or_default().push(Mark::State {
+                key,
+                found,
+                expected,
+            });
+        }
+    }
+}
+
+/// Reads the calls on some keys, and keeps nothing else.
+fn read(args: &ReportArgs, keys: &[&KeyVerdict]) -> Option<History> {
+    let source = check::reopen(&args.run, args.reading)?;
+    let mut collector = Collector::of_keys(keys.iter().map(|it| it.key.0.clone()))
+        .with_impossible(source.impossible_responses())
+        .lacking_times(source.lacks_times())
+        .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log))
+        .ignoring_sessions(args.reading.assumptions().ignores_sessions);
+    let mut is_accepted = true;
+    let visited = source.visit(|event| {
+        is_accepted = is_accepted && collector.observe(event).is_ok();
+        Ok::<(), ReadError>(())
+    });
+    (visited.is_ok() && is_accepted).then(|| collector.finish())
+}

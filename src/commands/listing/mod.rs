@@ -1,0 +1,181 @@
+//! `report --list`: a history and its timeline as text, selected by key, client, store and time.
+//!
+//! Events are printed while the history is read, so it may have any size. Earlier readings find
+//! the key, the wrong responses and the timeline. A pipe allows none, and is listed without them.
+
+mod cluster;
+mod evidence;
+mod keys;
+mod row;
+mod words;
+
+use super::check;
+use crate::{
+    cli::ReportArgs,
+    failure::{Exit, Failure},
+};
+use evidence::{Evidence, Mark, Marks};
+use histories::{Attempt, EventRef, Process, ReadError, WhatRef, import::number_in_file};
+use row::Row;
+use timeline::{Recording, Responder, Timeline};
+use words::{ITEMS_MAX, Words};
+
+const NS_PER_MS: u64 = 1_000_000;
+
+/// Lists the selected events.
+pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
+    let source = check::open(&args.run, args.reading)?;
+    let has_times = !source.lacks_times();
+    let time = if has_times { "time (s)" } else { "event" };
+    Row { time, process: "process", kind: "type", text: "operation" }.print("");
+    let key = match args.key.as_deref().map(|it| keys::resolve(args, it)).transpose() {
+        Ok(key) => key,
+        Err(candidates) => {
+            candidates.into_iter().for_each(terminal::note);
+            return Ok(Exit::Valid);
+        }
+    };
+    let only_faults = !args.client.is_empty() && args.client.iter().all(|it| it.number.is_none());
+    let Evidence { timeline, marks, gaps } =
+        if only_faults { Evidence::default() } else { Evidence::gather(args, key.as_ref()) };
+    let from_ns = args.during.as_ref().map_or(0, |it| it.start().saturating_mul(NS_PER_MS));
+    if has_times {
+        for text in &cluster::state(&timeline, key.as_deref(), from_ns) {
+            Row { time: &seconds(from_ns), process: "cluster", kind: "state", text }
+                .print_prose("");
+        }
+    }
+    let mut listing = Listing {
+        args,
+        has_times,
+        words: Words { key },
+        marks,
+        // The state at the start sums up the cluster's setup.
+        next_event: timeline.events().partition_point(|it| it.at_ns == 0),
+        timeline: timeline.without_operations(),
+        open: Recording::default(),
+        has_match: false,
+        has_inferred: false,
+    };
+    let visited = source.visit_with_attempts(|event, attempts| {
+        listing.cluster_until(event.time_ns);
+        listing.event(event, attempts);
+        Ok::<(), ReadError>(())
+    });
+    if visited.is_ok() {
+        listing.cluster_until(u64::MAX);
+    }
+    if listing.has_inferred {
+        terminal::note("a ? marks a store or an event that was inferred, not recorded");
+    }
+    gaps.into_iter().for_each(terminal::note);
+    visited.map_err(|error| judge::unreadable(&args.run, &error))?;
+    if !listing.has_match {
+        terminal::note("no operation matches");
+    }
+    Ok(Exit::Valid)
+}
+
+struct Listing<'a> {
+    args: &'a ReportArgs,
+    has_times: bool,
+    words: Words,
+    marks: Marks,
+    timeline: Timeline,
+    /// The operations that have not completed.
+    open: Recording,
+    /// The first event of the timeline that is not yet due.
+    next_event: usize,
+    has_match: bool,
+    has_inferred: bool,
+}
+
+impl Listing<'_> {
+    fn cluster_until(&mut self, until_ns: u64) {
+        let timeline = &self.timeline;
+        for it in timeline.events()[self.next_event..].iter().take_while(|it| it.at_ns <= until_ns)
+        {
+            self.next_event += 1;
+            let is_selected = self.has_times
+                && is_during(self.args, it.at_ns)
+                && self.args.store.is_none_or(|store| it.store == Some(store))
+                && self.words.key.as_ref().is_none_or(|key| cluster::concerns(timeline, it, key));
+            if is_selected && !cluster::is_step_of_nemesis(it) {
+                self.has_inferred |= it.inferred;
+                cluster::print(it);
+            }
+        }
+    }
+
+    fn event(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
+        let (args, completed) = (self.args, self.open.follow(&mut self.timeline, event, attempts));
+        if !is_during(args, event.time_ns) || !is_of_client(args, event.process) {
+            return;
+        }
+        let Some((kind, text)) = self.words.event(event) else { return };
+        let time = &if self.has_times { seconds(event.time_ns) } else { event.index.to_string() };
+        let Process::Client(client) = event.process else {
+            let names_client = args.client.iter().any(|it| it.number.is_some());
+            self.has_match |= args.key.is_none() && args.store.is_none() && !names_client;
+            return Row { time, process: "nemesis", kind, text: &text }.print("");
+        };
+        let marks = completed.as_ref().and_then(|it| self.marks.remove(&it.event));
+        let marks = marks.unwrap_or_default();
+        let mut stores = completed.map(|it| self.stores(&it, event, &marks)).unwrap_or_default();
+        if let Some(store) = args.store {
+            let Some(at) = stores.iter().position(|it| it.store == store) else { return };
+            stores.swap(0, at);
+        }
+        self.has_match = true;
+        self.has_inferred |= stores.iter().any(|it| it.inferred);
+        let process = &format!("client {}", number_in_file(client));
+        let stores = words::items(stores.iter().map(cluster::responder)).unwrap_or_default();
+        Row { time, process, kind, text: &text }.print(&stores);
+
+        let names_keys = self.words.key.is_none() && keys::has_several(event);
+        let shown = marks.iter().take(ITEMS_MAX).map(|it| it.describe(names_keys));
+        let more = marks.len().saturating_sub(ITEMS_MAX);
+        for text in shown.chain((more > 0).then(|| format!("and {more} more"))) {
+            Row { time, process: "", kind: "WRONG", text: &text }.print_prose("");
+        }
+    }
+
+    /// The stores that responded to an operation, those with a wrong response first.
+    fn stores(
+        &self,
+        operation: &timeline::Operation,
+        event: EventRef<'_>,
+        marks: &[Mark],
+    ) -> Vec<Responder> {
+        let mut all: Vec<Responder> = Vec::new();
+        let mut add = |key: &[u8]| {
+            let found = self.timeline.responder(operation, key);
+            all.extend(found.filter(|it| all.iter().all(|known| known.store != it.store)));
+        };
+        if let Some(key) = &self.words.key {
+            add(key);
+        } else if let WhatRef::Complete(request, _) = event.what {
+            marks.iter().filter_map(Mark::key).for_each(&mut add);
+            keys::visit(event, &mut add);
+            keys::range_start(request).into_iter().for_each(add);
+        }
+        all
+    }
+}
+
+fn is_of_client(args: &ReportArgs, process: Process) -> bool {
+    match process {
+        Process::Client(client) if !args.client.is_empty() => {
+            args.client.iter().any(|it| it.number == Some(number_in_file(client)))
+        }
+        _ => true,
+    }
+}
+
+fn is_during(args: &ReportArgs, at_ns: u64) -> bool {
+    args.during.as_ref().is_none_or(|it| it.contains(&(at_ns / NS_PER_MS)))
+}
+
+fn seconds(ns: u64) -> String {
+    format!("{:.6}", ns as f64 / 1e9)
+}
