@@ -110,10 +110,10 @@ fn an_initial_value_is_suggested_only_where_it_explains_the_first_reads() {
 fn the_initial_state_is_not_a_client_s_put() {
     let write = edn("3 invoke write 4; 3 ok write 4");
     let stale = write + &edn("5 invoke read nil; 5 ok read 0");
-    assert_reports(&stale, "--initial 0", 1, "initially ├ 0 ┤ client 3 ├ put 4 ┤");
+    assert_reports(&stale, "--initial 0", 1, "initially 0 client 3 put 4");
     assert_omits(&stale, "--initial 0 --details", 1, "put 0");
     let absent = edn("5 invoke read nil; 5 ok read nil");
-    assert_reports(&absent, "--initial 0 --nil-reads absent", 1, "the initial write of 0");
+    assert_reports(&absent, "--initial 0 --nil-reads absent", 1, "the key started with 0");
     let line = |action: &str, process: u32, data: Value| {
         json!({"action": action, "proc": process, "data": data}).to_string() + "\n"
     };
@@ -201,9 +201,9 @@ fn a_nemesis_operation_during_a_request_is_not_listed_before_it() {
         &history(3),
         "",
         1,
-        "before it, the nemesis ran start at 3.0 s; during it, stop",
+        "3.000 s the nemesis ran start 6.000 s the nemesis ran stop",
     );
-    assert_reports(&history(5), "", 1, "why? during it, the nemesis ran start at 5.0 s, then stop");
+    assert_reports(&history(5), "", 1, "events 5.000 s the nemesis ran start 6.000 s");
 }
 
 #[test]

@@ -199,7 +199,7 @@ fn a_cas_counts_as_swapped_only_if_nothing_denies_it() {
 #[test]
 fn a_log_s_value_extends_to_the_end_of_its_column() {
     let stale = corpus("jepsen-text/log-value-with-space.log");
-    assert_reports(&stale.replace('\t', " "), "", 1, "read note 1;");
+    assert_reports(&stale.replace('\t', " "), "", 1, "read note 1,");
     check(&stale.replace(":read\tnote 1", ":read\tnote 2\ta remark"), "", 0);
     let remark = "w :invoke :write 1\nw :ok :write 1\nr :invoke :read nil\nr :ok :read 1";
     check(&format!("{remark}\n"), "", 0);
@@ -274,7 +274,7 @@ fn the_report_of_a_transaction_anomaly_begins_with_its_picture() {
 #[test]
 fn explanations_show_what_the_file_has() {
     for (name, code, words) in [
-        ("stale-in-a-partition", 1, "the nemesis ran start (a partition: [:isolated"),
+        ("stale-in-a-partition", 1, "the nemesis ran start ([:isolated"),
         ("stale-list", 1, "T2 saw :k = [1] and missed 2"),
         ("read-of-the-future", 1, "client 0 ├ T1: read :p → 5 ┤ ✗"),
         ("number-for-string", 1, r#"read 12, but no client wrote that value; client 0 wrote "12""#),

@@ -48,7 +48,7 @@ fn assert_reports((code, text): (i32, String), expected: i32, words: &str) {
 fn a_stale_read_of_a_repeated_value_is_called_stale_and_has_no_invented_times() {
     let (code, text) = check_corpus(&["--details"], "edn/stale-with-repeated-values.edn");
     assert!(!text.contains("0.0") && !text.contains("a state that depends on"), "{text}");
-    assert_reports((code, text), 1, "INVALID stale read on 1 of 1 key");
+    assert_reports((code, text), 1, "INVALID stale read on 1 key");
 }
 
 #[test]

@@ -26,6 +26,7 @@ mod endings;
 mod every_fault;
 mod excerpt;
 mod experiments;
+mod explanations;
 mod exploring;
 mod foreign_runs;
 mod fuzz_targets;

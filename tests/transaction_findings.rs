@@ -24,7 +24,7 @@ fn a_lost_update_shows_its_cycle_timestamps_and_stores() {
             assert!(said.contains(ts) && page.contains(ts), "{ts}: {said}");
         }
     }
-    for label in ["where", "when", "why?", "servers", "cycle", "txns"] {
+    for label in ["example", "why?", "cycle", "txns"] {
         assert!(said.lines().any(|line| line.starts_with(label)), "{label}: {said}");
     }
 }

@@ -48,6 +48,8 @@ mod presence;
 mod proof;
 mod range;
 mod settle;
+#[doc(hidden)]
+pub mod trace;
 mod transactions;
 mod verdict;
 

@@ -92,7 +92,7 @@ struct Placed {
 }
 
 /// Returns the events of the calls in an order that explains them.
-fn order(calls: &[Call]) -> Option<Vec<u32>> {
+pub(crate) fn order(calls: &[Call]) -> Option<Vec<u32>> {
     // An expiry may as well not have happened, unless somebody saw it.
     let calls: Vec<&Call> = calls.iter().filter(|call| !is_expiry(call)).collect();
     let (decide, look): (Vec<&Call>, Vec<&Call>) =

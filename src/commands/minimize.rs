@@ -12,7 +12,8 @@ use crate::{
     failure::{Exit, Failure},
 };
 use campaigns::next::Next;
-use judge::{Judging, counterexamples};
+use checker::Counterexample;
+use judge::{Assessment, Judging, counterexamples};
 use run_directory::RunDirectory;
 use std::sync::OnceLock;
 use terminal::complain;
@@ -58,18 +59,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
         return Ok(Exit::from(judgement.verdict()));
     };
     let key = judgement.checked().keys.iter().find(|key| key.key.to_string() == of);
-    let what = if key.is_some() { "key " } else { "" };
-    let sentence = format!("{what}{of}: {}", found.sentence);
-    report::wrapped(&sentence, report::Form::of_stdout().width).iter().for_each(terminal::result);
-    for line in &found.drawing {
-        terminal::result(format_args!("  {line}"));
-    }
-    if let Some(places) = counterexamples::places(found, judgement.places()) {
-        terminal::result(places);
-    }
-    if let Some(note) = counterexamples::size_note(found) {
-        terminal::result(note);
-    }
+    describe(&judgement, &of, found, key.is_some());
     let again = || check::reopen(&args.history, args.reading);
     let found = &counterexamples::with_faults(&judgement, &[found], again)[0];
     let written =
@@ -92,4 +82,19 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
         }
     }
     Ok(Exit::Invalid)
+}
+
+/// Prints the explanation whose example a counterexample is, or else the counterexample itself.
+fn describe(judged: &Assessment, of: &str, found: &Counterexample, is_key: bool) {
+    let form = report::Form::of_stdout();
+    if let Some(lines) = report::failure_lines(judged, found, form) {
+        return lines.iter().for_each(|line| terminal::prepared(line));
+    }
+    let sentence = format!("{}{of}: {}", if is_key { "key " } else { "" }, found.sentence);
+    report::wrapped(&sentence, form.width).iter().for_each(terminal::result);
+    for line in &found.drawing {
+        terminal::result(format_args!("  {line}"));
+    }
+    counterexamples::places(found, judged.places()).into_iter().for_each(terminal::result);
+    counterexamples::size_note(found).into_iter().for_each(terminal::result);
 }

@@ -74,8 +74,55 @@ pub(crate) fn find(
     if let Some(calls) = culprit::other_than(suspect, &minimal, &key.calls, &is_invalid) {
         (minimal, is_minimal) = minimal_of(&calls);
     }
-    let (sentence, about) = sentence::sentence(&minimal, key, &names);
-    let about = about.or_else(|| culprit::last_observer(&minimal));
+    described(&minimal, is_minimal, None, key, &names)
+}
+
+/// Finds a counterexample that shows the response to `wrong`. It lies within `part` if that is
+/// invalid, and otherwise among the calls that were known when the response arrived.
+pub(crate) fn find_about(
+    history: &History,
+    key: &KeyHistory,
+    budget: &Budget,
+    wrong: &Call,
+    part: Vec<Call>,
+) -> Option<Counterexample> {
+    let left = Cell::new(budget.configurations / 200);
+    let decide = |calls: &[Call]| {
+        let budget = Budget { configurations: left.get() / 4, ..*budget };
+        let result = engine::judge(calls, Engine::Auto, &budget);
+        if result.decided_by == DecidedBy::Search {
+            left.set(left.get().saturating_sub(result.explored));
+        }
+        result.decision
+    };
+    let is_invalid = |calls: &[Call]| decide(calls) == Decision::NotLinearizable;
+    let invalid = |part| Some(support::supported(part, &key.calls)).filter(|it| is_invalid(it));
+    let part = invalid(part).or_else(|| {
+        let is_known =
+            |it: &&Call| (if it.is_read() { it.finish } else { it.invoke }) <= wrong.finish;
+        let known = invalid(key.calls.iter().filter(is_known).copied().collect())?;
+        Some(core::candidate(&known, &is_invalid, &is_invalid))
+    })?;
+    let (minimal, is_minimal) = minimize::minimize(&part, &key.calls, &decide);
+    let about = minimal.iter().position(|it| it == wrong)?;
+    Some(described(&minimal, is_minimal, Some(about), key, &Names::new(history, key)))
+}
+
+/// One of a key's values without its padding, cut so that it still differs from the others.
+pub(crate) fn abbreviated(value: u32, values: &[&[u8]]) -> String {
+    let text = |bytes: &&[u8]| Text(bytes.to_vec()).to_string();
+    abbreviation::of(unpadded(&text(&values[value as usize])), values.iter().map(text))
+}
+
+fn described(
+    minimal: &[Call],
+    is_minimal: bool,
+    marked: Option<usize>,
+    key: &KeyHistory,
+    names: &Names<'_>,
+) -> Counterexample {
+    let (sentence, about) = sentence::sentence(minimal, key, names);
+    let about = marked.or(about).or_else(|| culprit::last_observer(minimal));
     // Nobody asked for the value that the history began with.
     let invoked = minimal.iter().filter(|call| call.finish != 0);
     Counterexample {
@@ -83,9 +130,9 @@ pub(crate) fn find(
         about: about.map(|index| u64::from(minimal[index].event)),
         operations: invoked.map(|call| u64::from(call.event)).collect(),
         may_be_smaller: !is_minimal,
-        drawing: drawing::draw(&minimal, about, &names),
-        explained: explained(&minimal, &names),
-        events: events::events(&minimal, history, key, &names),
+        drawing: drawing::draw(minimal, about, names),
+        explained: explained(minimal, names),
+        events: events::events(minimal, names.history, key, names),
     }
 }
 
@@ -125,10 +172,9 @@ impl<'a> Names<'a> {
         match value {
             crate::call::ABSENT => "nothing".to_owned(),
             value => {
+                let cut = abbreviated(value, &self.values);
                 let text = Text(self.values[value as usize].to_vec()).to_string();
                 let value = unpadded(&text);
-                let others = self.values.iter().map(|it| Text(it.to_vec()).to_string());
-                let cut = abbreviation::of(value, others);
                 if self.history.has_literal_values {
                     return cut;
                 }

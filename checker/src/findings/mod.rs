@@ -43,4 +43,4 @@ mod search;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use search::{findings, stale_reads_in};
+pub(crate) use search::{findings, kind, stale_reads_in};

@@ -281,7 +281,7 @@ impl<'a> Search<'a> {
     }
 }
 
-fn kind(call: &Call) -> CallKind {
+pub(crate) fn kind(call: &Call) -> CallKind {
     match (call.expects, call.writes) {
         (PRESENT, NOTHING) => CallKind::ScanKeys,
         (_, UNLIKE) => CallKind::Cas,

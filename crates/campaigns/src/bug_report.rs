@@ -9,7 +9,7 @@ use crate::{
 use cluster::profile::Profile;
 use episodes::{Episode, raw::Sequence};
 use findings::{known, known_names};
-use judge::{Assessment, Details};
+use judge::Assessment;
 use plan::{
     Plan,
     config::{ApiVersion, Config},
@@ -102,12 +102,13 @@ fn section(heading: &str, introduction: &str, block: &[String]) -> String {
 }
 
 /// Names the failure that matters most, without the signature of a crash: a title has no markup.
-fn title(details: &Details) -> String {
-    let Some(first) = details.findings.first().filter(|it| it.severity.is_failure()) else {
+fn title(judged: &Assessment) -> String {
+    let Some(first) = judged.findings().first().filter(|it| it.severity.is_failure()) else {
         return "Bug report".into();
     };
     let name = match first.kind {
         findings::Kind::Crash if first.check != judge::client::NAME => "server crash".to_owned(),
+        _ if first.check == judge::OPERATIONS => judged.failure_titles().swap_remove(0),
         _ => judge::failure_names(std::slice::from_ref(first)).into_iter().collect(),
     };
     let is_plain = |it: &char| it.is_alphanumeric() || " -()".contains(*it);
@@ -158,7 +159,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
         format!(
             "# {}\n",
             findings.first().map_or_else(
-                || title(&judgement.details),
+                || title(judgement),
                 |it| format!("Bug report: {}", literal(&it.symptom, Place::Inline))
             )
         ),

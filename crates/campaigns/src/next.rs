@@ -40,6 +40,26 @@ impl Next {
         let Some(first) = assessment.findings().iter().find(|it| it.severity.is_failure()) else {
             return self;
         };
+        let explanations = assessment.explanations();
+        if let Some(it) = explanations
+            .first()
+            .filter(|it| first.check == judge::OPERATIONS && it.title().is_some())
+            && let Some((key, to_ns)) = it.key.as_ref().zip(it.at_ns)
+        {
+            // The older value may have been written long before the rest of the example.
+            let recent = it.example.iter().rev().take(2).map(|it| it.invoke_ns);
+            let from_ms =
+                recent.chain(it.trigger().map(|it| it.at_ns)).fold(to_ns, u64::min) / 1_000_000;
+            let [from, to] =
+                [from_ms, to_ns / 1_000_000].map(|ms| format!("{}.{:03}", ms / 1_000, ms % 1_000));
+            let (run, key) = (path_word(run.path()), shell_word(&key.to_string()));
+            let joint = if key.trim_start_matches('\'').starts_with('-') { '=' } else { ' ' };
+            let arguments = format!("report {run} --key{joint}{key} --during {from}..{to}");
+            return self.step(
+                "List the key's operations and events, or add --open to step through them:",
+                &arguments,
+            );
+        }
         let example =
             report::html::example(assessment).filter(|_| first.check == judge::OPERATIONS);
         let file = example.and_then(|it| counterexamples::file_of(assessment, it));

@@ -177,7 +177,7 @@ pub struct Rate {
     pub(crate) gaps: Gaps,
     /// The findings of each run that failed, and the names of all their failures.
     failed: Vec<Vec<Finding>>,
-    names: BTreeSet<String>,
+    pub(crate) names: BTreeSet<String>,
     first_failed: Option<PathBuf>,
     /// Hashes of the histories, in virtual time, where they must be equal.
     histories: BTreeSet<u32>,
@@ -207,6 +207,7 @@ impl Rate {
     /// Counts one more attempt.
     pub(crate) fn add(&mut self, attempt: &Attempt, compare: bool) -> Result<(), CampaignError> {
         self.add_findings(attempt.validity(), attempt.findings());
+        self.names.extend(attempt.judged.iter().flat_map(Assessment::failure_titles));
         if attempt.validity() == Validity::Unknown {
             self.gaps.add(attempt.gap(), attempt.run.path().to_owned());
         }
@@ -220,10 +221,7 @@ impl Rate {
         match validity {
             Validity::Valid => self.valid += 1,
             Validity::Unknown => self.unknown += 1,
-            Validity::Invalid => {
-                self.failed.push(findings.to_vec());
-                self.names.extend(judge::failure_names(findings));
-            }
+            Validity::Invalid => self.failed.push(findings.to_vec()),
         }
     }
 
@@ -321,6 +319,7 @@ mod tests {
         let stale = found(Kind::OldValue, "stale read");
         let original = Failure::of(&stale);
         let mut rate = Rate { valid: 6, ..Rate::default() };
+        rate.names.extend(["stale read", "lost write"].map(String::from));
         rate.add_findings(Validity::Invalid, &stale);
         rate.add_findings(Validity::Invalid, &found(Kind::OldValue, "lost write"));
         assert_eq!(

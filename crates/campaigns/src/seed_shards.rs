@@ -94,7 +94,7 @@ impl SeedRecord {
         match judged.verdict() {
             RunVerdict::Valid => self.valid += 1,
             RunVerdict::Unknown => self.add_unknown(plan, attempt),
-            _ => self.add_failed(seed, plan, attempt, judged.failures_in_short()),
+            _ => self.add_failed(seed, plan, attempt, attempt.failures_in_short()),
         }
     }
 

@@ -16,6 +16,10 @@ pub struct Details {
     /// Everything that the checks found: new failures first, then by severity.
     #[serde(default)]
     pub findings: Vec<Finding>,
+    /// One account of each failure. Read it through `Assessment::explanations`.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub explanations: Vec<explain::Explanation>,
     /// What each check was obliged to see, and what it covered.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<Coverage>,

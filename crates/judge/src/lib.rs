@@ -27,6 +27,8 @@ pub mod ended_processes;
 pub mod endless_calls;
 mod error;
 pub mod experiment;
+#[doc(hidden)]
+pub mod explaining;
 mod extent;
 mod failed_transactions;
 mod fault_effect;
@@ -47,6 +49,7 @@ mod modes;
 pub mod mvcc;
 pub mod not_whole;
 pub mod observers;
+mod opening;
 pub mod parts;
 #[doc(hidden)]
 pub mod prefix;
@@ -80,8 +83,9 @@ pub use findings::RunVerdict;
 pub use judgement::Judgement;
 pub use judgement::{KeysJudged, KeysListed, Places};
 pub use known::workarounds_field;
+pub use opening::unreadable;
 pub use reading::{
-    Judging, assess, assess_assuming, assess_file, assess_run, prove, prove_assuming, unreadable,
+    Judging, assess, assess_assuming, assess_file, assess_run, prove, prove_assuming,
 };
 
 pub use change_feed::UNREADABLE_FEED;

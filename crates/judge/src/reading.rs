@@ -6,16 +6,18 @@ use crate::{
     checks,
     clock_drift::DriftFinder,
     coverage::CoverageFinder,
+    explaining::{self, Gathered},
     failed_transactions,
     foreign_faults::NemesisFinder,
     measuring::Finders,
+    opening::{Refusal, can_reread, opened, prepared, refused, reopened},
     raft_episodes::EpisodeFinder,
     servers, stale_or_lost,
     transaction_evidence::{self, Evidence},
 };
-use checker::{Collector, Engine, Model, Options, ProofLine, ReadAgain, Verdict};
+use checker::{Collector, Engine, History, Model, Options, ProofLine, ReadAgain, Verdict};
 use histories::{
-    Format, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value, WhatRef,
+    Header, ReadOptions, Shard, Source, Value, WhatRef,
     import::{Assumed, FilePositions},
     jsonl::Position,
 };
@@ -51,22 +53,10 @@ pub fn assess_run(
     if !run.history().exists() {
         return Err(JudgeError::HistoryLost(run.history()));
     }
-    let mut assessment = assess_file(&run.history(), judging)?;
-    assessment.set_servers(servers::of_run(run, &assessment));
+    let input = (&*run.history(), judging, Assumptions::default());
+    let (mut assessment, timeline) = assess_with_timeline(input, &OnceLock::new())?;
+    assessment.set_servers(servers::of_timeline(run, &assessment, &timeline));
     Ok(assessment)
-}
-
-/// The reason why a history is not judged.
-#[derive(Debug, thiserror::Error)]
-enum Refusal {
-    #[error(transparent)]
-    Read(#[from] ReadError),
-    #[error("{0}")]
-    Event(MalformedReason),
-    #[error("{0}")]
-    Observation(String),
-    #[error("event {event}: the model does not support {operation}")]
-    Model { event: u64, operation: &'static str },
 }
 
 /// Judges the history in a file. It is read once, on rayon's current pool.
@@ -90,6 +80,14 @@ pub fn assess_assuming(
     assumptions: Assumptions,
     watch: &OnceLock<Position>,
 ) -> Result<Assessment, JudgeError> {
+    Ok(assess_with_timeline((path, judging, assumptions), watch)?.0)
+}
+
+/// The timeline is empty unless the run failed.
+fn assess_with_timeline(
+    (path, judging, assumptions): crate::opening::Input<'_>,
+    watch: &OnceLock<Position>,
+) -> Result<(Assessment, timeline::Timeline), JudgeError> {
     let mut source = opened(path, judging, assumptions)?;
     let judging = &fitted(judging, &source);
     watch.get_or_init(|| source.position.clone());
@@ -104,13 +102,15 @@ pub fn assess_assuming(
         Box::new(EpisodeFinder::default()),
         Box::new(DriftFinder::of(&header)),
     ];
-    let visited = source.visit_with_assumptions(|event| {
+    let mut gathered = Gathered::default();
+    let visited = source.visit_with_attempts(|event, attempts| {
         if let WhatRef::Invoke(operation) = event.what
             && !judging.model.admits(operation)
         {
             return Err(Refusal::Model { event: event.index, operation: operation.name() });
         }
         finders.observe(event);
+        gathered.observe(event, attempts);
         checks.iter_mut().try_for_each(|it| it.observe(event)).map_err(Refusal::Observation)?;
         explanations
             .iter_mut()
@@ -120,11 +120,9 @@ pub fn assess_assuming(
     });
     let (positions, assumed) = visited.map_err(|refusal| refused(path, &refusal))?;
     let (mut measured, traffic) = finders.finish(&header);
-    let mut checked = checked(path, judging, assumptions, collector)?;
+    let (mut checked, whole) = checked(path, judging, assumptions, collector)?;
     stale_or_lost::rename(&mut checked, measured.faults(), || reopened(path, judging, assumptions));
     measured.set_checked(judging.shard, checked);
-    explain_each_kind(path, judging, assumptions, measured.checked_mut());
-    measured.set_places(places_of(measured.checked(), &positions));
     measured.set_transaction_evidence(evidence(path, judging, measured.checked()));
     let assessment = check::conclude(checks, &header, &traffic, measured);
     let again = || reopened(path, judging, assumptions);
@@ -133,7 +131,10 @@ pub fn assess_assuming(
     for explanation in explanations {
         explanation.finish(&mut assessment);
     }
-    Ok(assessment)
+    let timeline = explaining::add(&mut assessment, (path, judging, assumptions), gathered, whole);
+    crate::requests::blame(&mut assessment, &header);
+    assessment.set_places(places_of(assessment.checked(), &positions));
+    Ok((assessment.concluded(), timeline))
 }
 
 /// Completes an assessment with what its file adds to it, or rejects it if the file is ambiguous.
@@ -207,53 +208,11 @@ fn places_of(checked: &Verdict, all: &FilePositions) -> Places {
     all.find(|event| operations.contains(&event)).into_iter().collect()
 }
 
-fn refused(path: &Path, refusal: &Refusal) -> JudgeError {
-    match refusal {
-        Refusal::Read(error) => unreadable(path, error),
-        _ => JudgeError::MalformedHistory(format!("{}: {refusal}", path.display())),
-    }
-}
-
-/// The failure of a history that cannot be read, whoever reads it.
-pub fn unreadable(history: &Path, error: &ReadError) -> JudgeError {
-    match error {
-        ReadError::Io(_) => JudgeError::UnreadableHistory(error.in_history(history)),
-        _ => JudgeError::MalformedHistory(error.in_history(history)),
-    }
-}
-
-fn opened(path: &Path, judging: &Judging, assumptions: Assumptions) -> Result<Source, JudgeError> {
-    let open =
-        if judging.named { histories::source::stream } else { histories::source::stream_found };
-    let mut conventions = assumptions.conventions;
-    conventions.literal_values = true;
-    let source = open(path, judging.reading).map(|source| source.assuming(conventions));
-    source.map_err(|error| refused(path, &Refusal::Read(error)))
-}
-
-fn reopened(path: &Path, judging: &Judging, assumptions: Assumptions) -> Option<Source> {
-    can_reread(path).then(|| opened(path, judging, assumptions).ok())?
-}
-
 /// The settings for a source. Real time cannot be demanded of a file that has none.
 fn fitted(judging: &Judging, source: &Source) -> Judging {
     let mut judging = judging.clone();
     judging.options.real_time &= !source.lacks_real_time();
     judging
-}
-
-/// A collector that knows how to take the events of a source.
-fn prepared(collector: Collector, source: &Source, assumptions: Assumptions) -> Collector {
-    collector
-        .with_impossible(source.impossible_responses())
-        .lacking_times(source.lacks_times())
-        .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log))
-        .ignoring_sessions(assumptions.ignores_sessions)
-}
-
-/// A pipe can be read only once.
-fn can_reread(path: &Path) -> bool {
-    (path.is_file() || path.is_dir()) && path != Path::new("-")
 }
 
 /// The collector of the calls. It forgets judged calls on the way if the history can be read again
@@ -267,25 +226,28 @@ fn collector(path: &Path, judging: &Judging, initial: Option<Value>) -> Collecto
     collector.of_shard(judging.shard)
 }
 
-/// The checker's verdict. If it needs forgotten calls, the history is read a second time.
+/// The checker's verdict, and the history unless calls were forgotten. If the verdict needs those,
+/// the history is read a second time.
 fn checked(
     path: &Path,
     judging: &Judging,
     assumptions: Assumptions,
     collector: Collector,
-) -> Result<Verdict, JudgeError> {
+) -> Result<(Verdict, Option<History>), JudgeError> {
     let history = collector.finish();
     let verdict = checker::check(&history, &judging.options);
     let again = history.read_again(&verdict, &judging.options);
-    drop(history);
+    let whole = Some(history).filter(|it| again.is_none() && it.is_whole());
     let collect = |collector| checked_again(path, judging, assumptions, collector);
     match again {
-        None => Ok(verdict),
+        None => Ok((verdict, whole)),
         Some(ReadAgain::Keys(keys)) => {
             let again = collect(Collector::of_keys(keys))?;
-            Ok(verdict.with_keys_of(again, &judging.options))
+            Ok((verdict.with_keys_of(again, &judging.options), None))
         }
-        Some(ReadAgain::Everything) => collect(Collector::new().of_shard(judging.shard)),
+        Some(ReadAgain::Everything) => {
+            Ok((collect(Collector::new().of_shard(judging.shard))?, None))
+        }
     }
 }
 
@@ -301,14 +263,6 @@ fn checked_again(
         .visit(|event| collector.observe(event).map_err(Refusal::Event))
         .map_err(|refusal| refused(path, &refusal));
     visited.map(|()| checker::check(&collector.finish(), &judging.options))
-}
-
-fn explain_each_kind(path: &Path, judging: &Judging, assumptions: Assumptions, all: &mut Verdict) {
-    // A merge expects the first keys of each shard, and a reading of some keys has no initial value.
-    if can_reread(path) && judging.shard.is_whole() && judging.initial.is_none() {
-        let check = |keys| checked_again(path, judging, assumptions, Collector::of_keys(keys)).ok();
-        crate::counterexamples::each_kind::spread(all, check);
-    }
 }
 
 /// Returns the proof of each key's verdict, and of that on transactions. The history is read and

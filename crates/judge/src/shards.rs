@@ -46,6 +46,7 @@ fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assess
     let places = shards.iter().flat_map(|it| it.places().clone()).collect();
     let verdicts = shards.iter_mut().map(|it| std::mem::take(it.checked_mut())).collect();
     let checked = Verdict::of_shards(verdicts, options);
+    let explanations = shards.iter().flat_map(|it| it.details.explanations.clone()).collect();
     let findings = findings(&shards, &checked);
     let requests = crate::requests::of_shards(shards.iter().flat_map(|it| &it.details.requests));
     let auxiliary_keys =
@@ -65,6 +66,7 @@ fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assess
         finding.check = SHARDS.into();
         details.findings.push(finding);
     }
+    details.explanations = explain::of_shards(explanations);
     whole.details = details;
     whole.set_checked(Shard::default(), checked);
     whole.set_places(places);

@@ -1,7 +1,7 @@
-//! Crashes in the summary. A server has its time, message, source location and preceding faults,
+//! Crashes in the summary. A server has its time, message and source location,
 //! and a client program the end of its stderr.
 //!
-//! In: an assessment. Out: a headline and rows. Decides nothing.
+//! In: an assessment. Out: rows. Decides nothing.
 
 use super::{
     figures::{about, counted, listed},
@@ -15,18 +15,10 @@ const SHOWN_MAX: usize = 3;
 /// The maximal number of characters shown of a message.
 const MESSAGE_MAX: usize = 260;
 
-/// Returns the gravest crash in a few words.
-pub fn headline(judged: &Assessment) -> Option<String> {
-    let Some(crash) = judged.crashes().iter().min_by_key(|it| !it.is_divergence()) else {
-        return of_client(judged).next().map(|_| "the client program crashed".to_owned());
-    };
-    Some(format!("{} {}", crash.process, crash.diagnosis.kind.predicate()))
-}
-
 /// Returns the rows of each signature.
 pub fn rows(judged: &Assessment) -> Vec<EndingRow> {
     let shown = judged.crashes().iter().take(SHOWN_MAX);
-    let mut rows: Vec<_> = shown.flat_map(|crash| of_crash(judged, crash)).collect();
+    let mut rows: Vec<_> = shown.flat_map(of_crash).collect();
     if let Some(more @ 1..) = judged.crashes().len().checked_sub(SHOWN_MAX) {
         rows.push(EndingRow::prose("crash", format!("and {more} more, in verdict.json")));
     }
@@ -44,7 +36,7 @@ fn of_client(judged: &Assessment) -> impl Iterator<Item = &Finding> {
     judged.details.of_kind(Kind::Crash).filter(|it| it.check == judge::client::NAME)
 }
 
-fn of_crash(judged: &Assessment, crash: &ServerCrash) -> Vec<EndingRow> {
+fn of_crash(crash: &ServerCrash) -> Vec<EndingRow> {
     let ServerCrash { process, diagnosis, .. } = crash;
     let message = cut(diagnosis.message.as_deref().unwrap_or_default(), MESSAGE_MAX);
     let first = format!("{process} at {}: {message}", about(crash.at_ns));
@@ -54,10 +46,6 @@ fn of_crash(judged: &Assessment, crash: &ServerCrash) -> Vec<EndingRow> {
     if !places.is_empty() {
         rows.push(EndingRow::prose("source", places.join(" · ")));
     }
-    // Unscheduled faults have a row of their own.
-    if judged.details.unscheduled_faults().is_none() {
-        rows.push(EndingRow::prose("after", preceding(judged, crash)));
-    }
     if crash.count > 1 {
         let processes = listed(&crash.processes.iter().cloned().collect::<Vec<_>>());
         let text = format!("{} in total, on {processes}", counted(crash.count, "time"));
@@ -65,18 +53,4 @@ fn of_crash(judged: &Assessment, crash: &ServerCrash) -> Vec<EndingRow> {
     }
     rows.extend(diagnosis.repair.as_ref().map(|repair| EndingRow::prose("repair", repair)));
     rows
-}
-
-fn preceding(judged: &Assessment, crash: &ServerCrash) -> String {
-    let described = |number: &u64| {
-        let fault = &judged.faults().iter().find(|it| it.seen.fault == *number)?.seen;
-        let stores = match fault.store_names().as_slice() {
-            [] => String::new(),
-            stores => format!(" of {}", listed(stores)),
-        };
-        Some(format!("{}{stores} at {}", fault.name, about(fault.begin_ns)))
-    };
-    let faults = crash.preceding_faults.iter().take(SHOWN_MAX);
-    let faults: Vec<String> = faults.filter_map(described).collect();
-    if faults.is_empty() { "no fault".into() } else { faults.join("; ") }
 }

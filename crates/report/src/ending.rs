@@ -5,9 +5,9 @@
 //! the same assessment gives the same rows. It decides nothing.
 
 use super::{
-    cause, crashes, faults,
+    crashes, failures, faults,
     figures::{about, count, counted, listed},
-    frame::{self, EndingRow, Form, JOINT, Tone, cut, lines},
+    frame::{self, EndingRow, Form, JOINT, Tone, cut, labelled, lines},
     interleavings, internals,
     larger_budget::budget_flags,
     progress, requests, tested, transactions,
@@ -106,13 +106,13 @@ pub fn headline(judged: &Assessment) -> String {
     verdict(judged).text().replace(JOINT, " ")
 }
 
-/// Returns the reason behind a verdict in a few words, for a list: "stale reads, 44 keys". Empty
+/// Returns the reason behind a verdict in a few words, for a list: "stale reads on 44 keys". Empty
 /// for a valid run.
 pub fn in_short(judged: &Assessment) -> String {
     match judged.validity() {
         Validity::Valid => String::new(),
         Validity::Unknown => unknown(judged),
-        Validity::Invalid => cause::in_short(judged),
+        Validity::Invalid => failures::headline(judged),
     }
 }
 
@@ -135,7 +135,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
             judged.findings().iter().any(|it| it.check == judge::OPERATIONS && is_new(it));
         // The replay of one episode has its anomaly in the history too.
         if has_anomaly && (!has_new_episode || episodes.findings.len() != 1) {
-            others.extend(cause::rows(judged, room.drawing));
+            others.extend(failures::rows(judged, room.drawing));
         }
         if judged.details.of_kind(Kind::Crash).any(is_new) {
             others.extend(crashes::rows(judged));
@@ -158,7 +158,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     rows.extend(crate::clock_drift::row(&judged.details));
     // A wrong response matters more than a crash that accompanies it.
     let mut crashes = crashes::rows(judged);
-    if judged.checked().validity != Validity::Invalid {
+    if judged.details.severity() != Some(Severity::WrongData) {
         rows.append(&mut crashes);
     }
     rows.extend(context(judged));
@@ -173,8 +173,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     let stalls = stalls.unwrap_or_default();
     match judged.validity() {
         Validity::Invalid => {
-            let mut causes = cause::rows(judged, room.drawing);
-            causes.extend(internals::differences(judged));
+            let mut causes = failures::rows(judged, room.drawing);
             causes.extend(stalls);
             let is_first = causes.is_empty() && judged.crashes().is_empty();
             rows.extend(causes.into_iter().chain(crashes));
@@ -188,8 +187,14 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         Validity::Valid => {}
     }
     rows.extend(crate::observers::findings(judged));
+    rows.extend(failures::evidence_of_others(judged, room.drawing));
     rows.extend(crate::known::rows(&judged.details));
     rows.extend(labelled("seen", experiment(judged)));
+    // How much was tested does not matter once a response was wrong.
+    if judged.verdict() == RunVerdict::Invalid && extent != Extent::Everything {
+        rows.extend(labelled("note", judged.details.assumed.clone()).chain(files(around)));
+        return rows;
+    }
     rows.extend(crate::observers::totals(&judged.details));
     rows.extend(measurements(judged, room.columns, extent));
     rows.extend(crate::pauses::key_counts(judged));
@@ -250,12 +255,6 @@ fn files(around: &RunContext) -> Vec<EndingRow> {
     rows
 }
 
-/// Returns several rows under one label.
-fn labelled(label: &'static str, lines: Vec<String>) -> impl Iterator<Item = EndingRow> {
-    let labels = std::iter::once(label).chain(std::iter::repeat(""));
-    labels.zip(lines).map(|(label, line)| EndingRow::prose(label, line))
-}
-
 /// Returns the first word of the summary.
 pub fn word(judged: &Assessment) -> &'static str {
     match judged.verdict() {
@@ -278,7 +277,7 @@ fn verdict(judged: &Assessment) -> EndingRow {
             format!("{}; not checked: {}", valid(judged), listed(&judged.details.unchecked)),
         ),
         RunVerdict::Unknown => (Tone::Unsure, of_liveness().unwrap_or_else(|| unknown(judged))),
-        RunVerdict::Stuck | RunVerdict::Invalid => (Tone::Bad, cause::headline(judged)),
+        RunVerdict::Stuck | RunVerdict::Invalid => (Tone::Bad, failures::headline(judged)),
     };
     EndingRow::verdict(word(judged), tone, of_episodes.unwrap_or(reason))
 }

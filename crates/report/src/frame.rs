@@ -170,6 +170,12 @@ impl EndingRow {
     }
 }
 
+/// Returns several rows under one label.
+pub fn labelled(label: &'static str, lines: Vec<String>) -> impl Iterator<Item = EndingRow> {
+    let labels = std::iter::once(label).chain(std::iter::repeat(""));
+    labels.zip(lines).map(|(label, line)| EndingRow::prose(label, line))
+}
+
 /// Returns true if a shell would still be inside quotes at the end of this text.
 fn ends_in_quotes(command: &str) -> bool {
     let (mut quote, mut characters) = (None, command.chars());

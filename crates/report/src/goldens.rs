@@ -117,20 +117,6 @@ fn the_effects_of_faults_are_never_cut() {
 }
 
 #[test]
-fn a_leader_change_after_the_response_is_not_given_as_its_cause() {
-    let mut judgement = judgement("invalid");
-    let form = Form { width: 120, colour: false };
-    let names_successor = |judgement: &judge::Judgement| {
-        ending(judgement, &RunContext::default(), form).concat().contains("led it by")
-    };
-    assert!(names_successor(&judgement));
-    for moved in judgement.faults.iter_mut().flat_map(|it| &mut it.seen.leader_moves) {
-        moved.seen_ns += 60_000_000_000;
-    }
-    assert!(!names_successor(&judgement));
-}
-
-#[test]
 fn an_ending_fits_a_screen() {
     for name in NAMES {
         let lines = shown(name, Form { width: 100, colour: false });
@@ -149,7 +135,7 @@ fn an_ending_fits_a_screen() {
 fn a_page_and_a_list_say_the_same_as_the_terminal() {
     for (name, reason) in [
         ("valid", ""),
-        ("invalid", "stale reads, 7 keys; lost write, 1 key"),
+        ("invalid", "stale reads on 8 keys"),
         ("unknown", "the run tested too little for a verdict"),
     ] {
         let path = folder().join(format!("{name}.json"));
@@ -201,34 +187,6 @@ fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_ten_lines() {
     let labels = lines.iter().map(|it| it[..9].trim()).collect::<Vec<_>>().join(",");
     let expected = "VALID,target,faults,,untested,liveness,clients,keys,report,repeat";
     assert_eq!(labels, expected, "{lines:#?}");
-}
-
-#[test]
-fn auxiliary_keys_are_in_a_headline_only_if_one_has_a_violation() {
-    for (not_valid, keys) in [(0, "of 2,000 keys"), (1, "of 2,000 main and 1 auxiliary key")] {
-        let details =
-            serde_json::json!({ "auxiliary-keys": { "total": 1, "not-valid": not_valid } });
-        let details: judge::Details = serde_json::from_value(details).expect("details");
-        let judgement = judgement("invalid");
-        let headline = crate::headline_with(&judgement, &details.of(&judgement));
-        assert!(headline.ends_with(keys), "{headline}");
-    }
-}
-
-#[test]
-fn an_explanation_overlooks_neither_a_change_of_replicas_nor_an_unhealed_fault() {
-    let mut judgement = judgement("invalid");
-    judgement.faults.retain(|it| !it.seen.steps.is_empty());
-    judgement.faults.truncate(1);
-    let is_near = |judgement: &judge::Judgement, after_s: u64| {
-        let at_ns = judgement.faults[0].seen.end_ns + after_s * 1_000_000_000;
-        let span = crate::cause::Span { invoked_ns: at_ns, answered_ns: at_ns };
-        crate::cause::fault_near(&judgement.clone().into(), span).is_some()
-    };
-    judgement.faults[0].seen.only_replicas = true;
-    assert!(is_near(&judgement, 0) && !is_near(&judgement, 60));
-    judgement.faults[0].seen.steps.truncate(1);
-    assert!(is_near(&judgement, 60));
 }
 
 #[test]

@@ -7,23 +7,13 @@ use super::{
     figures::{count, counted},
     frame::{EndingRow, JOINT, cut},
 };
-use histories::fault::{
-    NotCompared, ReplicaComparison, ReplicaDifference, ReplicaEntry, ServerActivity,
-};
+use histories::fault::{NotCompared, ReplicaComparison, ServerActivity};
 use judge::Assessment;
 
-/// The number of differences shown, and of parts that were not compared.
+/// The number of parts shown that were not compared.
 const SHOWN_MAX: usize = 2;
-/// The number of characters shown of a key, of a value, and of an error.
-const KEY_MAX: usize = 60;
-const VALUE_MAX: usize = 24;
+/// The number of characters shown of an error.
 const REASON_MAX: usize = 100;
-
-/// Returns the first keys on which replicas differ.
-pub fn differences(judged: &Assessment) -> Vec<EndingRow> {
-    let all = judged.replica_comparison().into_iter().flat_map(|it| &it.differences);
-    all.take(SHOWN_MAX).map(|it| EndingRow::prose("differs", difference(it))).collect()
-}
 
 /// Returns the rows about stress, activity and the extent of the comparison.
 pub fn rows(judged: &Assessment, detail: Extent) -> Vec<EndingRow> {
@@ -82,18 +72,4 @@ fn skipped(NotCompared { region, store, reason }: &NotCompared) -> String {
     let region = region.map_or_else(|| "the rest".to_owned(), |id| format!("region {id}"));
     let store = store.map(|id| format!(" on store-{id}")).unwrap_or_default();
     format!("not compared: {region}{store} ({})", cut(reason, REASON_MAX))
-}
-
-fn difference(ReplicaDifference { region, key, leader, replicas }: &ReplicaDifference) -> String {
-    let response = |(store, entry): &(u64, ReplicaEntry)| {
-        let role = if store == leader { " (leader)" } else { "" };
-        let entry = match entry {
-            ReplicaEntry::Absent => "no value".to_owned(),
-            ReplicaEntry::Value(value) => format!("\"{}\"", cut(&value.to_string(), VALUE_MAX)),
-            ReplicaEntry::Locked(start_ts) => format!("a lock of transaction {start_ts}"),
-        };
-        format!("store-{store}{role} has {entry}")
-    };
-    let responses: Vec<String> = replicas.iter().map(response).collect();
-    format!("{} in region {region}: {}", cut(&key.to_string(), KEY_MAX), responses.join(", "))
 }

@@ -3,17 +3,15 @@
 //! In: an [`Assessment`], and the paths of its run's files. Out: lines for stdout, and the page
 //! ([`html`]). It decides nothing.
 
-mod cause;
 mod clock_drift;
 mod compat;
 mod crashes;
 mod details;
-mod drawing;
 mod ending;
 mod error;
+mod failures;
 mod faults;
 mod figures;
-mod foreign_faults;
 mod frame;
 #[cfg(test)]
 mod goldens;
@@ -41,6 +39,8 @@ pub use ending::{
     RunContext, finding_lines, headline as headline_of, in_short as in_short_of, summary,
 };
 pub use error::ReportError;
+#[doc(hidden)]
+pub use failures::failure_lines;
 pub use frame::{Form, wrapped};
 pub use known::{bug_lines, command_lines};
 pub use larger_budget::budget_flags;
@@ -103,10 +103,9 @@ pub fn verdict_lines(judged: &Assessment) -> Vec<String> {
     let total = plain(number, "operation");
     let is_stuck_too = !judged.crashes().is_empty() || judged.has(Kind::Stall);
     let reason = match (judged.verdict(), judged.parts().map(|it| plain(it.total(), "part"))) {
-        (Stuck, _) => headline_of(judged),
+        (Stuck, _) | (Invalid, None) => headline_of(judged),
         (Invalid, _) if is_stuck_too => headline_of(judged),
         (Invalid, Some(parts)) => format!("a guarantee was violated in the last of {parts}"),
-        (Invalid, None) => "a guarantee was violated".into(),
         (Unknown, _) if judged.has(Kind::Interrupted) => headline_of(judged),
         (Unknown, Some(parts)) => format!("at least one of {parts} could not be decided"),
         (Unknown, None) if judged.is_vacuous() => "the run tested too little for a verdict".into(),

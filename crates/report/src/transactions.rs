@@ -6,20 +6,14 @@ mod evidence;
 pub mod tables;
 
 use super::{
-    figures::{counted, listed},
+    figures::counted,
     frame::{EndingRow, JOINT, MARK, cut},
 };
 use checker::{Anomalous, TransactionsVerdict};
-use judge::{
-    Assessment,
-    counterexamples::{cycle_line_with, places, size_note},
-};
-use std::collections::BTreeSet;
+use judge::{Assessment, counterexamples::cycle_line_with};
 
 /// The maximal number of characters shown of a sentence.
 const SENTENCE_MAX: usize = 400;
-/// The labels of the anomalies that are named beside the first.
-const LABELS: [&str; 2] = ["also", ""];
 
 /// Returns the reason for a valid verdict.
 pub fn valid(judged: &Assessment, transactions: &TransactionsVerdict) -> String {
@@ -52,53 +46,28 @@ pub fn promise(judged: &Assessment) -> Option<EndingRow> {
     (promise.broken == 0 && promise.looks > 0).then(|| EndingRow::prose(label, &promise.said))
 }
 
-/// Returns the names of the anomalies; `None` if there are none.
-pub fn headline(transactions: &TransactionsVerdict) -> Option<String> {
-    let mut kinds: Vec<String> = Vec::new();
-    for anomaly in transactions.ranked() {
-        let kind = transactions.title(anomaly.kind);
-        if !kinds.contains(&kind) {
-            kinds.push(kind);
-        }
-    }
-    let of = counted(transactions.committed, "transaction");
-    (!kinds.is_empty()).then(|| format!("{} among {of}", listed(&kinds)))
+fn first(judged: &Assessment) -> Option<&Anomalous> {
+    judged.checked().transactions.as_ref()?.ranked().first().copied()
 }
 
-/// Returns the first anomaly in full, and a line for each of a few other kinds.
-pub fn rows(judged: &Assessment, room: usize, label: &'static str) -> Vec<EndingRow> {
-    let Some(transactions) = &judged.checked().transactions else { return Vec::new() };
-    let mut rows = Vec::new();
-    let mut anomalies = transactions.ranked();
-    let mut kinds = BTreeSet::new();
-    anomalies.retain(|anomaly| kinds.insert(anomaly.kind));
-    let repeated = transactions.anomalies.len() - anomalies.len();
-    let mut anomalies = anomalies.into_iter();
-    if let Some(anomaly) = anomalies.next() {
-        let (found, known) = (&anomaly.counterexample, judged.evidence_for(anomaly));
-        rows.push(EndingRow::prose(label, cut(&found.sentence, SENTENCE_MAX)));
-        rows.extend(places(found, judged.places()).map(|it| EndingRow::prose("", it)));
-        rows.extend(size_note(found).map(|note| EndingRow::prose("", note)));
-        rows.extend(known.into_iter().flat_map(|it| evidence::context(judged, found, it)));
-        rows.extend(found.drawing.iter().map(|line| EndingRow::drawn(narrowed(line, room))));
-        if !anomaly.cycle.is_empty() {
-            // Lines break only between edges.
-            let involved = known.map_or(&[][..], |it| &it.transactions);
-            let line = cycle_line_with(&anomaly.cycle, involved).replace(' ', &JOINT.to_string());
-            let line = line.replace(&format!("{JOINT}─["), " ─[");
-            rows.push(EndingRow::prose("cycle", cut(&line, SENTENCE_MAX)));
-        }
-        rows.extend(known.into_iter().flat_map(evidence::tables));
-    }
-    for (label, Anomalous { kind, counterexample, .. }) in LABELS.into_iter().zip(&mut anomalies) {
-        let sentence = cut(&counterexample.sentence, SENTENCE_MAX);
-        rows.push(EndingRow::prose(label, format!("{}: {sentence}", transactions.title(*kind))));
-    }
-    match (anomalies.count() + repeated) as u64 + transactions.more {
-        0 => {}
-        more => rows.push(EndingRow::prose("", format!("and {more} more, with --details"))),
+/// Draws the transactions of the first anomaly, and their cycle.
+pub fn drawing(judged: &Assessment, room: usize) -> Vec<EndingRow> {
+    let Some(anomaly) = first(judged) else { return Vec::new() };
+    let lines = anomaly.counterexample.drawing.iter();
+    let mut rows: Vec<_> = lines.map(|line| EndingRow::drawn(narrowed(line, room))).collect();
+    if !anomaly.cycle.is_empty() {
+        // Lines break only between edges.
+        let involved = judged.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
+        let line = cycle_line_with(&anomaly.cycle, involved).replace(' ', &JOINT.to_string());
+        let line = line.replace(&format!("{JOINT}─["), " ─[");
+        rows.push(EndingRow::prose("cycle", cut(&line, SENTENCE_MAX)));
     }
     rows
+}
+
+/// Returns the timestamps and MVCC records of the first anomaly.
+pub fn records(judged: &Assessment) -> Vec<EndingRow> {
+    first(judged).and_then(|it| judged.evidence_for(it)).map(evidence::tables).unwrap_or_default()
 }
 
 /// Returns the note on an anomaly that breaks no promise.

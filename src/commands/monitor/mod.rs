@@ -148,7 +148,7 @@ impl Monitor {
         let (word, said, validity) = match &judged {
             Ok(judgement) => {
                 let all = judgement.operation_count();
-                let reason = judgement.reasons().first().map_or("", String::as_str);
+                let reason = judgement.accounts().into_iter().next().unwrap_or_default();
                 let said = format!("{all} operations {reason}");
                 (judgement.validity().to_string(), said, Some(judgement.validity()))
             }

@@ -195,7 +195,7 @@ impl Attempt {
 
     /// Returns its failures in a few words.
     pub fn failures_in_short(&self) -> String {
-        self.judged.as_ref().map(Assessment::failures_in_short).unwrap_or_default()
+        self.judged.as_ref().map(|it| it.failure_titles().join(", ")).unwrap_or_default()
     }
 
     /// Returns a few words: the anomalies, or the reason why it is not valid.

@@ -114,6 +114,7 @@ impl Rate {
     pub fn count(&mut self, attempt: &PlanAttempt, compare: bool) -> Result<(), CampaignError> {
         let details = attempt.judged.as_ref().map(details).unwrap_or_default();
         self.add_findings(attempt.validity(), &details.findings);
+        self.names.extend(judge::failure_names(&details.findings));
         if attempt.validity() == Validity::Unknown {
             self.gaps.add(Gap::of(&details.findings), attempt.run.path().to_owned());
         }

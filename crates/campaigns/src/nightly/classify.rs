@@ -46,7 +46,7 @@ pub fn run_outcome(
     judged: Option<&Assessment>,
 ) -> (RunOutcome, Vec<String>) {
     let mut outcome = RunOutcome::of_code(ended.code, codes);
-    let mut reasons = judged.map_or_else(Vec::new, |it| it.reasons().to_vec());
+    let mut reasons = judged.map_or_else(Vec::new, Assessment::accounts);
     if reasons.len() > REASONS_MAX {
         let more = reasons.len() - REASONS_MAX;
         reasons.truncate(REASONS_MAX);

@@ -55,6 +55,12 @@ impl Issues {
             self.mark_own(&mut findings, issue);
         }
         findings::known::withdraw(&mut findings, &self.fixed);
+        for finding in &mut findings {
+            if let Some(it) = judged.example_of(finding) {
+                finding.sentence = it.in_one_line();
+                finding.name = it.title().unwrap_or(finding.name.clone());
+            }
+        }
         row.findings = found::of_run(&findings, &report::headline_of(judged));
         if let Some(unfixed) = findings.iter().find(|it| Fix::is_refuted_by(&self.fixed, it)) {
             row.outcome = row.outcome.max(RunOutcome::Invalid);

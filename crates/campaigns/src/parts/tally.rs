@@ -69,7 +69,7 @@ impl Part {
             number,
             seed: plan.config.seed,
             validity: judged.validity(),
-            reasons: judged.reasons().iter().take(3).cloned().collect(),
+            reasons: judged.accounts().into_iter().take(3).collect(),
             operations: counts.clone().map(|it| it.ok + it.fail + it.info).sum(),
             ok: counts.map(|it| it.ok).sum(),
             longest_gap_ms: gap / 1_000_000,

@@ -9,7 +9,7 @@
 //! then have one name. The lines of an imported history also
 //! give the places of the operations in its file.
 
-pub(crate) mod each_kind;
+pub(crate) mod aligned;
 mod faults;
 
 #[expect(deprecated, reason = "their released paths")]

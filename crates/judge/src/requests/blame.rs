@@ -1,43 +1,26 @@
-//! Decides which requests a run's failures count against.
-//!
-//! A failure counts against the faults that were active or came last before it. It also counts
-//! against every setting, and wrong data against every kind of operation, since one run cannot tell
-//! which of them the failure needs. `shrink` can.
+//! Marks the faults and kinds of operation that the evidence of a failure involves as failed.
 
 use super::ask::Ask;
-use crate::{Assessment, Details, faults_seen::FaultSeen};
-use findings::{Finding, Severity, Topic};
+use crate::Assessment;
+use findings::{Status, Topic};
+use histories::Header;
 
-pub(super) struct Blame<'a> {
-    worst: Option<Severity>,
-    faults: Vec<&'a FaultSeen>,
-}
-
-impl<'a> Blame<'a> {
-    pub fn of(run: &'a Assessment, details: &Details) -> Self {
-        let failures = || details.findings.iter().filter(|it| it.severity.is_failure());
-        // A finding stands for all anomalies of its name, but has only the time of the first.
-        let anomalies = run.checked().findings.iter().map(|it| Some(it.invoke_ns));
-        let times = failures().map(|it: &Finding| it.at_ns).chain(anomalies);
-        let mut faults: Vec<&FaultSeen> = run.confirmed_faults().map(|it| &it.seen).collect();
-        if let Some(mut times) = times.collect::<Option<Vec<u64>>>() {
-            let mut begins: Vec<u64> = faults.iter().map(|it| it.begin_ns).collect();
-            times.sort_unstable();
-            begins.sort_unstable();
-            let first = |all: &[u64], from| all.get(all.partition_point(|ns| *ns < from)).copied();
-            faults.retain(|it| {
-                let next = first(&begins, it.end_ns.saturating_add(1)).unwrap_or(u64::MAX);
-                first(&times, it.begin_ns).is_some_and(|ns| ns < next)
-            });
-        }
-        Self { worst: failures().map(|it| it.severity).min(), faults }
-    }
-
-    pub fn falls_on(&self, ask: &Ask) -> bool {
-        match ask.topic {
-            Topic::Fault => self.faults.iter().any(|it| ask.is_of(it)),
-            Topic::Operation => self.worst == Some(Severity::WrongData),
-            _ => self.worst.is_some(),
+pub(crate) fn blame(run: &mut Assessment, header: &Header) {
+    let explanations = &run.details.explanations;
+    let faults = run.confirmed_faults().map(|it| &it.seen);
+    let faults: Vec<_> =
+        faults.filter(|it| explanations.iter().any(|own| own.faults.contains(&it.fault))).collect();
+    let mut asks = Ask::of_header(header).unwrap_or_default();
+    asks.retain(|ask| faults.iter().any(|it| ask.is_of(it)));
+    for request in run.details.requests.iter_mut().filter(|it| it.result == Status::Passed) {
+        // Transactions are requested by mode, as in `optimistic txn`.
+        let name = if request.name.ends_with(" txn") { "txn" } else { &request.name };
+        let is_involved = match request.topic {
+            Topic::Operation => explanations.iter().any(|it| it.operations.contains(name)),
+            _ => asks.iter().any(|it| it.is_answered_by(request)),
+        };
+        if is_involved {
+            request.result = Status::Failed;
         }
     }
 }

@@ -2,7 +2,6 @@
 
 use super::{
     ask::{Ask, Evidence, OPTIONS_USED, REQUESTS},
-    blame::Blame,
     operations::{Count, Operations},
 };
 use crate::{
@@ -61,7 +60,12 @@ impl Check for RequestCheck {
         if facts.header.fields.contains_key("concurrency") {
             asks.extend(self.operations.asks());
         }
-        let (mut results, blame) = (details.requests.clone(), Blame::of(facts.measured, details));
+        let mut results = details.requests.clone();
+        // A setting applies to the whole run. Faults and operations are marked once it is explained.
+        let has_failed = details.findings.iter().any(|it| it.severity.is_failure());
+        let fails = |it: &Ask| {
+            has_failed && !matches!(it.topic, findings::Topic::Fault | findings::Topic::Operation)
+        };
         for ask in &mut asks {
             ask.name = quoted(&ask.name);
             if let Some(at) = results.iter().position(|it| ask.is_answered_by(it)) {
@@ -73,7 +77,7 @@ impl Check for RequestCheck {
                 results.remove(at);
             }
             let (status, detail) = match self.effect(ask, facts.measured, details) {
-                Ok(figure) if blame.falls_on(ask) => (Status::Failed, figure),
+                Ok(figure) if fails(ask) => (Status::Failed, figure),
                 Ok(figure) => (Status::Passed, figure),
                 Err(why) => (Status::NotTested, why),
             };

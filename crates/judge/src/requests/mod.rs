@@ -14,6 +14,7 @@ mod sums;
 mod tests;
 
 pub use ask::{Ask, REQUESTS, option_events};
+pub(crate) use blame::blame;
 pub(crate) use check::{RequestCheck, unmet};
 pub use list::of_plan;
 pub(crate) use sums::{add_part, of_shards};

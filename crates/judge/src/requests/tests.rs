@@ -13,9 +13,9 @@ use findings::{
 use serde_json::{Value, json};
 
 fn fault(index: u64, name: &str, state: &str) -> Vec<Value> {
-    let value = json!({ "fault": index, "name": name, "stores": [{ "id": 1, "state": state }] });
-    [nemesis(10 + index * 10, "pause", value.clone()), nemesis(15 + index * 10, "resume", value)]
-        .concat()
+    let value = |it| json!({ "fault": index, "name": name, "stores": [{ "id": 1, "state": it }] });
+    let at_s = 10 + index * 10;
+    [nemesis(at_s, "pause", value(state)), nemesis(at_s + 5, "resume", value("running"))].concat()
 }
 
 fn operations(f: &str, end: &str, count: u64) -> Vec<Value> {

@@ -16,7 +16,6 @@ mod process_lanes;
 mod process_stretches;
 mod progress;
 mod scale;
-mod sentences;
 mod spacetime;
 mod stores_said;
 mod thinned;
@@ -38,7 +37,7 @@ const KEYS_LOOKED_UP_MAX: usize = 200;
 
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{judged, write};
-pub use violations::example;
+pub use crate::failures::example;
 
 /// A run's verdict, or the reason why it has none.
 type Judged<'a> = Result<&'a Assessment, &'a JudgeError>;
@@ -77,10 +76,16 @@ pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
 pub fn assessed(run: &RunDirectory) -> Result<Assessment, JudgeError> {
     let assess = || judge::assess_file(&run.history(), &judge::Judging::default());
     let Some(mut stored) = Assessment::read(run) else { return assess() };
-    // The pictures of transactions are of events, which a verdict's file leaves out.
-    if stored.checked().transactions.as_ref().is_some_and(|it| !it.anomalies.is_empty())
-        && let Ok(again) = assess()
+    // A verdict's file leaves out the events of transactions, and earlier releases explained nothing.
+    let has_anomalies =
+        stored.checked().transactions.as_ref().is_some_and(|it| !it.anomalies.is_empty());
+    let is_unexplained = stored.failure().is_some() && stored.details.explanations.is_empty();
+    if (has_anomalies || is_unexplained)
+        && let Ok(mut again) = assess()
     {
+        if is_unexplained {
+            stored.details.explanations = std::mem::take(&mut again.details.explanations);
+        }
         stored.restore_transactions(again);
     }
     Ok(stored)

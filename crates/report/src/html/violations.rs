@@ -6,20 +6,17 @@
 
 use super::{
     body::PageContent,
-    explanation::{self, OrderStep},
+    explanation::{self},
     facts::Facts,
-    sentences::{self, ShownClash},
     spacetime::{self, Picture},
     stores_said,
 };
-use crate::{cause, figures, frame::JOINT};
-use checker::{Counterexample, Finding, KeyCount, KeyVerdict, Validity};
-use histories::jsonl::Text;
+use crate::figures;
+use checker::{Counterexample, KeyCount, KeyVerdict};
 use judge::{Assessment, counterexamples::size_note};
 use maud::{Markup, html};
 use pages::parts::{self, TableColumn::Prose};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
 
 /// The maximal number of wrong scans shown.
 const SHOWN_MAX: usize = 5;
@@ -31,9 +28,6 @@ const HOW_TO_READ: &str = "One lane per client; blue bars are reads, orange bars
 /// The maximal number of keys named for a wrong scan.
 const NAMED_MAX: usize = 20;
 
-/// The maximal number of other keys listed for a cause.
-const ALIKE_MAX: usize = 100;
-
 /// The keys with the same cause. One of them is shown in full.
 pub struct ViolationCause<'a> {
     /// The cause's name, for this number of keys.
@@ -42,9 +36,6 @@ pub struct ViolationCause<'a> {
     key: &'a KeyVerdict,
     /// The smallest part of the key's operations that is still not linearizable.
     pub found: &'a Counterexample,
-    finding: Option<&'a Finding>,
-    /// The other keys, each with a sentence.
-    alike: Vec<(&'a Text, Option<&'a str>)>,
 }
 
 impl ViolationCause<'_> {
@@ -53,75 +44,31 @@ impl ViolationCause<'_> {
         &self.key.key.0
     }
 
-    /// Returns the longest order of the operations, and the operations that clash.
-    fn clash(&self, facts: &Facts) -> (Vec<OrderStep>, ShownClash<'_>) {
-        let steps = explanation::steps(facts, self.found);
-        let clash = sentences::clash(facts, self.finding, self.found, &steps);
-        (steps, clash)
-    }
-
     /// Returns the event of the operation that shows the violation.
     pub fn event(&self) -> u64 {
-        let shows = self.finding.map_or(&self.found.operations, |finding| &finding.operations);
-        shows.last().copied().unwrap_or_default()
+        self.found.about.unwrap_or_default()
     }
 }
 
-/// Returns the causes of an invalid verdict that can be drawn, those of most keys first.
+/// Returns the failures that can be drawn.
 pub fn causes(judged: &Assessment) -> Vec<ViolationCause<'_>> {
-    let keys = &judged.checked().keys;
-    let of = |key: &Text| keys.iter().find(|it| it.key == *key);
-    let groups = cause::groups(judged);
-    let explained: BTreeSet<&Text> =
-        groups.iter().flat_map(|group| &group.findings).map(|finding| &finding.key).collect();
-    let named = groups.iter().filter_map(|group| {
-        let example = cause::example(judged, group);
-        let key = of(&example.key)?;
-        let others = group.findings.iter().filter(|finding| finding.key != example.key);
+    let drawn = |it: &explain::Explanation| {
+        let key = judged.checked().keys.iter().find(|key| Some(&key.key) == it.key.as_ref())?;
         Some(ViolationCause {
-            title: cause::plural(group.kind, group.findings.len()),
+            title: it.headline.clone(),
             key,
             found: key.counterexample.as_ref()?,
-            finding: Some(example),
-            alike: others.map(|it| (&it.key, Some(it.sentence.as_str()))).collect(),
         })
-    });
-    let mut unexplained: Vec<&KeyVerdict> = keys
-        .iter()
-        .filter(|key| key.validity == Validity::Invalid && !explained.contains(&key.key))
-        .collect();
-    unexplained.sort_by_key(|key| key.counterexample.is_none());
-    let rest = unexplained.split_first().and_then(|(key, others)| {
-        Some(ViolationCause {
-            title: "not linearizable".to_owned(),
-            key,
-            found: key.counterexample.as_ref()?,
-            finding: None,
-            alike: others
-                .iter()
-                .map(|it| (&it.key, it.counterexample.as_ref().map(|it| it.sentence.as_str())))
-                .collect(),
-        })
-    });
-    named.chain(rest).collect()
-}
-
-/// Returns the counterexample that the summary and the page show first.
-pub fn example(judged: &Assessment) -> Option<&Counterexample> {
-    let of_transactions = || {
-        let first = *judged.checked().transactions.as_ref()?.ranked().first()?;
-        Some(&first.counterexample)
     };
-    causes(judged).first().map(|it| it.found).or_else(of_transactions)
+    judged.explanations().iter().filter_map(drawn).collect()
 }
 
 /// Returns the panels of the whole keys, a set for each cause, in the order of the page.
 pub fn whole_keys(causes: &[ViolationCause<'_>], facts: &Facts) -> Vec<Value> {
     let panels = causes.iter().map(|cause| {
         let Some(whole) = facts.whole.get(cause.key()) else { return Value::Null };
-        let (_, clash) = cause.clash(facts);
         let drawn = &cause.found.operations;
-        let panel = whole.panel(&clash.operations, drawn, facts.end_ns);
+        let panel = whole.panel(cause.found.about.as_slice(), drawn, facts.end_ns);
         json!({ "panel": panel, "view": whole.view(drawn), "name": cause.key.key.to_string() })
     });
     panels.collect()
@@ -129,35 +76,26 @@ pub fn whole_keys(causes: &[ViolationCause<'_>], facts: &Facts) -> Vec<Value> {
 
 /// Returns the section of violations.
 pub fn html(page: &PageContent<'_>) -> Markup {
-    let shown: u64 = page.causes.iter().map(|cause| 1 + cause.alike.len() as u64).sum();
-    let more = page.judged.keys_judged().invalid.saturating_sub(shown);
     html! {
         @for (place, cause) in page.causes.iter().enumerate() { (of_cause(page, cause, place)) }
-        @if more > 0 { p { (more) " more keys are invalid; they are in verdict.json." } }
         (key_counts(page))
     }
 }
 
 fn of_cause(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) -> Markup {
     let (facts, judged, found) = (page.facts, page.judged, cause.found);
-    let (steps, clash) = cause.clash(facts);
-    let title = if cause.finding.is_some() { &cause.title } else { &clash.kind };
-    let others = cause.alike.len() as u64;
-    let keys = figures::counted(others + 1, "key").replace(JOINT, " ");
-    let noun = if others == 1 { "key" } else { "keys" };
-    let more = format!("and {} similar {noun}", figures::count(others));
+    let steps = explanation::steps(facts, found);
     let operations = &found.operations;
-    let picture = Picture { facts, judged, operations, clash: &clash.operations, steps: &steps };
+    let picture =
+        Picture { facts, judged, operations, clash: cause.found.about.as_slice(), steps: &steps };
     html! {
         section {
-            h2 { "What went wrong: " (title) " on " (keys) }
-            p.dim { "Key " code { (cause.key.key) } @if others > 0 { ", " (more) } }
-            p.paragraph { (sentences::paragraph(facts, judged, found, cause.finding, &clash)) }
+            h2 { "What went wrong: " (cause.title) }
+            p.dim { "Key " code { (cause.key.key) } }
             (spacetime::draw(&picture))
             @if place == 0 { p.dim { (HOW_TO_READ) } (stores_said::table(judged.servers())) }
             (explanation::html(facts, found, &steps))
-            (whole_key(page, cause, &clash, place))
-            @if others > 0 { details.alike { summary { (more) } ul { (alike(cause)) } } }
+            (whole_key(page, cause, place))
             details {
                 summary { "The checker's explanation, and the diagram as text" }
                 p { (found.sentence) }
@@ -169,12 +107,7 @@ fn of_cause(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) ->
 }
 
 /// Returns every operation on the key: a chart, which needs scripts, and a table.
-fn whole_key(
-    page: &PageContent<'_>,
-    cause: &ViolationCause<'_>,
-    clash: &ShownClash<'_>,
-    place: usize,
-) -> Markup {
+fn whole_key(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) -> Markup {
     let Some(whole) = page.facts.whole.get(cause.key()) else { return html! {} };
     let [kept, more] = [whole.operations.len() as u64, whole.left_out].map(figures::count);
     html! {
@@ -189,19 +122,8 @@ fn whole_key(
                 span.zoom {}
             }
             div.key-panels data-cause=(place) {}
-            (whole.table(&clash.operations, &cause.found.operations))
+            (whole.table(cause.found.about.as_slice(), &cause.found.operations))
         }
-    }
-}
-
-/// Returns the other keys with the same cause, as items of a list.
-fn alike(cause: &ViolationCause<'_>) -> Markup {
-    let more = cause.alike.len().saturating_sub(ALIKE_MAX);
-    html! {
-        @for (key, sentence) in cause.alike.iter().take(ALIKE_MAX) {
-            li { code { (key) } @if let Some(sentence) = sentence { ": " (sentence) } }
-        }
-        @if more > 0 { li { (more) " more are in verdict.json" } }
     }
 }
 

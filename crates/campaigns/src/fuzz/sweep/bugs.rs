@@ -58,7 +58,7 @@ impl Bugs {
                 key: key.clone(),
                 is_known: finding.known.is_some(),
                 severity: finding.severity,
-                title: title(finding),
+                title: title(finding, judged),
                 runs: 1,
                 after: after.saturating_sub(before_end.unwrap_or_default()),
                 command,
@@ -101,10 +101,11 @@ fn distinct(findings: &[Finding]) -> impl Iterator<Item = &Finding> {
         .chain(findings.iter().filter(move |it| is_dead && it.kind == Kind::Unhealthy))
 }
 
-fn title(finding: &Finding) -> String {
+fn title(finding: &Finding, judged: &judge::Assessment) -> String {
     /// The number of characters shown of a sentence.
     const SENTENCE_MAX: usize = 240;
-    let Finding { name, sentence, .. } = finding;
+    let explained = judged.example_of(finding).and_then(|it| Some((it.title()?, it.in_one_line())));
+    let (name, sentence) = explained.unwrap_or((finding.name.clone(), finding.sentence.clone()));
     finding.known.clone().unwrap_or_else(|| format!("{name}: {sentence:.SENTENCE_MAX$}"))
 }
 

@@ -1,0 +1,207 @@
+//! The account of one failure, as `verdict.json` stores it in `explanations`.
+
+use findings::Severity;
+use histories::jsonl::Text;
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeSet, fmt};
+use timeline::{Event, Kind, LogRef, Responder, Role};
+
+/// One failure, with all its symptoms.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Explanation {
+    /// A fixed term, such as `lost-keys`.
+    pub name: String,
+    /// Its effect on the verdict.
+    pub severity: Severity,
+    /// What happened, such as `24 keys were lost`.
+    pub headline: String,
+    /// The number of keys that the headline is about.
+    pub keys: usize,
+    /// The number of times that it happened. Reads that repeat one wrong state count once.
+    pub times: usize,
+    /// The other symptoms of the same event.
+    pub also: Vec<String>,
+    /// The identities of the findings that it explains.
+    pub findings: BTreeSet<String>,
+    /// Why the example is wrong.
+    pub sentence: String,
+    /// When it first showed.
+    pub at_ns: Option<u64>,
+    /// The example's key.
+    pub key: Option<Text>,
+    /// The example's region.
+    pub region: Option<u64>,
+    /// The first wrong response and the operations that contradict it, in the order of time.
+    pub example: Vec<Step>,
+    /// What the example's replicas went through.
+    pub events: Vec<Happening>,
+    /// The number of further events that `events` leaves out.
+    pub more_events: u64,
+    /// What sets the wrong responses apart from correct ones.
+    pub pattern: Vec<String>,
+    /// Where the evidence points, or that it points nowhere. Empty if there was none to examine.
+    pub conclusion: String,
+    /// The store that the evidence points to.
+    pub store: Option<u64>,
+    /// The indexes of the faults that the evidence involves.
+    pub faults: BTreeSet<u64>,
+    /// The kinds of operation that it involves.
+    pub operations: BTreeSet<String>,
+    /// The evidence that was missing.
+    pub gaps: Vec<String>,
+}
+
+impl Default for Explanation {
+    fn default() -> Self {
+        Self {
+            name: String::new(),
+            severity: Severity::WrongData,
+            headline: String::new(),
+            keys: 0,
+            times: 0,
+            also: Vec::new(),
+            findings: BTreeSet::new(),
+            sentence: String::new(),
+            at_ns: None,
+            key: None,
+            region: None,
+            example: Vec::new(),
+            events: Vec::new(),
+            more_events: 0,
+            pattern: Vec::new(),
+            conclusion: String::new(),
+            store: None,
+            faults: BTreeSet::new(),
+            operations: BTreeSet::new(),
+            gaps: Vec::new(),
+        }
+    }
+}
+
+impl Explanation {
+    /// The first wrong response.
+    pub fn wrong(&self) -> Option<&Step> {
+        self.example.iter().find(|it| it.part == Part::FirstWrong)
+    }
+
+    /// Its name in words, if that replaces the checker's names for its findings.
+    pub fn title(&self) -> Option<String> {
+        let is_renamed = self.wrong().is_some() && !self.is_of_transactions();
+        let words = self.name.replace('-', " ").replace("non ", "non-").replace("cas", "CAS");
+        is_renamed.then_some(words)
+    }
+
+    /// Returns true if it is about anomalies of transactions.
+    pub fn is_of_transactions(&self) -> bool {
+        self.operations.contains("txn")
+    }
+
+    /// The event that the evidence points to.
+    pub fn trigger(&self) -> Option<&Happening> {
+        self.events.iter().find(|it| it.is_trigger)
+    }
+
+    /// The example and the conclusion in one line, for tables and messages.
+    pub fn in_one_line(&self) -> String {
+        let key = self.key.as_ref().filter(|_| !self.example.is_empty());
+        let key = key.map(|key| format!("key {key}: ")).unwrap_or_default();
+        let is_pointed = self.store.is_some() && !self.conclusion.is_empty();
+        let conclusion = if is_pointed { format!("; {}", self.conclusion) } else { String::new() };
+        format!("{key}{}{conclusion}", self.sentence)
+    }
+}
+
+/// An operation of an example.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Step {
+    /// Why it is in the example.
+    pub part: Part,
+    /// The index of the event that invoked it.
+    pub operation: u64,
+    /// Its client; `None` for a key's initial value.
+    pub client: Option<i64>,
+    /// The request and its response, such as `get → 8-509`.
+    pub text: String,
+    /// The time of the request.
+    pub invoke_ns: u64,
+    /// The time of the response; `None` if the outcome is unknown.
+    pub finish_ns: Option<u64>,
+    /// The replica that responded.
+    pub server: Option<Server>,
+}
+
+/// The part that an operation has in an example.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Part {
+    /// The write of the value that the wrong response has.
+    Source,
+    /// The last write that had taken effect.
+    LastWrite,
+    /// The last correct read.
+    LastCorrect,
+    /// A CAS or a transaction that conflicts with the wrong response.
+    Conflict,
+    /// The first wrong response.
+    FirstWrong,
+}
+
+/// A store, and its role in the key's region at the time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Server {
+    /// The store.
+    pub store: u64,
+    /// Its role.
+    pub role: Option<Role>,
+    /// Its term.
+    pub term: Option<u64>,
+    /// True if the client did not record the store.
+    pub inferred: bool,
+}
+
+impl From<&Responder> for Server {
+    fn from(it: &Responder) -> Self {
+        Self { store: it.store, role: it.role, term: it.term, inferred: it.inferred }
+    }
+}
+
+impl fmt::Display for Server {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "store-{}", self.store)?;
+        if let Some(role) = self.role {
+            write!(f, ", {}", crate::words::role(role))?;
+        }
+        f.write_str(if self.inferred { " (inferred)" } else { "" })
+    }
+}
+
+/// An event of the timeline.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Happening {
+    /// Its time.
+    pub at_ns: u64,
+    /// Its kind.
+    pub kind: Kind,
+    /// The store that it happened to.
+    pub store: Option<u64>,
+    /// What happened.
+    pub text: String,
+    /// True if no log or record states it.
+    pub inferred: bool,
+    /// True if the evidence points to it.
+    pub is_trigger: bool,
+    /// The log line that shows it.
+    pub log: Option<LogRef>,
+}
+
+impl Happening {
+    pub(crate) fn of(event: &Event, is_trigger: bool) -> Self {
+        let Event { at_ns, kind, store, inferred, .. } = *event;
+        let (text, log) = (event.to_string(), event.log.clone());
+        Self { at_ns, kind, store, text, inferred, is_trigger, log }
+    }
+}

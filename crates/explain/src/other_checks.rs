@@ -1,0 +1,145 @@
+//! Explains the failures that have no wrong read to compare: crashes, stalls and other violations.
+
+use crate::{
+    Exit, Explanation, evidence,
+    scene::{SECOND_NS, Scene},
+    words::counted,
+};
+use checker::Validity;
+use findings::{Finding, Kind, Subject};
+use std::{collections::BTreeSet, ops::RangeInclusive};
+
+/// The events of this much time before a finding are listed.
+const BEFORE_NS: u64 = 30 * SECOND_NS;
+/// The most failures that are explained. `findings` has all.
+const FAILURES_MAX: usize = 50;
+
+/// Explains the findings that the `explained` failures do not cover.
+pub(crate) fn explain(scene: &Scene<'_>, explained: &[Explanation]) -> Vec<Explanation> {
+    let mut seen: BTreeSet<&String> = explained.iter().flat_map(|it| &it.findings).collect();
+    let findings = scene.case.others.iter().filter(|it| seen.insert(&it.identity));
+    findings.take(FAILURES_MAX).map(|it| of_finding(scene, it)).collect()
+}
+
+/// Explains impossible responses, and invalid keys in which no response could be singled out.
+pub(crate) fn unnamed_anomalies(scene: &Scene<'_>, explained: &[Explanation]) -> Vec<Explanation> {
+    let (checked, mut all) = (scene.case.checked, Vec::new());
+    let of = |kind| scene.case.anomalies.iter().find(move |it| it.kind == kind);
+    if let (Some(finding), Some(first)) = (of(Kind::Contradiction), checked.contradictions.first())
+    {
+        let number = checked.contradictions.len();
+        let are = if number == 1 { "is" } else { "are" };
+        all.push(Explanation {
+            headline: format!("{} {are} impossible", counted(number, "response")),
+            sentence: format!("client {}: {}", first.client, first.sentence),
+            operations: scene
+                .case
+                .timeline
+                .operation(first.event)
+                .map(|it| it.name.into())
+                .into_iter()
+                .collect(),
+            ..of_finding(scene, finding)
+        });
+    }
+    let is_covered = |kind: Kind| explained.iter().any(|it| it.findings.contains(&kind.id()));
+    let rest = scene.case.anomalies.iter().filter(|it| match it.kind {
+        Kind::Isolation | Kind::Contradiction => it.part.is_some(),
+        _ => !is_covered(Kind::NoOrder) && explained.iter().all(Explanation::is_of_transactions),
+    });
+    let rest: Vec<_> = rest.collect();
+    if let Some(finding) = rest.first().filter(|_| all.is_empty()) {
+        let invalid = || checked.keys.iter().filter(|it| it.validity == Validity::Invalid);
+        let key = invalid().min_by_key(|it| it.counterexample.is_none());
+        let mut it = of_finding(scene, finding);
+        it.findings = rest.iter().map(|it| it.identity.clone()).collect();
+        if let Some(key) = key {
+            let symptom = crate::symptom::Symptom::Unordered;
+            it.keys = invalid().count();
+            (it.name, it.headline) =
+                (symptom.name().into(), symptom.headline(invalid().count(), 1));
+            (it.key, it.sentence) =
+                (Some(key.key.clone()), key.reason.clone().unwrap_or(it.sentence));
+        }
+        all.push(it);
+    }
+    all
+}
+
+fn of_finding(scene: &Scene<'_>, finding: &Finding) -> Explanation {
+    let Finding { kind, name, sentence, .. } = finding;
+    let is_own = |it: &&Exit<'_>| *kind == Kind::Crash && Some(it.at_ns) == finding.at_ns;
+    let exit = scene.case.exits.iter().find(is_own);
+    let headline = match (kind, exit) {
+        (_, Some(it)) => format!("{} {}", it.process, it.diagnosis.kind.predicate()),
+        (Kind::Crash, None) if finding.check == "client" => "the client program crashed".into(),
+        (Kind::Violation | Kind::Episode, _) => format!("{name}: {sentence}"),
+        (Kind::Scenario, _) => "the scenario violated a guarantee".into(),
+        (Kind::Timestamps, _) => "timestamps from PD went backwards or repeated".into(),
+        (Kind::EndlessCalls, _) => format!("{} calls hang", finding.detail().unwrap_or("some")),
+        (Kind::NotRecovered, _) => {
+            "the cluster did not recover after the faults were healed".into()
+        }
+        (Kind::Stall, _) => sentence.clone(),
+        _ => name.clone(),
+    };
+    let mut explanation = Explanation {
+        name: kind.id(),
+        severity: finding.severity,
+        headline,
+        findings: [finding.identity.clone()].into(),
+        sentence: sentence.clone(),
+        region: match finding.subject {
+            Some(Subject::Region(id)) => Some(id),
+            _ => exit.and_then(Exit::region),
+        },
+        ..Explanation::default()
+    };
+    if let (Kind::Timestamps, Some((correct_ns, wrong_ns))) = (kind, scene.case.wrong_timestamp_ns)
+    {
+        let events =
+            evidence::during(scene, correct_ns..=wrong_ns, |it| it.kind == timeline::Kind::Pd);
+        (explanation.name, explanation.at_ns) = ("timestamps-went-back".into(), Some(wrong_ns));
+        explanation.conclusion = match events.last() {
+            Some(it) => format!("the evidence points to PD: between the two timestamps, {it}"),
+            None => "the evidence points to PD, but to no event".into(),
+        };
+        evidence::list(&mut explanation, events.last().copied(), Vec::new(), events);
+    } else if let Some(at_ns) = finding.at_ns.filter(|_| *kind != Kind::Episode) {
+        before(
+            scene,
+            &mut explanation,
+            exit.and_then(|it| it.store),
+            at_ns.saturating_sub(BEFORE_NS)..=at_ns,
+        );
+    }
+    explanation
+}
+
+/// Lists the faults of a span of time, and what a store or the explanation's region went through.
+pub(crate) fn before(
+    scene: &Scene<'_>,
+    to: &mut Explanation,
+    store: Option<u64>,
+    span: RangeInclusive<u64>,
+) {
+    (to.at_ns, to.store) = (Some(*span.end()), store);
+    let active = evidence::during(scene, *span.end()..=*span.end(), |_| true);
+    let events = evidence::during(scene, span, |it| match it.region {
+        None => it.kind != timeline::Kind::Crashed || it.store != store,
+        Some(_) if to.region.is_some() && it.region != to.region => false,
+        Some(_) => {
+            it.store.is_none() || it.store == store || store.is_none() && to.region.is_some()
+        }
+    });
+    let last = events.iter().rev().find_map(|it| it.fault);
+    evidence::list(to, None, Vec::new(), events);
+    to.faults = active.iter().filter_map(|it| it.fault).chain(last).collect();
+}
+
+impl Exit<'_> {
+    /// The region in TiKV's tag of a peer, as in `[region 6] 7 hash at 533 not correct`.
+    pub(crate) fn region(&self) -> Option<u64> {
+        self.diagnosis.message.as_ref()?.split_once("[region ")?.1.split_once(']')?.0.parse().ok()
+    }
+}

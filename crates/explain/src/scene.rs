@@ -1,0 +1,160 @@
+//! Places operations on the timeline, and finds the events of their replicas.
+
+use crate::Case;
+use checker::{CallKind, trace::Access};
+use std::{collections::BTreeMap, ops::RangeInclusive};
+use timeline::{Event, Kind, Operation, Responder, Role};
+
+/// Logs have whole milliseconds on another clock, so their times are off by up to this much.
+pub(crate) const SLACK_NS: u64 = 3_000_000;
+pub(crate) const SECOND_NS: u64 = 1_000_000_000;
+/// The number of a store's latest events of one kind that are searched for those of a region.
+const SEARCHED_MAX: usize = 64;
+
+/// A case, with its events by store and kind.
+pub(crate) struct Scene<'a> {
+    pub case: &'a Case<'a>,
+    by_store: BTreeMap<(Option<u64>, Kind), Vec<&'a Event>>,
+    /// The elections of each region and term.
+    pub elections: BTreeMap<(u64, u64), Vec<&'a Event>>,
+}
+
+/// An operation on one key, with the replica that responded.
+#[derive(Debug, Clone)]
+pub(crate) struct Request<'a> {
+    pub operation: u64,
+    pub name: &'static str,
+    pub invoke_ns: u64,
+    /// The time of the response, or else of the request.
+    pub end_ns: u64,
+    pub is_acknowledged: bool,
+    pub error: Option<&'a str>,
+    pub by: Option<Responder>,
+}
+
+/// A read, and the write that decides whether it is correct.
+#[derive(Debug, Clone)]
+pub(crate) struct Sighting<'a> {
+    pub key: &'a [u8],
+    pub read: Request<'a>,
+    pub write: Option<Request<'a>>,
+    /// The last read that showed the write. Earlier events did not undo it.
+    pub confirmed: Option<Request<'a>>,
+}
+
+impl Request<'_> {
+    pub fn store(&self) -> Option<u64> {
+        self.by.as_ref().map(|it| it.store)
+    }
+
+    pub fn role(&self) -> Option<Role> {
+        self.by.as_ref()?.role
+    }
+
+    pub fn region(&self) -> Option<u64> {
+        self.by.as_ref()?.region
+    }
+}
+
+impl<'a> Scene<'a> {
+    pub fn of(case: &'a Case<'a>) -> Self {
+        let mut scene = Self { case, by_store: BTreeMap::new(), elections: BTreeMap::new() };
+        for event in case.timeline.events() {
+            // Whatever preceded the run has the time zero.
+            let own = scene.by_store.entry((event.store, event.kind)).or_default();
+            own.extend((event.at_ns > 0).then_some(event));
+            if let (Kind::Elected, Some(term)) =
+                (event.kind, event.region.zip(event.term).filter(|_| !event.inferred))
+            {
+                scene.elections.entry(term).or_default().push(event);
+            }
+        }
+        scene
+    }
+
+    pub fn request(&self, key: &[u8], operation: &'a Operation) -> Request<'a> {
+        Request {
+            operation: operation.event,
+            name: operation.name,
+            invoke_ns: operation.invoke_ns,
+            end_ns: operation.finish_ns.unwrap_or(operation.invoke_ns),
+            is_acknowledged: operation.outcome == timeline::Outcome::Ok,
+            error: operation.error.as_deref(),
+            by: self.case.timeline.responder(operation, key),
+        }
+    }
+
+    pub fn access(&self, key: &[u8], access: &Access) -> Request<'a> {
+        let unrecorded = || Request {
+            operation: access.operation,
+            name: match access.call {
+                CallKind::Get => "get",
+                CallKind::ScanKeys => "scan",
+                CallKind::Put | CallKind::Expiry => "put",
+                CallKind::Delete => "delete",
+                CallKind::Cas => "cas",
+            },
+            invoke_ns: access.invoke_ns,
+            end_ns: access.finish_ns.unwrap_or(access.invoke_ns),
+            is_acknowledged: access.finish_ns.is_some() && !access.has_failed,
+            error: None,
+            by: None,
+        };
+        let recorded = access.client.and_then(|_| self.case.timeline.operation(access.operation));
+        recorded.map_or_else(unrecorded, |it| self.request(key, it))
+    }
+
+    /// The events of one kind on a store's replica of the key, the latest first.
+    pub fn events<'s>(
+        &'s self,
+        (store, kind): (u64, Kind),
+        during: RangeInclusive<u64>,
+        sighting: &'s Sighting<'_>,
+    ) -> impl Iterator<Item = &'a Event> + 's {
+        let all = self.by_store.get(&(Some(store), kind)).map_or(&[][..], Vec::as_slice);
+        let begun = &all[..all.partition_point(|it| it.at_ns <= *during.end())];
+        let within = begun.iter().rev().take_while(move |it| it.at_ns >= *during.start());
+        within.take(SEARCHED_MAX).copied().filter(move |it| self.concerns(it, sighting))
+    }
+
+    /// Returns false for an event of a region that did not hold the key.
+    pub fn concerns(&self, event: &Event, sighting: &Sighting<'_>) -> bool {
+        let Some(region) = event.region else { return true };
+        let at = |ns| self.case.timeline.region_of(sighting.key, ns);
+        // A lagging replica splits and merges later than the region as a whole.
+        let written_in = sighting.write.as_ref().and_then(Request::region);
+        let written_in = written_in.filter(|_| matches!(event.kind, Kind::Split | Kind::Merged));
+        let then = at(event.at_ns.saturating_sub(SLACK_NS)).or(sighting.read.region());
+        let other = event.other.filter(|_| event.kind == Kind::Merged);
+        [then, written_in, at(event.at_ns)]
+            .iter()
+            .flatten()
+            .any(|it| *it == region || Some(*it) == other)
+    }
+
+    /// Returns true if at least half of a region's voters were paused or dead throughout a request,
+    /// or since its store resumed.
+    pub fn lacks_majority(&self, by: &Responder, from_ns: u64, to_ns: u64) -> bool {
+        let timeline = self.case.timeline;
+        let voters = by.region.map_or(&[][..], |region| timeline.voters(region, to_ns));
+        let is_down = |store: &&u64| {
+            **store != by.store && [from_ns, to_ns].iter().all(|ns| timeline.is_down(**store, *ns))
+        };
+        !voters.is_empty() && voters.iter().filter(is_down).count() * 2 >= voters.len()
+    }
+
+    /// Returns true if the previous (`-1`) or next (`1`) key of the history lay in another region.
+    pub fn is_at_edge(&self, key: &[u8], direction: isize, at_ns: u64) -> bool {
+        let (keys, timeline) = (&self.case.checked.keys, self.case.timeline);
+        let place = keys.binary_search_by(|it| it.key.0[..].cmp(key)).ok();
+        let neighbour = place.and_then(|at| keys.get(at.checked_add_signed(direction)?));
+        let region = neighbour.and_then(|it| timeline.region_of(&it.key.0, at_ns));
+        region.zip(timeline.region_of(key, at_ns)).is_some_and(|(other, own)| other != own)
+    }
+}
+
+/// At most `most` items, evenly spread, beginning with the first.
+pub(crate) fn spread<T>(all: &[T], most: usize) -> impl Iterator<Item = &T> {
+    let taken = most.min(all.len());
+    (0..taken).map(move |at| &all[at * all.len() / taken])
+}

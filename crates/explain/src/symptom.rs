@@ -1,0 +1,264 @@
+//! Names a wrong response by what it returned, and by what the key's later reads returned.
+
+use crate::{
+    scene::{Request, SECOND_NS, Scene, Sighting},
+    words::counted,
+};
+use checker::{
+    FindingKind,
+    trace::{Access, KeyTrace, State, Wrong},
+};
+use findings::Kind;
+use timeline::{
+    Kind::{Elected, SnapshotApplied},
+    Role,
+};
+
+/// The number of later operations in which the missed write is looked for.
+const LATER_MAX: usize = 200;
+
+/// What went wrong, the most specific first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Symptom {
+    Garbage,
+    Future,
+    FailedWrite,
+    FailedCas,
+    DoubleCas,
+    ScanMiss,
+    LostKey,
+    Undeleted,
+    LostWrite,
+    Stale,
+    /// The newer state had been read, but not yet acknowledged.
+    Backwards,
+    /// An older state was read, and nothing tells whether the newer one was lost.
+    Old,
+    Unordered,
+}
+
+/// The wrong responses on one key that have the same state in place of the same write.
+pub(crate) struct Incident<'a> {
+    pub trace: &'a KeyTrace<'a>,
+    /// Their indexes, in the order of arrival.
+    pub responses: Vec<usize>,
+    pub wrong: &'a Wrong,
+}
+
+impl<'a> Incident<'a> {
+    pub fn first(&self) -> &'a Access {
+        &self.trace.accesses[self.responses[0]]
+    }
+
+    pub fn source(&self) -> Option<&'a Access> {
+        self.first().source.map(|at| &self.trace.accesses[at])
+    }
+
+    /// The other CAS, if the two overlap.
+    pub fn rival(&self) -> Option<&'a Access> {
+        let rival = self.wrong.rival.map(|at| &self.trace.accesses[at]);
+        rival.filter(|it| it.finish_ns.is_none_or(|ns| ns >= self.first().invoke_ns))
+    }
+
+    /// The write that the response should have shown, or should not have.
+    pub fn write(&self) -> Option<&'a Access> {
+        let last = self.wrong.last_write.or(self.wrong.rival).map(|at| &self.trace.accesses[at]);
+        self.source().filter(|it| it.has_failed).or(self.rival()).or(last)
+    }
+
+    /// Returns true if a read's response has the write. A key-only scan shows just the key.
+    fn shows_write(&self, read: &Access) -> bool {
+        let is_presence =
+            (self.first().found, read.found) == (Some(State::Absent), Some(State::Present));
+        read.wrong.is_none()
+            && !read.has_failed
+            && read.source.is_none_or(|it| Some(it) == self.wrong.last_write)
+            && read.finish_ns.is_some()
+            && !read.is_negated
+            && (is_presence || self.write().is_some_and(|it| it.wrote == read.found))
+    }
+
+    /// The last correct read, unless it says nothing about the write.
+    pub fn last_correct(&self) -> Option<&'a Access> {
+        let read = &self.trace.accesses[self.wrong.last_correct?];
+        (self.write().is_none() || self.shows_write(read)).then_some(read)
+    }
+
+    pub fn sighting(&self, scene: &Scene<'a>) -> Sighting<'a> {
+        let request = |it| scene.access(self.trace.key, it);
+        Sighting {
+            key: self.trace.key,
+            read: request(self.first()),
+            write: self.write().map(request),
+            confirmed: self.last_correct().filter(|it| self.shows_write(it)).map(request),
+        }
+    }
+
+    /// The symptom, as far as the response alone tells it.
+    pub fn shape(&self) -> Symptom {
+        let read = self.first();
+        match (self.source(), read.found) {
+            _ if read.is_negated || read.found.is_none() => Symptom::Unordered,
+            (Some(it), _) if it.has_failed && it.found.is_some() => Symptom::FailedCas,
+            (Some(it), _) if it.has_failed => Symptom::FailedWrite,
+            (Some(it), _) if Some(it.invoke_ns) > read.finish_ns => Symptom::Future,
+            _ if self.rival().is_some() => Symptom::DoubleCas,
+            (None, Some(State::Value(_) | State::Present)) if self.wrong.rival.is_none() => {
+                Symptom::Garbage
+            }
+            _ if self.write().is_some() => Symptom::Old,
+            _ => Symptom::Unordered,
+        }
+    }
+
+    /// The symptom if the write was lost.
+    pub fn loss(&self) -> Symptom {
+        match (self.first().found, self.write().and_then(|it| it.wrote)) {
+            (Some(State::Absent), _) => Symptom::LostKey,
+            (_, Some(State::Absent)) => Symptom::Undeleted,
+            _ => Symptom::LostWrite,
+        }
+    }
+
+    pub fn symptom(&self, scene: &Scene<'a>) -> Symptom {
+        let (Symptom::Old, Some(write)) = (self.shape(), self.write()) else { return self.shape() };
+        let request = |at: usize| scene.access(self.trace.key, &self.trace.accesses[at]);
+        let last_at = self.responses[self.responses.len() - 1];
+        let (first, last) = (request(self.responses[0]), request(last_at));
+        let stale = match write.finish_ns {
+            Some(ns) if ns <= first.invoke_ns => Symptom::Stale,
+            _ => Symptom::Backwards,
+        };
+        // Another replica may have what this one lost, so only its own later reads count.
+        let later = (self.responses[0]..self.trace.accesses.len()).take(LATER_MAX);
+        let saw_write = later.filter(|at| self.shows_write(&self.trace.accesses[*at]));
+        let is_again =
+            |it: &Request<'_>| it.invoke_ns > first.end_ns && it.store() == first.store();
+        let again = saw_write.map(request).find(is_again);
+        let again = again.filter(|it| !self.went_through(scene, it, SnapshotApplied, first.end_ns));
+        // A leader may need a moment to apply a write, after that or after its election.
+        let settled_ns = last.end_ns.saturating_sub(SECOND_NS);
+        let has_caught_up = || {
+            write.finish_ns.is_some_and(|ns| ns < last.invoke_ns.saturating_sub(SECOND_NS))
+                && !self.went_through(scene, &last, Elected, settled_ns.min(last.invoke_ns))
+        };
+        match (last.role(), again) {
+            (Some(Role::Leader) | None, Some(it))
+                if last.name == "scan" && it.name != "scan" && self.loss() == Symptom::LostKey =>
+            {
+                Symptom::ScanMiss
+            }
+            (Some(Role::Leader), None) if last.invoke_ns > first.end_ns + SECOND_NS => self.loss(),
+            (Some(Role::Leader), None) if has_caught_up() => self.loss(),
+            (None, None) if self.is_loss_to_checker(scene) => self.loss(),
+            (Some(Role::Leader) | None, None) if stale == Symptom::Stale => Symptom::Old,
+            _ => stale,
+        }
+    }
+
+    /// Returns true if something happened to the replica of a read, between a time and its response.
+    fn went_through(
+        &self,
+        scene: &Scene<'a>,
+        read: &Request<'_>,
+        kind: timeline::Kind,
+        since_ns: u64,
+    ) -> bool {
+        let sighting =
+            Sighting { key: self.trace.key, read: read.clone(), write: None, confirmed: None };
+        let last = |store| scene.events((store, kind), since_ns..=read.end_ns, &sighting).next();
+        read.store().and_then(last).is_some()
+    }
+
+    fn is_loss_to_checker(&self, scene: &Scene<'_>) -> bool {
+        let all = &scene.case.checked.findings;
+        let from = all.partition_point(|it| &it.key.0[..] < self.trace.key);
+        let mut own = all[from..].iter().take_while(|it| it.key.0 == self.trace.key);
+        own.any(|it| matches!(it.kind, FindingKind::LostWrite | FindingKind::Resurrected))
+    }
+}
+
+impl Symptom {
+    pub fn named(name: &str) -> Option<Self> {
+        use Symptom::{Backwards, DoubleCas, FailedCas, FailedWrite, Future, Garbage, LostKey};
+        use Symptom::{LostWrite, ScanMiss, Stale, Undeleted, Unordered};
+        let writes = [FailedWrite, FailedCas, DoubleCas, LostKey, Undeleted, LostWrite];
+        let reads = [Garbage, Future, ScanMiss, Stale, Backwards, Unordered];
+        writes.into_iter().chain(reads).find(|it| it.name() == name)
+    }
+
+    pub fn is_loss(self) -> bool {
+        matches!(self, Self::LostKey | Self::Undeleted | Self::LostWrite)
+    }
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Garbage => "garbage-read",
+            Self::Future => "future-read",
+            Self::FailedWrite => "failed-write-applied",
+            Self::FailedCas => "failed-cas-applied",
+            Self::DoubleCas => "double-cas",
+            Self::ScanMiss => "incomplete-scan",
+            Self::LostKey => "lost-keys",
+            Self::Undeleted => "resurrected-keys",
+            Self::LostWrite => "lost-writes",
+            Self::Stale | Self::Old => "stale-read",
+            Self::Backwards => "non-monotonic-read",
+            Self::Unordered => "not-linearizable",
+        }
+    }
+
+    /// The kinds of finding that the checker may report for it.
+    pub fn kinds(self) -> &'static [Kind] {
+        use Kind::{LostUpdate, MissingKey, NoOrder, OldValue, UnexpectedKey};
+        match self {
+            Self::Garbage | Self::Future => &[Kind::PhantomValue, UnexpectedKey, NoOrder],
+            Self::FailedWrite | Self::FailedCas => {
+                &[Kind::FailedWriteObserved, UnexpectedKey, NoOrder]
+            }
+            Self::DoubleCas => &[LostUpdate, NoOrder],
+            Self::Unordered => &[NoOrder],
+            _ => &[OldValue, LostUpdate, MissingKey, UnexpectedKey, NoOrder],
+        }
+    }
+
+    pub fn headline(self, keys: usize, incidents: usize) -> String {
+        let (were, keys) = (if keys == 1 { "was" } else { "were" }, counted(keys, "key"));
+        let [one, several] = match self {
+            Self::LostKey => return format!("{keys} {were} lost"),
+            Self::Undeleted => return format!("{keys} came back after being deleted"),
+            Self::ScanMiss => return format!("{keys} {were} missing from scans"),
+            Self::Unordered => return format!("{keys} {were} not linearizable"),
+            Self::Garbage => [
+                "a read returned a value that no client wrote",
+                "reads returned values that no client wrote",
+            ],
+            Self::Future => [
+                "a value was read before it was written",
+                "values were read before they were written",
+            ],
+            Self::FailedWrite => ["a failed write took effect", "failed writes took effect"],
+            Self::FailedCas => ["a CAS wrote its value although its comparison failed"; 2],
+            Self::DoubleCas => ["two CAS from one value both succeeded"; 2],
+            Self::LostWrite => ["an acknowledged write was lost", "acknowledged writes were lost"],
+            Self::Stale | Self::Old => ["stale read", "stale reads"],
+            Self::Backwards => ["a read went back in time", "reads went back in time"],
+        };
+        match incidents {
+            1 if matches!(self, Self::Stale | Self::Old) => format!("{one} on {keys}"),
+            1 => one.to_owned(),
+            _ if one == several => format!("{one}, {} on {keys}", counted(incidents, "time")),
+            _ => format!("{several} on {keys}"),
+        }
+    }
+
+    /// What the write of a sighting is called.
+    pub fn write_noun(self) -> &'static str {
+        match self {
+            Self::FailedWrite | Self::FailedCas => "failed write",
+            Self::DoubleCas => "first swap",
+            _ if self.is_loss() => "lost write",
+            _ => "missed write",
+        }
+    }
+}

@@ -1,0 +1,50 @@
+//! Numbers, times and lists as people read them.
+
+use timeline::Role;
+
+/// A count in groups of three digits.
+pub fn count(number: u64) -> String {
+    let digits = number.to_string();
+    let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
+    groups.collect::<Vec<_>>().join(",")
+}
+
+/// A number with its noun: "1 key", "2 keys".
+pub fn counted(number: usize, thing: &str) -> String {
+    format!("{} {thing}{}", count(number as u64), if number == 1 { "" } else { "s" })
+}
+
+/// A time on the run's clock, to the millisecond.
+pub fn moment(ns: u64) -> String {
+    format!("{:.3} s", ns as f64 / 1e9)
+}
+
+/// A length of time.
+pub fn length(ns: u64) -> String {
+    match ns {
+        0..1_000_000 => format!("{:.3} ms", ns as f64 / 1e6),
+        1_000_000..1_000_000_000 => format!("{} ms", ns / 1_000_000),
+        1_000_000_000..100_000_000_000 => format!("{:.1} s", ns as f64 / 1e9),
+        _ => format!("{} s", count(ns / 1_000_000_000)),
+    }
+}
+
+/// "a", "a and b", or "a, b and c".
+pub fn listed(things: &[String]) -> String {
+    match things {
+        [] => String::new(),
+        [only] => only.clone(),
+        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+    }
+}
+
+/// A replica's role.
+pub fn role(role: Role) -> &'static str {
+    match role {
+        Role::Leader => "leader",
+        Role::StaleLeader => "deposed leader",
+        Role::Follower => "follower",
+        Role::Candidate => "candidate",
+        Role::Learner => "learner",
+    }
+}

@@ -1,0 +1,208 @@
+//! Gathers what [`explain`] needs for a run that failed, and stores its result.
+//!
+//! A short history is gathered while it is checked. Of a long one, only the nemesis's events are;
+//! the invalid keys and a sample of the others are then read again.
+
+pub use crate::opening::Input;
+use crate::{Assessment, JudgeError, OPERATIONS, opening};
+use checker::{Collector, History, KeyVerdict, Validity, trace::KeyTrace};
+use explain::{Case, Exit, Explanation, TransactionReads};
+use findings::{Finding, Severity};
+use histories::{Attempt, EventRef, Key, OperationRef, Process, WhatRef};
+use run_directory::RunDirectory;
+use std::{borrow::Cow, collections::BTreeSet, path::Path};
+use timeline::{Recording, Timeline};
+
+/// The number of operations that are kept before a history is known to be invalid.
+const OPERATIONS_MAX: usize = Collector::HELD_CALLS;
+/// The number of calls that are traced on invalid keys, and on valid ones.
+const INVALID_CALLS_MAX: u64 = 4_000_000;
+const VALID_CALLS_MAX: u64 = 10_000;
+/// If a history has at most this much time for each line, its times are line numbers.
+const LINE_NS_MAX: u64 = 2;
+
+/// What one reading of a history keeps for the timeline.
+#[derive(Default)]
+pub(crate) struct Gathered {
+    recording: Recording,
+    reads: TransactionReads,
+    is_cut: bool,
+}
+
+impl Gathered {
+    /// Takes an event of the first reading.
+    pub fn observe(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
+        if !self.is_cut || event.process == Process::Nemesis {
+            self.keep(event, attempts);
+            self.is_cut |= self.recording.operation_count() > OPERATIONS_MAX;
+        }
+    }
+
+    fn keep(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
+        self.recording.observe(event, attempts);
+        self.reads.observe(event);
+    }
+
+    fn again(input: Input<'_>, keys: &BTreeSet<Key>) -> Result<(History, Self), JudgeError> {
+        let mut gathered = Self::default();
+        let history = opening::read_keys(input, keys, |event, attempts| {
+            use OperationRef::{Cas, Delete, Get, Put};
+            let is_wanted = match event.what {
+                WhatRef::Invoke(
+                    Get { key } | Put { key, .. } | Delete { key } | Cas { key, .. },
+                ) => keys.contains(key),
+                _ => true,
+            };
+            if is_wanted {
+                gathered.keep(event, attempts);
+            }
+        })?;
+        Ok((history, gathered))
+    }
+}
+
+/// Reads some keys of a history, for [`History::traces`]. The timeline has the operations on those
+/// keys, and all that concern several.
+pub fn examine(input: Input<'_>, keys: &BTreeSet<Key>) -> Result<(History, Timeline), JudgeError> {
+    let (history, gathered) = Gathered::again(input, keys)?;
+    Ok((history, gathered.recording.finish(run_of(input.0).as_ref())))
+}
+
+/// The run directory that a history belongs to.
+pub fn run_of(history: &Path) -> Option<RunDirectory> {
+    let is_history = history.file_name()?.to_str()?.starts_with("history.jsonl");
+    let run = RunDirectory::at(history.parent()?.to_owned());
+    (is_history && (run.plan().exists() || run.samples().exists())).then_some(run)
+}
+
+/// Explains a run's failures. `whole` is its history, unless a part of that was forgotten.
+pub(crate) fn add(
+    run: &mut Assessment,
+    input: Input<'_>,
+    mut gathered: Gathered,
+    mut whole: Option<History>,
+) -> Timeline {
+    if run.failure().is_none() {
+        return Timeline::default();
+    }
+    let keys = traced_keys(run);
+    let needs_operations = !keys.is_empty() || run.checked().validity == Validity::Invalid;
+    if needs_operations
+        && (gathered.is_cut || whole.is_none() && !keys.is_empty())
+        && opening::can_reread(input.0)
+    {
+        // If the file has changed, the findings alone are explained.
+        if let Ok(again) = Gathered::again(input, &keys.iter().map(|it| it.key.0.clone()).collect())
+        {
+            (whole, gathered) = (Some(again.0), again.1);
+        }
+    }
+    let history = whole.unwrap_or_default();
+    let (traces, timeline) =
+        (history.traces(&keys), gathered.recording.finish(run_of(input.0).as_ref()));
+    run.details.explanations = explain::explain(&run.case(&traces, &gathered.reads, &timeline));
+    crate::counterexamples::aligned::align(run, &history, &traces, &input.1.options);
+    timeline
+}
+
+/// The keys with wrong data, and an even sample of the others. None if no data is wrong.
+fn traced_keys(run: &Assessment) -> Vec<&KeyVerdict> {
+    let differences = run.replica_comparison().into_iter().flat_map(|it| &it.differences);
+    let differing: BTreeSet<_> = differences.map(|it| &it.key).collect();
+    let is_wrong =
+        |it: &&KeyVerdict| it.validity == Validity::Invalid || differing.contains(&it.key);
+    let (mut keys, mut others): (Vec<_>, Vec<_>) = run.checked().keys.iter().partition(is_wrong);
+    let mut calls = 0;
+    keys.retain(|it| {
+        calls += it.calls;
+        calls - it.calls < INVALID_CALLS_MAX
+    });
+    others.retain(|it| !keys.is_empty() && it.calls <= VALID_CALLS_MAX);
+    let step = others.iter().map(|it| it.calls).sum::<u64>() / VALID_CALLS_MAX + 1;
+    keys.extend(others.into_iter().step_by(step as usize));
+    keys
+}
+
+#[doc(hidden)]
+impl Assessment {
+    /// One explanation for each failure. A verdict that stores none is explained by its findings.
+    pub fn explanations(&self) -> Cow<'_, [Explanation]> {
+        if !self.details.explanations.is_empty() || self.failure().is_none() {
+            return Cow::Borrowed(&self.details.explanations);
+        }
+        explain::explain(&self.case(&[], &TransactionReads::default(), &Timeline::default())).into()
+    }
+
+    /// The names of the failures, such as `lost keys`. They are the same for runs that fail alike.
+    pub fn failure_titles(&self) -> Vec<String> {
+        let (mut titles, mut others) = (Vec::new(), self.findings().to_vec());
+        for it in self.explanations().iter() {
+            if let Some(title) = it.title().filter(|title| !titles.contains(title)) {
+                titles.push(title);
+                others
+                    .retain(|own| own.check != OPERATIONS || !it.findings.contains(&own.identity));
+            }
+        }
+        titles.extend(crate::failure_names(&others));
+        titles
+    }
+
+    /// The explanation of a finding, if it has an example.
+    pub fn example_of(&self, finding: &Finding) -> Option<Explanation> {
+        let has = |it: &&Explanation| it.key.is_some() && it.findings.contains(&finding.identity);
+        self.explanations().iter().find(has).cloned()
+    }
+
+    /// One line for each failure with an example, then one for each other finding.
+    pub fn accounts(&self) -> Vec<String> {
+        let mut all = self.explanations().into_owned();
+        all.retain(|it| it.key.is_some());
+        if all.is_empty() {
+            return self.reasons().to_vec();
+        }
+        let others = self.findings().iter().filter(|it| {
+            it.severity != Severity::Leak
+                && all.iter().all(|own| !own.findings.contains(&it.identity))
+        });
+        let lines = all.iter().map(|it| format!("{}; {}", it.headline, it.in_one_line()));
+        lines.chain(others.map(Finding::reason)).collect()
+    }
+
+    /// Returns true if the history's times are more than the order of its lines.
+    pub fn has_clock(&self) -> bool {
+        let lines = 2 * (self.operation_count() + 1);
+        !self.lacks_times() && self.ended_ns().is_none_or(|ns| ns > lines * LINE_NS_MAX)
+    }
+
+    fn case<'a>(
+        &'a self,
+        traces: &'a [KeyTrace<'a>],
+        reads: &'a TransactionReads,
+        timeline: &'a Timeline,
+    ) -> Case<'a> {
+        let failures = self.findings().iter().filter(|it| it.severity.is_failure());
+        let (anomalies, others) = failures.partition(|it| it.check == OPERATIONS);
+        let exits = self.crashes().iter().map(|it| {
+            let own = self.ended_by_themselves().iter().find(|own| own.process == it.process);
+            Exit {
+                process: &it.process,
+                store: own.and_then(|it| it.store),
+                at_ns: it.at_ns,
+                diagnosis: &it.diagnosis,
+            }
+        });
+        let timestamp = self.timestamps().and_then(|it| it.examples.first());
+        Case {
+            anomalies,
+            others,
+            checked: self.checked(),
+            traces,
+            transaction_reads: reads,
+            timeline,
+            has_clock: self.has_clock(),
+            exits: exits.collect(),
+            comparison: self.replica_comparison(),
+            wrong_timestamp_ns: timestamp.map(|it| (it.earlier.0, it.given.1)),
+        }
+    }
+}

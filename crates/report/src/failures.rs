@@ -1,0 +1,196 @@
+//! Lays out explanations as rows. All that the rows say comes from [`Explanation`].
+
+use crate::{
+    figures::counted,
+    frame::{EndingRow, Form, MARK, cut, labelled, lines},
+    transactions,
+};
+use checker::Counterexample;
+use explain::{Explanation, Happening, Part, Step};
+use findings::{Kind, Severity};
+use judge::{
+    Assessment,
+    counterexamples::{places, size_note},
+};
+
+/// The number of further failures that are named, and of gaps in the evidence.
+const OTHERS_MAX: usize = 2;
+const SENTENCE_MAX: usize = 400;
+/// An operation is cut to no fewer characters than this.
+const LABEL_MIN: usize = 16;
+
+/// What went wrong, in a few words.
+pub(crate) fn headline(judged: &Assessment) -> String {
+    let all = judged.explanations();
+    let worst = all.first().map(|it| it.severity);
+    let mut parts: Vec<&Explanation> = all.iter().collect();
+    parts.retain(|it| it.severity != Severity::Stall || worst != Some(Severity::WrongData));
+    parts.dedup_by_key(|it| it.name.clone());
+    parts.truncate(if worst == Some(Severity::Stall) { 1 } else { 1 + OTHERS_MAX });
+    let mut parts: Vec<&str> = parts.iter().map(|it| &*it.headline).collect();
+    parts.extend((worst == Some(Severity::Crash)).then_some("no wrong response was found"));
+    if parts.is_empty() { "a guarantee was violated".into() } else { parts.join("; ") }
+}
+
+/// Returns false if the failure's own check has rows that say what happened, as a crash does.
+fn is_about_data(it: &Explanation) -> bool {
+    let kinds = [Kind::Isolation, Kind::Contradiction, Kind::ReplicaDivergence];
+    let is_one = |identity: &String| kinds.iter().any(|kind| identity.starts_with(&kind.id()));
+    it.key.is_some() || it.findings.iter().any(is_one)
+}
+
+/// The first failure with wrong data in full, and the others in a row each.
+pub(crate) fn rows(judged: &Assessment, room: usize) -> Vec<EndingRow> {
+    let all = judged.explanations();
+    let mut all = all.iter().filter(|it| is_about_data(it));
+    let mut rows = all.next().map(|it| in_full(judged, it, room)).unwrap_or_default();
+    let brief = |it: &Explanation| {
+        cut(&format!("{}, as on {}", it.headline, it.in_one_line()), SENTENCE_MAX)
+    };
+    let others = all
+        .take(OTHERS_MAX)
+        .map(|it| if it.example.is_empty() { it.in_one_line() } else { brief(it) });
+    rows.extend(labelled("also", others.collect()));
+    rows
+}
+
+/// The evidence of the first failure, if [`rows`] has not shown any.
+pub(crate) fn evidence_of_others(judged: &Assessment, room: usize) -> Vec<EndingRow> {
+    let all = judged.explanations();
+    let first = all.first().filter(|_| !all.iter().any(is_about_data));
+    first.map(|it| evidence(judged, it, room)).unwrap_or_default()
+}
+
+/// The summary's lines for the failure that a counterexample shows, if it is the example of one.
+pub fn failure_lines(
+    judged: &Assessment,
+    found: &Counterexample,
+    form: Form,
+) -> Option<Vec<String>> {
+    let all = judged.explanations();
+    let it = all
+        .iter()
+        .find(|it| counterexample(judged, it).is_some_and(|own| std::ptr::eq(own, found)))?;
+    Some(lines(&in_full(judged, it, form.room()), form))
+}
+
+/// The counterexample of the failure that every output shows first.
+pub fn example(judged: &Assessment) -> Option<&Counterexample> {
+    let of_failures = judged.explanations().iter().find_map(|it| counterexample(judged, it));
+    of_failures.or_else(|| judged.checked().keys.iter().find_map(|it| it.counterexample.as_ref()))
+}
+
+fn counterexample<'a>(judged: &'a Assessment, it: &Explanation) -> Option<&'a Counterexample> {
+    let checked = judged.checked();
+    if it.is_of_transactions() {
+        return Some(&checked.transactions.as_ref()?.ranked().first()?.counterexample);
+    }
+    checked.keys.iter().find(|key| Some(&key.key) == it.key.as_ref())?.counterexample.as_ref()
+}
+
+pub(crate) fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow> {
+    let mut rows = vec![EndingRow::prose("what", cut(&it.sentence, SENTENCE_MAX))];
+    let found = counterexample(judged, it);
+    if it.is_of_transactions() {
+        rows.extend(transactions::drawing(judged, room));
+    }
+    let region = it.region.map(|id| format!(", region {id}")).unwrap_or_default();
+    rows.extend(it.key.iter().map(|key| EndingRow::prose("example", format!("key {key}{region}"))));
+    rows.extend(steps(judged, &it.example, room));
+    if let Some(found) = found {
+        let is_undrawn = it.example.is_empty() && !it.is_of_transactions();
+        rows.extend(found.drawing.iter().filter(|_| is_undrawn).map(EndingRow::drawn));
+        let notes =
+            places(found, judged.places()).into_iter().chain(size_note(found).map(str::to_owned));
+        rows.extend(notes.map(|note| EndingRow::prose("", note)));
+    }
+    rows.extend(evidence(judged, it, room));
+    if it.is_of_transactions() {
+        rows.extend(transactions::records(judged));
+    }
+    rows.extend((!it.also.is_empty()).then(|| EndingRow::prose("also", it.also.join("; "))));
+    rows
+}
+
+fn evidence(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow> {
+    let times = it.events.iter().map(|it| seconds(judged, it.at_ns).len());
+    let width = times.max().unwrap_or(0);
+    let mut rows: Vec<_> = it.events.iter().flat_map(|it| event(judged, it, width, room)).collect();
+    if it.more_events > 0 {
+        rows.push(EndingRow::drawn(format!("  and {}", counted(it.more_events, "more event"))));
+    }
+    if let Some(first) = rows.first_mut() {
+        *first = first.clone().labelled("events");
+    }
+    rows.extend(labelled("pattern", it.pattern.clone()));
+    rows.extend((!it.conclusion.is_empty()).then(|| EndingRow::prose("why?", &it.conclusion)));
+    let mut gaps: Vec<String> = it.gaps.iter().take(OTHERS_MAX).cloned().collect();
+    gaps.extend(
+        (it.gaps.len() > OTHERS_MAX).then(|| format!("and {} more", it.gaps.len() - OTHERS_MAX)),
+    );
+    rows.extend((!gaps.is_empty()).then(|| EndingRow::prose("missing", gaps.join("; "))));
+    rows
+}
+
+fn seconds(judged: &Assessment, ns: u64) -> String {
+    let digits = if judged.ended_ns().is_some_and(|ns| ns < 1_000_000_000) { 6 } else { 3 };
+    format!("{:.digits$}", ns as f64 / 1e9)
+}
+
+/// An event with the place of its log line. The trigger is marked, and its line is quoted.
+fn event(judged: &Assessment, it: &Happening, width: usize, room: usize) -> Vec<EndingRow> {
+    let time = format!("{:>width$} s  ", seconds(judged, it.at_ns));
+    let head = format!(
+        "{} {}",
+        if it.is_trigger { '▸' } else { ' ' },
+        if judged.has_clock() { &time } else { "" }
+    );
+    let (indent, mut text, mut quote) = (" ".repeat(head.chars().count()), it.text.clone(), None);
+    match &it.log {
+        Some(log) if it.is_trigger => {
+            quote = Some(format!("{}:{}: {}", log.file, log.line, log.text))
+        }
+        Some(log) => text = format!("{text} ({}:{})", log.file, log.line),
+        None if it.inferred => text += " (inferred)",
+        None => {}
+    }
+    let texts = crate::wrapped(&text, room.saturating_sub(indent.len())).into_iter().chain(quote);
+    let heads = std::iter::once(head).chain(std::iter::repeat(indent));
+    heads.zip(texts).map(|(head, text)| EndingRow::drawn(head + &text)).collect()
+}
+
+/// The operations of an example as a table. A narrow terminal has each store on a line of its own.
+fn steps(judged: &Assessment, steps: &[Step], room: usize) -> Vec<EndingRow> {
+    let cells = |it: &Step| {
+        let end = it.finish_ns.map_or_else(|| "?".into(), |ns| seconds(judged, ns));
+        let time = it
+            .client
+            .filter(|_| judged.has_clock())
+            .map(|_| format!("{}–{end} s  ", seconds(judged, it.invoke_ns)));
+        let client = it.client.map_or_else(|| "initially".into(), |it| format!("client {it}"));
+        [
+            time.unwrap_or_default(),
+            client,
+            terminal::escaped(&it.text),
+            it.server.map(|it| it.to_string()).unwrap_or_default(),
+        ]
+    };
+    let table: Vec<[String; 4]> = steps.iter().map(cells).collect();
+    let [times, clients, texts, servers] =
+        [0, 1, 2, 3].map(|at| table.iter().map(|it| it[at].chars().count()).max().unwrap_or(0));
+    let indent = 2 + times + clients + 2;
+    let fits = indent + texts + 2 + servers <= room;
+    let mut rows = Vec::new();
+    for (step, [time, client, text, server]) in steps.iter().zip(table) {
+        let mark = if step.part == Part::FirstWrong { MARK } else { ' ' };
+        let text = cut(&text, room.saturating_sub(indent).max(LABEL_MIN));
+        let head = format!("{mark} {time:>times$}{client:clients$}  ");
+        if fits {
+            rows.push(format!("{head}{text:texts$}  {server}").trim_end().to_owned());
+        } else {
+            rows.push(head + &text);
+            rows.extend((!server.is_empty()).then(|| format!("{:times$}  {server}", "")));
+        }
+    }
+    rows.into_iter().map(EndingRow::drawn).collect()
+}

@@ -1,0 +1,112 @@
+//! Every failure has one explanation, which is right and the same in all outputs.
+
+mod defects;
+
+use crate::place::Place;
+use serde_json::Value;
+
+const LOST: &str = "simulate --defect forgetful-snapshot --fail-fast --keys 200 --seed 2032474985";
+
+fn explanations(verdict: &str) -> Vec<Value> {
+    let verdict: Value = serde_json::from_str(verdict).expect("a verdict");
+    verdict["explanations"].as_array().expect("explanations").clone()
+}
+
+fn stored(place: &Place) -> Vec<Value> {
+    explanations(&read(place, "verdict.json"))
+}
+
+fn read(place: &Place, file: &str) -> String {
+    std::fs::read_to_string(place.latest().join(file)).expect(file)
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().expect("text")
+}
+
+fn step<'a>(explanation: &'a Value, part: &str) -> Option<&'a Value> {
+    explanation["example"].as_array()?.iter().find(|it| it["part"] == part)
+}
+
+fn trigger(explanation: &Value) -> Option<&Value> {
+    explanation["events"].as_array()?.iter().find(|it| it["is-trigger"] == true)
+}
+
+fn unwrapped(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Asserts that every output of the latest run has the operations and the conclusion of its example.
+fn assert_one_example(place: &Place, summary: String) {
+    let it = &stored(place)[0];
+    let Some(wrong) = step(it, "first-wrong") else { return };
+    let outputs = [
+        ("summary", summary),
+        ("check", place.expect("check runs/latest", 1)),
+        ("minimize", place.expect("minimize runs/latest -o minimal.jsonl", 1)),
+        ("bug report", read(place, "bug-report.md")),
+        ("page", read(place, "report.html")),
+    ];
+    for (name, output) in outputs.map(|(name, output)| (name, unwrapped(&output))) {
+        let steps = it["example"].as_array().expect("steps").iter();
+        for part in steps.map(|it| &it["text"]).chain([&it["key"], &it["conclusion"]]) {
+            assert!(output.contains(text(part)), "the {name} lacks {part}: {output:.3000}");
+        }
+    }
+    let minimal = std::fs::read_to_string(place.at("minimal.jsonl")).expect("a history");
+    let header: Value =
+        serde_json::from_str(minimal.lines().next().expect("a line")).expect("JSON");
+    assert!(header["original-events"].as_array().expect("events").contains(&wrong["operation"]));
+    place.expect("check minimal.jsonl", 1);
+}
+
+#[test]
+fn lost_keys_are_one_failure_that_leads_to_the_snapshot() {
+    let place = Place::new();
+    let summary = place.expect(LOST, 1);
+    let [it] = &stored(&place)[..] else { panic!("{summary}") };
+    assert_eq!((text(&it["name"]), &it["store"]), ("lost-keys", &4.into()), "{summary}");
+    assert_eq!(it["findings"], serde_json::json!(["missing-key", "old-value"]));
+    let log = &trigger(it).expect("a trigger")["log"];
+    let line = log["line"].as_u64().expect("a number") as usize;
+    let quoted = read(&place, text(&log["file"])).lines().nth(line - 1).map(str::to_owned);
+    assert!(quoted.is_some_and(|it| it.contains("apply snapshot")), "{log}");
+    let failed = place.judgement().details.requests.into_iter();
+    let failed = failed.filter(|it| it.result == findings::Status::Failed).map(|it| it.name);
+    let failed: Vec<String> = failed.collect();
+    assert!(failed.contains(&"get".into()) && !failed.contains(&"delete".into()), "{failed:?}");
+    assert!(summary.lines().skip_while(|it| !it.starts_with("INVALID")).count() <= 40, "{summary}");
+    assert_one_example(&place, summary);
+}
+
+#[test]
+fn a_cut_or_missing_log_costs_only_its_facts() {
+    let place = Place::new();
+    place.expect(LOST, 1);
+    let (whole, log) = (stored(&place).remove(0), place.latest().join("logs/store-4.log"));
+    let assert_gap = || {
+        let it = &explanations(&place.expect("check runs/latest --json", 1))[0];
+        assert_eq!((&it["name"], &it["sentence"]), (&whole["name"], &whole["sentence"]));
+        let summary = place.expect("check runs/latest", 1);
+        let row = summary.lines().find(|it| it.starts_with("missing "));
+        assert!(row.is_some_and(|it| it.contains("store-4.log")), "{summary}");
+    };
+    std::fs::write(&log, &read(&place, "logs/store-4.log")[..150]).expect("cut");
+    assert_gap();
+    std::fs::remove_file(&log).expect("removed");
+    assert_gap();
+}
+
+#[test]
+fn the_one_store_with_a_defect_is_named() {
+    for (defect, faults) in [
+        ("stale-read", "pause-leader,transfer-leader"),
+        ("lost-on-leader-change", "kill-followers --pause-ms-max 1000 --op-timeout 15"),
+    ] {
+        let place = Place::new();
+        let small = "--stores 3 --keys 100 --rate 100 --time 300 --seed 1 --fail-fast";
+        let said =
+            place.expect(&format!("simulate --defect {defect}@2 --nemesis {faults} {small}"), 1);
+        assert_eq!(stored(&place)[0]["store"], 2, "{said}");
+    }
+}
