@@ -83,6 +83,8 @@ impl Mock {
         if tp != DAG {
             return Err(Status::unavailable("no checksums"));
         }
+        // The embedded store has no `RcCheckTs`, and would ignore locks at that level.
+        let context = context.map(|it| Context { isolation_level: 0, ..it });
         let mut pairs = Vec::new();
         for Range { start: start_key, end: end_key } in ranges {
             let (context, limit) = (context.clone(), u32::MAX);
