@@ -1,4 +1,4 @@
-//! Finds the commit for `--version`: in `JEPSEN_TIKV_COMMIT`, or else in this checkout's git.
+//! Finds the commit for `--version` and runs: in `JEPSEN_TIKV_COMMIT`, or else in git.
 
 use std::{env, path::Path, process::Command};
 
@@ -8,6 +8,7 @@ const DIGITS: usize = 8;
 fn main() {
     println!("cargo:rerun-if-env-changed={VARIABLE}");
     let commit = env::var(VARIABLE).ok().filter(|it| !it.is_empty()).or_else(checked_out);
+    println!("cargo:rustc-env=COMMIT={:.DIGITS$}", commit.as_deref().unwrap_or_default());
     let commit = commit.map(|it| format!(" ({it:.DIGITS$})")).unwrap_or_default();
     println!("cargo:rustc-env=VERSION_WITH_COMMIT={}{commit}", env!("CARGO_PKG_VERSION"));
 }

@@ -28,6 +28,7 @@ use targets::survey::surveyed;
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
     environment::normalize();
+    run_directory::tester::announce(env!("COMMIT"));
     targets::own_program::restore_name();
     run::open_files::allow_all();
     run::interrupt::at_second_signal(forced_exit::after_grace_period);

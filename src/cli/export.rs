@@ -16,7 +16,7 @@ pub struct ExportArgs {
     /// Export only this key, to stdout
     #[arg(long, conflicts_with = "out")]
     pub key: Option<String>,
-    /// Write one EDN file per key to this directory
+    /// Write one EDN file per key to this directory, or the whole run to NAME.zip
     ///
     /// A name that ends with .parquet works like --parquet, and `parquet` alone means
     /// history.parquet.

@@ -184,7 +184,7 @@ pub enum Command {
     Check(CheckArgs),
     /// Verify the proof of a verdict, independently of the checker
     Verify(VerifyArgs),
-    /// Export a history as EDN for Jepsen and Knossos, or as Parquet
+    /// Export a run as a .zip, or a history as EDN for Jepsen and Knossos, or as Parquet
     Export(ExportArgs),
     /// Clean up after a killed tester: undo its faults, stop leftover processes
     Heal(HealArgs),

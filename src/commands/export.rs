@@ -1,5 +1,5 @@
 //! `export`: writes a history for Jepsen and Knossos, a register (a key) at a time; one of
-//! transactions for Elle, in one piece.
+//! transactions for Elle, in one piece; or a whole run as an archive.
 //!
 //! In: a history in any format that we read. Out: EDN, on stdout for one key or for transactions,
 //! otherwise a file for each key. Operations that EDN cannot express are refused, or counted on
@@ -7,7 +7,7 @@
 
 use crate::{
     cli::ExportArgs,
-    commands::{check, quantity},
+    commands::{check, named_run, quantity},
     failure::{Exit, Failure},
 };
 use histories::{
@@ -16,11 +16,19 @@ use histories::{
     jsonl::Text,
 };
 use judge::counterexamples::file_name;
-use run_directory::plain_file;
+use run_directory::{RunDirectory, plain_file, run_archive};
 use std::{ffi::OsStr, path::Path};
 
 /// Exports a history.
 pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
+    // Earlier releases made a directory of such a name, and may write to it again.
+    let is_archive = |it: &&Path| it.extension().is_some_and(|end| end == "zip") && !it.is_dir();
+    if let Some(file) = args.out.as_deref().filter(is_archive) {
+        if let Some(run) = named_run::whole_run(&args.history) {
+            return archive(&run, file);
+        }
+        terminal::note("only a run has an archive, so --out names a directory of EDN files");
+    }
     let path = check::history(&args.history)?;
     if let Some(file) = &args.parquet {
         return parquet(args, &path, file);
@@ -56,6 +64,15 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
             quantity(keys.left_out, "key")
         ));
     }
+    Ok(Exit::Valid)
+}
+
+fn archive(run: &RunDirectory, file: &Path) -> Result<Exit, Failure> {
+    file.parent().map_or(Ok(()), std::fs::create_dir_all).map_err(|error| {
+        Failure::target_or_disk(format!("cannot write {}: {error}", file.display()))
+    })?;
+    run_archive::pack(run, file)?;
+    terminal::result(format_args!("wrote the run to {}", file.display()));
     Ok(Exit::Valid)
 }
 

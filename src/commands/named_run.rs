@@ -52,6 +52,13 @@ pub fn run_of(file: &Path) -> Option<RunDirectory> {
     run.filter(|run| is_ours && file.is_file() && run.plan().is_file())
 }
 
+/// Returns the run that has this directory or this history.
+pub fn whole_run(path: &Path) -> Option<RunDirectory> {
+    RunDirectory::open(path)
+        .or_else(|| judge::parts::kept::open(path))
+        .or_else(|| run_of(path).filter(|_| path.ends_with("history.jsonl")))
+}
+
 /// Returns true if a file is a counterexample.
 pub fn is_counterexample(file: &Path) -> bool {
     head(file).contains("\"counterexample-of\"")
@@ -97,7 +104,8 @@ fn find_plan(path: &mut PathBuf) -> Result<(), Failure> {
     let word = path_word(path);
     let sentence = format!(
         "{word} is a history without a plan, so it cannot be run again: pass the directory of its \
-         run, or use `jepsen-tikv check {word}`"
+         run, use `jepsen-tikv check {word}`, or step through it with \
+         `jepsen-tikv report {word} --open`"
     );
     Err(Failure::new(exit, sentence))
 }

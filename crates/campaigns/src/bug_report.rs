@@ -142,7 +142,8 @@ fn settings(plan: &Plan) -> Vec<String> {
 
 pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) -> String {
     let form = Form { width: 100, colour: false };
-    let versions: Vec<String> = judgement.versions().iter().map(ToString::to_string).collect();
+    let mut versions: Vec<String> = judgement.versions().iter().map(ToString::to_string).collect();
+    versions.extend(run_directory::tester::commit().map(|it| format!("jepsen-tikv commit {it}")));
     let timing = match plan.config.cluster.profile {
         Profile::Fast => "100 ms Raft ticks, no hibernation",
         Profile::Tikv => "TiKV's own timing",

@@ -11,6 +11,8 @@ pub mod latest;
 pub mod plain_file;
 pub mod run_archive;
 pub mod run_files;
+#[doc(hidden)]
+pub mod tester;
 pub mod unpacking;
 
 pub use crate::plain_file::write_whole;

@@ -45,7 +45,6 @@ struct Versions<'a> {
 
 /// Writes the archive atomically. Its folder has the archive's name.
 pub fn write(run: &RunDirectory, command: &str, archive: &Path) -> Result<(), RunDirectoryError> {
-    let cannot = |error: io::Error| RunDirectoryError::Archive(archive.into(), error);
     let versions = Versions {
         format: "jepsen-tikv versions",
         version: 1,
@@ -57,12 +56,18 @@ pub fn write(run: &RunDirectory, command: &str, archive: &Path) -> Result<(), Ru
     };
     let text = serde_json::to_vec_pretty(&versions)?;
     write_whole(&run.path().join("versions.json"), &text)?;
+    pack(run, archive)
+}
+
+/// Like [`write()`], but adds no file to the run.
+#[doc(hidden)]
+pub fn pack(run: &RunDirectory, archive: &Path) -> Result<(), RunDirectoryError> {
     let folder = archive.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let pack = || -> io::Result<()> {
         let files = run_files::of(run.path());
         stream(run.path(), &folder, &files, Fresh::next_to(archive)?)?.keep(archive)
     };
-    pack().map_err(cannot)
+    pack().map_err(|error| RunDirectoryError::Archive(archive.into(), error))
 }
 
 /// Writes the archive to a stream while reading the files. Its entries lie in `folder`.

@@ -37,6 +37,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
         serde_json::Value::Object(fields) => fields,
         _ => serde_json::Map::new(),
     };
+    fields.extend(run_directory::tester::commit().map(|it| ("tool-commit".into(), it.into())));
     if !kind.runs_workload() {
         // Episodes have their own keys, clients and final reads.
         for name in ["workload", "concurrency", "op-timeout-ms", "keys", "atomic"] {
