@@ -33,7 +33,7 @@ stage_format() { cargo fmt --all --check -- --color never; }
 
 stage_scripts() {
   from_apt shellcheck:shellcheck
-  shellcheck -ax .ci/run .cargo/runner packaging/*.sh tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
+  shellcheck -ax .ci/run .cargo/runner bench/pages/run packaging/*.sh tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
   shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
 
   # The clock library has no warnings, and no import that could allocate.
@@ -46,6 +46,19 @@ stage_scripts() {
     echo "the clock library must not import these symbols" && exit 1
   fi
 }
+
+# The tools are installed next to a copy of the scripts, so that the sources get no node_modules.
+stage_javascript() (
+  from_apt node:nodejs npm:npm
+  explorer=crates/report/src/html/explorer
+  cp -r $explorer/lint "$scratch/javascript"
+  cp -r $explorer/scripts "$scratch/javascript"
+  cd "$scratch/javascript" || exit
+  npm ci --ignore-scripts --no-audit --no-fund
+  node_modules/.bin/tsc --checkJs
+  node_modules/.bin/eslint --max-warnings 0 scripts
+  node_modules/.bin/prettier --check scripts
+)
 
 stage_dependencies() {
   cargo_tool cargo-deny

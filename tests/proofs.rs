@@ -53,7 +53,7 @@ fn transactions_are_proved_too_and_their_counterexamples_are_histories() {
     // The pictures are there whether or not the verdict is.
     let pictures = || {
         let page = std::fs::read_to_string(run.join("report.html")).expect("a report");
-        page.matches("<svg").count()
+        page.matches("<pre").count()
     };
     let before = pictures();
     let (ended, said) = place.run("report runs/latest");

@@ -17,7 +17,7 @@ fn a_lost_update_shows_its_cycle_timestamps_and_stores() {
     let page = read("report.html");
     let cycle = &verdict["checked"]["transactions"]["anomalies"][0]["cycle"];
     assert!(cycle[0]["kind"] == "rw" && cycle[1]["kind"] == "ww", "{cycle}");
-    assert!(page.contains("<svg class=\"cycle\""));
+    assert!(page.contains("Dependency cycle"));
     for txn in verdict["transaction-evidence"][0]["transactions"].as_array().expect("evidence") {
         assert!(txn["served-by"][0]["store"].is_u64(), "{txn}");
         for ts in ["start-ts", "commit-ts"].map(|name| txn[name].as_str().expect(name)) {

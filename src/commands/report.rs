@@ -5,10 +5,10 @@ use crate::{
     cli::ReportArgs,
     failure::{Exit, Failure},
 };
-use judge::Judging;
+use judge::{Assessment, Judging};
 use report::{
     Output, RunContext,
-    html::{assessed, of_history, write_report},
+    html::{Focus, assessed, key_name, link, of_history_focused, write_focused},
 };
 use run_directory::{RunDirectory, write_whole};
 use std::{
@@ -17,20 +17,21 @@ use std::{
 };
 use terminal::complain;
 
+const NS_PER_MS: u64 = 1_000_000;
+
 /// `report RUN`: writes the page, prints its path, and opens it if asked to.
 pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     if args.lists() {
         return listing::command(args);
     }
-    let run = RunDirectory::open(&args.run)
-        .or_else(|| judge::parts::kept::open(&args.run))
-        .or_else(|| named_run::run_of(&args.run).filter(|_| args.run.ends_with("history.jsonl")));
-    let Some(run) = run else {
-        show(&write_for_history(args)?, args);
+    let focus = &focus(args);
+    let Some(run) = named_run::whole_run(&args.run) else {
+        let (path, judged) = write_for_history(args, focus)?;
+        show(&path, view(args, focus, &judged), args);
         return Ok(Exit::Valid);
     };
     let judged = assessed(&run);
-    let path = match (write_report(&run, judged.as_ref()), &judged) {
+    let path = match (write_focused(&run, judged.as_ref(), focus), &judged) {
         (Ok(path), _) => path,
         (Err(failure), Ok(judgement)) => {
             // Without the page there is still the verdict to print.
@@ -44,13 +45,13 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
             return Ok(judged.map(|_| Exit::Valid)?);
         }
     };
-    show(&path, args);
+    show(&path, judged.as_ref().ok().and_then(|it| view(args, focus, it)), args);
     Ok(judged.map(|_| Exit::Valid)?)
 }
 
 /// Writes the page of a history without a run. It goes to the working directory, because the
 /// history's own may belong to another project.
-fn write_for_history(args: &ReportArgs) -> Result<PathBuf, Failure> {
+fn write_for_history(args: &ReportArgs, focus: &Focus) -> Result<(PathBuf, Assessment), Failure> {
     let path = &args.run;
     if !check::can_reread(path) {
         if !path.exists() && path != Path::new("-") {
@@ -65,14 +66,45 @@ fn write_for_history(args: &ReportArgs) -> Result<PathBuf, Failure> {
         Judging { reading: args.reading.options(), named: !path.is_dir(), ..Judging::default() };
     let assumptions = args.reading.assumptions();
     let judged = judge::assess_assuming(&history, &judging, assumptions, &OnceLock::new())?;
-    let page = of_history(&history, check::open(path, args.reading)?, &judged)?;
+    let page = of_history_focused(&history, check::open(path, args.reading)?, &judged, focus)?;
     let name = path.file_name().unwrap_or("history".as_ref()).display();
     let file = Path::new(".").join(format!("{name}.report.html"));
     write_whole(&file, page.as_bytes())?;
-    Ok(file)
+    Ok((file, judged))
 }
 
-fn show(path: &Path, args: &ReportArgs) {
+fn focus(args: &ReportArgs) -> Focus {
+    // The page selects all keys that an ambiguous part matches.
+    let key = args.key.as_deref().filter(|_| check::can_reread(&args.run));
+    let key = key.map(|part| listing::keys::resolve(args, part).unwrap_or_else(|_| part.into()));
+    let during_ns = args.during.as_ref().map(|it| {
+        it.start().saturating_mul(NS_PER_MS)..=it.end().saturating_add(1).saturating_mul(NS_PER_MS)
+    });
+    Focus { key, during_ns }
+}
+
+/// The fragment of the URL that shows the selection, if there is one.
+fn view(args: &ReportArgs, focus: &Focus, judged: &Assessment) -> Option<String> {
+    let clients: Vec<_> =
+        args.client.iter().filter_map(|it| Some(it.number?.to_string())).collect();
+    let during = focus.during_ns.as_ref().filter(|_| judged.has_clock());
+    let fields = [
+        ("key", focus.key.as_deref().map(key_name)),
+        ("client", (!clients.is_empty()).then(|| clients.join(","))),
+        ("store", args.store.map(|it| it.to_string())),
+        ("from", during.map(|it| link::seconds(*it.start()))),
+        ("to", during.map(|it| *it.end()).filter(|ns| *ns < u64::MAX).map(link::seconds)),
+    ];
+    let fields: Vec<_> = fields.into_iter().filter_map(|(name, it)| Some((name, it?))).collect();
+    (!fields.is_empty()).then(|| link::in_run(judged, &fields))
+}
+
+/// Prints the page's path, or the URL of a view.
+fn show(path: &Path, view: Option<String>, args: &ReportArgs) {
+    let url = view.zip(path.canonicalize().ok()).map(|(fragment, file)| {
+        format!("file://{}{fragment}", link::escaped(file.as_os_str().as_encoded_bytes()))
+    });
+    let path = url.as_ref().map_or(path, Path::new);
     terminal::result(path.display());
     if args.open
         && let Err(sentence) = open(path)

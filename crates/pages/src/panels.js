@@ -282,6 +282,8 @@ const Panels = (() => {
       } : valueAxis(panel, index, text, line));
       const zoom = window_ || { start: 0, end: 100 };
       chart.setOption({
+        /* ECharts does not clear its separate layer for hovered shapes when it zooms. */
+        hoverLayerThreshold: Infinity,
         animation: false, backgroundColor: "transparent", textStyle: { fontFamily: "system-ui, sans-serif" },
         grid: grids, xAxis, yAxis, series: panels.flatMap(seriesOf),
         tooltip: { show: true, trigger: "axis", showContent: false, confine: true },
@@ -366,7 +368,7 @@ const Panels = (() => {
       event.preventDefault();
     });
     let width = 0;
-    new ResizeObserver(() => { if (host.clientWidth !== width) { width = host.clientWidth; if (panels.length) draw(); } }).observe(host);
+    new ResizeObserver(() => { if (host.clientWidth && host.clientWidth !== width) { width = host.clientWidth; if (panels.length) draw(); } }).observe(host);
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => panels.length && draw());
 
     return {

@@ -11,11 +11,6 @@ pub(crate) fn is_failpoint(mode: &histories::fault::ModeEffect) -> bool {
     mode.name.starts_with("--failpoint ")
 }
 
-/// Returns true if a step of a counterexample's order is the end of a value's TTL.
-pub(crate) fn is_expiry(label: &str) -> bool {
-    label.ends_with(" expires")
-}
-
 pub(crate) fn has_timed_out(request: &episodes::SequenceRow) -> bool {
     request.remark.ends_with("times out")
 }

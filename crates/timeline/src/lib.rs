@@ -5,6 +5,7 @@
 //! and it does not know which defect was switched on. The whole crate is internal.
 #![doc(hidden)]
 
+mod changes;
 mod clock;
 mod event;
 mod fact;
@@ -22,6 +23,7 @@ mod state;
 #[cfg(test)]
 mod tests;
 
+pub use changes::RoleChange;
 pub use clock::SIMULATED_EPOCH_MS;
 pub use event::{Event, Kind, LogRef};
 pub use logs::{

@@ -19,7 +19,7 @@ impl From<ReadError> for Stop {
 
 /// Returns the key with this name, or the only one that contains it. If several do, the error has
 /// lines that name them. A key that no event names stands for itself, since scans may cover it.
-pub(super) fn resolve(args: &ReportArgs, part: &str) -> Result<Key, Vec<String>> {
+pub fn resolve(args: &ReportArgs, part: &str) -> Result<Key, Vec<String>> {
     let exact = key_bytes(part);
     let Some(source) = check::reopen(&args.run, args.reading) else { return Ok(exact) };
     let (mut is_exact, mut candidates) = (false, BTreeSet::new());

@@ -5,7 +5,7 @@
 
 mod cluster;
 mod evidence;
-mod keys;
+pub(super) mod keys;
 mod row;
 mod words;
 

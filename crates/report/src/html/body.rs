@@ -1,12 +1,18 @@
 //! A report's text and tables, as HTML.
 //!
 //! In: the assessment, the facts, and the errors by kind. Out: the page's body. It is readable
-//! without scripts; the panels need one. All that comes from a run is escaped.
+//! without scripts; the explorer and the panels need one.
+//! All that comes from a run is escaped.
 
-use super::{errors::ErrorKind, facts::Facts, transactions, violations};
+use super::{
+    errors::ErrorKind,
+    explorer,
+    facts::{Facts, OperationEnd},
+    failures, transactions,
+};
 use crate::{RunContext, faults::effects, figures::count};
 use judge::{Assessment, FaultJudged, traffic::OutcomeCounts};
-use maud::{Markup, html};
+use maud::{Markup, PreEscaped, html};
 use pages::parts::{
     self,
     TableColumn::{Numbers, Prose},
@@ -25,12 +31,12 @@ pub struct PageContent<'a> {
     pub refused: Option<&'a str>,
     /// The facts of the history.
     pub facts: &'a Facts,
-    /// The causes of an invalid verdict that can be drawn.
-    pub causes: &'a [violations::ViolationCause<'a>],
+    /// What the explorer holds, if that is not the whole history.
+    pub excerpt: Option<&'a str>,
+    /// The run or history, as a command names it.
+    pub path: &'a str,
     /// The panels that are left out because they would be empty in this run, in words.
     pub left_out: &'a [String],
-    /// Errors of clients by kind.
-    pub errors: &'a [(ErrorKind, u64)],
     /// The command that repeats the run.
     pub repeat: Option<&'a str>,
     /// Files beside the report.
@@ -39,53 +45,97 @@ pub struct PageContent<'a> {
 
 /// Returns the page's body.
 pub fn body(page: &PageContent<'_>) -> Markup {
-    let experiment = page.judged.scenario();
+    let (judged, details) = (page.judged, &page.judged.details);
+    let findings = html! {
+        @if let Some(it) = &details.interleavings { (super::episodes::html(it)) }
+        (transactions::html(judged))
+    };
+    let goals = html! { (crate::requests::html(details)) (super::checks::html(details)) };
+    let mut tabs = vec![
+        ("explorer", "Explorer", history(page)),
+        ("findings", "Findings", findings),
+        ("charts", "Charts", charts(page)),
+        ("faults", "Faults", faults_and_errors(page)),
+        ("goals", "Goals", goals),
+        ("settings", "Settings", html! { (tried(page)) (files(page.files)) }),
+    ];
+    tabs.retain(|it| !it.2.0.is_empty());
     html! {
-        a.skip href="#over-time" { "Skip to the charts" }
-        main {
-            (parts::header(page.title, &html! { "jepsen-tikv report" }))
+        style { (PreEscaped(include_str!("report.css"))) }
+        main.report {
+            (parts::header(page.title, &html! { "jepsen-tikv report" @if !judged.target().is_empty() { " · " (judged.target()) } }))
             (verdict(page))
-            @if let Some(it) = &page.judged.details.interleavings { (super::episodes::html(it)) }
-            (violations::html(page))
-            (transactions::html(page.judged, page.facts))
-            (tried(page))
-            (crate::requests::html(&page.judged.details))
-            h2 id="over-time" { "Over time" }
-            p.dim {
-                "Pink bands: active faults. Red lines: violations, if any."
-                @if page.facts.loaded_ns.is_some() { " The charts start after the keys were loaded." }
+            nav id="tabs" aria-label="Sections" {
+                @for (id, name, _) in &tabs { a href={ "#tab-" (id) } data-tab=(id) { (name) } }
             }
-            (parts::cursor("Hover over a panel to read its values; drag to zoom, double-click to reset."))
-            div id="panels" {}
-            noscript { p { "The panels need JavaScript; the rest of the report works without it." } }
-            @if !page.left_out.is_empty() {
-                p.dim id="left-out" {
-                    "Panels omitted because nothing changed: " (page.left_out.join("; ")) "."
+            @for (id, _, content) in &tabs { div id={ "tab-" (id) } { (content) } }
+        }
+    }
+}
+
+fn history(page: &PageContent<'_>) -> Markup {
+    html! {
+        h2.hidden { "Explorer" }
+        @if let Some(sentence) = page.excerpt {
+            p.banner id="left-out-operations" {
+                (sentence) " For another selection, run "
+                code {
+                    "jepsen-tikv report " (terminal::shell::shell_word(page.path))
+                    " --key KEY --during FROM..TO --open"
                 }
             }
-            @if let Some(it) = &page.judged.details.liveness {
-                (super::progress::html(it, page.judged.ended_ns().unwrap_or_default()))
-            }
-            @if !experiment.is_empty() {
-                h2 { "Scenario results" }
-                ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
-            }
-            (faults(page.judged.faults()))
-            (errors(page.errors))
-            (super::checks::html(&page.judged.details))
-            @if !page.files.is_empty() {
-                h2 { "Files of this run" }
-                ul { @for file in page.files { li { a href=(file) { (file) } } } }
-                p.dim {
-                    "To check this history again, run " code { "jepsen-tikv check" } " on this directory."
-                }
+        }
+        (explorer::html(page.judged))
+    }
+}
+
+fn charts(page: &PageContent<'_>) -> Markup {
+    html! {
+        h2.hidden id="over-time" { "Over time" }
+        p.dim {
+            "Pink bands: active faults. Red lines: the beginning of each failure."
+            @if page.facts.loaded_ns.is_some() { " The charts start after the keys were loaded." }
+        }
+        (parts::cursor("Hover over a panel to read its values; drag to zoom, double-click to reset."))
+        div id="panels" {}
+        noscript { p { "The charts need JavaScript." } }
+        @if !page.left_out.is_empty() {
+            p.dim id="left-out" {
+                "Panels omitted because nothing changed: " (page.left_out.join("; ")) "."
             }
         }
     }
 }
 
+fn faults_and_errors(page: &PageContent<'_>) -> Markup {
+    let experiment = page.judged.scenario();
+    html! {
+        (faults(page.judged.faults()))
+        @if let Some(it) = &page.judged.details.liveness {
+            (super::progress::html(it, page.judged.ended_ns().unwrap_or_default()))
+        }
+        @if !experiment.is_empty() {
+            h2 { "Scenario results" }
+            ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
+        }
+        (errors(&page.facts.errors.by_kind()))
+    }
+}
+
+fn files(names: &[String]) -> Markup {
+    html! { @if !names.is_empty() {
+        h2 { "Files of this run" }
+        ul.edges { @for file in names { li { a href=(file) { (file) } } } }
+        p.dim {
+            "On this directory, " code { "jepsen-tikv check" } " checks the history again, and "
+            code { "jepsen-tikv export --out run.zip" } " packs all files for sharing."
+        }
+    } }
+}
+
 fn verdict(page: &PageContent<'_>) -> Markup {
     let judged = page.judged;
+    let early = html! { @if let Some(early) = judged.ended_early() { p { (early) } } };
     let class = judged.validity().to_string();
     let around = RunContext { repeat: page.repeat.map(str::to_owned), ..RunContext::default() };
     html! {
@@ -95,20 +145,21 @@ fn verdict(page: &PageContent<'_>) -> Markup {
             } @else {
                 @let (reason, ending) = crate::ending_html(judged, &around);
                 strong { (crate::ending::word(judged)) } " " (reason)
-                @if transactions::come_first(page) {
-                    details { summary { "Summary of the run" } (ending) }
-                } @else {
-                    (ending)
-                }
-                @let reasons = crate::listed_reasons(judged);
-                @if !reasons.is_empty() {
-                    details {
-                        summary { "The checker's reasons" }
-                        ul { @for reason in &reasons { li { (reason) } } }
+                (failures::first(judged))
+                @let is_folded = failures::replace_summary(judged);
+                @if !is_folded { (ending) (early) }
+                div.folds {
+                    (failures::others(judged))
+                    @if is_folded { details { summary { "Summary of the run" } (ending) (early) } }
+                    @let reasons = crate::listed_reasons(judged);
+                    @if !reasons.is_empty() {
+                        details {
+                            summary { "The checker's reasons" }
+                            ul { @for reason in &reasons { li { (reason) } } }
+                        }
                     }
                 }
             }
-            @if let Some(early) = judged.ended_early() { p { (early) } }
             @if let Some(torn) = &page.facts.torn {
                 p { "The history is truncated: " (torn) ". The charts show the events up to that point." }
             }
@@ -166,6 +217,7 @@ fn tried(page: &PageContent<'_>) -> Markup {
         ("Operations of the load", load.map(count).unwrap_or_default()),
         ("Keys", keys),
         ("Version", text("tool-version")),
+        ("Commit", text("tool-commit")),
     ];
     html! {
         h2 { "What was tested" }
@@ -226,17 +278,17 @@ fn fault_row(fault: &FaultJudged) -> Vec<String> {
     ]
 }
 
-fn errors(errors: &[(ErrorKind, u64)]) -> Markup {
+fn errors(errors: &[(&ErrorKind, u64)]) -> Markup {
     if errors.is_empty() {
         return html! { h2 { "Errors" } p { "None." } };
     }
     let rows = errors.iter().take(ERRORS_MAX).map(|(kind, times)| {
-        let fate = match kind.fate.as_str() {
-            "fail" => "fail: definitely not applied",
+        let fate = match kind.fate {
+            OperationEnd::Fail => "fail: definitely not applied",
             _ => "info: unknown whether it was applied",
         };
         let text = if kind.text.is_empty() { "no text" } else { &kind.text };
-        vec![times.to_string(), kind.operation.clone(), fate.to_owned(), text.to_owned()]
+        vec![times.to_string(), kind.operation.to_owned(), fate.to_owned(), text.to_owned()]
     });
     let columns =
         [Numbers("Count"), Prose("Operation"), Prose("Outcome"), Prose("Error (numbers as #)")];

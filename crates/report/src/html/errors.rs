@@ -1,12 +1,9 @@
 //! The errors of the clients, by kind, with the fate that each error was given.
 //!
-//! In: a run's history as text. Out: counts. Only the lines of failed and unknown operations are
-//! parsed: they are few, and the reader of histories does not keep their texts. Texts that differ
-//! only in numbers are the same kind.
+//! Texts that differ only in numbers are the same kind.
 
-use run_directory::plain_file;
-use serde_json::Value;
-use std::{collections::BTreeMap, path::Path};
+use super::facts::OperationEnd;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 /// The maximal length of a text that is compared and shown.
 const SHOWN_MAX: usize = 160;
@@ -15,37 +12,32 @@ const SHOWN_MAX: usize = 160;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ErrorKind {
     /// `fail` or `info`.
-    pub fate: String,
+    pub fate: OperationEnd,
     /// The operation.
-    pub operation: String,
+    pub operation: &'static str,
     /// The text, its numbers replaced.
     pub text: String,
 }
 
-/// Returns the kinds of errors with their counts, the most frequent first. The list is empty if the
-/// file cannot be read or is not a history of this program.
-pub fn by_kind(history: &Path) -> Vec<(ErrorKind, u64)> {
-    let Ok(text) = histories::jsonl::text(history) else { return Vec::new() };
-    let mut counts: BTreeMap<ErrorKind, u64> = BTreeMap::new();
-    plain_file::each_line(text, |line| {
-        let line = String::from_utf8_lossy(line);
-        if !line.contains("\"type\":\"fail\"") && !line.contains("\"type\":\"info\"") {
-            return;
+/// The number of errors of each kind.
+#[derive(Debug, Default)]
+pub struct Errors(BTreeMap<ErrorKind, u64>);
+
+impl Errors {
+    /// Counts a completion, unless it is a success.
+    pub fn count(&mut self, operation: &'static str, fate: OperationEnd, error: &str) {
+        if fate != OperationEnd::Ok {
+            let kind = ErrorKind { fate, operation, text: without_numbers(error) };
+            *self.0.entry(kind).or_default() += 1;
         }
-        let Ok(event) = serde_json::from_str::<Value>(&line) else { return };
-        let text = |name: &str| event[name].as_str().unwrap_or_default().to_owned();
-        if event["process"].is_u64() && matches!(event["type"].as_str(), Some("fail" | "info")) {
-            let kind = ErrorKind {
-                fate: text("type"),
-                operation: text("f"),
-                text: without_numbers(&text("error")),
-            };
-            *counts.entry(kind).or_default() += 1;
-        }
-    });
-    let mut counts: Vec<(ErrorKind, u64)> = counts.into_iter().collect();
-    counts.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
-    counts
+    }
+
+    /// Returns the kinds with their counts, the most frequent first.
+    pub fn by_kind(&self) -> Vec<(&ErrorKind, u64)> {
+        let mut counts: Vec<_> = self.0.iter().map(|(kind, count)| (kind, *count)).collect();
+        counts.sort_by_key(|it| Reverse(it.1));
+        counts
+    }
 }
 
 /// Replaces every number by `#`.
@@ -68,26 +60,14 @@ mod tests {
 
     #[test]
     fn errors_that_differ_in_numbers_are_one_kind() {
-        let file = tempfile::NamedTempFile::new().expect("a file");
-        let line = |process: &str, kind: &str, error: &str| {
-            format!(
-                r#"{{"index":1,"time":2,"process":{process},"type":"{kind}","f":"put","key":"a","value":"\"type\":\"info\"","error":"{error}"}}"#
-            )
-        };
-        let lines = [
-            line("1", "fail", "not leader of region 12"),
-            line("2", "fail", "not leader of region 7"),
-            line("3", "info", "no answer in 2000 ms"),
-            line("4", "ok", ""),
-            line("\"nemesis\"", "info", ""),
-        ];
-        std::fs::write(file.path(), lines.join("\n")).expect("written");
-        let found = by_kind(file.path());
+        use OperationEnd::{Fail, Info};
+        let mut errors = Errors::default();
+        errors.count("put", Info, "no answer in 2000 ms");
+        errors.count("put", Fail, "not leader of region 12");
+        errors.count("put", Fail, "not leader of region 7");
+        errors.count("put", OperationEnd::Ok, "");
         let counted: Vec<_> =
-            found.iter().map(|(kind, n)| (&*kind.fate, &*kind.text, *n)).collect();
-        assert_eq!(
-            counted,
-            [("fail", "not leader of region #", 2), ("info", "no answer in # ms", 1)]
-        );
+            errors.by_kind().into_iter().map(|(kind, n)| (kind.fate, &*kind.text, n)).collect();
+        assert_eq!(counted, [(Fail, "not leader of region #", 2), (Info, "no answer in # ms", 1)]);
     }
 }

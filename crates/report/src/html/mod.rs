@@ -2,29 +2,27 @@
 //!
 //! In: a run directory's files: `verdict.json`, the history, the samples of the cluster, the plan.
 //! Out: one self-contained page beside them. It decides nothing: every number and sentence about
-//! right and wrong comes from the assessment. Operations are thinned, evidence is not; see `panels`.
+//! right and wrong comes from the assessment.
 
 mod body;
 mod checks;
 mod cluster_panels;
 mod episodes;
 mod errors;
-mod explanation;
+mod explorer;
 mod facts;
+mod failures;
+#[doc(hidden)]
+pub mod link;
 mod panels;
-mod process_lanes;
 mod process_stretches;
 mod progress;
-mod scale;
-mod spacetime;
-mod stores_said;
 mod thinned;
 mod transactions;
-mod violations;
-mod whole_key;
 
 use crate::ReportError;
-use facts::{Facts, Selection};
+use explorer::{Excerpt, Explored, Reading};
+use facts::Facts;
 use histories::{ReadError, ReadOptions, Source};
 use judge::{Assessment, JudgeError, chances::Chances, ended_early::EndedEarly};
 use pages::{Page, visible_data};
@@ -32,32 +30,52 @@ use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
 use std::path::{Path, PathBuf};
 
-/// The maximal number of keys missed by a scan that are looked up.
-const KEYS_LOOKED_UP_MAX: usize = 200;
-
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{judged, write};
 pub use crate::failures::example;
+#[doc(hidden)]
+pub use explorer::{Focus, key_name};
 
 /// A run's verdict, or the reason why it has none.
 type Judged<'a> = Result<&'a Assessment, &'a JudgeError>;
 
 /// Writes the page of a run. A refused run gets one too, with all that could be read.
 pub fn write_report(run: &RunDirectory, judged: Judged<'_>) -> Result<PathBuf, ReportError> {
-    write_whole(&run.html(), html(run, judged)?.as_bytes())?;
+    write_focused(run, judged, &Focus::default())
+}
+
+/// Like [`write_report`], with a key and a time that the page must hold.
+#[doc(hidden)]
+pub fn write_focused(
+    run: &RunDirectory,
+    judged: Judged<'_>,
+    focus: &Focus,
+) -> Result<PathBuf, ReportError> {
+    write_whole(&run.html(), html(run, judged, focus)?.as_bytes())?;
     Ok(run.html())
 }
 
 /// Returns the page of a run that has none, drawn from the files that exist. Writes nothing.
 pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
-    html(run, assessed(run).as_ref())
+    html(run, assessed(run).as_ref(), &Focus::default())
 }
 
 /// Returns the page of a history that has no run directory.
 pub fn of_history(path: &Path, source: Source, judged: &Assessment) -> Result<String, ReportError> {
+    of_history_focused(path, source, judged, &Focus::default())
+}
+
+/// Like [`of_history`], with a key and a time that the page must hold.
+#[doc(hidden)]
+pub fn of_history_focused(
+    path: &Path,
+    source: Source,
+    judged: &Assessment,
+    focus: &Focus,
+) -> Result<String, ReportError> {
     // No plan, samples or other files are found below this path.
     let run = RunDirectory::at(path.to_owned());
-    page(&run, (path, Ok(source)), judged, None)
+    page(&run, (path, Ok(source)), judged, None, focus)
 }
 
 pub(crate) fn open(run: &RunDirectory) -> Result<Source, ReadError> {
@@ -67,7 +85,8 @@ pub(crate) fn open(run: &RunDirectory) -> Result<Source, ReadError> {
 /// Returns the panels of a run, as `panels.js` understands them.
 pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
     let judged = &assessed(run).unwrap_or_else(|_| Assessment::of_nothing(""));
-    let facts = Facts::read(&run.history(), Selection::default())
+    let facts = open(run)
+        .map(|it| Facts::of(it, &mut |_, _| {}))
         .map_err(|error| judge::unreadable(&run.history(), &error))?;
     Ok(visible_data(Shown::of(run, judged, &facts).data))
 }
@@ -91,10 +110,10 @@ pub fn assessed(run: &RunDirectory) -> Result<Assessment, JudgeError> {
     Ok(stored)
 }
 
-fn html(run: &RunDirectory, judged: Judged<'_>) -> Result<String, ReportError> {
+fn html(run: &RunDirectory, judged: Judged<'_>, focus: &Focus) -> Result<String, ReportError> {
     let refused = judged.err().map(ToString::to_string);
     let nothing = Assessment::of_nothing(refused.as_deref().unwrap_or_default());
-    page(run, (&run.history(), open(run)), judged.unwrap_or(&nothing), refused.as_deref())
+    page(run, (&run.history(), open(run)), judged.unwrap_or(&nothing), refused.as_deref(), focus)
 }
 
 fn page(
@@ -102,18 +121,19 @@ fn page(
     (history, source): (&Path, Result<Source, ReadError>),
     judged: &Assessment,
     refused: Option<&str>,
+    focus: &Focus,
 ) -> Result<String, ReportError> {
-    let causes = violations::causes(judged);
-    let facts = match source.map(|it| Facts::of(it, selection(judged, &causes))) {
-        Err(error) if refused.is_none() && judged.parts().is_none() => {
-            return Err(judge::unreadable(history, &error).into());
-        }
-        // Here the run was refused, and the page says why, or its parts had histories of their own.
-        facts => facts.unwrap_or_default(),
-    };
-    let Shown { mut data, left_out } = Shown::of(run, judged, &facts);
-    data["keys"] = violations::whole_keys(&causes, &facts).into();
-    let errors = errors::by_kind(history);
+    let mut reading = Reading::of(Excerpt::of(judged, focus));
+    let facts =
+        match source.map(|it| Facts::of(it, &mut |event, tried| reading.observe(event, tried))) {
+            Err(error) if refused.is_none() && judged.parts().is_none() => {
+                return Err(judge::unreadable(history, &error).into());
+            }
+            // Here the run was refused, and the page says why, or its parts had histories of their own.
+            facts => facts.unwrap_or_default(),
+        };
+    let Shown { data, left_out } = Shown::of(run, judged, &facts);
+    let explored = Explored::of(reading, judged, judge::explaining::run_of(history).as_ref());
     let title = title(run);
     let repeat = Plan::read(&run.plan()).ok().and_then(|plan| {
         let has_episodes = (plan.kind().lists_episodes)(&plan);
@@ -128,14 +148,16 @@ fn page(
         judged,
         refused,
         facts: &facts,
-        causes: &causes,
+        excerpt: explored.left_out.as_deref(),
+        path: &run_directory::shown_path(run.path()),
         left_out: &left_out,
-        errors: &errors,
         repeat: repeat.as_deref(),
         files: &files,
     });
-    let data = visible_data(data).to_string();
-    let script = include_str!("report.js");
+    let mut data = visible_data(data);
+    data["packs"] = explored.packs.into();
+    data["firstPack"] = u8::from(link::has_episodes(judged)).into();
+    let (data, script) = (data.to_string(), &explorer::script());
     Ok(Page { title: &title, body: &body, draws: true, script, data: Some(&data) }.html())
 }
 
@@ -162,26 +184,10 @@ impl Shown {
         drawn.extend(of_cluster);
         drawn.extend(panels::key_counts(judged));
         let data = serde_json::json!({
-            "panels": drawn, "bands": panels::bands(judged), "marks": panels::marks(judged, facts),
+            "panels": drawn, "bands": panels::bands(judged), "marks": panels::marks(judged),
             "start": facts.start_s(), "end": facts.end_s()
         });
         Self { data, left_out: idle.into_iter().chain(unchanged).collect() }
-    }
-}
-
-/// Returns the parts of the history that the page shows in full: the operations that are drawn, the
-/// keys that a scan missed, and the whole keys of the pictures.
-fn selection(judged: &Assessment, causes: &[violations::ViolationCause<'_>]) -> Selection {
-    let checked = judged.checked();
-    let shown = checked.keys.iter().filter_map(|key| key.counterexample.as_ref());
-    let shown = shown.flat_map(|found| found.operations.iter().copied());
-    let findings = checked.findings.iter().flat_map(|finding| finding.operations.iter().copied());
-    let keys = checked.key_counts.iter();
-    let keys = keys.flat_map(|count| count.missing.iter().chain(&count.unexpected));
-    Selection {
-        operations: shown.chain(findings).collect(),
-        keys: keys.take(KEYS_LOOKED_UP_MAX).map(|key| key.0.clone()).collect(),
-        whole: causes.iter().map(|cause| (cause.key().to_vec(), cause.event())).collect(),
     }
 }
 

@@ -3,26 +3,30 @@
 use super::units::{rounded, seconds};
 use crate::html::facts::{Done, Facts, OperationEnd};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 /// The approximate number of buckets over the whole time.
 const BUCKETS: f64 = 300.0;
+/// Tones of the style sheet.
+const BLUE: u32 = 0;
+const GREEN: u32 = 2;
+const RED: u32 = 5;
+const GREY: u32 = 7;
 
-/// Returns the panel of operations a second, by kind and outcome.
+/// Returns the panel of operations a second, for reads, writes, transactions and errors.
 pub fn throughput(facts: &Facts) -> Value {
     let (width, end_s) = (bucket_s(facts.end_s()), facts.end_s());
     let buckets = (end_s / width).ceil().max(1.0) as usize;
     let first = (facts.start_s() / width) as usize;
-    let counts = facts.done.counts(width_ns(width));
-    let kinds: BTreeSet<&str> = counts.keys().map(|(_, kind)| *kind).collect();
-    let series: Vec<Value> = counts
+    let mut groups: BTreeMap<_, Vec<u64>> = BTreeMap::new();
+    for ((ended, kind), counts) in facts.done.counts(width_ns(width)) {
+        let sums = groups.entry(group(ended, kind)).or_default();
+        sums.resize(sums.len().max(counts.len()), 0);
+        sums.iter_mut().zip(counts).for_each(|(sum, count)| *sum += count);
+    }
+    let series: Vec<Value> = groups
         .iter()
-        .map(|((ended, kind), counts)| {
-            let (word, dash) = match ended {
-                OperationEnd::Ok => ("ok", 0),
-                OperationEnd::Fail => ("failed", 1),
-                OperationEnd::Info => ("unknown", 2),
-            };
+        .map(|((dash, name, tone), counts)| {
             let last_width = (end_s - (buckets - 1) as f64 * width).clamp(width / 10.0, width);
             let points = (first..buckets).map(|bucket| {
                 let wide = if bucket + 1 == buckets { last_width } else { width };
@@ -32,11 +36,22 @@ pub fn throughput(facts: &Facts) -> Value {
                 let count: u64 = counts.get(bucket..last).into_iter().flatten().sum();
                 [rounded((bucket as f64 + 0.5) * width).min(end_s), rounded(count as f64 / wide)]
             });
-            json!({ "name": format!("{kind} {word}"), "tone": kinds.iter().position(|it| it == kind), "dash": dash,
+            json!({ "name": name, "tone": tone, "dash": dash,
                 "values": points.collect::<Vec<_>>() })
         })
         .collect();
     json!({ "id": "throughput", "title": "Operations per second", "series": series, "reach": width })
+}
+
+/// The dash, name and tone of the series that an operation counts in.
+fn group(ended: OperationEnd, kind: &str) -> (u32, &'static str, u32) {
+    match (ended, kind) {
+        (OperationEnd::Fail, _) => (1, "failed", RED),
+        (OperationEnd::Info, _) => (2, "unknown", GREY),
+        (_, "get" | "batch-get" | "scan") => (0, "reads", BLUE),
+        (_, "txn") => (0, "transactions", GREEN),
+        _ => (0, "writes", GREEN),
+    }
 }
 
 /// Returns the panel of latency: every operation as a point up to a limit, quantiles beyond.
@@ -44,7 +59,7 @@ pub fn latency(facts: &Facts) -> Value {
     let width = bucket_s(facts.end_s());
     let few = facts.done.few();
     let mut series = Vec::new();
-    for (name, tone, reads) in [("reads", 0, true), ("writes", 1, false)] {
+    for (name, tone, reads) in [("reads", BLUE, true), ("writes", GREEN, false)] {
         if let Some(few) = few {
             let ok =
                 few.iter().filter(|done| done.ended == OperationEnd::Ok && done.is_read() == reads);
@@ -72,7 +87,7 @@ pub fn latency(facts: &Facts) -> Value {
         series.extend(points(&format!("slowest {name}"), tone, &facts.done.slowest(reads)));
     }
     for (name, tone, ended) in
-        [("failed", 2, OperationEnd::Fail), ("unknown", 3, OperationEnd::Info)]
+        [("failed", RED, OperationEnd::Fail), ("unknown", GREY, OperationEnd::Info)]
     {
         series.extend(points(name, tone, &facts.done.some(ended)));
     }

@@ -1,6 +1,6 @@
 //! The tables of a transaction anomaly: its transactions, and the MVCC records of its keys.
 //!
-//! In: the evidence, and the steps of each transaction in words. Out: HTML, escaped.
+//! In: the evidence. Out: HTML, escaped.
 
 use crate::{frame::JOINT, transactions::tables};
 use judge::transaction_evidence::{Evidence, Excerpt};
@@ -11,14 +11,13 @@ use pages::parts::{self, TableColumn::Prose};
 const ROWS_MAX: usize = 50;
 
 /// Returns the table of transactions.
-pub fn transactions(evidence: &Evidence, steps: &[String], anomaly: usize) -> Markup {
-    let more = ["client", "relevant steps", "served by"];
+pub fn transactions(evidence: &Evidence, anomaly: usize) -> Markup {
+    let more = ["client", "served by"];
     let columns: Vec<_> = tables::TRANSACTION_COLUMNS.into_iter().chain(more).map(Prose).collect();
     let rows = evidence.transactions.iter().take(ROWS_MAX).enumerate().map(|(at, txn)| {
         let served = txn.served_by.iter();
         let served = served.map(|it| format!("store-{} (region{JOINT}{})", it.store, it.region));
-        let steps = steps.get(at).cloned().unwrap_or_default();
-        let more = [txn.client.to_string(), steps, served.collect::<Vec<_>>().join(", ")];
+        let more = [txn.client.to_string(), served.collect::<Vec<_>>().join(", ")];
         tables::transaction(at + 1, txn).into_iter().chain(more).collect()
     });
     html! { h3 { "Transactions" } (parts::cards(&format!("Transactions of anomaly {anomaly}"), &columns, rows)) }

@@ -1,0 +1,191 @@
+//! Fills the tables from the checker's traces, the timeline, and the accesses that no trace has.
+
+use super::{
+    packing::Dictionary,
+    reading::Read,
+    tables::{self, ABSENT, AccessRow, FIRST_VALUE, OperationRow, PRESENT, Tables},
+    words::{self, Content, Touch},
+};
+use checker::{
+    CallKind,
+    trace::{KeyTrace, State, Transition},
+};
+use histories::import::INITIAL_CLIENT;
+use judge::Assessment;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use timeline::{Operation, Outcome, Timeline};
+
+/// Scans add an access for each key that they did not return. Beyond this number of accesses, valid
+/// keys are left out.
+const ACCESSES_MAX: usize = 8_000_000;
+
+pub fn tabulate(read: &mut Read, judged: &Assessment) -> Tables {
+    let mut filling = Filling::of(&read.timeline, judged);
+    for (place, request, response) in read.notes.drain(..) {
+        let note = vec![filling.ranks[place].into(), request.into(), response.into()];
+        filling.tables.notes.push(Value::Array(note));
+    }
+    for (trace, order) in read.history.ordered_traces(&judged.checked().keys) {
+        if filling.tables.accesses > ACCESSES_MAX && trace.first_wrong().is_none() {
+            read.is_cut = true;
+            continue;
+        }
+        let status = if order.is_some() { "ordered" } else { "unordered" };
+        filling.add_trace(&trace, &order.unwrap_or_default());
+        let touches = read.touches.remove(trace.key).unwrap_or_default();
+        filling.end_key(trace.key, status, trace.names(), touches);
+    }
+    for (key, touches) in std::mem::take(&mut read.touches) {
+        filling.end_key(&key, "untraced", Vec::new(), touches);
+    }
+    for place in 0..filling.ranks.len() {
+        if filling.last_keys[place] == 0 {
+            filling.add(None, place, AccessRow::default());
+        }
+    }
+    filling.tables.end_key(None, "untraced", Vec::new());
+    filling.tables
+}
+
+/// Tables in the making. A *place* is an index of the timeline, and a *rank* one of the tables.
+struct Filling<'a> {
+    tables: Tables,
+    timeline: &'a Timeline,
+    ranks: Vec<usize>,
+    /// The number of the current key, from 1, and for each place that of its latest access.
+    key: usize,
+    last_keys: Vec<usize>,
+    /// The operations that the verdict calls wrong, each with its key if it names one.
+    blamed: BTreeMap<u64, Option<Vec<u8>>>,
+}
+
+impl<'a> Filling<'a> {
+    fn of(timeline: &'a Timeline, judged: &Assessment) -> Self {
+        let operations = timeline.operations();
+        let mut sorted: Vec<(usize, &Operation)> = operations.iter().enumerate().collect();
+        sorted.sort_by_key(|it| it.1.invoke_ns);
+        let (mut tables, mut clients) = (Tables::default(), Dictionary::default());
+        let mut ranks = vec![0; sorted.len()];
+        for (rank, (place, it)) in sorted.into_iter().enumerate() {
+            ranks[place] = rank;
+            tables.add_operation(OperationRow {
+                event: it.event,
+                client: clients.number(it.client),
+                kind: (it.name, it.outcome, it.error.clone(), it.is_read),
+                invoke_ns: it.invoke_ns,
+                finish_ns: it.finish_ns,
+            });
+        }
+        let name =
+            |it: i64| if it as u64 == INITIAL_CLIENT { "initial".into() } else { it.to_string() };
+        tables.clients = clients.items().into_iter().map(name).collect();
+        let last_keys = vec![0; ranks.len()];
+        Self { tables, timeline, ranks, key: 1, last_keys, blamed: blamed(judged) }
+    }
+
+    fn add_trace(&mut self, trace: &KeyTrace<'_>, order: &[Transition]) {
+        let operations = self.timeline.operations();
+        let place = |it: &checker::trace::Access| {
+            operations.binary_search_by_key(&it.operation, |it| it.event).ok()
+        };
+        let places: Vec<Option<usize>> = trace.accesses.iter().map(place).collect();
+        let mut is_added = vec![false; places.len()];
+        let ordered = order.iter().map(|it| (it.access, code(it.before), code(it.after)));
+        for (at, before, after) in ordered.chain((0..places.len()).map(|at| (at, 0, 0))) {
+            let (access, Some(place)) = (&trace.accesses[at], places[at]) else { continue };
+            let is_expiry = access.call == CallKind::Expiry;
+            // A CAS that did not swap is shown as the read that it was.
+            let is_unswapped = access.has_failed && operations[place].outcome == Outcome::Ok;
+            if std::mem::replace(&mut is_added[at], true) || is_unswapped || is_expiry && after == 0
+            {
+                continue;
+            }
+            let rank = |at: Option<usize>| Some(self.ranks[places[at?]?]);
+            if let Some(it) = &access.wrong {
+                let allowed: Vec<i64> = it.allowed.iter().copied().map(code).collect();
+                self.tables.wrongs.push(
+                    json!({ "access": self.tables.accesses, "allowed": allowed,
+                    "lastWrite": rank(it.last_write), "lastCorrect": rank(it.last_correct),
+                    "rival": rank(it.rival) }),
+                );
+            }
+            let flags = tables::TRACED
+                + i64::from(access.wrong.is_some()) * tables::WRONG
+                + i64::from(access.is_negated) * tables::NEGATED
+                + i64::from(is_expiry) * tables::EXPIRY;
+            let (found, wrote) = (access.found.map_or(0, code), access.wrote.map_or(0, code));
+            let row = AccessRow { flags, found, wrote, before, after, ..AccessRow::default() };
+            let row = AccessRow { source: rank(access.source), ..row };
+            self.add(Some(trace.key), place, row);
+        }
+    }
+
+    /// Adds the touches that the key's trace did not have. A value's only writer is its source.
+    fn end_key(
+        &mut self,
+        key: &[u8],
+        status: &str,
+        mut values: Vec<String>,
+        mut touches: Vec<(usize, Touch)>,
+    ) {
+        touches.retain(|it| self.last_keys[it.0] != self.key);
+        let mut writers: BTreeMap<&str, Option<usize>> = BTreeMap::new();
+        for (place, touch) in &touches {
+            if let Some(Content::Value(text)) = &touch.wrote {
+                writers.entry(text).and_modify(|it| *it = None).or_insert(Some(self.ranks[*place]));
+            }
+        }
+        let (mut more, first) = (Dictionary::<&str>::default(), FIRST_VALUE + values.len() as i64);
+        for (place, touch) in &touches {
+            let [found, wrote] = [&touch.found, &touch.wrote].map(|it| match it {
+                None => 0,
+                Some(Content::Absent) => ABSENT,
+                Some(Content::Present) => PRESENT,
+                Some(Content::Value(text)) => first + more.number(text),
+            });
+            let seen = if let Some(Content::Value(it)) = &touch.found { Some(&**it) } else { None };
+            let source = touch.last.as_deref().or(seen).and_then(|it| *writers.get(it)?);
+            let row = AccessRow { step: touch.step, found, wrote, source, ..AccessRow::default() };
+            self.add(Some(key), *place, row);
+        }
+        values.extend(more.items().into_iter().map(str::to_owned));
+        self.tables.end_key(Some(words::key(key)), status, values);
+        self.key += 1;
+    }
+
+    fn add(&mut self, key: Option<&[u8]>, place: usize, mut row: AccessRow) {
+        let operation = &self.timeline.operations()[place];
+        if let Some(key) = key {
+            row.responder = self.timeline.responder(operation, key);
+            let served = row.responder.and_then(|it| it.region);
+            row.region = served.or_else(|| self.timeline.region_of(key, operation.invoke_ns));
+        }
+        if self.blamed.get(&operation.event).is_some_and(|it| it.is_none() || it.as_deref() == key)
+        {
+            row.flags |= tables::WRONG;
+        }
+        (row.operation, self.last_keys[place]) = (self.ranks[place], self.key);
+        self.tables.add_access(&row);
+    }
+}
+
+fn blamed(judged: &Assessment) -> BTreeMap<u64, Option<Vec<u8>>> {
+    let (checked, failures) = (judged.checked(), judged.explanations());
+    let anomalies = checked.transactions.iter().flat_map(|it| &it.anomalies);
+    let observers = anomalies.filter_map(|it| it.counterexample.about);
+    let whole = observers.chain(checked.contradictions.iter().map(|it| it.event));
+    let examples = failures.iter().filter_map(|it| {
+        let key = it.key.as_ref().filter(|_| !it.is_of_transactions());
+        Some((it.wrong()?.operation, key.map(|key| key.0.clone())))
+    });
+    whole.map(|event| (event, None)).chain(examples).collect()
+}
+
+fn code(state: State) -> i64 {
+    match state {
+        State::Absent => ABSENT,
+        State::Present => PRESENT,
+        State::Value(number) => FIRST_VALUE - 1 + i64::from(number),
+    }
+}

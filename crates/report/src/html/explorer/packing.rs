@@ -1,0 +1,72 @@
+//! The form in which a page holds a history. `scripts/unpack.js` reads it.
+//!
+//! A pack is the Base64 of a zlib stream. That holds one line of JSON, and then each column in turn.
+//! A column is its length and its numbers, all as zigzag LEB128. The reader is in the same file as
+//! the data, so the form has no version.
+
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use flate2::{Compression, write::ZlibEncoder};
+use std::{collections::BTreeMap, io::Write};
+
+/// Numbers that are encoded as they arrive.
+#[derive(Debug, Default)]
+pub struct Column {
+    bytes: Vec<u8>,
+    length: i64,
+    last: i64,
+}
+
+impl Column {
+    pub fn push(&mut self, number: i64) {
+        let mut bits = ((number << 1) ^ (number >> 63)) as u64;
+        while bits >= 0x80 {
+            self.bytes.push(bits as u8 | 0x80);
+            bits >>= 7;
+        }
+        self.bytes.push(bits as u8);
+        self.length += 1;
+    }
+
+    /// Stores the difference from the previous number.
+    pub fn push_delta(&mut self, number: i64) {
+        self.push(number.wrapping_sub(self.last));
+        self.last = number;
+    }
+}
+
+/// Numbers the distinct items of a column.
+#[derive(Debug)]
+pub struct Dictionary<T>(BTreeMap<T, i64>);
+
+impl<T> Default for Dictionary<T> {
+    fn default() -> Self {
+        Self(BTreeMap::new())
+    }
+}
+
+impl<T: Ord> Dictionary<T> {
+    pub fn number(&mut self, item: T) -> i64 {
+        let next = self.0.len() as i64;
+        *self.0.entry(item).or_insert(next)
+    }
+
+    /// The items by their numbers.
+    pub fn items(self) -> Vec<T> {
+        let mut all: Vec<_> = self.0.into_iter().collect();
+        all.sort_unstable_by_key(|it| it.1);
+        all.into_iter().map(|it| it.0).collect()
+    }
+}
+
+pub fn pack(head: &serde_json::Value, columns: impl Iterator<Item = Column>) -> String {
+    let mut stream = ZlibEncoder::new(Vec::new(), Compression::fast());
+    let mut write = |bytes: &[u8]| stream.write_all(bytes).expect("memory takes all bytes");
+    write(format!("{head}\n").as_bytes());
+    for column in columns {
+        let mut length = Column::default();
+        length.push(column.length);
+        write(&length.bytes);
+        write(&column.bytes);
+    }
+    STANDARD.encode(stream.finish().expect("memory takes all bytes"))
+}

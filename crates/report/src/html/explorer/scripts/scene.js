@@ -1,0 +1,168 @@
+/* Resolves a view against a run: the selection, the step under the cursor, and the visible time. */
+
+import { around, clamp, partition } from "./search.js";
+import { Selected, idOf } from "./selection.js";
+import { FILTERS, NO_CURSOR, NO_FILTER, timeField, timeOf } from "./view.js";
+/** @import { Run } from "./run.js" */
+/** @import { View } from "./view.js" */
+
+/** The number of operations that a window shows unless the reader has chosen one. */
+const NEIGHBOURS = 15;
+
+export class Scene {
+  /** @param {Run} run @param {View} asked @param {Scene} [previous] */
+  constructor(run, asked, previous) {
+    const view = withOpening(run, asked);
+    this.run = run;
+    this.view = view;
+    /** @type {Selected} */
+    this.selected = previous?.selected.isFor(run, view)
+      ? previous.selected
+      : new Selected(run, view);
+    const time = timeOf(run, view.at);
+    /** The event under the cursor, if it is on one. */
+    this.event = eventOf(run, view, time);
+    /** The access under the cursor, or -1. */
+    this.access = this.event ? -1 : accessOfView(this.selected, view, time);
+    this.op = run.op[this.access] ?? -1;
+    this.at = this.event?.at ?? time ?? run.invoke[this.op] ?? timeOf(run, view.from) ?? run.start;
+    const { accesses } = this.selected;
+    /** The number of selected operations before the cursor. */
+    this.position =
+      this.op < 0
+        ? this.selected.countBefore(this.at)
+        : partition(accesses, it => run.op[it] < this.op);
+    const near = this.op < 0 ? (accesses[this.position] ?? accesses.at(-1)) : this.access;
+    const served = near === undefined ? null : run.serverOf(near).region;
+    this.region = this.event?.region ?? idOf(view.region) ?? served;
+    this.anomaly = run.head.anomalies.find(it => it.operations.includes(run.event[this.op]));
+    /** The accesses that explain the one under the cursor. */
+    this.related = this.op < 0 ? [] : this.findRelated();
+    const [from, to] = this.findWindow();
+    this.from = from;
+    this.to = to;
+  }
+
+  /** @returns {number[]} */
+  findRelated() {
+    const { run, access } = this;
+    const wrong = run.wrongs.get(access);
+    const others = this.anomaly?.operations.slice(0, NEIGHBOURS).map(it => run.opOf(it)) ?? [];
+    const confirming = Math.max(wrong?.lastWrite ?? -1, wrong?.lastCorrect ?? -1);
+    const ops = [wrong?.lastWrite, confirming, wrong?.rival, ...others];
+    const accesses = ops.map(op => run.accessOn(op ?? -1, run.keyOf(access)));
+    return [run.sourceOf(access), ...accesses].filter(it => it >= 0 && run.op[it] !== this.op);
+  }
+
+  /** @returns {number[]} */
+  findWindow() {
+    const { run, view } = this;
+    const [from, to] = [timeOf(run, view.from), timeOf(run, view.to)];
+    if (from !== null || to !== null) return this.fitted(from ?? run.start, to ?? run.end);
+    const isExplained = this.related.length > 0 && (run.isWrong(this.access) || this.anomaly);
+    const shown = isExplained
+      ? this.related
+      : around(this.selected.accesses, this.position, NEIGHBOURS);
+    if (shown.length === 0) return this.fitted(run.start, run.end);
+    const ops = [...shown.map(it => run.op[it]), this.op].filter(op => op >= 0);
+    const times = ops.flatMap(op => [run.invoke[op], run.invoke[op] + Math.max(0, run.length[op])]);
+    const [first, last] = [Math.min(this.at, ...times), Math.max(this.at, ...times)];
+    return this.fitted(first - (last - first) * 0.06, last + (last - first) * 0.14);
+  }
+
+  /** A window within the run. @param {number} from @param {number} to @returns {number[]} */
+  fitted(from, to) {
+    const { start, end } = this.run;
+    const width = clamp(to - from, 4, (end - start) * 1.02);
+    const first = clamp(from, start, end + width * 0.14 - width);
+    return [first, first + width];
+  }
+
+  /** The same step in another window. @param {number} from @param {number} to @returns {View} */
+  showing(from, to) {
+    const [first, last] = this.fitted(from, to).map(it => timeField(this.run, it));
+    return { ...this.pinned(), from: first, to: last };
+  }
+
+  /** The view with an explicit cursor. @returns {View} */
+  pinned() {
+    const { view, run, op } = this;
+    return op < 0 || view.op || view.at ? view : { ...view, op: String(run.event[op]) };
+  }
+
+  /** The view without a cursor, scrolled to a time. @param {number} at @returns {View} */
+  reaching(at) {
+    const { from, to } = this;
+    const shift = at >= from && at <= to - (to - from) * 0.05 ? 0 : at - (from + to) / 2;
+    return { ...this.showing(from + shift, to + shift), ...NO_CURSOR };
+  }
+
+  /** Filters that would hide the access give way. @param {number} access @returns {View} */
+  toAccess(access) {
+    const { run, selected } = this;
+    const op = run.op[access];
+    const key = this.view.key && (run.keyOf(access) ?? "");
+    const filters = selected.passes(access) ? {} : { ...NO_FILTER, key };
+    const isOnly = run.nextOfOp[run.firstOfOp[op]] < 0;
+    const part = isOnly ? "" : String(run.accessesOf(op).indexOf(access));
+    return { ...this.reaching(run.invoke[op]), ...filters, op: String(run.event[op]), part };
+  }
+
+  /** @param {import("./types.js").Happening} event @returns {View} */
+  toEvent(event) {
+    const same = this.run.head.events.filter(it => it.at === event.at);
+    return { ...this.toTime(event.at), event: String(same.indexOf(event)) };
+  }
+
+  /** @param {number} at @returns {View} */
+  toTime(at) {
+    return { ...this.reaching(at), at: timeField(this.run, at) };
+  }
+}
+
+/** A view that asks for nothing opens at the first failure. @param {Run} run @param {View} view */
+function withOpening(run, view) {
+  const asks = FILTERS.some(it => view[it]) || view.op || view.at || view.from || view.to;
+  const failure = run.head.failures.find(it => it.wrong !== null || it.at !== null);
+  if (asks || !failure) return view;
+  const isOfKey = !run.head.anomalies.some(it => it.operations.includes(failure.wrong ?? -1));
+  const key = (isOfKey && failure.key) || "";
+  if (failure.wrong === null) return { ...view, key, at: timeField(run, failure.at ?? 0) };
+  const op = run.opOf(failure.wrong);
+  const part = isOfKey ? "" : String(run.accessesOf(op).indexOf(run.accessOn(op, failure.key)));
+  return { ...view, key, op: String(failure.wrong), part };
+}
+
+/**
+ * A view names one of the events at its time: by its number among them, or as an explanation does,
+ * by its log line or text.
+ * @param {Run} run @param {View} view @param {?number} time
+ */
+function eventOf(run, { event }, time) {
+  const same = event ? run.head.events.filter(it => it.at === time) : [];
+  return same.find((it, number) =>
+    [String(number), it.text, `${it.log?.file}:${it.log?.line}`].includes(event ?? ""),
+  );
+}
+
+/** @param {Selected} selected @param {View} view @param {?number} time */
+function accessOfView(selected, view, time) {
+  const { run, accesses } = selected;
+  if (view.op) {
+    const op = run.opOf(Number(view.op));
+    return (view.part ? run.accessesOf(op)[Number(view.part)] : null) ?? selected.accessOf(op);
+  }
+  if (time !== null) {
+    // A time that was copied from a listing is rounded to a microsecond.
+    const slack = run.head.hasClock ? 501 : 0.5;
+    const { found } = selected.during(time - slack, time + slack, NEIGHBOURS);
+    return (
+      found.sort((a, b) => +run.isWrong(b) - +run.isWrong(a) || run.op[b] - run.op[a])[0] ?? -1
+    );
+  }
+  const [from, to] = [timeOf(run, view.from) ?? 0, timeOf(run, view.to) ?? Infinity];
+  /** @param {number} it */
+  const isShown = it => run.finish(run.op[it]) >= from && run.invoke[run.op[it]] <= to;
+  const wrong = run.violations.find(it => selected.passes(it) && isShown(it));
+  return wrong ?? accesses.find(isShown) ?? -1;
+}

@@ -1,0 +1,170 @@
+/* The step under the cursor: its request and response, the key's state, and links to its causes. */
+
+import { byId, fill, link, table, tableRow, tag } from "./dom.js";
+import { FLAG } from "./run.js";
+import { around, partition } from "./search.js";
+import { NO_FILTER, NO_WINDOW, urlOf } from "./view.js";
+import { clientName, digits, duration, effect, exchange, label, moment } from "./words.js";
+import { serverName } from "./words.js";
+/** @import { Child } from "./dom.js" */
+/** @import { Scene } from "./scene.js" */
+
+const PARTS_MAX = 12;
+
+/** @param {Scene} scene */
+export function showStep(scene) {
+  const pane = fill(byId("step"), ...(scene.op < 0 ? ofMoment(scene) : ofOperation(scene)));
+  pane.classList.toggle("wrong", scene.run.isWrong(scene.access));
+}
+
+/** A row of a description list, unless it is empty. @param {string} name @param {Child[]} content */
+function fact(name, ...content) {
+  const value = tag("dd", ...content);
+  value.dataset.fact = name;
+  return content.some(Boolean) && tag("div", tag("dt", name), value);
+}
+
+/** @param {Scene} scene @param {number} access @param {string} [text] */
+function accessLink(scene, access, text) {
+  const { run } = scene;
+  if (access < 0) return null;
+  const op = run.op[access];
+  const made = link(urlOf(scene.toAccess(access)), text ?? label(run, access));
+  const by = ` ${clientName(run, op)}, ${moment(run, run.invoke[op], 3)}`;
+  return text ? made : tag("span", made, tag("span.dim", by));
+}
+
+/** @param {Scene} scene */
+function circumstances({ run, at, op }) {
+  const until = op < 0 ? at : run.finish(op);
+  const active = run.head.faults.filter(it => it.from <= until && at <= it.to).slice(0, PARTS_MAX);
+  const failures = run.head.failures.filter(it => it.wrong === null && it.at === at);
+  return [
+    fact("Faults", active.map(it => [it.name, ...it.stores].join(" ")).join("; ")),
+    fact("Failure", failures.map(it => it.headline).join("; ")),
+  ];
+}
+
+/** @param {Scene} scene */
+function ofMoment(scene) {
+  const { run, event, selected, position } = scene;
+  const facts = tag(
+    "dl",
+    fact("Time", moment(run, scene.at), event?.inferred && " (inferred)"),
+    fact("Region", String(event?.region ?? "")),
+    fact(
+      "Log",
+      event?.log && tag("code", `${event.log.file}:${event.log.line}: ${event.log.text}`),
+    ),
+    ...circumstances(scene),
+    fact("Previous", accessLink(scene, selected.accesses[position - 1] ?? -1)),
+    fact("Next", accessLink(scene, selected.accesses[position] ?? -1)),
+  );
+  return [tag("h3", event?.text ?? "No selected operation is running"), facts];
+}
+
+/** @param {Scene} scene */
+function ofOperation(scene) {
+  const { run, access, op } = scene;
+  const { request, response } = exchange(run, access);
+  const [key, server, wrong] = [run.keyOf(access), run.serverOf(access), run.wrongs.get(access)];
+  /** @param {?number} [other] */
+  const opLink = other => accessLink(scene, run.accessOn(other ?? -1, key));
+  const onlyKey = { ...scene.toAccess(access), ...NO_FILTER, ...NO_WINDOW, key: key ?? "" };
+  const took = run.head.hasClock ? ` (${duration(run.length[op])})` : "";
+  const end =
+    run.length[op] < 0 ? ", never completed" : ` to ${moment(run, run.finish(op))}${took}`;
+  const allowed = wrong?.allowed.map(it => run.stateName(access, it)).join(" or ");
+  const number = partition(run.violations, it => run.byResponse(it, access) <= 0);
+  const facts = tag(
+    "dl",
+    fact("Key", key && link(urlOf(onlyKey), key)),
+    fact("Request", tag("code", request)),
+    fact("Response", response && tag("code", response)),
+    fact("Allowed", allowed && tag("code.word-valid", allowed)),
+    ...stateFacts(scene),
+    fact("Written by", accessLink(scene, run.sourceOf(access))),
+    fact("Last write", opLink(wrong?.lastWrite)),
+    fact("Last correct", opLink(wrong?.lastCorrect)),
+    fact("Rival", opLink(wrong?.rival)),
+    fact("Time", moment(run, run.invoke[op]), run.kindOf(op).name !== "step" && end),
+    fact("Store", serverName(server)),
+    ...circumstances(scene),
+  );
+  const count = `${digits(number)} of ${digits(run.violations.length)}`;
+  return [
+    run.isWrong(access) && tag("p.word-invalid", `✗ Wrong response ${count}`),
+    tag("h3", `${clientName(run, op)}: ${label(run, access)}`),
+    ...anomalyOf(scene),
+    facts,
+    ...partsOf(scene),
+  ];
+}
+
+/** @param {Scene} scene */
+function stateFacts(scene) {
+  const { run, access } = scene;
+  const { before, after } = run.states(access);
+  if (!before) return [fact("Order", whyUnplaced(scene))];
+  const place = digits(access - run.firstOfKey[run.key[access]] + 1);
+  const links = [-1, 1].flatMap(by => {
+    const made = accessLink(scene, run.inOrder(access, by), by < 0 ? "previous" : "next");
+    return made ? [" · ", made] : [];
+  });
+  return [
+    fact("State before", tag("code", before)),
+    fact("State after", tag("code", after)),
+    fact("Order", `number ${place} in the checker's order`, ...links),
+  ];
+}
+
+/** @param {Scene} scene */
+function whyUnplaced({ run, access, op }) {
+  const [key, status] = run.head.keys[run.key[access]];
+  const { outcome } = run.kindOf(op);
+  if (key === null || run.isStep(access)) return "";
+  if (run.isWrong(access)) return "no order explains this response";
+  if (status === "unordered") return "the checker found no order of this key within its budget";
+  if (outcome === "ok" && !(run.flags[access] & FLAG.traced)) {
+    return "unknown, because the page has only a part of this key";
+  }
+  return "the checker's order does not need this operation";
+}
+
+/** @param {Scene} scene */
+function anomalyOf(scene) {
+  const { run, anomaly } = scene;
+  if (!anomaly) return [];
+  const own = anomaly.operations.indexOf(run.event[scene.op]) + 1;
+  const edges = anomaly.edges.slice(0, 4 * PARTS_MAX).map(it => {
+    const text = `T${it.from} → T${it.to}: ${it.label}`;
+    const target = run.accessOn(run.opOf(anomaly.operations[it.to - 1]), it.key);
+    return tag(it.from === own ? "li.own" : "li", accessLink(scene, target, text) ?? text);
+  });
+  const title = run.isStep(scene.access) ? `T${own} of ${anomaly.title}` : anomaly.title;
+  return [
+    tag("p", tag("b", title), `: ${anomaly.sentence}`),
+    edges.length > 0 && tag("ul.edges", ...edges),
+  ];
+}
+
+/** The reads and writes of a transaction, a batch or a scan. @param {Scene} scene */
+function partsOf(scene) {
+  const { run, access } = scene;
+  const all = run.accessesOf(scene.op);
+  if (all.length < 2) return [];
+  const rows = around(all, all.indexOf(access), PARTS_MAX).map(it => {
+    const source = run.sourceOf(it);
+    const mark = run.isWrong(it) && !run.isStep(it) ? "✗ " : "";
+    return tableRow(it === access ? "current" : "", [
+      accessLink(scene, it, run.keyOf(it) || '""'),
+      mark + effect(run, it),
+      source >= 0 && accessLink(scene, source, clientName(run, run.op[source])),
+    ]);
+  });
+  const more = `${rows.length} of ${digits(all.length)}; follow a key for its neighbours`;
+  return [
+    table(["Key", "Step", "Written by"], rows),
+    rows.length < all.length && tag("p.dim", more),
+  ];
+}

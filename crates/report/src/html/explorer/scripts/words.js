@@ -1,0 +1,82 @@
+/* Times, operations and servers as text, in the terms of the terminal's output. */
+
+import { FLAG } from "./run.js";
+/** @import { Run } from "./run.js" */
+/** @import { Server } from "./types.js" */
+
+const LABEL_STEPS_MAX = 6;
+const OUTCOMES = { ok: "", fail: " (failed)", info: " (unknown)" };
+
+/** @param {number} number */
+export const digits = number => String(number).replace(/\B(?=(\d{3})+$)/g, ",");
+
+/** @param {number} number @param {string} noun */
+export const counted = (number, noun) => `${digits(number)} ${noun}${number === 1 ? "" : "s"}`;
+
+/** @param {Run} run @param {number} ns */
+export function moment(run, ns, places = 6) {
+  return run.head.hasClock ? `${(ns / 1e9).toFixed(places)} s` : `#${Math.round(ns)}`;
+}
+
+/** @param {number} ns */
+export function duration(ns) {
+  const [size, unit] = ns < 1e6 ? [ns / 1e3, "µs"] : ns < 1e9 ? [ns / 1e6, "ms"] : [ns / 1e9, "s"];
+  return `${Number(size.toPrecision(3))} ${unit}`;
+}
+
+/** @param {Run} run @param {number} op */
+export function clientName(run, op) {
+  const name = run.head.clients[run.client[op]];
+  return /^-?\d/.test(name) ? `client ${name}` : name;
+}
+
+/** @param {{role: ?string, term: ?number}} replica */
+export function roleName({ role, term }) {
+  return (role ?? "") + (term === null ? "" : `, term ${term}`);
+}
+
+/** @param {Server} server */
+export function serverName(server) {
+  if (server.store === null) return "";
+  const other = server.alternative === null ? "" : `, or store-${server.alternative}`;
+  const role = server.role ? `, ${roleName(server)}` : "";
+  return `store-${server.store}${role}${server.inferred ? ` (inferred${other})` : ""}`;
+}
+
+/** What an operation did to one key. @param {Run} run @param {number} access */
+export function effect(run, access) {
+  const { found, wrote } = run.states(access);
+  const name = run.stepOf(access)[1] || run.kindOf(run.op[access]).name;
+  if (run.flags[access] & FLAG.expiry) return `${found} expires`;
+  if (run.flags[access] & FLAG.negated) return `${name} → not ${found}`;
+  if (found && wrote) return `${name} ${found} → ${wrote}`;
+  if (found) return name === "cas" ? `cas found ${found}` : `${name} → ${found}`;
+  return wrote && !name.includes("delete") ? `${name} ${wrote}` : name;
+}
+
+/** An operation in a few words. @param {Run} run @param {number} access */
+export function label(run, access) {
+  const op = run.op[access];
+  const outcome = OUTCOMES[run.kindOf(op).outcome];
+  const note = run.keyOf(access) === null && run.notes.get(op);
+  if (note) return note.slice(1).filter(Boolean).join(" → ") + outcome;
+  if (!run.isStep(access)) return effect(run, access) + outcome;
+  const steps = run.accessesOf(op).filter(it => run.key[it] === run.key[access]);
+  return `txn ${steps
+    .slice(0, LABEL_STEPS_MAX)
+    .map(it => effect(run, it))
+    .join(", ")}${outcome}`;
+}
+
+/** The whole request and response. @param {Run} run @param {number} access */
+export function exchange(run, access) {
+  const { name, outcome, error } = run.kindOf(run.op[access]);
+  const note = run.notes.get(run.op[access]);
+  const response = {
+    ok: (note ? note[2] : run.states(access).found) || (name === "step" ? "" : "ok"),
+    fail: "failed, without effect",
+    info: "unknown outcome",
+  }[outcome];
+  const request = note?.[1] ?? (name === "get" ? name : effect(run, access));
+  return { request, response: [response, error].filter(Boolean).join(": ") };
+}

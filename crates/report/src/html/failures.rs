@@ -1,0 +1,100 @@
+//! Lays out explanations, with a link into the explorer for each operation and event.
+//!
+//! All that it says comes from [`Explanation`], and is readable without scripts.
+
+use super::link;
+use explain::{
+    Explanation, Happening, Part, Step,
+    words::{counted, moment},
+};
+use judge::Assessment;
+use maud::{Markup, html};
+
+/// The number of failures that are shown.
+const SHOWN_MAX: usize = 20;
+
+/// Returns true if the first explanation says all that the summary would.
+pub fn replace_summary(judged: &Assessment) -> bool {
+    judged.details.interleavings.is_none()
+        && judged.explanations().first().is_some_and(|it| !it.example.is_empty())
+}
+
+/// The first failure, unless the summary has it.
+pub fn first(judged: &Assessment) -> Markup {
+    html! { @if replace_summary(judged) { (failure(judged, &judged.explanations()[0])) } }
+}
+
+/// The other failures with an example or events, each in a fold.
+pub fn others(judged: &Assessment) -> Markup {
+    let all = judged.explanations();
+    let others = all.iter().skip(replace_summary(judged).into()).take(SHOWN_MAX);
+    html! { @for it in others.filter(|it| !it.example.is_empty() || !it.events.is_empty()) {
+        details { summary { "Evidence: " (it.headline) } (failure(judged, it)) }
+    } }
+}
+
+fn failure(judged: &Assessment, it: &Explanation) -> Markup {
+    let key = it.key.as_ref().map(|key| super::explorer::key_name(&key.0));
+    let linked = Linked { key: key.as_deref().filter(|_| !it.is_of_transactions()), judged };
+    html! { div.failure {
+        div {
+            p { b { "What went wrong: " } (it.sentence) "." }
+            @if let Some(key) = &key {
+                p { "Key " code { (key) } @if let Some(id) = it.region { ", region " (id) } }
+            }
+            ol.example { @for step in &it.example { (linked.step(step)) } }
+            @if !it.also.is_empty() { p { b { "Also: " } (it.also.join("; ")) "." } }
+            @if !it.pattern.is_empty() { p { b { "Pattern: " } (it.pattern.join("; ")) "." } }
+        }
+        div {
+            @if !it.conclusion.is_empty() { p { b { "Why: " } (it.conclusion) "." } }
+            ol.happenings { @for event in &it.events { (linked.event(event)) } }
+            @if it.more_events > 0 { p { "and " (counted(it.more_events as usize, "more event")) } }
+            @if !it.gaps.is_empty() { p { b { "Missing: " } (it.gaps.join("; ")) "." } }
+        }
+    } }
+}
+
+/// Makes the lines of one failure.
+struct Linked<'a> {
+    judged: &'a Assessment,
+    key: Option<&'a str>,
+}
+
+impl Linked<'_> {
+    fn url(&self, fields: &[(&str, String)]) -> String {
+        let key = self.key.map(|key| ("key", key.to_owned()));
+        link::in_run(self.judged, &[key.as_slice(), fields].concat())
+    }
+
+    fn step(&self, it: &Step) -> Markup {
+        let is_wrong = it.part == Part::FirstWrong;
+        html! { li.marked[is_wrong] {
+            @if self.judged.has_clock() && it.client.is_some() { span { (moment(it.invoke_ns)) " " } }
+            span { @if let Some(client) = it.client { "client " (client) " " } @else { "initially " } }
+            span {
+                a.jump href=(self.url(&[("op", it.operation.to_string())])) {
+                    @if is_wrong { "✗ " } (it.text)
+                }
+                @if let Some(server) = it.server { span.dim { " " (server) } }
+            }
+        } }
+    }
+
+    fn event(&self, it: &Happening) -> Markup {
+        let line = it.log.as_ref().map(|log| format!("{}:{}", log.file, log.line));
+        let at =
+            if self.judged.has_clock() { link::seconds(it.at_ns) } else { it.at_ns.to_string() };
+        let url =
+            self.url(&[("event", line.clone().unwrap_or_else(|| it.text.clone())), ("at", at)]);
+        html! { li.marked[it.is_trigger] {
+            span { @if self.judged.has_clock() { (moment(it.at_ns)) " " } }
+            span {
+                a.jump href=(url) { @if it.is_trigger { "▸ " } (it.text) } " "
+                @if let Some((line, log)) = line.zip(it.log.as_ref()) {
+                    code.dim { (line) @if it.is_trigger { ": " (log.text) } }
+                } @else if it.inferred { "(inferred)" }
+            }
+        } }
+    }
+}
