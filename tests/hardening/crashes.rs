@@ -106,6 +106,32 @@ fatal '[lib.rs:563] ["{message}"] [location=src/peer.rs:75]'; exit 1"#
 
 #[test]
 #[ignore = "long: runs real clusters"]
+fn a_store_with_a_wrong_hash_is_restarted_for_the_comparison_and_stays_one_finding() {
+    for (failed_starts, reason) in [(1, "agree after its restart"), (9, "could not be restarted")] {
+        let place = Place::new();
+        let body = format!(
+            r#"case $data in *tikv-3) ;; *) $serve "$@"; exit;; esac
+for flag; do case $flag in --config=*) cp "${{flag#*=}}" last.toml;; esac; done
+echo >> starts; restarts=$(($(wc -l < starts) - 1))
+if [ $restarts -gt {failed_starts} ]; then $serve "$@"; exit; fi
+if [ $restarts = 0 ]; then $serve "$@" & fi
+until grep -q 'clients and faults' said.txt; do sleep 0.1; done
+fatal '[lib.rs:563] ["[region 6] 7 hash at 533 not correct"]'; exit 1"#
+        );
+        let programs = scripted(&place, "tikv-server", &body);
+        let line = format!("test --target binaries {programs} --nemesis none --fail-fast {SMALL}");
+        let code = place.start(&line).wait().expect("it ends").code();
+        assert_eq!(code, Some(1), "{}", place.said());
+        let verdict = verdict(&place);
+        let config = fs::read_to_string(place.at("last.toml")).expect("a configuration");
+        assert_prints(&config, &[r#"consistency-check-interval = "0s""#]);
+        assert_eq!(verdict["crashes"].as_array().map(Vec::len), Some(1));
+        assert_prints(&verdict["replica-comparison"]["not-compared"][0].to_string(), &[reason]);
+    }
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
 fn a_store_that_never_restarts_is_a_finding_even_if_its_record_is_lost() {
     let place = Place::new();
     let body = r#"if [ -e "$data.ran" ]; then echo starting >> "$log"; exit 1; fi

@@ -18,13 +18,28 @@ pub(crate) async fn read(
     security: Option<&Security>,
     page: &str,
 ) -> BTreeMap<StoreId, String> {
+    request(pd, security, page, None).await
+}
+
+/// Changes settings on each store that responds, until it exits. Its file stays as it is.
+pub(crate) async fn configure(pd: &PdHttp, security: Option<&Security>, json: &'static str) {
+    request(pd, security, "config?persist=false", Some(json)).await;
+}
+
+async fn request(
+    pd: &PdHttp,
+    security: Option<&Security>,
+    page: &str,
+    body: Option<&'static str>,
+) -> BTreeMap<StoreId, String> {
     let scheme = if security.is_some() { "https" } else { "http" };
     let http = client::http_client(security).timeout(PAGE_WITHIN).build();
     let (Ok(http), Ok(stores)) = (http, pd.tikv_stores().await) else {
         return BTreeMap::new();
     };
     let read = |store: PdStore| {
-        let request = http.get(format!("{scheme}://{}/{page}", store.status_address));
+        let url = format!("{scheme}://{}/{page}", store.status_address);
+        let request = body.map_or_else(|| http.get(&url), |it| http.post(&url).body(it));
         async move {
             let response = request.send().await.ok()?.error_for_status().ok()?;
             Some((store.id, response.text().await.ok()?))

@@ -15,10 +15,11 @@ use client::{
 use futures::{FutureExt, TryFutureExt, future::BoxFuture};
 use histories::{
     FaultEvent, FaultStep, Key,
-    fault::{ModeEffect, ServerActivity, field},
+    fault::{ModeEffect, NotCompared, ReplicaComparison, ServerActivity, field},
 };
+use nemesis::TargetError;
 use plan::config::TargetConfig;
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 use targets::{observe::ActivityCounter, under_test::UnderTest};
 
 /// The time for which a replica that does not respond is tried again. A debug build that panics
@@ -26,6 +27,8 @@ use targets::{observe::ActivityCounter, under_test::UnderTest};
 const PATIENCE: Duration = Duration::from_secs(45);
 /// The same once a process has exited and stays down, or the wait for a healthy cluster has failed.
 const PATIENCE_AFTER_LOSS: Duration = Duration::from_secs(2);
+/// The number of times that a store with a wrong hash is restarted for the comparison.
+const RESTARTS_MAX: usize = 5;
 /// The intended size of a page, and its largest number of keys.
 const PAGE_BYTES: usize = 4 << 20;
 const PAGE_KEYS_MAX: usize = 1024;
@@ -56,13 +59,58 @@ impl<'a> Inspection<'a> {
         if !compares_replicas(stage.plan) {
             return;
         }
+        let result = self.compare_with_diverged(is_whole).boxed().await;
+        let seen = FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, result);
+        self.session.recording.nemesis_all(seen.pair());
+    }
+
+    /// Includes the stores that TiKV's consistency check has ended, by restarting them meanwhile.
+    async fn compare_with_diverged(&self, is_whole: bool) -> ReplicaComparison {
+        let cluster = &self.session.stage.cluster;
+        let (mut restarted, mut failure) = (BTreeSet::new(), None);
+        let mut result = ReplicaComparison::default();
+        for _ in 0..RESTARTS_MAX {
+            let down = cluster.diverged_stores();
+            if !down.is_empty() {
+                self.session.note_ended();
+                restarted.extend(&down);
+                failure = cluster.restart_diverged(Vec::from_iter(down)).await.err();
+            }
+            result = self.compare_running(is_whole || !restarted.is_empty()).await;
+            if result.not_compared.is_empty()
+                || result.differing_keys > 0
+                || cluster.diverged_stores().is_empty()
+                || matches!(failure, Some(TargetError::Unsupported(_)))
+            {
+                break;
+            }
+        }
+        let down = cluster.diverged_stores();
+        for store in &restarted {
+            let why_down = down.contains(store).then(|| match &failure {
+                Some(error) => format!("it could not be restarted: {error}"),
+                None => "it exited again after its restart".to_owned(),
+            });
+            note_unread(&mut result, *store, why_down);
+        }
+        let running = Vec::from_iter(&restarted - &down);
+        if !running.is_empty()
+            && let Err(error) = cluster.kill_diverged(running).await
+        {
+            tracing::warn!(%error, "a store was not killed after the comparison");
+        }
+        result
+    }
+
+    async fn compare_running(&self, should_serve: bool) -> ReplicaComparison {
+        let stage = self.session.stage;
         let (client, range) = (stage.direct_library(), stage.counted_range());
         let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
-        let is_healthy = || is_whole && stage.cluster.lost_processes().is_empty();
+        let is_healthy = || should_serve && stage.cluster.lost_processes().is_empty();
         let patience = || {
             if is_healthy() { PATIENCE } else { PATIENCE_AFTER_LOSS }
         };
-        let result = if known_crashes::forbids_replica_reads(stage.plan, &stage.cluster.builds()) {
+        if known_crashes::forbids_replica_reads(stage.plan, &stage.cluster.builds()) {
             let scan = scans(stage, end.clone());
             let read =
                 |start| client.scan_replicas_locally(scan(start)).map_err(|it| it.message).boxed();
@@ -70,9 +118,7 @@ impl<'a> Inspection<'a> {
         } else {
             let read = pages(stage, &client, end.clone());
             replica_comparison::compare(&read, (start, end), &patience).await
-        };
-        let seen = FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, result);
-        self.session.recording.nemesis_all(seen.pair());
+        }
     }
 
     async fn record_counts(self) {
@@ -104,6 +150,23 @@ impl<'a> Observer<'a> for Inspection<'a> {
     fn finish(self: Box<Self>) -> Step<'a> {
         self.record_counts().map(Ok).boxed()
     }
+}
+
+/// Records why the comparison does not show the copy whose hash was wrong, unless it does.
+fn note_unread(result: &mut ReplicaComparison, store: u64, why_down: Option<String>) {
+    let agrees = result.differing_keys == 0 && result.not_compared.is_empty();
+    let reason = match why_down {
+        _ if agrees => {
+            "the workload's keys agree after its restart: a write, snapshot or move has \
+                        replaced the wrong data, or it lies elsewhere"
+                .to_owned()
+        }
+        Some(reason) if !result.not_compared.is_empty() => reason,
+        _ => return,
+    };
+    result.not_compared.retain(|it| it.store != Some(store));
+    result.not_compared.insert(0, NotCompared { region: None, store: Some(store), reason });
+    result.not_compared.truncate(ReplicaComparison::LISTED_MAX);
 }
 
 /// Returns the function that reads a page of the workload's keys before `end` from all replicas.

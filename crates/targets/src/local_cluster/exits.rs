@@ -36,6 +36,8 @@ pub struct Incarnation {
     pub has_served: bool,
     /// True if it was still running when its fault was healed, so no fault will restart it.
     pub outlived_fault: bool,
+    /// True if it runs only so that its data can be read, after an exit that was reported.
+    pub is_inspected: bool,
     /// The number of errors that its disk had injected at the last look.
     disk_errors: u64,
     /// The number of operations that its disk had stalled when it started, or was last healed.
@@ -57,6 +59,7 @@ impl Slot {
             disk_errors,
             silent_failures,
             disk_stalls: self.disk_stalls(),
+            is_inspected: self.incarnation.is_inspected,
             ..Incarnation::default()
         };
     }
@@ -129,6 +132,10 @@ impl Slot {
     }
 
     fn diagnose(&mut self, status: String, signal: Option<Signal>) {
+        if self.incarnation.is_inspected {
+            self.ended = Some(status);
+            return;
+        }
         self.note_injected_errors();
         let Incarnation { log, has_served, met_error, .. } = &self.incarnation;
         let message = log.record().and_then(|(record, _)| record.message).unwrap_or_default();

@@ -3,7 +3,10 @@
 //! In: a place (address, data, log), and the cluster's shape. Out: the place with a process that
 //! serves. It does not know the other processes.
 
-use super::{addresses::loopback, cluster_file::ProcessEntry, exits::Incarnation};
+use super::{
+    addresses::loopback, cluster_file::ProcessEntry, exits::Incarnation,
+    reconfiguration::without_consistency_check,
+};
 use crate::{
     UnderTestError, binaries,
     clocks::{Clocks, Preloaded},
@@ -390,7 +393,11 @@ fn start_foreign_store(
 ) -> Result<(), UnderTestError> {
     let status_addr = slot.status_addr.unwrap_or_else(|| loopback(0));
     let at = (binaries::settled(slot.addr)?, binaries::settled(status_addr)?);
-    let config = binaries::configuration_of(&foreign.programs, &foreign.tikv_config, slot.number);
+    let mut config =
+        binaries::configuration_of(&foreign.programs, &foreign.tikv_config, slot.number);
+    if slot.incarnation.is_inspected {
+        config = without_consistency_check(&config, &slot.name)?;
+    }
     let files = (&*slot.data_dir, &*slot.log, &*config);
     let called = slot.gate.unwrap_or(at.0);
     let preloaded = launcher.shape.wall_clocks.then(Preloaded::new).transpose()?;

@@ -6,6 +6,7 @@ use super::{
 };
 use crate::{UnderTestError, server_configuration::write_unchecked};
 use plan::config::{Config, TargetConfig};
+use std::path::{Path, PathBuf};
 
 impl LocalCluster {
     /// Kills all servers, deletes their data, and starts a new cluster at the same addresses. A store
@@ -53,6 +54,12 @@ impl LocalCluster {
         self.start_side_by_side(&ids).map(|()| refusal)
     }
 
+    /// Starts stores that have crashed, only so that their data can be read.
+    pub(crate) fn start_for_inspection(&mut self, ids: &[u64]) -> Result<(), UnderTestError> {
+        self.chosen(ids).for_each(|slot| slot.incarnation.is_inspected = true);
+        self.start_killed_stores(ids)
+    }
+
     fn configure(&mut self, Config { target, cluster, .. }: &Config) -> Result<(), UnderTestError> {
         let shape = &mut self.launcher.shape;
         (shape.api_version, shape.enable_ttl) = (cluster.api_version, cluster.enable_ttl);
@@ -61,4 +68,22 @@ impl LocalCluster {
         }
         Ok(())
     }
+}
+
+/// Writes a copy of a store's configuration, and returns its path. With the check on, a store with
+/// wrong data could become leader and make the correct ones panic.
+pub(super) fn without_consistency_check(
+    file: &Path,
+    store: &str,
+) -> Result<PathBuf, UnderTestError> {
+    let text = std::fs::read_to_string(file).map_err(UnderTestError::Io)?;
+    let mut settings: toml::Table = text
+        .parse()
+        .map_err(|error| UnderTestError::Process(format!("{}: {error}", file.display())))?;
+    if let Some(toml::Value::Table(raftstore)) = settings.get_mut("raftstore") {
+        raftstore.insert("consistency-check-interval".into(), "0s".into());
+    }
+    let copy = file.with_file_name(format!("{store}-unchecked.toml"));
+    run_directory::write_whole(&copy, settings.to_string().as_bytes())?;
+    Ok(copy)
 }

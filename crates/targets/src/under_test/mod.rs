@@ -8,6 +8,7 @@
 mod aims;
 mod attachment;
 mod disturbances;
+mod diverged;
 mod failpoints;
 mod faults;
 mod full_disks;

@@ -1,0 +1,40 @@
+//! Restarts the stores that TiKV's consistency check ended, so that their data can be read.
+//!
+//! Leaders propose the checks through the Raft log, and a follower cannot opt out. So the check is
+//! switched off on every store first. A restarted store may still panic at a check that it has yet
+//! to apply, but it persists its progress at each one, so its next start gets further.
+
+use super::UnderTest;
+use crate::{deployment::EndedProcess, status_pages};
+use histories::fault::ExitKind;
+use nemesis::{StoreId, TargetError};
+use std::collections::BTreeSet;
+
+#[doc(hidden)]
+impl UnderTest {
+    /// The stores that are down because their copy had a wrong hash.
+    pub fn diverged_stores(&self) -> BTreeSet<StoreId> {
+        let has_diverged = |it: &EndedProcess| {
+            it.exit.as_ref().is_some_and(|it| it.diagnosis.kind == ExitKind::Divergence)
+        };
+        self.lost_processes().into_iter().filter(has_diverged).filter_map(|it| it.store).collect()
+    }
+
+    /// Starts such stores without the check. Their further exits are not reported.
+    pub async fn restart_diverged(&self, stores: Vec<StoreId>) -> Result<(), TargetError> {
+        self.stop_consistency_checks().await;
+        self.on_local(move |it| it.start_for_inspection(&stores)).await
+    }
+
+    /// Kills them again, so that no later run takes the cluster for healthy.
+    pub async fn kill_diverged(&self, stores: Vec<StoreId>) -> Result<(), TargetError> {
+        self.on_local(move |it| it.kill(&stores, &[])).await
+    }
+
+    async fn stop_consistency_checks(&self) {
+        if self.own.cluster.local.is_some() {
+            let off = r#"{"raftstore.consistency-check-interval":"0s"}"#;
+            status_pages::configure(&self.pd, self.security.as_ref(), off).await;
+        }
+    }
+}
