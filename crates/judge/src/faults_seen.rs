@@ -3,6 +3,8 @@
 //! In: the nemesis's events. Out: one [`FaultSeen`] for each fault that began. There is no other
 //! source, so a history sent by a colleague gives the same result as the run itself.
 
+mod overlaps;
+
 use crate::traffic::Window;
 use histories::{
     EventRef, FaultEvent, FaultStep, Process, StepKind, WhatRef,
@@ -77,6 +79,12 @@ pub struct FaultSeen {
     /// The number of voters among its stores, if some had no role in the region.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     voters_hit: Option<u64>,
+    /// True if its stores and those of overlapping faults were a majority of the region's voters.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    lost_majority_in_overlap: bool,
+    /// The stores with the region's voters when the fault began.
+    #[serde(skip)]
+    voter_stores: Vec<u64>,
     /// Its times so far.
     #[serde(skip)]
     span: FaultSpan,
@@ -116,7 +124,11 @@ impl FaultSeen {
 
     /// Returns true if the stores that the fault paused or killed in one instant left its region a
     /// majority of running voters. None if that is not known, as for faults of several steps.
+    /// Stores that overlapping faults held down do not count as running.
     pub fn leaves_majority(&self) -> Option<bool> {
+        if self.lost_majority_in_overlap {
+            return Some(false);
+        }
         let hurts = |step: &&StoreFaultStep| step.f.kind() == StepKind::Hurts;
         let voters = self.voters.filter(|_| self.steps.iter().filter(hurts).count() == 1)?;
         let left = voters.saturating_sub(self.voters_hit.unwrap_or(self.stores.len() as u64));
@@ -247,7 +259,9 @@ impl FaultFinder {
             }
             fault
         };
-        self.faults.into_values().map(finished).collect()
+        let mut all: Vec<_> = self.faults.into_values().map(finished).collect();
+        overlaps::note_lost_majorities(&mut all);
+        all
     }
 }
 
@@ -274,6 +288,7 @@ impl FaultSeen {
             self.region = step.get(field::REGION);
         }
         if self.voters.is_none() {
+            self.voter_stores = step.get(field::VOTERS).into_iter().flatten().collect();
             let voters = step.get(field::VOTERS).map(|voters| voters.len() as u64);
             self.voters = voters.or_else(|| step.get(field::VOTER_COUNT));
         }

@@ -111,7 +111,12 @@ impl Trials<'_> {
         let figure = format!(
             "worst {}{} under {}, limit {}",
             seconds(stretch.length_ms()),
-            if stretch.check == Check::PdFailover { " without timestamps" } else { "" },
+            match stretch.check {
+                Check::PdFailover => " without timestamps",
+                // The times to failover leave out an outage that no election ended.
+                _ if !failover.is_complete => " without a new leader",
+                _ => "",
+            },
             failover
                 .fault
                 .and_then(|it| self.impairments.names.get(&it))

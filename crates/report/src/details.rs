@@ -6,7 +6,7 @@
 use super::{
     experiment,
     faults::{effects, never_led},
-    figures::counted,
+    figures::{counted, length},
     frame::{Form, JOINT, wrapped},
     verdict_lines,
 };
@@ -68,13 +68,13 @@ fn fault(fault: &FaultJudged) -> String {
     };
     let effect = effects(fault).join(", ");
     format!(
-        "fault {}: {}{stores} from {:.1} s to {:.1} s: {effect}; longest gap without a success {:.0} ms, \
+        "fault {}: {}{stores} from {:.1} s to {:.1} s: {effect}; longest gap in service {}, \
          {} succeeded during it",
         seen.fault,
         seen.name,
         seen.begin_ns as f64 / 1e9,
         seen.end_ns as f64 / 1e9,
-        fault.longest_gap_ns as f64 / 1e6,
+        length(fault.longest_gap_ns).replace(JOINT, " "),
         counted(fault.ok_during, "operation").replace(JOINT, " "),
     )
 }

@@ -3,7 +3,7 @@
 //!
 //! In: an assessment. Out: text for the rows "faults" and "untested". Changes of the number of replicas that belong
 //! to an experiment are its setting and no faults. A gap is called expected where the fault left no
-//! majority, and its absence where it left one.
+//! majority.
 
 use super::{
     ending::Extent,
@@ -11,8 +11,9 @@ use super::{
     frame::JOINT,
 };
 use checker::Validity;
+use findings::Status;
 use judge::{Assessment, FaultJudged};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximal number of kinds that are named.
 const ROWS_MAX: usize = 10;
@@ -20,8 +21,6 @@ const ROWS_MAX: usize = 10;
 const BRIEF_ROWS_MAX: usize = 2;
 /// The columns between two columns of the table.
 const GUTTER: usize = 2;
-/// Shorter times without a success do not count as gaps: a user would not notice them.
-const GAP_MIN_NS: u64 = 1_000_000_000;
 
 fn is_setting(judged: &Assessment, fault: &FaultJudged) -> bool {
     !judged.scenario().is_empty() && fault.seen.only_replicas
@@ -108,7 +107,7 @@ pub fn summary(judged: &Assessment) -> Vec<String> {
         let longest = kinds.iter().flat_map(|(_, faults)| faults).map(|it| it.longest_gap_ns).max();
         let longest = length(longest.unwrap_or(0));
         lines.push(format!(
-            "{}, longest{JOINT}gap{JOINT}{longest}",
+            "{} · longest{JOINT}gap{JOINT}in{JOINT}service{JOINT}{longest}",
             each.collect::<Vec<_>>().join(", ")
         ));
     }
@@ -126,21 +125,20 @@ pub(crate) fn untested(judged: &Assessment) -> Option<String> {
     }
     // That a run which ended early left out faults goes without saying.
     let planned = judged.planned().iter().filter(|_| judged.ended_early().is_none());
-    let missing = planned.map(|(kind, all)| all.saturating_sub(kinds.entry(kind).or_default().0));
-    let missing = missing.fold(0, u64::saturating_add);
-    let unconfirmed = kinds.values().map(|it| it.1).sum();
-    let numbers = [(missing, "not injected"), (unconfirmed, "not confirmed")].into_iter();
-    let numbers = numbers.filter(|it| it.0 > 0);
-    let mut parts =
-        numbers.map(|it| format!("{} {}", counted(it.0, "fault"), it.1)).collect::<Vec<_>>();
-    let never = kinds.iter().filter(|(_, (begun, unconfirmed))| begun == unconfirmed);
-    let mut never: Vec<&str> = never.map(|(kind, _)| *kind).collect();
-    if never.len() > ROWS_MAX {
-        never.splice(ROWS_MAX.., ["…"]);
-    }
-    // Verdicts of earlier releases have no list of requests that names them.
-    let are_named = never.is_empty() || !judged.details.requests.is_empty();
-    parts.extend((!are_named).then(|| format!("never took effect: {}", never.join(", "))));
+    let missing = planned
+        .map(|(kind, all)| (&**kind, all.saturating_sub(kinds.get(&**kind).map_or(0, |it| it.0))));
+    let unconfirmed = kinds.iter().map(|(kind, it)| (*kind, it.1));
+    // A kind that never took effect has a line of its own, except in verdicts of earlier releases.
+    let untested = judged.details.requests.iter().filter(|it| it.result == Status::NotTested);
+    let untested: BTreeSet<&str> = untested.map(|it| &*it.name).collect();
+    let named = |mut all: Vec<(&str, u64)>, why: &str| {
+        all.retain(|it| it.1 > 0 && !untested.contains(it.0));
+        let names = all.iter().take(ROWS_MAX).map(|it| format!("{}{JOINT}×{}", it.0, count(it.1)));
+        let names = Vec::from_iter(names.chain((all.len() > ROWS_MAX).then(|| "…".into())));
+        (!names.is_empty()).then(|| format!("{}: {why}", names.join(", ")))
+    };
+    let mut parts = Vec::from_iter(named(missing.collect(), "planned, but not injected"));
+    parts.extend(named(unconfirmed.collect(), "not seen to take effect"));
     // Stores that never led weaken a good verdict only.
     let stores = never_led(judged).filter(|_| judged.validity() == Validity::Valid);
     parts.extend(stores.map(|stores| format!("as leader: {stores}")));
@@ -160,12 +158,13 @@ pub fn effects(fault: &FaultJudged) -> Vec<String> {
     let seen = &fault.seen;
     let mut effects = seen.effects_shown();
     if !seen.confirmed {
-        effects.insert(0, "not confirmed".to_owned());
+        effects.insert(0, "not seen to take effect".to_owned());
     } else if effects.is_empty() {
         let none = match (seen.hit_leader, seen.leaves_majority()) {
             (_, Some(false)) if fault.unavailable() => {
                 "unavailable, as expected without a majority"
             }
+            (_, Some(false)) => "a majority was down",
             _ if fault.unavailable() => "unavailable for most of the fault",
             (true, _) => "leader unchanged",
             (false, Some(true)) => "none, as expected with a majority running",
@@ -206,6 +205,11 @@ fn effect(faults: &[&FaultJudged]) -> String {
     if without > 0 {
         parts.push(format!("took down a majority{}", times(without)));
     }
+    let is_spared =
+        |it: &&FaultJudged| it.seen.leaves_majority() == Some(true) && it.seen.effects.is_empty();
+    if parts.is_empty() && faults.iter().all(is_spared) {
+        parts.push("left a majority running".to_owned());
+    }
     if parts.is_empty() {
         let seen = faults.iter().filter_map(|fault| fault.seen.effects.first());
         let mut seen: Vec<&String> = seen.collect();
@@ -219,21 +223,14 @@ fn effect(faults: &[&FaultJudged]) -> String {
     parts.join(", ")
 }
 
-/// Returns the longest gap of a kind, and words that say if it, or its absence, was expected.
+/// Returns the longest gap of a kind, and words that say if it was expected.
 fn gap(faults: &[&FaultJudged]) -> String {
     let longest_ns = faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or(0);
-    let serves = |fault: &&&FaultJudged| fault.seen.leaves_majority() == Some(true);
-    let quiet = |fault: &&FaultJudged| serves(&fault) && !fault.seen.hit_leader;
-    if longest_ns < GAP_MIN_NS {
-        let voters = faults.iter().filter_map(|fault| fault.seen.voters).max();
-        return match voters {
-            Some(voters) if faults.iter().all(quiet) => {
-                format!("no gap, as expected with {}", counted(voters, "replica"))
-            }
-            _ => format!("longest gap {}", length(longest_ns)),
-        };
-    }
-    let expected = faults.iter().any(|fault| fault.seen.leaves_majority() == Some(false));
+    let expected = faults.iter().any(|fault| {
+        fault.longest_gap_ns == longest_ns
+            && fault.unavailable()
+            && fault.seen.leaves_majority() == Some(false)
+    });
     let expected = if expected { ", as expected" } else { "" };
-    format!("longest gap {}{expected}", length(longest_ns))
+    format!("longest gap in service {}{expected}", length(longest_ns))
 }

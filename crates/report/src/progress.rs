@@ -3,8 +3,9 @@
 use crate::{
     ending::Extent,
     figures::{about, counted},
-    frame::EndingRow,
+    frame::{EndingRow, labelled},
 };
+use findings::{Status, Topic};
 use liveness::{Bound, Eviction, Liveness, Spread, Violation, seconds};
 
 /// The reason behind the verdict, if a bound was exceeded.
@@ -61,7 +62,7 @@ pub(crate) fn rows(it: &Liveness, judged: &judge::Assessment, extent: Extent) ->
     let has_bounds = it.service_bounds.is_some();
     let repairs = it.passed.iter().any(|(check, _)| *check == liveness::Check::SelfRepair);
     let is_brief = extent == Extent::Brief && !has_bounds && !repairs;
-    let mut rows = if is_brief { Vec::from_iter(in_short(it)) } else { times(it, judged) };
+    let mut rows = if is_brief { in_short(it, judged) } else { times(it, judged) };
     let skipped = it.skipped.iter().map(|it| format!("{}: {}", it.check.name(), it.cause));
     rows.extend(skipped.map(|text| EndingRow::prose("skipped", text)));
     if has_bounds || extent == Extent::Everything {
@@ -71,36 +72,39 @@ pub(crate) fn rows(it: &Liveness, judged: &judge::Assessment, extent: Extent) ->
 }
 
 /// The worst times of a run that kept its bounds.
-fn in_short(it: &Liveness) -> Option<EndingRow> {
+fn in_short(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
     let worst = |name, spread: Option<Spread>, bound: String| {
         Some(format!("{name} ≤ {} ({bound})", seconds(spread?.worst_ms)))
     };
-    let parts = [
-        worst("failover", it.failover(), failover_bound(it)),
-        worst("recovery", it.recovery(), recovery_bound(it)),
+    let failover = worst("failover", it.failover(), failover_bound(it, judged));
+    let healed = [
+        worst("recovery of all replicas", it.recovery(), recovery_bound(it)),
         (it.served_regions > 0).then(|| "healthy at the end".to_owned()),
     ];
-    let parts = parts.into_iter().flatten().collect::<Vec<_>>();
-    (!parts.is_empty()).then(|| EndingRow::prose("liveness", parts.join(" · ")))
+    let healed = healed.into_iter().flatten().reduce(|all, next| format!("{all} · {next}"));
+    labelled("liveness", failover.into_iter().chain(healed).collect()).collect()
 }
 
 /// The measured times.
 fn times(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
     let is_real = !judged.versions().is_empty();
-    let row = |label, spread: Spread, noun, bound: String| {
+    let row = |label, subject, spread: Spread, noun, bound: String| {
         let [median, worst] = [spread.median_ms, spread.worst_ms].map(seconds);
-        let text =
-            format!("median {median}, worst {worst}, {bound} · {}", counted(spread.count, noun));
+        let text = format!(
+            "{subject}median {median}, worst {worst}, {bound} · {}",
+            counted(spread.count, noun)
+        );
         EndingRow::prose(label, text)
     };
-    // This recovery is not that of `--recovery-max`.
-    let label = if it.service_bounds.is_some() { "catch-up" } else { "recovery" };
     let mut rows =
         Vec::from_iter(is_real.then(|| EndingRow::prose("timers", it.timing.describe())));
     rows.extend(
-        it.failover().map(|spread| row("failover", spread, "election", failover_bound(it))),
+        it.failover()
+            .map(|spread| row("failover", "", spread, "election", failover_bound(it, judged))),
     );
-    rows.extend(it.recovery().map(|spread| row(label, spread, "healed fault", recovery_bound(it))));
+    rows.extend(it.recovery().map(|spread| {
+        row("recovery", "of all replicas: ", spread, "healed fault", recovery_bound(it))
+    }));
     let passed = it.passed.iter().map(|(check, ms)| match (check, ms) {
         (liveness::Check::Busy, ..1_000) => "no busy store".to_owned(),
         (_, ..1_000) => check.name().to_owned(),
@@ -115,11 +119,17 @@ fn times(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
     rows
 }
 
-/// The bound that applied to the slowest failover.
-fn failover_bound(it: &Liveness) -> String {
+/// The bound that applied to the slowest failover, and the reason if the run could not exceed it.
+fn failover_bound(it: &Liveness, judged: &judge::Assessment) -> String {
+    let untested = judged.details.requests.iter().find(|it| {
+        (it.topic, it.result) == (Topic::Bound, Status::NotTested)
+            && matches!(&*it.name, "failover" | "--failover-max")
+    });
+    let why = untested.map(|it| it.detail.split_once(", but ").map_or(&*it.detail, |it| it.1));
+    let why = why.map(|why| format!(" not tested: {why}")).unwrap_or_default();
     let slowest = it.faults.iter().max_by_key(|it| it.failover_ms);
     match slowest.and_then(|fault| it.failover_bound_ms(fault)) {
-        Some(ms) => format!("bound {}", seconds(ms)),
+        Some(ms) => format!("bound {}{why}", seconds(ms)),
         None => "no bound".into(),
     }
 }

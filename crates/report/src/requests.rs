@@ -1,10 +1,10 @@
 //! The list of what a run was asked to test, with each result.
 //!
-//! The terminal counts what passed, and explains the rest. `--details` and the page list everything.
+//! The terminal names what passed, and explains the rest. `--details` and the page list everything.
 
 use crate::{
     ending::Extent,
-    figures::{counted, listed},
+    figures::listed,
     frame::{EndingRow, JOINT},
 };
 use findings::{Finding, Requested, Status, Topic};
@@ -14,12 +14,21 @@ use pages::parts::{self, TableColumn::Prose};
 
 /// The most names in a row, and the most reasons, unless everything is shown.
 const NAMES_MAX: usize = 6;
+const TESTED_MAX: usize = 12;
 const REASONS_MAX: usize = 4;
+const IN_USE: &str = "in use";
 
 /// Returns the rows `passed`, `failed` and `untested`.
 pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
     let details = &judged.details;
-    let with = |status| details.requests.iter().filter(move |it| it.result == status);
+    let with =
+        |status| details.requests.iter().filter(move |it| it.result == status && !is_bystander(it));
+    // The rows `faults` and `liveness` name these.
+    let has_own_row = |it: &Requested| match it.topic {
+        Topic::Fault => details.unscheduled_faults().is_none() && details.interleavings.is_none(),
+        Topic::Bound => matches!(&*it.name, "failover" | "recovery"),
+        _ => false,
+    };
     let mut rows = Vec::new();
     for (label, status) in
         [("passed", Status::Passed), ("failed", Status::Failed), ("untested", Status::NotTested)]
@@ -27,7 +36,8 @@ pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
         let mut lines = match status {
             _ if extent == Extent::Everything => with(status).map(line).collect(),
             Status::NotTested => by_reason(with(status).filter(|it| is_news(it, details))),
-            _ => collapsed(with(status)),
+            Status::Passed => named(with(status).filter(|it| !has_own_row(it))),
+            Status::Failed => named(with(status)),
         };
         if status == Status::NotTested && details.unscheduled_faults().is_none() {
             lines.extend(crate::faults::untested(judged));
@@ -35,11 +45,15 @@ pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
         let labels = std::iter::once(label).chain(std::iter::repeat(""));
         rows.extend(labels.zip(lines).map(|(label, line)| EndingRow::prose(label, line)));
     }
+    let others = Vec::from_iter(details.requests.iter().filter(|it| is_bystander(it)));
+    if extent == Extent::Everything && !others.is_empty() {
+        rows.push(EndingRow::prose(IN_USE, names(&others, usize::MAX)));
+    }
     rows
 }
 
 /// Returns false for an untested request that is among the reasons of an unknown verdict, and for a
-/// bound that the user did not give.
+/// bound that the user did not give. The row `liveness` has those.
 fn is_news(it: &Requested, details: &Details) -> bool {
     let is_reason = details.verdict() == RunVerdict::Unknown
         && details.findings.iter().any(|own| own.detail() == Some(&it.name));
@@ -50,26 +64,32 @@ fn is_users_bound(it: &Requested) -> bool {
     it.topic == Topic::Bound && it.name.starts_with("--")
 }
 
-fn line(it: &Requested) -> String {
-    format!("{}: {}", it.name, it.detail)
+/// Returns true for what counts as failed only because the run failed with it.
+fn is_bystander(it: &Requested) -> bool {
+    it.result == Status::Failed && matches!(it.topic, Topic::Setting | Topic::ReadPath)
 }
 
-/// Counts the requests of each topic. The user's bounds keep their figures, and failed requests other
-/// than operations their names.
-fn collapsed<'a>(all: impl Iterator<Item = &'a Requested>) -> Vec<String> {
+/// How often a fault or an operation took effect is not the reason why it failed.
+fn detail(it: &Requested) -> &str {
+    match (it.result, it.topic) {
+        (Status::Failed, Topic::Fault | Topic::Operation) => {
+            "the evidence of a failure involves it"
+        }
+        _ => &it.detail,
+    }
+}
+
+fn line(it: &Requested) -> String {
+    let noun = if it.topic == Topic::Bound && !is_users_bound(it) { " bound" } else { "" };
+    format!("{}{noun}: {}", it.name, detail(it))
+}
+
+/// Names the requests, in a line for each topic. The user's bounds keep their figures.
+fn named<'a>(all: impl Iterator<Item = &'a Requested>) -> Vec<String> {
     let (bounds, mut others): (Vec<_>, Vec<_>) = all.partition(|it| is_users_bound(it));
     others.sort_by_key(|it| it.topic);
-    let part = |of: &[&Requested]| match (of[0].result, of[0].topic) {
-        (Status::Failed, topic) if topic != Topic::Operation => names(of),
-        (_, topic @ (Topic::Fault | Topic::Operation)) => {
-            format!("{} of {}", counted(of.len() as u64, "kind"), topic.name())
-                .replace(' ', &JOINT.to_string())
-        }
-        (_, topic) => counted(of.len() as u64, topic.name()),
-    };
-    let parts: Vec<String> = others.chunk_by(|a, b| a.topic == b.topic).map(part).collect();
-    let counts = (!parts.is_empty()).then(|| parts.join(" · "));
-    bounds.into_iter().map(line).chain(counts).collect()
+    let topics = others.chunk_by(|a, b| a.topic == b.topic).map(|it| names(it, TESTED_MAX));
+    bounds.into_iter().map(line).chain(topics).collect()
 }
 
 fn by_reason<'a>(all: impl Iterator<Item = &'a Requested>) -> Vec<String> {
@@ -77,22 +97,28 @@ fn by_reason<'a>(all: impl Iterator<Item = &'a Requested>) -> Vec<String> {
     all.sort_by_key(|it| (it.topic == Topic::Fault, &it.detail));
     let mut groups = all.chunk_by(|a, b| a.detail == b.detail);
     let first = groups.by_ref().take(REASONS_MAX);
-    let mut lines: Vec<_> = first.map(|it| format!("{}: {}", names(it), it[0].detail)).collect();
+    let mut lines: Vec<_> =
+        first.map(|it| format!("{}: {}", names(it, NAMES_MAX), it[0].detail)).collect();
     let more = groups.flatten().count();
     lines.extend((more > 0).then(|| format!("and {more} more, with --details")));
     lines
 }
 
-fn names(all: &[&Requested]) -> String {
-    some_of(all.iter().map(|it| it.name.clone()).collect())
+fn names(all: &[&Requested], most: usize) -> String {
+    let name = |it: &&Requested| match it.topic {
+        Topic::Bound if !is_users_bound(it) => format!("the {} bound", it.name),
+        Topic::Setting if it.name == "client" => "the client after healing".into(),
+        _ => it.name.replacen(' ', &JOINT.to_string(), 1),
+    };
+    some_of(all.iter().map(name).collect(), most)
 }
 
-fn some_of(mut names: Vec<String>) -> String {
+fn some_of(mut names: Vec<String>, most: usize) -> String {
     // The parts of a long run repeat names.
     let mut seen = std::collections::BTreeSet::new();
     names.retain(|it| seen.insert(it.clone()));
-    if names.len() > NAMES_MAX {
-        let more = names.drain(NAMES_MAX - 1..).count();
+    if names.len() > most {
+        let more = names.drain(most - 1..).count();
         names.push(format!("{more} more"));
     }
     listed(&names)
@@ -112,7 +138,7 @@ pub(crate) fn shortfall(details: &Details) -> Option<(String, &'static str)> {
         _ => "run it longer (--time), or leave out what this target or workload lacks",
     };
     (names.len() == details.findings.len())
-        .then(|| (format!("the run did not test {}", some_of(names)), remedy))
+        .then(|| (format!("the run did not test {}", some_of(names, NAMES_MAX)), remedy))
 }
 
 /// Returns the table of all requests, the worst first.
@@ -120,11 +146,38 @@ pub(crate) fn html(details: &Details) -> Markup {
     let mut all = Vec::from_iter(&details.requests);
     all.sort_by_key(|it| it.result);
     let row = |it: &Requested| {
-        [&it.name, it.topic.name(), it.result.name(), &it.detail].map(str::to_owned).to_vec()
+        let result = if is_bystander(it) { IN_USE } else { it.result.name() };
+        [&it.name, it.topic.name(), result, detail(it)].map(str::to_owned).to_vec()
     };
     let columns = ["Goal", "Kind", "Result", "Figure or reason"].map(Prose);
     html! { @if !all.is_empty() {
         h2 { "Goals" }
         (parts::cards("Goals", &columns, all.into_iter().map(row)))
     } }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rows_name_their_requests_and_no_setting_is_blamed() {
+        let mut judged = Assessment::of_nothing("");
+        for (result, lines) in [
+            (Status::Passed, ["cas and get", "the pd-failover bound", "--1pc"]),
+            (Status::Failed, ["pause-two", "cas and get", "the pd-failover bound"]),
+        ] {
+            let all = [
+                (Topic::Fault, "pause-two"),
+                (Topic::Operation, "cas"),
+                (Topic::Operation, "get"),
+                (Topic::Bound, "pd-failover"),
+                (Topic::Setting, "--1pc"),
+            ];
+            judged.details.requests =
+                all.map(|(topic, name)| Requested::new(topic, name, result, "2 of 2")).into();
+            let rows = rows(&judged, Extent::Brief);
+            assert_eq!(Vec::from_iter(rows.iter().map(EndingRow::text)), lines);
+        }
+    }
 }

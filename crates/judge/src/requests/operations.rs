@@ -1,6 +1,7 @@
 //! Counts the workload's operations by the kinds that a client can get wrong separately.
 //!
-//! The load and the final reads do not count, since they would hide a kind that always fails.
+//! The load and the final reads do not count, since they would hide a kind that always fails. The
+//! figures of a kind that was tested are those of the summary: all operations after the load.
 
 use super::ask::{Ask, Evidence};
 use findings::Topic;
@@ -25,7 +26,10 @@ pub(super) struct Count {
 #[derive(Debug, Default)]
 pub(super) struct Operations {
     kinds: Vec<(&'static str, Count)>,
+    /// True if an operation of the workload succeeded.
+    has_worked: bool,
     successes: u64,
+    after_load: Vec<(&'static str, Count)>,
     /// `None` until the workload begins.
     is_working: Option<bool>,
 }
@@ -42,35 +46,37 @@ impl Operations {
             WhatRef::FaultComplete(it) if it.step == FaultStep::ClientsWork => {
                 self.is_working = Some(false);
             }
-            WhatRef::Complete(operation, outcome) if self.is_working != Some(false) => {
+            WhatRef::Complete(operation, outcome) => {
+                let (kind, is_ok) = (kind(operation), matches!(outcome, OutcomeRef::Ok(_)));
+                let general = Some(operation.name()).filter(|it| *it != kind);
+                for name in [Some(kind), general, variant(operation)].into_iter().flatten() {
+                    count(&mut self.after_load, name, is_ok);
+                }
+                self.successes += u64::from(is_ok);
+                if self.is_working == Some(false) {
+                    return;
+                }
                 // A CAS whose comparison fails has written nothing, and has not failed either.
                 let is_refused =
                     matches!(outcome, OutcomeRef::Ok(AnswerRef::Cas { swapped: false, .. }));
-                let names = [(!is_refused).then(|| kind(operation)), variant(operation)];
+                let names = [(!is_refused).then_some(kind), variant(operation)];
                 for name in names.into_iter().flatten() {
-                    self.count(name, matches!(outcome, OutcomeRef::Ok(_)));
+                    count(&mut self.kinds, name, is_ok);
                 }
-                self.successes += u64::from(matches!(outcome, OutcomeRef::Ok(_)));
+                self.has_worked |= is_ok;
             }
             _ => {}
         }
     }
 
-    fn count(&mut self, name: &'static str, is_ok: bool) {
-        let at = self.kinds.iter().position(|it| it.0 == name).unwrap_or_else(|| {
-            self.kinds.push((name, Count::default()));
-            self.kinds.len() - 1
-        });
-        self.kinds[at].1.all += 1;
-        self.kinds[at].1.ok += u64::from(is_ok);
-    }
-
     pub fn of(&self, kind: &str) -> Count {
-        self.kinds.iter().find(|it| it.0 == kind).map(|it| it.1).unwrap_or_default()
+        let [workload, after_load] = [&self.kinds, &self.after_load]
+            .map(|all| all.iter().find(|it| it.0 == kind).map(|it| it.1).unwrap_or_default());
+        if workload.ok > 0 { after_load } else { workload }
     }
 
     pub fn successes(&self) -> u64 {
-        self.successes
+        if self.has_worked { self.successes } else { 0 }
     }
 
     /// Returns a request for each kind that the workload sent.
@@ -87,6 +93,15 @@ impl Operations {
         all.sort_by(|a, b| a.name.cmp(&b.name));
         all
     }
+}
+
+fn count(kinds: &mut Vec<(&'static str, Count)>, name: &'static str, is_ok: bool) {
+    let at = kinds.iter().position(|it| it.0 == name).unwrap_or_else(|| {
+        kinds.push((name, Count::default()));
+        kinds.len() - 1
+    });
+    kinds[at].1.all += 1;
+    kinds[at].1.ok += u64::from(is_ok);
 }
 
 fn kind(operation: OperationRef<'_>) -> &'static str {

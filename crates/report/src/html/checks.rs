@@ -1,18 +1,23 @@
 //! The table of a run's checks: what each requires, its result, and how much evidence it had.
 
 use crate::figures::count;
-use findings::{Coverage, Severity};
+use findings::{Coverage, Severity, Status, Topic};
 use judge::Details;
 use maud::{Markup, html};
 use pages::parts::{self, TableColumn::Prose};
 
 pub(super) fn html(details: &Details) -> Markup {
+    let has_untested_bound = details
+        .requests
+        .iter()
+        .any(|it| (it.topic, it.result) == (Topic::Bound, Status::NotTested));
     let row = |it: &Coverage| {
         let own = details.findings.iter().filter(|own| own.check == it.check);
         let result = match own.map(|it| it.severity).min() {
             Some(worst) if worst.is_failure() => "violated",
             Some(Severity::Undecided) => "undecided",
             _ if it.covered.is_empty() => "not checked",
+            _ if it.check == "liveness" && has_untested_bound => "held where tested; see Goals",
             _ => "held",
         };
         let covered = it.covered.iter().filter(|_| it.check != judge::promises::END_CHECK);
