@@ -40,6 +40,8 @@ pub(crate) enum Fact {
     After(Kind),
     /// A split since the write made the key the first or last of a region.
     SplitAtKey,
+    /// Another store responded to the write.
+    Follower,
     /// This happened to it between the write and the read.
     Since(Kind),
     /// It was paused or dead when the write was acknowledged.
@@ -83,7 +85,7 @@ impl Fact {
         use Fact::{Across, After, Alone, Before, Disturbed, ElectedAlone, Since};
         match self {
             Self::SharedTerm | ElectedAlone | Self::Role(_) | Alone => Weight::Authority,
-            Since(Kind::Elected) => Weight::Succession,
+            Self::Follower | Since(Kind::Elected) => Weight::Succession,
             Disturbed | Across(_) | Before(_) | After(_) | Self::SplitAtKey | Since(_) => {
                 Weight::Event
             }
@@ -107,6 +109,7 @@ pub(crate) fn predicate((fact, side): Circumstance) -> String {
         Fact::After(kind) => format!("{by} a store that {} less than 1 s before", verb(kind)),
         Fact::SplitAtKey => "followed a split right next to the key".into(),
         Fact::Since(kind) => format!("{by} a store that {} after the last write", verb(kind)),
+        Fact::Follower => format!("{by} a store that was a follower during the last write"),
         Fact::MissedWrite => format!("{by} a store that was down during the last write"),
         Fact::ChangedMembers => format!("{by} a store that had led a membership change"),
         Fact::LastKey => "concerned the last key of a region".into(),
@@ -242,6 +245,9 @@ impl<'a> Circumstances<'a> {
         let events = |kind| scene.events((store, kind), from_ns..=it.read.end_ns, it);
         for kind in REWRITES.into_iter().chain([Kind::Elected]) {
             self.shown((Fact::Since(kind), Side::Read), events(kind).next());
+        }
+        if write.store().is_some_and(|it| it != store) {
+            self.0.push(((Fact::Follower, Side::Read), events(Kind::Elected).next()));
         }
         let made_edge = |split: &&Event| {
             [1, -1].into_iter().any(|direction| {

@@ -69,6 +69,7 @@ impl Tally {
         match (fact, side) {
             (
                 Fact::Since(_)
+                | Fact::Follower
                 | Fact::MissedWrite
                 | Fact::SplitAtKey
                 | Fact::LastKey
@@ -88,7 +89,9 @@ impl Tally {
             correct: (correct.with(circumstance), correct.reads),
         });
         let mut all: Vec<Difference> = all
-            .filter(|it| correct.is_basis() && self.share(it.circumstance) >= SHARED_MIN)
+            .filter(|it| {
+                correct.is_basis() && self.share(it.circumstance) >= it.shared_min(correct)
+            })
             .filter(|it| {
                 // A replica without authority is worth naming even if it responded only once.
                 it.circumstance.0.weight() == Weight::Authority && it.is_rare()
@@ -106,6 +109,13 @@ impl Tally {
 }
 
 impl Difference {
+    /// Inference attributes many responses of a deposed leader to its successor, so a few suffice
+    /// if correct responses hardly ever came from one.
+    fn shared_min(&self, correct: &Tally) -> f64 {
+        let is_deposed = self.circumstance.0 == Fact::Role(timeline::Role::StaleLeader);
+        if is_deposed && correct.share(self.circumstance) < 0.02 { 0.2 } else { SHARED_MIN }
+    }
+
     /// The Kullback-Leibler divergence of the two shares. By Chernoff's bound, `n` reads reach the
     /// wrong ones' share by chance with a probability of at most `exp(-n * surprise)`.
     fn surprise(&self) -> f64 {

@@ -71,11 +71,7 @@ pub(crate) fn add(
         );
     }
     to.conclusion = match (lead, to.store) {
-        (Some(lead), Some(store))
-            if shown
-                .iter()
-                .any(|it| it.circumstance == lead || it.circumstance.0 == Fact::MissedWrite) =>
-        {
+        (Some(lead), Some(store)) if comparison.supports(lead, &shown) => {
             format!("the evidence points to store-{store}, which {}", part(lead, &own))
         }
         (Some(lead), Some(store)) => {
@@ -111,6 +107,14 @@ impl Comparison<'_> {
         best(Weight::Authority).or(event).or(rewrite).or(best(Weight::Succession))
     }
 
+    /// Returns false for a lead that merely fits. Some event is often near one or two operations.
+    fn supports(&self, lead: Circumstance, shown: &[Difference]) -> bool {
+        let may_be_chance =
+            self.wrong.reads < 3 && matches!(lead.0, Fact::After(_) | Fact::Before(_));
+        let mut shown = shown.iter().map(|it| it.circumstance);
+        !may_be_chance && shown.any(|it| it == lead || it.0 == Fact::MissedWrite)
+    }
+
     /// The lead, and the best difference of each other weight that adds something to it.
     fn shown(&self, example: &Circumstances<'_>, lead: Option<Circumstance>) -> Vec<Difference> {
         let mut shown = Vec::from_iter(
@@ -128,7 +132,7 @@ impl Comparison<'_> {
             let is_telling = match fact {
                 Fact::Store(_) => true,
                 Fact::ChangedMembers => matches!(lead, Some((Fact::Alone | Fact::ElectedAlone, _))),
-                Fact::Since(Kind::Elected) => false,
+                Fact::Follower | Fact::Since(Kind::Elected) => false,
                 Fact::MissedWrite if matches!(lead, Some((Fact::Role(_), _))) => false,
                 _ => it.is_rare(),
             };
@@ -161,6 +165,7 @@ fn part((fact, side): Circumstance, example: &Circumstances<'_>) -> String {
             "acknowledged the write without a running majority".into()
         }
         Fact::Alone => format!("{did} without a running majority"),
+        Fact::Follower => "followed the leader that acknowledged the write, but lacked it".into(),
         Fact::Across(_) => format!("{event}, while the write was in progress"),
         Fact::Before(_) => format!("{event}, just after it {did}"),
         Fact::After(_) => format!("{event}, just before it {did}"),

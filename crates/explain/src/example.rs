@@ -90,6 +90,12 @@ pub(crate) fn sentence(scene: &Scene<'_>, incident: &Incident<'_>) -> String {
         (Symptom::DoubleCas, Some(it), _) => {
             format!("so did {}'s concurrent CAS from {found} to {}", client(it), name(it.wrote))
         }
+        (Symptom::LostUpdate, Some(write), Some(cas)) => format!(
+            "the CAS that wrote that had found {}, so it should have preceded {}'s concurrent write of {}",
+            name(cas.found),
+            client(write),
+            name(write.wrote)
+        ),
         (Symptom::Old, Some(write), _) => replaced(scene, incident, write),
         _ => "no order of the earlier operations allows that".into(),
     };

@@ -74,9 +74,14 @@ pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
     all.extend(other_checks::unnamed_anomalies(scene, &all));
     if let Some(diverged) = divergence::explain(scene) {
         // A store with a wrong copy gives wrong responses too.
-        match all.iter_mut().find(|it| it.store.is_some() && it.store == diverged.store) {
+        let differs =
+            |key| case.comparison.is_some_and(|it| it.differences.iter().any(|it| it.key.0 == key));
+        let was_read = case.traces.iter().any(|it| it.first_wrong().is_some() && differs(it.key));
+        match all.iter_mut().find(|it| was_read || it.store.is_some() && it.store == diverged.store)
+        {
             Some(same) => {
-                same.also.push(diverged.headline);
+                let key = diverged.key.map(|key| format!(", such as {key}")).unwrap_or_default();
+                same.also.push(format!("{}{key}: {}", diverged.headline, diverged.sentence));
                 same.findings.extend(diverged.findings);
             }
             None => all.push(diverged),

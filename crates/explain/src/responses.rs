@@ -121,7 +121,9 @@ impl<'a> Group<'a> {
         let symptom = group.symptom();
         group.differences.retain(|it| match it.circumstance {
             // When a loss was noticed says nothing about its cause.
-            (Fact::After(_), Side::Read) => !symptom.is_loss(),
+            (Fact::After(_) | Fact::Since(timeline::Kind::Elected), Side::Read) => {
+                !symptom.is_loss()
+            }
             (Fact::Named(_) | Fact::Concurrent, _) => {
                 !matches!(symptom, Symptom::FailedCas | Symptom::DoubleCas | Symptom::Backwards)
             }
@@ -147,7 +149,10 @@ impl<'a> Group<'a> {
         let shares = |a: &Self, b: &Self| a.lead().is_some_and(|it| b.tally.share(it) >= 0.5);
         let is_old = |it: &Self| it.incidents[0].1.shape() == Symptom::Old;
         let is_alike = || is_old(self) && is_old(other) || other.keys().is_subset(&self.keys());
-        shares(self, other) || shares(other, self) || other.lead().is_none() && is_alike()
+        let stands_alone = other
+            .lead()
+            .is_some_and(|it| self.lead().is_some() || it.0.weight() == Weight::Authority);
+        shares(self, other) || shares(other, self) || !stands_alone && is_alike()
     }
 
     /// The commonest symptom among those that the evidence decides.

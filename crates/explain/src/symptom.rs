@@ -25,6 +25,8 @@ pub(crate) enum Symptom {
     FailedWrite,
     FailedCas,
     DoubleCas,
+    /// A CAS took effect after a concurrent write that it did not see.
+    LostUpdate,
     ScanMiss,
     LostKey,
     Undeleted,
@@ -106,6 +108,9 @@ impl<'a> Incident<'a> {
             (None, Some(State::Value(_) | State::Present)) if self.wrong.rival.is_none() => {
                 Symptom::Garbage
             }
+            (Some(it), _) if self.write().is_some_and(|write| overlooked(it, write)) => {
+                Symptom::LostUpdate
+            }
             _ if self.write().is_some() => Symptom::Old,
             _ => Symptom::Unordered,
         }
@@ -178,11 +183,21 @@ impl<'a> Incident<'a> {
     }
 }
 
+/// Returns true for a CAS that ended after a concurrent write, and expected another value.
+fn overlooked(cas: &Access, write: &Access) -> bool {
+    let ended_during = Some(cas.invoke_ns) < write.finish_ns && write.finish_ns <= cas.finish_ns;
+    cas.call == checker::CallKind::Cas
+        && write.found.is_none()
+        && cas.found != write.wrote
+        && ended_during
+}
+
 impl Symptom {
     pub fn named(name: &str) -> Option<Self> {
         use Symptom::{Backwards, DoubleCas, FailedCas, FailedWrite, Future, Garbage, LostKey};
         use Symptom::{LostWrite, ScanMiss, Stale, Undeleted, Unordered};
-        let writes = [FailedWrite, FailedCas, DoubleCas, LostKey, Undeleted, LostWrite];
+        let writes =
+            [FailedWrite, FailedCas, DoubleCas, Self::LostUpdate, LostKey, Undeleted, LostWrite];
         let reads = [Garbage, Future, ScanMiss, Stale, Backwards, Unordered];
         writes.into_iter().chain(reads).find(|it| it.name() == name)
     }
@@ -198,6 +213,7 @@ impl Symptom {
             Self::FailedWrite => "failed-write-applied",
             Self::FailedCas => "failed-cas-applied",
             Self::DoubleCas => "double-cas",
+            Self::LostUpdate => "lost-update",
             Self::ScanMiss => "incomplete-scan",
             Self::LostKey => "lost-keys",
             Self::Undeleted => "resurrected-keys",
@@ -239,6 +255,7 @@ impl Symptom {
             ],
             Self::FailedWrite => ["a failed write took effect", "failed writes took effect"],
             Self::FailedCas => ["a CAS wrote its value although its comparison failed"; 2],
+            Self::LostUpdate => ["a CAS overwrote a concurrent write that it did not see"; 2],
             Self::DoubleCas => ["two CAS from one value both succeeded"; 2],
             Self::LostWrite => ["an acknowledged write was lost", "acknowledged writes were lost"],
             Self::Stale | Self::Old => ["stale read", "stale reads"],

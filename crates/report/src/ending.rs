@@ -190,8 +190,8 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     rows.extend(failures::evidence_of_others(judged, room.drawing));
     rows.extend(crate::known::rows(&judged.details));
     rows.extend(labelled("seen", experiment(judged)));
-    // How much was tested does not matter once a response was wrong.
-    if judged.verdict() == RunVerdict::Invalid && extent != Extent::Everything {
+    // How much was tested does not matter once a response was wrong or a server crashed.
+    if has_new_grave_failure(judged) && extent != Extent::Everything {
         rows.extend(labelled("note", judged.details.assumed.clone()).chain(files(around)));
         return rows;
     }
@@ -218,6 +218,10 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     }
     rows.extend(files(around));
     rows
+}
+
+fn has_new_grave_failure(judged: &Assessment) -> bool {
+    judged.findings().iter().any(|it| it.is_new_failure() && it.severity <= Severity::Crash)
 }
 
 /// Returns the rows on the faults, and on how the cluster and its clients fared under them.
@@ -500,6 +504,7 @@ fn reasons(judged: &Assessment, label: &'static str) -> Vec<EndingRow> {
         }
         Kind::Violation | Kind::Episode => it.part.is_some(),
         Kind::Vacuous => !is_invalid,
+        Kind::MissingEvidence => !has_new_grave_failure(judged),
         _ => !is_scenario_result(it),
     };
     // The first row says already that the run tested too little.
