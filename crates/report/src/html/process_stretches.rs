@@ -83,7 +83,6 @@ pub fn stretches<'a>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::html::facts::Selection;
 
     #[test]
     fn a_process_changes_between_the_signal_and_its_confirmation() {
@@ -104,7 +103,8 @@ mod tests {
                 line(30, "info", "resume", resumed),
             ];
             std::fs::write(&path, lines.join("\n") + "\n").expect("written");
-            let facts = Facts::read(&path, Selection::default()).expect("read");
+            let source = histories::source::stream(&path, histories::ReadOptions::default());
+            let facts = Facts::of(source.expect("read"), &mut |_, _| {});
             let found = all_stretches(&facts).remove(&1).unwrap_or_default().into_iter();
             found.map(|it| (it.from, it.to, it.describe())).collect::<Vec<_>>()
         };
