@@ -3,8 +3,9 @@
 
 use crate::place::{BINARY, Place, STAND_IN, outcome, tested::LONG_TIME};
 use std::{
+    ffi::OsStr,
     fs::{self, Permissions},
-    os::unix::{fs::PermissionsExt, process::CommandExt},
+    os::unix::{ffi::OsStrExt, fs::PermissionsExt, process::CommandExt},
 };
 
 const SMALL: &str = "--stores 3 --keys 20 --concurrency 4 --rate 40 --seed 1";
@@ -139,4 +140,56 @@ fn a_limit_on_processes_is_named() {
         assert_eq!(code, Some(74), "{limit}, {command}: {said}");
         assert!(said.contains("ulimit -u") && !said.contains("panicked"), "{said}");
     }
+}
+
+#[test]
+fn a_search_reports_why_its_subprocess_could_not_begin() {
+    let place = Place::new();
+    install(&place, BINARY, "tester");
+    fs::set_permissions(place.path(), Permissions::from_mode(0o777)).expect("opened");
+    let is_root = nix::unistd::getuid().is_root();
+    let mut reasons = 0;
+    // One of these limits lets the subprocess start, but not its runtime.
+    for limit in 6..=12 {
+        let fuzz = format!("ulimit -u {limit}; exec ./tester fuzz --runs 1 --seed 1");
+        let mut limited = place.wrapper("bash");
+        limited.args(["-c", &fuzz]).env("XDG_STATE_HOME", place.at("state"));
+        if is_root {
+            limited.uid(54_320);
+        }
+        let (_, said) = outcome(&mut limited);
+        assert!(said.contains("ulimit") && !said.contains("failed to run: \n"), "{limit}: {said}");
+        reasons += said.matches("failed to run: ").count();
+    }
+    // An ordinary user's other processes count too, and stop the search itself.
+    assert!(reasons > 0 || !is_root);
+}
+
+#[test]
+fn a_variable_that_is_not_text_is_named() {
+    let place = Place::new();
+    let mut draw = place.command("plan draw");
+    let (code, said) = outcome(draw.env("JEPSEN_TIKV_SEED", OsStr::from_bytes(b"\xff")));
+    assert!(code == Some(64) && said.contains("JEPSEN_TIKV_SEED"), "{said}");
+}
+
+#[test]
+fn an_unusable_number_of_worker_threads_counts_as_unset() {
+    let place = Place::new();
+    script(&place, "server", r#"echo "${TOKIO_WORKER_THREADS-unset}" >seen; exit 1"#);
+    let target = "--target binaries --tikv-server ./server --pd-server ./server";
+    for (value, seen) in [("", "unset"), ("0", "unset"), ("2", "2"), ("auto", "unset")] {
+        let mut test = place.command(&format!("test {SMALL} --nemesis none {target}"));
+        let (code, said) = outcome(test.env("TOKIO_WORKER_THREADS", value));
+        assert_eq!(code, Some(74), "{said}");
+        assert_eq!(fs::read_to_string(place.at("seen")).expect(&said).trim(), seen);
+    }
+}
+
+#[test]
+fn a_truncated_archive_is_called_truncated() {
+    let place = Place::new();
+    fs::write(place.at("run.zip"), format!("PK\x03\x04{:100}", "")).expect("written");
+    let said = place.expect("check run.zip", 65);
+    assert!(said.contains("truncated") && !said.contains("unzip"), "{said}");
 }

@@ -116,7 +116,12 @@ fn open_container(path: &mut PathBuf) -> Result<(), Failure> {
     if head(path).starts_with("PK\x03\x04") {
         let word = path_word(path);
         *path = unpack(path).map_err(|error| {
-            let advice = format!("run `unzip {word}`, and pass the run's directory");
+            // The "end of central directory" is an archive's last record, which unzip needs too.
+            let advice = if error.to_string().contains("find EOCD") {
+                "the file is truncated, so copy it again".to_owned()
+            } else {
+                format!("run `unzip {word}`, and pass the run's directory")
+            };
             Failure::new(Exit::Malformed, format!("cannot unpack {word}: {error}; {advice}"))
         })?;
         terminal::note(format_args!("{word} is unpacked in {}", path_word(path)));

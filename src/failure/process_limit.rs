@@ -5,6 +5,7 @@
 //! second, and [`watch`] the third.
 
 use super::{Exit, Failure};
+use nemesis::signals::request_to_end;
 use nix::{
     sys::{
         resource::{Resource, getrlimit},
@@ -112,7 +113,7 @@ fn stop() -> Failure {
     REACHED.store(true, Relaxed);
     let caught = Process::myself().and_then(|it| it.status()).map_or(0, |it| it.sigcgt);
     let is_caught = |signal: &Signal| caught & (1 << (*signal as u32 - 1)) != 0;
-    if let Some(signal) = [Signal::SIGTERM, Signal::SIGINT].into_iter().find(is_caught) {
+    if let Some(signal) = Some(request_to_end(std::process::id())).filter(is_caught) {
         for wait in [PROBE_EVERY, CLEAN_UP_WITHIN] {
             let _ = kill(Pid::this(), signal);
             thread::sleep(wait);

@@ -15,9 +15,11 @@ use nix::{
         termios::{FlowArg, tcflow},
     },
 };
+use procfs::process::Process;
 use std::{
     io::{self, Read, Write},
     os::fd::OwnedFd,
+    process::Stdio,
     time::Duration,
 };
 
@@ -125,4 +127,22 @@ fn a_suspension_is_recorded_and_reported() {
     tester.send(SIGINT);
     tester.assert_only_interrupted();
     assert!(place.said().contains("the tester was suspended for "), "{}", place.said());
+}
+
+/// A campaign's subprocess blocks while it waits for a request, as a stuck clean-up would.
+#[test]
+#[ignore = "long: waits for the forced exit"]
+fn a_second_signal_ends_a_stuck_tester() {
+    let place = Place::new();
+    let child = place.spawn(place.command("internal-runs .").stdin(Stdio::piped()));
+    let process = Process::new(child.id().cast_signed()).expect("it runs");
+    let mut tester = Tester(&place, child);
+    // The handler of SIGHUP is installed after those of the two signals below.
+    place.await_during(&mut tester.1, "the signal handlers", || {
+        process.status().is_ok_and(|it| it.sigcgt & (1 << (SIGHUP as u32 - 1)) != 0)
+    });
+    tester.send(SIGINT);
+    tester.send(SIGTERM);
+    tester.assert_clean_exit(130);
+    assert!(place.said().contains("the clean-up did not finish within 30 s"), "{}", place.said());
 }

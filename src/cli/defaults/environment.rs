@@ -10,10 +10,12 @@ use crate::{
     failure::{Exit, Failure},
 };
 use clap::{Arg, ArgAction, CommandFactory, parser::ValueSource};
-use std::{env, ffi::OsString, os::unix::process::CommandExt};
+use std::{env, ffi::OsString, num::NonZeroUsize, os::unix::process::CommandExt};
 
 /// The other variables that the tester or one of its libraries would misread if they were empty.
-const NOT_EMPTY: [&str; 4] = ["HOME", "TIUP_HOME", "TMPDIR", "TOKIO_WORKER_THREADS"];
+const NOT_EMPTY: [&str; 3] = ["HOME", "TIUP_HOME", "TMPDIR"];
+/// tokio panics unless this variable is a positive number, so any other value counts as unset.
+const WORKERS: &str = "TOKIO_WORKER_THREADS";
 const ON: [&str; 5] = ["true", "on", "yes", "y", "1"];
 const OFF: [&str; 5] = ["false", "off", "no", "n", "0"];
 /// The value of `--live` and `--metrics` without an address.
@@ -24,7 +26,9 @@ pub fn normalize() {
     let mut again = targets::own_program::command();
     for (name, value) in env::vars_os() {
         let text = name.to_string_lossy();
-        if value.is_empty() && (text.starts_with(PREFIX) || NOT_EMPTY.contains(&&*text)) {
+        if value.is_empty() && (text.starts_with(PREFIX) || NOT_EMPTY.contains(&&*text))
+            || name == WORKERS && value.to_string_lossy().parse::<NonZeroUsize>().is_err()
+        {
             again.env_remove(&name);
         }
     }
@@ -48,6 +52,7 @@ pub fn explain(mut failure: Failure) -> Failure {
     let flag = |arg: &Arg| format!("--{}", arg.get_long().unwrap_or_default());
     let is_meant = |(arg, _, value): &&(Arg, String, String)| {
         has_word(message, &flag(arg))
+            || message.contains("UTF-8") && value.contains(char::REPLACEMENT_CHARACTER)
             || (is_usage || value.contains(['/', ':', '.']))
                 && value.parse::<u64>().is_err()
                 && has_word(message, value)

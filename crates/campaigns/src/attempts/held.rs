@@ -11,7 +11,7 @@
 
 use super::{
     RunOptions,
-    children::{ChildEnd, Children},
+    children::{ChildEnd, Children, last_output_line, output_text},
 };
 use crate::{CampaignError, parts::delete_keys};
 use checker::Validity;
@@ -31,7 +31,7 @@ use run_directory::{RunDirectory, write_whole};
 use serde::{Deserialize, Serialize};
 use std::{
     fs::File,
-    io::{BufRead, Write},
+    io::{BufRead, ErrorKind, Write},
     path::{Path, PathBuf},
     process::{Child, ChildStdin, Stdio},
     sync::Arc,
@@ -75,6 +75,8 @@ impl Request {
 struct Runner {
     child: Child,
     orders: ChildStdin,
+    /// Its output until it begins the first run.
+    log: PathBuf,
     _clusters: TempDir,
 }
 
@@ -145,20 +147,28 @@ impl HeldCluster {
             let orders = child.stdin.take().ok_or_else(|| {
                 CampaignError::Unexpected("the child process has no stdin".into())
             })?;
-            self.runner = Some(Runner { child, orders, _clusters: clusters });
+            self.runner = Some(Runner { child, orders, log, _clusters: clusters });
         }
         let Some(runner) = &mut self.runner else { return Ok(None) };
         let mut line = serde_json::to_vec(order)?;
         line.push(b'\n');
-        runner.orders.write_all(&line).map_err(cannot)?;
+        // A broken pipe means that the process has exited, and its output has the reason.
+        if let Err(error) = runner.orders.write_all(&line)
+            && error.kind() != ErrorKind::BrokenPipe
+        {
+            return Err(cannot(error));
+        }
         let ended = children.await_end(&mut runner.child, time_max, Some(&order.ended()))?;
         let _ = std::fs::remove_file(order.ended());
+        if ended.is_some() && last_output_line(&order.output).is_empty() {
+            write_whole(&order.output, output_text(&runner.log).as_bytes())?;
+        }
         Ok(ended)
     }
 
     /// Ends the process and its cluster.
     fn end(&mut self) {
-        let Some(Runner { mut child, orders, _clusters }) = self.runner.take() else { return };
+        let Some(Runner { mut child, orders, _clusters, .. }) = self.runner.take() else { return };
         drop(orders);
         // It ends by itself now, and the kernel ends everything it started.
         let _ = child.wait();

@@ -240,8 +240,8 @@ impl ExperimentFinder {
     fn speed(&self, traffic: &Traffic) -> ExperimentResult {
         let per_s = |name: &str| {
             let window = self.window(name)?;
-            let length_s = seconds(window.end_ns.checked_sub(window.begin_ns)?);
-            Some(traffic.completed_ok_in(window) as f64 / length_s)
+            let ns = awake_ns(window, traffic);
+            (ns > 0).then(|| traffic.completed_ok_in(window) as f64 / seconds(ns))
         };
         let (Some(before), Some(moved)) = (per_s("before"), per_s("moved")) else {
             return finding(
@@ -266,7 +266,7 @@ impl ExperimentFinder {
         let gap_ms = |window| traffic.longest_gap_ns(window) / 1_000_000;
         let before = self.window("before");
         // A window shorter than the pause says nothing.
-        let quiet_ms = self.quiet.filter(|quiet| length_ns(*quiet) >= length_ns(during));
+        let quiet_ms = self.quiet.filter(|it| awake_ns(*it, traffic) >= awake_ns(during, traffic));
         let quiet_ms = quiet_ms.map(|quiet| gap_ms(quiet).max(before.map_or(0, gap_ms)));
         let late_ms = self.measured.tester_late_ns / 1_000_000;
         let bound_ms = self.config.gap_max_ms;
@@ -361,7 +361,9 @@ fn window(WindowNs(begin_ns, end_ns): WindowNs) -> Window {
     Window { begin_ns, end_ns }
 }
 
-fn length_ns(window: Window) -> u64 {
+/// The length of a window without the suspensions of the tester.
+fn awake_ns(window: Window, traffic: &Traffic) -> u64 {
+    let window = traffic.suspensions().awake(window);
     window.end_ns.saturating_sub(window.begin_ns)
 }
 

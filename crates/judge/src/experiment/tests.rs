@@ -221,3 +221,26 @@ fn a_count_that_is_not_one_more_is_not_good() {
     let findings = judged(&config, two_stores(&reads, &["k0", "kz"], 0, true));
     assert_eq!(worst(&findings), Weight::Unknown, "{}", said(&findings));
 }
+
+/// Replaces the operations of a period by a suspension of the tester.
+fn suspended(mut events: Vec<Event>, from_ms: u64, to_ms: u64) -> Vec<Event> {
+    events.retain(|it| !(from_ms * MS..to_ms * MS).contains(&it.time_ns));
+    let suspension = crate::suspensions::events(from_ms * MS);
+    events.extend(suspension.map(|it| event(to_ms, Process::Nemesis, it)));
+    events
+}
+
+#[test]
+fn a_suspension_does_not_lower_the_throughput() {
+    let events = suspended(one_store(10, 10), 4_205, 4_805);
+    let findings = judged(&config(ScenarioName::OneStore, true), events);
+    assert_eq!(worst(&findings), Weight::Good, "{}", said(&findings));
+}
+
+#[test]
+fn a_suspension_is_no_baseline_for_a_gap() {
+    let config = config(ScenarioName::TwoStores, true);
+    let events = two_stores(&[1_900, 4_100], &["k0", "k1", "kz"], 0, true);
+    assert_eq!(worst(&judged(&config, events.clone())), Weight::Invalid);
+    assert_eq!(worst(&judged(&config, suspended(events, 5_105, 6_905))), Weight::Unknown);
+}

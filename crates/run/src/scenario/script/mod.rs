@@ -134,11 +134,20 @@ impl Script {
         Ok((stores, self.parts.target.regions().await?))
     }
 
+    /// Waits until the tester has run for `length`, so that a suspension uses up no measurement.
+    async fn observe_for(&self, length: Duration) -> Result<(), ScriptEnd> {
+        let end = Instant::now() + length;
+        while Instant::now() < end {
+            self.unless_over(tokio::time::sleep(end - Instant::now())).await?;
+        }
+        Ok(())
+    }
+
     /// Measures the load for one window. Returns successful operations per second.
     pub async fn measure(&self, window: &str) -> Result<f64, ScriptEnd> {
         let (begin_ns, before) = (self.parts.recording.now_ns(), self.parts.recording.succeeded());
         let begun = Instant::now();
-        self.unless_over(tokio::time::sleep(Duration::from_millis(self.config.window_ms))).await?;
+        self.observe_for(Duration::from_millis(self.config.window_ms)).await?;
         let succeeded = self.parts.recording.succeeded() - before;
         let measured = WindowNs(begin_ns, self.parts.recording.now_ns());
         self.changes().windows.insert(window.to_owned(), measured);
@@ -160,7 +169,7 @@ impl Script {
         let (recording, observer) = (&self.parts.recording, &self.parts.observer);
         let (begin_ns, probe) =
             (recording.now_ns(), ThroughputProbe::measure(Arc::clone(recording)));
-        self.unless_over(tokio::time::sleep(length)).await?;
+        self.observe_for(length).await?;
         let window = WindowNs(begin_ns, recording.now_ns());
         let quiet = FaultEvent::new(FaultStep::Quiet).with(field::WINDOW_NS, window);
         for event in quiet.pair() {
