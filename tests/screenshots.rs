@@ -46,18 +46,16 @@ fn report(browser: &mut Browser, runs: &Path, folder: &Path) {
     assert!(defective.starts_with("INVALID"), "{defective}");
     let page = std::fs::canonicalize(runs.join("latest/report.html")).expect("a report");
     let url = format!("file://{}", page.display());
-    let drawn = "!!window.panels && document.querySelectorAll('#panels canvas').length > 0";
+    let ready = "!document.getElementById('explorer').hidden";
     browser.open(&url, 1280, false);
-    browser.wait_for(drawn);
-    browser.clip("main", 1280, 1200, &folder.join("report.png"));
-    browser.clip("#over-time", 1280, 1100, &folder.join("over-time.png"));
-    browser.evaluate("document.querySelector('details.whole').open = true");
-    browser.wait_for("!!document.querySelector('.key-panels').panels");
-    browser.clip("details.whole", 1280, 720, &folder.join("whole-key.png"));
+    browser.wait_for(ready);
+    browser.clip("main", 1280, 1800, &folder.join("report.png"));
+    browser.evaluate("document.querySelector('[data-tab=charts]').click()");
+    browser.wait_for("!!window.panels.chart");
+    browser.clip("#tabs", 1280, 1100, &folder.join("over-time.png"));
     browser.open(&url, 400, true);
-    browser.wait_for(drawn);
-    browser.clip("section:not(.verdict)", 400, 1200, &folder.join("report-narrow.png"));
-    browser.clip("#over-time", 400, 1400, &folder.join("over-time-narrow.png"));
+    browser.wait_for(ready);
+    browser.clip("#tabs", 400, 1200, &folder.join("report-narrow.png"));
 }
 
 fn live(browser: &mut Browser, runs: &Path, folder: &Path) {

@@ -5,9 +5,13 @@
 
 mod axe;
 mod browser;
+mod causes;
 mod processes;
+mod reader;
 mod served;
+mod sharing;
 mod transactions;
+mod views;
 mod watched;
 
 use crate::place::tester;
@@ -100,13 +104,12 @@ fn busy(operations: u64, stale: bool) -> String {
 /// Checks a report at two widths; with screenshots, also in both colour schemes at each.
 fn look(browser: &mut Browser, page: &Path, name: &str) {
     let url = format!("file://{}", page.display());
-    let all = [(1280, false), (400, true), (1280, true), (400, false)];
+    let all = [(1400, false), (390, true), (1400, true), (390, false)];
     // The other two differ only in colours, so they are for screenshots only.
     let looks = if screenshots().is_some() { 4 } else { 2 };
     for (width, dark) in all.into_iter().take(looks) {
         browser.open(&url, width, dark);
-        browser
-            .wait_for("!!window.panels && document.querySelectorAll('#panels canvas').length > 0");
+        browser.wait_for(reader::READY);
         let scheme = if dark { "dark" } else { "light" };
         look_at(browser, &format!("{name}-{scheme}"), width, &url);
     }
@@ -159,135 +162,29 @@ fn reports_of_every_kind_are_drawn_without_an_error() {
             _ => "UNKNOWN",
         };
         assert!(text.starts_with(word), "{name}: {text}");
+        browser.evaluate("document.querySelector('[data-tab=charts]').click()");
+        browser.wait_for("!!window.panels.chart");
+        look_at(&mut browser, &format!("{name}-charts"), 390, "file:");
     }
 }
 
 #[test]
 #[ignore = "needs Chromium"]
-fn a_failing_run_opens_on_what_went_wrong() {
-    let mut browser = Browser::start();
-    let runs = tempfile::tempdir().expect("a directory");
-    let page = report(runs.path(), "stale", &busy(4_000, true));
-    browser.open(&format!("file://{}", page.display()), 1280, false);
-    let text = browser.evaluate("document.querySelector('main').innerText");
-    let text = text.as_str().expect("a text");
-    let violation_at = text.find("What went wrong").expect("the counterexample");
-    assert!(violation_at < text.find("What was tested").expect("what was tried"), "{text}");
-    assert!(text.contains("was acknowledged. The read began at"), "{text}");
-    let bars = browser.evaluate("document.querySelectorAll('.picture g[tabindex]').length");
-    assert!(bars.as_u64().is_some_and(|bars| bars >= 2), "{bars}");
-    let marked = browser.evaluate("[...document.querySelectorAll('.picture text')].filter(t => t.textContent.startsWith('✗')).length");
-    assert!(marked.as_u64().is_some_and(|marked| marked >= 2), "{marked}");
-    // The longest order that can be explained is on the bars, and what each leaves behind in their
-    // hover texts.
-    assert!(text.contains("Longest linearizable prefix"), "{text}");
-    let titles = browser.evaluate("[...document.querySelectorAll('.picture g[tabindex] title')].map(it => it.textContent).join('\\n')");
-    let titles = titles.as_str().expect("text");
-    assert!(titles.contains("the key holds v") && titles.contains("cannot follow the"), "{titles}");
-    let numbers = browser.evaluate("document.querySelectorAll('.picture circle').length");
-    assert!(numbers.as_u64().is_some_and(|numbers| numbers >= 1), "{numbers}");
-    // The violation is a line on every panel.
-    let lines = "window.panels.chart.getOption().series.filter(it => it.id.endsWith('/faults')).map(it => it.markLine.data.length)";
-    let lines = browser.evaluate(lines);
-    let lines = lines.as_array().expect("panels");
-    assert!(lines.len() >= 2 && lines.iter().all(|number| *number == json!(1)), "{lines:?}");
-}
-
-/// The number of keys whose last read is stale, in a history of few clients.
-fn stale_keys(keys: u64) -> String {
-    let mut text = format!("{HEADER}\n");
-    let mut index = 0_u64;
-    let mut line = |ms: u64, kind: &str, f: &str, key: u64, value: &str| {
-        let _ = writeln!(
-            text,
-            r#"{{"index":{index},"time":{},"process":{},"type":"{kind}","f":"{f}","key":"k{key}","value":{value}}}"#,
-            ms * 1_000_000,
-            key % 4
-        );
-        index += 1;
-    };
-    for key in 0..keys {
-        let begin = 1_000 + key * 100;
-        for (at, kind, f, value) in [
-            (0, "invoke", "put", "\"old\""),
-            (10, "ok", "put", "\"old\""),
-            (20, "invoke", "put", "\"new\""),
-            (30, "ok", "put", "\"new\""),
-            (40, "invoke", "get", "null"),
-            (50, "ok", "get", "\"new\""),
-            (60, "invoke", "get", "null"),
-            (70, "ok", "get", "\"old\""),
-        ] {
-            line(begin + at, kind, f, key, value);
-        }
-    }
-    text
-}
-
-/// One picture for a cause, the other keys in a list, every operation of the drawn key behind a
-/// fold: at both widths.
-#[test]
-#[ignore = "needs Chromium and npm"]
-fn failures_are_told_by_cause_and_the_whole_key_is_there() {
-    let mut browser = Browser::start();
-    let runs = tempfile::tempdir().expect("a directory");
-    let page = report(runs.path(), "causes", &stale_keys(12));
-    for (width, dark) in [(1280, false), (400, true)] {
-        browser.open(&format!("file://{}", page.display()), width, dark);
-        let text = browser.evaluate("document.querySelector('main').innerText");
-        let text = text.as_str().expect("a text");
-        for part in [
-            "INVALID stale reads on 12 of 12 keys",
-            "What went wrong: stale reads on 12 keys",
-            "read the old value old, 30 ms after",
-            "so this read is impossible",
-            "and 11 similar keys",
-            "Errors",
-        ] {
-            assert!(text.contains(part), "{width}: {part}: {text}");
-        }
-        assert_eq!(browser.evaluate("document.querySelectorAll('.picture').length"), json!(1));
-        let listed = "document.querySelectorAll('.alike li').length";
-        assert_eq!(browser.evaluate(listed), json!(11));
-        // All four operations of the key, of which the picture has fewer.
-        let rows = "document.querySelectorAll('details.whole tbody tr').length";
-        assert_eq!(browser.evaluate(rows), json!(4));
-        browser.evaluate("document.querySelector('details.whole').open = true");
-        browser.wait_for("!!document.querySelector('.key-panels').panels");
-        let segments = "document.querySelector('.key-panels').panels.chart.getOption().series.find(it => it.id === 'key/lanes').data.length";
-        assert_eq!(browser.evaluate(segments), json!(4));
-        browser.evaluate("document.querySelectorAll('details').forEach(it => { it.open = true; })");
-        axe::assert_accessible(&mut browser, "causes");
-        look_at(&mut browser, "causes", width, &format!("file://{}", page.display()));
-    }
-}
-
-/// Tab reaches a bar, and what it says is read on the page; in a narrow window the names of the
-/// lanes stay, and every cell of the table of faults is as wide as its words need.
-#[test]
-#[ignore = "needs Chromium"]
-fn bars_are_read_by_keyboard_and_names_stay_in_a_narrow_window() {
+fn faults_and_charts_are_readable_in_a_narrow_window() {
     let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let page = report(runs.path(), "narrow", &busy(120_000, true));
     for (width, dark) in [(1280, true), (400, false)] {
         browser.open(&format!("file://{}", page.display()), width, dark);
-        browser.wait_for("!!window.panels");
-        browser.call("Emulation.setFocusEmulationEnabled", json!({ "enabled": true }));
-        browser.evaluate("document.querySelector('.picture').focus()");
-        for kind in ["keyDown", "keyUp"] {
-            let tab =
-                json!({ "type": kind, "key": "Tab", "code": "Tab", "windowsVirtualKeyCode": 9 });
-            browser.call("Input.dispatchKeyEvent", tab);
-        }
-        browser.wait_for("document.activeElement.hasAttribute('data-bar')");
-        browser.wait_for(
-            "/^client [0-9]+: .* s to .* s/.test(document.querySelector('.caption').textContent)",
-        );
-        let names = "(() => { const box = document.querySelector('.picture').getBoundingClientRect(), \
-             names = [...document.querySelectorAll('.names text')].map(it => it.getBoundingClientRect()); \
-             return names.length > 0 && names.every(it => it.left >= box.left - 1 && it.right <= box.right + 1 && it.height >= 7); })()";
-        assert_eq!(browser.evaluate(names), json!(true), "{width}: names of lanes are to be seen");
+        browser.evaluate("document.querySelector('[data-tab=charts]').click()");
+        browser.wait_for("!!window.panels.chart");
+        // The violation is a line on every panel.
+        let lines = "window.panels.chart.getOption().series.filter(it => it.id.endsWith('/faults')).map(it => it.markLine.data.length)";
+        let lines = browser.evaluate(lines);
+        let lines = lines.as_array().expect("panels");
+        assert!(lines.len() >= 2 && lines.iter().all(|number| *number == json!(1)), "{lines:?}");
+        browser.evaluate("document.querySelector('[data-tab=faults]').click()");
+        browser.wait_for("!document.getElementById('tab-faults').hidden");
         let cut = "[...document.querySelectorAll('.cards td')].filter(it => it.scrollWidth > it.clientWidth + 1).length";
         assert_eq!(browser.evaluate(cut), json!(0), "{width}");
         let effect = "Math.min(...[...document.querySelectorAll('td[data-name=Effect] span')].map(it => it.parentElement.clientWidth))";
@@ -319,12 +216,10 @@ fn keys_that_are_missing_are_named_with_who_wrote_them() {
     );
     let page = report(runs.path(), "missing", &history);
     browser.open(&format!("file://{}", page.display()), 1280, false);
-    let text = browser.evaluate("document.querySelector('main').innerText");
-    let text = text.as_str().expect("a text");
-    assert!(text.contains("keys missing or unexpected"), "{text}");
-    let row = browser.evaluate("[...document.querySelectorAll('td')].find(it => it.textContent === 'missing').parentElement.innerText");
-    let row = row.as_str().expect("a row");
-    for part in ["a<b>", "client 3: put v1, at 0.002 s", "client 4, at 0.004 s"] {
+    browser.wait_for(reader::READY);
+    let row = browser.evaluate("document.getElementById('step').innerText");
+    let row = row.as_str().expect("a text");
+    for part in ["a<b>", "scan → nothing", "put v1 client 3", "get → v1 client 4"] {
         assert!(row.contains(part), "{part}: {row}");
     }
 }
@@ -335,8 +230,8 @@ fn panels_are_hovered_over_and_zoomed_together() {
     let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let page = report(runs.path(), "zoom", &busy(60_000, false));
-    browser.open(&format!("file://{}", page.display()), 1280, false);
-    browser.wait_for("!!window.panels");
+    browser.open(&format!("file://{}#tab=charts", page.display()), 1280, false);
+    browser.wait_for("!!window.panels.chart");
     // The middle of the second panel; the first one may be low.
     browser.evaluate("document.querySelector('#panels').scrollIntoView()");
     let place = browser.evaluate(

@@ -176,7 +176,7 @@ fn the_list_is_filtered_and_sorted_and_follows_the_folder() {
     let bad = "[...document.querySelectorAll('#runs tbody tr')].find(row => row.cells[2].querySelector('a').textContent === 'bad')";
     assert_eq!(
         browser.evaluate(&format!("{bad}.cells[3].textContent")),
-        json!("stale read, 1 key")
+        json!("stale read on 1 key")
     );
     let link = browser.evaluate(&format!("{bad}.cells[2].querySelector('a').getAttribute('href')"));
     assert_eq!(link, json!("/runs/bad/20260101T000000.000Z/report.html"));
@@ -239,7 +239,10 @@ fn the_list_is_filtered_and_sorted_and_follows_the_folder() {
     axe::assert_accessible(&mut browser, "a run");
     look_at(&mut browser, "run", 1280, &home);
     browser.open(&format!("{home}runs/zz-later/20260101T000000.000Z/report.html"), 1280, false);
-    browser.wait_for("!!window.panels");
+    browser.wait_for(super::reader::READY);
+    // The sandbox of a served report lets a step change the URL.
+    browser.evaluate("document.querySelector('[data-move=whole]').click()");
+    browser.wait_for("location.hash.includes('from=')");
     let complaints = browser.complaints(&home);
     assert!(complaints.is_empty(), "{complaints:?}");
 }

@@ -27,15 +27,17 @@ fn an_anomaly_has_its_cycle_and_records_with_keys_as_text() {
     let mut browser = Browser::start();
     look(&mut browser, &page, "transactions");
     axe::assert_accessible(&mut browser, "transactions");
+    browser.evaluate("document.querySelector('[data-tab=findings]').click()");
+    axe::assert_accessible(&mut browser, "findings");
     let mut texts = |selector: &str| {
         browser.evaluate(&format!(
             "[...document.querySelectorAll('{selector}')].map(it => it.textContent)"
         ))
     };
     assert_eq!(texts("img"), json!([]));
-    let edges = texts(".cycle title");
+    let edges = texts("#step .edges a");
     let is_labelled =
-        |at: usize, label: &str| edges[at].as_str().is_some_and(|it| it.starts_with(label));
+        |at: usize, label: &str| edges[at].as_str().is_some_and(|it| it.contains(label));
     assert!(is_labelled(0, &format!("rw on {KEY}")) && is_labelled(1, "real time"), "{edges}");
     let cells = texts("tr.drawn td");
     assert_eq!([&cells[0], &cells[3], &cells[4]], ["463268945671258111", "129", "0-1"]);

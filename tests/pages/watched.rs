@@ -78,7 +78,8 @@ fn assert_page_shows_the_end(browser: &mut Browser) {
     assert!(!header.as_str().expect("text").contains("PD is reachable"), "{header}");
     axe::assert_accessible(browser, "the live page at the end");
     browser.evaluate("(() => { const link = document.querySelector('#end a'); link.removeAttribute('target'); link.click(); })()");
-    browser.wait_for("!!document.querySelector('.verdict .ending') && !!window.panels");
+    browser.wait_for("!!document.querySelector('.verdict .ending')");
+    browser.wait_for(super::reader::READY);
 }
 
 /// The last event of a run's page is the run's end. A run without a listener does not wait.

@@ -63,7 +63,10 @@ pub fn body(page: &PageContent<'_>) -> Markup {
     html! {
         style { (PreEscaped(include_str!("report.css"))) }
         main.report {
-            (parts::header(page.title, &html! { "jepsen-tikv report" @if !judged.target().is_empty() { " · " (judged.target()) } }))
+            (parts::header(page.title, &html! {
+                "jepsen-tikv report"
+                @if failures::replace_summary(judged) { " · " (judged.target()) }
+            }))
             (verdict(page))
             nav id="tabs" aria-label="Sections" {
                 @for (id, name, _) in &tabs { a href={ "#tab-" (id) } data-tab=(id) { (name) } }
@@ -135,7 +138,6 @@ fn files(names: &[String]) -> Markup {
 
 fn verdict(page: &PageContent<'_>) -> Markup {
     let judged = page.judged;
-    let early = html! { @if let Some(early) = judged.ended_early() { p { (early) } } };
     let class = judged.validity().to_string();
     let around = RunContext { repeat: page.repeat.map(str::to_owned), ..RunContext::default() };
     html! {
@@ -147,10 +149,10 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                 strong { (crate::ending::word(judged)) } " " (reason)
                 (failures::first(judged))
                 @let is_folded = failures::replace_summary(judged);
-                @if !is_folded { (ending) (early) }
+                @if !is_folded { (ending) }
                 div.folds {
                     (failures::others(judged))
-                    @if is_folded { details { summary { "Summary of the run" } (ending) (early) } }
+                    @if is_folded { details { summary { "Summary of the run" } (ending) } }
                     @let reasons = crate::listed_reasons(judged);
                     @if !reasons.is_empty() {
                         details {

@@ -21,7 +21,11 @@ pub fn replace_summary(judged: &Assessment) -> bool {
 
 /// The first failure, unless the summary has it.
 pub fn first(judged: &Assessment) -> Markup {
-    html! { @if replace_summary(judged) { (failure(judged, &judged.explanations()[0])) } }
+    let episode = judged.details.interleavings.as_ref().and_then(|it| it.findings.first());
+    html! {
+        @if replace_summary(judged) { (failure(judged, &judged.explanations()[0])) }
+        @if let Some(it) = episode { p { b { "Finding " (it.number) ": " } (it.sentence) "." } }
+    }
 }
 
 /// The other failures with an example or events, each in a fold.

@@ -91,6 +91,7 @@ impl<'a> Filling<'a> {
         };
         let places: Vec<Option<usize>> = trace.accesses.iter().map(place).collect();
         let mut is_added = vec![false; places.len()];
+        let sources = sources(trace, order);
         let ordered = order.iter().map(|it| (it.access, code(it.before), code(it.after)));
         for (at, before, after) in ordered.chain((0..places.len()).map(|at| (at, 0, 0))) {
             let (access, Some(place)) = (&trace.accesses[at], places[at]) else { continue };
@@ -116,7 +117,7 @@ impl<'a> Filling<'a> {
                 + i64::from(is_expiry) * tables::EXPIRY;
             let (found, wrote) = (access.found.map_or(0, code), access.wrote.map_or(0, code));
             let row = AccessRow { flags, found, wrote, before, after, ..AccessRow::default() };
-            let row = AccessRow { source: rank(access.source), ..row };
+            let row = AccessRow { source: rank(sources[at]), ..row };
             self.add(Some(trace.key), place, row);
         }
     }
@@ -168,6 +169,20 @@ impl<'a> Filling<'a> {
         (row.operation, self.last_keys[place]) = (self.ranks[place], self.key);
         self.tables.add_access(&row);
     }
+}
+
+/// The write that each access saw. Where values repeat, the order decides.
+fn sources(trace: &KeyTrace<'_>, order: &[Transition]) -> Vec<Option<usize>> {
+    let mut sources: Vec<_> = trace.accesses.iter().map(|it| it.source).collect();
+    let mut last_write = None;
+    for it in order {
+        let access = &trace.accesses[it.access];
+        if access.is_negated || [Some(it.before), Some(State::Present)].contains(&access.found) {
+            sources[it.access] = last_write;
+        }
+        last_write = access.wrote.map(|_| it.access).or(last_write);
+    }
+    sources
 }
 
 fn blamed(judged: &Assessment) -> BTreeMap<u64, Option<Vec<u8>>> {

@@ -19,7 +19,7 @@ pub fn pack(finding: &FindingReport) -> String {
         tables.add_operation(OperationRow {
             event: number,
             client: clients.number(if row.client.is_empty() { "cluster" } else { &row.client }),
-            kind: ("step", outcome, remark, true),
+            kind: ("step", outcome, remark, is_remark || is_read(&row.request)),
             invoke_ns: number,
             finish_ns: Some(number + 1),
         });
@@ -34,4 +34,10 @@ pub fn pack(finding: &FindingReport) -> String {
     let anomaly = json!({ "title": finding.symptom, "sentence": finding.sentence, "edges": [],
         "operations": marked.collect::<Vec<u64>>() });
     tables.pack(json!({ "end": finding.sequence.len() + 1, "anomalies": [anomaly] }))
+}
+
+/// A verdict stores only the text of a request, which is enough to choose a colour.
+fn is_read(request: &str) -> bool {
+    let method = request.split(' ').next().unwrap_or_default().to_lowercase();
+    method.contains("get") || method.contains("scan")
 }

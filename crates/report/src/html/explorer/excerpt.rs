@@ -87,12 +87,13 @@ impl Excerpt {
         };
         let keys = match &self.keys {
             None => "those on all keys".to_owned(),
+            Some(keys) if keys.is_empty() => "no whole key".to_owned(),
             Some(keys) => format!("those on {}", counted(keys.len(), "invalid or selected key")),
         };
         (kept < all || is_cut).then(|| {
             format!(
                 "A page holds up to {} operations, and fewer if they are large. This one has {} of \
-                 {}: {keys}{}, and those {}.",
+                 {}: {keys}{}, and the operations {}.",
                 count(self.limit),
                 count(kept),
                 count(all),

@@ -20,6 +20,7 @@ pub use frame::{html, script};
 pub use reading::Reading;
 pub use words::key as key_name;
 
+use checker::TransactionsVerdict;
 use judge::{
     Assessment,
     counterexamples::{edge_label, title_in},
@@ -66,15 +67,16 @@ fn failures(judged: &Assessment) -> Vec<Value> {
 /// The anomalies of transactions, and the responses that contradict their own requests.
 fn anomalies(judged: &Assessment) -> Vec<Value> {
     let checked = judged.checked();
-    let of_transactions = checked.transactions.iter().flat_map(|it| it.ranked()).map(|it| {
-        let involved = judged.evidence_for(it).map_or(&[][..], |known| &known.transactions);
-        let edges = it.cycle.iter().map(|edge| {
-            json!({ "from": edge.from, "to": edge.to, "label": edge_label(edge, involved),
+    let of_transactions =
+        checked.transactions.iter().flat_map(TransactionsVerdict::ranked).map(|it| {
+            let involved = judged.evidence_for(it).map_or(&[][..], |known| &known.transactions);
+            let edges = it.cycle.iter().map(|edge| {
+                json!({ "from": edge.from, "to": edge.to, "label": edge_label(edge, involved),
                 "key": edge.key.as_ref().map(|key| words::key(&key.0)) })
-        });
-        json!({ "title": title_in(checked, it.kind), "sentence": it.counterexample.sentence,
+            });
+            json!({ "title": title_in(checked, it.kind), "sentence": it.counterexample.sentence,
             "operations": it.counterexample.operations, "edges": edges.collect::<Vec<_>>() })
-    });
+        });
     let contradictions = checked.contradictions.iter().take(cluster::ITEMS_MAX).map(|it| {
         json!({ "title": "impossible response", "sentence": it.sentence,
             "operations": [it.event], "edges": [] })

@@ -2,13 +2,15 @@
 
 import { drawFaults, spacedViolations } from "./overview.js";
 import { AXIS, LANE, Plot } from "./plot.js";
-import { grouped } from "./search.js";
+import { clamp, grouped } from "./search.js";
 import { NO_CURSOR, NO_FILTER } from "./view.js";
 import { clientName, counted, label, moment, roleName } from "./words.js";
 /** @import { Box } from "./plot.js" */
 /** @import { Scene } from "./scene.js" */
 
 const CLIENT_LANES_MAX = 16;
+/** Few lanes are spread over this height, which leaves room for arrows. */
+const HEIGHT_MIN = 230;
 const BARS_MAX = 1500;
 /** @type {Record<string, string>} */
 const ROLE_TONES = { leader: "c2", "deposed leader": "bad", candidate: "c4", learner: "c6" };
@@ -35,7 +37,10 @@ export function drawLanes(scene) {
   const stores = run.cluster.storesFor(scene.region);
   const hasFaults = run.cluster.hasFaults;
   const count = clients.length + Math.sign(others.length) + stores.length + Number(hasFaults);
-  const plot = new Plot("lanes", AXIS + count * LANE + 10, from, to);
+  const spare = Math.floor(
+    clamp((HEIGHT_MIN - count * LANE) / (clients.length || 1), 0, 1.5 * LANE),
+  );
+  const plot = new Plot("lanes", AXIS + count * LANE + clients.length * spare + 14, from, to);
   plot.axis(run);
   for (const fault of run.head.faults) plot.band(fault.from, fault.to, "fault-wash", 0.6);
   let y = AXIS - LANE / 2;
@@ -51,7 +56,7 @@ export function drawLanes(scene) {
   for (const lane of clients) {
     const tone = lane.includes(scene.access) ? "ink" : "dim";
     const view = () => only(scene, { client: nameOf(lane) });
-    plot.name(clientName(run, run.op[lane[0]]), (y += LANE), tone, view);
+    plot.name(clientName(run, run.op[lane[0]]), (y += LANE + spare), tone, view);
     drawClient(plot, scene, lane, y, boxes);
   }
   if (others.length > 0) {
@@ -86,6 +91,13 @@ function barLabel({ run, anomaly }, access) {
  */
 function drawClient(plot, scene, accesses, y, boxes) {
   const { run } = scene;
+  const labelled = accesses.filter(it => it === scene.access || scene.related.includes(it));
+  // The label of a short bar goes beside it, where no other may be.
+  const reserved = labelled.flatMap(it => {
+    const box = plot.box(run.invoke[run.op[it]], run.finish(run.op[it]), y);
+    const width = 1.2 * plot.width(barLabel(scene, it));
+    return box && box.right - box.left < width ? [[box.left - width, box.right + width]] : [];
+  });
   accesses.sort((a, b) => run.op[a] - run.op[b]);
   accesses.forEach((access, at) => {
     const op = run.op[access];
@@ -103,8 +115,9 @@ function drawClient(plot, scene, accesses, y, boxes) {
       (run.keyOf(access) === null ? "" : ` on ${run.keyOf(access)}`);
     plot.targets.push({ ...box, text, view: () => scene.toAccess(access) });
     const next = plot.x(run.invoke[run.op[accesses[at + 1]]] ?? Infinity);
-    if (next - box.left < 30 || op === scene.op || scene.related.includes(access)) return;
+    if (next - box.left < 30 || labelled.includes(access)) return;
     const words = barLabel(scene, access);
+    if (reserved.some(it => box.left < it[1] && it[0] < box.right + plot.width(words))) return;
     const inside = { ...box, right: Math.min(box.right, next) };
     if (plot.write(inside, [words])) return;
     if (!plot.write({ left: box.right, right: next, y }, [words], "dim")) {

@@ -20,7 +20,7 @@ export function showOperations(scene) {
   const all = [
     ["Invoked", true, it => link(urlOf(scene.toAccess(it)), moment(run, run.invoke[run.op[it]]))],
     ["Client", true, it => run.head.clients[run.client[run.op[it]]]],
-    ["Key", hasKeys, it => run.keyOf(it)],
+    ["Key", hasKeys, it => keyCell(run.keyOf(it) ?? "")],
     ["Operation", true, it => (run.isWrong(it) ? "✗ " : "") + label(run, it)],
     ["State after", shown.some(it => run.before[it]), it => run.states(it).after],
     ["Store", run.cluster.stores.length, it => String(run.serverOf(it).store ?? "")],
@@ -44,6 +44,12 @@ export function showOperations(scene) {
         rows,
       ),
   );
+}
+
+/** Keys tend to differ at their ends. @param {string} key */
+function keyCell(key) {
+  const room = innerWidth < 600 ? 7 : 40;
+  return key.length > room ? `…${key.slice(1 - room)}` : key;
 }
 
 /** @param {Scene} scene */

@@ -51,7 +51,7 @@ export class Explorer {
     );
     this.legend = [
       ...kinds,
-      `◆ event · ${remark || "Click to select, drag or Ctrl+wheel to zoom."}`,
+      `◆\u00a0event · ${remark || "Click to select, drag or Ctrl+wheel to zoom."}`,
     ];
     fill(byId("hover"), ...this.legend);
     fill(byId("notice"), noticeOf(scene));
@@ -74,7 +74,8 @@ function noticeOf({ run, selected, view, op }) {
 
 async function start() {
   showTab(viewOfUrl());
-  addEventListener("hashchange", () => showTab(viewOfUrl()));
+  // The other tabs work even if the history cannot be unpacked.
+  window.onpopstate = () => showTab(viewOfUrl());
   const packs = await Promise.all(DATA.packs.map(unpack));
   const explorer = new Explorer(packs.map(it => new Run(it)));
   const redraw = () => explorer.show(explorer.scene.view);
@@ -82,20 +83,17 @@ async function start() {
   bindControls(explorer);
   bindPointer(explorer, "overview");
   bindPointer(explorer, "lanes");
-  addEventListener("popstate", () => {
+  window.onpopstate = () => {
     forgetPendingUrl();
     explorer.show(viewOfUrl());
-  });
+  };
   // A phone's keyboard changes the height while the reader types.
   addEventListener(
     "resize",
     () => byId("lanes").clientWidth === explorer.plots.lanes?.right || redraw(),
   );
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", redraw);
-  themeButton(byId("theme"), () => {
-    window.panels?.redraw();
-    redraw();
-  });
+  themeButton(byId("theme"), redraw);
   for (const it of document.querySelectorAll("a.jump")) {
     it.addEventListener("click", () => byId("tabs").scrollIntoView());
   }

@@ -62,7 +62,7 @@ function drawLeaders(plot, { run, region }, y) {
       const box = role === "leader" && plot.box(at, roles[next + 1]?.[0] ?? run.end, y);
       if (!box) return;
       const text = `store-${store} leads region ${region}`;
-      plot.bar(box, tone, 0.3);
+      plot.bar({ ...box, right: box.right - 2 }, tone, 0.3);
       plot.write(box, [text, `store-${store}`, String(store)]);
       plot.targets.push({ ...box, text: () => text });
     });

@@ -164,5 +164,6 @@ function accessOfView(selected, view, time) {
   /** @param {number} it */
   const isShown = it => run.finish(run.op[it]) >= from && run.invoke[run.op[it]] <= to;
   const wrong = run.violations.find(it => selected.passes(it) && isShown(it));
-  return wrong ?? accesses.find(isShown) ?? -1;
+  const begun = accesses[selected.countBefore(from)];
+  return wrong ?? (isShown(begun) ? begun : accesses.find(isShown)) ?? -1;
 }

@@ -74,14 +74,15 @@ function ofOperation(scene) {
   const took = run.head.hasClock ? ` (${duration(run.length[op])})` : "";
   const end =
     run.length[op] < 0 ? ", never completed" : ` to ${moment(run, run.finish(op))}${took}`;
-  const allowed = wrong?.allowed.map(it => run.stateName(access, it)).join(" or ");
+  const allowed = wrong?.allowed.map(it => run.stateName(access, it)) ?? [];
+  if (allowed.length > PARTS_MAX) allowed.push(`${allowed.splice(PARTS_MAX).length} more`);
   const number = partition(run.violations, it => run.byResponse(it, access) <= 0);
   const facts = tag(
     "dl",
     fact("Key", key && link(urlOf(onlyKey), key)),
-    fact("Request", tag("code", request)),
+    fact("Request", response && tag("code", request)),
     fact("Response", response && tag("code", response)),
-    fact("Allowed", allowed && tag("code.word-valid", allowed)),
+    fact("Allowed", allowed.length > 0 && tag("code.word-valid", allowed.join(" or "))),
     ...stateFacts(scene),
     fact("Written by", accessLink(scene, run.sourceOf(access))),
     fact("Last write", opLink(wrong?.lastWrite)),

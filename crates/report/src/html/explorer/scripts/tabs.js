@@ -3,6 +3,9 @@
 import { byId } from "./dom.js";
 import { urlOf } from "./view.js";
 
+/** @type {Charts | undefined} */
+let drawnCharts;
+
 /** Returns the name of the open tab. @param {import("./view.js").View} view */
 export function showTab(view) {
   const links = [...byId("tabs").querySelectorAll("a")];
@@ -15,8 +18,8 @@ export function showTab(view) {
   }
   if (open === "charts") {
     // While they were hidden, the charts could not measure their legends.
-    window.panels?.redraw();
-    window.panels ??= drawCharts();
+    drawnCharts?.redraw();
+    window.panels = drawnCharts ??= drawCharts();
   }
   return open;
 }

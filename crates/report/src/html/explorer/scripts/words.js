@@ -61,11 +61,10 @@ export function label(run, access) {
   const note = run.keyOf(access) === null && run.notes.get(op);
   if (note) return note.slice(1).filter(Boolean).join(" → ") + outcome;
   if (!run.isStep(access)) return effect(run, access) + outcome;
-  const steps = run.accessesOf(op).filter(it => run.key[it] === run.key[access]);
-  return `txn ${steps
-    .slice(0, LABEL_STEPS_MAX)
-    .map(it => effect(run, it))
-    .join(", ")}${outcome}`;
+  const all = run.accessesOf(op);
+  const onKey = all.filter(it => run.key[it] === run.key[access]).slice(0, LABEL_STEPS_MAX);
+  const steps = onKey.map(it => effect(run, it)).join(", ");
+  return `txn ${steps}${onKey.length < all.length ? ", …" : ""}${outcome}`;
 }
 
 /** The whole request and response. @param {Run} run @param {number} access */
