@@ -49,7 +49,7 @@ fn report(browser: &mut Browser, runs: &Path, folder: &Path) {
     let ready = "!document.getElementById('explorer').hidden";
     browser.open(&url, 1280, false);
     browser.wait_for(ready);
-    browser.clip("main", 1280, 1800, &folder.join("report.png"));
+    browser.clip("main", 1280, 1520, &folder.join("report.png"));
     browser.evaluate("document.querySelector('[data-tab=charts]').click()");
     browser.wait_for("!!window.panels.chart");
     browser.clip("#tabs", 1280, 1100, &folder.join("over-time.png"));
