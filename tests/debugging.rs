@@ -59,15 +59,12 @@ fn printed_commands_lead_to_the_operations_the_fault_and_a_small_plan() {
 
     let list = next(&summary, "report");
     let listing = place.expect(&list, 0);
-    assert!(
-        listing.contains("(pause-overlap): pause store-") && listing.contains(" → "),
-        "{listing}"
-    );
-    let file = list.split(' ').nth(1).expect("the counterexample");
+    assert!(listing.contains("resume store-") && listing.contains("WRONG"), "{listing}");
+    let key = list.split(' ').skip_while(|it| *it != "--key").nth(1).expect("a key");
+    let file = run.join(format!("counterexample-{}.jsonl", judge::counterexamples::file_name(key)));
     let why = |said: &str| said.lines().find(|it| it.starts_with("why?")).map(str::to_owned);
-    assert_eq!(why(&place.expect(&format!("check {file}"), 1)), why(&summary));
-    place.expect("minimize runs/latest", 1);
-    assert_eq!(fs::read(place.at("minimal.jsonl")).ok(), fs::read(place.at(file)).ok());
+    assert_eq!(why(&place.expect("minimize runs/latest", 1)), why(&summary));
+    assert_eq!(fs::read(place.at("minimal.jsonl")).ok(), fs::read(file).ok());
 
     let shrunk = place.expect(&(next(&summary, "shrink") + " --attempts-per-step 2"), 1);
     let replay = next(&shrunk, "replay");

@@ -23,7 +23,7 @@ fn simulate(flags: &str, exit_code: i32) -> (Timeline, Vec<(Responder, Responder
                 keys.push((event.index, key.to_vec()));
             }
             WhatRef::Invoke(OperationRef::Other(histories::Operation::Transaction(it))) => {
-                keys.extend(it.steps.iter().map(|step| (event.index, step.key().to_vec())));
+                keys.extend(it.steps.iter().map(|step| (event.index, step.key().clone())));
             }
             _ => {}
         }

@@ -51,8 +51,9 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     let run = RunDirectory::open(&args.history).or_else(|| named_run::run_of(&args.history));
     let Some((of, found)) = chosen.cloned() else {
         terminal::result(format_args!(
-            "{}: no violation found, so there is nothing to minimize (verdict: {})",
+            "{}: no {} found, so there is nothing to minimize (verdict: {})",
             args.history.display(),
+            if judgement.failure().is_some() { "conflicting operations" } else { "violation" },
             judgement.validity()
         ));
         run.map(|run| Next::after_check(&run, &judgement)).unwrap_or_default().print();

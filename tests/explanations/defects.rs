@@ -17,7 +17,7 @@ enum Store {
 
 /// The name, the store at fault and the event that exposes it; then the flags of the run. Several
 /// words are alternatives, since an anomaly's name depends on the transactions that happen to run.
-#[expect(clippy::too_many_lines, reason = "a table")]
+#[expect(clippy::too_many_lines, clippy::match_same_arms, reason = "a table")]
 fn expected(defect: Defect) -> ((&'static str, Store, &'static str), &'static str) {
     use Store::{Either, Nobody, Reader, Writer};
     match defect {

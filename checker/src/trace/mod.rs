@@ -77,7 +77,7 @@ pub struct Access {
 pub struct Wrong {
     /// The last write that had taken effect before the request.
     pub last_write: Option<usize>,
-    /// The last correct read that had returned before the request.
+    /// The last correct read before the request, or a concurrent one that the contradiction needs.
     pub last_correct: Option<usize>,
     /// Another successful CAS from the same value.
     pub rival: Option<usize>,

@@ -153,9 +153,18 @@ impl<'a> Sweep<'a> {
         let call = &self.calls[at];
         let writes = self.begun(ANYTHING, call).iter().rev().take(CANDIDATES_MAX).map(|it| it.0);
         let is_allowed = |state| call.step(state).is_none() && !self.rules_out(state, call);
+        let may_apply = |it: &Call| {
+            !it.is_unknown() || it.expects >= IMPOSSIBLE || !self.rules_out(it.expects, it)
+        };
+        let writes =
+            writes.filter(|it| self.there_by[*it] < call.finish || may_apply(&self.calls[*it]));
         let writes: Vec<usize> =
             writes.filter(|it| *it != at && is_allowed(self.calls[*it].writes)).collect();
         let settled = writes.iter().copied().filter(|it| self.there_by[*it] < call.invoke);
+        let known = self.known_before(call);
+        // Where values repeat, a state may be allowed because of another write than this one.
+        let settled = settled
+            .filter(|it| known.latest_unlike(self.calls[*it].writes) <= Some(self.there_by[*it]));
         let last_write = settled.max_by_key(|it| self.there_by[*it]);
         let states = last_write.into_iter().chain(writes).map(|it| self.calls[it].writes);
         let mut allowed = Vec::new();
@@ -163,7 +172,22 @@ impl<'a> Sweep<'a> {
             allowed.extend((!allowed.contains(&it)).then_some(it));
         }
         let rival = self.replacement(call.expects, call).filter(|_| !call.is_read());
-        Wrong { last_write, last_correct: self.known_before(call).last_read, rival, allowed }
+        // If the two writes overlap, a concurrent read may be all that orders them.
+        let source = self.begun(call.expects, call).last().map(|it| it.1);
+        let orders = |read: &usize| {
+            let (read, write) = (&self.calls[*read], last_write.map(|it| &self.calls[it]));
+            write.is_some_and(|it| {
+                it.writes == read.expects && source >= Some(it.invoke) && source < Some(read.invoke)
+            })
+        };
+        let reads = [known.last_read, self.known.last().and_then(|it| it.last_read)];
+        let last_correct = reads.into_iter().flatten().find(orders).or(known.last_read);
+        let seen = || {
+            last_correct
+                .and_then(|it| self.sources[it])
+                .filter(|it| is_allowed(self.calls[*it].writes))
+        };
+        Wrong { last_write: last_write.or_else(seen), last_correct, rival, allowed }
     }
 
     /// Of a wrong response, only its write counts from here on.

@@ -43,7 +43,7 @@ impl Next {
         let explanations = assessment.explanations();
         if let Some(it) = explanations
             .first()
-            .filter(|it| first.check == judge::OPERATIONS && it.title().is_some())
+            .filter(|it| it.findings.contains(&first.identity) && !it.is_of_transactions())
             && let Some((key, to_ns)) = it.key.as_ref().zip(it.at_ns)
         {
             // The older value may have been written long before the rest of the example.

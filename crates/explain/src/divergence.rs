@@ -91,13 +91,14 @@ fn of_keys(
     let holds = |(state, stores): (String, Vec<u64>)| {
         format!(
             "{state} on {}",
-            listed(&Vec::from_iter(stores.iter().map(|it| format!("store-{it}"))))
+            listed(&stores.iter().map(|it| format!("store-{it}")).collect::<Vec<_>>())
         )
     };
     let states: Vec<String> = copies(first).into_iter().map(holds).collect();
     to.sentence = format!("the key holds {}", states.join(", but "));
     to.key = Some(first.key.clone());
-    let others = Vec::from_iter(all[1..].iter().take(NAMED_MAX - 1).map(|it| it.key.to_string()));
+    let others =
+        all[1..].iter().take(NAMED_MAX - 1).map(|it| it.key.to_string()).collect::<Vec<_>>();
     to.also.extend(
         (!others.is_empty()).then(|| format!("they differ on {} as well", listed(&others))),
     );

@@ -70,8 +70,11 @@ pub(crate) fn add(
             terms.filter_map(|it| scene.elections.get(&it)).flatten().filter(|it| it.at_ns > 0),
         );
     }
+    // The checker describes only the first few anomalies of transactions, which share their time.
+    let is_burst =
+        to.is_of_transactions() && matches!(lead, Some((Fact::After(_) | Fact::Before(_), _)));
     to.conclusion = match (lead, to.store) {
-        (Some(lead), Some(store)) if comparison.supports(lead, &shown) => {
+        (Some(lead), Some(store)) if comparison.supports(lead, &shown) && !is_burst => {
             format!("the evidence points to store-{store}, which {}", part(lead, &own))
         }
         (Some(lead), Some(store)) => {
@@ -79,11 +82,36 @@ pub(crate) fn add(
         }
         _ => nowhere(scene, example, comparison, events.is_empty()),
     };
+    let is_killed = matches!(lead, Some((Fact::Before(Kind::Killed), _)));
+    if let Some(restart) =
+        own.event((Fact::Since(Kind::Restarted), Side::Read)).filter(|_| is_killed)
+    {
+        to.conclusion = format!(
+            "{}, or to the recovery when {restart} at {}",
+            to.conclusion,
+            moment(restart.at_ns)
+        );
+        cited.push(restart);
+    }
+    to.gaps.extend(doubt(example));
     list(to, trigger, cited, events);
     // Without a lead, a fault is involved only if it may have left the write unfinished.
     if lead.is_none() && example.write.as_ref().is_none_or(|it| it.is_acknowledged) {
         to.faults.clear();
     }
+}
+
+/// Says why the stores of an example may be wrong.
+fn doubt(example: &Sighting<'_>) -> Option<String> {
+    let read = example.read.by?;
+    let has_no_leader = |it: &&Request<'_>| it.is_acknowledged && it.by.is_none() && it.end_ns > 0;
+    if let Some(write) = example.write.as_ref().filter(has_no_leader) {
+        return Some(format!(
+            "no log shows which store led at {}; one may be cut",
+            moment(write.end_ns)
+        ));
+    }
+    read.inferred.then(|| "the client records no stores; --client direct would confirm them".into())
 }
 
 impl Comparison<'_> {
@@ -170,7 +198,7 @@ fn part((fact, side): Circumstance, example: &Circumstances<'_>) -> String {
         Fact::Before(_) => format!("{event}, just after it {did}"),
         Fact::After(_) => format!("{event}, just before it {did}"),
         Fact::Disturbed => format!("{event}, and {did} during that fault"),
-        _ => format!("{event}, between the write and the read"),
+        _ => format!("{event}, after the last write"),
     }
 }
 
@@ -199,9 +227,9 @@ fn nowhere(
     } else if example.read.store().is_none() {
         "the history does not say which store responded"
     } else if is_quiet && example.write.as_ref().and_then(Request::store) == example.read.store() {
-        "one replica served the write and the read, with no fault or change in between"
+        "one replica served the whole example, with no fault or change in between"
     } else if comparison.correct.is_basis() {
-        "none sets the wrong responses apart from the correct ones"
+        "no role or event sets the wrong responses apart"
     } else {
         "there are too few correct responses to compare with"
     };

@@ -123,15 +123,15 @@ fn garbage(incident: &Incident<'_>, found: &str) -> String {
 
 fn replaced(scene: &Scene<'_>, incident: &Incident<'_>, write: &Access) -> String {
     let (read, who) = (incident.first(), client(write));
-    let wrote = write.wrote.map(|it| incident.trace.name(it)).unwrap_or_default();
+    let value = write.wrote.map(|it| incident.trace.name(it)).unwrap_or_default();
     let did = match write.call {
         _ if write.client.is_none() => {
-            return format!("the key started with {wrote} and no client had deleted it");
+            return format!("the key started with {value} and no client had deleted it");
         }
         CallKind::Expiry => return "it had expired".into(),
         CallKind::Delete => format!("{who} had deleted it"),
-        _ if read.found == Some(State::Absent) => format!("{who} had written {wrote}"),
-        _ => format!("{who} had overwritten it with {wrote}"),
+        _ if read.found == Some(State::Absent) => format!("{who} had written {value}"),
+        _ => format!("{who} had overwritten it with {value}"),
     };
     match write.finish_ns.and_then(|ns| read.invoke_ns.checked_sub(ns)) {
         None => format!("{did}, which had already been read"),

@@ -108,7 +108,11 @@ impl Explanation {
         let key = key.map(|key| format!("key {key}: ")).unwrap_or_default();
         let is_pointed = self.store.is_some() && !self.conclusion.is_empty();
         let conclusion = if is_pointed { format!("; {}", self.conclusion) } else { String::new() };
-        format!("{key}{}{conclusion}", self.sentence)
+        let served =
+            self.example.iter().filter_map(|it| Some(format!("{} on {}", it.text, it.server?)));
+        let served = served.collect::<Vec<_>>().join("; ");
+        let served = if served.is_empty() { served } else { format!(" ({served})") };
+        format!("{key}{}{served}{conclusion}", self.sentence)
     }
 }
 

@@ -91,7 +91,7 @@ pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
     // An episode shows the very requests behind the anomaly that it left in the history.
     all.sort_by_key(|it| (it.severity, it.name != findings::Kind::Episode.id()));
     for it in &mut all {
-        it.gaps.extend_from_slice(case.timeline.gaps());
+        it.gaps.splice(..0, case.timeline.gaps().iter().cloned());
     }
     all
 }

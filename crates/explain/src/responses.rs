@@ -124,6 +124,11 @@ impl<'a> Group<'a> {
             (Fact::After(_) | Fact::Since(timeline::Kind::Elected), Side::Read) => {
                 !symptom.is_loss()
             }
+            // A write that was read later did reach a majority, whatever store was inferred for it.
+            (Fact::Role(_), Side::Write) => symptom != Symptom::Stale,
+            (Fact::LastKey | Fact::FirstKey, _) => {
+                symptom.is_loss() || symptom == Symptom::ScanMiss
+            }
             (Fact::Named(_) | Fact::Concurrent, _) => {
                 !matches!(symptom, Symptom::FailedCas | Symptom::DoubleCas | Symptom::Backwards)
             }
@@ -152,6 +157,16 @@ impl<'a> Group<'a> {
         let stands_alone = other
             .lead()
             .is_some_and(|it| self.lead().is_some() || it.0.weight() == Weight::Authority);
+        // Writes that no majority had are another failure than reads that merely came too soon.
+        let is_unreplicated = |it: &Self| {
+            it.lead().is_some_and(|it| it.1 == Side::Write && it.0.weight() == Weight::Authority)
+        };
+        if [(self, other), (other, self)]
+            .iter()
+            .any(|(a, b)| is_unreplicated(a) && b.symptom() == Symptom::Stale && !shares(a, b))
+        {
+            return false;
+        }
         shares(self, other) || shares(other, self) || !stands_alone && is_alike()
     }
 
@@ -170,7 +185,7 @@ impl<'a> Group<'a> {
         let has_cause = is_rewritten || self.lead().is_some();
         let is_of_scans = self.reads.iter().eq(&["scan"]) && self.loss() == Symptom::LostKey;
         match all.into_iter().rev().max_by_key(rank).unwrap_or(Symptom::Unordered) {
-            Symptom::Old | Symptom::Stale if is_unreplicated => Symptom::LostWrite,
+            Symptom::Old if is_unreplicated => Symptom::LostWrite,
             Symptom::Old if is_rewritten => self.loss(),
             Symptom::Old | Symptom::LostKey if is_of_scans && !has_cause => Symptom::ScanMiss,
             symptom if symptom.is_loss() => self.loss(),
@@ -195,6 +210,7 @@ impl<'a> Group<'a> {
         let mut all: BTreeMap<Symptom, Vec<_>> = BTreeMap::new();
         for (own, incident) in &self.incidents {
             let symptom = match (incident.shape(), main) {
+                (Symptom::Old, Symptom::LostWrite) if *own == Symptom::Stale => *own,
                 (Symptom::Old, Symptom::LostKey | Symptom::Undeleted) => incident.loss(),
                 (Symptom::Old, _) if (Symptom::ScanMiss..=Symptom::Old).contains(&main) => main,
                 (Symptom::Old, _) if !own.is_loss() => Symptom::Stale,
@@ -245,6 +261,14 @@ impl<'a> Group<'a> {
             is_loss: symptom.is_loss(),
         };
         evidence::add(scene, &mut explanation, &sighting, &comparison);
+        let earliest_ns = self.incidents[0]
+            .1
+            .first()
+            .finish_ns
+            .filter(|ns| scene.case.has_clock && Some(*ns) < first.first().finish_ns);
+        explanation.also.extend(earliest_ns.map(|ns| {
+            format!("a less typical wrong response came first, at {}", crate::words::moment(ns))
+        }));
         explanation
     }
 }

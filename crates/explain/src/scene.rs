@@ -101,7 +101,20 @@ impl<'a> Scene<'a> {
             by: None,
         };
         let recorded = access.client.and_then(|_| self.case.timeline.operation(access.operation));
-        recorded.map_or_else(unrecorded, |it| self.request(key, it))
+        let mut request = recorded.map_or_else(unrecorded, |it| self.request(key, it));
+        if access.wrong.is_some() && access.wrote.is_none() {
+            request.by = self.deposed_alternative(&request).or(request.by);
+        }
+        request
+    }
+
+    /// Of two leaders that may have served a wrong read, the deposed one is far likelier.
+    fn deposed_alternative(&self, read: &Request<'_>) -> Option<Responder> {
+        let by = read.by.filter(|it| it.inferred)?;
+        let store = by.alternative?;
+        let (role, term) = self.case.timeline.role(store, by.region?, read.invoke_ns)?;
+        let other = Responder { store, role: Some(role), term, alternative: Some(by.store), ..by };
+        (role == Role::StaleLeader).then_some(other)
     }
 
     /// The events of one kind on a store's replica of the key, the latest first.

@@ -111,6 +111,15 @@ impl<'a> Incident<'a> {
             (Some(it), _) if self.write().is_some_and(|write| overlooked(it, write)) => {
                 Symptom::LostUpdate
             }
+            // Where values repeat, the last write may not be what contradicts the response.
+            (Some(it), _)
+                if self.last_correct().is_none()
+                    && self.write().is_some_and(|write| {
+                        write.finish_ns.is_some_and(|ns| ns < it.invoke_ns)
+                    }) =>
+            {
+                Symptom::Unordered
+            }
             _ if self.write().is_some() => Symptom::Old,
             _ => Symptom::Unordered,
         }
@@ -145,7 +154,14 @@ impl<'a> Incident<'a> {
         let settled_ns = last.end_ns.saturating_sub(SECOND_NS);
         let has_caught_up = || {
             write.finish_ns.is_some_and(|ns| ns < last.invoke_ns.saturating_sub(SECOND_NS))
-                && !self.went_through(scene, &last, Elected, settled_ns.min(last.invoke_ns))
+                && [Elected, timeline::Kind::Resumed]
+                    .iter()
+                    .all(|it| !self.went_through(scene, &last, *it, settled_ns.min(last.invoke_ns)))
+        };
+        // The leader that acknowledged a write may not have applied it yet.
+        let is_prompt = || {
+            let write = scene.access(self.trace.key, write);
+            write.by == last.by && last.invoke_ns < write.end_ns + SECOND_NS / 10
         };
         match (last.role(), again) {
             (Some(Role::Leader) | None, Some(it))
@@ -155,6 +171,7 @@ impl<'a> Incident<'a> {
             }
             (Some(Role::Leader), None) if last.invoke_ns > first.end_ns + SECOND_NS => self.loss(),
             (Some(Role::Leader), None) if has_caught_up() => self.loss(),
+            (Some(Role::Leader), None) if is_prompt() && self.last_correct().is_none() => stale,
             (None, None) if self.is_loss_to_checker(scene) => self.loss(),
             (Some(Role::Leader) | None, None) if stale == Symptom::Stale => Symptom::Old,
             _ => stale,

@@ -133,7 +133,7 @@ fn assess_with_timeline(
     }
     let timeline = explaining::add(&mut assessment, (path, judging, assumptions), gathered, whole);
     crate::requests::blame(&mut assessment, &header);
-    assessment.set_places(places_of(assessment.checked(), &positions));
+    assessment.set_places(places_of(&assessment, &positions));
     Ok((assessment.concluded(), timeline))
 }
 
@@ -197,11 +197,15 @@ fn file_name(path: &Path) -> String {
 }
 
 /// The places of the counterexamples' operations.
-fn places_of(checked: &Verdict, all: &FilePositions) -> Places {
+fn places_of(run: &Assessment, all: &FilePositions) -> Places {
+    let checked = run.checked();
+    let examples =
+        run.details.explanations.iter().flat_map(|it| &it.example).map(|it| &it.operation);
     let found = checked.keys.iter().filter_map(|key| key.counterexample.as_ref());
     let transactions = checked.transactions.iter().flat_map(|it| &it.anomalies);
     let found = found.chain(transactions.map(|it| &it.counterexample));
-    let operations: BTreeSet<&u64> = found.flat_map(|found| &found.operations).collect();
+    let operations: BTreeSet<&u64> =
+        found.flat_map(|found| &found.operations).chain(examples).collect();
     if operations.is_empty() {
         return Places::new();
     }

@@ -109,7 +109,7 @@ mod tests {
     fn an_outage_that_the_tester_slept_through_neither_fails_nor_passes() {
         let kinds = |from_s, to_s| {
             let run = liveness().with(&traffic()).with(&stall()).with(&suspended(from_s, to_s));
-            Vec::from_iter(run.assess().findings().iter().map(|it| it.kind))
+            run.assess().findings().iter().map(|it| it.kind).collect::<Vec<_>>()
         };
         assert_eq!(kinds(101, 159), [Kind::Vacuous]);
         assert_eq!(kinds(101, 103), [Kind::DoubtfulStall]);

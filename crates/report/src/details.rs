@@ -36,7 +36,10 @@ pub fn lines(judged: &Assessment, form: Form) -> Vec<String> {
     lines.extend(judged.ended_early().map(|early| early.to_string()));
     let allowed = judged.checked().transactions.iter().flat_map(|it| &it.allowed);
     lines.extend(allowed.map(super::transactions::allowed));
-    lines.extend(counterexamples::drawn(judged));
+    // The summary has the first failure. Transactions have further anomalies, and allowed ones.
+    if judged.checked().transactions.is_some() {
+        lines.extend(counterexamples::drawn(judged));
+    }
     lines.push(String::new());
     lines.iter().flat_map(|line| fitted(line, form)).collect()
 }

@@ -468,7 +468,9 @@ fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
         Some(transactions) => transactions.unread > 0,
         None => judged.key_counts().before.is_none() || judged.key_counts().after.is_none(),
     };
-    Some(if judged.unchecked_reads() == Some(ok) {
+    Some(if !judged.details.suspensions_ns.is_empty() {
+        "run it again without suspending the tester".to_owned()
+    } else if judged.unchecked_reads() == Some(ok) {
         "reads of nil assert nothing: pass --nil-reads absent if they found the key absent"
             .to_owned()
     } else if ok == 0 || uncounted && !has_ended_early {

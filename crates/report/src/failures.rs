@@ -98,7 +98,12 @@ pub(crate) fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec
     rows.extend(it.key.iter().map(|key| EndingRow::prose("example", format!("key {key}{region}"))));
     rows.extend(steps(judged, &it.example, room));
     if let Some(found) = found {
-        let is_undrawn = it.example.is_empty() && !it.is_of_transactions();
+        // Without a simple contradiction, it takes the whole counterexample to show the violation.
+        let is_undrawn = it.name == "not-linearizable";
+        let operations =
+            it.example.iter().filter_map(|it| it.client.and(Some(it.operation))).collect();
+        let own = Counterexample { operations, ..Counterexample::default() };
+        let found = if is_undrawn || it.is_of_transactions() { found } else { &own };
         rows.extend(found.drawing.iter().filter(|_| is_undrawn).map(EndingRow::drawn));
         let notes =
             places(found, judged.places()).into_iter().chain(size_note(found).map(str::to_owned));
@@ -148,7 +153,7 @@ fn event(judged: &Assessment, it: &Happening, width: usize, room: usize) -> Vec<
     let (indent, mut text, mut quote) = (" ".repeat(head.chars().count()), it.text.clone(), None);
     match &it.log {
         Some(log) if it.is_trigger => {
-            quote = Some(format!("{}:{}: {}", log.file, log.line, log.text))
+            quote = Some(format!("{}:{}: {}", log.file, log.line, log.text));
         }
         Some(log) => text = format!("{text} ({}:{})", log.file, log.line),
         None if it.inferred => text += " (inferred)",

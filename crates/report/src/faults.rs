@@ -134,7 +134,7 @@ pub(crate) fn untested(judged: &Assessment) -> Option<String> {
     let named = |mut all: Vec<(&str, u64)>, why: &str| {
         all.retain(|it| it.1 > 0 && !untested.contains(it.0));
         let names = all.iter().take(ROWS_MAX).map(|it| format!("{}{JOINT}×{}", it.0, count(it.1)));
-        let names = Vec::from_iter(names.chain((all.len() > ROWS_MAX).then(|| "…".into())));
+        let names = names.chain((all.len() > ROWS_MAX).then(|| "…".into())).collect::<Vec<_>>();
         (!names.is_empty()).then(|| format!("{}: {why}", names.join(", ")))
     };
     let mut parts = Vec::from_iter(named(missing.collect(), "planned, but not injected"));

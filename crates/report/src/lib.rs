@@ -126,13 +126,14 @@ pub fn verdict_lines(judged: &Assessment) -> Vec<String> {
 
 /// The first reasons of a verdict, and the number of the others.
 fn listed_reasons(judged: &Assessment) -> Vec<String> {
-    let more_keys = judged.checked().more_invalid_keys();
-    let mut reasons = judged.reasons().iter().filter(|reason| Some(*reason) != more_keys.as_ref());
-    let mut lines: Vec<String> = reasons.by_ref().take(LISTED_MAX).cloned().collect();
+    // The checker lists every anomaly of transactions, of which an explanation has only one.
+    let has_transactions = judged.checked().transactions.is_some();
+    let mut reasons =
+        if has_transactions { judged.reasons().to_vec() } else { judged.accounts() }.into_iter();
+    let mut lines: Vec<String> = reasons.by_ref().take(LISTED_MAX).collect();
     if let more @ 1.. = reasons.count() {
         lines.push(format!("and {more} more, in verdict.json"));
     }
-    lines.extend(more_keys);
     lines
 }
 

@@ -45,7 +45,7 @@ pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
         let labels = std::iter::once(label).chain(std::iter::repeat(""));
         rows.extend(labels.zip(lines).map(|(label, line)| EndingRow::prose(label, line)));
     }
-    let others = Vec::from_iter(details.requests.iter().filter(|it| is_bystander(it)));
+    let others = details.requests.iter().filter(|it| is_bystander(it)).collect::<Vec<_>>();
     if extent == Extent::Everything && !others.is_empty() {
         rows.push(EndingRow::prose(IN_USE, names(&others, usize::MAX)));
     }
@@ -177,7 +177,7 @@ mod tests {
             judged.details.requests =
                 all.map(|(topic, name)| Requested::new(topic, name, result, "2 of 2")).into();
             let rows = rows(&judged, Extent::Brief);
-            assert_eq!(Vec::from_iter(rows.iter().map(EndingRow::text)), lines);
+            assert_eq!(rows.iter().map(EndingRow::text).collect::<Vec<_>>(), lines);
         }
     }
 }

@@ -157,8 +157,8 @@ impl Recording {
             gaps.push("the run has too many splits and merges to follow".to_owned());
         }
         if gaps.len() > GAPS_MAX {
-            let more = gaps.drain(GAPS_MAX - 1..).count();
-            gaps.push(format!("the run's files have {more} more gaps"));
+            let others = gaps.drain(GAPS_MAX - 1..).count();
+            gaps.push(format!("the run's files have {others} more gaps"));
         }
         let routes = Routes::of(&operations, &events);
         Timeline { events, operations, attempts, keys, state, routes, gaps }

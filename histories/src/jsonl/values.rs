@@ -48,7 +48,9 @@ impl ValueReader {
                 event.map(Some).map_err(|error| refusal(value.line, true, error))
             });
             match next {
-                Ok(Some(event)) => event.map_or(Ok(()), |it| listener(it.borrowed(), &it.attempts))?,
+                Ok(Some(event)) => {
+                    event.map_or(Ok(()), |it| listener(it.borrowed(), &it.attempts))?;
+                }
                 Ok(None) => return Ok(()),
                 Err(error) => return Err(self.cause(error).into()),
             }

@@ -22,7 +22,7 @@ pub(super) fn state(timeline: &Timeline, key: Option<&[u8]>, at_ns: u64) -> Vec<
         format!("store-{store} has been {state} {}", since(it))
     });
     let disturbed = disturbed.values().map(|it| format!("{}: {it}", since(it)));
-    let mut lines = Vec::from_iter(down.chain(disturbed));
+    let mut lines = down.chain(disturbed).collect::<Vec<_>>();
 
     let own = key.and_then(|key| timeline.region_of(key, at_ns));
     let mut leaders = BTreeMap::<_, Vec<u64>>::new();

@@ -61,7 +61,7 @@ pub(super) fn visit(event: EventRef<'_>, each: &mut dyn FnMut(&[u8])) {
         | Operation::Delete { key }
         | Operation::Cas { key, .. } => each(key),
         Operation::BatchGet { keys } | Operation::BatchDelete { keys } => {
-            keys.iter().for_each(each)
+            keys.iter().for_each(each);
         }
         Operation::BatchPut { pairs } => pairs.iter().map(|it| &it.0).for_each(each),
         Operation::Transaction(it) => it.steps.iter().map(histories::Step::key).for_each(each),

@@ -53,7 +53,7 @@ fn wrapped(text: &str) -> Vec<String> {
     for word in text.split_terminator(' ') {
         match lines.last_mut() {
             Some(line) if line.chars().count() + word.chars().count() < ROOM => {
-                line.extend([" ", word])
+                line.extend([" ", word]);
             }
             _ => lines.push(word.to_owned()),
         }

@@ -62,7 +62,10 @@ fn requests(row: &NightRow) -> TestSuite {
             }
             Status::Failed => (TestCaseStatus::non_success(NonSuccessKind::Failure), "failed"),
         };
-        let result = format!("{word}: {}", escaped(&it.detail));
+        // How often something took effect is not the reason why it failed.
+        let has_own_reason = it.result != Status::Failed || it.topic == findings::Topic::Bound;
+        let result =
+            format!("{word}: {}", escaped(if has_own_reason { &it.detail } else { row.reason() }));
         status.set_message(&*result);
         let mut case = TestCase::new(escaped(request_name(it.topic, &it.name)), status);
         case.set_classname(format!("jepsen-tikv.{}", escaped(&row.label))).set_system_out(result);

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 pub(super) fn note_lost_majorities(faults: &mut [FaultSeen]) {
     let steps = faults.iter().enumerate();
     let steps = steps.flat_map(|(at, it)| it.steps.iter().map(move |step| (at, step.clone())));
-    let mut steps = Vec::from_iter(steps);
+    let mut steps = steps.collect::<Vec<_>>();
     steps.sort_by_key(|it| it.1.at_ns);
     // For each store that is down, the fault that took it down.
     let mut down = BTreeMap::new();
@@ -22,7 +22,7 @@ pub(super) fn note_lost_majorities(faults: &mut [FaultSeen]) {
         // The voters are known only for a fault's first step.
         let voters = std::mem::take(&mut faults[own].voter_stores);
         let holders = voters.iter().filter_map(|store| down.get(store).copied());
-        let holders = Vec::from_iter(holders.filter(|at| faults[*at].end_ns >= step.at_ns));
+        let holders = holders.filter(|at| faults[*at].end_ns >= step.at_ns).collect::<Vec<_>>();
         if holders.len() * 2 >= voters.len() && holders.iter().any(|at| *at != own) {
             for at in holders {
                 faults[at].lost_majority_in_overlap = true;

@@ -70,7 +70,7 @@ impl SimulatedCourse<'_> {
         let look = || (self.stage.early_checks("".as_ref()), workers.recording.copies());
         let looking = self.stage.plan.execution.fail_fast.then(look);
         let monitor = self.stage.plan.checks_liveness().then(|| self.monitor(&workers.recording));
-        let work = self.work(workers, monitor.as_ref(), looking);
+        let work = Box::pin(self.work(workers, monitor.as_ref(), looking));
         let report = match &monitor {
             Some(monitor) => Box::pin(monitor.during(work)).await?.0,
             None => work.await?,

@@ -30,7 +30,7 @@ fn after(create: &str, change: &str, command: &str) -> Result<String, String> {
 #[test]
 fn a_changed_script_keeps_its_text_name_and_neighbours() {
     let create =
-        r#"printf '#!/bin/sh\nbasename $0; cat $(dirname $(readlink -f $0))/../file' >server"#;
+        r"printf '#!/bin/sh\nbasename $0; cat $(dirname $(readlink -f $0))/../file' >server";
     for change in ["rm server", "echo >new; mv new server", "echo >server", "mv server old"] {
         assert_eq!(after(create, change, "sh $it").as_deref(), Ok("server\nbeside\n"), "{change}");
     }

@@ -94,7 +94,7 @@ impl<'a> Logged<'a> {
             }
             match fact.what {
                 What::Became(Role::Leader, _) => {
-                    _ = logged.elections.insert(((store, region), at_ns))
+                    _ = logged.elections.insert(((store, region), at_ns));
                 }
                 What::SnapshotSent => _ = logged.senders.insert((region, fact.at_ns), store),
                 What::Merged { source } => {

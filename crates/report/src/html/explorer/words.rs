@@ -108,7 +108,9 @@ pub fn visit_parts<'a>(
         }
         (O::BatchGet { keys }, _) => keys.iter().for_each(|key| visit(asked(key))),
         (_, Some(Answer::Scanned(all))) => {
-            all.iter().for_each(|it| visit(read(&it.0, Some(&it.1))))
+            for it in all {
+                visit(read(&it.0, Some(&it.1)));
+            }
         }
         (_, Some(Answer::ScannedKeys(keys))) => {
             for key in keys {
@@ -132,7 +134,11 @@ fn visit_step<'a>(step: &'a Step, seen: Option<&'a Seen>, mut visit: impl FnMut(
         Some(Seen::Value(it)) => visit(read(key, it.as_ref())),
         Some(Seen::List(all)) => visit(Part { list: Some(all), ..asked(key) }),
         Some(Seen::Pairs(all)) if all.is_empty() => visit(read(key, None)),
-        Some(Seen::Pairs(all)) => all.iter().for_each(|it| visit(read(&it.0, Some(&it.1)))),
+        Some(Seen::Pairs(all)) => {
+            for it in all {
+                visit(read(&it.0, Some(&it.1)));
+            }
+        }
         None if step.is_write() => visit(write(key, step.value())),
         None => visit(asked(key)),
     }
