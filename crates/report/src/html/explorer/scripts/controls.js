@@ -86,7 +86,7 @@ function onKey(explorer, event) {
 }
 
 /**
- * The cursor stays if the new filter lets it. A value that the selected key lacks is sought in all.
+ * The cursor stays if the new filter lets it. What the selected key lacks is sought in all keys.
  * @param {Scene} scene @param {typeof FIELDS[number]} name @param {string} text
  */
 function withField(scene, name, text) {
@@ -97,7 +97,8 @@ function withField(scene, name, text) {
     return to === undefined ? { ...fresh, at: text } : { ...fresh, from, to };
   }
   const selected = new Selected(scene.run, view);
-  if (name === "value" && selected.accesses.length === 0) return { ...fresh, key: "" };
+  if (name !== "key" && text && selected.accesses.length === 0) return { ...fresh, key: "" };
+  if (scene.op < 0 && view.at && (name === "store" || name === "region")) return view;
   if (scene.op < 0) return text ? fresh : { ...scene.showing(scene.from, scene.to), [name]: "" };
   return selected.accessOf(scene.op) < 0 ? fresh : view;
 }

@@ -11,7 +11,7 @@ import { Scene } from "./scene.js";
 import { showStep } from "./step.js";
 import { showTab } from "./tabs.js";
 import { unpack } from "./unpack.js";
-import { forgetPendingUrl, remember, viewOfUrl } from "./view.js";
+import { forgetPendingUrl, remember, timeOf, viewOfUrl } from "./view.js";
 /** @import { Plot } from "./plot.js" */
 /** @import { View } from "./view.js" */
 
@@ -69,6 +69,8 @@ export class Explorer {
 function noticeOf({ run, selected, view, op }) {
   if (run.event.length === 0) return "This history has no operations.";
   if (selected.accesses.length === 0) return "No operation matches all the fields.";
+  if (view.at && timeOf(run, view.at) === null)
+    return "Time takes a number or a range such as 2..5.";
   return view.op && op < 0 && `The selection has no operation at event ${view.op}.`;
 }
 

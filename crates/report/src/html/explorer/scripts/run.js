@@ -60,6 +60,7 @@ export class Run {
       if (this.isStep(access)) transactions.add(op);
       this.violations.push(access);
     }
+    this.violations = this.violations.map(it => this.citedStep(this.op[it]) ?? it);
     this.violations.sort((a, b) => this.byResponse(a, b));
   }
 
@@ -103,6 +104,19 @@ export class Run {
   accessOn(op, key) {
     const all = this.accessesOf(op);
     return all.find(it => this.keyOf(it) === key) ?? all[0] ?? -1;
+  }
+
+  /** The step of a transaction that its anomaly is about, if any. @param {number} op */
+  citedStep(op) {
+    if (op < 0 || !this.isStep(this.firstOfOp[op])) return undefined;
+    const event = this.event[op];
+    const failure = this.head.failures.find(it => it.example.includes(event));
+    const anomaly = this.head.anomalies.find(it => it.operations.includes(event));
+    const edges = anomaly?.edges.filter(it => anomaly.operations[it.from - 1] === event) ?? [];
+    const all = this.accessesOf(op);
+    return [failure, ...edges]
+      .flatMap(cited => all.filter(it => this.keyOf(it) === cited?.key))
+      .at(0);
   }
 
   /** The write that an access saw, or -1. @param {number} access */

@@ -150,7 +150,9 @@ function accessOfView(selected, view, time) {
   const { run, accesses } = selected;
   if (view.op) {
     const op = run.opOf(Number(view.op));
-    return (view.part ? run.accessesOf(op)[Number(view.part)] : null) ?? selected.accessOf(op);
+    if (view.part) return run.accessesOf(op)[Number(view.part)] ?? selected.accessOf(op);
+    const cited = run.citedStep(op);
+    return cited !== undefined && selected.passes(cited) ? cited : selected.accessOf(op);
   }
   if (time !== null) {
     // A time that was copied from a listing is rounded to a microsecond.

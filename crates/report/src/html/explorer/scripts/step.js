@@ -125,6 +125,7 @@ function whyUnplaced({ run, access, op }) {
   const { outcome } = run.kindOf(op);
   if (key === null || run.isStep(access)) return "";
   if (run.isWrong(access)) return "no order explains this response";
+  if (outcome === "fail") return "left out, because a failed operation must have no effect";
   if (status === "unordered") return "the checker found no order of this key within its budget";
   if (outcome === "ok" && !(run.flags[access] & FLAG.traced)) {
     return "unknown, because the page has only a part of this key";

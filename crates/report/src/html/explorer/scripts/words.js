@@ -73,7 +73,7 @@ export function exchange(run, access) {
   const note = run.notes.get(run.op[access]);
   const response = {
     ok: (note ? note[2] : run.states(access).found) || (name === "step" ? "" : "ok"),
-    fail: "failed, without effect",
+    fail: "reported as failed",
     info: "unknown outcome",
   }[outcome];
   const request = note?.[1] ?? (name === "get" ? name : effect(run, access));
