@@ -1,6 +1,6 @@
 //! The right explanation of each defect. `EXPLANATION_SEED` tries other runs.
 
-use super::{assert_one_example, step, stored, text, trigger};
+use super::{assert_one_example, read, step, stored, text, trigger};
 use crate::place::Place;
 use cluster::defects::Defect;
 
@@ -165,4 +165,31 @@ fn mistake(defect: Defect) -> Option<String> {
 fn every_defect_gets_its_name_its_store_and_its_event() {
     let mistakes: Vec<String> = Defect::every().filter_map(mistake).collect();
     assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));
+}
+
+fn explained(place: &Place, defect: Defect, seed: u64) -> serde_json::Value {
+    let (name, flags) = (defect.name(), expected(defect).1);
+    place.expect(&format!("simulate --defect {name} {flags} --fail-fast --seed {seed}"), 1);
+    stored(place).remove(0)
+}
+
+#[test]
+#[ignore = "long: a run of transactions"]
+fn the_split_that_moved_the_key_is_blamed_and_no_later_one() {
+    let place = Place::new();
+    let it = explained(&place, Defect::LockLostInSplit, 2);
+    let cited = &trigger(&it).expect("a split")["log"];
+    let log = read(&place, text(&cited["file"]));
+    let mut lines = log.lines().skip(cited["line"].as_u64().expect("a line") as usize - 1).take(2);
+    let creation = format!("insert new region; region id: {} ", it["region"]);
+    assert!(lines.any(|line| line.contains(&creation)), "{it:#}");
+}
+
+#[test]
+#[ignore = "long: a run with many clients"]
+fn both_winners_of_a_term_are_listed() {
+    let it = explained(&Place::new(), Defect::VoteTwice, 7731);
+    let (_, won) = text(&trigger(&it).expect("an election")["text"]).split_once(' ').expect("text");
+    let events = it["events"].as_array().expect("events");
+    assert_eq!(events.iter().filter(|it| text(&it["text"]).ends_with(won)).count(), 2, "{it:#}");
 }

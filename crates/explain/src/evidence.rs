@@ -66,9 +66,14 @@ pub(crate) fn add(
             .iter()
             .chain([&example.read])
             .filter_map(|it| it.region().zip(it.by.as_ref()?.term));
-        events.extend(
-            terms.filter_map(|it| scene.elections.get(&it)).flatten().filter(|it| it.at_ns > 0),
-        );
+        for winners in terms.filter_map(|it| scene.elections.get(&it)) {
+            // Two winners of one term are the cause itself, even if one won before the run.
+            if winners.len() > 1 {
+                cited.extend(winners);
+            } else {
+                events.extend(winners.iter().filter(|it| it.at_ns > 0));
+            }
+        }
     }
     // The checker describes only the first few anomalies of transactions, which share their time.
     let is_burst =

@@ -28,6 +28,8 @@ struct Group<'a> {
     differences: Vec<Difference>,
     /// The kinds of operation that got wrong responses.
     reads: BTreeSet<&'static str>,
+    /// True if most of the missed writes may have gone to another store than the inferred one.
+    has_uncertain_writers: bool,
 }
 
 pub(crate) fn explain(scene: &Scene<'_>) -> Vec<Explanation> {
@@ -116,8 +118,15 @@ impl<'a> Group<'a> {
             spread(&it.responses, 4)
                 .map(|at| scene.access(it.trace.key, &it.trace.accesses[*at]).name)
         });
-        let mut group =
-            Self { differences: tally.against(correct), reads: reads.collect(), incidents, tally };
+        let writers = spread(&incidents, WRONG_MAX).filter_map(|it| it.1.sighting(scene).write?.by);
+        let uncertain = writers.filter(|it| it.inferred && it.alternative.is_some()).count();
+        let mut group = Self {
+            differences: tally.against(correct),
+            reads: reads.collect(),
+            has_uncertain_writers: uncertain * 2 > incidents.len().min(WRONG_MAX),
+            incidents,
+            tally,
+        };
         let symptom = group.symptom();
         group.differences.retain(|it| match it.circumstance {
             // When a loss was noticed says nothing about its cause.
@@ -175,10 +184,13 @@ impl<'a> Group<'a> {
         let times = |symptom| self.incidents.iter().filter(|it| it.0 == symptom).count();
         let all: BTreeSet<Symptom> = self.incidents.iter().map(|it| it.0).collect();
         let rank = |it: &Symptom| (*it != Symptom::Unordered, *it != Symptom::Old, times(*it));
+        // Either of two leaders may have taken the writes, so their role proves no loss.
+        let is_guess = |fact| matches!(fact, Fact::Role(_)) && self.has_uncertain_writers;
         // A write that no majority can have had was lost, even if it was read only once.
         let is_unreplicated = self.lead().is_some_and(|(fact, side)| {
             fact.is_forbidden()
                 || side == Side::Write
+                    && !is_guess(fact)
                     && (fact.weight() == Weight::Authority || matches!(fact, Fact::Across(_)))
         });
         let is_rewritten = self.tally.rewrites().next().is_some();

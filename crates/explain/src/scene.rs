@@ -136,13 +136,26 @@ impl<'a> Scene<'a> {
         let at = |ns| self.case.timeline.region_of(sighting.key, ns);
         // A lagging replica splits and merges later than the region as a whole.
         let written_in = sighting.write.as_ref().and_then(Request::region);
-        let written_in = written_in.filter(|_| matches!(event.kind, Kind::Split | Kind::Merged));
+        let written_in = written_in.filter(|it| match event.kind {
+            Kind::Split => *it == region && !self.had_split_off(event, sighting.key),
+            kind => kind == Kind::Merged,
+        });
         let then = at(event.at_ns.saturating_sub(SLACK_NS)).or(sighting.read.region());
         let other = event.other.filter(|_| event.kind == Kind::Merged);
         [then, written_in, at(event.at_ns)]
             .iter()
             .flatten()
             .any(|it| *it == region || Some(*it) == other)
+    }
+
+    /// Returns true if the key had already left the region at this replica's previous split.
+    fn had_split_off(&self, split: &Event, key: &[u8]) -> bool {
+        let all = self.by_store.get(&(split.store, Kind::Split)).map_or(&[][..], Vec::as_slice);
+        let earlier = &all[..all.partition_point(|it| it.at_ns < split.at_ns)];
+        let previous = earlier.iter().rev().take(SEARCHED_MAX).find(|it| it.region == split.region);
+        previous
+            .and_then(|it| self.case.timeline.region_of(key, it.at_ns.saturating_add(SLACK_NS)))
+            .is_some_and(|holder| Some(holder) != split.region)
     }
 
     /// Returns true if at least half of a region's voters were paused or dead throughout a request,
