@@ -251,7 +251,13 @@ fn say_where(path: &Path, judgement: &Assessment, number: usize, directory: &Pat
         1 => format!("1 counterexample of {of} is in {into}{more}"),
         _ => format!("{number} counterexamples of {of} are in {into}{more}"),
     };
-    if json { terminal::note(line) } else { terminal::result(line) }
+    let say = |line: String| if json { terminal::note(line) } else { terminal::result(line) };
+    say(line);
+    for key in judgement.checked().keys.iter().filter(|_| number > 0) {
+        if let Some(note) = key.counterexample.as_ref().and_then(counterexamples::size_note) {
+            say(format!("key {}: {note}", key.key));
+        }
+    }
 }
 
 /// Returns the folder for the counterexamples of each history. It is the folder that was named, or
