@@ -299,5 +299,5 @@ fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
     });
     assert_eq!(code, Some(0), "{said}");
     let said = place.catches(&format!("{arguments} --nemesis power-failure@stores --seed 1"));
-    assert!(said.contains("powered off"), "{said}");
+    assert!(said.contains("lost power (power-failure@stores)"), "{said}");
 }

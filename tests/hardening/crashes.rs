@@ -59,14 +59,11 @@ mkdir -p "$data/region-meta"; $serve "$@""#;
     let faults = "--nemesis kill-pd --nemesis-interval 1 --pause-ms-max 500 --time 5";
     let (code, output) = place.run(&format!("test --target binaries {programs} {faults} {SMALL}"));
     assert_eq!(code, Some(3), "{output}");
-    let rows = [
-        "CRASHED pd1 failed to restart",
-        "main.go:288 · logs/pd1.log",
-        "after kill-pd",
-        "keys 20, then 21 after one more put",
-    ];
+    let rows =
+        ["CRASHED pd1 failed to restart", "main.go:288 · logs/pd1.log", "PD was killed (kill-pd)"];
     assert_prints(&output, &rows);
     let verdict = verdict(&place);
+    assert_eq!(verdict["key-counts"], json!({ "before": 20, "after": 21 }));
     let [crash] = &verdict["crashes"].as_array().expect("crashes")[..] else { panic!("{verdict}") };
     assert_eq!(crash["signature"], "pd main.go: no start: [PD:leveldb:ErrLevelDBOpen]MANIFEST-N");
     assert_eq!(verdict["checked"]["validity"], "valid");
@@ -141,7 +138,7 @@ touch "$data.ran"; $serve "$@""#;
     let schedule = json!([{ "begin-ms": 500, "kind": "kill-one", "what": what, "overlaps": false, "required": true, "draw": 1 }]);
     let (code, output) = replay(&place, &programs, "--nemesis kill-one --time 4", schedule);
     assert_eq!(code, Some(3), "{output}");
-    assert_prints(&output, &["failed to restart", "without a FATAL record", "after kill-one"]);
+    assert_prints(&output, &["failed to restart", "without a FATAL record", "killed (kill-one)"]);
 }
 
 #[test]
