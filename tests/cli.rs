@@ -142,10 +142,10 @@ fn many_invalid_keys_are_counted_and_the_first_are_explained() {
     let dir = tempfile::tempdir().expect("a directory");
     std::fs::write(dir.path().join("many.jsonl"), stale_keys(1_312)).expect("written");
     for (flags, files, said_more) in [
-        (&[][..], 10, "  - and 1,302 more invalid keys"),
-        (&["--counterexamples-max", "2"], 2, "  - and 1,310 more invalid keys"),
-        (&["--counterexamples-max", "0"], 0, "  - 1,312 invalid keys"),
-        (&["--counterexamples-max", "1311"], 1_311, "  - and 1 more invalid key"),
+        (&[][..], 10, "and 1,302 more invalid keys"),
+        (&["--counterexamples-max", "2"], 2, "and 1,310 more invalid keys"),
+        (&["--counterexamples-max", "0"], 0, "1,312 invalid keys"),
+        (&["--counterexamples-max", "1311"], 1_311, "and 1 more invalid key"),
     ] {
         let folder = format!("of-{files}");
         let command =
@@ -153,7 +153,10 @@ fn many_invalid_keys_are_counted_and_the_first_are_explained() {
         let judged = jepsen_tikv(dir.path(), &command);
         let said = String::from_utf8_lossy(&judged.stdout).into_owned();
         assert_eq!(judged.status.code(), Some(1), "{said}");
-        assert!(said.lines().any(|line| line == said_more), "{said}");
+        assert!(said.contains("  - stale reads on 1,312 keys; key k000000"), "{said}");
+        let json = jepsen_tikv(dir.path(), &[&["check", "many.jsonl", "--json"], flags].concat());
+        let json = serde_json::from_slice::<serde_json::Value>(&json.stdout).expect("JSON");
+        assert_eq!(json["reasons"][files], said_more);
         let entries = std::fs::read_dir(dir.path().join(&folder)).map_or(0, Iterator::count);
         assert_eq!(entries, files, "{flags:?}");
     }

@@ -125,7 +125,7 @@ fn the_initial_state_is_not_a_client_s_put() {
         line("return", 2, json!({"Unknown": false, "Value": 7})),
     ];
     let said = check(&tipocket.concat(), "", 1);
-    for words in ["initially ├ 7 ┤", "line 1, line 2, line 4", "put 1 ok"] {
+    for words in ["initially 7 client 1 put 8", "on line 2, line 4", "put 1 ok"] {
         assert!(said.contains(words) && !said.contains("--order"), "{said}");
     }
     assert_reports(&tipocket[..2].concat(), "", 2, "no operation succeeded");

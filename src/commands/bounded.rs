@@ -108,7 +108,8 @@ fn every_number_has_a_bound() {
         let mut timed = words.clone();
         timed.push(format!("--{long}=1s"));
         let takes_times = prepare(&timed).err().is_none_or(|it| !it.has_lines);
-        assert!(is_small || bounded || takes_times || name == "seed", "{words:?} --{long}");
+        let is_identifier = name == "seed" || name == "store";
+        assert!(is_small || bounded || takes_times || is_identifier, "{words:?} --{long}");
     }
 }
 
