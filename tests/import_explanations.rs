@@ -124,7 +124,7 @@ fn the_initial_state_is_not_a_client_s_put() {
         line("call", 2, json!({"Op": false})),
         line("return", 2, json!({"Unknown": false, "Value": 7})),
     ];
-    let said = check(&tipocket.concat(), "", 1);
+    let said = check(&tipocket.concat(), "--details", 1);
     for words in ["initially 7 client 1 put 8", "on line 2, line 4", "put 1 ok"] {
         assert!(said.contains(words) && !said.contains("--order"), "{said}");
     }
