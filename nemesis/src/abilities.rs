@@ -5,7 +5,7 @@
 //! order.
 
 use crate::{
-    Capabilities, Disturbance, Operation, Pds, Pending, Region, RegionId, Scope, SeenProcess,
+    Capabilities, Disturbance, Operation, Pds, Pending, Pool, Region, RegionId, Scope, SeenProcess,
     Server, Store, StoreId, TargetError, Verb, gate::Guarded,
 };
 
@@ -137,6 +137,12 @@ pub trait Disturbances: Send + Sync {
     /// Returns true if a disturbance throttles a disk that other servers use too.
     fn hits_shared_disk(&self, _what: &Disturbance) -> bool {
         false
+    }
+
+    /// The thread pools that its stores have.
+    #[doc(hidden)]
+    fn pools(&self) -> Vec<Pool> {
+        vec![Pool::StoreWriter]
     }
 
     /// Ends a fault's disturbance. Returns its observed effect in words; `None` = it had none.

@@ -55,6 +55,9 @@ pub enum Capability {
     Failpoints,
     /// A second TiKV binary to upgrade to.
     SecondBinary,
+    /// Stopping single threads of a store.
+    #[doc(hidden)]
+    Threads,
 }
 
 /// The faults that the disks of a cluster can have.
@@ -155,6 +158,9 @@ impl Capability {
             Self::SlowDisks => disks(DisksToHurt::Slow),
             Self::FullDisks => disks(DisksToHurt::Full),
             Self::Cpu => (cluster.processor, "limit the CPU time of its stores"),
+            Self::Threads => {
+                (cluster.processor, "stall the threads of stores that the tester did not start")
+            }
             Self::Freezer => (cluster.freezer, "freeze its stores"),
             Self::Memory => (cluster.memory, "limit the memory of its stores"),
             Self::Binaries => {

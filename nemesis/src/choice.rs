@@ -4,9 +4,9 @@ use crate::{
     Fault, NetworkPlace, Pds, Region, Scope, Server, Shape, StoreId, Verb, Who,
     disturbance::{both_ways, partition},
     fault::victims::Roles,
-    injection::{Ended, Injection},
-    select::choose,
-    shared_state::Down,
+    injection::{ELECTION_MS_MIN, Ended, Injection},
+    select::{choose, choose_next_leader},
+    shared_state::{Down, LeadersHurt},
 };
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha8Rng;
@@ -19,6 +19,8 @@ struct Scene<'a> {
     regions: &'a [Region],
     /// The stores that other faults have.
     down: &'a BTreeSet<StoreId>,
+    /// The region and store that the fault's round has chosen for it.
+    side: Option<&'a (Region, StoreId)>,
 }
 
 pub(crate) struct Choice {
@@ -33,13 +35,16 @@ pub(crate) struct Choice {
 
 /// Returns `None` if the cluster has no such victims now.
 fn victims(fault: &Fault, scene: &Scene<'_>, random: &mut ChaCha8Rng) -> Option<Choice> {
-    let Scene { servers, pds, regions, down } = *scene;
-    let (mut region, voters) = choose(fault.victim, regions, down, random)?;
+    let Scene { servers, pds, regions, down, side } = *scene;
     let mut stores: Vec<StoreId> = servers.iter().filter_map(Server::store).collect();
     let of = |stores: Vec<StoreId>| {
         let victims = stores.into_iter().map(NetworkPlace::Store).collect();
         Scope::new(fault, victims, servers.iter().map(|it| it.place).collect())
     };
+    if let Some((region, store)) = side.filter(|it| !down.contains(&it.1)).cloned() {
+        return Some(Choice { region, scope: of(vec![store]), cuts: Vec::new(), domain: None });
+    }
+    let (mut region, voters) = choose(fault.victim, regions, down, random)?;
     if let Some(shape) = shape(fault) {
         let (hit, cuts) = partition(shape, (&stores, pds), &region, random)?;
         return Some(Choice { region, scope: of(hit), cuts, domain: None });
@@ -96,10 +101,25 @@ impl Injection {
         }
         let asks_pd =
             fault.ends().any(|it| matches!(it, Who::AnyMember | Who::PdLeader | Who::PdFollower));
+        // Every store is deposed before one is deposed twice.
+        let takes_turn = self.shared.options.provokes_races
+            && fault.victim == Who::Leader
+            && fault.length_ms >= 2 * ELECTION_MS_MIN;
         let found = self.find_with_pds(asks_pd, |shared, regions, pds, random| {
             let servers = named.clone().unwrap_or_else(|| Server::all(pds.count, stores.clone()));
+            let side = shared.round(|it| it.side(fault.victim)).or_else(|| {
+                let (down, hurt) = takes_turn.then(|| (shared.down(), shared.leaders_hurt()))?;
+                choose_next_leader(
+                    regions,
+                    &down,
+                    &LeadersHurt { changed: None, ..hurt },
+                    false,
+                    random,
+                )
+            });
+            let side = side.as_ref().filter(|_| fault.is_stall() || fault.action == Verb::Pause);
             let mut among = |down: &BTreeSet<StoreId>| {
-                victims(&fault, &Scene { servers: &servers, pds, regions, down }, random)
+                victims(&fault, &Scene { servers: &servers, pds, regions, down, side }, random)
             };
             match how {
                 Some(how) => Some(
@@ -119,6 +139,8 @@ impl Injection {
             }
         });
         let choice = found.await?;
+        self.shared.round(|it| it.note_victims(&choice.region, &choice.scope.stores()));
+        choice.region.leader.filter(|_| takes_turn).inspect(|it| self.shared.note_led(*it));
         self.taken.extend(choice.scope.stores().into_iter().filter_map(|it| Some((it, how?))));
         Ok(choice)
     }

@@ -15,6 +15,7 @@ use histories::{
     FaultEvent, What,
     fault::field::{self, StoreSaid},
 };
+use rand::{RngExt, seq::IndexedRandom};
 use std::time::Duration;
 
 /// The disturbance of the first victim, or `None` if the action cannot have such a victim.
@@ -67,7 +68,15 @@ impl Injection {
 
         length_ms: u64,
     ) -> Result<Vec<StoreId>, Ended> {
-        let choice = self.choose(None).await?;
+        let mut choice = self.choose(None).await?;
+        if let Verb::Stall(pool) = self.fault.action {
+            // Another pool stands in for one that the stores lack.
+            let all = self.shared.target.disturbances()?.pools();
+            let pool = pool.filter(|it| all.contains(it)).or(all.choose(&mut self.random).copied());
+            self.fault.action = Verb::Stall(pool);
+            (choice.scope.action, choice.scope.seed) =
+                (Some(self.fault.action), self.random.random());
+        }
         let what =
             disturbance(self.fault.action, &choice, self.shared.target.capabilities().simulated);
         let what = what.ok_or_else(|| Ended::Error("its action cannot have this victim".into()))?;
@@ -111,7 +120,7 @@ impl Injection {
         // Noted first: a disturbance that was half done must be ended too.
         self.shared.note_disturbed(self.record.fault, each);
         self.disturbance = Some((disturbance.clone(), step.victims));
-        self.begin(begun);
+        self.begin(self.with_pool(begun));
         let done = target.disturb(self.record.fault, disturbance, scope).await;
         self.shared.set_impairing(true);
         if let Err(error) = &done {
@@ -121,12 +130,20 @@ impl Injection {
         Ok(done?)
     }
 
+    /// A history has a stall as CPU pressure whose steps name a pool.
+    fn with_pool(&self, step: FaultEvent) -> FaultEvent {
+        let Verb::Stall(Some(pool)) = self.fault.action else { return step };
+        let mut value = step.value().clone();
+        value["pool"] = pool.name().into();
+        FaultEvent::read(step.step.name(), value)
+    }
+
     /// Ends this fault's disturbance and notes its observed effect.
     pub(crate) async fn end_disturbance(&mut self) -> Result<(), Ended> {
         let Some((disturbance, victims)) = self.disturbance.clone() else { return Ok(()) };
         let begun = FaultEvent::new(disturbance.steps().1);
         let mut ended = begun.clone().with(field::REGIONS, self.record.regions.clone());
-        let begun = begun.with(field::FAULT, self.record.fault as u64);
+        let begun = self.with_pool(begun).with(field::FAULT, self.record.fault as u64);
         self.shared.observer.record(What::FaultInvoke(begun));
         let (target, fault) = (&*self.shared.target, self.record.fault);
         let healing = target.disturbances()?.end_disturbance(fault);

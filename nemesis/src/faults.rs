@@ -109,7 +109,10 @@ impl Deck {
                 None => return Err(FaultsError::Unknown((*name).to_owned())),
             }
         }
-        let is_kept = |it: &FaultSpec| overlap && !names.contains(&&*Self::exclusion(it.name));
+        // Not every machine allows stalls.
+        let is_kept = |it: &FaultSpec| {
+            overlap && !it.fault.is_stall() && !names.contains(&&*Self::exclusion(it.name))
+        };
         // Who leaves out `kill-one` does not want `kill-host` either.
         let has_basis = |it: &FaultSpec| {
             is_kept(it.basis())

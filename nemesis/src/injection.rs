@@ -28,6 +28,9 @@ const CHOICE_PATIENCE: Duration = Duration::from_secs(15);
 /// The time after a fault in which a leader's move still counts as its effect.
 const AFTERMATH: Duration = Duration::from_millis(300);
 
+/// No profile elects a new leader in less time.
+pub(crate) const ELECTION_MS_MIN: u64 = 900;
+
 /// Carries one fault out.
 pub(crate) async fn inject(
     shared: Arc<SharedState>,
@@ -291,10 +294,27 @@ impl Injection {
                 step.set(field::LEADERS_STAY, true);
             }
         }
+        self.tell_clients(&step);
         let at_ns = self.shared.observer.record(What::FaultInvoke(step));
         self.record.begun_ns.get_or_insert(at_ns);
         self.shared.in_force(&self.record, &self.before);
         at_ns
+    }
+
+    /// Names the stores that may lead the regions which a step concerns.
+    fn tell_clients(&self, step: &FaultEvent) {
+        let Some(hooks) = &self.shared.options.hooks else { return };
+        let victims: Vec<_> = step.stores().iter().filter_map(|it| it.id).collect();
+        for region in &self.before {
+            let Some(leader) = region.leader else { continue };
+            let is_hit = victims.contains(&leader);
+            let stores = match step.get(field::TO) {
+                _ if is_hit && self.fault.length_ms >= ELECTION_MS_MIN => region.voters.clone(),
+                _ if !is_hit && step.get(field::REGION) != Some(region.id) => continue,
+                target => target.into_iter().chain([leader]).collect(),
+            };
+            hooks.involves(self.record.fault, region, &stores);
+        }
     }
 
     /// Records the observed effect of an action.
@@ -333,7 +353,10 @@ impl Injection {
             Err(Ended::CutShort) => self.record.cut_short = true,
             Err(Ended::Error(error)) => self.record.error = Some(error),
         }
-        if self.record.begun_ns.is_some() && self.record.regions.is_empty() {
+        // A short fault in a race moves no leader, but the changes that it meets do.
+        let is_short = (1..ELECTION_MS_MIN).contains(&self.fault.length_ms);
+        let is_bystander = self.shared.options.provokes_races && is_short;
+        if self.record.begun_ns.is_some() && self.record.regions.is_empty() && !is_bystander {
             self.compare().await;
         }
         if let Err(Ended::Error(error)) = self.end_disturbance().await {
@@ -350,7 +373,11 @@ impl Injection {
             }
         }
         self.record.majority_left = self.shared.over(&self.record);
-        if !self.record.hurt.is_empty() && !self.record.leader_moved() {
+        self.shared.options.hooks.iter().for_each(|it| it.healed(self.record.fault));
+        if !self.record.hurt.is_empty()
+            && !self.record.leader_moved()
+            && !self.shared.options.provokes_races
+        {
             // An election that is under way during the healing ends a moment later.
             self.shared.hold(AFTERMATH).await;
             if let Ok(after) = self.shared.target.regions().await {

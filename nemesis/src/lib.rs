@@ -38,6 +38,7 @@ mod paused;
 mod process;
 mod record;
 mod remote;
+mod round;
 mod run;
 mod schedule;
 mod select;
@@ -61,6 +62,8 @@ pub use compat::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
 pub use failpoint::{Failpoint, Requests};
 pub use families::Operation;
+#[doc(hidden)]
+pub use fault::Pool;
 pub use fault::{Fault, Scheduled, Scope, Server, Verb, Who};
 pub use faults::{Deck, FaultsError, did_you_mean};
 pub use injection::StepRequest;
@@ -75,6 +78,8 @@ pub use record::{FaultRecord, Hurt, RegionChange, StoreRole, region_change};
 pub use remote::RemoteHost;
 pub use run::{NemesisReport, Observer, run_with};
 pub use schedule::{FAULTS_MAX, Pace, standard_schedule};
+#[doc(hidden)]
+pub use schedule::{Stalls, schedule_with_races};
 pub use shared_state::SharedState;
 pub use spec::{
     Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost,

@@ -1,6 +1,6 @@
 //! How a schedule is executed, beyond its faults.
 
-use crate::limits::Limits;
+use crate::{Region, StoreId, limits::Limits};
 use futures::future::BoxFuture;
 use std::sync::Arc;
 
@@ -14,6 +14,9 @@ pub struct Options {
     pub rotates_leaders: bool,
     /// True if rests are cut by up to half while the schedule is late.
     pub catches_up: bool,
+    /// True if overlapping faults hit the same stores, and faults follow each other closely.
+    #[doc(hidden)]
+    pub provokes_races: bool,
     /// Clients that act in step with pauses.
     pub hooks: Option<Arc<dyn PauseHooks>>,
 }
@@ -26,4 +29,12 @@ pub trait PauseHooks: Send + Sync {
     /// The fault at this index of the schedule is about to resume stores. `had_leader` is true if
     /// one of them led a region when the fault began.
     fn before_resume(&self, fault: usize, had_leader: bool) -> BoxFuture<'_, ()>;
+
+    /// Under this fault, any of these stores may believe that it leads the region.
+    #[doc(hidden)]
+    fn involves(&self, _fault: usize, _region: &Region, _stores: &[StoreId]) {}
+
+    /// The fault is healed.
+    #[doc(hidden)]
+    fn healed(&self, _fault: usize) {}
 }

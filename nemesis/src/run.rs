@@ -149,6 +149,7 @@ impl Faults {
             let mut breath = BREATH;
             if !planned.overlaps {
                 self.finish_all().await;
+                self.shared.round(std::mem::take);
                 match self.await_service(origin + begin).await {
                     Ok(true) => breath = Duration::ZERO,
                     Ok(false) => {}
@@ -194,6 +195,7 @@ impl Faults {
         let count = || self.shared.observer.successes();
         let (Some(mut last), false) = (count(), self.records.is_empty()) else { return Ok(false) };
         let begun = Instant::now();
+        let is_dense = self.shared.options.provokes_races;
         // The beginning of the current successes, and the time of the last one seen.
         let (mut since, mut seen) = (None, begun);
         while begun.elapsed() < SERVED_WITHIN {
@@ -205,7 +207,8 @@ impl Faults {
                 (last, seen) = (successes, now);
                 let since = *since.get_or_insert(now);
                 let behind = since.saturating_duration_since(due);
-                if now - since >= behind.clamp(SERVED_FOR, SERVED_FOR_MAX) {
+                let wanted = if is_dense { behind / 4 } else { behind.max(SERVED_FOR) };
+                if now - since >= wanted.min(SERVED_FOR_MAX) {
                     return Ok(true);
                 }
             } else if now - seen > STALLED {

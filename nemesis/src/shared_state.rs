@@ -14,6 +14,7 @@ use crate::{
     options::Options,
     process::ProcessState,
     record::FaultRecord,
+    round::Round,
     run::Observer,
     select::majority_runs,
     target::{Region, RegionId, SeenProcess, StoreId, TargetError},
@@ -103,6 +104,7 @@ struct Records {
     in_force: BTreeMap<usize, InForce>,
     replicas: Option<Replicas>,
     leaders_hurt: LeadersHurt,
+    round: Round,
 }
 
 /// The leaders that choreographies have hurt so far, for the choice of the next one.
@@ -290,6 +292,11 @@ impl SharedState {
     /// The leaders that choreographies have hurt so far.
     pub(crate) fn leaders_hurt(&self) -> LeadersHurt {
         self.records().leaders_hurt.clone()
+    }
+
+    /// Reads or changes the current round.
+    pub(crate) fn round<T>(&self, access: impl FnOnce(&mut Round) -> T) -> T {
+        access(&mut self.records().round)
     }
 
     /// Each store's turns as leader. It is empty unless leaders rotate.

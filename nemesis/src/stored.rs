@@ -43,7 +43,11 @@ impl FaultSpec {
             return basis;
         }
         let own = Fault { length_ms: basis.length_ms, stand_in: Some(basis.victim), ..self.fault };
-        if own.stored() == basis.stored() { own } else { Fault { action: basis.action, ..own } }
+        if own.is_stall() || own.stored() == basis.stored() {
+            own
+        } else {
+            Fault { action: basis.action, ..own }
+        }
     }
 }
 
@@ -58,6 +62,7 @@ impl Fault {
         match self.name {
             "kill-host" | "kill-zone" => "kill-one",
             "delete-pod" => "delete-pod@store",
+            _ if self.is_stall() => "stall",
             name => name,
         }
     }

@@ -214,5 +214,8 @@ pub(crate) static TABLE: LazyLock<Vec<FaultSpec>> = LazyLock::new(|| {
                     --zones."),
         row("delete-pod", DeletePod, One)
             .about("Deletes one store's pod, and waits for the new one."),
+        row("stall", Stall(None), One)
+            .about("Stops one thread pool of a store while its other threads run. It is not part \
+                    of mix."),
     ]
 });

@@ -22,9 +22,9 @@ pub struct ShapeArgs {
     /// With this flag, pause-two only pauses two followers, and is not the standard test.
     #[arg(long, value_name = "N")]
     pub replicas: Option<u32>,
-    /// Number of regions that the workload's keys are split into
-    #[arg(long, value_name = "N", default_value_t = 1, hide_short_help = true)]
-    pub regions: u32,
+    /// Number of regions that the workload's keys are split into [default: 1; 4 in the standard test]
+    #[arg(long, value_name = "N", hide_short_help = true)]
+    pub regions: Option<u32>,
     /// Split a region whenever it has more keys than this
     #[arg(long, value_name = "N")]
     #[arg(hide_short_help = true)]
@@ -81,7 +81,7 @@ impl ShapeArgs {
             stores: self.stores,
             replicas: self.replicas.unwrap_or(ClusterShape::default().replicas),
             pds: target.pds()?,
-            regions: self.regions,
+            regions: self.regions.unwrap_or(1),
             region_max_keys: self.region_max_keys,
             enable_ttl: self.enable_ttl,
             api_version: self.api_version.unwrap_or_default(),

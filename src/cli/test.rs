@@ -250,6 +250,7 @@ impl TestArgs {
         (it.name, it.seed, it.execution) = (self.name.clone(), self.seed, self.execution());
         // The flags conflict, so this value is from a file.
         it.replicas = self.shape.replicas.filter(|_| !self.interleave);
+        it.free_regions = self.shape.regions.is_none() && self.rotate_keys.is_none();
         it.api_version = self.shape.api_version;
         (it.workload, it.keys, it.atomic) = (self.workload, self.keys, self.atomic);
         (it.client, it.idle_clients, it.rate) = (self.client, self.idle_clients, self.rate);
@@ -316,7 +317,8 @@ impl TestArgs {
         let (all, mut it, mut config) = (self.request()?, Request::default(), Config::default());
         (it.kind, it.replicas, it.workload, it.keys) =
             (all.kind, all.replicas, all.workload, all.keys);
-        (config.cluster.stores, config.cluster.regions) = (self.shape.stores, self.shape.regions);
+        (config.cluster.stores, config.cluster.regions) =
+            (self.shape.stores, self.shape.regions.unwrap_or(1));
         config.nemesis.faults = self.nemesis.iter().filter(|it| *it != "none").cloned().collect();
         Ok(it.plan(it.config(config)?).map(drop)?)
     }

@@ -66,6 +66,21 @@ impl Plan {
         }
     }
 
+    /// The plan without its stalls.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn without_stalls(&self) -> Self {
+        let (mut plan, mut faults, mut overlaps) = (self.clone(), self.faults(), true);
+        // A fault that overlapped only stalls now waits for the earlier ones in their place.
+        faults.retain_mut(|it| {
+            it.overlaps &= overlaps;
+            overlaps = it.overlaps || !it.fault.is_stall();
+            !it.fault.is_stall()
+        });
+        plan.set_faults(&faults);
+        plan
+    }
+
     /// Returns true if the schedule has such a fault.
     pub fn has_fault(&self, is_it: impl Fn(&Fault) -> bool) -> bool {
         self.faults().iter().any(|it| is_it(&it.fault))
@@ -207,9 +222,11 @@ fn servers(shape: &ClusterShape, zones: u32) -> Vec<Server> {
 }
 
 impl ListedAim {
-    /// Returns its basis if it is aimed, and not among these.
+    /// Returns its basis if it is aimed, and not among these. Stalls need no consent, because only the
+    /// tester's own stores have them.
     fn unconfigured(&self, named: &[FaultSpec]) -> Option<&'static FaultSpec> {
-        let spec = FaultSpec::named(&self.fault).filter(|it| !named.contains(it))?;
+        let spec = FaultSpec::named(&self.fault)
+            .filter(|it| !named.contains(it) && !it.fault.is_stall())?;
         Some(spec.basis()).filter(|it| **it != spec)
     }
 }

@@ -48,7 +48,9 @@ impl Plan {
     pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
         let deck = self.configured_faults()?;
         let mut warnings = if self.is_standard_test() {
-            Vec::new()
+            let lacks_stalls = self.provokes_races() && !possible(&self.config).processor;
+            let why = "running without stalls, which need --target binaries";
+            Vec::from_iter(lacks_stalls.then(|| why.into()))
         } else {
             deck.warnings(&possible(&self.config))
         };

@@ -245,7 +245,9 @@ impl Plan {
     /// the file.
     pub fn repeated_by(&self, file: &Path) -> Result<String, PlanError> {
         let is_edited = || -> Result<bool, PlanError> {
-            if self.is_standard_test() && !self.config.allows_standard_test() {
+            if self.is_standard_test()
+                && !(self.config.allows_standard_test() && self.provokes_races())
+            {
                 return Ok(true);
             }
             let drawn = self.redrawn(self.config.clone())?;
@@ -323,6 +325,7 @@ impl Plan {
                 .chain(self.change_feed.then_some(change_feed::SETTING))
                 .collect();
             binaries.settings.splice(0..0, own.iter().filter_map(|it| it.parse().ok()));
+            binaries.settings.splice(0..0, self.standard_settings());
             if self.skews_clocks() {
                 binaries.settings.splice(0..0, clock_drift::lease_setting(&self.config));
             }

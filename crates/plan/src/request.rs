@@ -62,6 +62,9 @@ pub struct Request {
     pub execution: Execution,
     /// See [`Plan::strict`].
     pub strict: bool,
+    /// True if the standard test may choose the number of regions.
+    #[doc(hidden)]
+    pub free_regions: bool,
 }
 
 impl Request {
@@ -95,6 +98,9 @@ impl Request {
         self.set_options(&mut plan);
         // These schedules depend on the options.
         if plan.is_standard_test() {
+            if self.free_regions {
+                plan.config.cluster.regions = plan.default_regions();
+            }
             plan = plan.redrawn(plan.config.clone())?;
         } else if plan.liveness.has_service_bounds() {
             plan =

@@ -5,10 +5,11 @@
 
 use crate::{
     Plan, PlanError,
-    config::{ClientName, Config, WorkloadName},
+    config::{ClientName, Config, ServerSetting, WorkloadName},
     faults::{pace, possible, without_faults},
 };
-use nemesis::{Deck, Fault, Verb, Who};
+use cluster_settings::profile::Profile;
+use nemesis::{Deck, Fault, Stalls, Verb, Who};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -17,6 +18,30 @@ const EXPERIMENT_MS: u64 = 10_000;
 const EXPERIMENT_ON_TIKV_MS: u64 = 30_000;
 /// PD limits the rate of new replicas, so with more regions a change would outlast its round.
 const RESIZED_REGIONS_MAX: u64 = 16;
+/// With this many regions on six stores, most pauses hit a leader and followers at once.
+const REGIONS: u32 = 4;
+
+/// Settings that leave the CPU to the races. They slow down statistics and the detection of slow
+/// stores, which the test switches off in PD. A release that lacks one ignores it.
+const FRUGAL: [&str; 5] = [
+    "server.inspect-network-interval=0s",
+    "raftstore.inspect-interval=1s",
+    "raftstore.inspect-kvdb-interval=2s",
+    "raftstore.pd-store-heartbeat-tick-interval=2s",
+    "resolved-ts.advance-ts-interval=5s",
+];
+/// Every second store keeps a short log, so that a paused follower catches up from a snapshot under
+/// some leaders, and from the log under others.
+const SHORT_LOG: &str = "raftstore.raft-log-gc-count-limit=50";
+
+impl ServerSetting {
+    /// Returns true for a setting of the standard test that the servers need not know.
+    #[doc(hidden)]
+    pub fn is_optional(&self) -> bool {
+        let own = FRUGAL.iter().chain([&SHORT_LOG]).filter_map(|it| it.parse::<Self>().ok());
+        own.filter(|it| it.key() == self.key()).any(|it| it.value() == self.value())
+    }
+}
 
 /// What the standard test does besides its schedule. Leaders also rotate, and idle clients send
 /// requests to each paused leader.
@@ -28,6 +53,9 @@ pub(crate) struct StandardTest {
     /// The `draw` of the pause during which the keys are counted.
     #[serde(skip_serializing_if = "Option::is_none")]
     count_during: Option<u32>,
+    /// True if overlapping faults hit the same stores, and clients chase the writes around them.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    races: bool,
 }
 
 impl Config {
@@ -44,13 +72,47 @@ impl Plan {
     /// Draws the standard test. Call [`Self::redrawn`] after setting the plan's other options.
     pub fn draw_standard(config: Config, contended_keys: bool) -> Result<Self, PlanError> {
         let mut plan = Self::draw(without_faults(config.clone()))?;
-        plan.standard_test = Some(StandardTest { contended_keys, count_during: None });
+        plan.standard_test = Some(StandardTest { contended_keys, count_during: None, races: true });
         plan.redrawn(config)
     }
 
     /// Returns true for the standard test, and for plans that were derived from it.
     pub fn is_standard_test(&self) -> bool {
         self.standard().is_some()
+    }
+
+    /// Returns true for a standard test with races, which earlier releases did not draw.
+    #[doc(hidden)]
+    pub fn provokes_races(&self) -> bool {
+        self.standard().is_some_and(|it| it.races)
+    }
+
+    /// Returns true if extra clients chase the writes around each fault.
+    #[doc(hidden)]
+    pub fn has_chasers(&self) -> bool {
+        self.provokes_races() && self.has_contended_keys()
+    }
+
+    /// The test's settings for TiKV, apart from those that the user or `--stress` has a say in.
+    pub(crate) fn standard_settings(&self) -> Vec<ServerSetting> {
+        let Config { target, cluster, .. } = &self.config;
+        if !self.has_chasers() || cluster.profile != Profile::Fast {
+            return Vec::new();
+        }
+        let drawn = target.stress_groups().iter().flat_map(|it| &it.settings);
+        let is_given = |key: &str| drawn.clone().chain(target.settings()).any(|it| it.key() == key);
+        let even = (2..=cluster.stores).step_by(2).map(|store| format!("{store}:{SHORT_LOG}"));
+        // TiKV requires this gap to be below the log's limit.
+        let short_logs = even.filter(|_| !is_given("raftstore.merge-max-log-gap"));
+        let all = FRUGAL.map(String::from).into_iter().chain(short_logs);
+        all.filter_map(|it| it.parse().ok())
+            .filter(|it: &ServerSetting| !is_given(it.key()))
+            .collect()
+    }
+
+    /// The number of regions if the user gives none.
+    pub(crate) fn default_regions(&self) -> u32 {
+        if self.has_chasers() && self.config.workload.keys >= REGIONS.into() { REGIONS } else { 1 }
     }
 
     /// Returns true if some clients work on a few keys outside the counted range.
@@ -106,8 +168,22 @@ impl Plan {
         let is_tikv = target.capabilities().real_tikv;
         let has_experiment =
             *time_ms >= if is_tikv { EXPERIMENT_ON_TIKV_MS } else { EXPERIMENT_MS };
-        let faults =
-            nemesis::standard_schedule(&pace(&self.config, None), &possible, has_experiment);
+        let stalls = match (possible.processor, is_tikv) {
+            (false, _) => Stalls::None,
+            (_, false) => Stalls::OfWriter,
+            (_, true) => Stalls::OfAllPools,
+        };
+        let pace = pace(&self.config, None);
+        let faults = if self.provokes_races() {
+            nemesis::schedule_with_races(
+                &pace,
+                &possible,
+                has_experiment,
+                (cluster.regions, stalls),
+            )
+        } else {
+            nemesis::standard_schedule(&pace, &possible, has_experiment)
+        };
         let first = faults.iter().find(|it| it.fault.action == Verb::Pause);
         self.standard_test.get_or_insert_default().count_during =
             first.filter(|_| has_experiment).map(|it| it.draw);

@@ -106,6 +106,7 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
     let aimed = crate::aimed_lines::sentence(invoked);
     let fault = invoked.get(field::NAME).and_then(|it| nemesis::Fault::named(&it));
     let deletes_pods = fault.is_some_and(|it| it.action == nemesis::Verb::DeletePod);
+    let stalled = invoked.value()["pool"].as_str();
     let said = match invoked.step {
         _ if aimed.is_some() => aimed?,
         FaultStep::Pause => format!("paused {}", hurt(invoked)),
@@ -161,6 +162,13 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         }
         FaultStep::StartFreeze => format!("froze {}", hurt(invoked)),
         FaultStep::StopFreeze => ended("thawed the store", seen),
+        FaultStep::StartCpuPressure if let Some(pool) = stalled => {
+            format!("stalled {pool} on {} for {} ms", hurt(invoked), invoked.get(field::LENGTH_MS)?)
+        }
+        FaultStep::StopCpuPressure if stalled.is_some() => match seen.get(field::TOUCHED) {
+            Some(_) => return None,
+            None => format!("the stall of {affected} had no effect"),
+        },
         FaultStep::StartCpuPressure => {
             let percent = invoked.get(field::PERCENT)?;
             format!("set a CPU limit of {percent} % on {}", hurt(invoked))

@@ -4,11 +4,11 @@ use crate::{
     counting,
     recording::Recording,
     stage::{COUNT_WITHIN, ClusterUnderTest, Stage},
-    workers::{OldRoutes, Workers},
+    workers::{Chasers, OldRoutes, Workers},
 };
 use client::DirectClient;
 use futures::{FutureExt, future::BoxFuture};
-use nemesis::{Limits, NemesisReport, Observer, PauseHooks, abilities::Cluster};
+use nemesis::{Limits, NemesisReport, Observer, PauseHooks, Region, StoreId, abilities::Cluster};
 use plan::{config::ClientName, key_range::CountedRange};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
@@ -29,7 +29,11 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
         // A client program needs a process for each concurrent request.
         let is_program = plan.config.workload.client == ClientName::Command;
         let clients = plan.is_standard_test().then(|| {
+            let (cluster, config) = (Arc::clone(&self.cluster), plan.config.clone());
             Arc::new(PauseClients {
+                chasers: plan
+                    .has_chasers()
+                    .then(|| Chasers::new(workers, move || cluster.direct_library(&config))),
                 old_routes: OldRoutes::new(workers, if is_program { 1 } else { REQUESTS_EACH }),
                 counted_pause: plan.counted_pause(),
                 range: self.counted_range(),
@@ -42,17 +46,23 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
         options.limits = limits;
         options.rotates_leaders = plan.is_standard_test();
         options.catches_up = plan.is_standard_test();
+        options.provokes_races = plan.provokes_races();
         options.hooks = clients.clone().map(|it| it as _);
         let target = self.cluster.clone();
         let report = nemesis::run_with(&plan.faults(), options, target, observer, stop).await;
         if let Some(clients) = clients {
-            clients.old_routes.finish().await;
+            match &clients.chasers {
+                Some(chasers) => chasers.finish().await,
+                None => clients.old_routes.finish().await,
+            }
         }
         report
     }
 }
 
 struct PauseClients {
+    chasers: Option<Arc<Chasers>>,
+    /// They stand in for the chasers, which need the default workload.
     old_routes: OldRoutes,
     counted_pause: Option<usize>,
     range: CountedRange,
@@ -63,7 +73,18 @@ struct PauseClients {
 
 impl PauseHooks for PauseClients {
     fn before_leader_pauses(&self) -> BoxFuture<'_, ()> {
-        self.old_routes.learn_leader().boxed()
+        match self.chasers {
+            Some(_) => async {}.boxed(),
+            None => self.old_routes.learn_leader().boxed(),
+        }
+    }
+
+    fn involves(&self, fault: usize, region: &Region, stores: &[StoreId]) {
+        self.chasers.iter().for_each(|it| it.begin(fault, region, stores));
+    }
+
+    fn healed(&self, fault: usize) {
+        self.chasers.iter().for_each(|it| it.healed(fault));
     }
 
     fn before_resume(&self, fault: usize, had_leader: bool) -> BoxFuture<'_, ()> {
@@ -73,7 +94,7 @@ impl PauseHooks for PauseClients {
                 let timeouts = (self.page_timeout, COUNT_WITHIN);
                 counting::count_and_undo(range, &self.counter, &mut client, timeouts).await;
             }
-            if had_leader {
+            if had_leader && self.chasers.is_none() {
                 self.old_routes.send().await;
             }
         }

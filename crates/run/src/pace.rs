@@ -6,10 +6,10 @@
 
 use crate::{RunError, crash_risk};
 use ::liveness::{Timing, seconds};
-use nemesis::{Scheduled, Verb};
+use nemesis::{Fault, Scheduled, Verb};
 use plan::{Plan, config::NemesisConfig};
 use std::time::Duration;
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::UnderTest};
 use terminal::progress::Progress;
 
 /// The time in which a cluster must become whole.
@@ -56,7 +56,7 @@ pub async fn paced(
     progress.phase("reading the servers' timers", None);
     target.await_whole(WHOLE_WITHIN).await?;
     let timing = target.timing().await;
-    let paced = fitted(plan, free, &timing)?;
+    let paced = with_possible_stalls(fitted(plan, free, &timing)?, target, progress)?;
     if let Some(risk) = fatal_hang(&paced, &timing).filter(|_| !plan.config.target.is_ours()) {
         crash_risk::require_consent(&paced, &risk, progress)?;
     }
@@ -79,6 +79,36 @@ pub async fn paced(
         progress.line(&format!("warning: {warning}"));
     }
     Ok((paced != *plan).then_some(paced))
+}
+
+/// Leaves the stalls out if the machine does not allow them, unless the user has named them.
+fn with_possible_stalls(
+    plan: Plan,
+    target: &UnderTest,
+    progress: &Progress,
+) -> Result<Plan, RunError> {
+    if !plan.has_fault(Fault::is_stall) {
+        return Ok(plan);
+    }
+    let (pools, requested) = (target.stallable_pools(), plan.requested_faults());
+    for (spec, _) in requested.iter().filter(|_| plan.strict) {
+        let why = match (spec.fault.action, &pools) {
+            (Verb::Stall(_), Err(why)) => why.clone(),
+            (Verb::Stall(Some(pool)), Ok(all)) if !all.contains(&pool) => {
+                let names: Vec<_> = all.iter().map(|it| it.name()).collect();
+                format!("these stores have only {}", names.join(", "))
+            }
+            _ => continue,
+        };
+        return Err(UnderTestError::NoMeans(format!(
+            "nemesis {} cannot be used here: {why}",
+            spec.name
+        ))
+        .into());
+    }
+    let Err(why) = pools else { return Ok(plan) };
+    progress.line(&format!("warning: running without stalls: {why}"));
+    Ok(plan.without_stalls())
 }
 
 fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {

@@ -55,6 +55,7 @@ pub mod shared;
 mod small_disks;
 pub mod state;
 mod status_pages;
+mod stopped_threads;
 pub mod survey;
 pub mod tiup;
 pub mod under_test;

@@ -145,7 +145,7 @@ fn check(programs: &BinariesConfig, shape: &ClusterShape) -> Result<(), UnderTes
     let of_pd: Vec<_> = given(programs, Servers::Pd).collect();
     check_file(&programs.pd_server, configuration_files::pd(shape.replicas, &of_pd), &of_pd)?;
     store_files(programs).into_values().try_for_each(|servers| {
-        let settings = applying(programs.settings.iter(), servers);
+        let settings = applying(programs.settings.iter().filter(|it| !it.is_optional()), servers);
         check_file(&programs.tikv_server, text(programs, shape, servers, None), &settings)
     })
 }

@@ -4,6 +4,7 @@
 use crate::{
     Who,
     injection::{Ended, Injection},
+    round::Change,
     select::{choose, choose_move, choose_new_leader},
     shared_state::SharedState,
     target::{Region, RegionId, StoreId},
@@ -19,13 +20,34 @@ const SPLIT_PATIENCE: Duration = Duration::from_secs(10);
 const REPLICAS_PATIENCE: Duration = Duration::from_mins(1);
 /// The longest time that one replica may take to move.
 const MOVE_PATIENCE: Duration = Duration::from_secs(10);
+/// A transfer that a race has spoilt is given up this soon, to make room for the next one.
+const RACED_TRANSFER_PATIENCE: Duration = Duration::from_millis(1_200);
 
 impl Injection {
-    pub(super) async fn transfer_leader(&mut self) -> Result<(), Ended> {
+    /// Chooses a move of a replica to one of `stores`, or without those a transfer of leadership.
+    async fn choose_change(&mut self, stores: Option<&[StoreId]>) -> Result<Change, Ended> {
+        let is_raced = self.shared.options.provokes_races;
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
-            choose_new_leader(regions, &shared.down(), &shared.turns(), random)
+            let (down, turns) = (&shared.down(), &shared.turns());
+            match stores {
+                _ if is_raced => {
+                    shared.round(|it| it.draw_change((regions, stores), down, turns, random))
+                }
+                Some(stores) => choose_move(regions, stores, down, turns, random),
+                None => {
+                    let (region, to) = choose_new_leader(regions, down, turns, random)?;
+                    region.leader.map(|from| (region, from, to))
+                }
+            }
         };
-        let (region, to) = self.find(pick).await?;
+        let change = self.find(pick).await?;
+        // What happens to the other regions meanwhile is the effect of other changes.
+        self.before.retain(|it| !is_raced || it.id == change.0.id);
+        Ok(change)
+    }
+
+    pub(super) async fn transfer_leader(&mut self) -> Result<(), Ended> {
+        let (region, _, to) = self.choose_change(None).await?;
         self.admit_request().await?;
         let step = || FaultEvent::new(FaultStep::TransferLeader);
         let begun = step().with(field::REGION, region.id).with(field::FROM, region.leader);
@@ -38,7 +60,7 @@ impl Injection {
         self.compare().await;
         self.complete(step().with(field::REGIONS, self.record.regions.clone()));
         // A store that does not take over has had its turn too, or it would block the others.
-        if self.shared.options.rotates_leaders {
+        if self.shared.options.rotates_leaders && !self.shared.options.provokes_races {
             self.shared.note_led(to);
         }
         moved
@@ -46,10 +68,7 @@ impl Injection {
 
     pub(super) async fn move_replica(&mut self) -> Result<(), Ended> {
         let stores = self.store_ids().await?;
-        let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
-            choose_move(regions, &stores, &shared.down(), &shared.turns(), random)
-        };
-        let (region, from, to) = self.find(pick).await?;
+        let (region, from, to) = self.choose_change(Some(&stores)).await?;
         self.move_peer(&region, from, to).await
     }
 
@@ -107,7 +126,9 @@ impl Injection {
     /// Waits until that store leads the region. Returns false if it did not in time.
     pub(crate) async fn await_leader(&self, region: RegionId, to: StoreId) -> Result<bool, Ended> {
         let there = || self.region_if(region, move |it| it.leader == Some(to));
-        Ok(self.await_operator(&[region], TRANSFER_PATIENCE, there).await?.is_some())
+        let is_raced = self.shared.options.provokes_races;
+        let patience = if is_raced { RACED_TRANSFER_PATIENCE } else { TRANSFER_PATIENCE };
+        Ok(self.await_operator(&[region], patience, there).await?.is_some())
     }
 
     pub(super) async fn split(&mut self) -> Result<(), Ended> {

@@ -3,6 +3,7 @@
 //! Everything that the program knows about a fault follows from these. Its name is only a label,
 //! so `pause-leader` and `pause@leader` are scheduled, limited, injected and checked alike.
 
+mod pool;
 mod scope;
 pub(crate) mod size;
 mod syntax;
@@ -11,6 +12,8 @@ mod tests;
 pub(crate) mod verb;
 pub(crate) mod victims;
 
+#[doc(hidden)]
+pub use pool::Pool;
 pub use scope::Scope;
 pub use verb::Verb;
 pub use victims::{Server, Who};

@@ -21,6 +21,9 @@ pub struct Scope {
     pub deletes_pods: bool,
     /// The action, which can be a newer form of the disturbance; see [`Verb::stored_as`].
     pub action: Option<Verb>,
+    /// The seed of the choices that the target makes.
+    #[doc(hidden)]
+    pub seed: u64,
     is_link: bool,
 }
 
@@ -50,6 +53,7 @@ impl Scope {
             disk_delay_ms: if let Verb::DiskDelay { ms } = action { Some(ms) } else { None },
             deletes_pods: action == Verb::DeletePod,
             action: Some(action),
+            seed: 0,
             is_link,
         }
     }

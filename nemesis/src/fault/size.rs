@@ -1,6 +1,6 @@
 //! The sizes that users write, and their limits.
 
-use super::Verb;
+use super::{Pool, Verb};
 use units::PERCENT;
 
 /// The longest delay, and the largest jump of a clock.
@@ -14,6 +14,7 @@ pub(crate) enum Size {
     Times(u64),
     PerMille(u64),
     KiB(u64),
+    Pool(Pool),
 }
 
 impl Size {
@@ -27,6 +28,11 @@ impl Size {
             return Err(format!(
                 "{name} takes no size; for its length, use --fault-length {length}"
             ));
+        }
+        if let Verb::Stall(_) = action {
+            let pools =
+                || format!("the pools are {}; --fault-length sets the length", sizes.join(", "));
+            return Pool::named(text).map(Self::Pool).ok_or_else(pools);
         }
         // The text becomes part of the fault's name.
         let is_readable = !units::is_bare(text) && !text.contains(char::is_control);

@@ -1,6 +1,6 @@
 //! The actions of faults, with their sizes, and what each needs and does whatever its victim is.
 
-use super::size::Size;
+use super::{Pool, size::Size};
 use crate::{
     Capability, Confirmation, DiskErrors, Failpoint, Family, Operation, Shape, VotersLost,
 };
@@ -15,6 +15,9 @@ pub enum Verb {
     Kill,
     DeletePod,
     Freeze,
+    /// Without a pool, the fault's seed chooses one.
+    #[doc(hidden)]
+    Stall(Option<Pool>),
     CpuPressure {
         percent: u64,
     },
@@ -121,6 +124,7 @@ impl Verb {
         ("clock-jump", Self::ClockJump { ms: 0 }, &["-5s"]),
         ("clock-skew", Self::NO_SKEW, &[]),
         ("delete-pod", Self::DeletePod, &[]),
+        ("stall", Self::Stall(None), &Pool::NAMES),
     ];
 
     /// The action under which plans and histories store it. Their lists of actions are released
@@ -129,6 +133,7 @@ impl Verb {
     pub fn stored_as(self) -> Self {
         match self {
             Self::DeletePod => Self::Kill,
+            Self::Stall(_) => Self::CpuPressure { percent: 1 },
             Self::Isolate => Self::Partition(None),
             Self::DiskDelay { .. } => Self::SlowDisk { times: 1 },
             released => released,
@@ -150,6 +155,7 @@ impl Verb {
             (Self::SlowDisk { .. }, Some(Size::Times(times))) => Self::SlowDisk { times },
             (Self::SlowDisk { .. }, Some(Size::Ms(ms))) => Self::DiskDelay { ms: ms as u64 },
             (Self::ClockJump { .. }, Some(Size::Ms(ms))) => Self::ClockJump { ms },
+            (Self::Stall(_), Some(Size::Pool(pool))) => Self::Stall(Some(pool)),
             _ => self,
         }
     }
@@ -201,6 +207,7 @@ impl Verb {
             Self::CpuPressure { .. } => {
                 (Process, &[C::Cpu], Zero, Measured("time slices withheld"))
             }
+            Self::Stall(_) => (Process, &[C::Threads], Zero, Measured("the state of its threads")),
             Self::MemoryPressure => {
                 (Process, &[C::Memory], One, Measured("allocations that hit the limit"))
             }

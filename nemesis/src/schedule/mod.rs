@@ -13,7 +13,7 @@
 
 mod standard;
 
-pub use standard::standard_schedule;
+pub use standard::{Stalls, schedule_with_races, standard_schedule};
 
 use crate::{Deck, Fault, FaultSpec, Requests, Scheduled, Verb, draw::Draw};
 use rand::{RngExt, SeedableRng, seq::SliceRandom};

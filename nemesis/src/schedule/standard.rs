@@ -2,10 +2,16 @@
 //!
 //! It opens with the experiment of TiKV's guide. Rounds follow, each a pause during or just after
 //! a change of the region. Pauses and changes come from two shuffled decks, so every form occurs
-//! before any is repeated. Forms that the cluster is too small for are left out.
+//! before any is repeated. Forms that the cluster is too small for are left out. Between
+//! these rounds come short ones, the `races`.
+
+mod races;
+
+pub use races::Stalls;
 
 use super::{FAULTS_MAX, Pace, STEP_MS_MIN};
-use crate::{FaultSpec, Possible, Scheduled, Verb, Who, draw::Draw};
+use crate::{Fault, FaultSpec, Possible, Scheduled, Verb, Who, draw::Draw};
+use races::Races;
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 
@@ -66,6 +72,26 @@ pub fn standard_schedule(
     possible: &Possible,
     has_experiment: bool,
 ) -> Vec<Scheduled> {
+    draw(config, possible, has_experiment, None)
+}
+
+/// Like [`standard_schedule`], with races on this many regions between its pauses.
+#[doc(hidden)]
+pub fn schedule_with_races(
+    config: &Pace,
+    possible: &Possible,
+    has_experiment: bool,
+    (regions, stalls): (u32, Stalls),
+) -> Vec<Scheduled> {
+    draw(config, possible, has_experiment, Some(Races::new(regions, stalls)))
+}
+
+fn draw(
+    config: &Pace,
+    possible: &Possible,
+    has_experiment: bool,
+    mut races: Option<Races>,
+) -> Vec<Scheduled> {
     let mut random = ChaCha8Rng::seed_from_u64(config.seed);
     random.set_stream(1);
     let margin_ms = config.interval_ms.min(config.duration_ms / 5);
@@ -88,6 +114,10 @@ pub fn standard_schedule(
         let fitting = rounds.planned.len();
         let pause = deal(&mut pauses, &PAUSES, &mut rounds.random);
         let change = match pause {
+            // Races are faster, and depend more on each replica, if there are few.
+            Pause::NextLeader if races.is_some() && rounds.voters != config.replicas => {
+                Some(REPLICAS)
+            }
             Pause::NextLeader => Some(Verb::TransferLeader),
             _ => deal(&mut changes, &CHANGES, &mut rounds.random),
         };
@@ -96,7 +126,11 @@ pub fn standard_schedule(
             rounds.planned.truncate(fitting);
             break;
         }
-        rounds.rest(pause);
+        let rest_ms = rounds.rest_ms(pause);
+        match &mut races {
+            Some(races) => races.fill(&mut rounds, rest_ms, end_ms),
+            None => rounds.at_ms += rest_ms,
+        }
     }
     if rounds.planned.is_empty() {
         rounds.at_ms = margin_ms / 2;
@@ -175,8 +209,8 @@ impl Rounds<'_> {
         }
     }
 
-    /// Leaves the cluster alone, for longer after a round in which it could not serve.
-    fn rest(&mut self, pause: Pause) {
+    /// The time until the next round, which is longer if the cluster could not serve in this one.
+    fn rest_ms(&mut self, pause: Pause) -> u64 {
         let intervals_halved = match pause {
             Pause::HandOver => 4,
             Pause::Two | Pause::TwoFollowers | Pause::Staggered if self.voters < 5 => 4,
@@ -184,18 +218,21 @@ impl Rounds<'_> {
             _ => 1,
         };
         let mean_ms = self.config.interval_ms * intervals_halved / 2;
-        self.at_ms += self.between(mean_ms * 3 / 4, mean_ms * 5 / 4).max(STEP_MS_MIN);
+        self.between(mean_ms * 3 / 4, mean_ms * 5 / 4).max(STEP_MS_MIN)
     }
 
     /// Adds a change of the region, and returns false if the cluster does not allow it.
     fn change(&mut self, action: Verb) -> bool {
-        let voters = if action == REPLICAS { self.config.replicas } else { self.voters };
-        let spec = FaultSpec::of(action, Who::Cluster);
-        let fits = spec.is_some_and(|it| it.fits(self.possible, voters).is_ok());
+        let fits = self.allows(action);
         if fits {
             self.add((action, Who::Cluster), 0, false);
         }
         fits
+    }
+
+    fn allows(&self, change: Verb) -> bool {
+        let voters = if change == REPLICAS { self.config.replicas } else { self.voters };
+        FaultSpec::of(change, Who::Cluster).is_some_and(|it| it.fits(self.possible, voters).is_ok())
     }
 
     fn pause(&mut self, victim: Who, length_ms: u64, overlaps: bool) {
@@ -210,6 +247,10 @@ impl Rounds<'_> {
         if let Verb::MaxReplicas { to } = fault.action {
             self.voters = to;
         }
+        self.push(fault, overlaps);
+    }
+
+    fn push(&mut self, fault: Fault, overlaps: bool) {
         self.planned.push(Scheduled {
             overlaps,
             ..Scheduled::new(self.at_ms, fault, self.random.random())

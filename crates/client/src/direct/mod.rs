@@ -134,6 +134,8 @@ pub struct DirectClient {
     variable_requests: OnceLock<AtomicUsize>,
     /// True if routes are asked by raw keys, while regions have them encoded: under API V2.
     decodes_bounds: bool,
+    /// The store that is taken for the leader of every region.
+    pinned: Option<u64>,
     options: DirectOptions,
 }
 
@@ -159,8 +161,17 @@ impl DirectClient {
             replica_read_counts: Mutex::default(),
             variable_requests: OnceLock::new(),
             decodes_bounds: options.api_version == ApiVersion::V2,
+            pinned: None,
             options,
         }
+    }
+
+    /// This client, sending everything to one store, like a client whose routes are wrong.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn pinned_to(mut self, store: u64) -> Self {
+        (self.pinned, self.options.replica_read) = (Some(store), ReadFrom::Leader);
+        self
     }
 
     async fn perform(&self, request: &Operation, log: &AttemptLog) -> RequestOutcome {
@@ -343,7 +354,12 @@ impl DirectClient {
         ask: impl AsyncFnOnce(StoreClient<Connection>, Context) -> Result<T, tonic::Status>,
         refusal: impl FnOnce(&mut T) -> Option<Refusal>,
     ) -> Result<T, ClientError> {
-        self.attempt_at(route.leader, false, route, log, ask, refusal).await
+        let on = |store| route.region.peers.iter().find(|it| it.store_id == store).copied();
+        let Some(peer) = self.pinned.map_or(Some(route.leader), on) else {
+            self.regions().forget(route.region.id);
+            return Err(pd::no_route("the store has no replica of the region"));
+        };
+        self.attempt_at(peer, false, route, log, ask, refusal).await
     }
 
     async fn attempt_at<T>(

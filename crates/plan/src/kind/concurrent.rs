@@ -102,6 +102,7 @@ pub(super) fn test_command(plan: &Plan, mut defaults: Config) -> String {
     if let Some(standard) = plan.standard() {
         // `--replicas` turns the standard test off, and `--workload` its contended keys.
         defaults.cluster.replicas = plan.config.cluster.replicas;
+        defaults.cluster.regions = plan.default_regions();
         let is_default = plan.config.workload.name == defaults.workload.name;
         words.extend((is_default && !standard.contended_keys).then(|| "--workload ycsb-a".into()));
     } else if plan.config.allows_standard_test() {

@@ -110,6 +110,9 @@ impl Phase<'_> {
         if plan.is_standard_test() && plan.config.target.capabilities().has_dedicated_tikv() {
             stage.cluster.let_slow_stores_lead().await;
         }
+        if plan.provokes_races() {
+            stage.cluster.stop_balancing(plan.config.target.settings()).await;
+        }
         let (limits, stop) = (stage.cluster.limits(plan), self.stop.clone());
         let report = stage.inject(workers, limits, observer, stop).await;
         Worked { unhealed: unhealed(progress, &report), counted: false }

@@ -46,8 +46,11 @@ impl<'a> Inspection<'a> {
     pub async fn begin(session: &'a Session<'a>) -> Option<Self> {
         let target = &session.stage.plan.config.target;
         if target.capabilities().has_dedicated_tikv() {
-            let activity = Some(ActivityCounter::begin(session.stage.cluster.pd()).await);
-            return Some(Self { session, activity });
+            let mut counter = ActivityCounter::begin(session.stage.cluster.pd()).await;
+            if session.stage.plan.has_chasers() {
+                counter.stop_polling();
+            }
+            return Some(Self { session, activity: Some(counter) });
         }
         target.capabilities().is_inspectable().then_some(Self { session, activity: None })
     }

@@ -49,6 +49,10 @@ impl Disturbances {
         what: &Disturbance,
         scope: Option<&Scope>,
     ) {
+        // A store whose writer is stalled completes no write, as if its disk hung.
+        let is_stall = |it: &&Scope| matches!(it.action, Some(nemesis::Verb::Stall(_)));
+        let stall = scope.filter(is_stall).map(|it| Disturbance::HungDisk { place: it.victims[0] });
+        let what = stall.as_ref().unwrap_or(what);
         let moved = scope.iter().flat_map(|it| &it.victims).map(|it| what.at(*it));
         for (victim, what) in
             [what.clone()].into_iter().chain(moved.filter(|it| it != what)).enumerate()

@@ -43,6 +43,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             rate: self.plan.config.workload.rate,
             has_lulls: self.plan.config.target.needs_idle_regions(),
             load_batch: self.load_batch(),
+            backs_off: self.plan.has_chasers() && self.plan.config.workload.rate.is_none(),
             served: Arc::default(),
             quiet_until_ns: Arc::default(),
             contended: self.plan.has_contended_keys().then(|| {

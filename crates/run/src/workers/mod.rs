@@ -7,10 +7,12 @@
 //! such clients still send to an old leader after others have moved on, and wait until it answers
 //! again.
 
+mod chasers;
 mod expiry;
 mod old_routes;
 mod recovery;
 
+pub(crate) use chasers::Chasers;
 pub(crate) use old_routes::OldRoutes;
 pub(crate) use recovery::RecoveryProbe;
 
@@ -68,6 +70,10 @@ const LATE: Duration = Duration::from_millis(300);
 /// The number of reads without a pause after a late answer. If the store answers from old state, it
 /// does so now, and one key alone may not show it.
 const READS_AFTER_LATE: u32 = 40;
+/// Clients that back off rest for this multiple of the latency above the healthy one, up to a limit.
+const BACKOFF_FACTOR: u32 = 6;
+const HEALTHY_LATENCY: Duration = Duration::from_millis(10);
+const BACKOFF_MAX: Duration = Duration::from_millis(300);
 /// A lull outlasts two election timeouts of the fast profile, and ends each period.
 const LULL: Duration = Duration::from_secs(4);
 const LULL_PERIOD: Duration = Duration::from_secs(12);
@@ -130,6 +136,9 @@ pub struct Workers {
     pub contended: Option<(Workload, Arc<dyn RawKv>)>,
     /// The busy clients wait until this time of the run. A channel would wake them in random order.
     pub quiet_until_ns: Arc<AtomicU64>,
+    /// True if the busy clients slow down while responses are slow. A saturated machine stretches a
+    /// change of a region beyond the stall that it should meet.
+    pub backs_off: bool,
     /// The [kinds](Request::kind) of requests that the plan's client has completed.
     pub served: Arc<Mutex<BTreeSet<&'static str>>>,
 }
@@ -289,6 +298,7 @@ impl Workers {
             stopwatch.send(late);
             let next = generator.next(client.id());
             let kind = (lone.is_none() && contended.is_none()).then(|| next.kind());
+            let sent = Instant::now();
             let (operation, outcome) =
                 request(&mut client, library, None, next, self.op_timeout).await;
             if let Outcome::Ok(answer) = &outcome {
@@ -298,6 +308,10 @@ impl Workers {
             }
             if !matches!(outcome, Outcome::Ok(_)) {
                 tokio::time::sleep(AFTER_FAILURE).await;
+            } else if self.backs_off
+                && let Some(excess) = sent.elapsed().checked_sub(HEALTHY_LATENCY)
+            {
+                tokio::time::sleep(BACKOFF_MAX.min(excess * BACKOFF_FACTOR)).await;
             }
         }
         stopwatch.stop(false);

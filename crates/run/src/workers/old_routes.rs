@@ -28,7 +28,7 @@ const ARRIVAL: Duration = Duration::from_millis(200);
 const WAKING: Duration = Duration::from_millis(150);
 /// The workers' random streams lie below this one.
 const FIRST_STREAM: u32 = 1 << 24;
-const READ_BACK_TRIES: u32 = 3;
+pub(super) const READ_BACK_TRIES: u32 = 3;
 
 /// The clients with old routes.
 pub(crate) struct OldRoutes {

@@ -112,6 +112,12 @@ impl ActivityCounter {
         Self { pd: pd.clone(), counts, polling }
     }
 
+    /// Reads nothing until the end, which is enough if no store restarts.
+    #[doc(hidden)]
+    pub fn stop_polling(&mut self) {
+        self.polling.abort_all();
+    }
+
     /// Reads every store once more, and returns the counts.
     pub async fn finish(mut self) -> BTreeMap<String, u64> {
         self.polling.shutdown().await;

@@ -36,6 +36,7 @@ const SHARED_METRICS_EVERY: Duration = Duration::from_secs(10);
 /// Real TiKV's page costs a debug build much CPU time, so reads are spaced by the time they take.
 const LARGE_PAGE_BYTES: usize = 32 << 10;
 const REST_PER_READ: u32 = 100;
+const REST_MAX: Duration = Duration::from_secs(30);
 
 /// An observer of the stores' processes.
 pub trait Processes: Send + Sync {
@@ -70,6 +71,7 @@ pub struct Sampler {
     regions_at: Option<Instant>,
     pd_backoff: Backoff,
     metrics_round: Backoff,
+    has_large_pages: bool,
     metrics_backoff: BTreeMap<u64, Backoff>,
 }
 
@@ -97,6 +99,7 @@ impl Sampler {
             regions_at: None,
             pd_backoff: Backoff::default(),
             metrics_round: Backoff::default(),
+            has_large_pages: false,
             metrics_backoff: BTreeMap::new(),
         })
     }
@@ -121,12 +124,14 @@ impl Sampler {
         let pages =
             self.ask_stores(&sample.stores, if has_metrics { "metrics" } else { "status" }).await;
         let large = pages.iter().filter(|(_, _, page)| page.len() > LARGE_PAGE_BYTES);
-        if let Some(took) = large.map(|(_, at, _)| *at - began).min() {
-            self.metrics_round.record(
-                true,
-                began,
-                (took * REST_PER_READ).min(SHARED_METRICS_EVERY),
-            );
+        let took = large.map(|(_, at, _)| *at - began).min();
+        self.has_large_pages |= took.is_some();
+        // A store renders the page even if it misses the deadline, and asking again makes that worse.
+        if has_metrics && self.has_large_pages {
+            let rest = took.unwrap_or(PATIENCE) * REST_PER_READ;
+            self.metrics_round.record(true, began, rest.min(REST_MAX));
+        } else if has_metrics && pages.is_empty() && began.elapsed() >= PATIENCE {
+            self.metrics_round.record(false, began, Duration::ZERO);
         }
         for store in &mut sample.stores {
             store.answers = pages.iter().any(|(id, ..)| *id == store.id);

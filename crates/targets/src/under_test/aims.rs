@@ -120,6 +120,11 @@ impl UnderTest {
         for (number, place) in (fault..).step_by(NEXT_VICTIM).zip(&scope.victims) {
             if scope.action == Some(nemesis::Verb::DeletePod) {
                 self.take_pd_down(number, *place, Control::DeletePod).await?;
+            } else if let (Some(nemesis::Verb::Stall(pool)), NetworkPlace::Store(store)) =
+                (scope.action, place)
+            {
+                let pool = pool.ok_or(TargetError::Unsupported("stall threads"))?;
+                self.stall(number, (*store, pool), scope.seed).await?;
             } else {
                 self.begin_disturbance(number, what.at(*place)).await?;
             }

@@ -216,6 +216,9 @@ impl UnderTest {
         &self,
         fault: usize,
     ) -> Result<Option<String>, TargetError> {
+        if self.is_stall(fault) {
+            return Ok(self.end_stall(fault).await);
+        }
         if self.machines.has(fault) {
             let touched = self.on_machines(move |it| it.end(fault)).await;
             // A host that is out of reach must not keep stores on other hosts from starting.

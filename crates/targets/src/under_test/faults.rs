@@ -121,6 +121,7 @@ impl Cluster for UnderTest {
     }
 
     fn resume_all_now(&self) {
+        self.end_all_stalls();
         self.machines.undo_now();
     }
 
@@ -276,6 +277,10 @@ impl Disturbances for UnderTest {
             Some(scope) => Box::pin(self.begin_aimed(fault, what, scope)),
             None => Box::pin(self.begin_disturbance(fault, what)),
         }
+    }
+
+    fn pools(&self) -> Vec<nemesis::Pool> {
+        self.stallable_pools().unwrap_or_default()
     }
 
     fn hits_shared_disk(&self, what: &Disturbance) -> bool {

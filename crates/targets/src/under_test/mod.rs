@@ -20,6 +20,7 @@ mod operations;
 pub(crate) mod own_processes;
 mod panics;
 mod progress;
+mod stalls;
 
 use super::{
     deployment::{EndedProcess, StorePlace},
@@ -102,6 +103,7 @@ pub struct UnderTest {
     small_disks: SmallDisks,
     groups: Arc<Groups>,
     processor: Arc<ProcessorPressure>,
+    stalls: stalls::Stalls,
     abandoning: Arc<Abandoning>,
     keeps_operators: AtomicBool,
     batch_counts: Arc<BatchCounts>,
@@ -396,6 +398,7 @@ impl UnderTest {
             small_disks: SmallDisks::of(small_disks),
             groups: Arc::new(Groups::of(groups)),
             processor: Arc::default(),
+            stalls: stalls::Stalls::default(),
             abandoning: Arc::default(),
             keeps_operators: AtomicBool::new(false),
             batch_counts: Arc::default(),

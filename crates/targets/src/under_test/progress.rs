@@ -38,6 +38,21 @@ impl UnderTest {
         }
     }
 
+    /// Stops PD from undoing the tester's transfers and moves. The user's own limits stay, and so
+    /// does an attached cluster.
+    #[doc(hidden)]
+    pub async fn stop_balancing(&self, given: &[plan::config::ServerSetting]) {
+        for limit in ["leader-schedule-limit", "region-schedule-limit", "hot-region-schedule-limit"]
+        {
+            if self.attachment.is_none()
+                && given.iter().all(|it| it.key().strip_prefix("schedule.") != Some(limit))
+                && let Err(error) = self.pd.set_setting(limit, &0.into()).await
+            {
+                tracing::debug!(%error, "PD may still balance the stores");
+            }
+        }
+    }
+
     /// The GC safe point of each store that shows it.
     pub async fn safe_points(&self) -> BTreeMap<StoreId, f64> {
         self.gauge(SAFE_POINT).await

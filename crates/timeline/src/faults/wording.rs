@@ -33,7 +33,7 @@ pub(super) fn of_step(line: &FaultEvent, has_store: bool) -> (Kind, String) {
             (kind, format!("{subject}{}", disturbance(line)))
         }
     };
-    match line.get(field::NAME) {
+    match line.get(field::NAME).filter(|it| it != "stall") {
         Some(name) => (kind, format!("{text} ({})", cut(&name))),
         None => (kind, text),
     }
@@ -56,6 +56,10 @@ fn request(line: &FaultEvent) -> Option<String> {
 fn disturbance(line: &FaultEvent) -> String {
     if let Some(failpoint) = line.get(field::FAILPOINT) {
         return format!("had the failpoint {} set", cut(&failpoint));
+    }
+    if let Some(pool) = line.value()["pool"].as_str() {
+        let verb = if line.step.kind() == StepKind::Restores { "released" } else { "stalled" };
+        return format!("had its {} threads {verb}", cut(pool));
     }
     if let Some(operation) = line.get(field::OPERATION) {
         return format!("began the operation {}", cut(&operation));

@@ -161,6 +161,7 @@ fn bench(
         quiet_until_ns: Arc::default(),
         load_batch: 1,
         has_lulls: false,
+        backs_off: false,
         workload: Workload::new(&config, ApiVersion::V1, 7),
         recording: Recording::new(Clock::start(), recorder.handle()),
         libraries: Libraries {

@@ -1,0 +1,98 @@
+//! Stalls: one thread pool of a store that the tester started is stopped.
+
+use super::{UnderTest, faults::failed};
+use crate::{
+    locks::lock,
+    stopped_threads::{StoppedThreads, threads_of},
+};
+use nemesis::{NetworkPlace, Pool, StoreId, TargetError};
+use rand::{SeedableRng, rngs::StdRng, seq::SliceRandom};
+use std::{
+    collections::BTreeMap,
+    sync::{Mutex, OnceLock},
+};
+use tokio::task::spawn_blocking;
+
+/// The stalls of a cluster.
+#[derive(Debug, Default)]
+pub(super) struct Stalls {
+    /// The stopped threads of each fault, with their description.
+    active: Mutex<BTreeMap<usize, (StoppedThreads, String)>>,
+    pools: OnceLock<Result<Vec<Pool>, String>>,
+}
+
+impl UnderTest {
+    /// Returns the pools that can be stalled, or why there are none. The stores must be serving.
+    #[doc(hidden)]
+    pub fn stallable_pools(&self) -> Result<Vec<Pool>, String> {
+        let find = || {
+            if !self.offers.faults.processor {
+                return Err("the tester did not start these stores".into());
+            }
+            let stores = lock(&self.places).clone().into_values().filter_map(|it| it.process);
+            let threads = stores.map(|it| threads_of(&it)).find(|it| !it.is_empty());
+            let first = |pool: &Pool| threads.iter().flatten().find(|it| pool.has_thread(&it.0));
+            let (_, thread) = Pool::ALL.iter().find_map(first).ok_or(
+                "the stores have no thread with a known name; a wrapper script must end with exec",
+            )?;
+            let denied = |error| {
+                format!(
+                    "ptrace failed: {error}; check kernel.yama.ptrace_scope (at most 1), the \
+                     container's seccomp profile, and that no debugger is attached"
+                )
+            };
+            StoppedThreads::stop(vec![*thread]).map_err(denied)?.release();
+            Ok(Pool::ALL.into_iter().filter(|it| first(it).is_some()).collect())
+        };
+        self.stalls.pools.get_or_init(find).clone()
+    }
+
+    /// Stalls a pool until [`Self::end_stall`] is called with this number.
+    #[doc(hidden)]
+    pub async fn stall(
+        &self,
+        fault: usize,
+        (store, pool): (StoreId, Pool),
+        seed: u64,
+    ) -> Result<(), TargetError> {
+        self.stallable_pools().map_err(failed)?;
+        let process = self.own.process(NetworkPlace::Store(store)).map_err(failed)?;
+        let stop = move || {
+            let all = threads_of(&process).into_iter().filter(|it| pool.has_thread(&it.0));
+            let (mut threads, name) = (all.map(|it| it.1).collect::<Vec<_>>(), pool.name());
+            let size = threads.len();
+            if pool == Pool::Grpc {
+                threads.shuffle(&mut StdRng::seed_from_u64(seed));
+                threads.truncate(size.div_ceil(2));
+            }
+            let subject = match threads.len() {
+                0 => return Err(format!("store-{store} has no {name} thread")),
+                some if some < size => format!("{some} of its {size} {name} threads"),
+                1 => format!("its {name} thread"),
+                _ => format!("its {size} {name} threads"),
+            };
+            let why =
+                |error| format!("cannot stop {subject}, which may be stalled already: {error}");
+            Ok((StoppedThreads::stop(threads).map_err(why)?, subject))
+        };
+        let stall = spawn_blocking(stop).await.map_err(failed)?.map_err(failed)?;
+        lock(&self.stalls.active).insert(fault, stall);
+        Ok(())
+    }
+
+    pub(super) fn is_stall(&self, fault: usize) -> bool {
+        lock(&self.stalls.active).contains_key(&fault)
+    }
+
+    /// Ends a stall. Returns its effect in words, if the threads were seen to stop.
+    #[doc(hidden)]
+    pub async fn end_stall(&self, fault: usize) -> Option<String> {
+        let (threads, subject) = lock(&self.stalls.active).remove(&fault)?;
+        let time = spawn_blocking(|| threads.release()).await.ok()??;
+        Some(format!("{subject} stopped for {} ms", time.as_millis()))
+    }
+
+    pub(super) fn end_all_stalls(&self) {
+        lock(&self.stalls.active).clear();
+    }
+}

@@ -1,0 +1,95 @@
+//! The thread pools of a store that a stall can stop.
+
+use super::{Fault, Verb, Who};
+
+/// A stage of TiKV that has threads of its own.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Pool {
+    /// Applies committed entries.
+    Apply,
+    /// Steps Raft. Reads under a lease bypass it.
+    Raftstore,
+    /// Writes the Raft log, and sends the messages that must wait for that.
+    StoreWriter,
+    /// Executes transactions and raw writes.
+    Scheduler,
+    /// Executes reads.
+    Read,
+    /// Makes and applies snapshots, and deletes the data of removed replicas.
+    Snapshot,
+    /// Reports to PD.
+    PdWorker,
+    /// Serves connections, each on one thread. Only some of these stop, because stopping all would
+    /// look like a pause from outside.
+    Grpc,
+}
+
+impl Pool {
+    /// In the order of [`Self::NAMES`].
+    pub const ALL: [Self; 8] = [
+        Self::Apply,
+        Self::Raftstore,
+        Self::StoreWriter,
+        Self::Scheduler,
+        Self::Read,
+        Self::Snapshot,
+        Self::PdWorker,
+        Self::Grpc,
+    ];
+    /// The names that users write.
+    pub const NAMES: [&str; 8] = [
+        "apply",
+        "raftstore",
+        "store-writer",
+        "scheduler",
+        "read",
+        "snapshot",
+        "pd-worker",
+        "grpc",
+    ];
+
+    pub fn name(self) -> &'static str {
+        Self::NAMES[self as usize]
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|it| it.name() == name)
+    }
+
+    /// Returns true if it has the thread of this name, which the kernel cuts to 15 bytes.
+    pub fn has_thread(self, name: &str) -> bool {
+        let prefixes: &[&str] = match self {
+            Self::Apply => &["apply-"],
+            Self::Raftstore => &["raftstore-"],
+            // The second is the embedded store's.
+            Self::StoreWriter => &["store-writer", "writer"],
+            Self::Scheduler => &["sched-worker-"],
+            Self::Read => &["unified-read-", "store-read-"],
+            Self::Snapshot => &["region-worker", "snap-generator"],
+            Self::PdWorker => &["pd-worker"],
+            Self::Grpc => &["grpc-server"],
+        };
+        prefixes.iter().any(|it| name.starts_with(it))
+    }
+}
+
+impl Fault {
+    /// The stall of a pool of the leader, of a follower, or else of any voter.
+    #[doc(hidden)]
+    pub fn stall(victim: Who, pool: Pool, length_ms: u64) -> Self {
+        let victim = match victim {
+            Who::Leader => "leader",
+            Who::Follower => "follower",
+            _ => "store",
+        };
+        let fault = Self::named(&format!("stall@{victim}={}", pool.name())).expect("a valid name");
+        Self { length_ms, stand_in: Some(Who::One), ..fault }
+    }
+
+    /// Returns true if it stops a thread pool.
+    #[doc(hidden)]
+    pub fn is_stall(&self) -> bool {
+        matches!(self.action, Verb::Stall(_))
+    }
+}
