@@ -96,6 +96,7 @@ const ACTIONS: [(&str, &[(&str, &str)]); 4] = [
             ("restart@store-3", "after SIGTERM"),
             ("freeze@store-1", "was frozen"),
             ("cpu-pressure@store-2=10%", "throttled"),
+            ("stall@store-1=store-writer", "thread stopped for"),
             ("clock-jump@store-3=-5s", "behind"),
             ("clock-skew@store-1", "wall clock was"),
         ],

@@ -59,6 +59,7 @@ mod real_tikv;
 mod releases;
 mod server_settings;
 mod simulation;
+mod stalls;
 mod standard_test;
 mod targets;
 mod timelines;

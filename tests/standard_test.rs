@@ -39,6 +39,8 @@ fn in_simulation_a_correct_cluster_serves_most_of_the_time_and_every_store_leads
     let run = place.judgement();
     assert_eq!(run.leaders().led.len(), 6, "{output}");
     assert!(run.served().is_some_and(|it| it.percent() >= 67), "{output}");
+    let confirmed = |name| place.confirmed(name).len();
+    assert!(confirmed("transfer-leader") > 200 && confirmed("stall") > 30, "{output}");
     for kind in ["cas", "delete", "scan", "batch-get", "batch-put", "batch-delete"] {
         assert!(run.operations()[kind].ok > 100, "{kind}");
     }

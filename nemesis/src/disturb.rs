@@ -81,6 +81,7 @@ impl Injection {
             disturbance(self.fault.action, &choice, self.shared.target.capabilities().simulated);
         let what = what.ok_or_else(|| Ended::Error("its action cannot have this victim".into()))?;
         let stores = choice.scope.stores();
+        self.before_stopping(&stores).await;
         self.begin_resolved(&choice.region, &stores, (what, Some(choice.scope)), length_ms).await?;
         Ok(stores)
     }

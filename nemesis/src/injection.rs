@@ -158,6 +158,7 @@ impl Injection {
         {
             hooks.before_leader_pauses().await;
         }
+        self.before_stopping(stores).await;
         let role = |store| {
             if region.leader == Some(store) { StoreRole::Leader } else { StoreRole::Follower }
         };
@@ -299,6 +300,15 @@ impl Injection {
         self.record.begun_ns.get_or_insert(at_ns);
         self.shared.in_force(&self.record, &self.before);
         at_ns
+    }
+
+    /// Lets clients act on the leaders that stopping these stores will depose.
+    pub(crate) async fn before_stopping(&self, stores: &[StoreId]) {
+        let Some(hooks) = &self.shared.options.hooks else { return };
+        if self.fault.length_ms >= ELECTION_MS_MIN && self.led_at_first(stores) {
+            let is_led = |it: &&Region| it.leader.is_some_and(|leader| stores.contains(&leader));
+            hooks.before_deposing(self.before.iter().filter(is_led).cloned().collect()).await;
+        }
     }
 
     /// Names the stores that may lead the regions which a step concerns.

@@ -34,6 +34,12 @@ pub trait PauseHooks: Send + Sync {
     #[doc(hidden)]
     fn involves(&self, _fault: usize, _region: &Region, _stores: &[StoreId]) {}
 
+    /// The leaders of these regions are about to stop for long enough to be replaced.
+    #[doc(hidden)]
+    fn before_deposing(&self, _regions: Vec<Region>) -> BoxFuture<'_, ()> {
+        Box::pin(async {})
+    }
+
     /// The fault is healed.
     #[doc(hidden)]
     fn healed(&self, _fault: usize) {}

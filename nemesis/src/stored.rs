@@ -62,7 +62,7 @@ impl Fault {
         match self.name {
             "kill-host" | "kill-zone" => "kill-one",
             "delete-pod" => "delete-pod@store",
-            _ if self.is_stall() => "stall",
+            _ if self.is_unnamed => "stall",
             name => name,
         }
     }

@@ -24,7 +24,7 @@ pub struct BisectArgs {
     /// The directory of a failed run, or its plan.json
     pub run: PathBuf,
     /// File with one version per line, oldest first: a directory with tikv-server and pd-server, a
-    /// tiup version (v8.5.4), or `embedded` followed by defects
+    /// tiup version (v8.5.7), or `embedded` followed by defects
     #[arg(long, value_name = "FILE")]
     pub versions: PathBuf,
     /// Maximum number of runs per version
@@ -126,7 +126,7 @@ fn version(line: &str) -> Result<Version, Failure> {
         ))),
         _ => Err(Failure::usage(format!(
             "{line:?} is not a valid version: expected a directory with tikv-server and \
-             pd-server, a tiup version such as v8.5.4, or embedded"
+             pd-server, a tiup version such as v8.5.7, or embedded"
         ))),
     }
 }

@@ -56,7 +56,7 @@ pub struct TargetArgs {
     /// repeated)
     #[arg(long, value_name = "NAME=ACTION", hide_short_help = true)]
     pub failpoint: Vec<OwnFailpoint>,
-    /// binaries, playground: version of TiKV and PD, which tiup installs if needed: v8.5.4, latest
+    /// binaries, playground: version of TiKV and PD, which tiup installs if needed: v8.5.7, latest
     /// or nightly
     #[arg(long, value_name = "VERSION")]
     #[arg(hide_short_help = true)]
@@ -315,7 +315,7 @@ pub(super) fn program(given: Option<&Path>, name: &str, flag: &str) -> Result<Pa
     let path = match given {
         Some(path) => path.to_owned(),
         None => on_path(name).ok_or_else(|| {
-            Failure::usage(format!("{name} is not on PATH: pass {flag} PATH, or let tiup install it with --version v8.5.4"))
+            Failure::usage(format!("{name} is not on PATH: pass {flag} PATH, or let tiup install it with --version v8.5.7"))
         })?,
     };
     let is_held = std::path::absolute(&path).is_ok_and(|it| targets::programs::is_held(&it));

@@ -72,7 +72,7 @@ fn raft_messages_are_filtered_while_threads_are_held() {
         let mut plan: Value = serde_json::from_str(&drawn).expect(&drawn);
         // Every write passes this failpoint.
         plan["raft-faults"]["episodes"] = json!([[
-            {"hold-threads": ["on_handle_apply", "follower"]}, "await-hold",
+            {"hold-threads": ["on_handle_apply", "follower"]}, "await-hold", {"stall": ["apply", "leader", 300]},
             {"filter": {"action": "reorder", "to": "follower"}}, "split", {"wait": 800}, "heal", "release-threads"
         ]]);
         std::fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
@@ -85,7 +85,7 @@ fn raft_messages_are_filtered_while_threads_are_held() {
         println!("{said}");
         assert_eq!(code, Some(0));
         let counts = place.judgement().details.raft_faults.expect("a report").counts;
-        for counted in ["messages", "episodes", "filters", "holds"] {
+        for counted in ["messages", "episodes", "filters", "holds", "stalls"] {
             assert!(counts.get(counted) > Some(&0), "{counted}: {counts:?}");
         }
     });

@@ -1,9 +1,12 @@
 //! Matches the findings of a history with known bugs.
 
+mod lagging_leader;
 mod merged_gets;
 #[cfg(test)]
 mod tests;
 
+pub use lagging_leader::FOLLOWER_READS;
+pub(crate) use lagging_leader::with_lagging_leader;
 pub(crate) use merged_gets::{may_be_merged_get, with_merged_gets};
 
 use crate::{Assessment, Details, crashes::signature};
@@ -115,7 +118,7 @@ fn may_merge_gets(header: &Header, measured: &Assessment) -> bool {
         .any(|name| field("transactions").is_some_and(|it| it[name] == true));
     commits_early
         && !measured.versions().is_empty()
-        && measured.faults().is_empty()
+        && measured.faults().iter().all(|it| it.seen.requested().is_some_and(|it| it.is_stall()))
         && field("concurrency").and_then(serde_json::Value::as_u64) >= Some(MERGING_CLIENTS_MIN)
 }
 

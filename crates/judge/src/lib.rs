@@ -82,6 +82,8 @@ pub use findings::RunVerdict;
 #[expect(deprecated, reason = "its released path")]
 pub use judgement::Judgement;
 pub use judgement::{KeysJudged, KeysListed, Places};
+#[doc(hidden)]
+pub use known::FOLLOWER_READS;
 pub use known::workarounds_field;
 pub use opening::unreadable;
 pub use reading::{

@@ -127,6 +127,8 @@ fn assess_with_timeline(
     let assessment = check::conclude(checks, &header, &traffic, measured);
     let again = || reopened(path, judging, assumptions);
     let assessment = crate::known::with_merged_gets(assessment, (&header, &judging.options), again);
+    let assessment =
+        crate::known::with_lagging_leader(assessment, (&header, &judging.options), again);
     let mut assessment = explained((path, judging, assumptions), assessment, (&header, assumed))?;
     for explanation in explanations {
         explanation.finish(&mut assessment);

@@ -39,7 +39,11 @@ impl Plan {
                 (spec.fault.stored_kind() == stored.kind).then(|| names.rotate_left(1))?;
                 Some(spec)
             });
-            Scheduled::of_stored(stored, aim.as_ref().unwrap_or(stored.kind.spec()))
+            let mut it = Scheduled::of_stored(stored, aim.as_ref().unwrap_or(stored.kind.spec()));
+            let mut names = self.config.nemesis.faults.iter();
+            it.fault.is_unnamed =
+                it.fault.is_stall() && names.all(|own| own.trim() != it.fault.name);
+            it
         });
         faults.collect()
     }

@@ -44,6 +44,8 @@ pub use faults::{
 };
 pub use kind::Interleave;
 pub use liveness::LivenessConfig;
+#[doc(hidden)]
+pub use nemesis::Pool;
 pub use nemesis::{Confirmation, Family, Fault, FaultKind, Verb, Who};
 pub use request::Request;
 

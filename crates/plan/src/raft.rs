@@ -72,6 +72,10 @@ pub enum RaftStep {
     AwaitHold,
     /// Ends the episode's holds, as its end does.
     ReleaseThreads,
+    /// Stalls a thread pool of one store for so many milliseconds. It needs no failpoint, and is
+    /// otherwise like a hold.
+    #[doc(hidden)]
+    Stall(String, Role, u32),
 }
 
 /// A store, by its role in the main region at the episode's start.

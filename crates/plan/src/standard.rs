@@ -32,13 +32,18 @@ const FRUGAL: [&str; 5] = [
 ];
 /// Every second store keeps a short log, so that a paused follower catches up from a snapshot under
 /// some leaders, and from the log under others.
-const SHORT_LOG: &str = "raftstore.raft-log-gc-count-limit=50";
+/// With TiKV's default window, the follower would find all entries in its socket.
+const SHORT_LOG: [&str; 3] = [
+    "raftstore.raft-log-gc-count-limit=40",
+    "raftstore.raft-log-gc-tick-interval=1s",
+    "raftstore.raft-max-inflight-msgs=8",
+];
 
 impl ServerSetting {
     /// Returns true for a setting of the standard test that the servers need not know.
     #[doc(hidden)]
     pub fn is_optional(&self) -> bool {
-        let own = FRUGAL.iter().chain([&SHORT_LOG]).filter_map(|it| it.parse::<Self>().ok());
+        let own = FRUGAL.iter().chain(&SHORT_LOG).filter_map(|it| it.parse::<Self>().ok());
         own.filter(|it| it.key() == self.key()).any(|it| it.value() == self.value())
     }
 }
@@ -101,7 +106,9 @@ impl Plan {
         }
         let drawn = target.stress_groups().iter().flat_map(|it| &it.settings);
         let is_given = |key: &str| drawn.clone().chain(target.settings()).any(|it| it.key() == key);
-        let even = (2..=cluster.stores).step_by(2).map(|store| format!("{store}:{SHORT_LOG}"));
+        let even = (2..=cluster.stores)
+            .step_by(2)
+            .flat_map(|store| SHORT_LOG.map(|it| format!("{store}:{it}")));
         // TiKV requires this gap to be below the log's limit.
         let short_logs = even.filter(|_| !is_given("raftstore.merge-max-log-gap"));
         let all = FRUGAL.map(String::from).into_iter().chain(short_logs);

@@ -4,7 +4,10 @@
 //! because others would seldom meet anything. Nothing here refers to a particular bug.
 
 use crate::failpoints::Path;
-use plan::raft::{FilterAction, MessageFilter, MessageTag, RaftStep, Role};
+use plan::{
+    Pool,
+    raft::{FilterAction, MessageFilter, MessageTag, RaftStep, Role},
+};
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 
@@ -17,6 +20,8 @@ const BURSTS_MS: [u32; 3] = [50, 150, 400];
 const DELAYS_MS: [u32; 4] = [40, 100, 250, 600];
 /// The share of phrases that hold threads, in percent. A hold stalls the other ranges too.
 const HELD: u32 = 25;
+/// A stall in place of a hold stops more threads, so it ends sooner.
+const HELD_STALL_MS: u32 = 1_500;
 const REPLICAS: [Role; 3] = [Role::Leader, Role::Follower, Role::OtherFollower];
 const ROLES: [Role; 5] =
     [Role::Leader, Role::Follower, Role::Follower, Role::OtherFollower, Role::Spare];
@@ -24,6 +29,8 @@ const ROLES: [Role; 5] =
 pub(crate) struct Grammar<'a> {
     pub random: &'a mut ChaCha8Rng,
     pub has_holds: bool,
+    /// The share of delays and holds that become stalls, in percent.
+    pub stalled: u32,
 }
 
 impl Grammar<'_> {
@@ -48,7 +55,21 @@ impl Grammar<'_> {
 
     /// Operations with the faults around them.
     pub fn phrase(&mut self) -> Vec<RaftStep> {
-        if self.has_holds && self.percent(HELD) { self.held_phrase() } else { self.plain_phrase() }
+        let is_held = self.has_holds && self.percent(HELD);
+        let steps = if is_held { self.held_phrase() } else { self.plain_phrase() };
+        steps.into_iter().map(|step| self.perhaps_as_stall(step)).collect()
+    }
+
+    fn perhaps_as_stall(&mut self, step: RaftStep) -> RaftStep {
+        let pool = |point: &str| Pool::of_failpoint(point).name().to_owned();
+        match step {
+            _ if self.stalled == 0 || !self.percent(self.stalled) => step,
+            RaftStep::Delay(point, ms) => RaftStep::Stall(pool(&point), self.one(&REPLICAS), ms),
+            RaftStep::HoldThreads(point, role) => {
+                RaftStep::Stall(pool(&point), role, HELD_STALL_MS)
+            }
+            _ => step,
+        }
     }
 
     /// An operation that one store leaves half done, while further operations overtake it.

@@ -9,6 +9,8 @@ const CORPUS_MAX: usize = 64;
 const STEPS_MAX: usize = 30;
 /// The share of episodes that are mutations, in percent.
 const MUTATED: u32 = 40;
+/// The share of stalls among delays and holds on a build with failpoints, in percent.
+const STALLED: u32 = 25;
 /// The gain assumed of an episode of an earlier run.
 const INHERITED_GAIN: u32 = 16;
 
@@ -18,6 +20,8 @@ pub struct Search {
     plan: RaftFaults,
     random: ChaCha8Rng,
     taken: usize,
+    /// See [`Grammar::stalled`].
+    stalled: u32,
     /// Episodes with the number of new sequences that each reached, halved at every use.
     corpus: Vec<(u32, Vec<RaftStep>)>,
     /// The episodes that reached a new sequence, the latest last.
@@ -30,7 +34,13 @@ impl Search {
         let mut kept = plan.corpus.clone();
         kept.retain(|it| !(plan.without_holds && it.iter().any(is_hold)));
         let corpus = kept.iter().map(|it| (INHERITED_GAIN, it.clone())).collect();
-        Self { plan, random: ChaCha8Rng::seed_from_u64(seed), taken: 0, corpus, kept }
+        Self { plan, random: ChaCha8Rng::seed_from_u64(seed), taken: 0, stalled: 0, corpus, kept }
+    }
+
+    /// Lets stalls replace some delays and holds, or all of them on a build without failpoints.
+    #[doc(hidden)]
+    pub fn use_stalls(&mut self, has_failpoints: bool) {
+        self.stalled = if has_failpoints { STALLED } else { 100 };
     }
 
     /// Returns the episodes for the next run: the last to reach new sequences, which are the rarest.
@@ -63,7 +73,11 @@ impl Search {
     }
 
     fn grammar(&mut self) -> Grammar<'_> {
-        Grammar { random: &mut self.random, has_holds: !self.plan.without_holds }
+        Grammar {
+            random: &mut self.random,
+            has_holds: !self.plan.without_holds,
+            stalled: self.stalled,
+        }
     }
 
     fn mutated(&mut self, mut steps: Vec<RaftStep>) -> Vec<RaftStep> {
@@ -138,6 +152,22 @@ mod tests {
         for after in steps.split(is_hold).skip(1) {
             assert_eq!(after[1], RaftStep::AwaitHold);
             assert!(after.contains(&RaftStep::ReleaseThreads));
+        }
+    }
+
+    #[test]
+    fn stalls_replace_every_failpoint_only_on_a_build_without_them() {
+        for has_failpoints in [false, true] {
+            let mut search = Search::new(RaftFaults::default(), 1);
+            search.use_stalls(has_failpoints);
+            let steps: Vec<_> = (0..200).flat_map(|_| search.episode()).collect();
+            let needs_point = |it| is_hold(it) || matches!(it, RaftStep::Delay(..));
+            assert_eq!(steps.iter().any(needs_point), has_failpoints);
+            for pool in ["apply", "raftstore", "snapshot", "scheduler"] {
+                assert!(
+                    steps.iter().any(|it| matches!(it, RaftStep::Stall(own, ..) if own == pool))
+                );
+            }
         }
     }
 

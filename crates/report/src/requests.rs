@@ -107,7 +107,7 @@ fn by_reason<'a>(all: impl Iterator<Item = &'a Requested>) -> Vec<String> {
 fn names(all: &[&Requested], most: usize) -> String {
     let name = |it: &&Requested| match it.topic {
         Topic::Bound if !is_users_bound(it) => format!("the {} bound", it.name),
-        Topic::Setting if it.name == "client" => "the client after healing".into(),
+        Topic::Setting if it.name == "client" => "client recovery".into(),
         _ => it.name.replacen(' ', &JOINT.to_string(), 1),
     };
     some_of(all.iter().map(name).collect(), most)

@@ -7,7 +7,10 @@ use crate::{
     workers::{Chasers, OldRoutes, Workers},
 };
 use client::DirectClient;
-use futures::{FutureExt, future::BoxFuture};
+use futures::{
+    FutureExt,
+    future::{BoxFuture, OptionFuture},
+};
 use nemesis::{Limits, NemesisReport, Observer, PauseHooks, Region, StoreId, abilities::Cluster};
 use plan::{config::ClientName, key_range::CountedRange};
 use std::{sync::Arc, time::Duration};
@@ -81,6 +84,10 @@ impl PauseHooks for PauseClients {
 
     fn involves(&self, fault: usize, region: &Region, stores: &[StoreId]) {
         self.chasers.iter().for_each(|it| it.begin(fault, region, stores));
+    }
+
+    fn before_deposing(&self, regions: Vec<Region>) -> BoxFuture<'_, ()> {
+        OptionFuture::from(self.chasers.as_ref().map(|it| it.burst(regions))).map(drop).boxed()
     }
 
     fn healed(&self, fault: usize) {

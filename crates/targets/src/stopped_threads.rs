@@ -75,7 +75,7 @@ impl StoppedThreads {
 
 fn hold(threads: &[Pid], ended: &Receiver<()>) -> Option<Duration> {
     let mut stopped: BTreeMap<Pid, bool> = threads.iter().map(|it| (*it, false)).collect();
-    let mut since = None;
+    let (mut since, mut is_over) = (None, false);
     loop {
         stopped.retain(|thread, is_stopped| {
             match waitpid(*thread, Some(WaitPidFlag::__WALL | WaitPidFlag::WNOHANG)) {
@@ -94,13 +94,96 @@ fn hold(threads: &[Pid], ended: &Receiver<()>) -> Option<Duration> {
         }
         since = since.or_else(|| stopped.values().all(|it| *it).then(Instant::now));
         let poll = if since.is_some() { STOPPED_POLL } else { STOPPING_POLL };
-        if ended.recv_timeout(poll) != Err(RecvTimeoutError::Timeout) {
+        if is_over {
             break;
         }
+        is_over = ended.recv_timeout(poll) != Err(RecvTimeoutError::Timeout);
     }
     for thread in stopped.into_keys() {
         // The tracer's exit releases a thread that has not stopped yet.
         let _ = ptrace::detach(thread, None);
     }
     since.map(|it| it.elapsed())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use nix::sys::signal::Signal::{SIGCONT, SIGKILL, SIGSTOP};
+    use std::process::{Child, Command, Stdio};
+
+    /// A process with two further threads, which exits when this is dropped.
+    struct Victim(Child, ProcessIdentity);
+
+    impl Victim {
+        fn start() -> Self {
+            let script = "import _thread, sys, time\n\
+                          for _ in range(2): _thread.start_new_thread(time.sleep, (600,))\n\
+                          sys.stdin.read()";
+            let child = Command::new("python3").args(["-c", script]).stdin(Stdio::piped()).spawn();
+            let child = child.expect("python3");
+            let process = ProcessIdentity::of(child.id()).expect("it runs");
+            let victim = Self(child, process);
+            victim.await_states("SS");
+            victim
+        }
+
+        fn stop_first(&self) -> StoppedThreads {
+            StoppedThreads::stop(vec![threads_of(&self.1)[0].1]).expect("ptrace is allowed")
+        }
+
+        #[track_caller]
+        fn await_states(&self, wanted: &str) {
+            let state = |(_, id): (_, Pid)| {
+                Some(procfs::process::Process::new(id.as_raw()).ok()?.stat().ok()?.state)
+            };
+            let states = || threads_of(&self.1).into_iter().filter_map(state).collect::<String>();
+            let began = Instant::now();
+            while states() != wanted {
+                assert!(began.elapsed() < Duration::from_mins(1), "{}", states());
+                thread::sleep(STOPPING_POLL);
+            }
+        }
+    }
+
+    impl Drop for Victim {
+        fn drop(&mut self) {
+            let _ = (self.0.kill(), self.0.wait());
+        }
+    }
+
+    #[test]
+    fn a_stall_and_a_pause_do_not_end_each_other() {
+        let victim = Victim::start();
+        let stopped = victim.stop_first();
+        victim.await_states("tS");
+        for (signal, states) in [(SIGSTOP, "tT"), (SIGCONT, "tS"), (SIGSTOP, "tT")] {
+            victim.1.signal(signal).expect("sent");
+            victim.await_states(states);
+        }
+        assert!(stopped.release().is_some());
+        victim.await_states("TT");
+        let stopped = victim.stop_first();
+        victim.1.signal(SIGCONT).expect("sent");
+        victim.await_states("tS");
+        drop(stopped);
+        victim.await_states("SS");
+    }
+
+    #[test]
+    fn a_tracer_that_exits_without_detaching_leaves_no_thread_stopped() {
+        let victim = Victim::start();
+        // The second seize fails, after the first has interrupted the thread.
+        assert!(StoppedThreads::stop(vec![threads_of(&victim.1)[0].1; 2]).is_err());
+        victim.await_states("SS");
+    }
+
+    #[test]
+    fn a_stalled_process_can_be_killed_and_reaped() {
+        let mut victim = Victim::start();
+        let _stopped = victim.stop_first();
+        victim.1.signal(SIGKILL).expect("sent");
+        assert_eq!(victim.0.wait().expect("reaped").code(), None);
+        assert_eq!(threads_of(&victim.1), []);
+    }
 }

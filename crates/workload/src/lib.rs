@@ -63,6 +63,8 @@ const KEYS_SEEN: u64 = 10_000;
 
 /// About one for each contending client, so that their operations often meet.
 const CONTENDED_KEYS: u64 = 4;
+/// So many that a deleted one stays absent for several seconds.
+const SPARE_KEYS: u32 = 64;
 
 /// The next thing that a client asks.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -230,6 +232,17 @@ impl Workload {
         let mut key = self.own_range().0;
         key.extend_from_slice(ONE_MORE);
         key
+    }
+
+    /// Keys on both sides of the range of `ycsb-a`, and so in its first and last region, in order.
+    #[doc(hidden)]
+    pub fn spare_keys(&self) -> Vec<Key> {
+        let prefix = &self.config.prefix;
+        let keys = |word| {
+            (0..SPARE_KEYS / 2)
+                .map(move |it| format!("{prefix}usertable:{word}{it:02}").into_bytes())
+        };
+        keys("scratch").chain(keys("volatile")).collect()
     }
 
     /// Every key as regions have it, in order.

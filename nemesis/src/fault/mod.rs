@@ -36,6 +36,9 @@ pub struct Fault {
     pub length_ms: u64,
     /// The victim in a stored plan's `what`, if the true one is stored in its `aims`.
     pub(crate) stand_in: Option<Who>,
+    /// True for a stall that the user did not name. Histories have all these under one name.
+    #[doc(hidden)]
+    pub is_unnamed: bool,
 }
 
 /// A fault at its place in a schedule.
@@ -63,7 +66,7 @@ impl Scheduled {
 
 impl Fault {
     pub(crate) fn new(name: &'static str, action: Verb, victim: Who) -> Self {
-        Self { name, action, victim, peer: None, length_ms: 0, stand_in: None }
+        Self { name, action, victim, peer: None, length_ms: 0, stand_in: None, is_unnamed: false }
     }
 
     /// Returns what a name stands for, without the length and sizes that a schedule draws.

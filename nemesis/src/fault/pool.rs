@@ -57,6 +57,22 @@ impl Pool {
         Self::ALL.into_iter().find(|it| it.name() == name)
     }
 
+    /// The pool whose stall comes nearest to a delay at this failpoint of TiKV, judged by its name.
+    pub fn of_failpoint(point: &str) -> Self {
+        let words: [(Self, &[&str]); 5] = [
+            (
+                Self::Scheduler,
+                &["scheduler", "txn_", "prewrite", "raftkv", "set-lock", "commit_ts"],
+            ),
+            (Self::Read, &["localreader", "lease_check", "storage-check", "seek"]),
+            (Self::Snapshot, &["snap", "region_worker", "_range"]),
+            (Self::StoreWriter, &["_save", "async_write"]),
+            (Self::Apply, &["apply", "handle_normal", "handle_put"]),
+        ];
+        let found = words.iter().find(|it| it.1.iter().any(|word| point.contains(word)));
+        found.map_or(Self::Raftstore, |it| it.0)
+    }
+
     /// Returns true if it has the thread of this name, which the kernel cuts to 15 bytes.
     pub fn has_thread(self, name: &str) -> bool {
         let prefixes: &[&str] = match self {

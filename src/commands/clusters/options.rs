@@ -42,7 +42,7 @@ impl ClusterOptions {
         }
         if let Some(version) = args.version.as_deref().filter(|version| !is_version(version)) {
             return Err(Failure::usage(format!(
-                "{version:?} is neither a flag nor a version such as v8.5.4"
+                "{version:?} is neither a flag nor a version such as v8.5.7"
             )));
         }
         if args.host.is_unspecified() {

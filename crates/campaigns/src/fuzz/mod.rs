@@ -28,7 +28,7 @@ pub use crate::compat::{SweepOptions, sweep};
 pub use comparison::compare;
 pub use fixes::Fix;
 pub use space::{FuzzProfile, Space};
-pub(crate) use sweep::planned;
+pub(crate) use sweep::{Planned, planned};
 pub use sweep::{probe_names, run_sweep, sweep_with_fixes};
 pub(crate) use {search::Tolerated, sweep::sweep_tolerating};
 

@@ -68,6 +68,10 @@ impl Reproducer {
             "merged-gets" => Some(Self::Probe("batched-async-reads")),
             "follower-read-index-panic" => Some(Self::Probe("raw-follower-reads")),
             "entry-cache-warm-up-panic" => Some(Self::Probe("raft-faults")),
+            "leader-read-behind-follower" => Some(Self::Flags(
+                "--stores 3 --workload register --keys 4 --replica-read any --time 20 \
+                 --nemesis stall@leader=apply --fault-length 300ms --nemesis-interval 500ms",
+            )),
             "pd-leveldb-manifest" => plan("pd-power-failure"),
             name => plan(name).or(bug.shown_by.map(Self::Flags)),
         }

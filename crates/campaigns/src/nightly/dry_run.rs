@@ -10,7 +10,10 @@ use super::{
     untested,
 };
 use crate::plural::counted;
+use plan::{Plan, config::value_name};
 use std::collections::BTreeMap;
+
+const FAULTS_SHOWN: usize = 4;
 
 /// Adds a row for each step that is left, with its estimated time.
 pub fn rows(agenda: &mut Agenda, mut rows: Vec<NightRow>) -> Vec<NightRow> {
@@ -33,7 +36,10 @@ pub fn print(rows: &[NightRow], not_run: &[String], matrix: &Matrix, settings: &
     for row in rows {
         let reason = row.reasons.first().map(|it| format!(" ({it})")).unwrap_or_default();
         let label = settings.short_label(&row.label);
-        terminal::result(format_args!("{:>6.0} s  {label}{reason}", row.seconds));
+        let probe = matrix.cells.iter().find(|it| it.is_probe() && it.label == row.label);
+        let contents = probe.map(|it| contents(&it.plan)).unwrap_or_default();
+        let line = format!("{:>6.0} s  {:<22} {contents}", row.seconds, format!("{label}{reason}"));
+        terminal::result(line.trim_end());
     }
     let left = not_run.iter().filter(|it| !is_random(it)).count();
     if left > 0 {
@@ -46,6 +52,19 @@ pub fn print(rows: &[NightRow], not_run: &[String], matrix: &Matrix, settings: &
     for (reason, count) in reasons {
         terminal::result(format_args!("{} cannot run: {reason}", counted(count, "test")));
     }
+}
+
+/// A probe's workload and faults.
+fn contents(plan: &Plan) -> String {
+    let faults =
+        plan.config.nemesis.faults.iter().map(String::as_str).filter(|it| !it.contains('@'));
+    let mut parts: Vec<_> = plan.kind().flag.into_iter().chain(faults).collect();
+    parts.extend(plan.has_fault(plan::Fault::is_stall).then_some("stall"));
+    if parts.len() > FAULTS_SHOWN {
+        parts.splice(FAULTS_SHOWN - 1.., ["…"]);
+    }
+    let faults = if parts.is_empty() { "no faults".into() } else { parts.join(", ") };
+    format!("{}: {faults}", value_name(&plan.config.workload.name))
 }
 
 /// Names the user's values that none of the rows would test.
@@ -63,7 +82,7 @@ mod tests {
         Span, earlier::Earlier, failing_plans::FailingPlans, journal::NightHeader,
         known::KnownIssue, matrix::combine, settings::SelfTestExtent,
     };
-    use plan::{Plan, config::Config};
+    use plan::config::Config;
     use std::{collections::BTreeSet, path::Path};
 
     fn read(_: &[String]) -> Result<Plan, String> {
@@ -116,9 +135,22 @@ mod tests {
     }
 
     #[test]
+    fn every_run_begins_with_a_standard_test_that_fits() {
+        for (minutes, length_ms) in [(1, 15_000), (5, 75_000), (60, 300_000)] {
+            let first = night(sweep(minutes), &[], Path::new("none"));
+            let second = night(sweep(minutes), std::slice::from_ref(&first), Path::new("none"));
+            for rows in [first, second] {
+                let row = rows.iter().find(|it| it.kind == StepReason::Matrix).expect("a test");
+                let planned = (&*row.label, (row.seconds * 1e3) as u64 - OVERHEAD_MS);
+                assert_eq!(planned, ("standard-test.embedded", length_ms));
+            }
+        }
+    }
+
+    #[test]
     fn successive_short_runs_reach_every_probe() {
         let mut nights = Vec::new();
-        for _ in 0..10 {
+        for _ in 0..16 {
             nights.push(night(sweep(5), &nights, Path::new("none")));
         }
         let ran: BTreeSet<_> = nights.iter().flatten().map(|row| &row.label).collect();

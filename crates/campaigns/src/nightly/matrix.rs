@@ -129,11 +129,14 @@ impl Matrix {
         self.cells = ordered(std::mem::take(&mut self.cells), seed, tried);
     }
 
-    /// Orders the probes of a sweep by the night of their last run. Random combinations stay last.
+    /// Orders the probes of a sweep by the night of their last run. The standard test comes first,
+    /// and random combinations last.
     pub(super) fn longest_waiting_first(&mut self, last_run: impl Fn(&str) -> Option<usize>) {
         if self.is_fixed {
             self.cells.sort_by_cached_key(|Cell { label, .. }| {
-                if super::swept::is_random(label) { Some(usize::MAX) } else { last_run(label) }
+                let turn =
+                    if super::swept::is_random(label) { Some(usize::MAX) } else { last_run(label) };
+                (!super::swept::is_standard_test(label), turn)
             });
         }
     }

@@ -1,4 +1,5 @@
-//! The cells of a night that sweeps: the probes of `fuzz`, on each target of the settings.
+//! The cells of a night that sweeps: the standard test and the probes of `fuzz`, on each target of
+//! the settings.
 
 use super::{
     matrix::{Cell, Matrix, ReadPlan, label, words},
@@ -6,12 +7,21 @@ use super::{
 };
 use crate::{
     CampaignError,
-    fuzz::{Fix, FuzzProfile, Space, planned},
+    fuzz::{Fix, FuzzProfile, Planned, Space, planned},
 };
-use plan::{Execution, Plan, config::ApiVersion, stress::Stress};
+use plan::{
+    Execution, Plan, PlanError, Request,
+    config::{ApiVersion, Config},
+    stress::Stress,
+};
 
 /// The random rounds after the first pass. They last about five hours on one target.
 const RANDOM_ROUNDS: u64 = 120;
+
+const STANDARD_TEST: &str = "standard-test";
+/// The standard tests of all targets share a quarter of the limit, and each has a length in this range.
+const STANDARD_DIVISOR: u64 = 4;
+const STANDARD_SECONDS: (u64, u64) = (15, 300);
 
 /// The flags after a target that its probes take. Each probe chooses the other options itself.
 const TAKEN: [&str; 22] = [
@@ -75,7 +85,15 @@ pub fn of(
     for (number, target) in settings.targets.iter().enumerate() {
         let (space, execution) = space(target, read)?;
         let name = target_name(settings, number);
-        for probe in planned(seed.wrapping_add(number as u64), &space, RANDOM_ROUNDS)? {
+        let seed = seed.wrapping_add(number as u64);
+        let standard = Planned {
+            // A probe's place decides its shard, and earlier releases had no standard test.
+            round: u64::MAX,
+            is_random: false,
+            name: STANDARD_TEST.into(),
+            plan: standard_test(settings, seed, &space).map_err(|it| it.to_string()),
+        };
+        for probe in planned(seed, &space, RANDOM_ROUNDS)?.into_iter().chain([standard]) {
             let label = label(&[("probe", &probe.name), ("target", &name)]);
             let cell = match probe.plan {
                 Ok(mut plan) => {
@@ -94,6 +112,27 @@ pub fn of(
     }
     cells.sort_by_key(|(round, _)| *round);
     Ok(Matrix::of_probes(cells.into_iter().map(|(_, cell)| cell), impossible))
+}
+
+fn standard_test(settings: &NightSettings, seed: u64, space: &Space) -> Result<Plan, PlanError> {
+    let share_s = settings.budget.ms / 1_000 / STANDARD_DIVISOR / settings.targets.len() as u64;
+    let time_ms = share_s.clamp(STANDARD_SECONDS.0, STANDARD_SECONDS.1) * 1_000;
+    let mut config = Config { seed, time_ms, target: space.target.clone(), ..Config::default() };
+    if !config.allows_standard_test() {
+        return Err(PlanError::Config("the standard test needs a cluster of its own".into()));
+    }
+    let Config { cluster, workload, .. } = &mut config;
+    (cluster.defects, workload.prefix) = (space.defects.clone(), space.prefix.clone());
+    cluster.read = space.read.unwrap_or_default();
+    cluster.api_version = space.api_version.unwrap_or_default();
+    let mut request = Request::default();
+    request.free_regions = true;
+    request.plan(request.config(config)?)
+}
+
+/// Returns true for the label of a standard test, with which every nightly run begins.
+pub fn is_standard_test(label: &str) -> bool {
+    label.split('.').next() == Some(STANDARD_TEST)
 }
 
 /// Returns the cells that test the declared fixes, and warns of those that cannot run.

@@ -9,6 +9,8 @@ use plan::Plan;
 
 /// A plan with at most this many faults is small.
 pub const FEW: usize = 3;
+/// A narrow race seldom shows at the first try, so one plan repeats it this often.
+const RACES: usize = 5;
 /// The time before the first fault, in which clients learn their routes.
 const LEAD_IN_MS: u64 = 2_000;
 /// The time between faults that do not overlap.
@@ -40,7 +42,7 @@ impl<'a> Suspects<'a> {
         self.derived(&self.begun, time_ms)
     }
 
-    /// Returns short plans, the most promising first. All but the last have few faults.
+    /// Returns short plans, the most promising first. All but the last ones have few faults.
     pub fn short(&self) -> Vec<Plan> {
         let Some(last) = self.begun.len().checked_sub(1) else {
             return self.smaller([self.cut()]);
@@ -64,7 +66,9 @@ impl<'a> Suspects<'a> {
         ];
         let few =
             choices.into_iter().flatten().map(|it| it[it.len().saturating_sub(FEW)..].to_vec());
-        let all = few.chain([self.with_replicas(self.latest(2 * FEW))]);
+        let first = self.begun.iter().rposition(|it| !it.overlaps).unwrap_or(0);
+        let races = self.plan.provokes_races().then(|| Vec::from_iter(first..=last).repeat(RACES));
+        let all = few.chain(races).chain([self.with_replicas(self.latest(2 * FEW))]);
         self.smaller(all.map(|it| self.moved_to_start(&it)))
     }
 
@@ -94,7 +98,10 @@ impl<'a> Suspects<'a> {
     /// Returns a fault, after the few that it overlaps.
     fn overlapping(&self, fault: usize) -> Vec<usize> {
         let first = self.begun[..=fault].iter().rposition(|it| !it.overlaps).unwrap_or(0);
-        (first.max((fault + 1).saturating_sub(FEW))..=fault).collect()
+        let mut all = Vec::from_iter(first..=fault);
+        // One of a race's simultaneous changes stands for all.
+        all.dedup_by_key(|it| (self.begun[*it].begin_ms, self.begun[*it].fault.name));
+        all.split_off(all.len().saturating_sub(FEW))
     }
 
     /// Puts the change of replicas that was in force at the first fault before it.
@@ -112,12 +119,14 @@ impl<'a> Suspects<'a> {
         let (mut schedule, mut end_ms) = (Vec::<Scheduled>::new(), 0);
         for (place, &index) in faults.iter().enumerate() {
             let mut fault = self.begun[index];
-            let follows = place > 0 && faults[place - 1] + 1 == index;
+            let previous = faults[place.saturating_sub(1)];
+            let since_ms = self.begun[previous].begin_ms;
+            let follows = previous < index && self.begun[index - 1].begin_ms == since_ms;
             fault.overlaps &= follows;
             fault.begin_ms = match schedule.last() {
                 None => LEAD_IN_MS.min(fault.begin_ms),
                 Some(before) if follows => {
-                    let distance_ms = fault.begin_ms - self.begun[index - 1].begin_ms;
+                    let distance_ms = fault.begin_ms - since_ms;
                     (before.begin_ms + distance_ms).min(end_ms + GAP_MS)
                 }
                 Some(_) => end_ms + GAP_MS,

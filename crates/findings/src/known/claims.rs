@@ -70,11 +70,7 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("merged-gets", Unrecorded, Defaults("a busy read pool, and async or one-phase commit")),
     ("follower-read-index-panic", Search, Special("replica reads")),
     ("entry-cache-warm-up-panic", Search, NotCounted("Only in debug builds")),
-    (
-        "leader-read-behind-follower",
-        Unrecorded,
-        Special("raw replica reads; seen only with a failpoint"),
-    ),
+    ("leader-read-behind-follower", Unrecorded, Special("raw replica reads")),
     ("busy-store-after-merge", Search, NotCounted("Seen once, and its cause is unconfirmed")),
     ("pd-leveldb-manifest", Search, Defaults("a power failure soon after a restart")),
     ("cas-beside-plain-puts", Unrecorded, MISUSE),

@@ -354,6 +354,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: TIKV,
         upstream: Some("https://github.com/pingcap/tidb/issues/43583"),
         workaround: Some("Do not mix leader and follower reads of raw keys"),
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {

@@ -442,7 +442,7 @@ impl TargetConfig {
 
     /// Rejects a version that tiup would read as more than a version.
     pub fn check_version(version: &str) -> Result<(), PlanError> {
-        check_plain("--version", version, "v8.5.4")
+        check_plain("--version", version, "v8.5.7")
     }
 
     /// The flags with a value that name programs, versions of them, hosts and certificates.

@@ -79,6 +79,7 @@ impl RaftStep {
         match self {
             Self::Wait(ms) | Self::Burst(ms) => *ms <= WAIT_MS_MAX,
             Self::Delay(point, ms) => *ms <= WAIT_MS_MAX && is_name(point),
+            Self::Stall(pool, _, ms) => crate::Pool::named(pool).is_some() && *ms <= WAIT_MS_MAX,
             Self::HoldThreads(point, _) => is_name(point),
             _ => true,
         }

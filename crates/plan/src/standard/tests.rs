@@ -14,7 +14,7 @@ fn five_minutes_begin_with_the_experiment_and_have_every_form() {
         let all = &plan.schedule;
         assert_eq!(all[0].what, Action::MaxReplicas { to: 5 });
         assert_eq!((all[1].kind, plan.counted_pause()), (FaultKind::PauseTwo, Some(1)));
-        assert_eq!(plan.planned().len(), 8, "{:?}", plan.planned());
+        assert_eq!(plan.planned().len(), 9, "{:?}", plan.planned());
         assert!(plan.planned()["transfer-leader"] >= 6);
         let on_leader = all.iter().filter_map(|it| match it.what {
             Action::Pause { whom: Whom::Leader, length_ms } => Some(length_ms),
@@ -58,4 +58,24 @@ fn keys_are_not_counted_during_a_pause_that_an_edit_left_without_a_majority() {
     let mut plan = drawn(1, 6, 60_000);
     plan.schedule.remove(0);
     assert_eq!(plan.counted_pause(), None);
+}
+
+#[test]
+fn a_standard_test_of_an_earlier_release_gets_no_races() {
+    let mut plan = drawn(1, 6, 300_000);
+    plan.standard_test.get_or_insert_default().races = false;
+    let plan = plan.redrawn(plan.config.clone()).expect("a plan");
+    assert!(!plan.has_fault(Fault::is_stall) && !plan.has_chasers());
+    assert_eq!(plan.standard_settings(), []);
+    let command = plan.repeated_by("plan.json".as_ref()).expect("a command");
+    assert!(command.starts_with("jepsen-tikv replay"), "{command}");
+}
+
+#[test]
+fn without_its_stalls_a_plan_has_the_same_rounds() {
+    let plan = drawn(1, 6, 300_000);
+    let (rest, rounds) =
+        (plan.without_stalls(), |it: &Plan| it.schedule.iter().filter(|it| !it.overlaps).count());
+    assert!(plan.has_fault(Fault::is_stall) && !rest.has_fault(Fault::is_stall));
+    assert_eq!((rounds(&rest), rest.check()), (rounds(&plan), Ok(())));
 }

@@ -3,7 +3,7 @@
 use super::{ClusterUnderTest, Stage};
 use histories::{Header, jsonl::Text};
 use judge::{promises, requests};
-use plan::{Plan, key_range::CountedRange};
+use plan::{Plan, config::ReplicaRead, key_range::CountedRange};
 use workload::Workload;
 
 /// The header of a plan's history, for any target.
@@ -100,7 +100,11 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let mut header = header(self.plan, self.plan_hash, &target, &self.counted_range());
         // Only a stage keeps these promises, so a program that records by itself does not make them.
         let config = &self.plan.config;
+        let asks_followers =
+            matches!(config.workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
+                && !self.workload.is_transactional();
         for (field, is_promised) in [
+            (judge::FOLLOWER_READS, asks_followers && config.target.capabilities().real_tikv),
             (promises::END_FIELD, true),
             (judge::client::FIELD, self.tests_client()),
             (

@@ -10,11 +10,11 @@
 
 use super::{Workers, request};
 use client::{DirectClient, RawKv};
+use futures::FutureExt;
 use histories::{ClientId, Key, Operation, Outcome};
 use nemesis::{Region, RegionId, StoreId};
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
-    ops::Range,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
@@ -36,6 +36,9 @@ const AFTERMATH: Duration = Duration::from_millis(150);
 const RECENT_KEYS: usize = 6;
 /// While a store does not respond, each wait is longer than the last, up to this factor.
 const BACKOFF_MAX: u32 = 6;
+/// A burst has this many writes at this interval, and its leaders stop after a third of them.
+const BURST_WRITES: u32 = 18;
+const BURST_EVERY: Duration = Duration::from_millis(5);
 const STREAM: u32 = 1 << 25;
 
 /// The chasers of a run.
@@ -47,6 +50,8 @@ pub(crate) struct Chasers {
     reader: Arc<dyn RawKv>,
     /// The workload's keys, in order.
     keys: Vec<Key>,
+    /// The keys that may be deleted, because they are not counted.
+    spare_keys: Vec<Key>,
     state: Mutex<State>,
 }
 
@@ -77,28 +82,35 @@ impl Chasers {
             reader: Arc::new(connect()),
             connect: Box::new(connect),
             keys,
+            spare_keys: workers.workload.spare_keys(),
             state: Mutex::new(State { chasers, recent, libraries, free, ids, random, tasks }),
         })
     }
 
     /// Chases a region's writes on these stores until the fault is [healed](Self::healed).
     pub fn begin(self: &Arc<Self>, fault: usize, region: &Region, stores: &[StoreId]) {
-        let below = |bound: &Key| {
-            self.keys.partition_point(|it| self.workers.workload.key_of_region(it) < *bound)
-        };
-        let end = if region.end_key.is_empty() { self.keys.len() } else { below(&region.end_key) };
-        let keys = below(&region.start_key)..end;
-        let State { chasers, libraries, tasks, .. } = &mut *self.state();
+        let State { chasers, tasks, .. } = &mut *self.state();
         while tasks.try_join_next().is_some() {}
-        for &store in stores.iter().filter(|_| !keys.is_empty()) {
+        for &store in stores {
             let start = || {
-                let connect = || Arc::new((self.connect)().pinned_to(store)) as _;
-                let library = Arc::clone(libraries.entry(store).or_insert_with(connect));
-                tasks.spawn(Arc::clone(self).chase((region.id, store), library, keys.clone()));
+                tasks.spawn(Arc::clone(self).chase(region.clone(), store));
                 (BTreeSet::new(), Instant::now())
             };
             chasers.entry((region.id, store)).or_insert_with(start).0.insert(fault);
         }
+    }
+
+    /// Returns while a burst of writes to these regions' leaders goes on, so that a fault finds a
+    /// write at each stage of replication.
+    pub async fn burst(self: &Arc<Self>, regions: Vec<Region>) {
+        for (number, region) in (0..BURST_WRITES).zip(regions.iter().cycle()) {
+            let Some((store, key)) = region.leader.zip(self.key_in(region, &self.keys)) else {
+                continue;
+            };
+            let write = Arc::clone(self).write(self.library(store), region.id, key);
+            self.state().tasks.spawn(sleep(BURST_EVERY * number).then(|()| write));
+        }
+        sleep(BURST_EVERY * BURST_WRITES / 3).await;
     }
 
     pub fn healed(&self, fault: usize) {
@@ -119,27 +131,42 @@ impl Chasers {
         self.workers.record_as_idle(std::mem::take(&mut self.state().ids));
     }
 
-    async fn chase(
-        self: Arc<Self>,
-        place: (RegionId, StoreId),
-        to: Arc<dyn RawKv>,
-        keys: Range<usize>,
-    ) {
+    fn library(&self, store: StoreId) -> Arc<dyn RawKv> {
+        let connect = || Arc::new((self.connect)().pinned_to(store)) as _;
+        Arc::clone(self.state().libraries.entry(store).or_insert_with(connect))
+    }
+
+    /// Draws one of those ordered keys that lie in the region.
+    fn key_in(&self, region: &Region, keys: &[Key]) -> Option<Key> {
+        let below = |bound: &Key| {
+            keys.partition_point(|it| self.workers.workload.key_of_region(it) < *bound)
+        };
+        let end = if region.end_key.is_empty() { keys.len() } else { below(&region.end_key) };
+        let inside = keys.get(below(&region.start_key)..end)?;
+        let index = self.state().random.between(0, inside.len().checked_sub(1)? as u64);
+        Some(inside[index as usize].clone())
+    }
+
+    fn tosses_heads(&self) -> bool {
+        self.state().random.between(0, 1) == 1
+    }
+
+    async fn chase(self: Arc<Self>, region: Region, store: StoreId) {
         let of_rate = |rate| Duration::from_secs_f64(TURN_OPERATIONS / rate as f64);
         let turn = self.workers.rate.map_or(TURN, of_rate).clamp(TURN, 10 * TURN);
-        let (region, mut backoff) = (place.0, 1);
-        while self.goes_on(place) {
+        let (to, mut backoff) = (self.library(store), 1);
+        while self.goes_on((region.id, store)) {
             let next = Instant::now() + turn;
-            let index = self.state().random.between(keys.start as u64, keys.end as u64 - 1);
-            let key = self.keys[index as usize].clone();
-            let recent = self.state().recent.get(&region).cloned();
+            let spare = self.key_in(&region, &self.spare_keys).filter(|_| self.tosses_heads());
+            let Some(key) = spare.or_else(|| self.key_in(&region, &self.keys)) else { return };
+            let recent = self.state().recent.get(&region.id).cloned();
             let read = Arc::clone(&self)
                 .read(Arc::clone(&to), recent.map_or(vec![key.clone()], Vec::from));
             let is_served = self.without_waiting(read, OVERTAKE_AFTER).await;
             backoff = if is_served.is_some() { 1 } else { BACKOFF_MAX.min(backoff + 1) };
             sleep_until(next).await;
             if is_served != Some(false) {
-                let write = Arc::clone(&self).write(Arc::clone(&to), region, key);
+                let write = Arc::clone(&self).write(Arc::clone(&to), region.id, key);
                 self.without_waiting(write, OVERTAKE_AFTER * backoff / 2).await;
             }
         }
@@ -172,7 +199,12 @@ impl Chasers {
 
     async fn write(self: Arc<Self>, library: Arc<dyn RawKv>, region: RegionId, key: Key) {
         let began = Instant::now();
-        let outcome = self.send(&*library, |id, values| values.load(id, key.clone())).await;
+        let outcome = if self.spare_keys.contains(&key) && self.tosses_heads() {
+            self.send(&*library, |_, _| Request::Single(Operation::Delete { key: key.clone() }))
+                .await
+        } else {
+            self.send(&*library, |id, values| values.load(id, key.clone())).await
+        };
         {
             let mut state = self.state();
             let recent = state.recent.entry(region).or_default();

@@ -9,16 +9,23 @@ use nemesis::{NetworkPlace, Pool, StoreId, TargetError};
 use rand::{SeedableRng, rngs::StdRng, seq::SliceRandom};
 use std::{
     collections::BTreeMap,
-    sync::{Mutex, OnceLock},
+    sync::{Arc, Mutex, OnceLock},
 };
 use tokio::task::spawn_blocking;
 
 /// The stalls of a cluster.
 #[derive(Debug, Default)]
 pub(super) struct Stalls {
-    /// The stopped threads of each fault, with their description.
-    active: Mutex<BTreeMap<usize, (StoppedThreads, String)>>,
+    active: Arc<Mutex<BTreeMap<usize, Stall>>>,
     pools: OnceLock<Result<Vec<Pool>, String>>,
+}
+
+#[derive(Debug)]
+struct Stall {
+    victim: (StoreId, Pool),
+    threads: StoppedThreads,
+    /// The threads in words.
+    subject: String,
 }
 
 impl UnderTest {
@@ -47,7 +54,8 @@ impl UnderTest {
         self.stalls.pools.get_or_init(find).clone()
     }
 
-    /// Stalls a pool until [`Self::end_stall`] is called with this number.
+    /// Stalls a pool until [`Self::end_stall`] is called with this number. It has no effect on a
+    /// pool that is stalled already.
     #[doc(hidden)]
     pub async fn stall(
         &self,
@@ -57,6 +65,7 @@ impl UnderTest {
     ) -> Result<(), TargetError> {
         self.stallable_pools().map_err(failed)?;
         let process = self.own.process(NetworkPlace::Store(store)).map_err(failed)?;
+        let active = Arc::clone(&self.stalls.active);
         let stop = move || {
             let all = threads_of(&process).into_iter().filter(|it| pool.has_thread(&it.0));
             let (mut threads, name) = (all.map(|it| it.1).collect::<Vec<_>>(), pool.name());
@@ -71,13 +80,15 @@ impl UnderTest {
                 1 => format!("its {name} thread"),
                 _ => format!("its {size} {name} threads"),
             };
-            let why =
-                |error| format!("cannot stop {subject}, which may be stalled already: {error}");
-            Ok((StoppedThreads::stop(threads).map_err(why)?, subject))
+            let mut active = lock(&active);
+            if active.values().all(|it| it.victim != (store, pool)) {
+                let why = |error| format!("cannot stop {subject}: {error}");
+                let threads = StoppedThreads::stop(threads).map_err(why)?;
+                active.insert(fault, Stall { victim: (store, pool), threads, subject });
+            }
+            Ok(())
         };
-        let stall = spawn_blocking(stop).await.map_err(failed)?.map_err(failed)?;
-        lock(&self.stalls.active).insert(fault, stall);
-        Ok(())
+        spawn_blocking(stop).await.map_err(failed)?.map_err(failed)
     }
 
     pub(super) fn is_stall(&self, fault: usize) -> bool {
@@ -87,7 +98,7 @@ impl UnderTest {
     /// Ends a stall. Returns its effect in words, if the threads were seen to stop.
     #[doc(hidden)]
     pub async fn end_stall(&self, fault: usize) -> Option<String> {
-        let (threads, subject) = lock(&self.stalls.active).remove(&fault)?;
+        let Stall { threads, subject, .. } = lock(&self.stalls.active).remove(&fault)?;
         let time = spawn_blocking(|| threads.release()).await.ok()??;
         Some(format!("{subject} stopped for {} ms", time.as_millis()))
     }

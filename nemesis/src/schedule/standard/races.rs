@@ -1,7 +1,7 @@
 //! The short rounds between the standard test's pauses.
 //!
-//! In a race, one stage of a store falls behind, and regions change meanwhile. In half of them, the
-//! other side of the change then stops just before the first one goes on, so that it misses the
+//! In a race, a stage of one store stops just before or after regions begin to change. In most, the
+//! other side of the change stops at about the moment when the first goes on, so that it misses the
 //! outcome. `crate::round` makes these faults meet on the same stores.
 //!
 //! ```text
@@ -33,11 +33,12 @@ pub enum Stalls {
 type Part = Option<Pool>;
 
 /// What stops first. The stages through which every entry passes come most often.
-const FIRST: [(Who, Part); 18] = [
+const FIRST: [(Who, Part); 19] = [
     (Leader, Some(Apply)),
     (Leader, Some(Apply)),
     (Leader, Some(StoreWriter)),
     (Leader, Some(StoreWriter)),
+    (Leader, Some(Raftstore)),
     (Leader, Some(Raftstore)),
     (Leader, Some(Scheduler)),
     (Leader, Some(Read)),
@@ -62,9 +63,10 @@ const DEPOSING: [Pool; 3] = [Raftstore, Grpc, Grpc];
 /// Together they are less than the shortest election timeout.
 const LEAD_MS: (u64, u64) = (60, 200);
 const HOLD_MS: (u64, u64) = (250, 600);
-/// A pause begins after the changes, because a paused store can take no part in them.
-const PAUSE_AFTER_MS: (u64, u64) = (5, 80);
-const HAND_OVER_MS: u64 = 60;
+/// A stop that begins this long after the changes interrupts their exchange of messages.
+const AFTER_MS: (u64, u64) = (5, 80);
+/// The second stop begins at most this long before or after the end of the first.
+const HAND_OVER_MS: u64 = 40;
 /// The time for the changes to finish once all threads run.
 const TRANSFER_MS: u64 = 400;
 const MOVE_MS: u64 = 1_000;
@@ -112,9 +114,11 @@ impl Races {
         let moves = (part == Some(Snapshot) || rounds.random.random_bool(0.2))
             && rounds.allows(Verb::MoveReplica);
         let [lead_ms, hold_ms, after_ms, second_ms] =
-            [LEAD_MS, HOLD_MS, PAUSE_AFTER_MS, HOLD_MS].map(|it| rounds.between(it.0, it.1));
+            [LEAD_MS, HOLD_MS, AFTER_MS, HOLD_MS].map(|it| rounds.between(it.0, it.1));
         let (part, begin_ms) = (self.nearest(part), rounds.at_ms);
-        if part.is_some() {
+        // No change can begin on a paused store, or on a leader that does not step Raft.
+        let must_follow = part.is_none() || (side, part) == (Leader, Some(Raftstore));
+        if !must_follow && rounds.random.random_bool(0.8) {
             rounds.stop(side, part, lead_ms + hold_ms, false);
             rounds.at_ms = begin_ms + lead_ms;
             self.change(rounds, moves, true);
@@ -123,13 +127,13 @@ impl Races {
             self.change(rounds, moves, false);
             // A move has several steps.
             rounds.at_ms += after_ms * if moves { 5 } else { 1 };
-            rounds.stop(side, None, hold_ms, true);
+            rounds.stop(side, part, hold_ms, true);
         }
-        if rounds.random.random_bool(0.5) {
+        if rounds.random.random_ratio(2, 3) {
             let part = deal(&mut self.second, &SECOND, &mut rounds.random);
-            rounds.at_ms -= HAND_OVER_MS;
+            rounds.at_ms = rounds.at_ms - HAND_OVER_MS + rounds.between(0, 2 * HAND_OVER_MS);
             let other = if side == Leader { Follower } else { Leader };
-            rounds.stop(other, self.nearest(part), HAND_OVER_MS + second_ms, true);
+            rounds.stop(other, self.nearest(part), second_ms, true);
         }
         rounds.at_ms += if moves { MOVE_MS } else { TRANSFER_MS };
     }

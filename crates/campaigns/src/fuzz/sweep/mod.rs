@@ -8,6 +8,7 @@ mod bugs;
 mod loads;
 mod plans;
 mod probes;
+mod stalls;
 mod summary;
 #[cfg(test)]
 mod tests;

@@ -134,7 +134,8 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
     // After a fault a supposed follower may be the leader, whose delayed reads would fall behind.
     let is_on_followers = like.load.replica_read == ReplicaRead::Follower;
     let load = if is_on_followers { Load { delays: &[], ..like.load } } else { like.load };
-    Probe { name: "random", seconds, load, faults: faults.into(), points: &[], isolates }
+    let stalls = random.random_bool(0.5);
+    Probe { name: "random", seconds, load, faults: faults.into(), points: &[], isolates, stalls }
 }
 
 impl Step {
@@ -155,6 +156,11 @@ impl Step {
         let repeats = load.read_paths && !space.target.capabilities().real_tikv;
         let seconds = if repeats { REPEATED_SECONDS_MAX.min(*seconds) } else { *seconds };
         let mut faults: Vec<&str> = faults.split(',').filter(|name| !name.is_empty()).collect();
+        // Stalls then delay the changes that the fault `failpoint` would have made.
+        if self.probe.only_delays() && space.target.capabilities().build_lacks_failpoints() {
+            faults =
+                if load.regions > 1 { vec!["merge", "split"] } else { vec!["transfer-leader"] };
+        }
         // If the target has none of them, the plan is refused with the reason.
         if faults.iter().any(|name| can_suffer(&space.target, name).is_ok()) {
             faults.retain(|name| can_suffer(&space.target, name).is_ok());
@@ -286,6 +292,7 @@ impl Step {
         if self.probe.isolates {
             isolate_leaders(&mut plan);
         }
+        super::stalls::add(&mut plan, &self.probe);
         Ok(plan)
     }
 }

@@ -21,6 +21,8 @@ pub struct Probe {
     pub points: &'static [&'static str],
     /// True if a leader is partitioned off just after each fault has begun.
     pub isolates: bool,
+    /// True if random thread pools are stalled throughout.
+    pub stalls: bool,
 }
 
 /// A cluster.
@@ -51,7 +53,15 @@ pub struct Round {
 }
 
 const fn probe(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
-    Probe { name, seconds, load, faults: Cow::Borrowed(faults), points: &[], isolates: false }
+    Probe {
+        name,
+        seconds,
+        load,
+        faults: Cow::Borrowed(faults),
+        points: &[],
+        isolates: false,
+        stalls: false,
+    }
 }
 
 const fn at_points(
@@ -60,11 +70,39 @@ const fn at_points(
     load: Load,
     points: &'static [&'static str],
 ) -> Probe {
-    Probe { name, seconds, load, faults: Cow::Borrowed("failpoint"), points, isolates: false }
+    Probe {
+        name,
+        seconds,
+        load,
+        faults: Cow::Borrowed("failpoint"),
+        points,
+        isolates: false,
+        stalls: false,
+    }
 }
 
 const fn isolating(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
-    Probe { name, seconds, load, faults: Cow::Borrowed(faults), points: &[], isolates: true }
+    Probe {
+        name,
+        seconds,
+        load,
+        faults: Cow::Borrowed(faults),
+        points: &[],
+        isolates: true,
+        stalls: false,
+    }
+}
+
+const fn stalling(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
+    Probe {
+        name,
+        seconds,
+        load,
+        faults: Cow::Borrowed(faults),
+        points: &[],
+        isolates: false,
+        stalls: true,
+    }
 }
 
 /// Three stores whose followers soon need snapshots.
@@ -212,7 +250,7 @@ pub const FIRST_PASS: &[Round] = &[
             probe("async-commit", 12, loads::ASYNC_RACES, ""),
             probe("overtaken-commits", 8, loads::ASYNC_OVERTAKEN, ""),
             probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
-            probe("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
+            stalling("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
             probe("batched-reads", 8, loads::QUEUED_READS, ""),
         ],
     },
@@ -255,9 +293,9 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { settings: &[RARE_RESOLVED_TS], ..SMALL },
         probes: &[
-            probe("txn-follower-reads", 15, loads::ASYNC_FOLLOWERS, ""),
-            probe("txn-snapshots", 15, loads::ROWS, "pause-one,abandon-transaction"),
-            probe("txn-leaders", 20, loads::LISTS, "transfer-leader,split,merge"),
+            stalling("txn-follower-reads", 15, loads::ASYNC_FOLLOWERS, ""),
+            stalling("txn-snapshots", 15, loads::ROWS, "pause-one,abandon-transaction"),
+            stalling("txn-leaders", 20, loads::LISTS, "transfer-leader,split,merge"),
             probe("txn-new-leaders", 15, loads::ASYNC_NEW_LEADERS, "transfer-leader"),
             probe("new-read-indexes", 20, loads::FOLLOWERS_OF_NEW_LEADERS, "pause-leader"),
         ],
@@ -317,7 +355,7 @@ pub const FIRST_PASS: &[Round] = &[
         setup: SMALL,
         probes: &[
             probe("stale-reads", 25, loads::STALE_READS, "partition-one,partition-one-way,split"),
-            probe("inserts", 8, loads::INSERTS, "split"),
+            stalling("inserts", 8, loads::INSERTS, "split"),
             probe(
                 "txn-network",
                 25,
@@ -330,7 +368,7 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { stores: 4, ..SMALL },
         probes: &[
-            probe(
+            stalling(
                 "txn-membership",
                 30,
                 loads::ROWS,

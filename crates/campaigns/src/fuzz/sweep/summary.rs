@@ -149,7 +149,7 @@ impl Summary {
             let all = FIRST_PASS.iter().flat_map(|round| round.probes);
             let delayed = all.filter(|it| it.load.is_generated() || !it.load.delays.is_empty());
             let names = delayed.map(|it| it.name).filter(|name| self.decided.contains(name));
-            add("probes weakened (no failpoints to widen races)", names.collect());
+            add("probes run without failpoints", names.collect());
         }
         for (reason, names) in &self.skipped {
             add(&format!("skipped ({reason})"), names.iter().copied().collect());

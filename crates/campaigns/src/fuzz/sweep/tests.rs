@@ -115,6 +115,26 @@ fn a_build_without_failpoints_gets_no_delays_and_the_users_settings_come_last() 
 }
 
 #[test]
+fn stalls_replace_the_delays_of_a_build_without_failpoints() {
+    let stalled = |lacks_failpoints, name| {
+        let space = space(BinariesConfig { lacks_failpoints, ..Default::default() });
+        let plan = plan_of(&steps(1, &space).find(|it| it.probe.name == name).expect(name), &space);
+        assert_eq!(Plan::parse(&plan.to_json().expect("JSON")).as_ref(), Ok(&plan));
+        let pools = plan.faults().into_iter().filter_map(|it| it.fault.name.split_once('='));
+        Vec::from_iter(pools.map(|it| it.1).collect::<BTreeSet<_>>())
+    };
+    for (name, pools) in [
+        ("slow-apply", &["apply"][..]),
+        ("slow-transfers", &["raftstore"]),
+        ("async-commit", &["scheduler"]),
+        ("batched-async-reads", &["apply", "read"]),
+    ] {
+        assert_eq!((stalled(true, name), stalled(false, name)), (pools.to_vec(), vec![]), "{name}");
+    }
+    assert!(stalled(false, "txn-leaders").len() > 4);
+}
+
+#[test]
 fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
     let mut summary = Summary::default();
     summary.skip("clocks", "no library");

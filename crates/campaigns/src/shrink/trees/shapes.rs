@@ -39,7 +39,12 @@ impl WithoutFaults {
     fn left(&self) -> Vec<nemesis::Scheduled> {
         let mut left = self.plan.faults();
         if self.without {
-            left.drain(self.at..(self.at + self.length).min(left.len()));
+            let end = (self.at + self.length).min(left.len());
+            let overlaps = left.drain(self.at..end).all(|it| it.overlaps);
+            // What is left of a race must not join the one before, and take its stores.
+            if let Some(next) = left.get_mut(self.at).filter(|_| self.plan.provokes_races()) {
+                next.overlaps &= overlaps;
+            }
         }
         left
     }

@@ -1,4 +1,4 @@
-//! Holds a store's threads at a failpoint while an episode goes on.
+//! Holds a store's threads at a failpoint, or stalls them, while an episode goes on.
 //!
 //! - A store has one hold at a time, so that a paused thread is that hold's.
 //! - A task of its own ends each hold: when asked, when its [`Hold`] is dropped, or after
@@ -7,6 +7,7 @@
 
 use super::locked;
 use futures::future::BoxFuture;
+use nemesis::Pool;
 use raft_faults::Traffic;
 use std::{
     collections::BTreeMap,
@@ -101,14 +102,44 @@ impl Holds {
         turn.lock_owned().await
     }
 
-    fn spawn(&self, store: u64, point: String) -> Option<Hold> {
+    /// Stalls a pool for at most this long, unless the store has a hold already or lacks the pool.
+    pub async fn stall(
+        &self,
+        target: Arc<UnderTest>,
+        victim: (u64, Pool),
+        length: Duration,
+    ) -> Option<Hold> {
+        let (hold, phase, turn) = self.reserve(victim.0, "")?;
+        let (traffic, end) = (Arc::clone(&self.traffic), Arc::clone(&hold.end));
+        // No fault of a schedule has this number.
+        let number = usize::MAX - victim.0 as usize;
+        target.stall(number, victim, length.as_millis() as u64).await.ok()?;
+        phase.send_replace(Phase::Hit);
+        tokio::spawn(async move {
+            let _kept = (phase, turn);
+            let _ = timeout(length.min(HELD_MAX), end.notified()).await;
+            target.end_stall(number).await.inspect(|_| traffic.count("stalls"));
+        });
+        Some(hold)
+    }
+
+    fn reserve(
+        &self,
+        store: u64,
+        point: &str,
+    ) -> Option<(Hold, watch::Sender<Phase>, OwnedMutexGuard<()>)> {
         let mut slots = locked(&self.slots);
         let slot = slots.entry(store).or_default();
         let turn = Arc::clone(&slot.turn).try_lock_owned().ok()?;
-        (slot.point, slot.end) = (point.clone(), Arc::default());
+        (slot.point, slot.end) = (point.into(), Arc::default());
+        let phase = watch::Sender::new(Phase::Requested);
+        Some((Hold { phase: phase.subscribe(), end: Arc::clone(&slot.end) }, phase, turn))
+    }
+
+    fn spawn(&self, store: u64, point: String) -> Option<Hold> {
+        let (hold, phase, turn) = self.reserve(store, &point)?;
         let (stores, traffic) = (Arc::clone(&self.stores), Arc::clone(&self.traffic));
-        let (phase, end) = (watch::Sender::new(Phase::Requested), Arc::clone(&slot.end));
-        let hold = Hold { phase: phase.subscribe(), end: Arc::clone(&end) };
+        let end = Arc::clone(&hold.end);
         tokio::spawn(async move {
             let _turn = turn;
             let Some(hit) = stores.pause(store, &point).await else { return };

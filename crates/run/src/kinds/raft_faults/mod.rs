@@ -17,7 +17,7 @@ use crate::{RunError, previews::Source, session::Session, workers::Workers};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
-use nemesis::{Observer, abilities::Kills, awake::Instant};
+use nemesis::{Observer, Pool, abilities::Kills, awake::Instant};
 use plan::raft::{PROMPT_STALE_CHECK, RaftFaults};
 use raft_faults::{Proxy, Search, Traffic};
 use range::Range;
@@ -95,9 +95,17 @@ impl Session<'_> {
         let has_failpoints =
             plan.config.target.capabilities().real_tikv && target.has_failpoints().await;
         let (is_search, mut faults) = (faults.episodes.is_empty(), faults.clone());
-        faults.without_holds |= !has_failpoints;
+        let warn =
+            |why: &String| self.progress.line(&format!("warning: running without stalls: {why}"));
+        let pools = target.stallable_pools().inspect_err(warn).unwrap_or_default();
+        // The embedded store has none of the stages that a hold is for.
+        faults.without_holds |= !has_failpoints && !pools.contains(&Pool::Apply);
         // Mutation reaches no more than fresh episodes do, so only a plan with a corpus gets it.
         faults.unguided |= faults.corpus.is_empty();
+        let mut search = Search::new(faults, plan.config.seed);
+        if !pools.is_empty() {
+            search.use_stalls(has_failpoints);
+        }
         let shared = Shared {
             holds: Holds::new(Arc::<UnderTest>::clone(target), Arc::clone(&traffic)),
             session: self,
@@ -106,7 +114,7 @@ impl Session<'_> {
             stores: proxies.iter().map(|(store, _)| *store).collect(),
             has_failpoints,
             delayed: Mutex::default(),
-            search: Mutex::new(Search::new(faults, plan.config.seed)),
+            search: Mutex::new(search),
             suspects: Mutex::new(Suspects::new(workloads.len())),
             restarts: tokio::sync::Mutex::new(Instant::now()),
             stop: watch::Sender::new(false),

@@ -131,6 +131,12 @@ impl<'a> Range<'a> {
                 held.extend(holds.begin(cast.store(*role), point).await);
             }
             RaftStep::Delay(..) | RaftStep::HoldThreads(..) => {}
+            RaftStep::Stall(pool, role, ms) => {
+                let Some(pool) = nemesis::Pool::named(pool) else { return };
+                let target = Arc::clone(&self.shared.session.stage.cluster);
+                let length = Duration::from_millis((*ms).into());
+                held.extend(holds.stall(target, (cast.store(*role), pool), length).await);
+            }
             RaftStep::AwaitHold => {
                 if let Some(hold) = held.last_mut() {
                     let _ = timeout(AWAIT_MAX, hold.hit()).await;
