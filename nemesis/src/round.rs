@@ -69,7 +69,8 @@ impl Round {
                 let (leads, is_target) = (region.leader == Some(store), *to == store);
                 (if as_leader { leads } else { is_target }, leads || is_target || *from == store)
             });
-            (is_taken, Reverse(meets), turns.get(to).filter(|_| is_alone))
+            let is_parallel = self.changes.first().is_some_and(|it| (it.1, it.2) == (*from, *to));
+            (is_taken, Reverse((meets, is_parallel)), turns.get(to).filter(|_| is_alone))
         })?;
         self.changes.push((region.clone(), from, to));
         Some((region.clone(), from, to))

@@ -21,7 +21,7 @@ const REPLICAS_PATIENCE: Duration = Duration::from_mins(1);
 /// The longest time that one replica may take to move.
 const MOVE_PATIENCE: Duration = Duration::from_secs(10);
 /// A transfer that a race has spoilt is given up this soon, to make room for the next one.
-const RACED_TRANSFER_PATIENCE: Duration = Duration::from_millis(1_200);
+const RACED_TRANSFER_PATIENCE: Duration = Duration::from_secs(2);
 
 impl Injection {
     /// Chooses a move of a replica to one of `stores`, or without those a transfer of leadership.

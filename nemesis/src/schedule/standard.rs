@@ -83,7 +83,8 @@ pub fn schedule_with_races(
     has_experiment: bool,
     (regions, stalls): (u32, Stalls),
 ) -> Vec<Scheduled> {
-    draw(config, possible, has_experiment, Some(Races::new(regions, stalls)))
+    let faults = draw(config, possible, has_experiment, Some(Races::new(regions, stalls)));
+    if faults.len() <= FAULTS_MAX { faults } else { draw(config, possible, has_experiment, None) }
 }
 
 fn draw(

@@ -9,6 +9,9 @@
 //! regions             ├─ transfers, move ─┤
 //! other side                        ├─ stall or pause ─┤
 //! ```
+//!
+//! In lockstep, the two sides take turns to step Raft. The change then advances by one message in each
+//! turn, and clients see every state on the way, however briefly it exists on a fast machine.
 
 use super::{Rounds, deal};
 use crate::{
@@ -70,6 +73,12 @@ const HAND_OVER_MS: u64 = 40;
 /// The time for the changes to finish once all threads run.
 const TRANSFER_MS: u64 = 400;
 const MOVE_MS: u64 = 1_000;
+/// One race in so many is in lockstep. Three round trips complete a transfer under load.
+const LOCKSTEP_ONE_IN: u32 = 6;
+const LOCKSTEP_TURNS: usize = 6;
+const TURN_MS: (u64, u64) = (200, 400);
+/// A long run spreads this many races over its time, so that its plan stays small.
+const RACES_MAX: u64 = 6_000;
 const CHANGES_MAX: u32 = 3;
 
 /// The decks from which races are dealt.
@@ -80,17 +89,19 @@ pub(super) struct Races {
     second: Vec<Part>,
     deposing: Vec<Pool>,
     rests: u32,
+    count: u32,
 }
 
 impl Races {
     pub fn new(regions: u32, stalls: Stalls) -> Self {
         let (first, second, deposing) = Default::default();
-        Self { regions, stalls, first, second, deposing, rests: 0 }
+        Self { regions, stalls, first, second, deposing, rests: 0, count: 0 }
     }
 
     /// Fills the time after a pause with races, none of which ends after `end_ms`.
     pub fn fill(&mut self, rounds: &mut Rounds<'_>, rest_ms: u64, end_ms: u64) {
-        if !rounds.allows(Verb::TransferLeader) {
+        let is_ahead = u64::from(self.count) > RACES_MAX * rounds.at_ms / end_ms.max(1);
+        if is_ahead || !rounds.allows(Verb::TransferLeader) {
             rounds.at_ms += rest_ms;
             return;
         }
@@ -104,7 +115,12 @@ impl Races {
             rounds.at_ms += recovery_ms;
             let until_ms = rounds.at_ms + rest_ms;
             while rounds.at_ms < until_ms.min(end_ms) {
-                rounds.if_it_fits(end_ms, |it| self.race(it));
+                self.count += 1;
+                if self.stalls == Stalls::OfAllPools && self.count.is_multiple_of(LOCKSTEP_ONE_IN) {
+                    rounds.if_it_fits(end_ms, |it| self.lockstep(it));
+                } else {
+                    rounds.if_it_fits(end_ms, |it| self.race(it));
+                }
             }
         }
     }
@@ -136,6 +152,20 @@ impl Races {
             rounds.stop(other, self.nearest(part), second_ms, true);
         }
         rounds.at_ms += if moves { MOVE_MS } else { TRANSFER_MS };
+    }
+
+    fn lockstep(&self, rounds: &mut Rounds<'_>) {
+        let moves = rounds.random.random_bool(0.2) && rounds.allows(Verb::MoveReplica);
+        for (turn, side) in (0..LOCKSTEP_TURNS).zip([Follower, Leader].into_iter().cycle()) {
+            let (begin_ms, turn_ms) = (rounds.at_ms, rounds.between(TURN_MS.0, TURN_MS.1));
+            rounds.stop(side, Some(Raftstore), turn_ms + HAND_OVER_MS, turn > 0);
+            if turn == 0 {
+                rounds.at_ms = begin_ms + LEAD_MS.0;
+                self.change(rounds, moves, true);
+            }
+            rounds.at_ms = begin_ms + turn_ms;
+        }
+        rounds.at_ms += TRANSFER_MS;
     }
 
     /// Changes several regions at the same moment.
