@@ -1,7 +1,7 @@
 //! Stalls of the embedded store's writer thread, and runs on a machine that forbids them.
 
 use crate::place::{
-    Place, outcome,
+    BINARY, Place, outcome,
     tested::{LONG_TIME, is_tested},
 };
 use procfs::process::Process;
@@ -21,12 +21,7 @@ os.execv(sys.argv[2], sys.argv[2:])
 
 fn without_ptrace(place: &Place, arguments: &str) -> Command {
     let mut command = place.wrapper("python3");
-    command.args([
-        "-c",
-        FORBID,
-        &nix::libc::SYS_ptrace.to_string(),
-        env!("CARGO_BIN_EXE_jepsen-tikv"),
-    ]);
+    command.args(["-c", FORBID, &nix::libc::SYS_ptrace.to_string(), BINARY]);
     command.args(arguments.split(' '));
     command
 }

@@ -318,8 +318,11 @@ impl Injection {
         for region in &self.before {
             let Some(leader) = region.leader else { continue };
             let is_hit = victims.contains(&leader);
+            let is_long = self.fault.length_ms >= ELECTION_MS_MIN;
             let stores = match step.get(field::TO) {
-                _ if is_hit && self.fault.length_ms >= ELECTION_MS_MIN => region.voters.clone(),
+                _ if is_long && is_hit => region.voters.clone(),
+                // A follower falls behind only if its region has writes.
+                _ if is_long && region.voters.iter().any(|it| victims.contains(it)) => vec![leader],
                 _ if !is_hit && step.get(field::REGION) != Some(region.id) => continue,
                 target => target.into_iter().chain([leader]).collect(),
             };

@@ -32,7 +32,8 @@ const LESS: [(&str, &str); 8] = [
     ("--nemesis-interval", "1"),
 ];
 /// Words that are replaced in this test.
-const WORDS: [(&str, &str); 6] = [
+const WORDS: [(&str, &str); 7] = [
+    ("stall@leader=apply", "stall@leader=store-writer"),
     ("NAME", "stale-read"),
     ("user1", "register:00001"),
     ("recordcount=10000", "recordcount=100"),

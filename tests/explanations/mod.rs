@@ -65,7 +65,7 @@ fn lost_keys_are_one_failure_that_leads_to_the_snapshot() {
     let place = Place::new();
     let summary = place.expect(LOST, 1);
     let [it] = &stored(&place)[..] else { panic!("{summary}") };
-    assert_eq!((text(&it["name"]), &it["store"]), ("lost-keys", &4.into()), "{summary}");
+    assert_eq!((text(&it["name"]), &it["store"]), ("lost-keys", &1.into()), "{summary}");
     assert_eq!(it["findings"], serde_json::json!(["missing-key", "old-value"]));
     let log = &trigger(it).expect("a trigger")["log"];
     let line = log["line"].as_u64().expect("a number") as usize;
@@ -83,15 +83,15 @@ fn lost_keys_are_one_failure_that_leads_to_the_snapshot() {
 fn a_cut_or_missing_log_costs_only_its_facts() {
     let place = Place::new();
     place.expect(LOST, 1);
-    let (whole, log) = (stored(&place).remove(0), place.latest().join("logs/store-4.log"));
+    let (whole, log) = (stored(&place).remove(0), place.latest().join("logs/store-1.log"));
     let assert_gap = || {
         let it = &explanations(&place.expect("check runs/latest --json", 1))[0];
         assert_eq!((&it["name"], &it["sentence"]), (&whole["name"], &whole["sentence"]));
         let summary = place.expect("check runs/latest", 1);
         let row = summary.lines().find(|it| it.starts_with("missing "));
-        assert!(row.is_some_and(|it| it.contains("store-4.log")), "{summary}");
+        assert!(row.is_some_and(|it| it.contains("store-1.log")), "{summary}");
     };
-    std::fs::write(&log, &read(&place, "logs/store-4.log")[..150]).expect("cut");
+    std::fs::write(&log, &read(&place, "logs/store-1.log")[..150]).expect("cut");
     assert_gap();
     std::fs::remove_file(&log).expect("removed");
     assert_gap();

@@ -30,7 +30,7 @@ fn a_stale_read_leads_to_the_paused_leader() {
     reader.assert_step_is_listed();
     reader.press("V");
     reader.press("w");
-    assert_eq!(reader.fact("State after"), stale);
+    assert_eq!(stale.split(" (").next(), Some(&*reader.fact("State after")));
     reader.assert_step_is_listed();
     reader.click(".example .marked a");
     reader.press("E");

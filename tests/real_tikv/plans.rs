@@ -38,6 +38,7 @@ plans! {
     gc_during_read
     ingest_tears_batch
     key_ttl_panic
+    leader_read_behind_follower
     lookup_lock_panic
     memory_lock_after_gc
     overlapped_rollback

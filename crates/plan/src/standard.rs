@@ -5,7 +5,7 @@
 
 use crate::{
     Plan, PlanError,
-    config::{ClientName, Config, ServerSetting, WorkloadName},
+    config::{ClientName, Config, ReplicaRead, ServerSetting, WorkloadName},
     faults::{pace, possible, without_faults},
 };
 use cluster_settings::profile::Profile;
@@ -34,8 +34,8 @@ const FRUGAL: [&str; 5] = [
 /// some leaders, and from the log under others.
 /// With TiKV's default window, the follower would find all entries in its socket.
 const SHORT_LOG: [&str; 3] = [
-    "raftstore.raft-log-gc-count-limit=40",
-    "raftstore.raft-log-gc-tick-interval=1s",
+    "raftstore.raft-log-gc-count-limit=20",
+    "raftstore.raft-log-gc-tick-interval=500ms",
     "raftstore.raft-max-inflight-msgs=8",
 ];
 
@@ -95,7 +95,10 @@ impl Plan {
     /// Returns true if extra clients chase the writes around each fault.
     #[doc(hidden)]
     pub fn has_chasers(&self) -> bool {
-        self.provokes_races() && self.has_contended_keys()
+        // They read from leaders, which TiKV does not keep consistent with raw follower reads.
+        self.provokes_races()
+            && self.has_contended_keys()
+            && self.config.workload.replica_read != ReplicaRead::Follower
     }
 
     /// The test's settings for TiKV, apart from those that the user or `--stress` has a say in.

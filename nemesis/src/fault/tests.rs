@@ -73,7 +73,7 @@ fn what_cannot_work_is_rejected_with_what_can() {
 
 #[test]
 fn every_example_of_a_size_changes_its_action() {
-    for (action, sizes) in AimedFault::actions() {
+    for (action, sizes) in AimedFault::actions().filter(|it| it.0 != "stall") {
         for aim in sizes.iter().map(|size| aimed(&format!("{action}@leader={size}"))) {
             let config = crate::ScheduleConfig {
                 faults: Faults::parse(&[aim.text()]).expect("known"),
@@ -159,4 +159,15 @@ fn sizes_are_written_as_in_tikv_and_pd() {
             assert_eq!(Fault::named(&name).map(|it| it.action), Some(expected), "{name}");
         }
     }
+}
+
+/// A plan has the pool only in the fault's name, unlike other sizes.
+#[test]
+fn a_stall_keeps_the_pool_of_its_name() {
+    for pool in crate::Pool::ALL {
+        let all = dealt(&format!("stall@follower={}", pool.name()));
+        assert!(all[0].fault.is(Verb::Stall(Some(pool)), Who::Follower), "{all:?}");
+    }
+    let error = FaultSpec::aimed("stall@leader=300ms").expect_err("a length");
+    assert!(error.contains("apply, raftstore") && error.contains("--fault-length"), "{error}");
 }

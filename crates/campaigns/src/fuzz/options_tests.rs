@@ -38,12 +38,11 @@ const NOT_SEARCHED: [(&str, &str); 16] = [
 ];
 
 /// The fields of a plan, outside `config`, that the probes of the sweep never vary.
-const NOT_SWEPT: [(&str, &str); 15] = [
+const NOT_SWEPT: [(&str, &str); 14] = [
     ("/$schema", "describes the file"),
     ("/branch", "only `when` branches a simulation"),
     ("/clock-drift-percent", "more drift than leases tolerate fails a correct cluster"),
     ("/format", "describes the file"),
-    ("/aims", "a search draws its victims"),
     ("/strict", "a search as a whole must test what the user named"),
     ("/standard-test", "a probe has its own short schedule"),
     ("/zones", "only aimed faults use them"),

@@ -38,6 +38,7 @@ const PLANS: &[(&str, &str)] = plans![
     "gc-during-read",
     "ingest-tears-batch",
     "key-ttl-panic",
+    "leader-read-behind-follower",
     "lookup-lock-panic",
     "memory-lock-after-gc",
     "overlapped-rollback",
@@ -68,10 +69,6 @@ impl Reproducer {
             "merged-gets" => Some(Self::Probe("batched-async-reads")),
             "follower-read-index-panic" => Some(Self::Probe("raw-follower-reads")),
             "entry-cache-warm-up-panic" => Some(Self::Probe("raft-faults")),
-            "leader-read-behind-follower" => Some(Self::Flags(
-                "--stores 3 --workload register --keys 4 --replica-read any --time 20 \
-                 --nemesis stall@leader=apply --fault-length 300ms --nemesis-interval 500ms",
-            )),
             "pd-leveldb-manifest" => plan("pd-power-failure"),
             name => plan(name).or(bug.shown_by.map(Self::Flags)),
         }

@@ -67,7 +67,8 @@ impl<'a> Suspects<'a> {
         let few =
             choices.into_iter().flatten().map(|it| it[it.len().saturating_sub(FEW)..].to_vec());
         let first = self.begun.iter().rposition(|it| !it.overlaps).unwrap_or(0);
-        let races = self.plan.provokes_races().then(|| Vec::from_iter(first..=last).repeat(RACES));
+        let races =
+            self.plan.provokes_races().then(|| (first..=last).collect::<Vec<_>>().repeat(RACES));
         let all = few.chain(races).chain([self.with_replicas(self.latest(2 * FEW))]);
         self.smaller(all.map(|it| self.moved_to_start(&it)))
     }
@@ -98,7 +99,7 @@ impl<'a> Suspects<'a> {
     /// Returns a fault, after the few that it overlaps.
     fn overlapping(&self, fault: usize) -> Vec<usize> {
         let first = self.begun[..=fault].iter().rposition(|it| !it.overlaps).unwrap_or(0);
-        let mut all = Vec::from_iter(first..=fault);
+        let mut all: Vec<_> = (first..=fault).collect();
         // One of a race's simultaneous changes stands for all.
         all.dedup_by_key(|it| (self.begun[*it].begin_ms, self.begun[*it].fault.name));
         all.split_off(all.len().saturating_sub(FEW))

@@ -71,8 +71,10 @@ export function label(run, access) {
 export function exchange(run, access) {
   const { name, outcome, error } = run.kindOf(run.op[access]);
   const note = run.notes.get(run.op[access]);
+  const { found } = run.states(access);
+  const whole = name === "batch-get" && found ? `${found} (${note?.[2]} in all)` : note?.[2];
   const response = {
-    ok: (note ? note[2] : run.states(access).found) || (name === "step" ? "" : "ok"),
+    ok: (note ? whole : found) || (name === "step" ? "" : "ok"),
     fail: "reported as failed",
     info: "unknown outcome",
   }[outcome];
