@@ -21,6 +21,7 @@ use nemesis::TargetError;
 use plan::config::TargetConfig;
 use std::{collections::BTreeSet, time::Duration};
 use targets::{observe::ActivityCounter, under_test::UnderTest};
+use workload::Workload;
 
 /// The time for which a replica that does not respond is tried again. A debug build that panics
 /// can hang for half a minute before it logs the cause and exits.
@@ -79,7 +80,7 @@ impl<'a> Inspection<'a> {
                 restarted.extend(&down);
                 failure = cluster.restart_diverged(Vec::from_iter(down)).await.err();
             }
-            result = self.compare_running(is_whole || !restarted.is_empty()).await;
+            result = self.compare_running(is_whole, !restarted.is_empty()).await;
             if result.not_compared.is_empty()
                 || result.differing_keys > 0
                 || cluster.diverged_stores().is_empty()
@@ -105,11 +106,16 @@ impl<'a> Inspection<'a> {
         result
     }
 
-    async fn compare_running(&self, should_serve: bool) -> ReplicaComparison {
+    async fn compare_running(&self, is_whole: bool, has_diverged: bool) -> ReplicaComparison {
         let stage = self.session.stage;
         let (client, range) = (stage.direct_library(), stage.counted_range());
-        let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
-        let is_healthy = || should_serve && stage.cluster.lost_processes().is_empty();
+        // TiKV's check also covers the standard test's extra keys.
+        let (start, end) = if has_diverged && stage.plan.has_contended_keys() {
+            Workload::prefix_range(&Workload::contended(&stage.plan.config).workload.prefix)
+        } else {
+            (range.start.into_bytes(), range.end.into_bytes())
+        };
+        let is_healthy = || (is_whole || has_diverged) && stage.cluster.lost_processes().is_empty();
         let patience = || {
             if is_healthy() { PATIENCE } else { PATIENCE_AFTER_LOSS }
         };
