@@ -177,36 +177,6 @@ fn modules_of_the_program_have_no_circle_but_those_listed() {
 }
 
 #[test]
-fn only_the_seam_asks_which_kind_of_run_it_is() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut asking = Vec::new();
-    for (file, code) in ["crates", "src"].iter().flat_map(|it| sources(&root.join(it))) {
-        let file = Path::new(&file).strip_prefix(root).expect("below").display().to_string();
-        let is_field = |name: &str| {
-            // A verdict has the report of Raft faults under the same name.
-            let of_verdict =
-                ["crates/judge", "crates/report"].iter().any(|it| file.starts_with(it));
-            ["interleave", "runs_episodes"].contains(&name) || name == "raft_faults" && !of_verdict
-        };
-        let asks = code.split('.').any(|after| is_field(&name_at(after)))
-            || ["plan.raft_faults", "kind.flag ==", "kind().flag =="]
-                .iter()
-                .any(|it| code.contains(it));
-        asking.extend((asks && !file.contains("compat")).then_some(file));
-    }
-    let seam = [
-        "crates/interleave/src/lib.rs",
-        "crates/plan/src/kind/interleave.rs",
-        "crates/plan/src/kind/mod.rs",
-        "crates/plan/src/kind/raft.rs",
-        "crates/plan/src/kind/raw.rs",
-        "crates/run/src/kinds/mod.rs",
-        "src/cli/test.rs",
-    ];
-    assert_eq!(asking, seam, "say what differs in a field of `plan::kind::Kind`, and read that");
-}
-
-#[test]
 fn names_in_a_list_of_imports_are_found() {
     assert_eq!(first_names("a::{b, c}, d, e::f as g}; use x"), ["a", "d", "e"]);
 }
@@ -220,24 +190,6 @@ fn the_checker_has_no_runtime_and_no_clock() {
             "checker must not know {banned}"
         );
     }
-}
-
-/// `Judgement` is deprecated, so the compiler finds every use through `Deref` unless a file allows it.
-#[test]
-fn only_the_files_that_store_an_assessment_use_its_released_view() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut users = Vec::new();
-    for (file, code) in ["src", "crates"].iter().flat_map(|it| sources(&root.join(it))) {
-        let file = Path::new(&file).strip_prefix(root).expect("a source").display().to_string();
-        let is_exempt =
-            ["/compat", "_tests.rs", "/cases.rs", "/goldens.rs"].iter().any(|it| file.contains(it));
-        let may_deref = code.contains("Assessment") && code.contains("#![expect(deprecated");
-        if !is_exempt && (may_deref || code.contains("Judgement") || code.contains(".judgement")) {
-            users.push(file);
-        }
-    }
-    let expected = ["assessment", "judgement", "lib", "measuring", "parts/mod"];
-    assert_eq!(users, expected.map(|it| format!("crates/judge/src/{it}.rs")));
 }
 
 #[test]

@@ -64,3 +64,17 @@ fn a_file_can_have_the_flag_that_another_requires() {
     let (_, notes) = run(&format!("{file}shard = '1/1'"), "simulate --config file");
     assert!(notes.contains("they need --seed"), "{notes}");
 }
+
+#[test]
+fn a_variable_has_every_name_of_its_flag_unless_another_command_has_taken_it() {
+    let said = |line: &str, name: &str| {
+        let output = tester().args(line.split(' ')).env(name, "many").output().expect("it runs");
+        (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
+    };
+    let (code, error) = said("simulate", "JEPSEN_TIKV_TEST_COUNT");
+    assert!(code == Some(64) && error.contains("JEPSEN_TIKV_TEST_COUNT sets --runs"), "{error}");
+    for (line, warns) in [("plan draw", true), ("plan draw --time 60", false)] {
+        let (code, notes) = said(line, "JEPSEN_TIKV_TIME_LIMIT");
+        assert_eq!((code, notes.contains("it reads JEPSEN_TIKV_TIME\n")), (Some(0), warns));
+    }
+}

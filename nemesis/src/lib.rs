@@ -48,15 +48,13 @@ pub mod shell;
 pub mod signals;
 mod spec;
 mod stored;
+mod stored_form;
 mod table;
 mod target;
 
 pub use action::{DiskErrors, FailingOperation, Shape};
 pub use capability::{Capability, DisksToHurt, Possible};
-pub use compat::{
-    Action, AimedFault, Aims, FailureDomain, Faults, PlannedFault, ScheduleConfig, Target, Whom,
-    run, run_within, schedule,
-};
+pub use compat::{AimedFault, Aims, Faults, ScheduleConfig, Target, run, run_within, schedule};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use compat::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
@@ -84,7 +82,8 @@ pub use shared_state::SharedState;
 pub use spec::{
     Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost,
 };
+pub use stored_form::{Action, PlannedFault, Whom};
 pub use target::{
-    BendableClocks, Capabilities, Pds, Pending, Region, RegionId, SeenProcess, Store, StoreId,
-    TargetError,
+    BendableClocks, Capabilities, FailureDomain, Pds, Pending, Region, RegionId, SeenProcess,
+    Store, StoreId, TargetError,
 };

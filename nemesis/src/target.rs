@@ -152,3 +152,22 @@ impl Drop for ResumeOnDrop {
         }
     }
 }
+
+/// Servers that fail together: those of a host, or of a zone.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FailureDomain {
+    /// The domain in words: `host 10.0.1.5`.
+    pub name: String,
+    /// Its stores.
+    pub stores: Vec<StoreId>,
+    /// One of its PD members. When the fault kills that one, the target kills the others too.
+    pub pd: Option<crate::NetworkPlace>,
+}
+
+impl FailureDomain {
+    /// Creates a domain.
+    pub fn new(name: String, stores: Vec<StoreId>, pd: Option<crate::NetworkPlace>) -> Self {
+        Self { name, stores, pd }
+    }
+}

@@ -7,8 +7,7 @@ use clap::{
 };
 use nemesis::Deck;
 
-/// Adds the aliases of flags to a command and to those below it. They are hidden, because a visible
-/// one would also read its environment variable, which a user may have set for another command.
+/// Adds the aliases of flags to a command and to those below it.
 pub fn with_aliases(command: Command) -> Command {
     let counts_tests = ["simulate", "fuzz", "replay"].contains(&command.get_name());
     let has_limit = command.get_arguments().any(|it| it.get_long() == Some("for"));

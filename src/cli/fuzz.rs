@@ -73,12 +73,15 @@ pub struct FuzzArgs {
     /// Maximum duration of one run, in cluster time (seconds, or with a unit) [default: the fuzz
     /// profile's, or 30]
     #[arg(long, value_name = "TIME", value_parser = parse_ms)]
+    #[arg(hide_short_help = true)]
     pub time_max: Option<u64>,
     /// How a leader confirms its leadership before a read [default: random]
     #[arg(long, value_name = "MODE", value_enum)]
+    #[arg(hide_short_help = true)]
     pub read: Option<ReadMode>,
     /// TiKV API version of stores and clients [default: random; 1 with --target attach]
     #[arg(long, value_name = "VERSION", value_enum)]
+    #[arg(hide_short_help = true)]
     pub api_version: Option<ApiVersion>,
     /// Inject a bug into the cluster (see `jepsen-tikv defects`)
     #[arg(long, value_name = "DEFECTS", value_delimiter = ',')]

@@ -26,6 +26,13 @@ const COMMON: [&str; 11] = [
     "nightly", "doctor",
 ];
 
+/// The commands of the README. Their short help has the examples too, and every flag of those.
+const MAIN: [&str; 3] = ["test", "fuzz", "nightly"];
+/// The flags in the short help of `test` besides those of its examples.
+const ALSO_OF_TEST: [&str; 3] = ["pd", "workload", "seed"];
+/// The longest example that fits on one line.
+const EXAMPLE_MAX: usize = 98;
+
 /// Adds the examples and the common commands to the whole command line.
 pub fn added_to(command: Command) -> Command {
     let more = "See `jepsen-tikv help --all` for the other commands.\n";
@@ -55,11 +62,18 @@ fn template(command: &Command, commands: &str) -> String {
 /// own for `-h`, and a blank line.
 fn on_one_screen(command: Command) -> Command {
     let help = Arg::new("help").short('h').long("help").action(ArgAction::Help);
+    let is_shown = |arg: &Arg| {
+        is_in_examples(arg, "test") || arg.get_long().is_some_and(|it| ALSO_OF_TEST.contains(&it))
+    };
     command
+        .mut_args(|arg| {
+            let is_hidden = !is_shown(&arg);
+            arg.hide_short_help(is_hidden)
+        })
         .disable_help_flag(true)
         .arg(help.help("Print help; --help has more flags").help_heading("Output"))
         .help_template(
-            "{about-with-newline}{before-help}{usage-heading} {usage}\n\n{all-args}{after-help}",
+            "{about-with-newline}{usage-heading} {usage}\n{before-help}{all-args}{after-help}",
         )
 }
 
@@ -92,7 +106,16 @@ fn with_examples(command: Command, command_path: &str) -> Command {
     });
     let Some(examples) = examples::of(command_path) else { return command };
     let heading = heading(&command, "Examples");
-    let examples = format!("{heading}\n  {}\n  {}", examples[0], examples[1]);
+    let lines: Vec<String> = examples.iter().map(|it| continued(it)).collect();
+    let examples = format!("{heading}\n  {}", lines.join("\n  "));
+    let shown = |arg: Arg| {
+        if is_in_examples(&arg, command_path) { arg.hide_short_help(false) } else { arg }
+    };
+    let command = if MAIN.contains(&command_path) {
+        command.before_help(&examples).mut_args(shown)
+    } else {
+        command
+    };
     // Every help begins with what the program or the command is.
     if command_path.is_empty() {
         command.after_long_help(format!(
@@ -106,6 +129,16 @@ fn with_examples(command: Command, command_path: &str) -> Command {
             "{about-with-newline}\n{before-help}{usage-heading} {usage}\n\n{all-args}{after-help}",
         )
     }
+}
+
+fn is_in_examples(arg: &Arg, command_path: &str) -> bool {
+    let all = examples::of(command_path).unwrap_or_default().join(" ");
+    all.split(' ').filter_map(|it| it.strip_prefix("--")).any(|it| Some(it) == arg.get_long())
+}
+
+/// Breaks a long example before its target, as a shell would accept it.
+fn continued(example: &str) -> String {
+    example.replacen(" --target", " \\\n      --target", usize::from(example.len() > EXAMPLE_MAX))
 }
 
 #[cfg(test)]
@@ -175,8 +208,7 @@ mod tests {
                     example.starts_with(format!("jepsen-tikv {command_path}").trim()),
                     "{example}"
                 );
-                let first = if command_path.is_empty() { usize::MAX } else { 5 };
-                assert!(long.lines().take(first).any(|line| line.trim() == example), "{long}");
+                assert!(long.contains(&continued(example)), "{long}");
                 let typed = example.split(['>', '|']).next().expect("a command");
                 if let Err(refused) = parse_from(typed.split_whitespace()) {
                     panic!("{example}: {refused}");
@@ -214,6 +246,23 @@ mod tests {
             .map(|heading| text.find(heading).expect(heading));
         assert!(places.is_sorted(), "{text}");
         assert!(!text.contains("--pause-ms-min") && !text.contains("Exit codes"), "{text}");
+    }
+
+    #[test]
+    fn the_short_help_has_the_commands_of_the_readme_and_their_flags() {
+        let lines = include_str!("../../README.md").lines();
+        let commands: Vec<_> = lines.filter_map(|it| it.strip_prefix("    jepsen-tikv ")).collect();
+        assert!(commands.len() >= MAIN.len());
+        for command in commands {
+            let words: Vec<&str> = command.split(' ').collect();
+            let help = short(&words[..1]);
+            assert!(help.contains(&continued(&format!("jepsen-tikv {command}"))), "{help}");
+            for flag in words.iter().filter(|it| it.starts_with("--")) {
+                let mut rows =
+                    help.lines().filter(|it| !it.contains(" PATH ") && !it.starts_with("  jepsen"));
+                assert!(rows.any(|it| it.contains(flag)), "{flag}: {help}");
+            }
+        }
     }
 
     #[test]

@@ -2,10 +2,12 @@
 
 use super::{parse_ms, quantities, test::Switch};
 use clap::Args;
-use plan::LivenessConfig;
+use plan::options::built_in;
+use serde::Serialize;
 
 /// The flags of the liveness checks.
-#[derive(Debug, Args)]
+#[derive(Debug, Args, Serialize)]
+#[serde(rename_all = "kebab-case")]
 pub struct LivenessArgs {
     /// Check that the cluster keeps serving and repairs itself
     ///
@@ -45,25 +47,11 @@ pub struct LivenessArgs {
         long,
         help_heading = "Liveness",
         value_name = "N",
-        default_value_t = 0,
+        default_value = built_in("--idle-regions"),
         hide_short_help = true
     )]
     idle_regions: u16,
     /// Leave PD operators that do not finish in time to PD, instead of cancelling them
     #[arg(long, help_heading = "Liveness", hide_short_help = true)]
     keep_operators: bool,
-}
-
-impl LivenessArgs {
-    /// Returns the unchecked settings.
-    pub fn config(&self) -> LivenessConfig {
-        let mut config = LivenessConfig::default();
-        config.checks = self.liveness.map(|switch| switch == Switch::On);
-        config.failover_max_ms = self.failover_max;
-        config.throughput_min_percent = self.throughput_min.map(u64::from);
-        (config.p99_max_ms, config.recovery_max_ms) = (self.p99_max, self.recovery_max);
-        (config.idle_regions, config.keep_operators) =
-            (self.idle_regions.into(), self.keep_operators);
-        config
-    }
 }

@@ -35,6 +35,8 @@ mod quantities;
 mod reading;
 #[cfg(test)]
 mod released;
+#[cfg(test)]
+mod repeated;
 mod replay;
 mod report;
 mod scenario;
@@ -286,6 +288,9 @@ pub fn parse() -> Result<Cli, Failure> {
         }
         given => given,
     };
+    if let Ok(given) = &given {
+        defaults::warn_of_unread_variables(&command, given);
+    }
     // The file of `nightly` has settings of a night, not flags.
     if let Ok(given) = given
         && given.subcommand_name() != Some("nightly")

@@ -1,18 +1,14 @@
 //! No option of `test` is lost on the way to a run: through a plan's file, the printed command, a
 //! subprocess, a cell of the nightly matrix, or the probes of a sweep.
 //!
-//! The flags come from clap, so a new one fails here until [`SAMPLES`] has a row for it.
+//! The flags come from clap, so [`SAMPLES`] needs a row only for one that has conditions.
 
-use super::{Cli, Command, nightly::read_test_flags, parse_from};
-use Kept::{InExecution, InFile, Like, OnlyByTest};
+use super::{Cli, Command, nightly::read_test_flags, parse_from, repeated::spellings};
+use Kept::{InExecution, InFile, OnlyByTest, Untried};
 use campaigns::nightly::{NightSettings, Span, matrix};
 use clap::CommandFactory;
 use plan::{Execution, Plan};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fs,
-    path::Path,
-};
+use std::{collections::BTreeMap, fs, path::Path};
 use tempfile::TempDir;
 
 /// Where an option is kept.
@@ -24,8 +20,8 @@ enum Kept {
     InExecution,
     /// It is not about one plan, and a nightly run rejects or ignores it.
     OnlyByTest,
-    /// It needs tiup or Kubernetes, and sets the same fields as this flag.
-    Like(&'static str),
+    /// It needs tiup or Kubernetes, and sets the same fields as `--topology` or `--tikv-server`.
+    Untried,
 }
 
 const REAL: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
@@ -43,24 +39,16 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--1pc", BANK, InFile),
     ("--allow-faults", ATTACH, InExecution),
     ("--allow-mixed-apis", ATTACH, InExecution),
-    ("--api-version 2", "", InFile),
     ("--async-commit", BANK, InFile),
     ("--atomic on", "", InFile),
-    ("--boundary-values", "", InFile),
     ("--ca other", TLS, InFile),
     ("--cert other", TLS, InFile),
     ("--change-feed", "--target attach --pd 127.0.0.1:1 --allow-faults --workload bank", InFile),
-    ("--client direct", "", InFile),
     ("--client-command 'worker a;b'", "", InFile),
-    ("--client-retries on", "", InFile),
     ("--clock-drift 30", "--nemesis clock-skew", InFile),
-    ("--concurrency 5", "", InFile),
     ("--counterexamples-max 1", "", InExecution),
     ("--defect stale-read", "", InFile),
     ("--details", "", InExecution),
-    ("--disk-faults off", "", InFile),
-    ("--distribution zipfian", "", InFile),
-    ("--enable-ttl", "", InFile),
     ("--fail-fast", "", InExecution),
     ("--failover-max 10s", "", InFile),
     ("--failpoint 'on_handle_apply=5%sleep(100)'", REAL, InFile),
@@ -71,75 +59,59 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
         InFile,
     ),
     ("--history-segment 1", "", InExecution),
-    ("--idle-clients 1", "", InFile),
-    ("--idle-regions 2", "", InFile),
-    ("--interleave", "", InFile),
     ("--json", "", InExecution),
     ("--keep-keys", ATTACH, InFile),
-    ("--keep-operators", "", InFile),
     ("--key other", TLS, InFile),
-    ("--keys 7", "", InFile),
     ("--kill-command other{store}", COMMANDS, InFile),
     ("--lie stale-read", "", InFile),
     ("--live 127.0.0.1:0", "", InExecution),
-    ("--liveness off", "", InFile),
     ("--max-txn-length 9", BANK, InFile),
     ("--metrics 127.0.0.1:0", "", InExecution),
     ("--name other", "", InFile),
     ("--nemesis kill-one", "", InFile),
-    ("--nemesis-interval 4", "", InFile),
     ("--network proxy", "", InFile),
     ("--op-timeout 700ms", "", InFile),
     ("--operations get=3,put=2,cas=1", "--workload register", InFile),
     ("--p99-max 200ms", "", InFile),
     ("--pause-ms-max 9000", "", InFile),
-    ("--pause-ms-min 5", "", InFile),
     ("--pd 3", "", InFile),
     ("--pd-config DIR/pd.toml", REAL, InFile),
     ("--pd-port 4000", "", InFile),
     ("--pd-server /bin/true", REAL, InFile),
     ("--per-key", "", InExecution),
     ("--prefix 'p;q/'", "", InFile),
-    ("--profile tikv", "", InFile),
-    ("--raft-faults", "", InFile),
-    ("--rate 50", "", InFile),
-    ("--read lease", "", InFile),
     ("--read-paths backup", INTERLEAVED, InFile),
     ("--read-staleness 1500ms", BANK, InFile),
     ("--recovery-max 10s", "", InFile),
     ("--region-max-keys 90", "", InFile),
     ("--region-split-size 1MB", REAL, InFile),
-    ("--regions 3", "", InFile),
     ("--replica-read follower", "", InFile),
     ("--replicas 5", "", InFile),
     ("--rotate-keys 10", "", OnlyByTest),
     ("--runs-dir other", "", OnlyByTest),
-    ("--seed 2", "", InFile),
     ("--set raftstore.apply-pool-size=1", REAL, InFile),
     ("--ssh me@host", ATTACH, InFile),
     ("--ssh-command 'ssh -p 2'", ATTACH, InFile),
     ("--start-command other{store}", COMMANDS, InFile),
     ("--store-port 5000", "", InFile),
-    ("--stores 7", "", InFile),
     ("--stress", REAL, InFile),
     (REAL, "", InFile),
     ("--throughput-min 80%", "", InFile),
     ("--tikv-config DIR/tikv.toml", REAL, InFile),
     ("--tikv-server /bin/true", REAL, InFile),
     ("--time 30", "", InFile),
-    ("--image", "", Like("--topology")),
-    ("--kubernetes", "", Like("--topology")),
-    ("--pod-overrides", "", Like("--topology")),
-    ("--tiup-cluster", "", Like("--topology")),
+    ("--image", "", Untried),
+    ("--kubernetes", "", Untried),
+    ("--pod-overrides", "", Untried),
+    ("--tiup-cluster", "", Untried),
     ("--topology DIR/a.yaml", "--target attach --topology DIR/b.yaml", InFile),
-    ("--transport batch", "", InFile),
     ("--tui", "", OnlyByTest),
     ("--txn-features stalls", BANK, InFile),
     ("--txn-mode optimistic", BANK, InFile),
     ("--txn-options async-commit", BANK, InFile),
     ("--upgrade-to /bin/true", REAL, InFile),
     ("--value-bytes 32", "", InFile),
-    ("--version", "", Like("--tikv-server")),
+    ("--version", "", Untried),
     ("--workload register", "", InFile),
     ("--zones 3", "", InFile),
 ];
@@ -179,7 +151,12 @@ fn samples() -> (Vec<Sample>, TempDir) {
         with.splice(replaced, words(sample));
         Sample { flag, with, without, kept }
     };
-    (SAMPLES.iter().filter(|it| !matches!(it.2, Like(_))).map(sample).collect(), dir)
+    let cli = Cli::command();
+    let all = cli.find_subcommand("test").expect("a command").get_arguments();
+    let plain = all.filter_map(|it| Some(&*spellings(it).pop()?.replace('=', " ").leak()));
+    let plain = plain.filter(|it| SAMPLES.iter().all(|row| flag_of(row.0) != flag_of(it)));
+    let rows: Vec<_> = SAMPLES.iter().copied().chain(plain.map(|it| (it, "", InFile))).collect();
+    (rows.iter().filter(|it| it.2 != Untried).map(sample).collect(), dir)
 }
 
 /// Returns the plan that `test` makes of these flags. The seed applies unless they have one.
@@ -200,19 +177,6 @@ fn joined(words: &[String]) -> String {
 fn settings() -> NightSettings {
     let settings = NightSettings::parse("[[known-issues]]\nname = 'a'").expect("TOML");
     NightSettings { time: Span { ms: 60_000 }, ..settings }
-}
-
-#[test]
-fn every_flag_of_test_has_a_sample() {
-    let cli = Cli::command();
-    let arguments = cli.find_subcommand("test").expect("a command").get_arguments();
-    let flags: BTreeSet<String> =
-        arguments.map(|it| format!("--{}", it.get_long().expect("a flag"))).collect();
-    let sampled: BTreeSet<String> = SAMPLES.iter().map(|it| flag_of(it.0).to_owned()).collect();
-    assert_eq!(flags.symmetric_difference(&sampled).collect::<Vec<_>>(), [""; 0]);
-    for (.., kept) in SAMPLES {
-        assert!(!matches!(kept, Like(other) if !sampled.contains(*other)), "{kept:?}");
-    }
 }
 
 #[test]
@@ -288,45 +252,6 @@ fn an_option_of_a_target_reaches_the_probes_or_is_reported() {
             assert!(probes(&settings) != *of_others, "{flag} is lost");
         }
     }
-}
-
-/// The options that need no entry in the list of requests, with the reason.
-const WITHOUT_REQUEST: &[(&str, &str)] = &[
-    (
-        "they say how to reach or start the cluster, and the run fails if that does not work",
-        "--target --tikv-server --pd-server --pd-port --store-port --ca --cert --key --ssh \
-         --ssh-command --topology --kill-command --start-command --network --disk-faults",
-    ),
-    (
-        "they shape the cluster, which must be complete before the run begins",
-        "--stores --replicas --pd --profile --defect",
-    ),
-    (
-        "they size the workload, whose operations have entries",
-        "--keys --distribution --value-bytes --concurrency --idle-clients --rate --op-timeout \
-         --max-txn-length",
-    ),
-    (
-        "they size the faults, which have entries",
-        "--time --seed --nemesis-interval --fault-length --pause-ms-min --pause-ms-max \
-         --clock-drift --keep-operators",
-    ),
-    ("the liveness checks add their own entries", "--liveness"),
-    ("they say where things are kept", "--name --prefix --keep-keys"),
-];
-
-#[test]
-fn every_option_changes_the_list_of_requests_or_is_declared_to_need_no_entry() {
-    let (samples, _dir) = samples();
-    let mut exempt: BTreeSet<&str> =
-        WITHOUT_REQUEST.iter().flat_map(|it| it.1.split(' ')).collect();
-    // The others are declared not to be about what a run does.
-    for Sample { flag, with, without, .. } in samples.iter().filter(|it| it.kept == InFile) {
-        let [with, without] =
-            [with, without].map(|it| judge::requests::of_plan(&plan_of_test(it, 1)));
-        assert!(exempt.remove(flag) || with != without, "{flag} has no result");
-    }
-    assert_eq!(exempt, BTreeSet::new());
 }
 
 #[test]

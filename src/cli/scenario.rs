@@ -5,21 +5,24 @@ use super::{
 };
 use crate::failure::{Exit, Failure};
 use clap::Args;
-use cluster::profile::Profile;
+use plan::options::{Given, built_in};
 use plan::{
     Plan, Request,
     config::{ClientName, Config},
     scenario::{ScenarioConfig, ScenarioName},
 };
+use serde::Serialize;
 use std::path::PathBuf;
 use targets::UnderTestError;
 
 /// The flags of `scenario`.
-#[derive(Debug, Args)]
+#[derive(Debug, Args, Serialize)]
+#[serde(rename_all = "kebab-case")]
 #[command(after_long_help = Exit::table())]
 pub struct ScenarioArgs {
     /// The scenario
     #[arg(value_enum)]
+    #[serde(skip)]
     pub scenario: ScenarioName,
     /// two-stores: pause the stores without waiting for the new replicas (a deliberate race)
     #[arg(long)]
@@ -28,14 +31,14 @@ pub struct ScenarioArgs {
     ///
     /// In seconds, or with a unit. A longer gap is a violation if it is also far longer than
     /// without a fault.
-    #[arg(long, value_name = "TIME", default_value = "1", value_parser = parse_ms)]
+    #[arg(long, value_name = "TIME", default_value = built_in("--gap-max"), value_parser = parse_ms)]
     pub gap_max: u64,
     /// one-store: percentage of the throughput that must recover
-    #[arg(long, default_value_t = 80, value_parser = quantities::positive_percent)]
+    #[arg(long, default_value = built_in("--ops-back"), value_parser = quantities::positive_percent)]
     #[arg(value_name = "PERCENT")]
     pub ops_back: u64,
     /// Duration of each throughput measurement (seconds, or with a unit)
-    #[arg(long, value_name = "TIME", default_value = "10", value_parser = parse_ms)]
+    #[arg(long, value_name = "TIME", default_value = built_in("--window"), value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub window: u64,
     /// Timeout of one cluster step, such as a leader election [default: 60, profile tikv: 300]
@@ -46,39 +49,44 @@ pub struct ScenarioArgs {
     #[arg(long)]
     pub seed: Option<u64>,
     /// Number of keys to load
-    #[arg(long, value_name = "N", default_value_t = 10_000, help_heading = "Workload")]
+    #[arg(long, value_name = "N", default_value = built_in("--keys"), help_heading = "Workload")]
     pub keys: u64,
     /// Value size, in bytes or with a unit
-    #[arg(long, value_name = "BYTES", default_value_t = 100, help_heading = "Workload")]
+    #[arg(long, value_name = "BYTES", default_value = built_in("--value-bytes"), help_heading = "Workload")]
     #[arg(hide_short_help = true, value_parser = quantities::bytes::<usize>)]
     pub value_bytes: usize,
     /// The client
-    #[arg(long, value_enum, default_value = "tikv-client", help_heading = "Workload")]
+    #[arg(long, value_enum, default_value = built_in("--client"), help_heading = "Workload")]
     pub client: ClientName,
     /// Number of logical clients, a quarter of them mostly idle
-    #[arg(long, value_name = "N", default_value_t = 16, help_heading = "Workload")]
+    #[arg(long, value_name = "N", default_value = built_in("--concurrency"), help_heading = "Workload")]
     pub concurrency: u32,
     /// Operations per second across all clients [default: unlimited]
     #[arg(long, value_name = "N", help_heading = "Workload")]
     pub rate: Option<u64>,
     /// Timeout of one operation (seconds, or with a unit: 500ms)
-    #[arg(long, default_value = "2", value_parser = parse_ms, help_heading = "Workload")]
+    #[arg(long, default_value = built_in("--op-timeout"), value_parser = parse_ms, help_heading = "Workload")]
     #[arg(value_name = "TIME", hide_short_help = true)]
     pub op_timeout: u64,
     /// The cluster under test
     #[command(flatten)]
+    #[serde(skip)]
     pub target: TargetArgs,
     /// The cluster's shape
     #[command(flatten)]
+    #[serde(flatten)]
     pub shape: ShapeArgs,
     /// The live page, the terminal screen and the metrics
     #[command(flatten)]
+    #[serde(skip)]
     pub watching: WatchingArgs,
     /// The ending's form
     #[command(flatten)]
+    #[serde(skip)]
     pub ending: EndingArgs,
     /// Directory for runs
     #[arg(long, value_name = "DIR", default_value = "runs", help_heading = "Output")]
+    #[serde(skip)]
     pub runs_dir: PathBuf,
     /// The run's name [default: the scenario's]
     #[arg(long, help_heading = "Output", hide_short_help = true)]
@@ -93,10 +101,7 @@ impl ScenarioArgs {
                 "--window is 0: measure for at least a second, e.g. --window 10",
             ));
         }
-        let patience_ms = match self.shape.profile {
-            Profile::Fast => 60_000,
-            Profile::Tikv => 300_000,
-        };
+        let patience_ms = ScenarioConfig::usual_patience_ms(self.shape.profile);
         Ok(ScenarioConfig {
             name: self.scenario,
             window_ms: self.window,
@@ -112,14 +117,12 @@ impl ScenarioArgs {
         &self,
         survey: fn(Config) -> Result<Config, UnderTestError>,
     ) -> Result<Plan, Failure> {
-        let mut it = Request::default();
-        (it.scenario, it.name, it.seed) = (Some(self.scenario()?), self.name.clone(), self.seed);
-        (it.keys, it.client, it.rate) = (Some(self.keys), Some(self.client), self.rate);
+        let mut given = Given::of(self)?;
+        given.set("prefix", &self.target.prefix);
+        let mut it = Request::of(given);
+        it.scenario = Some(self.scenario()?);
         it.execution = self.watching.execution(self.ending);
         let mut config = self.shape.on(&self.target)?;
-        config.workload.value_bytes = self.value_bytes;
-        config.workload.concurrency = self.concurrency;
-        config.workload.op_timeout_ms = self.op_timeout;
         let complete = |config| Ok(it.plan(it.config(config)?)?.config);
         self.shape.apply_settings(&self.target, &mut config, complete)?;
         Ok(it.plan(survey(it.config(config)?)?)?)

@@ -6,16 +6,19 @@ use super::target::TargetArgs;
 use crate::failure::Failure;
 use clap::Args;
 use cluster::{profile::Profile, read_mode::ReadMode};
-use plan::config::{ApiVersion, ClusterShape, Config, DefectSpec, DiskMode, NetworkMode};
+use plan::config::{ApiVersion, Config, DiskMode, NetworkMode};
+use plan::options::{Given, built_in};
+use serde::Serialize;
 
 /// The flags of the embedded cluster's shape.
-#[derive(Debug, Args)]
+#[derive(Debug, Args, Serialize)]
+#[serde(rename_all = "kebab-case")]
 #[command(next_help_heading = "What to test")]
 pub struct ShapeArgs {
     /// Number of stores
     ///
     /// With --target attach the topology is discovered from the cluster.
-    #[arg(long, value_name = "N", default_value_t = 6)]
+    #[arg(long, value_name = "N", default_value = built_in("--stores"))]
     pub stores: u32,
     /// Number of replicas of a region [default: that of --pd-config, or 3]
     ///
@@ -32,6 +35,8 @@ pub struct ShapeArgs {
     /// Allow values with a TTL (TiKV's storage.enable-ttl); otherwise they are rejected
     #[arg(long)]
     #[arg(hide_short_help = true)]
+    // Without the flag, the server settings decide.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub enable_ttl: bool,
     /// TiKV API version (storage.api-version) [default: that of --tikv-config, or 1]
     ///
@@ -42,26 +47,26 @@ pub struct ShapeArgs {
     /// Raft timing
     ///
     /// Either fast (elections 1-2 s) or TiKV's defaults (10-20 s).
-    #[arg(long, value_name = "TIMING", value_enum, default_value = "fast")]
+    #[arg(long, value_name = "TIMING", value_enum, default_value = built_in("--profile"))]
     pub profile: Profile,
     /// PD's port; 0 = pick one
-    #[arg(long, value_name = "PORT", default_value_t = 0)]
+    #[arg(long, value_name = "PORT", default_value = built_in("--pd-port"))]
     #[arg(hide_short_help = true)]
     pub pd_port: u16,
     /// The first store's port, the others follow; 0 = pick them
-    #[arg(long, value_name = "PORT", default_value_t = 0)]
+    #[arg(long, value_name = "PORT", default_value = built_in("--store-port"))]
     #[arg(hide_short_help = true)]
     pub store_port: u16,
     /// How processes connect to each other, for network faults
-    #[arg(long, value_name = "MODE", value_enum, default_value = "auto")]
+    #[arg(long, value_name = "MODE", value_enum, default_value = built_in("--network"))]
     #[arg(hide_short_help = true)]
     pub network: NetworkMode,
     /// How the stores' disks are set up, for disk faults
-    #[arg(long, value_name = "MODE", value_enum, default_value = "auto")]
+    #[arg(long, value_name = "MODE", value_enum, default_value = built_in("--disk-faults"))]
     #[arg(hide_short_help = true)]
     pub disk_faults: DiskMode,
     /// How a leader confirms its leadership before a read
-    #[arg(long, value_name = "MODE", value_enum, default_value = "read-index")]
+    #[arg(long, value_name = "MODE", value_enum, default_value = built_in("--read"))]
     #[arg(hide_short_help = true)]
     pub read: ReadMode,
     /// Inject a bug into the cluster (see `jepsen-tikv defects`)
@@ -77,26 +82,10 @@ impl ShapeArgs {
     pub fn on(&self, target: &TargetArgs) -> Result<Config, Failure> {
         let seed = u64::from(rand::random::<u32>());
         let mut config = Config { seed, target: target.target()?, ..Config::default() };
-        config.cluster = ClusterShape {
-            stores: self.stores,
-            replicas: self.replicas.unwrap_or(ClusterShape::default().replicas),
-            pds: target.pds()?,
-            regions: self.regions.unwrap_or(1),
-            region_max_keys: self.region_max_keys,
-            enable_ttl: self.enable_ttl,
-            api_version: self.api_version.unwrap_or_default(),
-            profile: self.profile,
-            pd_port: self.pd_port,
-            store_port: self.store_port,
-            network: self.network,
-            disk_faults: self.disk_faults,
-            read: self.read,
-            defects: DefectSpec::parse_all(&self.defect)?,
-            ..config.cluster
-        };
+        config.cluster.pds = target.pds()?;
         config.workload.prefix = target.prefix()?;
         config.nemesis.faults.clear();
-        Ok(config)
+        Ok(Given::of(self)?.applied_to(config)?)
     }
 
     /// Applies the server settings that stand for these flags, and warns of those that do not apply.

@@ -61,8 +61,10 @@ pub struct TargetArgs {
     #[arg(long, value_name = "VERSION")]
     #[arg(hide_short_help = true)]
     pub version: Option<String>,
-    /// Number of PDs to start (--pd-count; 3 tolerate a failure), or with --target attach the PD
-    /// endpoints (--pd; one is enough)
+    /// attach: PD's address; others: the number of PDs
+    ///
+    /// With --target attach it takes PD's endpoints, and one is enough. Otherwise, write --pd-count
+    /// for the number of PDs to start; 3 tolerate a failure.
     #[arg(long, value_delimiter = ',', value_name = "N|HOST:PORT", hide_short_help = true)]
     #[arg(visible_alias = "pd-count")]
     pub pd: Vec<String>,

@@ -1,4 +1,7 @@
 //! The flags of `test`, and their conversion to a [`Request`].
+//!
+//! A field reaches the plan through the declaration of its name in [`plan::options`], unless serde
+//! skips it.
 
 use super::{
     EndingArgs, parse_ms, quantities,
@@ -15,28 +18,40 @@ use plan::config::{
     AtomicMode, ClientName, Config, Distribution, Lie, OperationName, OperationWeights,
     ReplicaRead, Transport, WorkloadName, parse_weight,
 };
+use plan::options::{Given, built_in};
 use plan::{Execution, Plan, Request, kind};
 use run::HISTORY_SEGMENT_MIB;
+use serde::Serialize;
 use std::path::PathBuf;
 
 /// The value of a flag that is `on` or `off`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize)]
+#[serde(into = "bool")]
 pub enum Switch {
     On,
     Off,
 }
 
+impl From<Switch> for bool {
+    fn from(switch: Switch) -> Self {
+        switch == Switch::On
+    }
+}
+
 /// The flags of `test`.
-#[derive(Debug, Args)]
+#[derive(Debug, Args, Serialize)]
+#[serde(rename_all = "kebab-case")]
 #[command(after_long_help = Exit::table())]
 #[command(mut_args(super::defaults::with_implied))]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct TestArgs {
     /// The cluster under test
     #[command(flatten)]
+    #[serde(skip)]
     pub target: TargetArgs,
     /// The cluster's shape
     #[command(flatten)]
+    #[serde(flatten)]
     pub shape: ShapeArgs,
     /// Faults, as listed by `jepsen-tikv nemeses`
     ///
@@ -46,7 +61,7 @@ pub struct TestArgs {
     /// Separate several with commas. `none` injects no faults; `mix` injects all that the target
     /// supports, overlapping. `ACTION@VICTIM[=SIZE]` aims a fault, as in `kill@leader` or
     /// `slow-disk@pd-leader=50ms`.
-    #[arg(long, default_value = "pause-two", value_delimiter = ',', help_heading = "Faults")]
+    #[arg(long, default_value = built_in("--nemesis"), value_delimiter = ',', help_heading = "Faults")]
     #[arg(value_parser = fault_parser(), hide_possible_values = true)]
     #[arg(value_name = "FAULTS")]
     pub nemesis: Vec<String>,
@@ -116,13 +131,14 @@ pub struct TestArgs {
     /// get=8,put=5,cas=4,delete=2,scan=1,batch-get=1,batch-put=1,batch-delete=1]
     #[arg(long, value_name = "NAME=N", value_delimiter = ',', value_parser = parse_weight)]
     #[arg(help_heading = "Workload", hide_short_help = true)]
+    #[serde(skip)]
     pub operations: Vec<(OperationName, u32)>,
     /// Distribution of the keys
-    #[arg(long, value_enum, default_value = "uniform", help_heading = "Workload")]
+    #[arg(long, value_enum, default_value = built_in("--distribution"), help_heading = "Workload")]
     #[arg(hide_short_help = true)]
     pub distribution: Distribution,
     /// Value size, in bytes or with a unit
-    #[arg(long, default_value_t = 100, help_heading = "Workload", hide_short_help = true)]
+    #[arg(long, default_value = built_in("--value-bytes"), help_heading = "Workload", hide_short_help = true)]
     #[arg(value_name = "BYTES", value_parser = quantities::bytes::<usize>)]
     pub value_bytes: usize,
     /// The client [default: tikv-client; direct for transactions and follower reads]
@@ -131,7 +147,7 @@ pub struct TestArgs {
     #[arg(long, value_enum, help_heading = "Workload")]
     pub client: Option<ClientName>,
     /// Keep tikv-client's own retries; `on` is the same as --client tikv-client-stock
-    #[arg(long, value_enum, default_value = "off", help_heading = "Workload")]
+    #[arg(long, value_enum, default_value = built_in("--client-retries"), help_heading = "Workload")]
     #[arg(value_name = "on|off", hide_short_help = true)]
     pub client_retries: Switch,
     /// External program, in any language, that executes the operations (docs/clients.md)
@@ -148,21 +164,23 @@ pub struct TestArgs {
     #[arg(hide_short_help = true)]
     pub atomic: Option<AtomicMode>,
     /// Replicas that serve reads; a follower asks the leader first, so reads stay linearizable
-    #[arg(long, value_enum, default_value = "leader", help_heading = "Workload")]
+    #[arg(long, value_enum, default_value = built_in("--replica-read"), help_heading = "Workload")]
     #[arg(value_name = "REPLICAS", hide_short_help = true)]
     pub replica_read: ReplicaRead,
     /// The direct client's gRPC transport; `batch` exercises the code path that client-go uses
-    #[arg(long, value_enum, default_value = "unary", help_heading = "Workload")]
+    #[arg(long, value_enum, default_value = built_in("--transport"), help_heading = "Workload")]
     #[arg(hide_short_help = true)]
     pub transport: Transport,
     /// Transactions
     #[command(flatten)]
+    #[serde(flatten)]
     pub transactions: TransactionArgs,
     /// Liveness
     #[command(flatten)]
+    #[serde(flatten)]
     pub liveness: super::liveness::LivenessArgs,
     /// Number of logical clients
-    #[arg(long, value_name = "N", default_value_t = 16, help_heading = "Workload")]
+    #[arg(long, value_name = "N", default_value = built_in("--concurrency"), help_heading = "Workload")]
     pub concurrency: u32,
     /// Number of clients that are mostly idle and keep stale region caches [default: a quarter]
     #[arg(long, value_name = "N", help_heading = "Workload", hide_short_help = true)]
@@ -171,46 +189,53 @@ pub struct TestArgs {
     #[arg(long, value_name = "N", help_heading = "Workload", hide_short_help = true)]
     pub rate: Option<u64>,
     /// Timeout of one operation (seconds, or with a unit: 500ms)
-    #[arg(long, default_value = "2", value_parser = parse_ms, help_heading = "Workload")]
+    #[arg(long, default_value = built_in("--op-timeout"), value_parser = parse_ms, help_heading = "Workload")]
     #[arg(value_name = "TIME", hide_short_help = true)]
     pub op_timeout: u64,
     /// Duration of the workload and faults (seconds, or 90s, 5m)
     ///
     /// --time-limit is another name for it.
-    #[arg(long, default_value = "60", value_parser = parse_ms, help_heading = "Time")]
+    #[arg(long, default_value = built_in("--time"), value_parser = parse_ms, help_heading = "Time")]
     pub time: u64,
     /// Random seed [default: random, and printed]
     #[arg(long, help_heading = "Time")]
     pub seed: Option<u64>,
     /// Stop the run at its first failure: wrong data, a crash or an exceeded bound
     #[arg(long, help_heading = "Time", hide_short_help = true)]
+    #[serde(skip)]
     pub fail_fast: bool,
     /// Switch to new keys at this interval, then check and discard the history of the old ones (for
     /// runs of hours or days)
     #[arg(long, value_name = "TIME", value_parser = parse_ms, conflicts_with_all = ["live", "metrics", "tui"])]
     #[arg(help_heading = "Time", hide_short_help = true)]
+    #[serde(skip)]
     pub rotate_keys: Option<u64>,
     /// Directory for runs
     #[arg(long, default_value = "runs", help_heading = "Output", hide_short_help = true)]
     #[arg(value_name = "DIR")]
+    #[serde(skip)]
     pub runs_dir: PathBuf,
     /// The test's name [default: workload and faults]
     #[arg(long, help_heading = "Output", hide_short_help = true)]
     pub name: Option<String>,
     /// The ending's form
     #[command(flatten)]
+    #[serde(skip)]
     pub ending: EndingArgs,
     /// The live page, the terminal screen and the metrics
     #[command(flatten)]
+    #[serde(skip)]
     pub watching: WatchingArgs,
     /// Compress the history during the run in segments of this many MiB; 0 keeps one uncompressed
     /// file
     #[arg(long, value_name = "MIB", default_value_t = HISTORY_SEGMENT_MIB)]
     #[arg(help_heading = "Output", hide_short_help = true, value_parser = quantities::mebibytes)]
+    #[serde(skip)]
     pub history_segment: u64,
     /// Maximum number of invalid keys that get a counterexample
     #[arg(long, value_name = "N", default_value_t = checker::Options::default().counterexamples_max)]
     #[arg(help_heading = "Output", hide_short_help = true)]
+    #[serde(skip)]
     pub counterexamples_max: u32,
 }
 
@@ -230,9 +255,27 @@ impl TestArgs {
         execution
     }
 
-    /// Returns what the flags ask for, apart from the plain values of [`Self::config`].
+    fn given(&self) -> Result<Given, Failure> {
+        let mut given = Given::of(self)?;
+        given.set("prefix", &self.target.prefix);
+        given.set("operations", OperationWeights::given(&self.operations));
+        if let Some((least, most)) = self.fault_length {
+            given.set("pause-ms-min", least);
+            given.set("pause-ms-max", most);
+        }
+        if self.interleave {
+            // The flags conflict, so this value is from a file.
+            given.set("replicas", None::<u32>);
+        }
+        if self.rotate_keys.is_some() {
+            given.set("regions", self.shape.regions.unwrap_or(1));
+        }
+        Ok(given)
+    }
+
+    /// Returns what the flags ask for, apart from the target.
     pub fn request(&self) -> Result<Request, Failure> {
-        let mut it = Request::default();
+        let mut it = Request::of(self.given()?);
         it.kind = match (self.interleave, self.raft_faults) {
             (true, true) => return Err(Failure::usage("omit --interleave or --raft-faults")),
             (true, _) => match self.workload {
@@ -247,21 +290,8 @@ impl TestArgs {
             (_, true) => Some(&kind::RAFT_FAULTS),
             _ => None,
         };
-        (it.name, it.seed, it.execution) = (self.name.clone(), self.seed, self.execution());
-        // The flags conflict, so this value is from a file.
-        it.replicas = self.shape.replicas.filter(|_| !self.interleave);
-        it.free_regions = self.shape.regions.is_none() && self.rotate_keys.is_none();
-        it.api_version = self.shape.api_version;
-        (it.workload, it.keys, it.atomic) = (self.workload, self.keys, self.atomic);
-        (it.client, it.idle_clients, it.rate) = (self.client, self.idle_clients, self.rate);
-        it.pause_ms_min = self.fault_length.map(|(least, _)| least).or(self.pause_ms_min);
-        (it.pause_ms_max, it.interval_ms) = (self.fault_ms_max(), self.nemesis_interval);
-        (it.clock_drift, it.zones) = (self.clock_drift, self.zones.map_or(0, u32::from));
-        (it.change_feed, it.boundary_values) = (self.change_feed, self.boundary_values);
-        it.txn_options.clone_from(&self.transactions.txn_options);
-        it.read_paths.clone_from(&self.transactions.read_paths);
-        (it.liveness, it.strict) = (self.liveness.config(), true);
-        if !it.read_paths.is_empty() && self.rotate_keys.is_some() {
+        (it.execution, it.strict) = (self.execution(), true);
+        if !self.transactions.read_paths.is_empty() && self.rotate_keys.is_some() {
             return Err(Failure::usage("--read-paths cannot be combined with --rotate-keys"));
         }
         Ok(it)
@@ -269,20 +299,8 @@ impl TestArgs {
 
     /// Returns the checked configuration, with a seed drawn if none was given.
     pub fn config(&self) -> Result<Config, Failure> {
-        let (request, mut config) = (self.request()?, self.shape.on(&self.target)?);
-        config.time_ms = self.time;
-        config.nemesis.faults.extend(self.nemesis.iter().filter(|it| *it != "none").cloned());
-        let Config { target, workload: it, .. } = &mut config;
-        it.operations = OperationWeights::given(&self.operations);
-        it.transactions = self.transactions.config(target);
-        (it.distribution, it.value_bytes) = (self.distribution, self.value_bytes);
-        (it.concurrency, it.op_timeout_ms) = (self.concurrency, self.op_timeout);
-        (it.lie, it.replica_read, it.transport) = (self.lie, self.replica_read, self.transport);
-        it.client_command.clone_from(&self.client_command);
-        it.client_retries = self.client_retries == Switch::On;
-        if !target.is_ours() && self.target.prefix.is_none() && !request.read_paths.is_empty() {
-            it.prefix = plan::read_paths::ATTACHED_TABLE.into();
-        }
+        let request = self.request()?;
+        let mut config = self.given()?.applied_to(self.shape.on(&self.target)?)?;
         self.apply_server_settings(&request, &mut config)?;
         Ok(request.config(config)?)
     }
@@ -298,7 +316,7 @@ impl TestArgs {
                 is_other.then(|| format!("with max-replicas={count}, as with --replicas, {what}")),
             );
         }
-        if request.zones > 0 {
+        if self.zones.is_some_and(|it| it > 0) {
             warn(of_run::remove_zones(config));
         }
         if !config.target.settings().is_empty()
@@ -314,13 +332,11 @@ impl TestArgs {
         if !self.interleave && !self.raft_faults {
             return Ok(());
         }
-        let (all, mut it, mut config) = (self.request()?, Request::default(), Config::default());
-        (it.kind, it.replicas, it.workload, it.keys) =
-            (all.kind, all.replicas, all.workload, all.keys);
-        (config.cluster.stores, config.cluster.regions) =
-            (self.shape.stores, self.shape.regions.unwrap_or(1));
-        config.nemesis.faults = self.nemesis.iter().filter(|it| *it != "none").cloned().collect();
-        Ok(it.plan(it.config(config)?).map(drop)?)
+        let mut given = self.given()?;
+        given.retain(&["stores", "replicas", "regions", "nemesis", "workload", "keys"]);
+        let mut it = Request::of(given);
+        it.kind = self.request()?.kind;
+        Ok(it.plan(it.config(Config::default())?).map(drop)?)
     }
 
     /// Returns the checked plan of a configuration from [`Self::config`].

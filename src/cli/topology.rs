@@ -12,8 +12,9 @@ use std::path::PathBuf;
     "tiup_cluster", "topology", "pd", "ssh", "kill_command", "start_command", "ca", "cert", "key",
 ]))]
 pub struct TopologyArgs {
-    /// attach: take PD, hosts, ssh key and TLS from this cluster of `tiup cluster`, and inject
-    /// faults on its hosts
+    /// attach: the cluster's name in `tiup cluster`
+    ///
+    /// The tester takes PD, hosts, ssh key and TLS from it, and injects faults on its hosts.
     #[arg(long, value_name = "NAME", hide_short_help = true)]
     #[arg(conflicts_with_all = ["topology", "pd", "ssh", "kill_command", "start_command"])]
     tiup_cluster: Option<String>,

@@ -5,43 +5,47 @@ use clap::{
     Args, ValueEnum,
     builder::{PossibleValue, PossibleValuesParser},
 };
-use plan::config::{TargetConfig, TransactionConfig, TransactionFeature, TransactionMode};
+use plan::config::{TransactionFeature, TransactionMode};
+use plan::options::built_in;
 use plan::read_paths::ReadPath;
 use script::TransactionOption;
+use serde::Serialize;
 
 /// The flags of workloads that use transactions.
-#[derive(Debug, Args)]
+#[derive(Debug, Args, Serialize)]
+#[serde(rename_all = "kebab-case")]
 #[command(next_help_heading = "Transactions")]
 pub struct TransactionArgs {
     /// Transaction mode
-    #[arg(long, value_name = "MODE", value_enum, default_value = "both", hide_short_help = true)]
+    #[arg(long, value_name = "MODE", value_enum, default_value = built_in("--txn-mode"), hide_short_help = true)]
     pub txn_mode: TransactionMode,
     /// Use async commit: a transaction is acknowledged once all its keys are prewritten
     #[arg(long, hide_short_help = true)]
     pub async_commit: bool,
     /// Use one-phase commit for single-region transactions
     #[arg(long = "1pc", hide_short_help = true)]
+    #[serde(rename = "1pc")]
     pub one_pc: bool,
     /// Maximum number of keys per transaction in append, txn-register, set and table
-    #[arg(long, value_name = "N", default_value_t = TransactionConfig::default().length_max)]
+    #[arg(long, value_name = "N", default_value = built_in("--max-txn-length"))]
     #[arg(hide_short_help = true)]
     pub max_txn_length: u32,
     /// Read-only transactions read a snapshot of this age, from any replica (seconds, or with a
     /// unit: 500ms)
     ///
     /// These historical reads use TiKV's Stale Read feature. They need --client direct, the default.
-    #[arg(long, value_name = "TIME", default_value = "0", value_parser = parse_ms)]
+    #[arg(long, value_name = "TIME", default_value = built_in("--read-staleness"), value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub read_staleness: u64,
     /// Optional behaviour of the direct client, separated by commas
     #[arg(
         long,
-        value_enum,
+        value_parser = feature_names(),
         value_name = "FEATURES",
         value_delimiter = ',',
         hide_short_help = true
     )]
-    pub txn_features: Vec<FeatureChoice>,
+    pub txn_features: Vec<String>,
     /// Options of the transaction protocol, separated by commas; each transaction draws from them
     ///
     /// With --interleave the default is all of them.
@@ -60,32 +64,11 @@ pub struct TransactionArgs {
     pub gc: bool,
 }
 
-/// A value of `--txn-features`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum FeatureChoice {
-    /// This feature.
-    One(TransactionFeature),
-    /// Every feature that fits the other flags.
-    All,
-}
-
-impl ValueEnum for FeatureChoice {
-    fn value_variants<'a>() -> &'a [Self] {
-        static VARIANTS: std::sync::LazyLock<Vec<FeatureChoice>> = std::sync::LazyLock::new(|| {
-            let features = TransactionFeature::value_variants().iter().copied();
-            features.map(FeatureChoice::One).chain([FeatureChoice::All]).collect()
-        });
-        &VARIANTS
-    }
-
-    fn to_possible_value(&self) -> Option<PossibleValue> {
-        match self {
-            Self::One(feature) => feature.to_possible_value(),
-            Self::All => {
-                Some(PossibleValue::new("all").help("All that fit the target and the other flags"))
-            }
-        }
-    }
+fn feature_names() -> PossibleValuesParser {
+    let names =
+        TransactionFeature::value_variants().iter().filter_map(ValueEnum::to_possible_value);
+    let all = PossibleValue::new("all").help("All that fit the target and the other flags");
+    PossibleValuesParser::new(names.chain([all]))
 }
 
 fn option_names() -> PossibleValuesParser {
@@ -99,27 +82,4 @@ fn option_names() -> PossibleValuesParser {
 fn path_names() -> PossibleValuesParser {
     let names = ReadPath::ALL.iter().map(|it| PossibleValue::new(it.name()).help(it.help()));
     PossibleValuesParser::new(names.chain([PossibleValue::new("all").help("All that fit the run")]))
-}
-
-impl TransactionArgs {
-    /// Returns the unchecked settings.
-    pub fn config(&self, target: &TargetConfig) -> TransactionConfig {
-        let mut config = TransactionConfig {
-            mode: self.txn_mode,
-            async_commit: self.async_commit,
-            one_pc: self.one_pc,
-            length_max: self.max_txn_length,
-            // A time that does not fit is beyond the bound, and refused.
-            read_staleness_ms: u32::try_from(self.read_staleness).unwrap_or(u32::MAX),
-            gc: self.gc,
-            ..TransactionConfig::default()
-        };
-        for choice in &self.txn_features {
-            match choice {
-                FeatureChoice::One(feature) => _ = config.features.insert(*feature),
-                FeatureChoice::All => config.features.extend(config.possible_features(target)),
-            }
-        }
-        config
-    }
 }

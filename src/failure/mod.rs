@@ -80,7 +80,7 @@ impl Exit {
         match self {
             Self::Valid => "valid",
             Self::Invalid => "invalid: a guarantee was violated",
-            Self::Unknown => "unknown, or vacuous: the run tested too little for a verdict",
+            Self::Unknown => "unknown: the run tested too little for a verdict",
             Self::Stuck => "crashed or stuck: a server crashed, or the cluster did not recover",
             Self::Usage => "usage error",
             Self::Malformed => "malformed history, plan or fuzz profile",

@@ -7,7 +7,6 @@ use crate::{
     markdown_text::{Place, literal},
 };
 use cluster::profile::Profile;
-use episodes::{Episode, raw::Sequence};
 use findings::{known, known_names};
 use judge::Assessment;
 use plan::{
@@ -117,7 +116,7 @@ fn title(judged: &Assessment) -> String {
 
 /// Every setting and flag that the run had beyond the tester's defaults.
 fn settings(plan: &Plan) -> Vec<String> {
-    let Config { target, cluster, workload, .. } = &plan.started();
+    let Config { target, cluster, .. } = &plan.started();
     let mut lines = vec![format!(
         "stores {}, replicas {}, PD members {}",
         cluster.stores, cluster.replicas, cluster.pds
@@ -127,12 +126,7 @@ fn settings(plan: &Plan) -> Vec<String> {
     let stress = target.stress_groups().iter().flat_map(|group| &group.settings);
     lines.extend(stress.chain(target.settings()).map(ToString::to_string));
     lines.extend(target.failpoints().iter().map(|point| format!("failpoint {point}")));
-    let mut client = Config::default();
-    client.workload.clone_from(workload);
-    let mut flags = client.flags(&Config::default());
-    // These are always named, but have the defaults' values here.
-    flags
-        .retain(|flag| !["--nemesis ", "--time ", "--seed "].iter().any(|it| flag.starts_with(it)));
+    let flags = plan.client_flags();
     lines.extend(
         (plan.kind().runs_workload() && !flags.is_empty())
             .then(|| format!("clients: {}", flags.join(" "))),
@@ -168,10 +162,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
         section("Settings", &defaults, &settings(plan)),
     ];
     if let Some(first) = findings.first() {
-        let episode = match first.setup {
-            Some(_) => plan.with_sequences(vec![Sequence::default()]),
-            None => plan.with_episodes(vec![Episode::default()]),
-        };
+        let episode = plan.with_one_episode();
         parts.push(steps(&format!("episode-{}.json", first.number), &episode, &[]));
     } else {
         parts.push(steps("plan.json", plan, &[]));

@@ -13,11 +13,16 @@
 
 mod clients;
 mod cluster;
+mod compat;
 mod gate;
 mod programs;
 mod raw;
 mod stores;
 mod testbed;
+
+pub use compat::run;
+#[doc(hidden)]
+pub use raw::run as run_raw_sequences;
 
 use episodes::{Abilities, Goal, Observer, Totals};
 use plan::{Interleave, Plan, config::ClientName};
@@ -37,19 +42,16 @@ pub trait History {
     fn count(&self, _operations: u64) {}
 }
 
-/// Runs a plan's episodes on a healthy cluster. It must not be called on a thread of `runtime`.
+/// Runs a plan's interleavings on a healthy cluster. It must not be called on a thread of `runtime`.
 /// The error says why it could not begin.
-pub fn run(
+#[doc(hidden)]
+pub fn run_transactions(
     plan: &Plan,
+    Interleave { episodes, shrink, .. }: Interleave,
     (target, runtime): (&Arc<UnderTest>, &Handle),
     history: &dyn History,
     observer: &mut dyn Observer,
 ) -> Result<Totals, String> {
-    let listed = plan.interleave.clone().unwrap_or_default();
-    if !plan.config.workload.name.is_transactional() {
-        return raw::run(plan, listed, (target, runtime), history, observer);
-    }
-    let Interleave { episodes, shrink, .. } = listed;
     let mut abilities = abilities(plan, target, runtime);
     let lacking = |path: &ReadPath| {
         let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();

@@ -10,6 +10,8 @@
 //! from a flag, a plan or go-ycsb's properties. A plan that needs something its target does not
 //! offer is refused before anything starts.
 
+#![expect(clippy::disallowed_fields, reason = "this crate stores the kinds and tells them apart")]
+
 mod aims;
 mod change_feed;
 mod clock_drift;
@@ -24,8 +26,9 @@ pub mod key_range;
 pub mod kind;
 mod limits;
 mod liveness;
-mod moot;
 pub mod numbered;
+#[doc(hidden)]
+pub mod options;
 pub mod raft;
 pub mod read_paths;
 mod reading;
@@ -169,8 +172,14 @@ impl Plan {
 
     fn draw_with(mut config: Config, clock_drift_percent: Option<u32>) -> Result<Self, PlanError> {
         stress::resolve(&mut config)?;
+        let mut plan = Self { clock_drift_percent, ..Self::blank(config) };
+        plan.deal_faults()?;
+        Ok(plan)
+    }
 
-        let mut plan = Self {
+    /// A plan without faults, whose options outside `config` have their built-in defaults.
+    fn blank(config: Config) -> Self {
+        Self {
             format: FORMAT.into(),
             version: VERSION,
             schema: None,
@@ -186,16 +195,14 @@ impl Plan {
             raft_faults: None,
             change_feed: false,
             boundary_values: false,
-            clock_drift_percent,
+            clock_drift_percent: None,
             txn_options: BTreeSet::new(),
             read_paths: BTreeSet::new(),
             liveness: LivenessConfig::default(),
             strict: false,
             execution: Execution::default(),
             seen_bugs: BTreeSet::new(),
-        };
-        plan.deal_faults()?;
-        Ok(plan)
+        }
     }
 
     /// Rejects options that do not fit the rest of the plan, whether flags or a file gave them.
@@ -210,21 +217,6 @@ impl Plan {
         self.check_liveness()
     }
 
-    /// The flags of `test` for the options outside `config`, one string each.
-    fn option_flags(&self) -> Vec<String> {
-        let switches =
-            [(self.change_feed, "--change-feed"), (self.boundary_values, "--boundary-values")];
-        let switches = switches.into_iter().filter(|(is_on, _)| *is_on);
-        let drift = self.clock_drift_percent.map(|it| format!("--clock-drift {it}"));
-        let zones = (self.zones > 0).then(|| format!("--zones {}", self.zones));
-        let switches = switches
-            .map(|(_, flag)| flag.to_owned())
-            .chain(drift)
-            .chain(zones)
-            .chain(self.read_paths_flag());
-        self.txn_options_flag().into_iter().chain(switches).chain(self.liveness_flags()).collect()
-    }
-
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
     /// the target does not support.
     pub fn of_scenario(config: Config, scenario: ScenarioConfig) -> Result<Self, PlanError> {
@@ -236,11 +228,6 @@ impl Plan {
         }
         faults::fits(&config, &scenario)?;
         Ok(Self { scenario: Some(scenario), ..Self::draw(config)? })
-    }
-
-    /// The command that repeats the plan, without flags at their defaults.
-    pub fn command_line(&self) -> Result<String, PlanError> {
-        Ok((self.kind().command)(self))
     }
 
     /// The command that repeats the plan, or, if no flags draw its schedule, the one that replays
@@ -257,6 +244,7 @@ impl Plan {
         };
         let kind = self.kind();
         if (kind.lists_episodes)(self)
+            || self.searches_without_stalls()
             || self.branch.is_some()
             || self.scenario.is_none() && is_edited()?
         {

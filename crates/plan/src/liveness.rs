@@ -87,21 +87,6 @@ impl Plan {
         needed.into_iter().filter_map(|(is_needed, setting)| is_needed.then_some(setting))
     }
 
-    pub(crate) fn liveness_flags(&self) -> impl Iterator<Item = String> {
-        let LivenessConfig { checks, failover_max_ms, idle_regions, keep_operators, .. } =
-            self.liveness;
-        let flags = [
-            checks.map(|is_on| format!("--liveness {}", if is_on { "on" } else { "off" })),
-            failover_max_ms.map(|ms| format!("--failover-max {}", ms as f64 / 1e3)),
-            self.liveness.throughput_min_percent.map(|it| format!("--throughput-min {it}%")),
-            self.liveness.p99_max_ms.map(|ms| format!("--p99-max {ms}ms")),
-            self.liveness.recovery_max_ms.map(|ms| format!("--recovery-max {}", ms as f64 / 1e3)),
-            (idle_regions > 0).then(|| format!("--idle-regions {idle_regions}")),
-            keep_operators.then(|| "--keep-operators".into()),
-        ];
-        flags.into_iter().flatten()
-    }
-
     /// Rejects settings of liveness that do not fit the rest of the plan.
     pub fn check_liveness(&self) -> Result<(), PlanError> {
         let (Config { target, cluster, .. }, it) = (&self.config, &self.liveness);

@@ -24,6 +24,10 @@ pub struct RaftFaults {
     /// True to generate no steps that hold threads.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub without_holds: bool,
+    /// True if generated episodes stall thread pools.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub stalls: bool,
 }
 
 /// One step of an episode. Operations are requests to PD, and the next step does not wait for them.

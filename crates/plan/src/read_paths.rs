@@ -99,11 +99,6 @@ impl Plan {
     pub(crate) fn read_path_settings(&self) -> impl Iterator<Item = &'static str> {
         OF_MEMORY_ENGINE.into_iter().filter(|_| self.read_paths.contains(&ReadPath::MemoryEngine))
     }
-
-    pub(crate) fn read_paths_flag(&self) -> Option<String> {
-        let names: Vec<&str> = self.read_paths.iter().map(|path| path.name()).collect();
-        (!names.is_empty()).then(|| format!("--read-paths {}", names.join(",")))
-    }
 }
 
 fn begins_table(prefix: &str) -> bool {

@@ -1,6 +1,7 @@
 //! The settings of a scenario: part of the plan, and of the history's header, by which it is
 //! judged.
 
+use cluster_settings::profile::Profile;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -61,29 +62,16 @@ impl ScenarioConfig {
             wait: true,
             gap_max_ms: 1_000,
             ops_back_percent: 80,
-            patience_ms: 60_000,
+            patience_ms: Self::usual_patience_ms(Profile::Fast),
         }
     }
 
-    /// The flags that ask for the scenario, without those at their defaults.
-    pub fn flags(&self, defaults: &Self) -> Vec<String> {
-        let mut flags = Vec::new();
-        let mut flag = |name: &str, mine: u64, default: u64| {
-            if mine != default {
-                let whole = mine.is_multiple_of(1000);
-                let time = if whole { (mine / 1000).to_string() } else { format!("{mine}ms") };
-                flags.push(format!("--{name} {time}"));
-            }
-        };
-        flag("window", self.window_ms, defaults.window_ms);
-        flag("gap-max", self.gap_max_ms, defaults.gap_max_ms);
-        flag("patience", self.patience_ms, defaults.patience_ms);
-        if self.ops_back_percent != defaults.ops_back_percent {
-            flags.push(format!("--ops-back {}", self.ops_back_percent));
+    /// The default of `patience_ms`.
+    #[doc(hidden)]
+    pub fn usual_patience_ms(profile: Profile) -> u64 {
+        match profile {
+            Profile::Fast => 60_000,
+            Profile::Tikv => 300_000,
         }
-        if !self.wait {
-            flags.push("--no-wait".into());
-        }
-        flags
     }
 }

@@ -18,8 +18,6 @@ const EXPERIMENT_MS: u64 = 10_000;
 const EXPERIMENT_ON_TIKV_MS: u64 = 30_000;
 /// PD limits the rate of new replicas, so with more regions a change would outlast its round.
 const RESIZED_REGIONS_MAX: u64 = 16;
-/// With this many regions on six stores, most pauses hit a leader and followers at once.
-const REGIONS: u32 = 4;
 
 /// Settings that leave the CPU to the races. They slow down statistics and the detection of slow
 /// stores, which the test switches off in PD. A release that lacks one ignores it.
@@ -118,11 +116,6 @@ impl Plan {
         all.filter_map(|it| it.parse().ok())
             .filter(|it: &ServerSetting| !is_given(it.key()))
             .collect()
-    }
-
-    /// The number of regions if the user gives none.
-    pub(crate) fn default_regions(&self) -> u32 {
-        if self.has_chasers() && self.config.workload.keys >= REGIONS.into() { REGIONS } else { 1 }
     }
 
     /// Returns true if some clients work on a few keys outside the counted range.

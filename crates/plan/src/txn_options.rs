@@ -34,9 +34,4 @@ impl Plan {
         };
         Err(PlanError::Config(why))
     }
-
-    pub(crate) fn txn_options_flag(&self) -> Option<String> {
-        let names: Vec<&str> = self.txn_options.iter().map(|option| option.name()).collect();
-        (!names.is_empty()).then(|| format!("--txn-options {}", names.join(",")))
-    }
 }

@@ -126,7 +126,7 @@ struct Rooms {
 fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -> Vec<EndingRow> {
     let mut rows = vec![verdict(judged)];
     if let Some(episodes) = &judged.details.interleavings
-        && interleavings::headline(episodes, &judged.details).is_some()
+        && interleavings::headline(episodes, judged).is_some()
     {
         // New failures come first, whichever check found them.
         let (is_new, mut others) = (Finding::is_new_failure, Vec::new());
@@ -272,7 +272,7 @@ pub fn word(judged: &Assessment) -> &'static str {
 
 fn verdict(judged: &Assessment) -> EndingRow {
     let of_episodes = judged.details.interleavings.as_ref();
-    let of_episodes = of_episodes.and_then(|it| interleavings::headline(it, &judged.details));
+    let of_episodes = of_episodes.and_then(|it| interleavings::headline(it, judged));
     let of_liveness = || judged.details.liveness.as_ref().and_then(progress::headline);
     let (tone, reason) = match judged.verdict() {
         RunVerdict::Valid if judged.details.unchecked.is_empty() => (Tone::Good, valid(judged)),

@@ -7,10 +7,7 @@ use crate::{
 };
 use episodes::{FindingReport, Severity};
 use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
-use judge::{
-    Details,
-    interleavings::{Interleavings, RAW_SEQUENCES},
-};
+use judge::interleavings::Interleavings;
 use plan::Plan;
 use terminal::shell::shell_word;
 
@@ -19,14 +16,14 @@ const SEQUENCES_MAX: usize = 3;
 const ROWS_MAX: usize = 40;
 
 /// The reason behind the verdict, if the episodes give it.
-pub(crate) fn headline(it: &Interleavings, details: &Details) -> Option<String> {
+pub(crate) fn headline(it: &Interleavings, judged: &judge::Assessment) -> Option<String> {
+    let details = &judged.details;
     let episodes = counted(it.totals.episodes, "episode");
     let of_episodes: Vec<_> = details.of_kind(Kind::Episode).collect();
     if !of_episodes.iter().any(|it| it.severity.is_failure()) {
         let is_valid = details.verdict() == RunVerdict::Valid;
-        // Raw sequences leave no operations that the usual summary could describe.
-        let is_raw = details.checks.iter().any(|it| it.check == RAW_SEQUENCES);
-        if is_raw && details.verdict() == RunVerdict::Unknown {
+        // The usual summary describes operations, and some episodes record none.
+        if judged.operation_count() == 0 && details.verdict() == RunVerdict::Unknown {
             return Some(format!(
                 "no guarantee was violated in {episodes}, but the test is incomplete"
             ));

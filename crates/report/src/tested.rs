@@ -19,7 +19,7 @@ pub(crate) fn operations(judged: &Assessment) -> u64 {
 /// about one, or if there are no others.
 pub(crate) fn keys(judged: &Assessment) -> String {
     let auxiliary = judged.details.auxiliary_keys.unwrap_or_default();
-    let others = counted(auxiliary.total, "auxiliary key");
+    let others = counted(auxiliary.total, "extra key");
     match judged.user_keys() {
         0 if auxiliary.total > 0 => others,
         own if auxiliary.not_valid > 0 => format!("{} main and {others}", count(own)),

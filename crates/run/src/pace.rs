@@ -50,7 +50,7 @@ pub async fn paced(
     target: &UnderTest,
     progress: &Progress,
 ) -> Result<Option<Plan>, RunError> {
-    if plan.schedule.is_empty() || plan.scenario.is_some() {
+    if plan.schedule.is_empty() || !plan.kind().has_schedule {
         return Ok(None);
     }
     progress.phase("reading the servers' timers", None);
@@ -91,7 +91,8 @@ fn with_possible_stalls(
         return Ok(plan);
     }
     let (pools, requested) = (target.stallable_pools(), plan.requested_faults());
-    for (spec, _) in requested.iter().filter(|_| plan.strict) {
+    // A shrunk standard test names its stalls, but the user did not.
+    for (spec, _) in requested.iter().filter(|_| plan.strict && !plan.is_standard_test()) {
         let why = match (spec.fault.action, &pools) {
             (Verb::Stall(_), Err(why)) => why.clone(),
             (Verb::Stall(Some(pool)), Ok(all)) if !all.contains(&pool) => {

@@ -3,13 +3,11 @@
 mod foreign_target;
 mod kinds;
 mod schedules;
-mod stored_form;
 mod target;
 
 pub use kinds::{AimedFault, Aims};
 pub use schedules::{Faults, ScheduleConfig, run, run_within, schedule};
-pub use stored_form::{Action, PlannedFault, Whom};
-pub use target::{FailureDomain, Target};
+pub use target::Target;
 
 use crate::{FaultKind, FaultRecord, Pending, ProcessState};
 

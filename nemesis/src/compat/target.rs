@@ -1,28 +1,9 @@
 //! The released trait with all abilities in one. Every [`Cluster`] has it.
 
 use crate::{
-    Capabilities, DiskErrors, Disturbance, NetworkPlace, Operation, Pds, Pending, Region, RegionId,
-    Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb, abilities::Cluster,
+    Capabilities, DiskErrors, Disturbance, FailureDomain, Operation, Pds, Pending, Region,
+    RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb, abilities::Cluster,
 };
-
-/// Servers that fail together: those of a host, or of a zone.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct FailureDomain {
-    /// The domain in words: `host 10.0.1.5`.
-    pub name: String,
-    /// Its stores.
-    pub stores: Vec<StoreId>,
-    /// One of its PD members. When the fault kills that one, the target kills the others too.
-    pub pd: Option<NetworkPlace>,
-}
-
-impl FailureDomain {
-    /// Creates a domain.
-    pub fn new(name: String, stores: Vec<StoreId>, pd: Option<NetworkPlace>) -> Self {
-        Self { name, stores, pd }
-    }
-}
 
 /// A cluster that a nemesis can hurt. Every call is bounded in time by the target.
 ///

@@ -22,7 +22,7 @@ mod tests;
 use super::{Cli, help, parse_with};
 use crate::failure::{Exit, Failure};
 use campaigns::attempts::children::SETTINGS_PREFIX as PREFIX;
-use clap::{Arg, ArgAction, ArgMatches, CommandFactory};
+use clap::{Arg, ArgAction, ArgMatches, CommandFactory, parser::ValueSource};
 use run_directory::plain_file::SMALL_BYTES_MAX;
 use run_directory::plain_file::read_settings;
 use std::{collections::BTreeMap, ffi::OsString, path::Path};
@@ -61,13 +61,37 @@ pub fn with_implied(arg: Arg) -> Arg {
     })
 }
 
-/// Returns the one variable that is read for a flag: that of a visible alias, if it is set.
+/// Releases read these variables only for the commands whose help lists the name. A script that sets
+/// one for `nightly` or `test` must not change its other commands.
+const TAKEN: [&str; 2] = ["time-limit", "stores"];
+
+/// Returns the one variable that is read for a flag: the first that is set, of all its names.
 fn variable_of(arg: &Arg) -> Option<String> {
     // The file is named on the command line only: `nightly` has another file under that flag.
     let long = arg.get_long().filter(|long| is_settable(arg) && *long != "config")?;
-    let aliases = arg.get_visible_aliases().unwrap_or_default();
-    let set = aliases.into_iter().map(variable).find(|it| std::env::var_os(it).is_some());
+    let hidden = arg.get_aliases().into_iter().flatten().filter(|it| !TAKEN.contains(it));
+    let names = arg.get_visible_aliases().into_iter().flatten().chain([long]).chain(hidden);
+    let set = names.map(variable).find(|it| std::env::var_os(it).is_some());
     Some(set.unwrap_or_else(|| variable(long)))
+}
+
+/// Warns of each variable of [`TAKEN`] that is set, while the flag of that name has no value.
+pub fn warn_of_unread_variables(command: &clap::Command, given: &ArgMatches) {
+    for arg in command.get_arguments() {
+        let taken = arg.get_aliases().into_iter().flatten().find(|it| TAKEN.contains(it));
+        if let Some(name) = taken.map(variable).filter(|it| std::env::var_os(it).is_some())
+            && given.value_source(arg.get_id().as_str()) <= Some(ValueSource::DefaultValue)
+            && given.get_one("quiet") != Some(&true)
+            && let Some(own) = variable_of(arg)
+        {
+            terminal::note(format_args!("warning: this command ignores {name}; it reads {own}"));
+        }
+    }
+    if let Some((name, given)) = given.subcommand()
+        && let Some(below) = command.find_subcommand(name)
+    {
+        warn_of_unread_variables(below, given);
+    }
 }
 
 fn variable(flag: &str) -> String {

@@ -5,6 +5,7 @@ use super::{FuzzProfile, Space, fixtures, generate, planned};
 use plan::{
     Plan,
     config::{BinariesConfig, OperationName, ReplicaRead, WorkloadName},
+    options::not_searched,
 };
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -17,39 +18,13 @@ const PARTS: [(&str, &str); 4] = [
     ("NemesisConfig", "/nemesis"),
 ];
 
-/// The options that random plans never vary, each with the reason.
-const NOT_SEARCHED: [(&str, &str); 16] = [
-    ("/cluster/defects", "the user chooses what is under test"),
-    ("/cluster/disk-faults", "follows from the faults"),
-    ("/cluster/network", "follows from the faults"),
-    ("/cluster/pd-port", "does not affect behaviour"),
-    ("/cluster/profile", "an election with TiKV's default timing takes longer than a short run"),
-    ("/cluster/region-max-keys", "the fault split makes the same splits at planned times"),
-    ("/cluster/store-port", "does not affect behaviour"),
-    ("/workload/client-command", "only the user may name a program"),
-    ("/workload/client-retries", "known to apply writes twice"),
-    ("/workload/lie", "makes a correct cluster look wrong on purpose"),
-    ("/workload/op-timeout-ms", "the lengths of faults vary around it instead"),
-    ("/workload/prefix", "the user chooses where keys may be written"),
-    ("/workload/transactions/features", "drawing them would change what existing seeds mean"),
-    ("/workload/transactions/gc", "real binaries only"),
-    ("/workload/transactions/mode", "the default draws a mode for each transaction"),
-    ("/workload/transport", "simulations lack it, and drawing it would change existing seeds"),
-];
-
-/// The fields of a plan, outside `config`, that the probes of the sweep never vary.
-const NOT_SWEPT: [(&str, &str); 14] = [
+/// The fields of a plan, other than its options, that the probes of the sweep never vary.
+const NOT_SWEPT: [(&str, &str); 8] = [
     ("/$schema", "describes the file"),
     ("/branch", "only `when` branches a simulation"),
-    ("/clock-drift-percent", "more drift than leases tolerate fails a correct cluster"),
     ("/format", "describes the file"),
     ("/strict", "a search as a whole must test what the user named"),
     ("/standard-test", "a probe has its own short schedule"),
-    ("/zones", "only aimed faults use them"),
-    ("/liveness/throughput-min-percent", "the user's own criterion"),
-    ("/liveness/p99-max-ms", "the user's own criterion"),
-    ("/liveness/recovery-max-ms", "the user's own criterion"),
-    ("/liveness/failover-max-ms", "only the user may replace the bound that the timers give"),
     ("/scenario", "has a command of its own"),
     ("/tool-version", "describes the file"),
     ("/version", "describes the file"),
@@ -98,8 +73,9 @@ fn every_option_is_searched_or_excluded_with_a_reason() {
             }
         }
     }
-    let excluded = NOT_SEARCHED.iter().map(|(pointer, _)| (*pointer).to_owned()).collect();
-    assert_eq!(constant, excluded, "draw the option in generate.rs, or list it with a reason");
+    let excluded =
+        not_searched().filter_map(|it| Some(it.strip_prefix("/config")?.into())).collect();
+    assert_eq!(constant, excluded, "draw the option in generate.rs, or declare it not_searched");
 }
 
 #[test]
@@ -122,6 +98,7 @@ fn every_option_of_the_plan_itself_is_swept_or_excluded_with_a_reason() {
             |at: &String| plans.iter().all(|it| it.pointer(at) == plans[0].pointer(at));
         constant.extend(pointers.into_iter().filter(is_constant));
     }
-    let excluded = NOT_SWEPT.iter().map(|(pointer, _)| (*pointer).to_owned()).collect();
-    assert_eq!(constant, excluded, "set the option in sweep/plans.rs, or list it with a reason");
+    let options = not_searched().filter(|it| !it.starts_with("/config/"));
+    let excluded = options.chain(NOT_SWEPT.map(|it| it.0.to_owned())).collect();
+    assert_eq!(constant, excluded, "set the option in sweep/plans.rs, or declare it not_searched");
 }

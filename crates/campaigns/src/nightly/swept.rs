@@ -12,6 +12,7 @@ use crate::{
 use plan::{
     Execution, Plan, PlanError, Request,
     config::{ApiVersion, Config},
+    options::Given,
     stress::Stress,
 };
 
@@ -125,8 +126,7 @@ fn standard_test(settings: &NightSettings, seed: u64, space: &Space) -> Result<P
     (cluster.defects, workload.prefix) = (space.defects.clone(), space.prefix.clone());
     cluster.read = space.read.unwrap_or_default();
     cluster.api_version = space.api_version.unwrap_or_default();
-    let mut request = Request::default();
-    request.free_regions = true;
+    let request = Request::of(Given::default());
     request.plan(request.config(config)?)
 }
 

@@ -198,6 +198,20 @@ mod tests {
     }
 
     #[test]
+    fn one_plan_repeats_the_race_of_the_failure_and_keeps_the_repetitions_apart() {
+        let config = Config { seed: 3, time_ms: 300_000, ..Config::default() };
+        let plan = Plan::draw_standard(config, true).expect("a plan");
+        let last = plan.schedule.iter().rposition(|it| it.overlaps).expect("a race");
+        let first = plan.schedule[..last].iter().rposition(|it| !it.overlaps).expect("its start");
+        let shape = |all: &[Scheduled]| -> Vec<_> {
+            all.iter().map(|it| (it.fault.name, it.draw, it.overlaps)).collect()
+        };
+        let expected = shape(&plan.faults()[first..=last]).repeat(RACES);
+        let short = Suspects::new(&plan, &during(&plan, last)).short();
+        assert!(short.iter().any(|it| shape(&it.faults()) == expected), "{expected:?}");
+    }
+
+    #[test]
     fn a_failure_before_the_first_fault_needs_none() {
         let (plan, clue) = (long_plan(), Clue { at_ms: 400, ..Clue::default() });
         let short = Suspects::new(&plan, &clue).short();

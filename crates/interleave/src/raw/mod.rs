@@ -52,7 +52,8 @@ struct RawCluster<'a> {
 }
 
 /// Runs a plan's sequences. The error says why it could not begin.
-pub(crate) fn run(
+#[doc(hidden)]
+pub fn run(
     plan: &Plan,
     Interleave { sequences, shrink, .. }: Interleave,
     (target, runtime): (&Arc<UnderTest>, &Handle),

@@ -3,6 +3,8 @@
 use crate::faults_seen::FaultSeen;
 use findings::{Requested, Topic};
 use histories::{FaultEvent, Header, What};
+pub(super) use plan::options::Evidence;
+use plan::{Plan, options::Goal};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -28,32 +30,10 @@ pub struct Ask {
     pub(super) shown_by: Evidence,
 }
 
-/// What shows that a request took effect.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub(super) enum Evidence {
-    /// A confirmed fault that the history calls so.
-    Fault(String),
-    /// A confirmed fault with one of these indexes, where two requests have one name in the history.
-    Faults(Vec<u64>),
-    /// A successful operation of the workload with the request's name.
-    Operation,
-    /// Every mode effect whose name is this, or begins with this word.
-    Mode(String),
-    /// A request to a store with this option of transactions.
-    Option(String),
-    /// This count of TiKV's internal work.
-    Activity(String),
-    /// This kind of event in episodes.
-    Episodes(String),
-    /// The evidence that this check covered.
-    Check(String),
-    /// Any success, because the setting applies to all operations.
-    Traffic,
-    /// The result that another check gives under the request's name.
-    Answer,
-    /// Nothing can, for this reason.
-    Nothing(String),
+/// Returns each fault, kind of operation, read path, bound and setting that a plan asks for.
+pub fn of_plan(plan: &Plan) -> Vec<Ask> {
+    let ask = |Goal { topic, name, required, shown_by }| Ask { topic, name, required, shown_by };
+    plan.goals().into_iter().map(ask).collect()
 }
 
 impl Ask {

@@ -7,14 +7,12 @@
 mod ask;
 mod blame;
 mod check;
-mod list;
 mod operations;
 mod sums;
 #[cfg(test)]
 mod tests;
 
-pub use ask::{Ask, REQUESTS, option_events};
+pub use ask::{Ask, REQUESTS, of_plan, option_events};
 pub(crate) use blame::blame;
 pub(crate) use check::{RequestCheck, unmet};
-pub use list::of_plan;
 pub(crate) use sums::{add_part, of_shards};

@@ -3,7 +3,7 @@
 //! [`AttachConfig::access`] returns the kind, and the target's capabilities follow from it. A kind
 //! that was read from a file takes effect only if the command line names it too.
 
-pub(super) mod compat;
+pub(super) mod encoding;
 
 use super::AttachConfig;
 use std::path::PathBuf;

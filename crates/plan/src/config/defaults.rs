@@ -1,5 +1,4 @@
-//! The default configuration of a run. The flags' own defaults are taken from here, or a test keeps
-//! them equal.
+//! The built-in defaults of a run. Those that depend on other options are in `options`.
 
 use super::{
     ApiVersion, AtomicMode, ClientName, ClusterShape, Config, DiskMode, Distribution, GroupsNeeded,

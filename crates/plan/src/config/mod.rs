@@ -10,7 +10,6 @@ mod capabilities;
 mod defaults;
 mod defects;
 mod failpoints;
-mod flags;
 mod operations;
 mod settings;
 pub mod stress;
@@ -19,18 +18,18 @@ mod transactions;
 mod transport;
 mod workloads;
 
-pub use access::{Access, compat::TopologySource};
+pub use access::{Access, encoding::TopologySource};
 pub use capabilities::TargetCapabilities;
 pub use defaults::{FaultTimes, default_name};
 pub use defects::{DefectSpec, of_name as defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
-pub use flags::{shell_word, value_name};
 pub use operations::{OperationName, OperationWeights, parse_weight};
 pub use settings::{ServerSetting, Servers, SettingError};
 pub use target::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, Offers, PlaygroundConfig, SecurityConfig,
     TargetConfig,
 };
+pub use terminal::shell::shell_word;
 pub use transactions::{TransactionConfig, TransactionFeature, TransactionMode};
 pub use transport::Transport;
 pub use workloads::{WorkloadName, WorkloadSpec};
@@ -120,6 +119,11 @@ pub struct ClusterShape {
     /// The injected defects: `NAME` or `NAME@STORE+STORE`, with stores numbered from 1.
     #[schemars(with = "Vec<String>")]
     pub defects: Vec<DefectSpec>,
+}
+
+/// Returns the name of a flag's value.
+pub fn value_name(value: &impl clap::ValueEnum) -> String {
+    value.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
 }
 
 fn one() -> u32 {

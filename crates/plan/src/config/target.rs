@@ -4,9 +4,7 @@
 //! [`Offers`], against which a plan is checked before anything starts.
 
 use super::stress::Stress;
-use super::{
-    Access, OwnFailpoint, ServerSetting, Servers, failpoints::FAILPOINTS_MAX, flags::shell_word,
-};
+use super::{Access, OwnFailpoint, ServerSetting, Servers, failpoints::FAILPOINTS_MAX};
 use crate::PlanError;
 use nemesis::BendableClocks;
 use schemars::JsonSchema;
@@ -96,8 +94,8 @@ pub struct AttachConfig {
     /// PD's members, `host:port`; one of them is enough.
     pub pd: Vec<String>,
     /// The ssh destinations, or another kind of access in encoded form: use [`Self::access`].
-    #[serde(flatten, with = "super::access::compat::hosts")]
-    #[schemars(with = "super::access::compat::hosts::Stored", description = "")]
+    #[serde(flatten, with = "super::access::encoding::hosts")]
+    #[schemars(with = "super::access::encoding::hosts::Stored", description = "")]
     pub ssh: Vec<String>,
     /// The ssh program and its options.
     pub ssh_command: Vec<String>,
@@ -443,84 +441,6 @@ impl TargetConfig {
     /// Rejects a version that tiup would read as more than a version.
     pub fn check_version(version: &str) -> Result<(), PlanError> {
         check_plain("--version", version, "v8.5.7")
-    }
-
-    /// The flags with a value that name programs, versions of them, hosts and certificates.
-    fn names(&self) -> Vec<(&'static str, String)> {
-        let shown = |path: &Path| path.display().to_string();
-        match self {
-            Self::Embedded | Self::Simulated => Vec::new(),
-            Self::Playground(it) => {
-                it.version.iter().map(|version| ("version", version.clone())).collect()
-            }
-            Self::Binaries(it) => {
-                let mut names = vec![
-                    ("tikv-server", shown(&it.tikv_server)),
-                    ("pd-server", shown(&it.pd_server)),
-                ];
-                if it.upgrades {
-                    names.push((
-                        "upgrade-to",
-                        it.upgrade_to.as_deref().map_or("PATH".into(), shown),
-                    ));
-                }
-                names
-            }
-            Self::Attach(it) => {
-                let mut names = it.access().flags();
-                if !self.capabilities().inventory {
-                    names.insert(0, ("pd", it.pd.join(",")));
-                }
-                if it.ssh_command != ["ssh"] {
-                    names.push(("ssh-command", it.ssh_command.join(" ")));
-                }
-                let (kill, start) = (&it.kill_command, &it.start_command);
-                names.extend(kill.iter().map(|command| ("kill-command", command.clone())));
-                names.extend(start.iter().map(|command| ("start-command", command.clone())));
-                // In a pod they come from the cluster's secret.
-                if let Some(SecurityConfig { ca, cert, key }) = &it.security
-                    && !self.capabilities().pods
-                {
-                    names.extend([("ca", shown(ca)), ("cert", shown(cert)), ("key", shown(key))]);
-                }
-                names
-            }
-        }
-    }
-
-    /// The flags of the permissions that were given.
-    fn permissions(&self) -> Vec<String> {
-        let (faults, mixed_apis) = self.granted();
-        let flags = [("--allow-faults", faults), ("--allow-mixed-apis", mixed_apis)];
-        flags.into_iter().filter(|(_, given)| *given).map(|(flag, _)| flag.to_owned()).collect()
-    }
-
-    /// The target's flags that `replay` and `shrink` need again, as words.
-    pub fn named_words(&self) -> Vec<String> {
-        let names = self.names().into_iter();
-        let words = names.flat_map(|(name, value)| [format!("--{name}"), value]);
-        words.chain(self.permissions()).collect()
-    }
-
-    /// The flags that name the target again, one string each.
-    pub fn flags(&self) -> Vec<String> {
-        let mut flags = Vec::new();
-        if !matches!(self, Self::Embedded | Self::Simulated) {
-            flags.push(format!("--target {}", self.name()));
-        }
-        let names = self.names().into_iter();
-        flags.extend(names.map(|(name, value)| format!("--{name} {}", shell_word(&value))));
-        flags.extend(self.permissions());
-        if matches!(self, Self::Attach(it) if it.keep_keys) {
-            flags.push("--keep-keys".to_owned());
-        }
-        flags.extend(self.region_split_size().map(|size| format!("--region-split-size {size}")));
-        let settings = self.settings().iter().map(|it| shell_word(&it.to_string()));
-        flags.extend(settings.map(|setting| format!("--set {setting}")));
-        let failpoints = self.failpoints().iter().map(|it| shell_word(&it.to_string()));
-        flags.extend(failpoints.map(|point| format!("--failpoint {point}")));
-        flags.extend(self.stress().map(|_| "--stress".to_owned()));
-        flags
     }
 }
 

@@ -1,12 +1,7 @@
 //! Runs of concurrent clients, under the faults of a schedule or of a scenario.
 
 use super::{Kind, Reduction};
-use crate::{
-    Plan,
-    config::{ClientName, Config},
-    counted,
-    scenario::ScenarioConfig,
-};
+use crate::{Plan, config::Config, counted};
 use nemesis::Deck;
 
 /// Concurrent clients under scheduled faults. The other kinds say how they differ from it.
@@ -28,12 +23,13 @@ pub const SCHEDULE: Kind = Kind {
     allows_liveness: true,
     allows_read_paths: true,
     not_simulated: None,
-    defaults: |_| (),
+    run_name: None,
+    has_clients_per_region: false,
+    prefers_direct_client: false,
     adopt: |_| (),
     check: |_| Ok(()),
     settings: |_| Vec::new(),
     describe,
-    command,
     found: |_, _| Ok(None),
 };
 
@@ -78,37 +74,4 @@ pub(super) fn with_size(plan: &Plan, faults: &str) -> String {
         counted(workload.keys, "key"),
         *time_ms as f64 / 1e3
     )
-}
-
-fn command(plan: &Plan) -> String {
-    let Some(scenario) = &plan.scenario else { return test_command(plan, Config::default()) };
-    let defaults = Config::of_scenario(scenario.name);
-    let mut flags = scenario.flags(&ScenarioConfig::of(scenario.name));
-    // A scenario has no scheduled faults, and ends by itplan.
-    let drawn = |flag: &String| flag.starts_with("--nemesis ") || flag.starts_with("--time ");
-    flags.extend(plan.config.flags(&defaults).into_iter().filter(|flag| !drawn(flag)));
-    format!("jepsen-tikv scenario {} {}", scenario.name.name(), flags.join(" "))
-}
-
-/// The `test` command that repeats a plan, without the flags that have these defaults.
-pub(super) fn test_command(plan: &Plan, mut defaults: Config) -> String {
-    let mut words = Vec::from_iter(plan.kind().flag.map(|flag| format!("--{flag}")));
-    if plan.liveness.has_service_bounds() {
-        // These have other defaults then.
-        defaults.workload.client = ClientName::Direct;
-        (defaults.nemesis.interval_ms, defaults.nemesis.pause_ms_max) = (u64::MAX, u64::MAX);
-        defaults.nemesis.pause_ms_min = plan.config.nemesis.pause_ms_min;
-    }
-    if let Some(standard) = plan.standard() {
-        // `--replicas` turns the standard test off, and `--workload` its contended keys.
-        defaults.cluster.replicas = plan.config.cluster.replicas;
-        defaults.cluster.regions = plan.default_regions();
-        let is_default = plan.config.workload.name == defaults.workload.name;
-        words.extend((is_default && !standard.contended_keys).then(|| "--workload ycsb-a".into()));
-    } else if plan.config.allows_standard_test() {
-        defaults.cluster.replicas = 0;
-    }
-    words.extend(plan.option_flags());
-    words.insert(0, plan.config.command_line(&defaults));
-    words.join(" ")
 }

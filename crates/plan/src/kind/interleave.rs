@@ -1,6 +1,6 @@
 //! Runs whose transactions a scheduler interleaves.
 
-use super::{EPISODES_MAX, Kind, Reduction, SCHEDULE, concurrent::test_command, saved};
+use super::{EPISODES_MAX, Kind, Reduction, SCHEDULE, saved};
 use crate::{
     Plan,
     config::{ClientName, Config, ReplicaRead, TransactionConfig, Transport, WorkloadConfig},
@@ -26,12 +26,11 @@ pub const INTERLEAVINGS: Kind = Kind {
     lists_episodes: |plan| !listed(plan).is_empty(),
     allows_liveness: false,
     not_simulated: Some("interleavings need real processes and cannot be simulated"),
-    defaults: |config| config.cluster.replicas = config.cluster.stores,
+    run_name: Some("interleave"),
     adopt: |plan| plan.interleave = Some(Interleave::default()),
     check,
     settings: |_| SETTINGS.to_vec(),
     describe: |plan| describe(plan, "interleavings", listed(plan).len()),
-    command,
     found: |plan, run| {
         saved(run, listed).map(|it| (!it.is_empty()).then(|| plan.with_episodes(it)))
     },
@@ -150,11 +149,4 @@ pub(super) fn describe(plan: &Plan, search: &str, episodes: usize) -> String {
         number => counted(number as u64, "episode"),
     };
     format!("{what}, {}", counted(plan.config.cluster.stores.into(), "store"))
-}
-
-fn command(plan: &Plan) -> String {
-    let mut unsaid = Config { workload: plan.config.workload.clone(), ..Config::default() };
-    (unsaid.cluster.stores, unsaid.cluster.replicas) = (1, plan.config.cluster.replicas);
-    unsaid.workload.client = ClientName::Direct;
-    test_command(plan, unsaid)
 }

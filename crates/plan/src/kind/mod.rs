@@ -17,7 +17,10 @@ pub use raw::RAW_SEQUENCES;
 use crate::{
     Plan, PlanError,
     config::{Config, WorkloadName},
+    raft::RaftFaults,
+    scenario::ScenarioConfig,
 };
+use episode_format::{Episode, raw::Sequence};
 use run_directory::RunDirectory;
 
 /// The most episodes in a plan.
@@ -30,7 +33,7 @@ pub const ALL: [&Kind; 5] = [&SCHEDULE, &SCENARIO, &INTERLEAVINGS, &RAW_SEQUENCE
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Kind {
-    /// Its flag of `test`. This also names its runs, and the header field that promises its evidence.
+    /// Its flag of `test`. This also names the header field that promises its evidence.
     pub flag: Option<&'static str>,
     /// The values that its flag gives to other flags.
     pub implies: &'static [(&'static str, &'static str)],
@@ -62,8 +65,11 @@ pub struct Kind {
     pub(crate) allows_read_paths: bool,
     /// Why it cannot run in virtual time.
     pub(crate) not_simulated: Option<&'static str>,
-    /// Replaces built-in defaults.
-    pub(crate) defaults: fn(&mut Config),
+    /// The default name of its runs, if the workload and the faults do not give one.
+    pub(crate) run_name: Option<&'static str>,
+    /// True if each region has keys and clients of its own.
+    pub(crate) has_clients_per_region: bool,
+    pub(crate) prefers_direct_client: bool,
     /// Makes a drawn plan one of this kind.
     pub(crate) adopt: fn(&mut Plan),
     /// Says why a plan does not fit it.
@@ -71,12 +77,22 @@ pub struct Kind {
     /// The settings of TiKV that it needs.
     pub(crate) settings: fn(&Config) -> Vec<&'static str>,
     pub(crate) describe: fn(&Plan) -> String,
-    pub(crate) command: fn(&Plan) -> String,
     /// The plan that repeats what a run found, if that is another than its own.
     pub(crate) found: fn(&Plan, &RunDirectory) -> Found,
 }
 
 type Found = Result<Option<Plan>, PlanError>;
+
+/// What a plan has for the driver of its kind.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy)]
+pub enum Contents<'a> {
+    Schedule,
+    Scenario(&'a ScenarioConfig),
+    Interleavings(&'a Interleave),
+    RawSequences(&'a Interleave),
+    RaftFaults(&'a RaftFaults),
+}
 
 /// How a failing plan becomes smaller.
 #[derive(Debug, Clone, Copy)]
@@ -102,14 +118,35 @@ impl Kind {
 impl Plan {
     /// Its kind of run. If it has the fields of several, the check of this one rejects it.
     pub fn kind(&self) -> &'static Kind {
+        match self.contents() {
+            Contents::Schedule => &SCHEDULE,
+            Contents::Scenario(_) => &SCENARIO,
+            Contents::Interleavings(_) => &INTERLEAVINGS,
+            Contents::RawSequences(_) => &RAW_SEQUENCES,
+            Contents::RaftFaults(_) => &RAFT_FAULTS,
+        }
+    }
+
+    /// A plan of the size that each of its findings is saved in.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_one_episode(&self) -> Self {
+        match self.contents() {
+            Contents::RawSequences(_) => self.with_sequences(vec![Sequence::default()]),
+            _ => self.with_episodes(vec![Episode::default()]),
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn contents(&self) -> Contents<'_> {
         match (&self.raft_faults, &self.interleave, &self.scenario) {
-            (Some(_), ..) => &RAFT_FAULTS,
-            (_, Some(_), _) if self.config.workload.name == WorkloadName::Register => {
-                &RAW_SEQUENCES
+            (Some(it), ..) => Contents::RaftFaults(it),
+            (_, Some(it), _) if self.config.workload.name == WorkloadName::Register => {
+                Contents::RawSequences(it)
             }
-            (_, Some(_), _) => &INTERLEAVINGS,
-            (.., Some(_)) => &SCENARIO,
-            _ => &SCHEDULE,
+            (_, Some(it), _) => Contents::Interleavings(it),
+            (.., Some(it)) => Contents::Scenario(it),
+            _ => Contents::Schedule,
         }
     }
 }

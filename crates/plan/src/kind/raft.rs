@@ -3,7 +3,7 @@
 use super::{EPISODES_MAX, Found, Kind, Reduction, SCHEDULE, concurrent, saved};
 use crate::{
     Plan, PlanError,
-    config::{ClientName, Config, NetworkMode, WorkloadName},
+    config::{Config, NetworkMode, WorkloadName},
     counted,
     limits::AtMost,
     raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep},
@@ -27,21 +27,20 @@ pub const RAFT_FAULTS: Kind = Kind {
     reduction: Reduction::OfEpisodes(|plan| {
         fewer_steps(listed(plan)).into_iter().map(|it| plan.with_raft_episodes(it)).collect()
     }),
-    lists_episodes: |plan| plan.raft_faults.iter().any(|it| *it != RaftFaults::default()),
+    lists_episodes: |plan| {
+        plan.raft_faults.iter().any(|it| RaftFaults { stalls: true, ..it.clone() } != search())
+    },
     is_destructive: true,
     needs_proxy: true,
     allows_read_paths: false,
     not_simulated: Some("Raft faults need real processes and cannot be simulated"),
-    defaults: |Config { cluster, workload, .. }| {
-        let ranges = u64::from(cluster.regions);
-        (workload.keys, workload.rate) = (ranges * 16, Some(ranges * 8));
-        (workload.client, workload.idle_clients) = (ClientName::Direct, 0);
-    },
-    adopt: |plan| plan.raft_faults = Some(RaftFaults::default()),
+    run_name: Some("raft-faults"),
+    has_clients_per_region: true,
+    prefers_direct_client: true,
+    adopt: |plan| plan.raft_faults = Some(search()),
     check,
     settings,
     describe,
-    command,
     found,
     ..SCHEDULE
 };
@@ -109,11 +108,21 @@ fn episodes_of_anomaly(run: &RunDirectory) -> Result<Vec<Vec<RaftStep>>, PlanErr
 }
 
 impl Plan {
+    /// Returns true for a Raft search without stalls, which no flags give.
+    pub(crate) fn searches_without_stalls(&self) -> bool {
+        self.raft_faults.as_ref().is_some_and(|it| !it.stalls)
+    }
+
     /// The same plan with these episodes of Raft faults instead of a search.
     #[must_use]
     pub fn with_raft_episodes(&self, episodes: Vec<Vec<RaftStep>>) -> Self {
         Self { raft_faults: Some(RaftFaults { episodes, ..RaftFaults::default() }), ..self.clone() }
     }
+}
+
+/// The search that flags ask for.
+fn search() -> RaftFaults {
+    RaftFaults { stalls: true, ..RaftFaults::default() }
 }
 
 fn listed(plan: &Plan) -> &[Vec<RaftStep>] {
@@ -143,16 +152,6 @@ fn describe(plan: &Plan) -> String {
     let steps = counted(all.iter().map(|it| it.len() as u64).sum(), "step");
     let sized = format!("Raft faults ({}, {steps})", counted(all.len() as u64, "episode"));
     concurrent::with_size(plan, if all.is_empty() { "Raft faults" } else { &sized })
-}
-
-fn command(plan: &Plan) -> String {
-    let mut unsaid = Config::default();
-    let Config { cluster, workload, .. } = &mut unsaid;
-    // Its flag changes these defaults, so they are always named. It rejects `--idle-clients`.
-    (cluster.stores, cluster.regions, workload.keys, workload.rate) = (0, 0, 0, Some(0));
-    (workload.name, workload.client) = (WorkloadName::Register, ClientName::Direct);
-    workload.idle_clients = 0;
-    concurrent::test_command(plan, unsaid)
 }
 
 fn check(plan: &Plan) -> Result<(), String> {

@@ -1,8 +1,6 @@
 //! Runs of generated sequences of raw calls.
 
-use super::{
-    EPISODES_MAX, INTERLEAVINGS, Interleave, Kind, concurrent::test_command, interleave, saved,
-};
+use super::{EPISODES_MAX, INTERLEAVINGS, Interleave, Kind, interleave, saved};
 use crate::{
     Plan,
     config::{ApiVersion, ClientName, ClusterShape, Config, DiskMode, WorkloadName},
@@ -17,15 +15,11 @@ pub const RAW_SEQUENCES: Kind = Kind {
     lists_episodes: |plan| !listed(plan).is_empty(),
     allows_read_paths: false,
     not_simulated: Some("raw sequences need real processes and cannot be simulated"),
-    defaults: |config| {
-        (config.cluster.replicas, config.workload.client) =
-            (config.cluster.stores, ClientName::Direct);
-        config.name = "raw-sequences".into();
-    },
+    run_name: Some("raw-sequences"),
+    prefers_direct_client: true,
     check,
     settings: |_| SETTINGS.to_vec(),
     describe: |plan| interleave::describe(plan, "raw sequences", listed(plan).len()),
-    command,
     found: |plan, run| {
         saved(run, listed).map(|it| (!it.is_empty()).then(|| plan.with_sequences(it)))
     },
@@ -55,9 +49,13 @@ impl Plan {
         match &self.config.cluster {
             it if it.api_version == ApiVersion::V2 => vec![Format::V2],
             it if it.enable_ttl => vec![Format::V1Ttl],
-            _ if self.interleave.as_ref().is_some_and(|it| it.only_api_v1) => vec![Format::V1],
+            _ if self.requires_api_v1() => vec![Format::V1],
             _ => Format::ALL.into(),
         }
+    }
+
+    pub(crate) fn requires_api_v1(&self) -> bool {
+        self.interleave.as_ref().is_some_and(|it| it.only_api_v1)
     }
 
     /// Keeps a search of raw sequences to API V1, which is also the default of its configuration.
@@ -127,11 +125,4 @@ fn check(plan: &Plan) -> Result<(), String> {
         }
     };
     Err(format!("--interleave --workload register {unfit}"))
-}
-
-fn command(plan: &Plan) -> String {
-    let mut unsaid = Config { workload: plan.config.workload.clone(), ..Config::default() };
-    (unsaid.cluster.stores, unsaid.cluster.replicas) = (1, plan.config.cluster.replicas);
-    let api = if plan.raw_formats() == [Format::V1] { " --api-version 1" } else { "" };
-    format!("{} --workload register{api}", test_command(plan, unsaid))
 }

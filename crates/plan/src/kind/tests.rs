@@ -35,6 +35,18 @@ fn given_values_override_the_defaults_of_a_kind_and_those_the_built_in_ones() {
 }
 
 #[test]
+fn only_a_raft_search_that_asks_for_stalls_has_them() {
+    let new = requested(&of(&RAFT_FAULTS)).expect("a plan");
+    let mut stored = serde_json::json!(new);
+    stored["raft-faults"] = serde_json::json!({});
+    let old = Plan::parse(stored.to_string().as_bytes()).expect("a plan");
+    for (plan, stalls, command) in [(new, true, " test "), (old, false, " replay ")] {
+        assert!(plan.repeated_by("plan.json".as_ref()).expect("a command").contains(command));
+        assert_eq!(plan.raft_faults.map(|it| it.stalls), Some(stalls));
+    }
+}
+
+#[test]
 fn a_plan_of_two_kinds_is_rejected() {
     let plan = requested(&of(&INTERLEAVINGS)).expect("a plan").with_raft_episodes(Vec::new());
     assert!(plan.check().expect_err("two kinds").contains("omit --nemesis and --interleave"));

@@ -7,13 +7,15 @@
 mod activity;
 mod client;
 mod concurrent;
-mod interleaving;
+mod interleavings;
 mod keys;
 mod raft_faults;
+mod raw_sequences;
+mod scheduler;
 
 use crate::{RunError, fail_fast::FailFast, session::Session};
 use futures::future::BoxFuture;
-use plan::Plan;
+use plan::{Plan, kind::Contents};
 
 /// Ends with the failures of healing, in sentences.
 type Driving<'a> = BoxFuture<'a, Result<Vec<String>, RunError>>;
@@ -24,11 +26,12 @@ pub(crate) trait Driver: Sync {
     fn drive<'a>(&'a self, session: &'a Session<'a>, looking: Option<FailFast>) -> Driving<'a>;
 }
 
-pub(crate) fn driver(plan: &Plan) -> &dyn Driver {
-    match (&plan.raft_faults, &plan.interleave, &plan.scenario) {
-        (Some(it), ..) => it,
-        (_, Some(it), _) => it,
-        (.., Some(it)) => it,
-        _ => &activity::Schedule,
+pub(crate) fn driver(plan: &Plan) -> Box<dyn Driver + Send> {
+    match plan.contents() {
+        Contents::Schedule => Box::new(activity::Schedule),
+        Contents::Scenario(it) => Box::new(it.clone()),
+        Contents::Interleavings(it) => Box::new(interleavings::Interleavings(it.clone())),
+        Contents::RawSequences(it) => Box::new(raw_sequences::RawSequences(it.clone())),
+        Contents::RaftFaults(it) => Box::new(it.clone()),
     }
 }

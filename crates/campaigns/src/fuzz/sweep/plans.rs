@@ -17,6 +17,7 @@ use plan::{
         Transport, WorkloadConfig,
     },
     fits_clients, fits_cluster,
+    options::Given,
     read_paths::{self, ReadPath},
     stress::{DrawnGroup, GROUPS, Group},
 };
@@ -237,28 +238,32 @@ impl Step {
 
     /// Returns the step's options. Its configuration leaves no value to a default.
     fn request(&self, config: &Config) -> Request {
-        let (load, mut it) = (&self.probe.load, Request::default());
-        (it.kind, it.replicas) = (Some(load.kind), Some(config.cluster.replicas));
-        (it.api_version, it.boundary_values) = (self.api_version, load.kind.runs_workload());
+        let (load, mut given) = (&self.probe.load, Given::default());
+        given.set("replicas", config.cluster.replicas);
+        given.set("api-version", self.api_version);
+        given.set("boundary-values", load.kind.runs_workload());
         let is_real = config.target.capabilities().controls_tikv();
         // Without a change feed, a probe without a workload would only repeat another.
-        it.change_feed = load.change_feed && (is_real || !load.kind.runs_workload());
+        let wants_feed = load.change_feed && (is_real || !load.kind.runs_workload());
         // Raw keys have a change feed only under API v2, which the user may have ruled out.
-        it.change_feed &=
+        let has_feed =
             load.workload.is_transactional() || config.cluster.api_version == ApiVersion::V2;
+        given.set("change-feed", wants_feed && has_feed);
         if self.setup.invites_stalls {
-            it.liveness.keep_operators = true;
+            given.set("keep-operators", true);
             let loses_store = config.nemesis.faults.iter().any(|it| it == Deck::LOSE_STORE);
-            it.liveness.idle_regions = if loses_store { 0 } else { IDLE_REGIONS };
+            given.set("idle-regions", if loses_store { 0 } else { IDLE_REGIONS });
         }
         // The probes' writes would bring the followers' commit index up to date.
         if self.setup.settings.contains(&super::probes::RARE_RESOLVED_TS) {
-            it.liveness.checks = Some(false);
+            given.set("liveness", false);
         }
         let options = TransactionOption::ALL.iter().filter(|it| is_real || it.is_embedded());
         let options = options.filter(|it| load.features && !OWN_CHOICES.contains(it));
-        it.txn_options = options.map(|it| it.name().to_owned()).collect();
-        it
+        given.set("txn-options", options.collect::<Vec<_>>());
+        let mut request = Request::of(given);
+        request.kind = Some(load.kind);
+        request
     }
 
     /// Returns the plan of the step's configuration.

@@ -97,7 +97,8 @@ impl Session<'_> {
         let (is_search, mut faults) = (faults.episodes.is_empty(), faults.clone());
         let warn =
             |why: &String| self.progress.line(&format!("warning: running without stalls: {why}"));
-        let pools = target.stallable_pools().inspect_err(warn).unwrap_or_default();
+        let pools = faults.stalls.then(|| target.stallable_pools().inspect_err(warn).ok());
+        let pools = pools.flatten().unwrap_or_default();
         // The embedded store has none of the stages that a hold is for.
         faults.without_holds |= !has_failpoints && !pools.contains(&Pool::Apply);
         // Mutation reaches no more than fresh episodes do, so only a plan with a corpus gets it.

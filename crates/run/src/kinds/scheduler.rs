@@ -1,16 +1,14 @@
-//! The course of a run whose transactions are interleaved by a scheduler.
+//! What the drivers of interleavings and of raw sequences share.
 //!
 //! The scheduler blocks, so it has a thread of its own. Meanwhile this watches for interrupts and
 //! for servers that exit. Each finding goes into the history, and gets a plan that repeats it.
 
-use super::{Driver, Driving};
 use crate::{
     RunError,
-    fail_fast::FailFast,
     recording::Recording,
     session::{Session, save_finding},
 };
-use episodes::{Finding, FindingReport, Observer, SequenceRow, raw::RawFinding};
+use episodes::{Finding, FindingReport, Observer, SequenceRow, Totals, raw::RawFinding};
 use judge::{
     ended_early::{EndedEarly, Why},
     interleavings::{finding_events, raw_finding_events, totals_events},
@@ -25,8 +23,9 @@ use std::{
     },
     time::Duration,
 };
+use targets::under_test::UnderTest;
 use terminal::progress::Progress;
-use tokio::time::Instant;
+use tokio::{runtime::Handle, time::Instant};
 
 /// Records and announces findings.
 struct Findings {
@@ -44,23 +43,27 @@ struct Findings {
 /// Stops the scheduler however its caller ends.
 struct StopOnDrop(Arc<AtomicBool>);
 
-impl Driver for Interleave {
-    fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
-        Box::pin(session.run_scheduler(self))
-    }
-}
+/// Runs the listed episodes or searches for some, and blocks until that is over.
+type Scheduler = fn(
+    &Plan,
+    Interleave,
+    (&Arc<UnderTest>, &Handle),
+    &dyn interleave::History,
+    &mut dyn Observer,
+) -> Result<Totals, String>;
 
 impl Session<'_> {
     #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
-    async fn run_scheduler(&self, listed: &Interleave) -> Result<Vec<String>, RunError> {
-        let is_search = listed.episodes.is_empty() && listed.sequences.is_empty();
+    pub(super) async fn run_scheduler(
+        &self,
+        phase: &str,
+        listed: Interleave,
+        schedule: Scheduler,
+    ) -> Result<Vec<String>, RunError> {
         let (plan, target, recording) = (self.stage.plan, &self.stage.cluster, self.recording);
+        let is_search = !(plan.kind().lists_episodes)(plan);
         let time = is_search.then(|| Duration::from_millis(plan.config.time_ms));
-        let is_raw = !plan.kind().schedules_transactions;
-        self.progress.phase(
-            if is_raw { "running raw sequences" } else { "interleaving transactions" },
-            time,
-        );
+        self.progress.phase(phase, time);
         let stop = StopOnDrop(Arc::default());
         let mut findings = Findings {
             plan: plan.clone(),
@@ -72,10 +75,10 @@ impl Session<'_> {
             shrinks: listed.shrink,
             steps: BTreeMap::new(),
         };
-        let (cluster, runtime) = (Arc::clone(target), tokio::runtime::Handle::current());
+        let (cluster, runtime) = (Arc::clone(target), Handle::current());
         let mut scheduler = tokio::task::spawn_blocking(move || {
             let (plan, history) = (findings.plan.clone(), Arc::clone(&findings.recording));
-            interleave::run(&plan, (&cluster, &runtime), &*history, &mut findings)
+            schedule(&plan, listed, (&cluster, &runtime), &*history, &mut findings)
         });
         let began = Instant::now();
         let (ended, is_interrupted) = tokio::select! {

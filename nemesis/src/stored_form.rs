@@ -1,4 +1,4 @@
-//! The released form of a schedule, which is that of `plan.json`. `stored` converts it.
+//! The form of a schedule in `plan.json`. `stored` converts it.
 
 use crate::{FailingOperation, Failpoint, FaultKind, Operation, Shape};
 use schemars::JsonSchema;

@@ -1,0 +1,94 @@
+//! The options that shape the cluster.
+
+use super::{
+    Evidence,
+    declaration::{Declaration, Printed, because, field, typed, when},
+    goal,
+};
+use crate::{
+    Plan,
+    config::{ClusterShape, Config, DefectSpec, DiskMode},
+};
+use nemesis::Family;
+use serde_json::Value;
+
+/// With this many regions on six stores, most pauses hit a leader and followers at once.
+const STANDARD_REGIONS: u32 = 4;
+
+pub(super) const OPTIONS: &[Declaration] = &[
+    field!("--stores", config.cluster.stores, goal::none),
+    Declaration {
+        default: replicas,
+        // The flag turns the standard test off.
+        printed: |plan| match plan.standard() {
+            Some(_) => Printed::Never,
+            None => Printed::always_if(plan.config.allows_standard_test()),
+        },
+        ..field!("--replicas", config.cluster.replicas, goal::none)
+    },
+    Declaration {
+        printed: |plan| Printed::never_if(plan.config.target.capabilities().inventory),
+        ..field!("--pd-count", config.cluster.pds, goal::none)
+    },
+    Declaration {
+        standard_default: |plan| {
+            let has_keys = plan.config.workload.keys >= STANDARD_REGIONS.into();
+            when(plan.has_chasers() && has_keys, STANDARD_REGIONS)
+        },
+        ..field!("--regions", config.cluster.regions, |it, plan| {
+            it.goal(plan, Evidence::Traffic).only_if(plan.config.cluster.regions > 1)
+        })
+    },
+    Declaration {
+        moot: |plan| because(never_splits(plan), "there are fewer keys, so no region is split"),
+        ..field!("--region-max-keys", config.cluster.region_max_keys, goal::splits)
+            .not_searched("the fault split makes the same splits at planned times")
+    },
+    field!("--zones", zones, goal::traffic).not_searched("only aimed faults use them"),
+    Declaration {
+        printed: |plan| Printed::always_if(plan.requires_api_v1()),
+        ..field!("--api-version", config.cluster.api_version, goal::traffic)
+    },
+    field!("--enable-ttl", config.cluster.enable_ttl, goal::traffic),
+    field!("--profile", config.cluster.profile, goal::none)
+        .not_searched("an election with TiKV's default timing takes longer than a short run"),
+    field!("--pd-port", config.cluster.pd_port, goal::none)
+        .not_searched("does not affect behaviour"),
+    field!("--store-port", config.cluster.store_port, goal::none)
+        .not_searched("does not affect behaviour"),
+    field!("--network", config.cluster.network, goal::none).not_searched("follows from the faults"),
+    Declaration {
+        moot: |plan| {
+            because(
+                plan.config.cluster.disk_faults != DiskMode::Off
+                    && !plan.has_fault(|it| it.family() == Family::Disk),
+                "it only prepares the disks, and no disk fault is scheduled",
+            )
+        },
+        ..field!("--disk-faults", config.cluster.disk_faults, goal::none)
+            .not_searched("follows from the faults")
+    },
+    field!("--read", config.cluster.read, goal::traffic),
+    Declaration {
+        set: |plan, names| {
+            let names: Vec<String> = typed("--defect", names)?;
+            DefectSpec::parse_all(&names).map(|all| plan.config.cluster.defects = all)
+        },
+        ..field!("--defect", config.cluster.defects, goal::none)
+            .not_searched("the user chooses what is under test")
+    },
+];
+
+fn replicas(plan: &Plan) -> Option<Value> {
+    let stores = plan.config.cluster.stores;
+    when(!plan.kind().runs_workload(), stores)
+        .or(when(plan.is_standard_test(), ClusterShape::default().replicas.min(stores)))
+}
+
+/// TiKV also counts old versions, and some workloads add keys.
+fn never_splits(plan: &Plan) -> bool {
+    let Config { target, cluster, workload, .. } = &plan.config;
+    !target.capabilities().real_tikv
+        && !workload.name.is_transactional()
+        && cluster.region_max_keys.is_some_and(|most| most > workload.keys + 100)
+}

@@ -1,0 +1,82 @@
+//! The faults that `--nemesis` asks for: their goals, and why one of them is not scheduled.
+
+use super::{Evidence, Goal};
+use crate::{Plan, config::Config, faults::parsed};
+use findings::Topic;
+use nemesis::FaultSpec;
+
+/// The standard test requires a kind of fault that it plans this often. A single one may be dropped
+/// when the schedule runs late.
+const STANDARD_FAULTS_MIN: u64 = 3;
+/// The advice for a longer run tries this many times, each a quarter more than the last.
+const LONGER_TIMES: usize = 24;
+
+impl Plan {
+    /// The faults that the plan draws from, each with whether the user named it.
+    pub fn requested_faults(&self) -> Vec<(FaultSpec, bool)> {
+        let names = &self.config.nemesis.faults;
+        let fitting = self.configured_faults().unwrap_or_default().specs;
+        let all = parsed(names, &self.config.target).unwrap_or_default().specs.into_iter();
+        all.map(|it| (it, it.is_aimed() || names.iter().any(|name| name.trim() == it.name)))
+            .filter(|(it, is_named)| *is_named || fitting.contains(it))
+            .collect()
+    }
+
+    /// Says why the flags schedule no such fault. Returns `None` if they do, even if an edit has
+    /// removed it.
+    pub fn why_unscheduled(&self, spec: &FaultSpec) -> Option<String> {
+        let has_it = |plan: &Self| plan.has_fault(|it| it.name == spec.name);
+        let fits = |time_ms: &u64| {
+            let config = Config { time_ms: *time_ms, ..self.config.clone() };
+            self.redrawn(config).is_ok_and(|it| has_it(&it))
+        };
+        if has_it(self) || self.is_standard_test() || fits(&self.config.time_ms) {
+            return None;
+        }
+        if !self.configured_faults().is_ok_and(|it| it.specs.contains(spec)) {
+            return Some("this cluster or workload does not allow it".into());
+        }
+        let longer = |ms: &u64| Some((ms + ms / 4 + 1).next_multiple_of(5_000));
+        let times = std::iter::successors(longer(&self.config.time_ms), longer);
+        let enough = times.take(LONGER_TIMES).find(fits);
+        let seed = self.config.seed;
+        let advice = enough.map(|ms| format!(" (--time {} --seed {seed} does)", ms / 1_000));
+        Some(format!("--time leaves no room for it{}", advice.unwrap_or_default()))
+    }
+
+    pub(super) fn unscheduled_warnings(&self) -> impl Iterator<Item = String> {
+        self.requested_faults().into_iter().filter(|it| it.1).filter_map(|(spec, _)| {
+            let why = self.why_unscheduled(&spec)?;
+            Some(format!("the run cannot pass, since it will not test {}: {why}", spec.name))
+        })
+    }
+}
+
+pub(super) fn goals(plan: &Plan) -> Vec<Goal> {
+    let (schedule, mut others, mut all) = (plan.faults(), plan.planned(), Vec::new());
+    for (spec, is_named) in plan.requested_faults() {
+        let recorded = spec.fault.recorded_name();
+        let alike = (0..).zip(&schedule).filter(|it| it.1.fault.recorded_name() == recorded);
+        let (own, namesakes): (Vec<_>, Vec<_>) = alike.partition(|it| it.1.fault.name == spec.name);
+        let why = is_named.then(|| plan.why_unscheduled(&spec)).flatten();
+        // The name of the standard test stands for all its pauses, of which the last may be dropped.
+        let is_due = |begin_ms| !plan.is_standard_test() || begin_ms < plan.config.time_ms / 2;
+        let required = is_named && (why.is_some() || own.iter().any(|it| is_due(it.1.begin_ms)));
+        let shown_by = if own.is_empty() {
+            Evidence::Nothing(why.unwrap_or_else(|| "not in the schedule".into()))
+        } else {
+            others.remove(recorded);
+            if namesakes.is_empty() {
+                Evidence::Fault(recorded.into())
+            } else {
+                Evidence::Faults(own.iter().map(|it| it.0).collect())
+            }
+        };
+        all.push(Goal::new(Topic::Fault, spec.name, shown_by).required_if(required));
+    }
+    all.extend(others.into_iter().map(|(name, times)| {
+        Goal::new(Topic::Fault, name, Evidence::Fault(name.into()))
+            .required_if(!plan.is_standard_test() || times >= STANDARD_FAULTS_MIN)
+    }));
+    all
+}

@@ -1,0 +1,95 @@
+//! The options that say what kind of run it is, and for how long it runs.
+
+use super::{
+    Evidence, Goal,
+    declaration::{Declaration, Form, Printed, field, typed},
+    goal, requested_faults,
+};
+use crate::{
+    Plan,
+    config::{Config, default_name},
+    scenario::ScenarioConfig,
+};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+pub(super) const OPTIONS: &[Declaration] = &[
+    Declaration {
+        get: |plan| match &plan.config.nemesis.faults[..] {
+            [] => json!("none"),
+            faults => json!(faults),
+        },
+        set: |plan, names| {
+            plan.config.nemesis.faults = typed("--nemesis", names)?;
+            plan.config.nemesis.faults.retain(|it| it != "none");
+            Ok(())
+        },
+        printed: unless_scripted,
+        ..field!("--nemesis", config.nemesis.faults, |_, plan| requested_faults::goals(plan))
+    },
+    Declaration {
+        form: Form::Time,
+        printed: unless_scripted,
+        ..field!("--time", config.time_ms, goal::none)
+    },
+    Declaration { printed: |_| Printed::Always, ..field!("--seed", config.seed, goal::none) },
+    Declaration {
+        default: |plan| Some(json!(name(plan))),
+        // It only chooses the directory.
+        printed: |_| Printed::Never,
+        ..field!("--name", config.name, goal::none)
+    },
+];
+
+pub(super) const KINDS: &[Declaration] = &[
+    Declaration {
+        goals: own_check,
+        ..Declaration::read_by("--interleave", |plan| json!(plan.kind().flag == Some("interleave")))
+    },
+    Declaration {
+        goals: own_check,
+        ..Declaration::read_by("--raft-faults", |plan| {
+            json!(plan.kind().flag == Some("raft-faults"))
+        })
+    },
+];
+
+pub(super) const SCENARIO: &[Declaration] = &[
+    Declaration {
+        form: Form::Time,
+        ..Declaration::read_by("--window", |plan| scripted(plan, |it| it.window_ms))
+    },
+    Declaration {
+        form: Form::Time,
+        ..Declaration::read_by("--gap-max", |plan| scripted(plan, |it| it.gap_max_ms))
+    },
+    Declaration {
+        default: |plan| Some(json!(ScenarioConfig::usual_patience_ms(plan.config.cluster.profile))),
+        form: Form::Time,
+        ..Declaration::read_by("--patience", |plan| scripted(plan, |it| it.patience_ms))
+    },
+    Declaration::read_by("--ops-back", |plan| scripted(plan, |it| it.ops_back_percent)),
+    Declaration::read_by("--no-wait", |plan| scripted(plan, |it| !it.wait)),
+];
+
+fn scripted<T: Serialize>(plan: &Plan, get: fn(&ScenarioConfig) -> T) -> Value {
+    json!(plan.scenario.as_ref().map(get))
+}
+
+/// A scenario has no scheduled faults, and ends by itself.
+fn unless_scripted(plan: &Plan) -> Printed {
+    if plan.scenario.is_some() { Printed::Never } else { Printed::Always }
+}
+
+fn name(plan: &Plan) -> String {
+    match (&plan.scenario, plan.kind().run_name) {
+        (Some(scenario), _) => Config::of_scenario(scenario.name).name,
+        (_, Some(name)) => name.into(),
+        _ => default_name(plan.config.workload.name, &plan.config.nemesis.faults),
+    }
+}
+
+fn own_check(option: &Declaration, plan: &Plan) -> Vec<Goal> {
+    let check = plan.kind().own_workload.unwrap_or(option.name());
+    option.goal(plan, Evidence::Check(check.into())).only_if(option.is_set(plan))
+}

@@ -1,0 +1,164 @@
+//! The options of the workload and its clients.
+
+use super::{
+    Evidence, Goal,
+    declaration::{Declaration, Form, Printed, because, field, when},
+    goal,
+};
+use crate::{
+    Plan,
+    config::{ATTACHED_PREFIX, ClientName, OperationWeights, ReplicaRead, Transport},
+    read_paths::ATTACHED_TABLE,
+};
+use findings::Topic;
+use serde_json::json;
+
+/// The standard test's operations per simulated second. A simulation's cost grows with its
+/// operations, and what it finds with its faults.
+const SIMULATED_RATE: u64 = 200;
+/// The keys and the operations per second of a region that has clients of its own.
+const KEYS_PER_REGION: u64 = 16;
+const RATE_PER_REGION: u64 = 8;
+
+pub(super) const OPTIONS: &[Declaration] = &[
+    Declaration {
+        // The flag turns the standard test's contended keys off.
+        printed: |plan| Printed::always_if(plan.standard().is_some_and(|it| !it.contended_keys)),
+        ..field!("--workload", config.workload.name, |it, plan| {
+            it.goal(plan, Evidence::Traffic).only_if(plan.kind().runs_workload())
+        })
+    },
+    Declaration {
+        get: |plan| json!(plan.config.workload.operations.as_ref().map(ToString::to_string)),
+        ..field!("--operations", config.workload.operations, named_operations)
+    },
+    Declaration {
+        default: |plan| {
+            let usual = plan.config.workload.name.default_keys();
+            Some(json!(per_region(plan, KEYS_PER_REGION).unwrap_or(usual)))
+        },
+        printed: only_with_workload,
+        ..field!("--keys", config.workload.keys, goal::none)
+    },
+    Declaration {
+        moot: left_to_episodes,
+        ..field!("--distribution", config.workload.distribution, goal::none)
+    },
+    Declaration {
+        moot: left_to_episodes,
+        ..field!("--value-bytes", config.workload.value_bytes, goal::none)
+    },
+    Declaration {
+        moot: |plan| {
+            because(plan.config.workload.name.spec().lists, "the elements of lists stay short")
+        },
+        ..field!("--boundary-values", boundary_values, goal::traffic)
+    },
+    Declaration {
+        needs_trust: true,
+        ..field!("--client-command", config.workload.client_command, |it, plan| {
+            Goal::setting(it.flag, Evidence::Traffic).only_if(it.is_set(plan))
+        })
+        .not_searched("only the user may name a program")
+    },
+    Declaration {
+        default: |plan| Some(json!(client(plan))),
+        ..field!("--client", config.workload.client, |it, plan| {
+            let is_library = plan.config.workload.client != ClientName::Command;
+            it.goal(plan, Evidence::Traffic).only_if(is_library)
+        })
+    },
+    Declaration {
+        form: Form::OnOrOff,
+        ..field!("--client-retries", config.workload.client_retries, goal::none)
+            .not_searched("known to apply writes twice")
+    },
+    field!("--lie", config.workload.lie, goal::counted)
+        .not_searched("makes a correct cluster look wrong on purpose"),
+    Declaration {
+        default: |plan| Some(json!(plan.config.workload.name.atomic())),
+        ..field!("--atomic", config.workload.atomic, goal::traffic)
+    },
+    field!("--replica-read", config.workload.replica_read, |it, plan| {
+        Goal::counted(it.flag.into()).only_if(it.is_set(plan))
+    }),
+    field!("--transport", config.workload.transport, goal::counted)
+        .not_searched("simulations lack it, and drawing it would change existing seeds"),
+    Declaration {
+        default: |plan| {
+            let prefix = if plan.read_paths.is_empty() { ATTACHED_PREFIX } else { ATTACHED_TABLE };
+            when(plan.config.target.capabilities().shared, prefix)
+        },
+        ..field!("--prefix", config.workload.prefix, goal::none)
+            .not_searched("the user chooses where keys may be written")
+    },
+    Declaration {
+        printed: only_with_workload,
+        ..field!("--concurrency", config.workload.concurrency, goal::none)
+    },
+    Declaration {
+        default: |plan| {
+            let quarter = plan.config.workload.concurrency / 4;
+            Some(json!(if plan.kind().has_clients_per_region { 0 } else { quarter }))
+        },
+        printed: |plan| Printed::never_if(plan.kind().has_clients_per_region),
+        ..field!("--idle-clients", config.workload.idle_clients, goal::none)
+    },
+    Declaration {
+        default: |plan| per_region(plan, RATE_PER_REGION).map(Into::into),
+        standard_default: |plan| {
+            when(plan.config.target.capabilities().virtual_time, SIMULATED_RATE)
+        },
+        printed: only_with_workload,
+        ..field!("--rate", config.workload.rate, goal::none)
+    },
+    Declaration {
+        moot: |plan| left_to_episodes(plan).filter(|_| !plan.kind().records_operations),
+        form: Form::Time,
+        ..field!("--op-timeout", config.workload.op_timeout_ms, goal::none)
+            .not_searched("the lengths of faults vary around it instead")
+    },
+    field!("--change-feed", change_feed, |it, plan| {
+        let shown_by = if plan.kind().runs_workload() {
+            Evidence::Check(it.name().into())
+        } else {
+            Evidence::Episodes("subscriptions".into())
+        };
+        it.goal(plan, shown_by).required_if(true).only_if(plan.change_feed)
+    }),
+];
+
+pub(super) fn left_to_episodes(plan: &Plan) -> Option<String> {
+    because(!plan.kind().runs_workload(), "episodes choose their own keys, values and delays")
+}
+
+/// `--interleave` rejects these flags, but a file or a probe may have set them.
+fn only_with_workload(plan: &Plan) -> Printed {
+    Printed::never_if(!plan.kind().runs_workload())
+}
+
+fn per_region(plan: &Plan, each: u64) -> Option<u64> {
+    plan.kind().has_clients_per_region.then(|| each * u64::from(plan.config.cluster.regions))
+}
+
+fn client(plan: &Plan) -> ClientName {
+    let it = &plan.config.workload;
+    // Under service bounds, a client that is slow to fail over would be taken for a slow cluster.
+    let needs_direct = plan.kind().prefers_direct_client
+        || it.name.is_transactional()
+        || it.transport == Transport::Batch
+        || it.replica_read != ReplicaRead::Leader
+        || plan.liveness.has_service_bounds();
+    match it.client_command {
+        Some(_) => ClientName::Command,
+        None if needs_direct => ClientName::Direct,
+        None => ClientName::TikvClient,
+    }
+}
+
+/// The check adds the operations that a workload has by default.
+fn named_operations(_: &Declaration, plan: &Plan) -> Vec<Goal> {
+    let weights = plan.config.workload.operations.iter().flat_map(OperationWeights::weights);
+    let named = weights.filter(|it| it.1 > 0).map(|it| it.0.name());
+    named.map(|it| Goal::new(Topic::Operation, it, Evidence::Operation).required_if(true)).collect()
+}

@@ -1,0 +1,14 @@
+//! The driver of transactions whose every step is scheduled.
+
+use super::{Driver, Driving};
+use crate::{fail_fast::FailFast, session::Session};
+use plan::Interleave;
+
+pub(super) struct Interleavings(pub Interleave);
+
+impl Driver for Interleavings {
+    fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
+        let phase = "interleaving transactions";
+        Box::pin(session.run_scheduler(phase, self.0.clone(), interleave::run_transactions))
+    }
+}

@@ -1,0 +1,14 @@
+//! The driver of sequences of raw calls and background work.
+
+use super::{Driver, Driving};
+use crate::{fail_fast::FailFast, session::Session};
+use plan::Interleave;
+
+pub(super) struct RawSequences(pub Interleave);
+
+impl Driver for RawSequences {
+    fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
+        let phase = "running raw sequences";
+        Box::pin(session.run_scheduler(phase, self.0.clone(), interleave::run_raw_sequences))
+    }
+}
