@@ -184,7 +184,7 @@ fn a_dry_run_lists_the_axes_that_vary_and_writes_nothing() {
     let settings = "workloads = ['register']\nnemeses = ['none', 'split']\nprofiles = ['fast']\nclients = ['direct']\nfixed = ['merged-gets']";
     fs::write(place.at("nightly.toml"), settings).expect("written");
     let output = said(&place, "nightly --config nightly.toml --target embedded --dry-run", 0);
-    for words in ["a matrix of 2 tests", " s  split\n", "the fix of merged-gets cannot be tested"] {
+    for words in ["a matrix of 2 plans", " s  split\n", "the fix of merged-gets cannot be tested"] {
         assert!(output.contains(words), "{output}");
     }
     assert!(!output.contains("without a run for"), "{output}");

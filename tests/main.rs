@@ -40,6 +40,7 @@ mod import_reports;
 mod imports;
 mod interleavings;
 mod kubernetes;
+mod ledger;
 mod left_behind;
 mod lies;
 mod liveness;

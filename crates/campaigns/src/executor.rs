@@ -1,17 +1,19 @@
-//! The loop of `fuzz`, `nightly` and `self-test`.
+//! The loop of `fuzz`, `nightly`, `replay --times`, `simulate --runs` and `self-test`.
 //!
-//! A [`Campaign`] yields labelled tasks and records their results. The executor owns the jobs, the
-//! cluster that each job reuses, the time limit of a run, and interrupts. It tells each run which known
-//! bugs have been seen, so that the run spends no time on shrinking them again.
+//! A [`Campaign`] yields labelled tasks, and the executor appends a record of each to the
+//! [`Ledger`]. It owns the jobs, the cluster that each job reuses, the time limit of a run, and
+//! interrupts. It tells each run which known bugs have been seen, so that the run spends no time on
+//! shrinking them again.
 
 use crate::{
     CampaignError,
     attempts::{Attempt, Attempts, RunResult, held::HeldCluster},
+    ledger::{Ledger, Policy, Record},
 };
+use findings::Finding;
 use plan::Plan;
 use run_directory::{RunDirectory, latest};
 use std::{
-    collections::BTreeSet,
     panic::resume_unwind,
     path::PathBuf,
     sync::{
@@ -27,10 +29,25 @@ pub(crate) trait Campaign: Send {
     type Label;
 
     /// Returns a job's next task, or `None` to end that job.
-    fn next(&mut self, job: usize) -> Result<Option<Task<Self::Label>>, CampaignError>;
+    fn next(
+        &mut self,
+        job: usize,
+        ledger: &Ledger,
+    ) -> Result<Option<Task<Self::Label>>, CampaignError>;
 
-    /// Takes the result of a task, which an interrupt may have cut short.
-    fn record(&mut self, label: Self::Label, result: RunResult) -> Result<(), CampaignError>;
+    /// Returns the findings of a run. A campaign may know more bugs than the run did.
+    fn findings(&self, _label: &Self::Label, attempt: &Attempt) -> Vec<Finding> {
+        attempt.findings().to_vec()
+    }
+
+    /// Reports a run, and keeps or removes its files. Returns its record with the campaign's
+    /// additions, or `None` if the run does not count, as when an interrupt has cut it short.
+    fn review(
+        &mut self,
+        label: Self::Label,
+        result: RunResult,
+        record: Record,
+    ) -> Result<Option<Record>, CampaignError>;
 }
 
 /// One run.
@@ -49,6 +66,8 @@ pub(crate) enum Work {
     Plan(Box<Plan>),
     /// A plan that has the folder to itself, as a command would.
     PlanAsCommand(Box<Plan>),
+    /// The plan of the run or file at this path, on a new cluster.
+    Replay(Box<Plan>, PathBuf),
     /// A command of this program. The folder gets its `output.txt` and its link `latest`.
     Command(Vec<String>),
 }
@@ -59,29 +78,54 @@ pub(crate) struct Executor<'a> {
     pub jobs: usize,
     /// True if plans without episodes end at their first violation, even if they do not ask for it.
     pub fail_fast: bool,
+    pub policy: Policy,
 }
 
-impl Executor<'_> {
+impl Work {
+    fn plan(&self) -> Option<&Plan> {
+        match self {
+            Self::Plan(plan) | Self::PlanAsCommand(plan) | Self::Replay(plan, _) => Some(plan),
+            Self::Command(_) => None,
+        }
+    }
+}
+
+impl<'a> Executor<'a> {
+    /// Returns an executor with one job, under which every failure counts.
+    pub fn new(attempts: &'a Attempts) -> Self {
+        Self { attempts, jobs: 1, fail_fast: false, policy: Policy::default() }
+    }
+
     /// Runs tasks until the campaign has no more, a job fails, or the user interrupts.
-    pub fn run<C: Campaign>(&self, campaign: &mut C) -> Result<(), CampaignError> {
-        let (shared, has_failed) = (Mutex::new(campaign), AtomicBool::new(false));
+    pub fn run<C: Campaign>(
+        &self,
+        campaign: &mut C,
+        ledger: &mut Ledger,
+    ) -> Result<(), CampaignError> {
+        let (shared, has_failed) = (Mutex::new((campaign, ledger)), AtomicBool::new(false));
         let lock = || shared.lock().unwrap_or_else(PoisonError::into_inner);
-        let seen_bugs = Mutex::new(BTreeSet::new());
-        let seen_bugs = || seen_bugs.lock().unwrap_or_else(PoisonError::into_inner);
+        let next = |job| {
+            let (campaign, ledger) = &mut *lock();
+            let mut task = campaign.next(job, ledger)?;
+            if let Some(Task { work: Work::Plan(plan) | Work::PlanAsCommand(plan), .. }) = &mut task
+            {
+                plan.seen_bugs = ledger.known_bugs();
+            }
+            Ok::<_, CampaignError>(task)
+        };
         let work = |job| {
             let mut held =
                 if self.fail_fast { HeldCluster::failing_fast() } else { HeldCluster::default() };
             while !self.attempts.are_interrupted() && !has_failed.load(Relaxed) {
-                let next = lock().next(job)?;
-                let Some(mut task) = next else { break };
-                if let Work::Plan(plan) | Work::PlanAsCommand(plan) = &mut task.work {
-                    run::interrupt::protect_cluster_of(plan);
-                    plan.seen_bugs.clone_from(&seen_bugs());
-                }
+                let Some(task) = next(job)? else { break };
+                task.work.plan().into_iter().for_each(run::interrupt::protect_cluster_of);
                 let result = self.execute(&task, &mut held)?;
-                seen_bugs()
-                    .extend(result.attempt.findings().iter().filter_map(|it| it.known.clone()));
-                lock().record(task.label, result)?;
+                let (campaign, ledger) = &mut *lock();
+                let findings = campaign.findings(&task.label, &result.attempt);
+                let record = Record::of(&result.attempt, task.work.plan(), findings, &self.policy);
+                if let Some(record) = campaign.review(task.label, result, record)? {
+                    ledger.append(record);
+                }
             }
             Ok(())
         };
@@ -107,6 +151,10 @@ impl Executor<'_> {
             Work::Plan(plan) => {
                 let run = RunDirectory::create_apart(folder, &plan.config.name)?;
                 (plan, run.clone(), run.output())
+            }
+            Work::Replay(plan, from) => {
+                let run = RunDirectory::create_derived(folder, &plan.config.name, from)?;
+                return self.attempts.execute(plan, None, run.clone(), run.output(), *time_max);
             }
             Work::PlanAsCommand(plan) => {
                 (plan, RunDirectory::create(folder, &plan.config.name)?, own_output)

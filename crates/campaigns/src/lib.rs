@@ -16,9 +16,10 @@ mod executor;
 pub mod fuzz;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
-mod gaps;
+mod gap;
 mod journal;
 mod known;
+mod ledger;
 mod markdown_text;
 mod merged_shards;
 pub mod next;

@@ -97,7 +97,7 @@ impl Next {
         let reduction = plan.kind().reduction;
         if matches!(reduction, Reduction::WithinRun(_)) && files.episode(1).exists() {
             // The search has shrunk its findings already.
-            let episode = plan.named_again(&files.episode(1));
+            let episode = plan.named_again(&files.episode(foremost_episode(&files).unwrap_or(1)));
             self.step("Run the first finding again:", &format!("replay {episode}"))
         } else if matches!(reduction, Reduction::WithinRun(_) | Reduction::Never(_)) {
             self.step("See how often it fails:", &format!("replay {words} --times 3"))
@@ -123,6 +123,14 @@ impl Next {
             }
         }
     }
+}
+
+/// Returns the number of the finding that the summary shows first. New ones precede known bugs.
+fn foremost_episode(run: &RunDirectory) -> Option<u32> {
+    Assessment::read(run)?.findings().iter().find_map(|it| match it.subject {
+        Some(findings::Subject::Episode(number)) => Some(number),
+        _ => None,
+    })
 }
 
 /// Returns a path as one word of a command, which is not taken for a flag.

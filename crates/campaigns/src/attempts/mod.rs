@@ -14,7 +14,7 @@ pub use options::RunOptions;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::PlanAttempt;
 
-use crate::{CampaignError, gaps::Gap};
+use crate::{CampaignError, gap::Gap};
 use checker::Validity;
 use children::{ChildEnd, Children};
 use findings::{Failure, Finding};

@@ -4,8 +4,10 @@
 
 mod corpus;
 mod plans;
+mod rate;
 mod verdicts;
 
 pub(crate) use corpus::note_unused_corpus;
 pub use plans::*;
+pub use rate::Rate;
 pub use verdicts::*;

@@ -4,10 +4,8 @@ use crate::{
     CampaignError,
     attempts::{Attempt, Attempts, held::HeldCluster},
     bisect::{self, Version},
-    fuzz::{Fuzzing, Tolerated, sweep_tolerating},
-    gaps::Gap,
-    replay::Rate,
-    seed_shards::SeedRecord,
+    fuzz::{Fuzzing, sweep_tolerating},
+    ledger::Tolerated,
     self_test::evidence::Accepted,
 };
 use checker::Validity;
@@ -105,35 +103,6 @@ impl Attempts {
     ) -> Result<PlanAttempt, CampaignError> {
         let run = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
         self.make_in(run, plan, Some(held)).map(PlanAttempt::of)
-    }
-}
-
-impl Rate {
-    /// Counts one more attempt.
-    #[deprecated(note = "use `replay::many`")]
-    pub fn count(&mut self, attempt: &PlanAttempt, compare: bool) -> Result<(), CampaignError> {
-        let details = attempt.judged.as_ref().map(details).unwrap_or_default();
-        self.add_findings(attempt.validity(), &details.findings);
-        self.names.extend(judge::failure_names(&details.findings));
-        if attempt.validity() == Validity::Unknown {
-            self.gaps.add(Gap::of(&details.findings), attempt.run.path().to_owned());
-        }
-        if compare { self.add_history(&attempt.run) } else { Ok(()) }
-    }
-
-    /// Returns lines with the rate, and a comparison with the original run.
-    #[deprecated(note = "use `replay::many`")]
-    pub fn describe(&self, original: Option<&Anomalies>) -> Vec<String> {
-        self.lines(original.and_then(Anomalies::failure).as_ref())
-    }
-}
-
-impl SeedRecord {
-    /// Counts a run. A failure is on disk at once.
-    #[deprecated(note = "use `replay::seeds`")]
-    pub fn count(&mut self, seed: u64, plan: &Plan, attempt: &PlanAttempt) {
-        let judged = attempt.judged.clone().map(Assessment::from);
-        self.add(seed, plan, &Attempt { judged, ..attempt.unjudged() });
     }
 }
 

@@ -5,7 +5,7 @@
 
 use super::{Space, sweep::planned};
 use crate::{CampaignError, known::Reproducer};
-use findings::{Finding, known};
+use findings::known;
 use plan::Plan;
 use targets::survey::{has_failpoints, surveyed};
 
@@ -53,11 +53,6 @@ impl Fix {
     /// Names the fix of a bug in a sentence.
     pub(crate) fn name(bug: &str) -> String {
         format!("the fix of {bug}")
-    }
-
-    /// Returns true if a finding is one of these bugs. A leak counts too, although it fails no run.
-    pub(crate) fn is_refuted_by(fixed: &[String], finding: &Finding) -> bool {
-        finding.cause.as_ref().is_some_and(|bug| fixed.contains(bug))
     }
 }
 

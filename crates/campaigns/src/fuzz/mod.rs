@@ -11,9 +11,11 @@ mod fixes;
 #[cfg(test)]
 pub(crate) mod fixtures;
 mod generate;
+mod goals;
 mod guide;
 #[cfg(test)]
 mod options_tests;
+mod overhead;
 mod printing;
 pub(crate) mod regressions;
 mod rounds;
@@ -28,11 +30,11 @@ pub use crate::compat::{SweepOptions, sweep};
 pub use comparison::compare;
 pub use fixes::Fix;
 pub use space::{FuzzProfile, Space};
+pub(crate) use sweep::sweep_tolerating;
 pub(crate) use sweep::{Planned, planned};
 pub use sweep::{probe_names, run_sweep, sweep_with_fixes};
-pub(crate) use {search::Tolerated, sweep::sweep_tolerating};
 
-use crate::CampaignError;
+use crate::{CampaignError, ledger::Tolerated};
 use guide::Plans;
 use histories::Shard;
 use judge::RunVerdict;

@@ -5,8 +5,13 @@ use super::{
     regressions::Regressions,
     search::{Candidate, Label},
 };
-use crate::{CampaignError, attempts::Attempt, plural::counted, seed_shards::SeedRecord};
-use findings::Severity;
+use crate::{
+    CampaignError,
+    attempts::Attempt,
+    ledger::{Ledger, Record, RunOutcome, Tally},
+    plural::counted,
+};
+use checker::Validity;
 use judge::{Assessment, Judging};
 use report::{Form, Output, RunContext, conclude_with, wrapped};
 use run_directory::shown;
@@ -53,28 +58,29 @@ pub fn start(Candidate { label, plan, .. }: &Candidate, after: Duration) {
     }
 }
 
-/// Returns the line about one run. `after` is the time since the search began.
-pub fn line(
-    candidate: &Candidate,
-    attempt: &Attempt,
-    known: Option<&str>,
-    after: Duration,
-) -> String {
+/// Returns the line about one run.
+pub fn line(candidate: &Candidate, attempt: &Attempt, record: &Record) -> String {
     let Candidate { label, seed, plan } = candidate;
     let operations = attempt.operations();
     let faults = match &attempt.judged {
         Ok(judgement) => confirmed_faults(judgement),
         Err(_) => "no fault".to_owned(),
     };
-    let mut result = known.map_or_else(|| attempt.describe(), |it| format!("known: {it}"));
-    let mut undecided = attempt.findings().iter().filter(|it| it.severity == Severity::Undecided);
-    if let Some(gap) = undecided.next().filter(|_| known.is_some()) {
-        result = format!("{result}; unknown: {}", gap.reason());
-    }
+    let known = match &record.bugs[..] {
+        [only] => only.title.clone(),
+        all => counted(all.len(), "bug"),
+    };
+    let result = match record.outcome {
+        RunOutcome::Known => format!("known: {known}"),
+        RunOutcome::Unknown if attempt.validity() == Validity::Invalid => {
+            format!("known: {known}; unknown: {}", record.reason)
+        }
+        _ => attempt.describe(),
+    };
     match label {
         Label::Probe(name) | Label::Fix(name) => format!(
             "{:>4} s  {name:<18} {operations:>6} operations, {faults}: {result}",
-            after.as_secs()
+            record.ended_after.as_secs()
         ),
         Label::Random { .. } | Label::Guided { .. } => format!(
             "seed {seed:<10} {:>2} s {operations:>6} operations, {}, {faults}: {result}",
@@ -132,13 +138,13 @@ pub fn failure(
     Ok(())
 }
 
-pub fn totals(seeds: &SeedRecord, worked: Duration, elapsed: Duration) {
-    let (worked, elapsed) = (worked.as_secs_f64(), elapsed.as_secs_f64());
-    let runs = seeds.describe();
+pub fn totals(ledger: &Ledger, tally: &Tally, elapsed: Duration) {
+    let (worked, elapsed) = (tally.effort.worked.as_secs_f64(), elapsed.as_secs_f64());
+    let runs = tally.describe();
     terminal::result(format_args!("{runs}; {worked:.0} s of cluster time in {elapsed:.1} s"));
-    let failed: Vec<String> = seeds.failed.iter().map(|it| it.seed.to_string()).collect();
+    let failed = ledger.records().iter().filter(|it| it.outcome == RunOutcome::Invalid);
+    let failed: Vec<String> = failed.map(|it| it.seed.to_string()).collect();
     if !failed.is_empty() {
         terminal::result(format_args!("seeds that failed: {}", failed.join(", ")));
     }
-    seeds.print_objections();
 }

@@ -1,29 +1,23 @@
 //! A search as a campaign: takes plans from a [`Source`] until its deadline, and reports each result.
 //!
-//! It counts the runs, names known bugs, appends to the regressions file and chooses the runs to keep.
+//! It appends to the regressions file and chooses the runs to keep.
 
-use super::{Fix, Fuzzing, Space, printing, regressions::Regressions, sweep::Summary};
+use super::{Fix, Fuzzing, Space, goals, overhead::Overheads, printing, regressions::Regressions};
 use crate::{
     CampaignError,
     attempts::{Attempt, Attempts, RunResult, time_max},
     bug_report,
     coverage::RunsCounted,
     executor::{Campaign, Executor, Task, Work},
-    gaps::request_name,
+    ledger::{Ledger, Policy, Record, RunOutcome, Scope, Tally, Tolerated},
     seed_shards::SeedRecord,
 };
 use checker::Validity;
-use findings::{Standing, Topic, known_names, standing};
 use judge::{Assessment, RunVerdict};
-use nemesis::FaultSpec;
-use plan::{
-    Plan,
-    config::{ClientName, ReplicaRead, value_name},
-};
-use run::{consent, interrupt};
+use plan::Plan;
+use run::consent;
 use run_directory::shown;
 use std::{
-    collections::BTreeSet,
     path::Path,
     time::{Duration, Instant},
 };
@@ -57,8 +51,8 @@ pub(super) enum Label {
 /// What a source has next.
 pub(super) enum Next {
     Run(Box<Candidate>),
-    /// A probe that the machine or the build cannot run, and the reason.
-    Skip(&'static str, String),
+    /// A probe that the machine or the build cannot run.
+    Skip,
     End,
 }
 
@@ -73,49 +67,23 @@ pub(super) trait Source: Send {
     }
 
     /// Prints what the search has tested and found. `elapsed` is the sum over all jobs.
-    fn conclude(&self, _summary: &Summary, _elapsed: Duration, _runs_dir: &Path) {}
-}
-
-/// The failures that do not fail a search.
-#[derive(Debug, Clone, Copy)]
-pub(crate) enum Tolerated {
-    Nothing,
-    KnownBugs,
-    /// Those that a function of a released caller names.
-    Named(crate::compat::KnownByCaller),
-}
-
-impl Tolerated {
-    /// Returns the known bugs of a run in a few words, if it has no other failure.
-    fn names(self, plan: &Plan, attempt: &Attempt) -> Option<String> {
-        let names = Vec::from_iter(known_names(attempt.findings()));
-        match self {
-            Self::Named(known) => known.names(plan, attempt.judged.as_ref().ok()?),
-            Self::Nothing => None,
-            _ if attempt.validity() != Validity::Invalid => None,
-            _ if standing(attempt.findings()) == Standing::Failed => None,
-            _ if names.len() > 1 => Some(format!("{} bugs", names.len())),
-            Self::KnownBugs => Some(names.concat()),
-        }
+    fn conclude(&self, _ledger: &Ledger, tally: &Tally, _elapsed: Duration, _runs_dir: &Path) {
+        tally.print_any_bugs();
     }
 }
 
 struct Search<'a, S> {
     fuzzing: &'a Fuzzing,
-    jobs: u32,
-    tolerated: Tolerated,
-    attempts: &'a Attempts,
+    executor: &'a Executor<'a>,
+    scope: Scope,
     source: S,
-    /// The bugs that were declared fixed, and those whose plans have not begun.
-    fixed: Vec<String>,
+    /// The declared fixes whose plans have not begun.
     fixes: std::slice::Iter<'a, Fix>,
     started: Instant,
-    seeds: SeedRecord,
+    file: SeedRecord,
     regressions: Regressions,
     coverage: RunsCounted,
-    summary: Summary,
-    /// The clusters' working time, by their own clocks.
-    worked: Duration,
+    overheads: Overheads,
     not_carried_out_in_a_row: u64,
 }
 
@@ -140,81 +108,45 @@ pub(super) fn run<S: Source>(
     if !bugs.is_empty() {
         shared["fixed"] = bugs.clone().into();
     }
-    let attempts = &Attempts::new()?;
+    let executor = &Executor {
+        attempts: &Attempts::new()?,
+        jobs: jobs as usize,
+        // A run on real TiKV is too dear to continue after a violation.
+        fail_fast: space.target.capabilities().controls_tikv(),
+        policy: Policy { tolerated, fixed: bugs },
+    };
+    let required = goals::named(space, fixes, probes);
     let mut search = Search {
         fuzzing,
-        jobs,
-        tolerated,
-        attempts,
-        fixed: bugs,
+        executor,
+        scope: Scope { required, is_shard: !shard.is_whole(), is_incomplete: false },
         fixes: fixes.iter(),
         started: Instant::now(),
         source: source(regressions.failed_in(space)),
-        seeds: SeedRecord::begin(&shared, *shard, runs_dir),
+        file: SeedRecord::begin(&shared, *shard, runs_dir),
         regressions,
         coverage: RunsCounted::new(runs_dir),
-        summary: Summary::default(),
-        worked: Duration::ZERO,
+        overheads: Overheads::default(),
         not_carried_out_in_a_row: 0,
     };
-    search.seeds.gaps.not_tested = named(space, fixes, probes);
-    // A run on real TiKV is too dear to continue after a violation.
-    let (jobs, fail_fast) = (jobs as usize, search.is_real());
-    Executor { attempts, jobs, fail_fast }.run(&mut search)?;
-    search.conclude()
-}
-
-/// Returns what the user named, and some run must therefore test.
-fn named(space: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet<String> {
-    let Space { profile, target, .. } = space;
-    let faults = profile.faults.iter().filter_map(|it| FaultSpec::named(it));
-    // The default of a search without a profile names nothing.
-    let workloads = profile.workloads.iter().filter(|_| !profile.is_broad());
-    let read_modes = profile.replica_reads.iter().filter(|_| !profile.is_broad());
-    // A simulation has only the direct client.
-    let clients = profile.libraries.iter().filter(|_| !target.capabilities().virtual_time);
-    faults
-        .map(|it| request_name(Topic::Fault, it.name))
-        .chain(profile.operations.iter().map(|it| request_name(Topic::Operation, it.name())))
-        .chain(
-            workloads.map(|it| request_name(Topic::Setting, &format!("--workload {}", it.name()))),
-        )
-        .chain(read_modes.map(|it| read_mode_name(*it)))
-        .chain(clients.map(|it| client_name(*it)))
-        .chain(fixes.iter().map(|it| Fix::name(it.bug)))
-        .chain(probes.iter().map(|it| probe_name(it)))
-        .collect()
-}
-
-fn read_mode_name(mode: ReplicaRead) -> String {
-    format!("the read mode {}", value_name(&mode))
-}
-
-fn client_name(client: ClientName) -> String {
-    format!("the client {}", value_name(&client))
-}
-
-/// Returns what a run with a verdict has tested by its plan alone.
-fn tested_by(plan: &Plan) -> impl Iterator<Item = String> {
-    let it = &plan.config.workload;
-    // The crate's transactions are always as shipped.
-    let is_stock = it.client == ClientName::TikvClient && it.name.is_transactional();
-    let stock = is_stock.then(|| client_name(ClientName::TikvClientStock));
-    [read_mode_name(it.replica_read), client_name(it.client)].into_iter().chain(stock)
-}
-
-fn probe_name(probe: &str) -> String {
-    format!("the probe {probe}")
+    let mut ledger = Ledger::default();
+    executor.run(&mut search, &mut ledger)?;
+    search.conclude(&ledger)
 }
 
 impl<S: Source> Campaign for Search<'_, S> {
     type Label = (Box<Candidate>, Instant);
 
-    fn next(&mut self, job: usize) -> Result<Option<Task<Self::Label>>, CampaignError> {
+    fn next(
+        &mut self,
+        job: usize,
+        ledger: &Ledger,
+    ) -> Result<Option<Task<Self::Label>>, CampaignError> {
+        self.file.keep_up(ledger, &self.scope);
         loop {
-            match self.next_plan(job)? {
+            match self.next_plan(job, ledger)? {
                 Next::End => break,
-                Next::Skip(probe, reason) => self.summary.skip(probe, &reason),
+                Next::Skip => {}
                 Next::Run(candidate) => {
                     printing::start(&candidate, self.started.elapsed());
                     consent::risks(&candidate.plan).iter().for_each(terminal::result);
@@ -230,52 +162,66 @@ impl<S: Source> Campaign for Search<'_, S> {
         Ok(None)
     }
 
-    fn record(
+    fn review(
         &mut self,
         (candidate, began): Self::Label,
         RunResult { mut attempt, .. }: RunResult,
-    ) -> Result<(), CampaignError> {
-        let (Candidate { label, seed, plan }, fuzzing) = (&*candidate, self.fuzzing);
-        attempt.judged = attempt.judged.map(|it| it.with_fixed(&self.fixed));
-        let is_unfixed = self.unfixed(&attempt).is_some();
-        let is_invalid = attempt.validity() == Validity::Invalid || is_unfixed;
-        if self.attempts.are_interrupted() && !is_invalid {
+        mut record: Record,
+    ) -> Result<Option<Record>, CampaignError> {
+        let label = candidate.label;
+        attempt.judged = attempt.judged.map(|it| it.with_fixed(&self.executor.policy.fixed));
+        let has_failed = record.outcome == RunOutcome::Invalid;
+        if self.executor.attempts.are_interrupted()
+            && !has_failed
+            && attempt.validity() != Validity::Invalid
+        {
             // The judgement covers only a part of the plan.
             self.discard(attempt);
-            return Ok(());
+            return Ok(None);
         }
-        let judgement = attempt.judged.as_ref().ok().filter(|_| !matches!(label, Label::Fix(_)));
-        let remark = judgement.and_then(|it| self.source.learn(&candidate, it));
-        let known = self.tolerated.names(plan, &attempt).filter(|_| !is_unfixed);
-        self.count(&candidate, &attempt, known.is_some(), began.elapsed())?;
-        let after = self.started.elapsed();
-        if !is_invalid || known.is_some() || matches!(label, Label::Probe(_) | Label::Fix(_)) {
-            printing::note(&printing::line(&candidate, &attempt, known.as_deref(), after));
+        self.note_coverage(&candidate.plan, &attempt)?;
+        candidate.sign(&mut record, self.started.elapsed());
+        let judged = attempt.judged.as_ref().ok().filter(|_| !matches!(label, Label::Fix(_)));
+        let remark = judged.and_then(|it| self.source.learn(&candidate, it));
+        if judged.is_some() && self.is_real() {
+            self.overheads.add(began.elapsed().saturating_sub(record.effort.worked));
         }
-        self.summary.bugs.add(plan, &attempt, after);
+        if !has_failed || matches!(label, Label::Probe(_) | Label::Fix(_)) {
+            printing::note(&printing::line(&candidate, &attempt, &record));
+        }
         // A leak leaves a run valid, but the summary has the command that replays it.
-        let has_leak = attempt.findings().iter().any(|it| it.severity == findings::Severity::Leak);
-        if !is_invalid && !has_leak {
+        if has_failed || !record.bugs.is_empty() {
+            attempt.keep(&self.fuzzing.runs_dir);
+            terminal::complain(bug_report::write(&attempt.run));
+            if has_failed {
+                self.report_failure(&candidate, &attempt, remark)?;
+            }
+        } else if record.outcome == RunOutcome::Valid || self.fuzzing.keep_runs {
             // An unknown run keeps its directory.
-            if attempt.validity() == Validity::Valid || fuzzing.keep_runs {
-                self.discard(attempt);
-            }
-            return Ok(());
+            self.discard(attempt);
         }
-        attempt.keep(&fuzzing.runs_dir);
-        terminal::complain(bug_report::write(&attempt.run));
-        if is_invalid && known.is_none() {
-            let earlier = self.regressions.failed_in(&fuzzing.space);
-            if matches!(label, Label::Random { .. }) && earlier.iter().all(|it| it.0 != *seed) {
-                self.regressions.add(*seed, &fuzzing.space)?;
+        Ok(Some(record))
+    }
+}
+
+impl Candidate {
+    /// Adds what only the search knows to the record of its run.
+    fn sign(&self, record: &mut Record, ended_after: Duration) {
+        let (label, goal) = match self.label {
+            Label::Fix(bug) => (Fix::name(bug), Fix::name(bug)),
+            Label::Probe(name) => (name.into(), goals::probe_name(name)),
+            Label::Random { .. } | Label::Guided { .. } => {
+                ("random".into(), goals::probe_name("random"))
             }
-            // The summary of a run with only a leak would call it valid.
-            if attempt.validity() == Validity::Invalid {
-                printing::failure(&candidate, &attempt, after)?;
-            }
-            remark.into_iter().chain(self.unfixed(&attempt)).for_each(terminal::result);
+        };
+        (record.label, record.seed, record.ended_after) = (label, self.seed, ended_after);
+        if record.outcome.is_verdict() {
+            record.tested.extend(goals::tested_by(&self.plan).chain([goal]));
         }
-        Ok(())
+        if matches!(self.label, Label::Fix(_)) {
+            // Its episodes end long before its plan's time.
+            record.effort.worked = Duration::ZERO;
+        }
     }
 }
 
@@ -285,7 +231,7 @@ impl<S: Source> Search<'_, S> {
     }
 
     /// Every fix is tested, whatever the limits are.
-    fn next_plan(&mut self, job: usize) -> Result<Next, CampaignError> {
+    fn next_plan(&mut self, job: usize, ledger: &Ledger) -> Result<Next, CampaignError> {
         if let Some((bug, plan)) = self.fixes.find_map(|it| Some((it.bug, it.plan.clone().ok()?))) {
             return Ok(Next::Run(Box::new(Candidate {
                 label: Label::Fix(bug),
@@ -293,61 +239,48 @@ impl<S: Source> Search<'_, S> {
                 plan,
             })));
         }
-        self.time_left().map_or(Ok(Next::End), |left| self.source.next(job, left))
+        self.time_left(ledger).map_or(Ok(Next::End), |left| self.source.next(job, left))
     }
 
-    /// Returns a sentence if a run shows a bug that was declared fixed.
-    fn unfixed(&self, attempt: &Attempt) -> Option<String> {
-        let finding = attempt.findings().iter().find(|it| Fix::is_refuted_by(&self.fixed, it))?;
-        Some(format!("{} was declared fixed, but appeared", finding.cause.as_ref()?))
+    fn report_failure(
+        &mut self,
+        candidate: &Candidate,
+        attempt: &Attempt,
+        remark: Option<String>,
+    ) -> Result<(), CampaignError> {
+        let (Candidate { label, seed, .. }, space) = (candidate, &self.fuzzing.space);
+        let earlier = self.regressions.failed_in(space);
+        if matches!(label, Label::Random { .. }) && earlier.iter().all(|it| it.0 != *seed) {
+            self.regressions.add(*seed, space)?;
+        }
+        // The summary of a run with only a leak would call it valid.
+        if attempt.validity() == Validity::Invalid {
+            printing::failure(candidate, attempt, self.started.elapsed())?;
+        }
+        let unfixed = self.executor.policy.unfixed(attempt.findings());
+        remark.into_iter().chain(unfixed).for_each(terminal::result);
+        Ok(())
     }
 
     /// Returns the time that the next plan may take, or `None` if the search is over.
-    fn time_left(&self) -> Option<Duration> {
-        let has_failed = !self.seeds.failed.is_empty() && !self.fuzzing.keep_going;
+    fn time_left(&self, ledger: &Ledger) -> Option<Duration> {
+        let has_failed = ledger.first_failure().is_some() && !self.fuzzing.keep_going;
         let (overhead, shortest) = if self.is_real() {
-            (self.summary.usual_overhead(), SHORTEST_PROBE)
+            (self.overheads.usual(), SHORTEST_PROBE)
         } else {
             (Duration::ZERO, Duration::from_nanos(1))
         };
         let time_max = self.fuzzing.time_max.unwrap_or(Duration::MAX);
         let left = time_max.saturating_sub(self.started.elapsed() + overhead);
-        (!has_failed && (left >= shortest || self.seeds.runs() == 0)).then_some(left.max(shortest))
+        (!has_failed && (left >= shortest || ledger.records().is_empty()))
+            .then_some(left.max(shortest))
     }
 
-    fn count(
-        &mut self,
-        Candidate { label, seed, plan }: &Candidate,
-        attempt: &Attempt,
-        is_known: bool,
-        took: Duration,
-    ) -> Result<(), CampaignError> {
-        let name = if let Label::Probe(name) = label { name } else { "random" };
-        let is_fix = matches!(label, Label::Fix(_));
-        if !is_fix {
-            self.summary.count(name, plan, attempt, took);
-            self.worked += Duration::from_millis(plan.config.time_ms);
-        }
-        let is_unknown =
-            attempt.judged.is_err() || standing(attempt.findings()) == Standing::Undecided;
-        match self.unfixed(attempt) {
-            Some(what) => self.seeds.add_failed(*seed, plan, attempt, what),
-            None if !is_known => self.seeds.add(*seed, plan, attempt),
-            None if is_unknown => self.seeds.add_unknown(plan, attempt),
-            None => self.seeds.add_known(),
-        }
-        if is_unknown {
-            self.summary.unexplained += u64::from(!attempt.gap().0.is_tolerated());
-        } else {
-            let tested =
-                if let Label::Fix(bug) = label { Fix::name(bug) } else { probe_name(name) };
-            for it in tested_by(plan).chain([tested]) {
-                self.seeds.gaps.not_tested.remove(&it);
-            }
-        }
+    /// Adds to the coverage, or gives up if too many plans in a row have not run.
+    fn note_coverage(&mut self, plan: &Plan, attempt: &Attempt) -> Result<(), CampaignError> {
         let reason = match &attempt.judged {
             Ok(judgement) => {
-                self.seeds.gaps.note_tested(&judgement.details.requests);
+                self.file.coverage.count(plan, judgement.coverage());
                 self.coverage.count(plan, judgement.coverage());
                 self.not_carried_out_in_a_row = 0;
                 return Ok(());
@@ -373,25 +306,18 @@ impl<S: Source> Search<'_, S> {
     }
 
     /// Prints the totals, and returns the verdict on all runs.
-    fn conclude(mut self) -> Result<RunVerdict, CampaignError> {
-        let (is_interrupted, seeds) = (self.attempts.are_interrupted(), &mut self.seeds);
-        self.source.conclude(
-            &self.summary,
-            self.started.elapsed() * self.jobs,
-            &self.fuzzing.runs_dir,
-        );
-        seeds.end(is_interrupted);
-        printing::totals(seeds, self.worked, self.started.elapsed());
-        if is_interrupted {
-            let failed = seeds.failed.len() as u64;
-            let outcomes = [(seeds.valid, "valid"), (seeds.unknown, "unknown"), (failed, "failed")];
-            let of = Some(self.fuzzing.runs_max).filter(|runs_max| *runs_max < u64::MAX);
-            let said = interrupt::progress_summary(seeds.runs(), of, "plans", &outcomes);
-            if failed == 0 {
-                return Err(CampaignError::Interrupted(said));
-            }
-            terminal::note(said);
+    fn conclude(mut self, ledger: &Ledger) -> Result<RunVerdict, CampaignError> {
+        self.scope.is_incomplete = self.executor.attempts.are_interrupted();
+        self.file.store(ledger, &self.scope);
+        let (tally, elapsed) = (ledger.tally(&self.scope), self.started.elapsed());
+        let of_all_jobs = elapsed * self.executor.jobs as u32;
+        self.source.conclude(ledger, &tally, of_all_jobs, &self.fuzzing.runs_dir);
+        printing::totals(ledger, &tally, elapsed);
+        if self.scope.is_incomplete {
+            return tally
+                .interrupted(Some(self.fuzzing.runs_max).filter(|it| *it < u64::MAX), "plans");
         }
-        Ok(seeds.verdict())
+        tally.print_objections(ledger);
+        Ok(tally.verdict)
     }
 }

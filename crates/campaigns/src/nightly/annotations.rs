@@ -19,7 +19,11 @@ pub fn lines(summary: &Summary) -> Vec<String> {
 
 fn line(row: &NightRow) -> String {
     let level = if row.outcome == RunOutcome::Unknown { "warning" } else { "error" };
-    let verb = if row.outcome == RunOutcome::Crash { "ended with an" } else { "is" };
+    let verb = match row.outcome {
+        RunOutcome::Crash => "ended with an",
+        RunOutcome::Invalid => "has",
+        _ => "is",
+    };
     let title = property(&format!("jepsen-tikv: {} {verb} {}", row.label, row.outcome));
     let message = message(&format!("{}\n{}", row.reasons.join("\n"), row.command));
     format!("::{level} title={title}::{message}")
@@ -64,7 +68,7 @@ mod tests {
         assert_eq!(
             lines,
             [
-                "::error title=jepsen-tikv%3A bad is invalid::a | <reason>%0Ajepsen-tikv test --name bad",
+                "::error title=jepsen-tikv%3A bad has failed::a | <reason>%0Ajepsen-tikv test --name bad",
                 "::warning title=jepsen-tikv%3A odd is unknown::a | <reason>%0Ajepsen-tikv test --name odd",
             ]
         );

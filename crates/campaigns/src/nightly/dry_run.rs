@@ -2,12 +2,12 @@
 
 use super::{
     agenda::{Agenda, OVERHEAD_MS},
+    goals,
     matrix::Matrix,
-    outcome::{NightRow, RunOutcome, StepReason},
+    outcome::{NightRow, RunOutcome},
     settings::NightSettings,
     steps::Step,
     swept::is_random,
-    untested,
 };
 use crate::plural::counted;
 use plan::{Plan, config::value_name};
@@ -43,14 +43,14 @@ pub fn print(rows: &[NightRow], not_run: &[String], matrix: &Matrix, settings: &
     }
     let left = not_run.iter().filter(|it| !is_random(it)).count();
     if left > 0 {
-        terminal::result(format_args!("{} would not fit in the time limit", counted(left, "run")));
+        terminal::result(format_args!("{} would not fit in the time limit", counted(left, "plan")));
     }
     let mut reasons = BTreeMap::<&str, usize>::new();
     for (_, reason) in &matrix.impossible {
         *reasons.entry(reason).or_default() += 1;
     }
     for (reason, count) in reasons {
-        terminal::result(format_args!("{} cannot run: {reason}", counted(count, "test")));
+        terminal::result(format_args!("{} cannot run: {reason}", counted(count, "plan")));
     }
 }
 
@@ -69,8 +69,9 @@ fn contents(plan: &Plan) -> String {
 
 /// Names the user's values that none of the rows would test.
 pub fn warn_of_untested(rows: &[NightRow], settings: &NightSettings) {
-    let cells: Vec<_> = rows.iter().filter(|it| it.kind == StepReason::Matrix).collect();
-    for value in untested::values(settings, &cells) {
+    let values = goals::values(settings).into_iter();
+    for value in values.filter(|it| !rows.iter().any(|row| it.is_tested_by(row))).map(|it| it.name)
+    {
         terminal::note(format_args!("warning: without a run for {value}, the exit code is 2"));
     }
 }
@@ -80,7 +81,7 @@ mod tests {
     use super::*;
     use crate::nightly::{
         Span, earlier::Earlier, failing_plans::FailingPlans, journal::NightHeader,
-        known::KnownIssue, matrix::combine, settings::SelfTestExtent,
+        known::KnownIssue, matrix::combine, outcome::StepReason, settings::SelfTestExtent,
     };
     use plan::config::Config;
     use std::{collections::BTreeSet, path::Path};

@@ -14,7 +14,7 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
     summary::Summary,
 };
-use crate::{CampaignError, gaps::request_name};
+use crate::{CampaignError, ledger::request_name};
 use findings::Status;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use std::time::Duration;
@@ -89,7 +89,9 @@ fn case(row: &NightRow) -> TestCase {
                 NonSuccessKind::Failure
             };
             let mut status = TestCaseStatus::non_success(kind);
-            status.set_type(worse.to_string()).set_message(escaped(row.reason()));
+            // Programs read the type, so it keeps its released name.
+            let name = if worse == RunOutcome::Invalid { "invalid" } else { worse.word() };
+            status.set_type(name).set_message(escaped(row.reason()));
             status.set_description(format!(
                 "{}\n\n{}\n",
                 row.reasons.iter().map(escaped).collect::<Vec<_>>().join("\n"),
@@ -171,6 +173,6 @@ mod tests {
         assert_eq!(report.tests, 5);
         assert_eq!((report.failures, report.errors), (2, 1));
         assert!(xml.contains("a | &lt;reason&gt;") && !xml.contains("later"), "{xml}");
-        assert!(xml.contains("4 of 5 tests ran"), "{xml}");
+        assert!(xml.contains("4 of 5 plans ran"), "{xml}");
     }
 }

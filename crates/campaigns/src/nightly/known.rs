@@ -1,17 +1,12 @@
-//! Known issues in a night: the outcome of a run that shows only these, and how often each was shown.
+//! Known issues in a night: which findings they excuse, and how often each was shown.
 
 use super::{
-    found,
     outcome::{NightRow, RunOutcome, StepReason},
     settings::NightSettings,
 };
 pub(super) use crate::known::{KnownIssue, track_record};
-use crate::{
-    fuzz::Fix,
-    gaps::Gap,
-    known::{mark_own, marked},
-};
-use findings::{Finding, Standing, known_names, standing};
+use crate::known::{mark_own, marked};
+use findings::Finding;
 use judge::Assessment;
 use plan::Plan;
 use run_directory::{
@@ -32,65 +27,32 @@ const IDENTITIES: &str = "known-issues.json";
 pub struct Issues {
     declared: Vec<KnownIssue>,
     registered: Vec<KnownIssue>,
-    fixed: Vec<String>,
     identities: PathBuf,
 }
 
 impl Issues {
     /// The issues of these settings, for the nights in a folder.
-    pub fn of(settings: &NightSettings, fixed: &[String], nights: &Path) -> Self {
+    pub fn of(settings: &NightSettings, nights: &Path) -> Self {
         let (declared, identities) = (settings.known_issues.clone(), nights.join(IDENTITIES));
-        Self { declared, registered: track_record(), fixed: fixed.to_vec(), identities }
+        Self { declared, registered: track_record(), identities }
     }
 
-    /// Gives a row its findings, and the outcome that follows from known and fixed bugs.
-    pub fn excuse(&self, row: &mut NightRow, plan: &Plan, judged: &Assessment) {
-        let is_own = |it: &&KnownIssue| it.label() == row.label;
+    /// Returns the findings of a step, each with the issue that excuses it.
+    pub fn marked(
+        &self,
+        (label, kind): (&str, StepReason),
+        plan: &Plan,
+        judged: &Assessment,
+    ) -> Vec<Finding> {
+        let is_own = |it: &&KnownIssue| it.label() == label;
         let declared = self.declared.iter().find(is_own);
         let own = declared.or_else(|| self.registered.iter().find(is_own)).map(|it| &*it.name);
-        let own =
-            own.or(row.label.split('.').nth(1).filter(|_| row.kind == StepReason::DeclaredFix));
+        let own = own.or(label.split('.').nth(1).filter(|_| kind == StepReason::DeclaredFix));
         let mut findings = marked(judged, plan.config.workload.client, &self.declared, own);
         if let Some(issue) = declared.filter(|it| !it.has_marks()) {
             self.mark_own(&mut findings, issue);
         }
-        findings::known::withdraw(&mut findings, &self.fixed);
-        for finding in &mut findings {
-            if let Some(it) = judged.example_of(finding) {
-                finding.sentence = it.in_one_line();
-                finding.name = it.title().unwrap_or(finding.name.clone());
-            }
-        }
-        row.findings = found::of_run(&findings, &report::headline_of(judged));
-        if let Some(unfixed) = findings.iter().find(|it| Fix::is_refuted_by(&self.fixed, it)) {
-            row.outcome = row.outcome.max(RunOutcome::Invalid);
-            return row.reasons.insert(0, unfixed.reason());
-        }
-        Self::tolerate(row, &findings);
-        if row.outcome == RunOutcome::Unknown {
-            let (gap, reason) = Gap::of(&findings);
-            row.gap = Some(gap);
-            row.reasons.retain(|it| *it != reason);
-            row.reasons.insert(0, reason);
-        }
-    }
-
-    /// Changes the outcome of a failed run if known bugs excuse all its failures, and names them.
-    fn tolerate(row: &mut NightRow, findings: &[Finding]) {
-        let names = Vec::from_iter(known_names(findings)).join(", ");
-        if row.outcome != RunOutcome::Invalid || names.is_empty() {
-            return;
-        }
-        let known = format!("known issue: {names}");
-        let others = findings::ranked(findings).into_iter().filter(|it| it.known.is_none());
-        let other = others.map(Finding::reason).next().unwrap_or_default();
-        let (outcome, first) = match standing(findings) {
-            Standing::Known => (RunOutcome::Known, known),
-            Standing::Undecided => (RunOutcome::Unknown, format!("{known}, but {other}")),
-            _ => (RunOutcome::Invalid, format!("{other} (beside a {known})")),
-        };
-        row.outcome = outcome;
-        row.reasons.insert(0, first);
+        findings
     }
 
     fn mark_own(&self, findings: &mut [Finding], issue: &KnownIssue) {
@@ -149,7 +111,10 @@ pub fn counted(settings: &NightSettings, nights: &[(&str, &[NightRow])]) -> Vec<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::summary::tests::row;
+    use crate::{
+        ledger::tests::{record, record_with_fixes},
+        nightly::summary::tests::row,
+    };
     use findings::Kind;
 
     #[test]
@@ -162,7 +127,8 @@ mod tests {
             let mut judged = Assessment::of_nothing("");
             judged.details.findings = kinds.iter().map(|it| Finding::new(*it, "", "")).collect();
             let mut row = row(label, StepReason::KnownIssue, RunOutcome::Invalid, Some(1));
-            Issues::of(&settings, &[], nights.path()).excuse(&mut row, &plan, &judged);
+            let issues = Issues::of(&settings, nights.path());
+            row.store(record(issues.marked((label, row.kind), &plan, &judged)));
             row.outcome
         };
         for (label, kinds, expected) in [
@@ -192,8 +158,9 @@ mod tests {
                 let own =
                     if bug.severity.is_failure() { RunOutcome::Invalid } else { RunOutcome::Valid };
                 let mut row = row("a", StepReason::Matrix, own, None);
-                Issues::of(&NightSettings::default(), &[fixed.into()], Path::new(""))
-                    .excuse(&mut row, &plan, &judged);
+                let issues = Issues::of(&NightSettings::default(), Path::new(""));
+                let findings = issues.marked(("a", row.kind), &plan, &judged);
+                row.store(record_with_fixes(findings, &[fixed]));
                 row.outcome
             };
             assert_eq!(outcome(bug.name), RunOutcome::Invalid, "{}", bug.name);

@@ -5,11 +5,10 @@
 use super::{
     found::Group,
     known::TimesShown,
-    outcome::{NightRow, RunOutcome, StepReason},
+    outcome::{NightRow, StepReason},
     summary::{Summary, Trend, distrust},
 };
 use crate::{
-    gaps::breakdown,
     markdown_text::{Place, literal},
     plural::counted,
 };
@@ -54,12 +53,6 @@ fn headline(summary: &Summary) -> String {
 
 /// Returns the number of runs for each outcome.
 pub fn tally(summary: &Summary) -> String {
-    let part = |outcome: RunOutcome| {
-        let gaps = summary.runs().filter(|row| row.outcome == outcome).filter_map(|row| row.gap);
-        format!("{} {outcome}{}", summary.count(outcome), breakdown(gaps))
-    };
-    let named = |it: &RunOutcome| *it == RunOutcome::Valid || summary.count(*it) > 0;
-    let parts: Vec<String> = RunOutcome::ALL.into_iter().filter(named).map(part).collect();
     let left = match summary.left_out().len() {
         0 => String::new(),
         n => format!("; {n} {}", summary.why_not_run()),
@@ -69,7 +62,7 @@ pub fn tally(summary: &Summary) -> String {
         0 => String::new(),
         faults => format!(" Confirmed faults: {faults}."),
     };
-    format!("{}: {}{left}.{faults}", counted(summary.runs().count(), "run"), parts.join(", "))
+    format!("{}{left}.{faults}", summary.tally.describe())
 }
 
 /// Says how much of the time of all steps, the self-test included, went to new tests.
@@ -84,7 +77,7 @@ pub fn time_spent(summary: &Summary) -> String {
     }
     let share = 100.0 * new / all.max(1.0);
     format!(
-        "New tests took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {worked:.0} s."
+        "New plans took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {worked:.0} s."
     )
 }
 
@@ -165,7 +158,8 @@ fn runs(summary: &Summary, text: &mut String) {
         let measured = measured.map(|it| [it.ok_per_second, it.longest_gap_ms, it.check_ms]);
         let measured = figures(measured.map_or([None; 3], |it| it.map(Some)));
         let seed = row.seed.map_or_else(String::new, |seed| seed.to_string());
-        let (label, reason) = (cell(&summary.settings.short_label(&row.label)), cell(row.reason()));
+        let (label, kind) = (cell(&summary.settings.short_label(&row.label)), kind.word());
+        let reason = cell(&row.in_short());
         let _ = writeln!(
             text,
             "| {outcome} | {label} | {kind} | {seconds:.0} | {measured} | {seed} | {reason} |"
@@ -185,7 +179,7 @@ fn gaps(summary: &Summary, text: &mut String) {
         gaps.extend((!entries.is_empty()).then(|| listed(&title, &entries, between)));
     };
     let not_run = &summary.left_out();
-    let Summary { impossible, never_reached, interrupted, .. } = summary;
+    let Summary { impossible, missed_within_reach: never_reached, interrupted, .. } = summary;
     let labels = |all: &[String]| all.iter().map(|it| inline(it)).collect();
     list(
         format!("{} {}", counted(not_run.len(), "run"), summary.why_not_run()),
@@ -271,6 +265,7 @@ mod tests {
         super::summary::tests::{assert_shows_everything, row, summary, with_text},
         *,
     };
+    use crate::ledger::RunOutcome;
     use crate::markdown_text::tests::{any_text, code_and_rest, seeded};
     use proptest::prelude::*;
 
@@ -295,10 +290,10 @@ mod tests {
             row("good", StepReason::Matrix, RunOutcome::Valid, Some(0)),
             row("bad", StepReason::Matrix, RunOutcome::Invalid, Some(1)),
         ]));
-        assert!(text.contains(": invalid: 1 new finding; 2 of 3 tests ran\n"), "{text}");
-        assert!(text.contains("3 runs: 2 valid, 1 invalid; 1 did not fit"));
+        assert!(text.contains(": failed: 1 new bug; 2 of 3 plans ran\n"), "{text}");
+        assert!(text.contains("2 runs: 1 valid, 1 failed; 1 did not fit"));
         assert!(
-            text.contains(" New tests took 25 of 38 s (67 %), and their clients ran for 20 s."),
+            text.contains(" New plans took 25 of 38 s (67 %), and their clients ran for 20 s."),
             "{text}"
         );
         assert!(text.contains("\n    jepsen-tikv test --name bad\n"), "{text}");

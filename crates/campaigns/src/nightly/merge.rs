@@ -204,7 +204,7 @@ fn adopt(row: &mut NightRow, from: &Path, night: &Path, failing: &FailingPlans) 
 /// Returns the rows of the whole night, in the order in which one machine would have them. Of
 /// several tries of a self-test the last one counts, so the worst of the shards' last tries is put
 /// there.
-fn rows(shards: &[&NightJournal], matrix: &Matrix) -> Vec<NightRow> {
+pub(super) fn rows(shards: &[&NightJournal], matrix: &Matrix) -> Vec<NightRow> {
     let (mut earlier_tries, mut last_tries, mut runs) = (Vec::new(), Vec::new(), Vec::new());
     for journal in shards {
         let shard = journal.header.shard;

@@ -17,10 +17,13 @@ mod failing_plans;
 mod folders;
 mod found;
 pub(crate) mod fuzzed;
+mod goals;
 mod ignored_flags;
 pub(crate) mod journal;
 mod junit;
 mod known;
+#[cfg(test)]
+mod ledger_tests;
 mod left_out;
 mod markdown;
 pub mod matrix;
@@ -34,7 +37,6 @@ mod steps;
 mod summary;
 mod swept;
 mod table;
-mod untested;
 
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::{Merging, Nightly, command, known_crashes, merge};
@@ -42,7 +44,11 @@ pub use merge::{MergeOptions, merge_shards};
 pub use settings::{NightSettings, Span};
 
 use crate::{
-    CampaignError, CommandEnd, ExitCodes, attempts::Attempts, executor::Executor, fuzz::Fix,
+    CampaignError, CommandEnd, ExitCodes,
+    attempts::Attempts,
+    executor::Executor,
+    fuzz::Fix,
+    ledger::{Policy, Tolerated},
     plural::counted,
 };
 use agenda::Agenda;
@@ -162,16 +168,18 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
         failing,
         self_tested,
         keep_all: header.settings.keep == Keep::All,
-        known: known::Issues::of(&header.settings, &header.fixed, nights.path()),
+        known: known::Issues::of(&header.settings, nights.path()),
         runs_dir: args.runs_dir.clone(),
     };
+    let policy = Policy { tolerated: Tolerated::KnownBugs, fixed: header.fixed.clone() };
+    let (mut ledger, _) = goals::ledger(&journal, &matrix, args.exit_codes);
     let progress = Progress::new();
     let mut night = Night::new(steps, journal, matrix, agenda, &progress);
     if let Some(row) = reused {
         night.ended(row)?;
     }
     // Each plan says whether it fails fast.
-    let ended = Executor { attempts, jobs: 1, fail_fast: false }.run(&mut night);
+    let ended = Executor { policy, ..Executor::new(attempts) }.run(&mut night, &mut ledger);
     progress.finish();
     ended?;
     night.conclude(&nights, args.github_annotations)
@@ -208,7 +216,7 @@ fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
     let count = matrix.cells.iter().filter(|it| !swept::is_random(&it.label)).count();
     let tests = match header.settings.sweep {
         Some(true) => format!("the sweep of {}, then random combinations", counted(count, "probe")),
-        _ => format!("a matrix of {}", counted(count, "test")),
+        _ => format!("a matrix of {}", counted(count, "plan")),
     };
     terminal::result(format_args!("{} s for {tests}", header.settings.budget.ms / 1_000));
 }
@@ -254,7 +262,7 @@ fn begin(
             shown(&path)
         )));
     }
-    let done = counted(journal.rows.len(), "run");
+    let done = counted(journal.rows.len(), "step");
     terminal::result(format_args!(
         "seed {}, nightly run {}: resuming after an interruption, {done} done",
         header.seed,

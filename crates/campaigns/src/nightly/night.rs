@@ -18,10 +18,11 @@ use super::{
 };
 use crate::{
     CampaignError, CommandEnd,
-    attempts::RunResult,
+    attempts::{Attempt, RunResult},
     executor::{Campaign, Task},
+    ledger::{Ledger, Record},
 };
-use run::interrupt;
+use findings::Finding;
 use run_directory::write_whole;
 use std::{
     path::Path,
@@ -42,7 +43,7 @@ pub struct Night<'a> {
 impl Campaign for Night<'_> {
     type Label = Step;
 
-    fn next(&mut self, _job: usize) -> Result<Option<Task<Step>>, CampaignError> {
+    fn next(&mut self, _job: usize, _: &Ledger) -> Result<Option<Task<Step>>, CampaignError> {
         let Some(step) = self.agenda.next(&self.journal.rows) else { return Ok(None) };
         let label = step.label();
         if let Step::SelfTest { number: 2.., .. } = step {
@@ -55,12 +56,24 @@ impl Campaign for Night<'_> {
         self.steps.task(step).map(Some)
     }
 
-    fn record(&mut self, step: Step, result: RunResult) -> Result<(), CampaignError> {
-        let Some(mut row) = self.steps.row(&step, &result)? else { return Ok(()) };
+    fn findings(&self, step: &Step, attempt: &Attempt) -> Vec<Finding> {
+        let (Some(plan), Ok(judged)) = (step.plan(), &attempt.judged) else { return Vec::new() };
+        self.steps.known.marked((&step.label(), step.kind()), plan, judged)
+    }
+
+    fn review(
+        &mut self,
+        step: Step,
+        result: RunResult,
+        record: Record,
+    ) -> Result<Option<Record>, CampaignError> {
+        let Some(mut row) = self.steps.row(&step, &result, record)? else { return Ok(None) };
         // Judging again is part of the night, too.
         row.seconds = self.step_began.elapsed().as_secs_f64();
         self.agenda.learn(&step, &row);
-        self.ended(believed(row, trusted(&self.journal.rows)))
+        let row = believed(row, trusted(&self.journal.rows));
+        let record = row.kind.is_run().then(|| row.record(self.steps.exit_codes));
+        self.ended(row).map(|()| record)
     }
 }
 
@@ -111,9 +124,7 @@ impl<'a> Night<'a> {
         }
         publish(&summary, &self.steps.night, annotate)?;
         if is_interrupted {
-            let outcomes = RunOutcome::ALL.map(|it| (summary.count(it) as u64, it.word()));
-            let said =
-                interrupt::progress_summary(summary.rows.len() as u64, None, "runs", &outcomes);
+            let said = summary.tally.progress(None, "runs");
             return Err(CampaignError::Interrupted(format!(
                 "{said}; rerun the same command to resume"
             )));

@@ -1,52 +1,20 @@
-//! The outcome of a run of a night, in order of weight, and the row that is kept of it.
+//! The row that a night keeps of a run: its [`Record`], and what only a night knows of it.
 //!
 //! A [`NightRow`] is a line of the journal and an entry of `summary.json` ([`super::summary`] has
 //! its description).
 
 use super::settings::SelfTestExtent;
-use crate::{CommandEnd, ExitCodes, gaps::Gap};
+pub use crate::ledger::{Found, RunOutcome};
+use crate::{
+    CommandEnd, ExitCodes,
+    ledger::{Gap, Record},
+};
 use findings::Requested;
 use judge::{RunVerdict, coverage::Sometimes};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
 
-/// The outcome of a run, in order of weight.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum RunOutcome {
-    /// The run was judged valid, by a tester that caught its defects tonight.
-    Valid,
-    /// All that is wrong is a known issue.
-    Known,
-    /// The run could not be decided.
-    Unknown,
-    /// The system under test failed: a wrong response, a server crash, or no recovery.
-    Invalid,
-    /// The run has no verdict: the target, a disk or the tester failed. People read "error".
-    Crash,
-}
-
 impl RunOutcome {
-    /// All outcomes.
-    pub const ALL: [Self; 5] =
-        [Self::Valid, Self::Known, Self::Unknown, Self::Invalid, Self::Crash];
-
-    /// Returns the word for this outcome.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Valid => "valid",
-            Self::Known => "known",
-            Self::Unknown => "unknown",
-            Self::Invalid => "invalid",
-            Self::Crash => "error",
-        }
-    }
-
-    /// Returns true if the run says whether the system under test is correct.
-    pub fn is_verdict(self) -> bool {
-        !matches!(self, Self::Unknown | Self::Crash)
-    }
-
     /// Returns the outcome of an exit code; `None` = the run ended by a signal.
     pub fn of_code(code: Option<i32>, codes: ExitCodes) -> Self {
         let is = |verdict| codes.means(code, CommandEnd::Judged(verdict));
@@ -59,12 +27,6 @@ impl RunOutcome {
         } else {
             Self::Crash
         }
-    }
-}
-
-impl fmt::Display for RunOutcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.word())
     }
 }
 
@@ -102,6 +64,16 @@ impl StepReason {
         Self::Situation,
         Self::NotTested,
     ];
+
+    /// Returns true if such a row is a run on the system under test, and so is in the ledger.
+    pub fn is_run(self) -> bool {
+        matches!(self, Self::DeclaredFix | Self::EarlierFailure | Self::KnownIssue | Self::Matrix)
+    }
+
+    /// Its name for people. `Display` gives that of its JUnit suite.
+    pub fn word(self) -> String {
+        if self == Self::Matrix { "new plan".into() } else { self.to_string() }
+    }
 
     /// Returns true if such a step looks for something that is not known yet.
     pub fn is_new_test(self) -> bool {
@@ -152,17 +124,6 @@ pub struct Measurements {
     pub failover: Option<liveness::Spread>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<liveness::Spread>,
-}
-
-/// One bug that a run showed.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Found {
-    /// Equal for the same bug across runs.
-    pub identity: String,
-    pub title: String,
-    pub reason: String,
-    /// True if it is excused.
-    pub known: bool,
 }
 
 /// What a self-test has tested.
@@ -250,6 +211,43 @@ impl NightRow {
         }
     }
 
+    /// Stores the record of its run. Only a failure can be excused: an error stays one, as does a
+    /// process that did not end as its verdict says.
+    pub fn store(&mut self, record: Record) {
+        let known: Vec<&str> =
+            record.bugs.iter().filter(|it| it.known).map(|it| &*it.title).collect();
+        let is_excused = self.outcome == RunOutcome::Invalid
+            && record.outcome != RunOutcome::Valid
+            && !known.is_empty();
+        self.outcome = if is_excused { record.outcome } else { self.outcome.max(record.outcome) };
+        let known = is_excused.then(|| format!("known bugs: {}", known.join(", ")));
+        if self.outcome != RunOutcome::Crash {
+            self.reasons.retain(|it| *it != record.reason);
+            let own = Some(record.reason).filter(|it| !self.reason().contains(it));
+            self.reasons.splice(0..0, own.into_iter().chain(known));
+        }
+        self.gap = record.gap.filter(|_| self.outcome == RunOutcome::Unknown);
+        self.findings = record.bugs;
+    }
+
+    /// Returns the stored record.
+    pub fn record(&self, codes: ExitCodes) -> Record {
+        let gap = self.gap.filter(|_| self.is_tolerated()).unwrap_or(Gap::Unexplained);
+        let record = Record {
+            label: self.label.clone(),
+            runs: 1,
+            seed: self.seed.unwrap_or_default(),
+            outcome: self.outcome,
+            is_stuck: codes.means(self.exit_code, CommandEnd::Judged(RunVerdict::Stuck)),
+            gap: (!self.outcome.is_verdict()).then_some(gap),
+            reason: self.reason().into(),
+            bugs: self.findings.clone(),
+            is_reproducer: self.kind != StepReason::Matrix,
+            ..Record::default()
+        };
+        record.with_some_bug("failed run")
+    }
+
     /// Returns true if it is unknown for a reason that alone does not prevent a pass.
     pub fn is_tolerated(&self) -> bool {
         self.outcome == RunOutcome::Unknown && self.gap.is_some_and(Gap::is_tolerated)
@@ -263,6 +261,14 @@ impl NightRow {
     /// Returns the first reason, for a line.
     pub fn reason(&self) -> &str {
         self.reasons.first().map_or("", String::as_str)
+    }
+
+    /// Returns the names of its new bugs, or else the first reason.
+    pub fn in_short(&self) -> String {
+        let new =
+            self.findings.iter().filter(|it| self.outcome == RunOutcome::Invalid && !it.known);
+        let titles: Vec<&str> = new.map(|it| &*it.title).collect();
+        if titles.is_empty() { self.reason().into() } else { titles.join(", ") }
     }
 
     /// Returns what the run gained, from 0 to 1: a failure is worth everything, and each new

@@ -117,6 +117,7 @@ pub enum Keep {
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct NightSettings {
     /// The time that the night may take, self-test included.
+    #[serde(alias = "time-limit")]
     pub budget: Span,
     /// The time that clients and faults run side by side, unless an axis sets it with `--time`.
     pub time: Span,

@@ -10,7 +10,7 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
 };
 use judge::coverage::Sometimes;
-use nemesis::{Fault, Verb, Who};
+use nemesis::{Capability, Fault, Scheduled, Verb, Who};
 use plan::{Plan, config::ClientName};
 use std::collections::BTreeSet;
 
@@ -40,11 +40,57 @@ pub fn missed(journal: &NightJournal, matrix: &Matrix) -> Vec<NightRow> {
     due.into_iter().map(row).collect()
 }
 
+/// Returns the situations that no run reached; none if nothing was run.
+pub fn never_reached(rows: &[NightRow]) -> Vec<Sometimes> {
+    let runs = || rows.iter().filter(|row| row.kind != StepReason::SelfTest);
+    let is_missing = |it: &Sometimes| runs().all(|row| !row.reached.contains(it));
+    Sometimes::looked_for().filter(|it| runs().next().is_some() && is_missing(it)).collect()
+}
+
+/// Returns those of them that the faults of the night's cells can reach.
+pub fn missed_within_reach(rows: &[NightRow], matrix: &Matrix) -> Vec<Sometimes> {
+    let cells = matrix.cells.iter().filter(|cell| rows.iter().any(|it| it.label == cell.label));
+    let reachable: BTreeSet<Sometimes> = cells.flat_map(|it| within_reach(&it.plan)).collect();
+    never_reached(rows).into_iter().filter(|it| reachable.contains(it)).collect()
+}
+
+fn within_reach(plan: &Plan) -> impl Iterator<Item = Sometimes> {
+    let (faults, voters) = (plan.faults(), plan.config.cluster.replicas);
+    let shows_routes = shows_routes(plan);
+    let can_reach = move |situation, &Scheduled { fault, overlaps, .. }: &Scheduled| {
+        let (action, lost) = (fault.action, fault.voters_lost().of(voters));
+        let hits_leader = lost > 0 && !matches!(fault.victim, Who::Follower | Who::TwoFollowers);
+        match situation {
+            Sometimes::WriteAtPausedLeader | Sometimes::OldLeaderResumed => {
+                hits_leader && matches!(action, Verb::Pause | Verb::PauseOverlap { .. })
+            }
+            Sometimes::WriteAtKilledLeader => hits_leader && fault.requires(Capability::Kill),
+            Sometimes::WriteUnknown => hits_leader,
+            Sometimes::OldLeaderAlone => matches!(action, Verb::PauseOverlap { .. }),
+            Sometimes::OldRoute => shows_routes && (hits_leader || action == Verb::TransferLeader),
+            Sometimes::SnapshotUnderLoad | Sometimes::MembersUnderLoad => {
+                matches!(action, Verb::MaxReplicas { .. } | Verb::MoveReplica)
+            }
+            Sometimes::SplitUnderLoad => action == Verb::Split,
+            Sometimes::MergeUnderLoad => action == Verb::Merge,
+            Sometimes::NoMajority => 2 * lost >= voters,
+            Sometimes::PdAway => fault.impairs_pd(),
+            Sometimes::Overlap => overlaps,
+            Sometimes::Other => false,
+        }
+    };
+    Sometimes::looked_for().filter(move |it| faults.iter().any(|fault| can_reach(*it, fault)))
+}
+
+/// Other clients follow a moved leader without a word.
+fn shows_routes(Plan { config, .. }: &Plan) -> bool {
+    config.workload.client == ClientName::Direct && !config.workload.name.is_transactional()
+}
+
 /// Returns the situations that the faults named by a plan are for, as far as its files can tell.
 fn purposes(plan: &Plan) -> impl Iterator<Item = Sometimes> {
     let (config, workload) = (&plan.config, &plan.config.workload);
-    // Other clients follow a moved leader without a word.
-    let shows_routes = workload.client == ClientName::Direct && !workload.name.is_transactional();
+    let shows_routes = shows_routes(plan);
     // At a limited rate clients mostly wait, and a write in flight is luck.
     let is_busy = workload.rate.is_none();
     let has_logs = config.target.is_started_here();
@@ -82,6 +128,10 @@ mod tests {
 
     /// The end of a night whose one cell paused leaders, and reached only this situation.
     fn exit(settings: &str, shard: &str, reached: Sometimes) -> CommandEnd {
+        night(settings, shard, reached).end(ExitCodes::EXAMPLE)
+    }
+
+    fn night(settings: &str, shard: &str, reached: Sometimes) -> Summary {
         let folder = tempfile::tempdir().expect("a folder");
         let mut header = NightHeader::now(7, NightSettings::parse(settings).expect("settings"));
         header.shard = shard.parse().expect("a shard");
@@ -97,7 +147,13 @@ mod tests {
         let mut matrix = Matrix::default();
         matrix.cells =
             vec![Cell { label, arguments: vec![], seed: 1, plan, time_ms: 1, place: vec![] }];
-        Summary::of(&journal, &matrix, Vec::new(), &[], ExitCodes::EXAMPLE).end(ExitCodes::EXAMPLE)
+        Summary::of(&journal, &matrix, Vec::new(), &[], ExitCodes::EXAMPLE)
+    }
+
+    #[test]
+    fn only_situations_that_the_faults_can_reach_are_listed_as_never_reached() {
+        let listed = night("", "1/1", Sometimes::WriteAtPausedLeader).missed_within_reach;
+        assert_eq!(listed, [Sometimes::WriteUnknown, Sometimes::OldLeaderResumed]);
     }
 
     #[test]

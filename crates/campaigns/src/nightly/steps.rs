@@ -21,6 +21,7 @@ use crate::{
     },
     bug_report, coverage,
     executor::{Task, Work},
+    ledger::Record,
     self_test,
 };
 use judge::{Assessment, RunVerdict, coverage::Sometimes};
@@ -138,7 +139,12 @@ impl Steps<'_> {
     }
 
     /// Returns the row of a step, without its duration; `None` if the night was interrupted.
-    pub fn row(&self, step: &Step, result: &RunResult) -> Result<Option<NightRow>, CampaignError> {
+    pub fn row(
+        &self,
+        step: &Step,
+        result: &RunResult,
+        record: Record,
+    ) -> Result<Option<NightRow>, CampaignError> {
         let Some(ended) = &result.ended else { return Ok(None) };
         let (folder, said) =
             (folders::run(&self.night, &step.label())?, output_text(&result.output));
@@ -178,8 +184,8 @@ impl Steps<'_> {
             }
             if let Ok(plan) = Plan::read(&run.plan()) {
                 row.measured = Some(measure(&plan, judgement, &checked));
-                self.known.excuse(&mut row, &plan, judgement);
             }
+            row.store(record);
             row.gap.take_if(|_| ended.took_too_long);
             row.requests.clone_from(&judgement.details.requests);
             // A run on a held cluster is counted by nobody else.

@@ -8,7 +8,7 @@
 //! | `outcome`, `exit-code` | the worst outcome of all rows, and the exit code of the program |
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
 //! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `findings`, `requests`, `self-tested` |
-//! | `findings` | the distinct bugs: `identity`, `title`, `reason`, `known`, `runs`, `last-seen` |
+//! | `findings` | the distinct bugs: `identity`, `title`, `reason`, `known`, `severity`, `runs`, `last-seen` |
 //! | `not-run` | runs that had no room in the budget |
 //! | `impossible` | combinations that no run can have: `label`, `reason` |
 //! | `never-reached` | situations that no run of the night reached, though runs should now and then (`crates/judge/src/coverage`) |
@@ -20,6 +20,7 @@
 
 use super::{
     found::{self, Group},
+    goals,
     journal::NightJournal,
     known::{self, TimesShown},
     matrix::Matrix,
@@ -28,9 +29,12 @@ use super::{
     situations,
     steps::is_again,
     swept::is_random,
-    untested,
 };
-use crate::{CampaignError, CommandEnd, ExitCodes, plural::counted};
+use crate::{
+    CampaignError, CommandEnd, ExitCodes,
+    ledger::{Scope, Tally},
+    plural::counted,
+};
 use histories::Shard;
 use judge::{RunVerdict, coverage::Sometimes};
 use liveness::Spread;
@@ -84,6 +88,9 @@ pub struct Summary {
     /// Situations that no run of the night reached.
     #[serde(default)]
     pub never_reached: Vec<Sometimes>,
+    /// Those of them that its faults can reach.
+    #[serde(skip)]
+    pub missed_within_reach: Vec<Sometimes>,
     /// Runs that an interruption cut short.
     pub interrupted: Vec<String>,
     /// The last nights, oldest first, this one last.
@@ -91,6 +98,9 @@ pub struct Summary {
     /// The number of times that each known issue was shown, over all nights.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub known_issues: Vec<TimesShown>,
+    /// The result, of which `outcome`, `exit_code` and `findings` are views.
+    #[serde(skip)]
+    pub tally: Tally,
 }
 
 /// A combination that no run can have.
@@ -136,18 +146,13 @@ impl Summary {
         codes: ExitCodes,
     ) -> Self {
         let header = &journal.header;
-        let rows = [
-            journal.rows.clone(),
-            situations::missed(journal, matrix),
-            untested::rows(journal, matrix),
-        ]
-        .concat();
-        let (outcome, end) = match worst(&rows, codes) {
-            (RunOutcome::Valid | RunOutcome::Known, _) if journal.over.is_none() => {
-                (RunOutcome::Unknown, CommandEnd::Judged(RunVerdict::Unknown))
-            }
-            decided => decided,
-        };
+        let mut rows = [journal.rows.clone(), situations::missed(journal, matrix)].concat();
+        let (ledger, required) = goals::ledger(journal, matrix, codes);
+        let is_incomplete = journal.over.is_none()
+            || deciding(&rows).any(|it| !it.kind.is_run() && it.outcome != RunOutcome::Valid);
+        let tally = ledger.tally(&Scope { required, is_shard: false, is_incomplete });
+        rows.extend(goals::untested_rows(&tally, header.seed).filter(|_| journal.over.is_some()));
+        let (outcome, end) = ending(&rows, &tally, codes);
         let impossible = matrix.impossible.iter();
         let impossible = impossible
             .map(|(label, reason)| Impossible { label: label.clone(), reason: reason.clone() });
@@ -168,17 +173,19 @@ impl Summary {
             fixed: header.fixed.clone(),
             not_run,
             impossible: impossible.collect(),
-            never_reached: never_reached(&journal.rows),
+            never_reached: situations::never_reached(&journal.rows),
+            missed_within_reach: situations::missed_within_reach(&journal.rows, matrix),
             interrupted: journal.interrupted.iter().cloned().collect(),
             trend: Vec::new(),
             known_issues: Vec::new(),
+            tally,
         };
         let earlier = nights.iter().rev().filter_map(|night| Self::read(night));
         let earlier: Vec<Self> = earlier.filter(|night| night.began < summary.began).collect();
         let rows = earlier.iter().rev().chain([&summary]);
         let rows: Vec<_> = rows.map(|it| (it.began.as_str(), it.rows.as_slice())).collect();
         let known_issues = known::counted(&summary.settings, &rows);
-        summary.findings = found::groups(&summary.rows, &rows[..earlier.len()]);
+        summary.findings = found::dated(&summary.tally.bugs, &rows[..earlier.len()], codes);
         summary.known_issues = known_issues;
         summary.trend = earlier.iter().take(TREND_NIGHTS - 1).map(Self::in_short).collect();
         summary.trend.reverse();
@@ -201,17 +208,7 @@ impl Summary {
 
     /// Returns the end of the night.
     pub fn end(&self, codes: ExitCodes) -> CommandEnd {
-        worst(&self.rows, codes).1
-    }
-
-    /// Returns the number of rows with this outcome.
-    pub fn count(&self, outcome: RunOutcome) -> usize {
-        self.runs().filter(|row| row.outcome == outcome).count()
-    }
-
-    /// Returns the rows, without those that only name something untested.
-    pub fn runs(&self) -> impl Iterator<Item = &NightRow> {
-        self.rows.iter().filter(|row| row.kind != StepReason::NotTested)
+        ending(&self.rows, &self.tally, codes).1
     }
 
     /// Returns what was found, and how much was tested, in one line.
@@ -222,8 +219,8 @@ impl Summary {
         let again = self.findings.len() - known - new;
         let mut parts = vec![match (new, self.outcome) {
             (0, RunOutcome::Unknown | RunOutcome::Crash) => "not everything could be tested".into(),
-            (0, _) => "no new finding".into(),
-            _ => counted(new, "new finding"),
+            (0, _) => "no new bug".into(),
+            _ => counted(new, "new bug"),
         }];
         parts.extend((again > 0).then(|| format!("{again} seen before")));
         parts.extend((known > 0).then(|| counted(known, "known bug")));
@@ -240,7 +237,7 @@ impl Summary {
         let ran = self.rows.iter().filter(|row| row.kind == StepReason::Matrix).count();
         let is_cell = |label: &str| !is_again(label) && !label.starts_with(crate::known::LABEL);
         let left = self.left_out().iter().filter(|label| is_cell(label)).count();
-        (left > 0).then(|| format!("{ran} of {} tests ran", ran + left))
+        (left > 0).then(|| format!("{ran} of {} plans ran", ran + left))
     }
 
     /// Returns the reason why some runs were not begun.
@@ -275,13 +272,6 @@ impl Summary {
     }
 }
 
-/// Returns the situations that no run reached; none if nothing was run.
-fn never_reached(rows: &[NightRow]) -> Vec<Sometimes> {
-    let runs = || rows.iter().filter(|row| row.kind != StepReason::SelfTest);
-    let is_missing = |it: &Sometimes| runs().all(|row| !row.reached.contains(it));
-    Sometimes::looked_for().filter(|it| runs().next().is_some() && is_missing(it)).collect()
-}
-
 /// Returns true if the tester showed tonight that it catches defects. Of several tries the last one
 /// counts.
 pub fn trusted(rows: &[NightRow]) -> bool {
@@ -299,32 +289,26 @@ pub fn distrust(summary: &Summary) -> Option<&'static str> {
     }
 }
 
-/// Returns the worst outcome of all rows, and the end that follows. A self-test that was
-/// tried again counts once, by its last try. A night without any other run is unknown.
-fn worst(rows: &[NightRow], codes: ExitCodes) -> (RunOutcome, CommandEnd) {
-    let (tries, runs): (Vec<&NightRow>, Vec<&NightRow>) = rows
-        .iter()
-        .filter(|row| !row.is_tolerated())
-        .partition(|row| row.kind == StepReason::SelfTest);
-    let nothing = if runs.is_empty() { RunOutcome::Unknown } else { RunOutcome::Valid };
-    let counted = tries.last().into_iter().chain(&runs);
-    let outcome =
-        counted.clone().map(|row| row.outcome).max().map_or(nothing, |it| it.max(nothing));
-    let stuck = CommandEnd::Judged(RunVerdict::Stuck);
-    let mut failed = counted.clone().filter(|row| row.outcome == RunOutcome::Invalid);
-    let is_only_stuck = failed.all(|row| codes.means(row.exit_code, stuck));
-    let of_the_target = counted
-        .filter(|row| row.outcome == RunOutcome::Crash)
-        .all(|row| codes.means(row.exit_code, CommandEnd::TargetFailed));
-    let end = match outcome {
-        RunOutcome::Valid | RunOutcome::Known => CommandEnd::Judged(RunVerdict::Valid),
-        RunOutcome::Unknown => CommandEnd::Judged(RunVerdict::Unknown),
-        RunOutcome::Invalid if is_only_stuck => stuck,
-        RunOutcome::Invalid => CommandEnd::Judged(RunVerdict::Invalid),
-        RunOutcome::Crash if of_the_target => CommandEnd::TargetFailed,
-        RunOutcome::Crash => CommandEnd::TesterFailed,
+/// Returns all rows but the earlier tries of the self-test.
+fn deciding(rows: &[NightRow]) -> impl Iterator<Item = &NightRow> {
+    let is_try = |row: &&NightRow| row.kind == StepReason::SelfTest;
+    rows.iter().rfind(is_try).into_iter().chain(rows.iter().filter(move |it| !is_try(it)))
+}
+
+/// Returns the night's outcome and its end. An error of the target or the tester has an exit code
+/// of its own, which comes before the verdict.
+fn ending(rows: &[NightRow], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
+    let errors = deciding(rows).filter(|row| row.outcome == RunOutcome::Crash);
+    let of_target = errors.map(|row| codes.means(row.exit_code, CommandEnd::TargetFailed)).min();
+    let outcome = match (of_target, tally.verdict) {
+        (Some(true), _) => return (RunOutcome::Crash, CommandEnd::TargetFailed),
+        (Some(false), _) => return (RunOutcome::Crash, CommandEnd::TesterFailed),
+        (_, RunVerdict::Valid) if tally.count(RunOutcome::Known) > 0 => RunOutcome::Known,
+        (_, RunVerdict::Valid) => RunOutcome::Valid,
+        (_, RunVerdict::Unknown) => RunOutcome::Unknown,
+        (_, RunVerdict::Invalid | RunVerdict::Stuck) => RunOutcome::Invalid,
     };
-    (outcome, end)
+    (outcome, CommandEnd::Judged(tally.verdict))
 }
 
 #[cfg(test)]
@@ -390,7 +374,7 @@ pub mod tests {
         bad.reasons = vec![text.into()];
         (bad.run, bad.archive) = (Some(text.into()), Some(text.into()));
         let [identity, title, reason] = [text; 3].map(str::to_owned);
-        bad.findings = vec![Found { identity, title, reason, known: false }];
+        bad.findings = vec![Found { identity, title, reason, ..Found::default() }];
         let mut summary = summary(vec![bad]);
         summary.findings[0].last_seen = Some(text.into());
         summary.began = text.into();
@@ -452,7 +436,7 @@ pub mod tests {
         let panicked = row(StepReason::Matrix, RunOutcome::Crash, 101);
         let exit = |rows: &[&NightRow]| {
             let rows: Vec<NightRow> = rows.iter().map(|row| (*row).clone()).collect();
-            worst(&rows, ExitCodes::EXAMPLE).1
+            summary(rows).end(ExitCodes::EXAMPLE)
         };
         assert_eq!(exit(&[&escaped, &passed, &valid]), CommandEnd::Judged(RunVerdict::Valid));
         assert_eq!(exit(&[&escaped, &valid]), CommandEnd::Judged(RunVerdict::Unknown));
@@ -481,7 +465,7 @@ pub mod tests {
         let mut night =
             summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
         night.not_run = vec!["b".into(), "again.c-7".into(), "d".into()];
-        assert_eq!(night.cells_ran().as_deref(), Some("1 of 3 tests ran"));
+        assert_eq!(night.cells_ran().as_deref(), Some("1 of 3 plans ran"));
         night.not_run = vec!["again.c-7".into(), format!("{}e", crate::known::LABEL)];
         assert_eq!(night.cells_ran(), None);
     }

@@ -44,12 +44,10 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
 
 /// Returns the line about a step that has ended.
 pub fn ended(row: &NightRow, label: &str) -> String {
-    let titles = row.findings.iter().filter(|it| !it.known).map(|it| &*it.title);
     let detail = match (row.outcome, row.gap) {
-        (RunOutcome::Invalid, _) => titles.collect::<Vec<_>>().join(", "),
         (RunOutcome::Known, _) => counted(row.findings.len(), "bug"),
         (RunOutcome::Unknown, Some(gap)) if gap.is_tolerated() => gap.name().into(),
-        _ => row.reason().into(),
+        _ => row.in_short(),
     };
     let colon = if detail.is_empty() { "" } else { ": " };
     format!("{:8}{:>4.0} s  {label}{colon}{detail}", row.outcome, row.seconds)
@@ -119,9 +117,9 @@ mod tests {
         let passed = row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0));
         let mut night =
             summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
-        assert!(text(&night).starts_with("\nVALID    no new finding; 1 of 2 tests ran\n"));
+        assert!(text(&night).starts_with("\nVALID    no new bug; 1 of 2 plans ran\n"));
         night.not_run.clear();
-        assert!(text(&night).starts_with("\nVALID    no new finding\n"));
+        assert!(text(&night).starts_with("\nVALID    no new bug\n"));
     }
 
     #[test]

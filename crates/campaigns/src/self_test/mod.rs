@@ -15,6 +15,7 @@ use crate::{
     CampaignError, CommandEnd,
     attempts::{Attempts, RunResult},
     executor::{self, Campaign, Executor, Work},
+    ledger::{Ledger, Record},
     plural::counted,
 };
 use checker::Validity;
@@ -156,7 +157,8 @@ fn run(options: &SelfTest, tasks: Vec<Task>) -> Result<CommandEnd, CampaignError
     table::remove(&options.runs_dir);
     let waiting = tasks.into_iter().enumerate().collect();
     let mut tasks = Tasks { options, seed, waiting, rows: BTreeMap::new() };
-    Executor { attempts, jobs: options.jobs, fail_fast: false }.run(&mut tasks)?;
+    Executor { jobs: options.jobs, ..Executor::new(attempts) }
+        .run(&mut tasks, &mut Ledger::default())?;
     let rows: Vec<TaskRow> = tasks.rows.into_values().collect();
     table::print(&rows);
     if attempts.are_interrupted() {
@@ -195,7 +197,11 @@ fn tasks(only: &[Defect], quick: bool) -> Vec<Task> {
 impl Campaign for Tasks<'_> {
     type Label = (usize, Task);
 
-    fn next(&mut self, _job: usize) -> Result<Option<executor::Task<Self::Label>>, CampaignError> {
+    fn next(
+        &mut self,
+        _job: usize,
+        _: &Ledger,
+    ) -> Result<Option<executor::Task<Self::Label>>, CampaignError> {
         let Some((place, mut task)) = self.waiting.pop_front() else { return Ok(None) };
         task.began.get_or_insert_with(Instant::now);
         let mut arguments = task.arguments(self.seed.wrapping_add(task.row.tries));
@@ -214,13 +220,15 @@ impl Campaign for Tasks<'_> {
         }))
     }
 
-    fn record(
+    /// These runs are meant to fail, so they get a table of their own instead of records.
+    fn review(
         &mut self,
         (place, mut task): Self::Label,
         result: RunResult,
-    ) -> Result<(), CampaignError> {
+        _: Record,
+    ) -> Result<Option<Record>, CampaignError> {
         if result.ended.is_none() {
-            return Ok(());
+            return Ok(None);
         }
         let elapsed = task.began.map(|it| it.elapsed()).unwrap_or_default();
         task.row.count_try(self.seed.wrapping_add(task.row.tries), elapsed);
@@ -230,7 +238,7 @@ impl Campaign for Tasks<'_> {
             terminal::note(task.row.in_short());
             self.rows.insert(place, task.row);
         }
-        Ok(())
+        Ok(None)
     }
 }
 

@@ -4,7 +4,6 @@
 //! to meet each mechanism. So a fixed pass of probes comes first (`probes`, `loads`), and random
 //! combinations follow (`plans`). Nothing here knows which bug a build has.
 
-mod bugs;
 mod loads;
 mod plans;
 mod probes;
@@ -15,15 +14,18 @@ mod tests;
 
 use super::{
     Fix, Fuzzing, Space, generate,
-    search::{self, Candidate, Label, Next, Source, Tolerated},
+    search::{self, Candidate, Label, Next, Source},
 };
-use crate::CampaignError;
+use crate::{
+    CampaignError,
+    ledger::{Ledger, Tally, Tolerated},
+};
 use judge::RunVerdict;
 use plan::{Plan, config::TargetConfig};
 use plans::Step;
 pub use probes::probe_names;
 use std::{collections::VecDeque, iter::Peekable, path::Path, time::Duration};
-pub(super) use summary::Summary;
+use summary::{Skipped, Summary};
 use targets::survey::has_failpoints;
 
 /// The plans of a sweep: the regressions, then the steps.
@@ -33,6 +35,7 @@ struct Sweep<'a, S: Iterator<Item = Step>> {
     steps: Peekable<S>,
     /// The rest of each job's round. A job takes a whole round, because its probes share a cluster.
     rounds: Vec<VecDeque<Step>>,
+    skipped: Skipped,
 }
 
 /// Runs the sweep on `jobs` clusters at once. The target must be real binaries. Named `probes` run
@@ -72,6 +75,7 @@ pub(crate) fn sweep_tolerating(
             regressions: earlier.map(|(_, failed)| failed).collect(),
             steps: steps.filter(|step| fuzzing.shard.has_place(step.round)).peekable(),
             rounds: vec![VecDeque::new(); jobs.max(1) as usize],
+            skipped: Skipped::new(),
         }
     })
 }
@@ -98,12 +102,15 @@ impl<S: Iterator<Item = Step> + Send> Source for Sweep<'_, S> {
         let left_ms = u64::try_from(time_left.as_millis()).unwrap_or(u64::MAX);
         Ok(match step.possible_plan(space, left_ms)? {
             Ok(plan) => run(step.probe.name, plan),
-            Err(reason) => Next::Skip(step.probe.name, reason),
+            Err(reason) => {
+                self.skipped.entry(reason).or_default().insert(step.probe.name);
+                Next::Skip
+            }
         })
     }
 
-    fn conclude(&self, summary: &Summary, elapsed: Duration, runs_dir: &Path) {
-        summary.print(self.space, elapsed, runs_dir);
+    fn conclude(&self, ledger: &Ledger, tally: &Tally, elapsed: Duration, runs_dir: &Path) {
+        Summary { ledger, tally, skipped: &self.skipped }.print(self.space, elapsed, runs_dir);
     }
 }
 

@@ -11,7 +11,7 @@ use plan::{
     config::{ApiVersion, BinariesConfig, WorkloadName},
     stress::{GROUPS, Stress},
 };
-use std::{collections::BTreeSet, time::Duration};
+use std::collections::BTreeSet;
 
 fn space(binaries: BinariesConfig) -> Space {
     let stress = Some(Stress { tikv_version: None, groups: Some(Vec::new()) });
@@ -136,22 +136,13 @@ fn stalls_replace_the_delays_of_a_build_without_failpoints() {
 
 #[test]
 fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
-    let mut summary = Summary::default();
-    summary.skip("clocks", "no library");
+    let (ledger, tally) = &Default::default();
+    let skipped = &[("no library".into(), ["clocks"].into())].into();
+    let summary = Summary { ledger, tally, skipped };
     let not_run = &summary.untested(&space(BinariesConfig::default()))[0].1;
     for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
         let is_listed = not_run.contains(&probe.name);
         assert_eq!(is_listed, probe.name != "clocks" && is_default(probe.name), "{}", probe.name);
-    }
-}
-
-#[test]
-fn a_stalled_run_does_not_raise_the_time_reserved_for_the_next() {
-    let (mut summary, seconds) = (Summary::default(), Duration::from_secs);
-    assert_eq!(summary.usual_overhead(), Duration::ZERO);
-    for (took, usual) in [(40, 10), (330, 10), (45, 15), (42, 12)] {
-        summary.add_time(seconds(30), seconds(took));
-        assert_eq!(summary.usual_overhead(), seconds(usual));
     }
 }
 

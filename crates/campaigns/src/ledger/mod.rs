@@ -1,0 +1,65 @@
+//! The ledger of a campaign: a [`Record`] for each run, and the [`Tally`] that follows from them.
+//!
+//! `fuzz`, `nightly`, `replay --times` and `simulate --runs` supply plans and a [`Policy`]. The
+//! executor appends the records, and [`Tally::of`] turns them into bugs, gaps and a verdict. The
+//! summaries, the JUnit file and the files of shards only show or store these.
+
+mod found;
+mod record;
+mod tally;
+#[cfg(test)]
+pub(crate) mod tests;
+mod text;
+
+pub use crate::gap::Gap;
+pub use found::Found;
+pub use record::{Effort, Policy, Record, RunOutcome, Tolerated, request_name};
+pub use tally::{Bug, Objection, Scope, Tally};
+
+use std::collections::BTreeSet;
+
+/// The records of a campaign so far.
+#[derive(Debug, Clone, Default)]
+pub struct Ledger {
+    records: Vec<Record>,
+}
+
+impl Ledger {
+    /// Appends a record. Valid runs with the same label share one, so a long search stays small.
+    pub fn append(&mut self, record: Record) {
+        let is_plain = |it: &Record| it.outcome == RunOutcome::Valid && it.bugs.is_empty();
+        let is_alike = |it: &&mut Record| is_plain(it) && it.label == record.label;
+        match is_plain(&record).then(|| self.records.iter_mut().find(is_alike)).flatten() {
+            Some(shared) => {
+                shared.runs = shared.runs.saturating_add(record.runs);
+                shared.tested.extend(record.tested);
+                shared.effort.add(&record.effort);
+            }
+            None => self.records.push(record),
+        }
+    }
+
+    pub fn records(&self) -> &[Record] {
+        &self.records
+    }
+
+    pub fn first_failure(&self) -> Option<&Record> {
+        self.records.iter().find(|it| it.outcome == RunOutcome::Invalid)
+    }
+
+    /// The names of the known bugs that have appeared.
+    pub fn known_bugs(&self) -> BTreeSet<String> {
+        let all = self.records.iter().flat_map(|it| &it.bugs);
+        all.filter(|it| it.known).map(|it| it.identity.clone()).collect()
+    }
+
+    pub fn tally(&self, scope: &Scope) -> Tally {
+        Tally::of(&self.records, scope)
+    }
+}
+
+impl FromIterator<Record> for Ledger {
+    fn from_iter<I: IntoIterator<Item = Record>>(records: I) -> Self {
+        Self { records: records.into_iter().collect() }
+    }
+}

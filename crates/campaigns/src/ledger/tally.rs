@@ -1,0 +1,140 @@
+//! The one function from the records of a campaign to its bugs, gaps and verdict.
+//!
+//! A campaign without a failure passes if it is complete, no unknown run may hide a failure, at
+//! least half of the runs have a verdict, and everything that the user named was tested.
+
+use super::{Effort, Found, Gap, Record, RunOutcome};
+use findings::RunVerdict;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+/// What a campaign has to do in order to pass.
+#[derive(Debug, Clone, Default)]
+pub struct Scope {
+    /// The goals that some run must test.
+    pub required: BTreeSet<String>,
+    /// True for a shard, which leaves those goals to the merge.
+    pub is_shard: bool,
+    /// True if something besides the runs is missing, for example after an interrupt.
+    pub is_incomplete: bool,
+}
+
+/// The result of a campaign.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Tally {
+    pub verdict: RunVerdict,
+    pub(super) outcomes: BTreeMap<RunOutcome, u64>,
+    /// The unknown runs by their reason.
+    pub(super) gaps: BTreeMap<Gap, u64>,
+    /// The distinct bugs: new ones first, and then by severity.
+    pub bugs: Vec<Bug>,
+    /// The required goals that no run tested.
+    pub not_tested: BTreeSet<String>,
+    pub objections: Vec<Objection>,
+    pub effort: Effort,
+}
+
+/// The runs that showed one bug.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Bug {
+    /// The first of its worst appearances.
+    pub found: Found,
+    /// The labels of the runs, beginning with that one.
+    pub runs: Vec<String>,
+    /// The time from the start of the campaign to its first appearance.
+    pub after: Duration,
+}
+
+/// A reason why a campaign without a failure does not pass.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Objection {
+    MayHideFailure { runs: u64 },
+    TooFewVerdicts { decided: u64, all: u64 },
+    NotTested(String),
+}
+
+impl Tally {
+    /// The order of the records only decides which run stands for a bug.
+    pub fn of(records: &[Record], scope: &Scope) -> Self {
+        let (mut not_tested, mut effort) = (scope.required.clone(), Effort::default());
+        for record in records {
+            not_tested.retain(|it| !record.tested.contains(it));
+            effort.add(&record.effort);
+        }
+        let missed = not_tested.iter().filter(|_| !scope.is_shard).cloned();
+        let objections: Vec<_> = doubts(records).chain(missed.map(Objection::NotTested)).collect();
+        let failed = records.iter().filter(|it| it.outcome == RunOutcome::Invalid);
+        let verdict = match failed.map(|it| it.is_stuck).min() {
+            Some(false) => RunVerdict::Invalid,
+            Some(true) => RunVerdict::Stuck,
+            None if scope.is_incomplete || !objections.is_empty() => RunVerdict::Unknown,
+            None => RunVerdict::Valid,
+        };
+        Self {
+            verdict,
+            outcomes: counts(records, |it| Some(it.outcome)),
+            gaps: counts(records, |it| it.gap.filter(|_| it.outcome == RunOutcome::Unknown)),
+            bugs: bugs(records),
+            not_tested,
+            objections,
+            effort,
+        }
+    }
+
+    pub fn count(&self, outcome: RunOutcome) -> u64 {
+        self.outcomes.get(&outcome).copied().unwrap_or(0)
+    }
+
+    pub fn runs(&self) -> u64 {
+        self.outcomes.values().copied().fold(0, u64::saturating_add)
+    }
+}
+
+impl Default for Tally {
+    fn default() -> Self {
+        Self::of(&[], &Scope::default())
+    }
+}
+
+/// The sums saturate, because the numbers may come from another machine's file.
+fn counts<K: Ord>(records: &[Record], key: impl Fn(&Record) -> Option<K>) -> BTreeMap<K, u64> {
+    let mut counts = BTreeMap::new();
+    for (key, runs) in records.iter().filter_map(|it| Some((key(it)?, it.runs))) {
+        let sum: &mut u64 = counts.entry(key).or_default();
+        *sum = sum.saturating_add(runs);
+    }
+    counts
+}
+
+fn doubts(records: &[Record]) -> impl Iterator<Item = Objection> {
+    let count = |is_counted: fn(&Record) -> bool| {
+        records.iter().filter(|it| is_counted(it)).map(|it| it.runs).fold(0, u64::saturating_add)
+    };
+    let (runs, all) = (count(Record::may_hide_failure), count(|it| !it.is_reproducer));
+    let decided = count(|it| !it.is_reproducer && it.outcome.is_verdict());
+    let has_too_few = decided == 0 || decided < all.div_ceil(2);
+    let hidden = (runs > 0).then_some(Objection::MayHideFailure { runs });
+    hidden.into_iter().chain(has_too_few.then_some(Objection::TooFewVerdicts { decided, all }))
+}
+
+fn bugs(records: &[Record]) -> Vec<Bug> {
+    let mut all = BTreeMap::new();
+    for record in records {
+        for found in &record.bugs {
+            let after = record.ended_after.saturating_sub(found.before_end);
+            let first = || Bug { found: found.clone(), runs: Vec::new(), after };
+            let bug = all.entry((&found.identity, found.known)).or_insert_with(first);
+            bug.after = bug.after.min(after);
+            bug.runs.push(record.label.clone());
+            if found.severity < bug.found.severity {
+                bug.found = found.clone();
+                bug.runs.rotate_right(1);
+            }
+        }
+    }
+    let mut all: Vec<Bug> = all.into_values().collect();
+    all.sort_by_key(|it| (it.found.known, it.found.severity));
+    all
+}

@@ -1,0 +1,161 @@
+//! `replay`: executes a plan again, once or many times, and measures how often it fails.
+//!
+//! In: a run directory or a plan. Out: once, a run like any other; many times, a line for each and
+//! the rate, compared with the anomalies of the original run if there is one. Real processes repeat
+//! the schedule, not the interleaving, so only a rate can be given. In virtual time the plan
+//! decides everything, and the histories are compared byte for byte.
+
+mod likeness;
+mod seeds;
+
+pub use crate::compat::Rate;
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::shown_by;
+pub(crate) use likeness::Likeness;
+pub use seeds::seeds;
+
+use crate::{
+    CampaignError,
+    attempts::{Attempts, RunResult, time_max},
+    bug_report,
+    coverage::RunsCounted,
+    executor::{Campaign, Executor, Task, Work},
+    ledger::{Ledger, Record, RunOutcome, Scope, Tally},
+    next::Next,
+};
+use findings::Failure;
+use judge::{Assessment, RunVerdict, ended_early::EndedEarly};
+use plan::Plan;
+use run::consent;
+use run_directory::{RunDirectory, shown};
+use std::{ops::RangeInclusive, path::Path};
+use targets::heal;
+
+/// The campaign of `replay --times`.
+struct Replays<'a> {
+    plan: &'a Plan,
+    from: &'a Path,
+    runs_dir: &'a Path,
+    attempts: &'a Attempts,
+    numbers: RangeInclusive<u32>,
+    coverage: RunsCounted,
+    likeness: Likeness,
+}
+
+/// Executes a plan several times, and reports how many runs failed. `from` is the run or the plan
+/// that is repeated.
+pub fn many(
+    plan: &Plan,
+    from: &Path,
+    times: u32,
+    runs_dir: &Path,
+) -> Result<RunVerdict, CampaignError> {
+    // The link `latest` may point to another run later.
+    let from = &std::fs::canonicalize(from).unwrap_or_else(|_| from.to_owned());
+    let plan = &consent::obtain(plan)?;
+    heal::before_a_run()?;
+    let virtual_time = plan.config.target.capabilities().virtual_time;
+    terminal::result(format_args!(
+        "{}; target: {}; {}",
+        runs(times),
+        plan.config.target.described(),
+        if virtual_time {
+            "a run in virtual time is deterministic"
+        } else {
+            plan.kind().repetition
+        }
+    ));
+    let (attempts, original) = (&Attempts::new()?, failure_of(from));
+    let (coverage, likeness) = (RunsCounted::new(runs_dir), Likeness::default());
+    let mut replays =
+        Replays { plan, from, runs_dir, attempts, numbers: 1..=times, coverage, likeness };
+    let mut ledger = Ledger::default();
+    Executor::new(attempts).run(&mut replays, &mut ledger)?;
+    let tally = ledger.tally(&Scope::default());
+    if tally.runs() > 0 {
+        let lines = replays.likeness.lines(&tally, original.as_ref());
+        lines.iter().for_each(terminal::result);
+        terminal::complain(bug_report::note_rate(from, plan, &lines));
+        print_next(&ledger, &tally);
+    }
+    if attempts.are_interrupted() {
+        tally.interrupted(Some(times.into()), "times")
+    } else {
+        Ok(tally.verdict)
+    }
+}
+
+impl Campaign for Replays<'_> {
+    type Label = u32;
+
+    fn next(&mut self, _job: usize, _: &Ledger) -> Result<Option<Task<u32>>, CampaignError> {
+        Ok(self.numbers.next().map(|label| Task {
+            label,
+            work: Work::Replay(Box::new(self.plan.clone()), self.from.into()),
+            folder: self.runs_dir.into(),
+            time_max: time_max(self.plan),
+        }))
+    }
+
+    fn review(
+        &mut self,
+        number: u32,
+        RunResult { attempt, .. }: RunResult,
+        record: Record,
+    ) -> Result<Option<Record>, CampaignError> {
+        if self.attempts.are_interrupted() && record.outcome != RunOutcome::Invalid {
+            return Ok(None);
+        }
+        let run = &attempt.run;
+        terminal::result(format_args!("{number:>4}: {} ({})", attempt.describe(), shown(run)));
+        let is_deterministic = self.plan.config.target.capabilities().virtual_time;
+        self.likeness.add(attempt.findings(), is_deterministic.then_some(run))?;
+        if let Ok(judged) = &attempt.judged {
+            self.coverage.count(self.plan, judged.coverage());
+        }
+        Ok(Some(record))
+    }
+}
+
+fn print_next(ledger: &Ledger, tally: &Tally) {
+    match ledger.first_failure() {
+        Some(failed) => Next::default().check(&failed.run).print(),
+        None => tally.print_objections(ledger),
+    }
+}
+
+/// Returns the failure of the run in a directory; `None` if it is no run or did not fail.
+pub fn failure_of(run: &Path) -> Option<Failure> {
+    recorded(run)?.failure()
+}
+
+/// Returns the verdict of the run in a directory; `None` if it is no run.
+pub(crate) fn recorded(run: &Path) -> Option<Assessment> {
+    let run = RunDirectory::at(run.to_owned());
+    let again = || judge::assess_run(&run, &judge::Judging::default()).ok();
+    Assessment::read(&run).or_else(again)
+}
+
+/// Returns true if `--fail-fast` ended a run.
+pub fn failed_fast(run: &Assessment) -> bool {
+    run.ended_early().is_some_and(EndedEarly::is_at_violation)
+}
+
+/// Returns true if a run failed, but only by known bugs. Repeating it is then about those.
+#[doc(hidden)]
+pub fn has_only_known_bugs(run: &Assessment) -> bool {
+    run.failure().is_some() && !run.findings().iter().any(findings::Finding::is_new_failure)
+}
+
+/// Prints a note if a replay failed, but not as its original did.
+pub fn note_other_failure(original: &Failure, replay: &RunDirectory) {
+    let Some(replay) = Assessment::read(replay) else { return };
+    if replay.failure().is_some() && !original.recurs_in(replay.findings()) {
+        terminal::note("note: this failure is not that of the original run, which did not recur");
+    }
+}
+
+/// A number of runs in words.
+pub fn runs(number: u32) -> String {
+    format!("{number} run{}", if number == 1 { "" } else { "s" })
+}

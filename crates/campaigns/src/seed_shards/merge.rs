@@ -1,0 +1,96 @@
+//! Merges the shards of `fuzz` or `simulate --runs` by joining their ledgers.
+
+use super::SeedRecord;
+use crate::{
+    CampaignError,
+    coverage::CoverageMap,
+    ledger::{Ledger, Scope},
+    merged_shards,
+};
+use histories::Shard;
+use judge::RunVerdict;
+use serde_json::Value;
+use std::path::Path;
+
+/// Merges shards: prints their summary, writes `seeds.json` in `out`, and adds their coverage to
+/// that folder's. A shard that is missing or did not end makes the whole unknown at best.
+pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, CampaignError> {
+    shards.sort_by_key(|record| record.shard);
+    refuse_other_campaigns(&shards)?;
+    let Some(first) = shards.first() else {
+        return Err(CampaignError::NoShards);
+    };
+    for shard in first.shard.all() {
+        let Some(record) = shards.iter().find(|record| record.shard == shard) else {
+            terminal::result(format_args!("shard {shard} is missing"));
+            continue;
+        };
+        let ending = if record.over { "" } else { " did not finish" };
+        terminal::result(format_args!("shard {shard}{ending}: {}", record.describe()));
+        for failed in &record.failed {
+            let run = record.runs_dir.join(&failed.run);
+            terminal::result(format_args!("    seed {}: {}", failed.seed, failed.what));
+            terminal::result(format_args!("        {}", run.display()));
+        }
+    }
+    let (ledger, scope) = joined(&shards);
+    let tally = ledger.tally(&scope);
+    tally.print_any_bugs();
+    let rest = if scope.is_incomplete { "; the other seeds are unknown" } else { "" };
+    terminal::result(format_args!("{}{rest}", tally.describe()));
+    if !scope.is_incomplete {
+        tally.print_objections(&ledger);
+    }
+    let mut whole = SeedRecord::begin(&Value::Null, Shard::default(), Path::new(""));
+    whole.campaign = first.campaign.clone();
+    for shard in &shards {
+        whole.coverage.add(&shard.coverage);
+    }
+    whole.store(&ledger, &scope);
+    if terminal::complain(whole.write(out, "seeds.json")).is_some() {
+        terminal::result(format_args!("summary: {}", out.join("seeds.json").display()));
+        let mut new = CoverageMap::default();
+        for record in &shards {
+            if merged_shards::note(out, &format!("{} {}", record.campaign, record.shard), None)?
+                .is_empty()
+            {
+                new.add(&record.coverage);
+            }
+        }
+        terminal::complain(new.save(out));
+    }
+    Ok(tally.verdict)
+}
+
+/// Returns the records of all shards. One shard suffices to test a goal.
+pub(crate) fn joined(shards: &[SeedRecord]) -> (Ledger, Scope) {
+    let open = shards.iter().map(|it| it.scope().required).reduce(|all, own| &all & &own);
+    let is_incomplete = shards.iter().any(|it| !it.over || it.shard.of as usize > shards.len());
+    let mut records: Vec<_> = shards.iter().flat_map(|it| it.ledger().records().to_vec()).collect();
+    // Earlier releases stored only the names of failures, and neither identity nor severity.
+    let bugs = records.iter_mut().flat_map(|it| &mut it.bugs);
+    let (named, whole): (Vec<_>, Vec<_>) = bugs.partition(|it| it.severity.is_none());
+    for bug in named {
+        if let Some(same) = whole.iter().find(|it| it.title == bug.title) {
+            bug.clone_from(same);
+        }
+    }
+    let ledger = records.into_iter().collect();
+    (ledger, Scope { required: open.unwrap_or_default(), is_shard: false, is_incomplete })
+}
+
+/// Refuses shards that are not of one campaign, and a shard that is named twice.
+fn refuse_other_campaigns(shards: &[SeedRecord]) -> Result<(), CampaignError> {
+    for (a, b) in shards.iter().zip(shards.iter().skip(1)) {
+        let why = if (&a.campaign, a.shard.of) != (&b.campaign, b.shard.of) {
+            "come from different commands: all flags except I of --shard I/N must match"
+        } else if a.shard == b.shard {
+            "are the same shard: pass only one of them"
+        } else {
+            continue;
+        };
+        let [a, b] = [a, b].map(|it| format!("shard {} in {}", it.shard, it.runs_dir.display()));
+        return Err(CampaignError::OtherCampaign(format!("{a} and {b} {why}")));
+    }
+    Ok(())
+}
