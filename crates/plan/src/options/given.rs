@@ -59,10 +59,10 @@ impl Given {
     }
 
     pub(crate) fn write_outside_config(&self, plan: &mut Plan) -> Result<(), PlanError> {
-        let value = |it: &Declaration, plan: &Plan| {
-            self.0.get(it.name()).cloned().or_else(|| (it.default)(plan))
-        };
-        fill(plan, |it, plan| if it.is_in_config() { None } else { value(it, plan) })
+        fill(plan, |it, _| self.0.get(it.name()).cloned().filter(|_| !it.is_in_config()))?;
+        fill(plan, |it, plan| {
+            (it.default)(plan).filter(|_| !it.is_in_config() && !self.has(it.name()))
+        })
     }
 
     /// Gives the other options their defaults.
