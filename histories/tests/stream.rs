@@ -58,6 +58,13 @@ fn file(steps: &[Step]) -> Vec<u8> {
     for (index, (client, choice, end, value)) in (0..).zip(steps) {
         let (error, attempts) = match end % 7 {
             6 => (Some("gone \"away\"".to_owned()), vec![Attempt::default()]),
+            5 => {
+                let error = Some(value.clone());
+                (error.clone(), vec![Attempt { error, ..Attempt::default() }; 2])
+            }
+            4 => {
+                (None, vec![Attempt { store: Some(*client), end_ns: index, ..Attempt::default() }])
+            }
             _ => (None, Vec::new()),
         };
         let (process, what) = match (choice, open[*client as usize].take()) {

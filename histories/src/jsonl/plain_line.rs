@@ -2,12 +2,13 @@
 //!
 //! In: the bytes of a line. Out: the positions of its parts, if it is a *plain* line. A plain line
 //! is a client's get, put, delete or CAS, with its fields and no others in the order in which we
-//! write them. It has no blanks, and its keys and values are strings without escapes. Any other
+//! write them. It has no blanks, and its keys, values and errors have no escapes. Any other
 //! line, well-formed or not, gives `None` and is read by `serde_json` ([`super::line`]). So this
 //! file never refuses anything, and a line that it accepts has the meaning that `serde_json` finds
 //! in it. A property test checks that.
 
 use crate::borrowed::{AnswerRef, OperationRef};
+use crate::event::Attempt;
 
 /// The position of a string in a batch of lines, without its quotes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,11 +55,14 @@ pub(super) struct PlainLine {
     pub(super) new: OptionalSpan,
     /// A CAS's previous value.
     pub(super) previous: OptionalSpan,
+    pub(super) error: OptionalSpan,
+    /// The place of its attempts in the list that it was read with.
+    pub(super) attempts: Span,
 }
 
 impl Span {
-    pub(super) fn of(self, bytes: &[u8]) -> &[u8] {
-        &bytes[self.start as usize..][..self.length as usize]
+    pub(super) fn of<T>(self, all: &[T]) -> &[T] {
+        &all[self.start as usize..][..self.length as usize]
     }
 }
 
@@ -68,12 +72,20 @@ impl OptionalSpan {
     pub(super) fn of(self, bytes: &[u8]) -> Option<&[u8]> {
         (self != Self::NULL).then(|| self.0.of(bytes))
     }
+
+    pub(super) fn text(self, bytes: &[u8]) -> Option<&str> {
+        std::str::from_utf8(self.of(bytes)?).ok()
+    }
 }
 
 impl PlainLine {
     /// Reads the line that begins at `start`, and returns the beginning of the next one too; `None`
-    /// if it is no plain line.
-    pub(super) fn read(bytes: &[u8], start: usize) -> Option<(Self, usize)> {
+    /// if it is no plain line. Its attempts are appended to a list.
+    pub(super) fn read(
+        bytes: &[u8],
+        start: usize,
+        attempts: &mut Vec<Attempt>,
+    ) -> Option<(Self, usize)> {
         let mut scan = Scan { bytes, at: start };
         scan.literal(b"{\"index\":")?;
         let index = scan.number()?;
@@ -107,6 +119,8 @@ impl PlainLine {
             value: OptionalSpan::NULL,
             new: OptionalSpan::NULL,
             previous: OptionalSpan::NULL,
+            error: OptionalSpan::NULL,
+            attempts: Span { start: attempts.len() as u32, length: 0 },
         };
         match (f, kind) {
             (F::Get, Kind::Ok) => line.value = scan.optional()?,
@@ -128,6 +142,15 @@ impl PlainLine {
                 }
                 scan.literal(b"}")?;
             }
+        }
+        if scan.literal(b",\"error\":").is_some() {
+            line.error = scan.optional()?;
+        }
+        let mut has_attempt = scan.literal(b",\"attempts\":[").is_some();
+        while has_attempt {
+            attempts.push(scan.attempt()?);
+            line.attempts.length += 1;
+            has_attempt = scan.one_of(&[(b"]", false), (b",", true)])?;
         }
         scan.literal(b"}")?;
         if scan.at < bytes.len() {
@@ -223,6 +246,23 @@ impl Scan<'_> {
         })
     }
 
+    #[inline]
+    fn attempt(&mut self) -> Option<Attempt> {
+        let mut id = |name: &[u8]| {
+            self.literal(name)?;
+            self.number().map(Some).or_else(|| self.literal(b"null").map(|()| None))
+        };
+        let (store, region) = (id(b"{\"store\":")?, id(b",\"region\":")?);
+        self.literal(b",\"begin\":")?;
+        let begin_ns = self.number()?;
+        self.literal(b",\"end\":")?;
+        let end_ns = self.number()?;
+        self.literal(b",\"error\":")?;
+        let error = self.optional()?.text(self.bytes).map(str::to_owned);
+        self.literal(b"}")?;
+        Some(Attempt { store, region, begin_ns, end_ns, error })
+    }
+
     /// Reads a string, from behind its opening quote to behind its closing one; plain if it has no
     /// escapes.
     #[inline]
@@ -282,4 +322,28 @@ fn string_end(bytes: &[u8], start: usize) -> Option<(usize, bool)> {
         at += 1;
     }
     None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Event, Operation, Outcome, Process, What, jsonl::write::event_line};
+
+    #[test]
+    fn a_completion_as_a_run_records_it_is_plain() {
+        let error = Some("not leader".to_owned());
+        let rejected = Attempt { store: Some(4), region: Some(2), begin_ns: 5, end_ns: 6, error };
+        let event = Event {
+            index: 1,
+            time_ns: 7,
+            process: Process::Client(3),
+            what: What::Complete(Operation::Get { key: b"k".into() }, Outcome::Fail),
+            error: Some("gave up".into()),
+            attempts: vec![rejected, Attempt::default()],
+        };
+        let (bytes, mut all) = (event_line(&event).expect("a line"), vec![Attempt::default()]);
+        let (line, next) = PlainLine::read(&bytes, 0, &mut all).expect("a plain line");
+        assert_eq!(line.attempts.of(&all), event.attempts);
+        assert_eq!((line.error.text(&bytes), next), (Some("gave up"), bytes.len()));
+    }
 }

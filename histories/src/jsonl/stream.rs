@@ -59,6 +59,8 @@ struct Piece {
     start: usize,
     end: usize,
     lines: Vec<Parsed>,
+    /// Those of its plain lines.
+    attempts: Vec<Attempt>,
 }
 
 enum Parsed {
@@ -79,7 +81,7 @@ impl<R: BufRead + Send> Reader<R> {
         self.visit_with_attempts(|event, _| listener(event))
     }
 
-    /// Like [`Self::visit`], with the attempts of each event. A plain line has none.
+    /// Like [`Self::visit`], with the attempts of each event.
     pub(crate) fn visit_with_attempts<E: From<ReadError> + Send>(
         self,
         mut listener: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,
@@ -211,14 +213,16 @@ impl Batch {
         listener: &mut impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E>,
     ) -> Result<(), Stop<E>> {
         let bytes = &self.bytes[..self.filled];
-        for parsed in self.pieces.iter().flat_map(|piece| &piece.lines) {
+        for (piece, parsed) in
+            self.pieces.iter().flat_map(|it| std::iter::repeat(it).zip(&it.lines))
+        {
             *line += 1;
             match parsed {
                 Parsed::Plain(plain) => {
                     let malformed =
                         |reason| Stop::Line(ReadError::Malformed { line: *line, reason });
                     let event = plain_event(plain, bytes, order).map_err(malformed)?;
-                    listener(event, &[]).map_err(Stop::Listener)?;
+                    listener(event, plain.attempts.of(&piece.attempts)).map_err(Stop::Listener)?;
                     *gap = Gap::default();
                 }
                 Parsed::Blank(lines, bytes) => {
@@ -247,10 +251,11 @@ impl Batch {
 impl Piece {
     fn parse(&mut self, bytes: &[u8]) {
         self.lines.clear();
+        self.attempts.clear();
         let bytes = &bytes[..self.end];
         let mut at = self.start;
         while at < bytes.len() {
-            if let Some((plain, next)) = PlainLine::read(bytes, at) {
+            if let Some((plain, next)) = PlainLine::read(bytes, at, &mut self.attempts) {
                 self.lines.push(Parsed::Plain(plain));
                 at = next;
             } else if let Some(blank) = blank_lines(&bytes[at..]) {
@@ -303,6 +308,6 @@ fn plain_event<'a>(
         };
         WhatRef::Complete(open, outcome)
     };
-    // A line with an error is not plain.
-    Ok(EventRef { index, time_ns: time, process: Process::Client(client), what, error: None })
+    let error = line.error.text(bytes);
+    Ok(EventRef { index, time_ns: time, process: Process::Client(client), what, error })
 }

@@ -5,6 +5,7 @@
 
 use std::io::{self, Write};
 
+use serde::{Serialize, Serializer};
 use serde_json::{Map, Value as Json, json};
 
 use crate::event::{Attempt, Event, Header, Outcome, Process, What};
@@ -65,8 +66,8 @@ impl<W: Write> Writer<W> {
         }
         if !event.attempts.is_empty() {
             line.extend_from_slice(b",\"attempts\":");
-            let attempts: Vec<Json> = event.attempts.iter().map(attempt_json).collect();
-            serde_json::to_writer(&mut *line, &attempts)?;
+            let attempts = event.attempts.iter().map(AttemptFields::of);
+            serde_json::Serializer::new(&mut *line).collect_seq(attempts)?;
         }
         line.push(b'}');
         self.end_line()
@@ -226,9 +227,18 @@ fn answer_json(operation: &Operation, answer: &Answer) -> Json {
     }
 }
 
-fn attempt_json(attempt: &Attempt) -> Json {
-    json!({
-        "store": attempt.store, "region": attempt.region,
-        "begin": attempt.begin_ns, "end": attempt.end_ns, "error": attempt.error
-    })
+#[derive(Serialize)]
+struct AttemptFields<'a> {
+    store: Option<u64>,
+    region: Option<u64>,
+    begin: u64,
+    end: u64,
+    error: Option<&'a str>,
+}
+
+impl<'a> AttemptFields<'a> {
+    fn of(attempt: &'a Attempt) -> Self {
+        let Attempt { store, region, begin_ns: begin, end_ns: end, ref error } = *attempt;
+        Self { store, region, begin, end, error: error.as_deref() }
+    }
 }
