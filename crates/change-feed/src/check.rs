@@ -30,6 +30,8 @@ pub struct Checker {
     /// Of the forgotten versions of each key: the first that was never delivered, and the first with a wrong old value.
     torn: HashMap<Key, u64>,
     wrong_old_values: HashMap<Key, WrongOldValue>,
+    /// The undelivered puts that arrived with a timestamp that their subscriber had already passed.
+    discarded: HashMap<(Key, Value), String>,
     /// Of the subscriptions that have ended.
     coverage: Coverage,
     pub(crate) settled: Option<u64>,
@@ -68,6 +70,7 @@ impl Checker {
             horizon,
             torn,
             wrong_old_values,
+            discarded: HashMap::new(),
             coverage,
             settled: None,
             attached: None,
@@ -186,6 +189,13 @@ impl Checker {
     fn deliver(&mut self, subscription: &mut Subscription, version: Row) {
         let Row { key, commit_ts, value, old_value, .. } = version;
         if commit_ts <= subscription.checkpoint {
+            let put = value.map(|it| (key.0, it.0));
+            if let Some(put) = put.filter(|it| self.writes.untimed.contains(it)) {
+                let checkpoint = subscription.checkpoint;
+                let how =
+                    format!("{subscription} got it at {commit_ts}, but began after {checkpoint}");
+                self.discarded.insert(put, how);
+            }
             return;
         }
         if self.writes.is_raw && !subscription.is_initialized {

@@ -184,7 +184,7 @@ fn only_an_initial_scan_may_skip_a_raw_put_and_only_an_overwritten_one() {
             Row { value: Some(text(value)), ..Row::new(RowKind::Committed, text(key), ts, ts) },
         )
     };
-    let violated = |rows: &[Record]| {
+    let first = |rows: &[Record]| {
         let mut writes = Writes::default();
         for value in ["old", "new"] {
             let put = Operation::Put { key: text("b").0, value: text(value).0, ttl_s: None };
@@ -213,14 +213,17 @@ fn only_an_initial_scan_may_skip_a_raw_put_and_only_an_overwritten_one() {
         {
             checker.observe(record);
         }
-        checker.finish().violations.first().map(|it| it.name)
+        checker.finish().violations.first().cloned()
     };
+    let violated = |rows: &[Record]| first(rows).map(|it| it.name);
     let (old, new, scanned) =
         (|| row("b", "old", 3), || row("b", "new", 5), || Record::Initialized(1));
     assert_eq!(violated(&[row("a", "other", 2), new(), scanned()]), None);
     assert_eq!(violated(&[old(), scanned(), new()]), None);
     assert_eq!(violated(&[old(), scanned()]), Some("missed change"));
     assert_eq!(violated(&[scanned(), new()]), Some("missed change"));
+    let discarded = first(&[old(), scanned(), row("b", "new", 0)]).expect("a violation").sentence;
+    assert!(discarded.contains("arrived with too old a timestamp"), "{discarded}");
 }
 
 #[test]

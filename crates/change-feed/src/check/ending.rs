@@ -121,7 +121,7 @@ impl Checker {
     /// Checks the puts that have no known timestamp and were not delivered. The initial scan of raw
     /// keys sends only their newest versions, so it may have skipped one.
     fn check_untimed(&mut self, followed: &Keys) {
-        let Self { writes, versions, coverage, checked, settled, attached, .. } = self;
+        let Self { writes, versions, coverage, checked, settled, attached, discarded, .. } = self;
         let puts: Vec<&(Key, Value)> = writes.untimed.iter().collect();
         for puts in puts.chunk_by(|a, b| a.0 == b.0).filter(|it| followed.contains(&it[0].0)) {
             let key = &puts[0].0;
@@ -137,7 +137,10 @@ impl Checker {
                 let write =
                     || format!("{} of {}", shown(Some(&Text(put.1.clone()))), Text(key.clone()));
                 if live.includes(after, until) {
-                    let sentence = format!("no subscription delivered {}", write());
+                    let sentence = match discarded.get(*put) {
+                        Some(how) => format!("{} arrived with too old a timestamp: {how}", write()),
+                        None => format!("no subscription delivered {}", write()),
+                    };
                     return checked.violated(MISSED, Some(key), sentence);
                 }
                 if !subscribed.includes(after, until) {
