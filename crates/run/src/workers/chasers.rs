@@ -41,11 +41,13 @@ const BURST_WRITES: u32 = 18;
 const BURST_EVERY: Duration = Duration::from_millis(5);
 const STREAM: u32 = 1 << 25;
 
+/// Connects a client with routes of its own, which asks only this store if one is given.
+type Connect = dyn Fn(Option<StoreId>) -> Arc<dyn RawKv> + Send + Sync;
+
 /// The chasers of a run.
 pub(crate) struct Chasers {
     workers: Workers,
-    /// Connects a client with routes of its own.
-    connect: Box<dyn Fn() -> DirectClient + Send + Sync>,
+    connect: Box<Connect>,
     /// Follows the leaders.
     reader: Arc<dyn RawKv>,
     /// The workload's keys, in order.
@@ -73,14 +75,21 @@ impl Chasers {
         workers: &Workers,
         connect: impl Fn() -> DirectClient + Send + Sync + 'static,
     ) -> Arc<Self> {
+        let connect = move |store: Option<StoreId>| {
+            Arc::new(store.map_or_else(&connect, |it| connect().pinned_to(it))) as _
+        };
+        Self::with(workers, Box::new(connect))
+    }
+
+    pub(super) fn with(workers: &Workers, connect: Box<Connect>) -> Arc<Self> {
         let mut keys = workers.workload.keys().to_vec();
         keys.sort_unstable();
         let (chasers, recent, libraries, free, ids, tasks) = Default::default();
         let random = workers.workload.generator(STREAM);
         Arc::new(Self {
             workers: workers.clone(),
-            reader: Arc::new(connect()),
-            connect: Box::new(connect),
+            reader: connect(None),
+            connect,
             keys,
             spare_keys: workers.workload.spare_keys(),
             state: Mutex::new(State { chasers, recent, libraries, free, ids, random, tasks }),
@@ -132,7 +141,7 @@ impl Chasers {
     }
 
     fn library(&self, store: StoreId) -> Arc<dyn RawKv> {
-        let connect = || Arc::new((self.connect)().pinned_to(store)) as _;
+        let connect = || (self.connect)(Some(store));
         Arc::clone(self.state().libraries.entry(store).or_insert_with(connect))
     }
 

@@ -2,6 +2,7 @@
 //!
 //! The time is tokio's and paused: it jumps to the next timer, so no test waits in real time.
 
+mod chasers;
 mod recovery;
 mod versions;
 
@@ -191,6 +192,10 @@ impl Bench {
             switch.send_replace(true);
         };
         tokio::join!(work, end);
+        self.events()
+    }
+
+    fn events(self) -> Vec<Event> {
         self.recorder.finish().expect("a whole history");
         let path = self.folder.path().join("history.jsonl");
         let reader = jsonl::open(&path).expect("a history");
