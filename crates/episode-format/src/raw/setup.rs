@@ -85,7 +85,10 @@ impl Setting {
                 "rocksdb.defaultcf.max-bytes-for-level-base=256KB",
                 "rocksdb.defaultcf.enable-compaction-guard=false",
             ],
-            Self::SmallBlobs => &["rocksdb.defaultcf.titan.min-blob-size=64B"],
+            // Titan is off by default before 7.6.
+            Self::SmallBlobs => {
+                &["rocksdb.titan.enabled=true", "rocksdb.defaultcf.titan.min-blob-size=64B"]
+            }
             Self::NoTitan => &["rocksdb.titan.enabled=false"],
             Self::EagerCleanup => {
                 &["gc.ratio-threshold=0.9", "storage.ttl-check-poll-interval=10s"]

@@ -5,8 +5,21 @@ use super::{
     launcher::{start_pds, start_store},
 };
 use crate::{UnderTestError, server_configuration::write_unchecked};
+use histories::fault::{ExitDiagnosis, ExitKind};
 use plan::config::{Config, TargetConfig};
-use std::path::{Path, PathBuf};
+use std::{
+    os::unix::process::ExitStatusExt,
+    path::{Path, PathBuf},
+    process::ExitStatus,
+};
+
+/// Parts of the messages with which TiKV rejects settings that do not suit its data.
+const REFUSALS: [&str; 4] = [
+    "failed to adjust optional default configuration",
+    "invalid configuration",
+    "critical config check failed",
+    "unable to switch `storage.api_version`",
+];
 
 impl LocalCluster {
     /// Kills all servers, deletes their data, and starts a new cluster at the same addresses. A store
@@ -29,7 +42,7 @@ impl LocalCluster {
     }
 
     /// Kills the stores, and starts them with a new configuration. If they refuse it, they get the
-    /// old one again, and their message is returned. Only a failure of that start is a crash.
+    /// old one again, and their message is returned. Any other exit is reported as usual.
     pub fn restart_stores(
         &mut self,
         new: &Config,
@@ -43,10 +56,15 @@ impl LocalCluster {
         if new != old {
             self.configure(new)?;
             let Err(error) = self.start_side_by_side(&ids) else { return Ok(None) };
+            let mut ended = self.stores.values().flat_map(|it| &it.by_itself);
+            if !ended.all(|it| {
+                it.exit.as_ref().is_some_and(|exit| is_refusal(&it.status, &exit.diagnosis))
+            }) {
+                return Err(error);
+            }
             let exits: Vec<_> =
                 self.stores.values_mut().flat_map(|it| it.by_itself.drain(..)).collect();
             let exit = exits.into_iter().find_map(|it| it.exit).ok_or(error)?;
-            // TiKV often exits before its logger has written the reason.
             refusal = Some(exit.diagnosis.message.unwrap_or_else(|| "the store exited".into()));
             self.kill(&ids, &[])?;
             self.configure(old)?;
@@ -70,6 +88,13 @@ impl LocalCluster {
     }
 }
 
+/// A refusing store often exits before its logger has written the reason. A panic is always logged.
+fn is_refusal(status: &str, exit: &ExitDiagnosis) -> bool {
+    status == ExitStatus::from_raw(1 << 8).to_string()
+        && exit.kind != ExitKind::Machine
+        && exit.message.as_ref().is_none_or(|it| REFUSALS.iter().any(|part| it.contains(part)))
+}
+
 /// Writes a copy of a store's configuration, and returns its path. With the check on, a store with
 /// wrong data could become leader and make the correct ones panic.
 pub(super) fn without_consistency_check(
@@ -86,4 +111,31 @@ pub(super) fn without_consistency_check(
     let copy = file.with_file_name(format!("{store}-unchecked.toml"));
     run_directory::write_whole(&copy, settings.to_string().as_bytes())?;
     Ok(copy)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::exits::{Circumstances, IncarnationLog};
+
+    #[test]
+    fn a_panic_or_a_kill_after_a_change_of_settings_is_no_refusal() {
+        let (failed, killed) = (1 << 8, 9);
+        for (status, message, expected) in [
+            (failed, Some("critical config check failed: can't disable ttl"), true),
+            (failed, Some("failed to bootstrap: unable to switch `storage.api_version`"), true),
+            (failed, None, true),
+            (failed, Some("index out of bounds"), false),
+            (failed, Some("invalid configuration: No space left on device"), false),
+            (killed, None, false),
+        ] {
+            let log = tempfile::NamedTempFile::new().expect("a file");
+            let line = message.map(|it| format!("[t] [FATAL] [a.rs:1] [\"{it}\"]\n"));
+            std::fs::write(&log, line.unwrap_or_default()).expect("written");
+            let at_start = Circumstances { at_start: true, ..Circumstances::default() };
+            let exit = IncarnationLog::from_offset(log.path(), 0).diagnose(at_start);
+            let (status, exit) = (ExitStatus::from_raw(status), exit.expect("no excuse"));
+            assert_eq!(is_refusal(&status.to_string(), &exit.diagnosis), expected, "{message:?}");
+        }
+    }
 }
