@@ -34,6 +34,8 @@ pub mod locks;
 mod machines;
 pub mod means;
 mod measured_delay;
+#[doc(hidden)]
+pub mod memory;
 mod network;
 pub mod observe;
 pub mod observed_cluster;

@@ -4,10 +4,7 @@
 //! guessed.
 
 use crate::commands::check_list::CheckResult::{self, Bad, Good, Limits};
-use procfs::{
-    Current, Meminfo,
-    process::{self, Limit, LimitValue, Process},
-};
+use procfs::process::{self, Limit, LimitValue, Process};
 use std::{
     fs,
     hint::black_box,
@@ -20,7 +17,7 @@ use targets::listening;
 const OPEN_FILES_MIN: u64 = 1024;
 /// The limit that `tikv-server` demands before it starts.
 const TIKV_OPEN_FILES: u64 = 82_920;
-/// The memory for six stores, PD and the tester.
+/// The memory for six embedded stores, PD and the tester. A run measures real stores itself.
 const MEMORY_MIN_MIB: u64 = 1024;
 /// The default ports of PD, TiKV and its status.
 const TIKV_PORTS: [(&str, u16); 3] = [("PD", 2379), ("TiKV", 20_160), ("TiKV's status", 20_180)];
@@ -50,8 +47,10 @@ fn cores() -> CheckResult {
 }
 
 fn memory() -> CheckResult {
-    match Meminfo::current().ok().and_then(|it| it.mem_available).map(|bytes| bytes >> 20) {
-        Some(mib) if mib >= MEMORY_MIN_MIB => Good(format!("{mib} MiB available")),
+    match targets::memory::available_mib() {
+        Some(mib) if mib >= MEMORY_MIN_MIB => {
+            Good(format!("{mib} MiB available, enough for the embedded cluster"))
+        }
         Some(mib) => Limits(format!(
             "{mib} MiB available: six stores with the default 10,000 keys may not fit; use --stores 3 and fewer --keys"
         )),

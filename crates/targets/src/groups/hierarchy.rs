@@ -56,7 +56,7 @@ impl Control {
     }
 
     /// The places of this process that may have this control, the best first.
-    pub(super) fn places(self) -> Vec<Place> {
+    pub(crate) fn places(self) -> Vec<Place> {
         let read = |file| fs::read_to_string(file).unwrap_or_default();
         places(self, &read("/proc/self/mountinfo"), &read("/proc/self/cgroup"))
     }

@@ -11,6 +11,7 @@ use crate::{
     UnderTestError, binaries, disks,
     groups::Places,
     held_port::{HeldPort, held},
+    memory,
     network::{self, Network, PortRole},
     processes::Spawner,
     small_disks::SmallDisk,
@@ -127,6 +128,9 @@ impl LocalCluster {
         let Some((first, others)) = slots.split_first_mut() else { return Ok(()) };
         start_store(launcher, pds, first)?;
         serves(&first.entry(store_id(first)));
+        if let Some(process) = first.process.as_ref().filter(|_| first.is_foreign) {
+            memory::warn_of_shortage(process.identity(), addresses.len() as u64);
+        }
         start_side_by_side(launcher, pds, others.iter_mut(), serves)?;
         for slot in slots {
             if let Some(id) = store_id(&slot) {
