@@ -11,6 +11,8 @@ use targets::survey::{has_failpoints, surveyed};
 
 /// Some episodes show their bug only in one run of three, since it depends on timing.
 const REPEATS: usize = 10;
+/// Without failpoints such a plan runs, but says nothing about its bug if it passes.
+const NEEDS_FAILPOINTS: &str = "its plan needs a build with failpoints";
 
 /// Parses a command line that begins with `test`.
 type Read<'a> = &'a dyn Fn(&[String]) -> Result<Plan, String>;
@@ -69,12 +71,12 @@ fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, Str
         }
         Reproducer::Probe(name) => {
             let probes = planned(seed, space, 0).map_err(|error| error.to_string())?;
-            return probes.into_iter().find(|it| it.name == name).ok_or("its probe is gone")?.plan;
+            let probe = probes.into_iter().find(|it| it.name == name).ok_or("its probe is gone")?;
+            return if probe.lacks_delays { Err(NEEDS_FAILPOINTS.into()) } else { probe.plan };
         }
     };
-    // Without failpoints such a plan runs, but cannot show its bug.
     if plan.holds_requests() && !space.target.tikv_server().is_some_and(has_failpoints) {
-        return Err("its plan needs a build with failpoints".into());
+        return Err(NEEDS_FAILPOINTS.into());
     }
     let mut own = std::mem::replace(&mut plan.config.target, space.target.clone());
     // The plan's settings come first, so that the user's win.
@@ -92,6 +94,16 @@ fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, Str
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_probe_without_its_delays_cannot_test_a_fix() {
+        let binaries =
+            plan::config::BinariesConfig { tikv_server: "/bin/true".into(), ..Default::default() };
+        let space = crate::fuzz::fixtures::real(binaries);
+        let why_not = |bug| plan(bug, &space, 1, &|_| Err(String::new())).err();
+        assert_eq!(why_not("merged-gets").as_deref(), Some(NEEDS_FAILPOINTS));
+        assert_eq!(why_not("entry-cache-warm-up-panic"), None);
+    }
 
     #[test]
     fn a_plan_that_needs_failpoints_is_recognised() {

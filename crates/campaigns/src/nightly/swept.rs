@@ -88,6 +88,7 @@ pub fn of(
         let name = target_name(settings, number);
         let seed = seed.wrapping_add(number as u64);
         let standard = Planned {
+            lacks_delays: false,
             // A probe's place decides its shard, and earlier releases had no standard test.
             round: u64::MAX,
             is_random: false,

@@ -119,6 +119,8 @@ pub(crate) struct Planned {
     pub(crate) round: u64,
     pub(crate) is_random: bool,
     pub(crate) name: String,
+    /// True if it widens its race with failpoints, which the build lacks.
+    pub(crate) lacks_delays: bool,
     pub(crate) plan: Result<Plan, String>,
 }
 
@@ -138,6 +140,8 @@ pub(crate) fn planned(
             round: step.round,
             is_random,
             name,
+            lacks_delays: space.target.capabilities().build_lacks_failpoints()
+                && !(step.probe.load.delays.is_empty() && step.probe.points.is_empty()),
             plan: step.possible_plan(&space, u64::MAX)?,
         })
     };
