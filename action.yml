@@ -67,6 +67,13 @@ runs:
           tar xzf "$archive" --strip-components=1
         else
           cd "$SOURCE"
+          # The runner's own Rust may be too old. Its default stays as it is.
+          if command -v rustup >/dev/null; then
+            RUSTUP_TOOLCHAIN=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
+            export RUSTUP_TOOLCHAIN
+            rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update ||
+              unset RUSTUP_TOOLCHAIN
+          fi
           cargo build --release --locked
           install target/release/jepsen-tikv "$folder/jepsen-tikv"
         fi
