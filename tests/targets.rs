@@ -3,6 +3,7 @@
 
 use crate::{
     excerpt,
+    interleavings::replay_episodes,
     place::{Place, STAND_IN, cluster::Cluster, tested::is_tested, tester},
 };
 use insta::assert_snapshot;
@@ -74,6 +75,27 @@ fn stand_ins_that_take_the_real_flags_and_files_are_a_target() {
     let refused = run(runs.path(), &defect);
     assert_eq!(code(&refused), 64);
     assert_snapshot!("defect_of_binaries", excerpt::error(&said(&refused)));
+}
+
+/// Like TiKV 7.1.0, the stand-ins lack `GetRegionReadProgress`.
+#[test]
+#[ignore = "long: runs real clusters"]
+fn safe_ts_is_untested_on_a_build_that_does_not_report_it() {
+    let folder = stand_ins();
+    let (tikv, pd) = (path(&folder, "tikv-server"), path(&folder, "pd-server"));
+    let programs = format!("--tikv-server {tikv} --pd-server {pd}");
+    let plan: serde_json::Value =
+        include_str!("../docs/plans/foreign-rollback.json").parse().expect("JSON");
+    let mut episode = plan["interleave"]["episodes"][0].clone();
+    for client in episode["clients"].as_array_mut().expect("clients") {
+        client.as_object_mut().expect("a client").remove("options");
+    }
+    for (steps, expected) in [("[]", 0), (r#"[{"step": "safe-ts", "always": false}]"#, 2)] {
+        episode["steps"] = steps.parse().expect("JSON");
+        let (code, said) = replay_episodes(&Place::new(), &programs, "", &[episode.clone()]);
+        assert_eq!(code, Some(expected), "{said}");
+        assert!(said.contains("safe-ts (this build does not report it)"), "{said}");
+    }
 }
 
 #[test]

@@ -72,7 +72,7 @@ impl Injection {
         if let Verb::Stall(pool) = self.fault.action {
             // Another pool stands in for one that the stores lack.
             let all = self.shared.target.disturbances()?.pools();
-            let pool = pool.filter(|it| all.contains(it)).or(all.choose(&mut self.random).copied());
+            let pool = pool.and_then(|it| it.among(&all)).or(all.choose(&mut self.random).copied());
             self.fault.action = Verb::Stall(pool);
             (choice.scope.action, choice.scope.seed) =
                 (Some(self.fault.action), self.random.random());

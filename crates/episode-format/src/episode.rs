@@ -376,6 +376,12 @@ impl Episode {
         self.steps.iter().any(|step| matches!(step, Step::Transfer { .. }))
     }
 
+    /// Returns true if one of its steps looks at safe-ts.
+    #[doc(hidden)]
+    pub fn reads_safe_ts(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step, Step::SafeTs { .. }))
+    }
+
     /// Returns true if it holds a request at a failpoint.
     pub fn holds_requests(&self) -> bool {
         self.steps.iter().any(|step| {

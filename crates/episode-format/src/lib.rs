@@ -35,4 +35,18 @@ pub struct Abilities {
     pub read_paths: BTreeSet<ReadPath>,
     /// Whether the coprocessor looks up the rows of index entries.
     pub has_index_lookups: bool,
+    /// Whether the stores are TiKV, but lack the call that shows their resolved timestamps.
+    #[doc(hidden)]
+    pub hides_safe_ts: bool,
+    /// Whether the stores are TiKV, but keep no cache of recent commits.
+    #[doc(hidden)]
+    pub forgets_commits: bool,
+}
+
+impl Abilities {
+    /// Returns true if safe-ts and the locks that hold it back can be read.
+    #[doc(hidden)]
+    pub fn shows_safe_ts(&self) -> bool {
+        self.is_tikv && !self.hides_safe_ts
+    }
 }

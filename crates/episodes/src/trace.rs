@@ -114,6 +114,9 @@ pub(crate) struct Trace {
     /// True if the crash was noticed only after the final records had been read.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) has_ended_before_crash: bool,
+    /// True if its stores had no cache of recent commits.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) forgets_commits: bool,
     /// Why the episode did not end, if no server crashed.
     pub(crate) trouble: Option<String>,
 }

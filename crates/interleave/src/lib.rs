@@ -57,7 +57,7 @@ pub fn run_transactions(
         let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();
         Some(format!("{} (needs TiKV {})", path.name(), versions.join(" or ")))
     };
-    let untested: Vec<String> = plan.read_paths.iter().filter_map(lacking).collect();
+    let mut untested: Vec<String> = plan.read_paths.iter().filter_map(lacking).collect();
     if !untested.is_empty() && (untested.len() == plan.read_paths.len() || !episodes.is_empty()) {
         return Err(format!("this build lacks --read-paths {}", untested.join(", ")));
     }
@@ -70,6 +70,13 @@ pub fn run_transactions(
     }
     let mut cluster =
         cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
+    abilities.hides_safe_ts = abilities.is_tikv && runtime.block_on(cluster.lacks_read_progress());
+    untested
+        .extend(abilities.hides_safe_ts.then(|| "safe-ts (this build does not report it)".into()));
+    // Its other steps can still show a bug, so it runs.
+    let skipped = (abilities.hides_safe_ts
+        && episodes.iter().any(episodes::Episode::reads_safe_ts))
+    .then(|| "an episode looks at safe-ts, which this build does not report".into());
     let clients: Box<dyn clients::Clients> = if plan.config.workload.client == ClientName::Command {
         Box::new(programs::ProgramClients::new(
             plan,
@@ -90,6 +97,7 @@ pub fn run_transactions(
     let mut bed = testbed::GatedTestbed::new(abilities, cluster, clients, history);
     let mut totals = episodes::run(&goal, &mut bed, observer);
     totals.untested.extend(untested);
+    totals.stopped_by = totals.stopped_by.or(skipped);
     Ok(totals)
 }
 
@@ -106,6 +114,7 @@ fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
         abilities.read_paths.insert(ReadPath::Coprocessor);
     }
     abilities.has_index_lookups = stores.has(Feature::IndexLookups);
+    abilities.forgets_commits = abilities.is_tikv && stores.lacks(Feature::CommitCache);
     let is_possible = |option: &TransactionOption| match option {
         TransactionOption::FollowerReads if !abilities.has_followers => false,
         _ if abilities.is_tikv => stores.has(*option),

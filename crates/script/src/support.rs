@@ -26,6 +26,9 @@ pub enum Feature {
     Flashback,
     /// The status port lists the regions of the in-memory engine.
     MemoryEnginePage,
+    /// A store remembers recent commits, and so recognises their late prewrites.
+    #[doc(hidden)]
+    CommitCache,
 }
 
 /// The versions that a cluster's stores report. The default is a cluster that has reported none.
@@ -60,6 +63,7 @@ impl Feature {
             Self::FeedOwnResolvedTs => &["8.3.0"],
             Self::IndexLookups => &["8.5.5", "9.0.0-beta.2"],
             Self::LogBackupFlush => &["8.5.6", "9.0.0-beta.2"],
+            Self::CommitCache => &["7.5.0"],
             Self::Flashback => &["6.5.0"],
             Self::MemoryEnginePage => &["8.5.7", "9.0.0-beta.2"],
         }

@@ -57,6 +57,12 @@ impl Pool {
         Self::ALL.into_iter().find(|it| it.name() == name)
     }
 
+    /// The one of a store's pools that does its work. Without writers, Raft's threads write the log.
+    pub fn among(self, all: &[Self]) -> Option<Self> {
+        let heir = (self == Self::StoreWriter).then_some(Self::Raftstore);
+        [self].into_iter().chain(heir).find(|it| all.contains(it))
+    }
+
     /// The pool whose stall comes nearest to a delay at this failpoint of TiKV, judged by its name.
     pub fn of_failpoint(point: &str) -> Self {
         let words: [(Self, &[&str]); 5] = [

@@ -171,3 +171,12 @@ fn a_stall_keeps_the_pool_of_its_name() {
     let error = FaultSpec::aimed("stall@leader=300ms").expect_err("a length");
     assert!(error.contains("apply, raftstore") && error.contains("--fault-length"), "{error}");
 }
+
+#[test]
+fn raft_threads_stand_in_only_for_missing_writers() {
+    use crate::Pool;
+    let without_writers = [Pool::Apply, Pool::Raftstore];
+    assert_eq!(Pool::StoreWriter.among(&Pool::ALL), Some(Pool::StoreWriter));
+    assert_eq!(Pool::StoreWriter.among(&without_writers), Some(Pool::Raftstore));
+    assert_eq!(Pool::Read.among(&without_writers), None);
+}

@@ -410,14 +410,12 @@ impl PdHttp {
     }
 
     async fn one_region(&self, path: &str) -> Result<Option<PdRegion>, PdHttpError> {
-        let answer: answers::RegionAnswer = match self.get(path).await {
+        let answer: Option<answers::RegionAnswer> = match self.get(path).await {
             Err(PdHttpError::Refused { status: 404, .. }) => return Ok(None),
             answer => answer?,
         };
-        // Up to version 8.5, PD responds with region 0 instead of 404.
-        if answer.id == 0 {
-            return Ok(None);
-        }
+        // Up to version 8.5, PD responds with region 0 instead of 404, and 7.1 with `null`.
+        let Some(answer) = answer.filter(|it| it.id != 0) else { return Ok(None) };
         Ok(Self::decoded(path, vec![answer])?.pop())
     }
 

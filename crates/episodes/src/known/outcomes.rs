@@ -118,7 +118,8 @@ pub(super) fn prewrites_after_commit(case: &Case<'_>) -> Vec<Scope> {
             _ => false,
         })
     };
-    let late = late_prewrites(case.trace, true).into_iter().filter(lacks_commit);
+    let late = late_prewrites(case.trace, true).into_iter();
+    let late = late.filter(|it| case.trace.forgets_commits || lacks_commit(it));
     late.flat_map(|it| of_late_prewrite(case, it)).collect()
 }
 

@@ -44,7 +44,9 @@ impl Scheduler<'_> {
             Step::Subscribe { key, held } if abilities.has_change_feed => {
                 return self.subscribe(key, held);
             }
-            Step::SafeTs { always } if abilities.is_tikv => return self.advance_safe_ts(always),
+            Step::SafeTs { always } if abilities.shows_safe_ts() => {
+                return self.advance_safe_ts(always);
+            }
             Step::Collect if abilities.is_tikv && state.is_quiet() => return self.collect(),
             _ => return Ok(()),
         };

@@ -160,7 +160,7 @@ impl Scheduler<'_> {
 
     /// Looks for regions whose resolved timestamp is held back although no key is locked.
     fn inspect_safe_ts(&mut self) -> Result<(), Trouble> {
-        if !self.bed.abilities().is_tikv {
+        if !self.bed.abilities().shows_safe_ts() {
             return Ok(());
         }
         let calls = self.state.trace.calls().map(|(_, call)| &call.request);

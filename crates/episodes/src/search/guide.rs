@@ -163,7 +163,8 @@ impl Guide {
         match extra {
             Extra::Transfer => self.abilities.has_followers,
             Extra::Hold => self.abilities.has_failpoints,
-            Extra::SafeTs | Extra::Collect => self.abilities.is_tikv,
+            Extra::SafeTs => self.abilities.shows_safe_ts(),
+            Extra::Collect => self.abilities.is_tikv,
             Extra::Split | Extra::Merge | Extra::Restart => true,
         }
     }

@@ -82,11 +82,14 @@ impl Cluster {
             .await
     }
 
+    /// Returns true if the stores lack the call, as 7.1.0 does.
+    pub(crate) async fn lacks_read_progress(&self) -> bool {
+        let progress = self.read_progress(&self.lane(LANES)).await;
+        progress.is_err_and(|status| status.code() == tonic::Code::Unimplemented)
+    }
+
     pub(crate) async fn tracked_locks(&self, key: &[u8]) -> Result<Option<u64>, Trouble> {
         let mut progress = self.read_progress(key).await;
-        if progress.as_ref().is_err_and(|status| status.code() == tonic::Code::Unimplemented) {
-            return Ok(None);
-        }
         // The resolver follows the applied writes through a queue.
         let is_behind =
             |it: &GetRegionReadProgressResponse| it.resolver_tracked_index < it.applied_index;

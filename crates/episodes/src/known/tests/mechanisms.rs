@@ -97,6 +97,17 @@ fn a_cause_that_had_ended_explains_nothing() {
 }
 
 #[test]
+fn a_late_prewrite_needs_no_new_leader_if_stores_forget_their_commits() {
+    let mut recording = Recording::of("prewrite-after-commit");
+    for key in recording.events().iter_mut().filter_map(|it| it.get_mut("transfer")) {
+        *key = "a".into();
+    }
+    assert!(recording.unexplained().contains(&UnresolvableLock));
+    recording.0["trace"]["forgets_commits"] = true.into();
+    assert_eq!(recording.unexplained(), []);
+}
+
+#[test]
 fn ingredients_in_another_order_explain_nothing() {
     for (bug, from, to, symptom) in [
         ("cached-weak-read", 4, 0, WrongRead),

@@ -104,7 +104,7 @@ impl<'a> Explorer<'a> {
             clients: episode.clients.len() - usize::from(spare.is_some()),
             rules,
             extra,
-            inspects_locks: abilities.is_tikv,
+            inspects_locks: abilities.shows_safe_ts(),
             inspected: 0,
             is_aimed,
             may_all_die: !is_calm && rng.random_bool(if resolver.is_some() { 0.2 } else { 0.8 }),
