@@ -55,10 +55,10 @@ pub struct TestArgs {
     pub shape: ShapeArgs,
     /// Faults, as listed by `jepsen-tikv nemeses`
     ///
-    /// `pause-two` on its own is the standard test: single and double pauses with replica changes
-    /// (docs/standard-test.md).
+    /// `pause-two` on its own is the standard test: pauses, stalls, and changes of leaders and
+    /// replicas (docs/standard-test.md).
     ///
-    /// Separate several with commas. `none` injects no faults; `mix` injects all that the target
+    /// Separate several with commas. `none` injects no faults; `mix` injects most that the target
     /// supports, overlapping. `ACTION@VICTIM[=SIZE]` aims a fault, as in `kill@leader` or
     /// `slow-disk@pd-leader=50ms`.
     #[arg(long, default_value = built_in("--nemesis"), value_delimiter = ',', help_heading = "Faults")]

@@ -37,7 +37,7 @@ fn list(width: usize) -> Vec<String> {
             None => groups.push((offered, vec![fault])),
         }
     }
-    let all = "All faults that the target supports, overlapping. Add no-NAME to leave one out.";
+    let all = "Most faults that the target supports, overlapping. Add no-NAME to leave one out.";
     groups[0].1.extend([("mix", all.to_owned()), ("none", "No fault.".to_owned())]);
     let loss =
         "Kills a leader's store for good; PD must replace its replicas. Needs a spare store.";
