@@ -102,7 +102,7 @@ mod tests {
         let space = crate::fuzz::fixtures::real(binaries);
         let why_not = |bug| plan(bug, &space, 1, &|_| Err(String::new())).err();
         assert_eq!(why_not("merged-gets").as_deref(), Some(NEEDS_FAILPOINTS));
-        assert_eq!(why_not("entry-cache-warm-up-panic"), None);
+        assert_eq!(why_not("follower-read-index-panic"), None);
     }
 
     #[test]

@@ -119,7 +119,7 @@ pub(crate) struct Planned {
     pub(crate) round: u64,
     pub(crate) is_random: bool,
     pub(crate) name: String,
-    /// True if it widens its race with failpoints, which the build lacks.
+    /// True if only delays at failpoints provoke its race, and the build lacks them.
     pub(crate) lacks_delays: bool,
     pub(crate) plan: Result<Plan, String>,
 }
@@ -141,7 +141,8 @@ pub(crate) fn planned(
             is_random,
             name,
             lacks_delays: space.target.capabilities().build_lacks_failpoints()
-                && !(step.probe.load.delays.is_empty() && step.probe.points.is_empty()),
+                && step.probe.faults.is_empty()
+                && !step.probe.load.delays.is_empty(),
             plan: step.possible_plan(&space, u64::MAX)?,
         })
     };
