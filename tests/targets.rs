@@ -90,11 +90,14 @@ fn safe_ts_is_untested_on_a_build_that_does_not_report_it() {
     for client in episode["clients"].as_array_mut().expect("clients") {
         client.as_object_mut().expect("a client").remove("options");
     }
-    for (steps, expected) in [("[]", 0), (r#"[{"step": "safe-ts", "always": false}]"#, 2)] {
+    for (steps, expected, words) in [
+        ("[]", 0, "safe-ts (this build does not report it)"),
+        (r#"[{"step": "safe-ts", "always": false}]"#, 2, "an episode looks at safe-ts"),
+    ] {
         episode["steps"] = steps.parse().expect("JSON");
         let (code, said) = replay_episodes(&Place::new(), &programs, "", &[episode.clone()]);
         assert_eq!(code, Some(expected), "{said}");
-        assert!(said.contains("safe-ts (this build does not report it)"), "{said}");
+        assert!(said.contains(words), "{said}");
     }
 }
 
