@@ -155,6 +155,10 @@ pub fn tested_elsewhere(command: &str) -> Option<&'static str> {
             Some("tests/hosts runs it on hosts made of namespaces")
         }
         "test" if given("--read-paths") => Some("tests/real_tikv runs it on real TiKV"),
+        // Sooner or later the search sends a request that the stand-ins lack, such as a flush or GC.
+        "test" if given("--interleave") && given("binaries") => {
+            Some("tests/real_tikv runs it on real TiKV, and tests/interleavings.rs without it")
+        }
         "test" if given("--recovery-max") => {
             Some("a baseline cannot be shortened; tests/experiments.rs has runs with bounds")
         }

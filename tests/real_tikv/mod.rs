@@ -14,6 +14,7 @@ mod cases;
 mod effects;
 mod execution;
 mod failpoints;
+mod interleavings;
 mod maintenance;
 mod options;
 mod plans;

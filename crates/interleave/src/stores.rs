@@ -104,7 +104,7 @@ impl Stores {
         path: &'static str,
         request: Q,
     ) -> Result<R, Status> {
-        in_time(unary::call(self.connection(address)?, path, request)).await
+        in_time(unary::call(self.connection(address)?, path, request)).await.map_err(naming(path))
     }
 
     /// Sends an encoded request once.
@@ -118,7 +118,8 @@ impl Stores {
         &self,
         Call { address, path, message }: &Call,
     ) -> Result<Vec<Vec<u8>>, Status> {
-        in_time(encoded::call(self.connection(address)?, path, message.clone())).await
+        let call = encoded::call(self.connection(address)?, path, message.clone());
+        in_time(call).await.map_err(naming(path))
     }
 
     /// The same for a request to a store that may have several messages.
@@ -244,6 +245,14 @@ impl Stores {
             }
         })
         .await
+    }
+}
+
+/// Adds the name of a call that the server lacks, because its own error has no message.
+fn naming(path: &str) -> impl FnOnce(Status) -> Status {
+    move |status| match (status.code(), status.message()) {
+        (Code::Unimplemented, "") => Status::unimplemented(format!("the server lacks {path}")),
+        _ => status,
     }
 }
 
