@@ -11,6 +11,7 @@ mod generate;
 mod known;
 mod model;
 mod order;
+mod overlap;
 mod rows;
 mod runner;
 mod search;
@@ -22,6 +23,8 @@ mod trace;
 pub use data::{Keys, Value};
 pub use episode_format::raw::*;
 pub use finding::RawFinding;
+#[doc(hidden)]
+pub use overlap::has_lasting_read;
 pub use search::{Goal, run};
 pub use trace::{Call, Checksum, Pairs, Response, Trace};
 
@@ -42,6 +45,10 @@ pub trait Bed {
     /// Executes sequences that have the same setup and shared steps. Returns their traces, and the trouble
     /// that cut them short. It fails only if no more can run.
     fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble>;
+
+    /// Says whether later waves hold each [lasting read](has_lasting_read) inside the stores.
+    #[doc(hidden)]
+    fn hold_reads(&mut self, _holds: bool) {}
 
     /// Waits a moment for the exit of a store, which can come after its last response.
     fn late_exit(&mut self) -> Option<Trouble>;

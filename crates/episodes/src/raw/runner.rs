@@ -3,7 +3,9 @@
 use super::{
     Bed, Call, RawFinding, Response, Sequence, Trace,
     finding::{Failed, is_race, is_slow},
-    known, rows, share_wave,
+    known,
+    overlap::Overlaps,
+    rows, share_wave,
 };
 use crate::{Observer, Totals, Trouble};
 use episode_search::{Bench, Failure, Failures, Group};
@@ -12,6 +14,8 @@ use std::{cmp::Reverse, time::Duration};
 /// A race does not show every time, so a replay executes its sequence up to this often.
 const REPLAYS_MAX: usize = 12;
 const SLOW_REPLAYS_MAX: usize = 3;
+/// A slow sequence gets this many further executions for those that missed an overlap.
+const MISSES_MAX: usize = 6;
 /// Some races need other sequences on the same store. So the last executions of a race are waves of
 /// its copies.
 const REPLAYED_WAVES: usize = 4;
@@ -201,13 +205,15 @@ impl Bench for Runner<'_> {
     fn replay(&mut self, sequence: &Sequence) -> Failures<Self> {
         self.discard_data();
         let mut left = if is_slow(sequence) { SLOW_REPLAYS_MAX } else { REPLAYS_MAX };
-        let mut first = None;
+        let (mut first, mut overlaps, mut misses) = (None, Overlaps::new(sequence), 0);
+        self.bed.hold_reads(false);
         loop {
             if self.should_stop() {
                 return Err(Trouble::Other("it was interrupted".into()));
             }
             let copies = if is_race(sequence) && left <= REPLAYED_WAVES { COPIES } else { 1 };
             let (mut traces, crash) = self.execute(&vec![sequence.clone(); copies], left == 1)?;
+            let has_raced = traces.iter().filter(|it| overlaps.add(it)).count() > 0;
             let failed = traces.iter().position(|it| !Failed::all(sequence, it).is_empty());
             let trace = traces.swap_remove(failed.unwrap_or(0));
             let others = traces.iter().flat_map(|it| Failed::all(sequence, it));
@@ -216,10 +222,18 @@ impl Bench for Runner<'_> {
             // A late crash cuts the next execution short, perhaps before the step that causes it.
             let whole = first.get_or_insert_with(|| trace.clone());
             failures.extend(crash.map(|it| Failed::by_crash(sequence, whole, &it)));
-            left -= 1;
+            if !has_raced && failures.is_empty() {
+                self.bed.hold_reads(true);
+                misses += 1;
+            }
+            if has_raced || !is_slow(sequence) || misses > MISSES_MAX {
+                left -= 1;
+            }
             if left == 0 || !failures.is_empty() || self.totals.incomplete > 0 {
                 self.observer.replayed(&rows::rows(sequence, &trace, None));
                 if failures.is_empty() {
+                    let missed = overlaps.missed().filter(|_| self.totals.incomplete == 0);
+                    self.totals.stopped_by = self.totals.stopped_by.take().or(missed);
                     self.note_untested(&trace);
                 }
                 return Ok(failures);

@@ -48,6 +48,7 @@ struct RawCluster<'a> {
     /// The number of sequences that have run on this cluster.
     used: u16,
     is_spent: bool,
+    holds_reads: bool,
     exits: Exits,
 }
 
@@ -69,8 +70,17 @@ pub fn run(
     let link = Live::connect(target, runtime).map_err(|it| it.to_string())?;
     let setup = Setup { format: plan.raw_formats()[0], ..Setup::default() };
     let (began, exits) = (Instant::now(), Exits::default());
-    let mut cluster =
-        RawCluster { plan, history, link, began, setup, used: 0, is_spent: false, exits };
+    let mut cluster = RawCluster {
+        plan,
+        history,
+        link,
+        began,
+        setup,
+        used: 0,
+        is_spent: false,
+        holds_reads: false,
+        exits,
+    };
     Ok(raw::run(&goal, &mut cluster, observer))
 }
 
@@ -85,6 +95,10 @@ impl Bed for RawCluster<'_> {
 
     fn discard_data(&mut self) {
         self.is_spent |= self.used > 0;
+    }
+
+    fn hold_reads(&mut self, holds: bool) {
+        self.holds_reads = holds;
     }
 
     fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {

@@ -3,18 +3,19 @@
 use super::{
     RawCluster,
     client::{Client, Record, Task},
-    link::Link,
+    link::{Link, Live},
 };
 use crate::{cluster::other, stores::locked};
 use episodes::{
     Trouble,
-    raw::{Sequence, Trace},
+    raw::{Sequence, Trace, has_lasting_read},
 };
+use nemesis::Pool;
 use read_paths::Error;
 use std::{
     sync::{Condvar, Mutex},
     thread::{ScopedJoinHandle, scope, sleep},
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 /// The number of sequences that run at once. With more, each call would mostly wait in a queue, and
@@ -30,6 +31,12 @@ const SLOWDOWN: Duration = Duration::from_micros(500);
 const HEAD_START: Duration = Duration::from_millis(400);
 /// A long read takes its snapshot only once, so further readers begin this long after the step.
 const LATER_READERS_MS: [u64; 4] = [8, 20, 45, 100];
+/// To hold a read, this many clients repeat it without a break until the stores' read pools stop.
+const HELD_READERS: usize = 2;
+/// They stop before the write, which begins after half of the head start.
+const HOLD_AFTER: Duration = Duration::from_millis(150);
+/// A stopped thread may have a lock that the step needs.
+const HOLD_MAX: Duration = Duration::from_secs(15);
 
 /// The end of a step.
 #[derive(Default)]
@@ -70,15 +77,23 @@ impl RawCluster<'_> {
             run_own_steps(&mut places)?;
             let Some(step) = clients[0].sequence.steps.get(places[0].1) else { return Ok(()) };
             let starts: Vec<_> = records.iter().map(Record::now_us).collect();
-            let work = || self.work(step, [&all[0], &all[all.len() - 1]], &mut setup);
-            let result = self.prepare(step).and_then(|()| overlapped(&places, work));
-            let mut outcome = Ok(());
-            for (((_, at), record), start_us) in places.iter_mut().zip(records).zip(starts) {
-                let task = Task { at: *at, client: 0, step };
-                outcome = record.add(task, (step.keys(), 0, start_us), result.clone()).map(drop);
+            let mut work = || self.work(step, [&all[0], &all[all.len() - 1]], &mut setup);
+            let record = |result: Result<_, Error>| {
+                let mut outcome = Ok(());
+                for ((&(_, at), record), start_us) in places.iter().zip(records).zip(starts) {
+                    let (task, call) = (Task { at, client: 0, step }, (step.keys(), 0, start_us));
+                    outcome = record.add(task, call, result.clone()).map(drop);
+                }
+                outcome
+            };
+            let holder = (self.holds_reads && has_lasting_read(step)).then_some(&self.link);
+            match self.prepare(step) {
+                Ok(()) => overlapped(&places, holder, || record(work()))?,
+                Err(error) => record(Err(error))?,
+            }
+            for (_, at) in &mut places {
                 *at += 1;
             }
-            outcome?;
         }
     }
 }
@@ -91,7 +106,8 @@ pub(super) fn run_own_steps(places: &mut [(&Client<'_>, usize)]) -> Result<(), E
         while let Some((client, at)) = next() {
             while let Some(step) = client.sequence.steps.get(*at).filter(|it| !it.verb.is_shared())
             {
-                overlapped(&[(client, *at)], || client.execute(Task { at: *at, client: 0, step }))?;
+                let task = Task { at: *at, client: 0, step };
+                overlapped(&[(client, *at)], None, || client.execute(task))?;
                 *at += 1;
             }
         }
@@ -100,13 +116,18 @@ pub(super) fn run_own_steps(places: &mut [(&Client<'_>, usize)]) -> Result<(), E
     scope(|scope| joined((0..THREADS).map(|_| scope.spawn(work)).collect()))
 }
 
-/// Does some work while the calls that belong during it are repeated.
+/// Does some work while the calls that belong during it are repeated. With a `holder`, the innermost
+/// reads are held inside its stores until the work is done.
 fn overlapped<T>(
     places: &[(&Client<'_>, usize)],
+    holder: Option<&Live>,
     work: impl FnOnce() -> Result<T, Error>,
 ) -> Result<T, Error> {
-    let end = &End::default();
+    let (end, began) = (&End::default(), Instant::now());
     scope(|scope| {
+        if let Some(link) = holder {
+            scope.spawn(move || hold_reads(link, end));
+        }
         let mut threads = Vec::new();
         for &(client, at) in places {
             let main = &client.sequence.steps[at];
@@ -114,6 +135,16 @@ fn overlapped<T>(
                 let is_staggered = step.verb.is_read() && !main.verb.is_shared();
                 let first = if step.during.is_some() { HEAD_START / 2 } else { Duration::ZERO };
                 let task = Task { at, client: number, step };
+                if holder.is_some() && number == 2 {
+                    let read = move || {
+                        while began.elapsed() < HEAD_START / 2 {
+                            client.execute(task)?;
+                        }
+                        Ok(())
+                    };
+                    threads.extend((0..HELD_READERS).map(|_| scope.spawn(read)));
+                    continue;
+                }
                 threads.push(scope.spawn(move || {
                     sleep(first);
                     repeat(client, task, end)
@@ -134,6 +165,21 @@ fn overlapped<T>(
         end.signal.notify_all();
         joined(threads).and(result)
     })
+}
+
+/// Stalls the read pool of every store until a step is done.
+fn hold_reads(Live { target, runtime, stores, .. }: &Live, end: &End) {
+    sleep(HOLD_AFTER);
+    for (number, store) in stores.addresses().keys().enumerate() {
+        // The replay then reports the overlap as missed.
+        if let Err(error) = runtime.block_on(target.stall(number, (*store, Pool::Read), 0)) {
+            tracing::warn!(%error, "cannot hold reads");
+        }
+    }
+    end.comes_within(HOLD_MAX);
+    for number in 0..stores.addresses().len() {
+        runtime.block_on(target.end_stall(number));
+    }
 }
 
 /// Repeats a call until its step is done, and at least once.

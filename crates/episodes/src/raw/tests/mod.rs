@@ -1,5 +1,6 @@
 mod checks;
 mod known;
+mod overlap;
 mod search;
 
 use super::*;
