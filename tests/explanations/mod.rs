@@ -110,3 +110,18 @@ fn the_one_store_with_a_defect_is_named() {
         assert_eq!(stored(&place)[0]["store"], 2, "{said}");
     }
 }
+
+/// The run is from a build of TiKV in which a new leader's reads do not wait for apply.
+#[test]
+fn a_stale_read_leads_to_the_stalled_reader_and_not_to_the_former_leader() {
+    let place = Place::new();
+    let archive = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/explanations/stalled-reader.tar.gz");
+    assert!(place.wrapper("tar").args(["-xf", archive]).status().expect("tar").success());
+    let it = &explanations(&place.expect("check run --json", 1))[0];
+    assert_eq!(it["store"], 13, "{it}");
+    assert!(text(&it["conclusion"]).contains("had its apply threads stalled"), "{it}");
+    let listing = unwrapped(&place.expect("report run --client nemesis", 0));
+    for words in ["stall the apply threads of store-13", "release the apply", "in region 8"] {
+        assert!(listing.contains(words), "{listing}");
+    }
+}

@@ -187,7 +187,9 @@ impl<'a> Circumstances<'a> {
         if of.is_acknowledged {
             self.of_authority(scene, it, of, side);
         }
-        let restored_ns = last(Kind::Restored).map(|it| it.at_ns);
+        // A read may take its snapshot during a short fault, and respond after it.
+        let served_ns = if side == Side::Read { of.invoke_ns } else { end_ns };
+        let restored_ns = events(Kind::Restored, 0, served_ns).next().map(|it| it.at_ns);
         let fault = last(Kind::Disturbed).filter(|it| Some(it.at_ns) > restored_ns);
         self.shown((Fact::Disturbed, side), fault);
         let role = |it: &Event| Some(timeline.role(by.store, it.region?, it.at_ns)?.0);

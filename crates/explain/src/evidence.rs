@@ -13,6 +13,7 @@ use timeline::{Event, Kind};
 /// The numbers of events and of differences that fit a screen.
 const EVENTS_MAX: usize = 6;
 const DIFFERENCES_MAX: usize = 3;
+const DISTURBED_READER: Circumstance = (Fact::Disturbed, Side::Read);
 
 /// Wrong reads beside correct ones.
 pub(crate) struct Comparison<'a> {
@@ -135,6 +136,14 @@ impl Comparison<'_> {
         let event = match best(Weight::Event) {
             it @ Some((Fact::Since(_), _)) => rewrite.or(it),
             it @ Some((Fact::After(_), _)) if self.is_loss => rewrite.or(it),
+            // The write has survived, so its store's events say less than a fault of the reader.
+            Some((_, Side::Write))
+                if !self.is_loss
+                    && example.has((Fact::Follower, Side::Read))
+                    && telling().any(|it| it.circumstance == DISTURBED_READER && it.is_rare()) =>
+            {
+                Some(DISTURBED_READER)
+            }
             it => it,
         };
         best(Weight::Authority).or(event).or(rewrite).or(best(Weight::Succession))

@@ -163,7 +163,15 @@ fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
         let role = if it.role == Some(StoreRole::Leader) { " (leader)" } else { "" };
         Some(format!("store-{}{role}", it.id?))
     });
-    let words = [Some(name.to_owned()), items(stores)].into_iter().chain(ends).flatten();
+    // A stall is recorded with the steps of CPU pressure.
+    let action = match (name, fields["pool"].as_str()) {
+        ("start-cpu-pressure", Some(pool)) => format!("stall the {pool} threads of"),
+        ("stop-cpu-pressure", Some(pool)) => format!("release the {pool} threads"),
+        _ => name.to_owned(),
+    };
+    let region = fields["region"].as_u64().filter(|_| !unit.is_empty());
+    let region = region.map(|it| format!("in region {it}"));
+    let words = [Some(action), items(stores)].into_iter().chain(ends).chain([region]).flatten();
     let kind = step.get(field::NAME).map(|it| format!(" ({it})")).unwrap_or_default();
     (step.step != histories::FaultStep::LeaderMoved)
         .then(|| format!("fault {number}{kind}: {}", words.collect::<Vec<_>>().join(" ")))
