@@ -231,7 +231,8 @@ fn print_result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Ca
         terminal::result("");
         next = next.examine(run, judged);
     }
-    let rate = match trial.counts(&best)? {
+    let counts = trial.counts(&best)?;
+    let rate = match counts {
         _ if is_simulated && evidence.is_some() => {
             "failed again, and always will: the run is deterministic".to_owned()
         }
@@ -243,9 +244,14 @@ fn print_result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Ca
     terminal::result(format_args!("smallest plan: {}", shown_path(file)));
     print(&format!("it has {}", best.describe()));
     print(&format!("the smallest plan {rate}"));
-    let times = if is_simulated { "" } else { " --times 5" };
+    let times = if is_simulated { String::new() } else { format!(" --times {}", replays(counts)) };
     next.step("Run the smallest plan again:", &format!("{replay}{times}")).print();
     Ok(())
+}
+
+/// Returns a number of runs in which a failure at this rate shows with a probability of 95 %.
+fn replays((failed, all): (u32, u32)) -> u32 {
+    all.saturating_mul(3).div_ceil(failed.max(1)).max(5)
 }
 
 /// Simulates a plan that failed in an earlier process, if there is time.
@@ -261,5 +267,13 @@ fn simulated_again(trial: &mut Trial<'_>, plan: &Plan) -> Result<Option<Attempt>
         }
         Err(Stop::Failure(failure)) => Err(failure),
         Err(Stop::TimeIsOver | Stop::Interrupted) => Ok(None),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_rare_failure_gets_more_replays() {
+        assert_eq!([(0, 0), (4, 4), (1, 5), (2, 5)].map(super::replays), [5, 5, 15, 8]);
     }
 }
