@@ -232,8 +232,8 @@ impl Bench for Runner<'_> {
             if left == 0 || !failures.is_empty() || self.totals.incomplete > 0 {
                 self.observer.replayed(&rows::rows(sequence, &trace, None));
                 if failures.is_empty() {
-                    let missed = overlaps.missed().filter(|_| self.totals.incomplete == 0);
-                    self.totals.stopped_by = self.totals.stopped_by.take().or(missed);
+                    let why = overlaps.missed().filter(|_| self.totals.incomplete == 0);
+                    self.totals.stopped_by = self.totals.stopped_by.take().or(why);
                     self.note_untested(&trace);
                 }
                 return Ok(failures);
