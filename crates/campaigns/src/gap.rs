@@ -25,12 +25,16 @@ impl Gap {
     pub fn of(findings: &[Finding]) -> (Self, String) {
         let has_crashed = findings.iter().any(|it| it.kind == Kind::Crash && it.known.is_some());
         let lost_server = has_crashed && findings.iter().any(|it| it.kind == Kind::AfterExit);
+        let is_unread =
+            |it: &Finding| it.kind == Kind::MissingEvidence && FINAL_READS.contains(&&*it.check);
+        let lost_reads = has_crashed && findings.iter().any(is_unread);
         let gap = |it: &Finding| match it.kind {
             Kind::Vacuous => Self::TooShort,
             Kind::DoubtfulStall => Self::Starved,
             Kind::AfterExit | Kind::MissingEvidence if lost_server => Self::KnownCrash,
-            // A short run can end before PD notices the crash.
-            Kind::MissingEvidence if has_crashed && FINAL_READS.contains(&&*it.check) => {
+            // A short run can end before PD notices the crash. It does not wait for a region that
+            // has lost its majority either.
+            Kind::MissingEvidence if lost_reads && (is_unread(it) || it.check == "liveness") => {
                 Self::KnownCrash
             }
             _ => Self::Unexplained,
@@ -97,5 +101,16 @@ mod tests {
         (crash.known, count.check) = (Some("bug".into()), "key-count".into());
         let both = [crash, count];
         assert_eq!([Gap::of(&both).0, Gap::of(&both[1..]).0], [Gap::KnownCrash, Gap::Unexplained]);
+    }
+
+    #[test]
+    fn liveness_may_stay_unchecked_if_a_known_crash_also_stopped_the_final_reads() {
+        let mut all = [Crash, MissingEvidence, MissingEvidence].map(|it| Finding::new(it, "", ""));
+        all[0].known = Some("bug".into());
+        (all[1].check, all[2].check) = ("liveness".into(), "key-count".into());
+        assert_eq!(Gap::of(&all).0, Gap::KnownCrash);
+        assert_eq!([Gap::of(&all[..2]).0, Gap::of(&all[1..]).0], [Gap::Unexplained; 2]);
+        all[1].check = "change-feed".into();
+        assert_eq!(Gap::of(&all).0, Gap::Unexplained);
     }
 }
