@@ -35,8 +35,9 @@ const LATER_READERS_MS: [u64; 4] = [8, 20, 45, 100];
 const HELD_READERS: usize = 2;
 /// They stop before the write, which begins after half of the head start.
 const HOLD_AFTER: Duration = Duration::from_millis(150);
-/// A stopped thread may have a lock that the step needs.
-const HOLD_MAX: Duration = Duration::from_secs(15);
+/// A stopped thread may have a lock that the step or gRPC needs, and TiKV closes a connection that
+/// has been silent for 13 s.
+const HOLD_MAX: Duration = Duration::from_secs(5);
 
 /// The end of a step.
 #[derive(Default)]
