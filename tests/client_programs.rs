@@ -101,8 +101,11 @@ fn a_client_that_reports_a_failure_for_a_success_is_caught() {
 #[ignore = "long: runs real clusters"]
 fn a_program_that_exits_is_a_finding_and_leaves_its_operations_unknown() {
     let place = Place::new();
-    // Each process ends after a few operations, so that some end during a write.
-    let program = format!("sh -c '{BINARY} internal-client | sed -u 10q; echo oops >&2; exit 7'");
+    // Each process exits when it has read its tenth request, which for some is a write. Cutting
+    // its output instead could swallow a response without ending the client, which then hangs.
+    let program = format!(
+        "sh -c '(sed -u 10q; read -r _) | {BINARY} internal-client; echo oops >&2; exit 7'"
+    );
     let (code, said) = run(&place, &program, "");
     assert_eq!(code, Some(3), "{said}");
     let judged = place.judgement();
