@@ -47,7 +47,8 @@ fn suites(criterion: &mut Criterion) {
         let mut group = criterion.benchmark_group(format!("{suite}, {} files", histories.len()));
         group.sample_size(10);
         for engine in [Engine::Auto, Engine::Search, Engine::Porcupine] {
-            let options = Options { engine, ..Options::default() };
+            // Porcupine minimizes no counterexample either.
+            let options = Options { engine, counterexamples_max: 0, ..Options::default() };
             group.bench_function(BenchmarkId::from_parameter(format!("{engine:?}")), |bench| {
                 bench.iter(|| {
                     let verdicts = histories.iter().map(|it| check(black_box(it), &options));

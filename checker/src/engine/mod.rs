@@ -4,6 +4,7 @@
 //! of keys, clients or operations.
 
 mod apart;
+mod greedy;
 pub(crate) mod porcupine;
 mod relaxed;
 pub(crate) mod replaced;
@@ -25,6 +26,7 @@ pub(crate) fn judge(calls: &[Call], engine: Engine, budget: &Budget) -> KeyResul
         _ if contradicted => {
             KeyResult::new(Decision::NotLinearizable, DecidedBy::NearLinear, calls.len() as u64)
         }
+        Engine::Auto if let Some(found) = greedy::judge(calls, budget) => found,
         Engine::Auto => near_linear(calls).unwrap_or_else(|simple| {
             if replaced::seen_by(&simple).is_some() {
                 let looked_at = simple.len() as u64;

@@ -6,7 +6,9 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::amount::histories;
-use super::{Decision, apart, judge, relaxed, replaced, search, simplify, stretches, unique};
+use super::{
+    Decision, apart, greedy, judge, relaxed, replaced, search, simplify, stretches, unique,
+};
 use crate::call::{ABSENT, ANYTHING, Call, NEVER, NOTHING, PRESENT, UNLIKE, ValueId};
 use crate::options::{Budget, Engine};
 
@@ -199,6 +201,8 @@ proptest! {
         let relaxed = unique::judge(&relaxed::relaxed(&calls)).expect("unique values").decision;
         prop_assert!(!has_an_order || relaxed == Decision::Linearizable, "relaxed");
         prop_assert!(!has_an_order || replaced::seen_by(&calls).is_none(), "replaced");
+        let found = greedy::find_order(&calls, &Budget::default());
+        prop_assert!(has_an_order || found.is_none(), "greedy");
     }
 }
 
@@ -225,6 +229,31 @@ fn a_lost_write_hides_another_so_that_a_lost_swap_is_left() {
     ];
     assert!(has_an_order(&calls));
     assert!(linearizable(&calls, Engine::Search) && linearizable(&calls, Engine::Auto));
+}
+
+#[test]
+fn the_greedy_search_goes_back_uses_a_lost_write_once_and_keeps_its_budget() {
+    let calls = [
+        (1, NEVER, ANYTHING, 3),
+        // The write that returns first took effect last.
+        (1, 3, ANYTHING, 1),
+        (2, 4, ANYTHING, 2),
+        (5, 6, 1, NOTHING),
+        (7, 8, 3, 1),
+        (9, 10, 3, NOTHING),
+    ]
+    .map(|(invoke, finish, expects, writes)| Call {
+        invoke,
+        finish,
+        expects,
+        writes,
+        event: 0,
+        client: 0,
+    });
+    let within = |configurations| Budget { configurations, ..Budget::default() };
+    assert_eq!(greedy::find_order(&calls[..5], &within(7)), Some(7));
+    assert_eq!(greedy::find_order(&calls[..5], &within(6)), None);
+    assert_eq!(greedy::find_order(&calls, &within(100)), None);
 }
 
 #[test]
