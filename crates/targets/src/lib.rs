@@ -13,6 +13,7 @@ mod compat;
 mod configuration_check;
 mod configuration_files;
 pub mod consent;
+mod debug_information;
 mod deployment;
 mod disks;
 mod error;

@@ -3,18 +3,14 @@
 //! The size of a store depends on its build, because TiKV loads its debug information when it
 //! starts. So the first store is measured before the others start.
 
-use crate::{groups::hierarchy::Control, stopped_threads::threads_of};
+use crate::{
+    debug_information::{LOADED_WITHIN, LOOK_EVERY, is_loading},
+    groups::hierarchy::Control,
+};
 use nemesis::ProcessIdentity;
 use procfs::{Current, Meminfo, process::Process};
-use std::{
-    fs,
-    path::Path,
-    time::{Duration, Instant},
-};
+use std::{fs, path::Path, time::Instant};
 
-/// The thread that loads the debug information. It can outlast the store's start.
-const LOADER: &str = "backtrace-load";
-const LOADED_WITHIN: Duration = Duration::from_secs(20);
 /// What a store is allowed for its caches and memtables to fill.
 const GROWTH_MIB: u64 = 128;
 
@@ -52,8 +48,8 @@ fn shortage(store_mib: u64, stores: u64, available_mib: u64) -> Option<String> {
 /// Returns a store's private memory. The pages of its binary are shared with the other stores.
 fn settled_mib(store: &ProcessIdentity) -> Option<u64> {
     let deadline = Instant::now() + LOADED_WITHIN;
-    while threads_of(store).iter().any(|it| it.0.starts_with(LOADER)) && Instant::now() < deadline {
-        std::thread::sleep(Duration::from_millis(50));
+    while is_loading(store) && Instant::now() < deadline {
+        std::thread::sleep(LOOK_EVERY);
     }
     Some(Process::new(store.pid.cast_signed()).ok()?.status().ok()?.rssanon? >> 10)
 }

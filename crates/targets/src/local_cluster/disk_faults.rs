@@ -1,7 +1,11 @@
 //! Disk faults that terminate processes (power failures, I/O errors), and the restarts after them.
 
 use super::{LocalCluster, launcher::ENDED_ON_ITS_DISK};
-use crate::{UnderTestError, disks};
+use crate::{
+    UnderTestError,
+    debug_information::{LOADED_WITHIN, LOOK_EVERY, is_loading},
+    disks,
+};
 use disk::Lost;
 use nemesis::{DiskErrors, FailingOperation};
 use std::time::{Duration, Instant};
@@ -77,6 +81,12 @@ impl LocalCluster {
             if !self.await_ended(ids, disks::READS_WITHIN) {
                 self.start_unreadable(ids, &fail)?;
             }
+        }
+        let loaded_by = Instant::now() + LOADED_WITHIN;
+        while self.chosen(ids).any(|slot| slot.process.iter().any(|it| is_loading(it.identity())))
+            && Instant::now() < loaded_by
+        {
+            std::thread::sleep(LOOK_EVERY);
         }
         let until = Instant::now() + disks::FAILS_WITHIN;
         while !self.await_ended(ids, disks::SURVIVES_AFTER) && Instant::now() < until {

@@ -159,7 +159,9 @@ impl UnderTest {
                 let (programs, record) = (programs.clone(), OwnRecord::of_run(&run_path)?);
                 let own = Arc::clone(&record);
                 let start = move || LocalCluster::start_binaries(&programs, &shape, &run_path, own);
-                Self::of_local(offers, record, range, start).await
+                let target = Self::of_local(offers, record, range, start).await?;
+                crate::debug_information::await_loaded(&target.real_stores_here()).await;
+                Ok(target)
             }
             TargetConfig::Playground(playground) => {
                 let record = OwnRecord::of_run(&run_path)?;

@@ -20,15 +20,20 @@ const HANDOVERS: usize = 3;
 impl UnderTest {
     /// Waits until no real store on this machine can be in the middle of a panic.
     pub fn await_panics(&self) -> BoxFuture<'_, ()> {
-        let mut stores: Vec<ProcessIdentity> =
-            lock(&self.places).values().filter_map(|it| it.process.clone()).collect();
-        stores.retain(|it| it.host.is_none() && !self.offers().defects);
+        let stores = self.real_stores_here();
         async move {
             if !stores.is_empty() {
                 await_rest(|| stores.iter().flat_map(|it| busy_threads(it.pid)).collect()).await;
             }
         }
         .boxed()
+    }
+
+    pub(super) fn real_stores_here(&self) -> Vec<ProcessIdentity> {
+        let mut stores: Vec<ProcessIdentity> =
+            lock(&self.places).values().filter_map(|it| it.process.clone()).collect();
+        stores.retain(|it| it.host.is_none() && !self.offers().defects);
+        stores
     }
 }
 
