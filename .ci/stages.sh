@@ -15,11 +15,11 @@ check_requirements() {
   esac
 }
 
-# Runs the ignored tests that match a filter, and $TESTS if that is set.
+# Runs the ignored tests that match a filter, and $TESTS if that is set, on all cores or on $2.
 ignored_tests() {
   cargo_tool cargo-nextest
   [ -z "${TESTS:-}" ] || left_out="${left_out:+$left_out and }the tests that TESTS excludes"
-  cargo nextest run --workspace --locked --run-ignored only --test-threads $(($(nproc) * 4)) \
+  cargo nextest run --workspace --locked --run-ignored only --test-threads $((${2:-$(nproc)} * 4)) \
     -E "($1) & (${TESTS:-all()})" 2>&1 | tee -a "$scratch/tests.txt"
 }
 
@@ -142,7 +142,10 @@ stage_long() {
 
 stage_real-tikv() {
   from_apt nft:nftables tc:iproute2
-  ignored_tests 'test(real_tikv::)'
+  # Each core gets one cluster. Stores with debug information are large, so each also gets 10 GiB.
+  local clusters
+  clusters=$(awk '/^MemTotal:/ { print int($2 / 2^20 / 10) }' /proc/meminfo)
+  ignored_tests 'test(real_tikv::)' $((clusters < 1 ? 1 : clusters < $(nproc) ? clusters : $(nproc)))
 }
 
 stage_kubernetes() {
