@@ -46,7 +46,7 @@ pub enum FaultsError {
 
 fn unknown(name: &str) -> String {
     match FaultSpec::aimed(name) {
-        Err(why) if name.contains('@') => format!("nemesis {name:?}: {why}"),
+        Err(why) if name.contains(['@', '=']) => format!("nemesis {name:?}: {why}"),
         _ => format!(
             "unknown nemesis {name:?}{}; `jepsen-tikv nemeses` lists them all",
             did_you_mean(name, &Deck::known_names())

@@ -188,7 +188,8 @@ fn gap(totals: Option<&Totals>) -> Option<findings::Finding> {
         return Some(missing("the run of episodes did not end"));
     };
     let why = trouble.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
-    let counts = format!("{episodes} episodes were checked, and {incomplete} did not end{why}");
+    let were = if *episodes == 1 { "episode was" } else { "episodes were" };
+    let counts = format!("{episodes} {were} checked, and {incomplete} did not end{why}");
     let dropped = totals.abandoned_because.as_ref().filter(|it| it.starts_with(NO_REGION_CHANGE));
     match stopped_by {
         Some(why) => Some(missing(format!("the run of episodes stopped early: {why}"))),
