@@ -88,6 +88,7 @@ fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, Str
     }
     plan.config.name = "fixed".into();
     plan.repeat_episodes(REPEATS);
+    plan.repeat_races(REPEATS);
     plan.on(|config| surveyed(config.clone())).map_err(|error| error.to_string())
 }
 
@@ -103,6 +104,19 @@ mod tests {
         let why_not = |bug| plan(bug, &space, 1, &|_| Err(String::new())).err();
         assert_eq!(why_not("merged-gets").as_deref(), Some(NEEDS_FAILPOINTS));
         assert_eq!(why_not("follower-read-index-panic"), None);
+    }
+
+    #[test]
+    fn only_races_between_raw_requests_are_repeated() {
+        for (bug, times) in
+            [("ingest-tears-batch", REPEATS), ("gc-during-read", 1), ("key-ttl-panic", 1)]
+        {
+            let Some(Reproducer::Plan(text)) = Reproducer::of(bug) else { panic!("{bug}") };
+            let mut plan = Plan::parse(text.as_bytes()).expect(bug);
+            plan.repeat_races(REPEATS);
+            let stored = serde_json::to_string(&plan).expect(bug);
+            assert_eq!(stored.matches("\"steps\"").count(), times, "{bug}");
+        }
     }
 
     #[test]

@@ -44,6 +44,19 @@ impl Plan {
         Self { interleave: Some(Interleave { sequences, ..Interleave::default() }), ..plan }
     }
 
+    /// Makes it run each raw sequence this many times if a call races with one of its requests.
+    /// Their overlap at the client does not prove that they met in the store.
+    #[doc(hidden)]
+    pub fn repeat_races(&mut self, times: usize) {
+        if let Some(raw) = &mut self.interleave {
+            for sequence in std::mem::take(&mut raw.sequences) {
+                let races =
+                    sequence.steps.iter().any(|it| it.during.is_some() && !it.verb.is_shared());
+                raw.sequences.extend(vec![sequence; if races { times } else { 1 }]);
+            }
+        }
+    }
+
     /// The storage formats that a search of raw sequences takes in turn, the configured one first.
     pub fn raw_formats(&self) -> Vec<Format> {
         match &self.config.cluster {
