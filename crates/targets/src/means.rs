@@ -1,12 +1,14 @@
-//! The means of a machine that some faults need: FUSE, control groups and network namespaces.
+//! The means of a machine that some faults need, such as FUSE and control groups.
 //!
 //! In: this machine. Out: for each of them the faults that need it, and if it cannot be used the
 //! reason, and the way to get it; and the disks that a configuration can have here. Each is tried
 //! as a run would use it, and nothing is left of that.
 
-use crate::{UnderTestError, groups::hierarchy::Control, network};
+use crate::{UnderTestError, groups::hierarchy::Control, network, stopped_threads::StoppedThreads};
 use nemesis::{Capability, Family, Fault, FaultSpec};
+use nix::unistd::Pid;
 use plan::config::{Config, DiskMode};
+use std::process::{Command, Stdio};
 
 /// The way to get FUSE.
 const FUSE_ADVICE: &str = "run modprobe fuse and give this user access to /dev/fuse (in a \
@@ -56,7 +58,20 @@ pub fn all() -> Vec<Means> {
             needed_by: "--network namespaces".into(),
             missing: namespaces.map(|why| format!("{why}; {NAMESPACES_ADVICE}")),
         },
+        Means {
+            name: "ptrace",
+            needed_by: "stalls of threads".into(),
+            missing: try_ptrace().err(),
+        },
     ]
+}
+
+fn try_ptrace() -> Result<(), String> {
+    let idle = Command::new("cat").stdin(Stdio::piped()).stdout(Stdio::null()).spawn();
+    let mut idle = idle.map_err(|error| format!("not tried: cat cannot be started: {error}"))?;
+    let result = StoppedThreads::try_on(Pid::from_raw(idle.id() as i32));
+    let _ = (idle.kill(), idle.wait());
+    result
 }
 
 /// Refuses faults of disks that this machine cannot have.

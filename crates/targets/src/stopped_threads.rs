@@ -66,6 +66,18 @@ impl StoppedThreads {
         Ok(Self { end, tracer })
     }
 
+    /// Stops a thread for a moment. The error says what may prevent that.
+    pub fn try_on(thread: Pid) -> Result<(), String> {
+        let denied = |error| {
+            format!(
+                "ptrace failed: {error}; check kernel.yama.ptrace_scope (at most 1), the \
+                 container's seccomp profile, and that no debugger is attached"
+            )
+        };
+        Self::stop(vec![thread]).map_err(denied)?.release();
+        Ok(())
+    }
+
     /// Lets them run again. Returns the time for which all were seen to be stopped, if they were.
     pub fn release(self) -> Option<Duration> {
         drop(self.end);

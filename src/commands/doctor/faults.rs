@@ -1,4 +1,4 @@
-//! The means of this machine that some faults need: FUSE, control groups and network namespaces.
+//! The means of this machine that some faults need, such as FUSE and control groups.
 //!
 //! In: what `targets` finds when it tries them. Out: a finding for each, with the faults that need
 //! it and, where it is missing, the way to get it.

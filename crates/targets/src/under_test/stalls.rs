@@ -42,13 +42,7 @@ impl UnderTest {
             let (_, thread) = Pool::ALL.iter().find_map(first).ok_or(
                 "the stores have no thread with a known name; a wrapper script must end with exec",
             )?;
-            let denied = |error| {
-                format!(
-                    "ptrace failed: {error}; check kernel.yama.ptrace_scope (at most 1), the \
-                     container's seccomp profile, and that no debugger is attached"
-                )
-            };
-            StoppedThreads::stop(vec![*thread]).map_err(denied)?.release();
+            StoppedThreads::try_on(*thread)?;
             Ok(Pool::ALL.into_iter().filter(|it| first(it).is_some()).collect())
         };
         self.stalls.pools.get_or_init(find).clone()
