@@ -163,7 +163,7 @@ pub struct TestArgs {
     #[arg(long, value_name = "MODE", value_enum, help_heading = "Workload")]
     #[arg(hide_short_help = true)]
     pub atomic: Option<AtomicMode>,
-    /// Replicas that serve reads; a follower asks the leader first, so reads stay linearizable
+    /// Replicas that serve reads; a follower asks the leader first, so reads must be linearizable
     #[arg(long, value_enum, default_value = built_in("--replica-read"), help_heading = "Workload")]
     #[arg(value_name = "REPLICAS", hide_short_help = true)]
     pub replica_read: ReplicaRead,

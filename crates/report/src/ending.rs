@@ -454,6 +454,9 @@ fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
     if gap.contains(&judge::shards::SHARDS) {
         return Some("pass the verdicts of all shards".to_owned());
     }
+    if judged.has(Kind::DoubtfulStall) && judged.has(Kind::Vacuous) {
+        return Some("run it again on a less busy machine, or with a lower --rate".to_owned());
+    }
     if !judged.has(Kind::Vacuous) {
         return (!gap.is_empty()).then(|| {
             if has_ended_early {

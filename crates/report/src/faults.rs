@@ -167,7 +167,7 @@ pub fn effects(fault: &FaultJudged) -> Vec<String> {
             (_, Some(false)) => "a majority was down",
             _ if fault.unavailable() => "unavailable for most of the fault",
             (true, _) => "leader unchanged",
-            (false, Some(true)) => "none, as expected with a majority running",
+            (false, Some(true)) => "no outage, as expected with a majority running",
             (false, _) => "none observed",
         };
         effects.push(none.to_owned());

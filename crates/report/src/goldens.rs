@@ -209,3 +209,17 @@ fn the_first_word_agrees_with_the_exit_code() {
         }
     }
 }
+
+#[test]
+fn a_starved_run_is_not_advised_to_add_load() {
+    use findings::{Finding, Kind};
+    let mut judged = judge::Assessment::from(judgement("valid"));
+    for (kind, advice) in
+        [(Kind::Vacuous, "more operations (--rate)"), (Kind::DoubtfulStall, "a lower --rate")]
+    {
+        judged.details.findings.push(Finding::new(kind, "a name", "a sentence"));
+        let form = Form { width: 100, colour: false };
+        let lines = crate::summary(&judged, &RunContext::default(), form);
+        assert!(lines.iter().any(|it| it.contains(advice)), "{lines:#?}");
+    }
+}

@@ -33,12 +33,14 @@ pub fn rows(agenda: &mut Agenda, mut rows: Vec<NightRow>) -> Vec<NightRow> {
 /// Prints the rows, and what is left out.
 pub fn print(rows: &[NightRow], not_run: &[String], matrix: &Matrix, settings: &NightSettings) {
     terminal::result("   about  run");
+    let width = rows.iter().map(|it| settings.short_label(&it.label).len()).fold(22, usize::max);
     for row in rows {
         let reason = row.reasons.first().map(|it| format!(" ({it})")).unwrap_or_default();
         let label = settings.short_label(&row.label);
         let probe = matrix.cells.iter().find(|it| it.is_probe() && it.label == row.label);
         let contents = probe.map(|it| contents(&it.plan)).unwrap_or_default();
-        let line = format!("{:>6.0} s  {:<22} {contents}", row.seconds, format!("{label}{reason}"));
+        let line =
+            format!("{:>6.0} s  {:<width$} {contents}", row.seconds, format!("{label}{reason}"));
         terminal::result(line.trim_end());
     }
     let left = not_run.iter().filter(|it| !is_random(it)).count();

@@ -215,7 +215,7 @@ fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
     matrix.longest_waiting_first(|label| earlier.last_run(label));
     let count = matrix.cells.iter().filter(|it| !swept::is_random(&it.label)).count();
     let tests = match header.settings.sweep {
-        Some(true) => format!("the sweep of {}, then random combinations", counted(count, "probe")),
+        Some(true) => format!("the sweep of {}, then random combinations", counted(count, "plan")),
         _ => format!("a matrix of {}", counted(count, "plan")),
     };
     terminal::result(format_args!("{} s for {tests}", header.settings.budget.ms / 1_000));
