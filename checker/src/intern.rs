@@ -63,6 +63,26 @@ impl Interner {
         entry.number
     }
 
+    /// Keeps the strings that get a new number for their scope and number. It reuses its memory.
+    pub(crate) fn retain(&mut self, renumber: impl Fn(u32, u32) -> Option<u32>) {
+        self.table.clear();
+        self.by_scope = OnceLock::new();
+        let (mut kept, mut end) = (0, 0);
+        for at in 0..self.entries.len() {
+            let Entry { start, scope, number } = self.entries[at];
+            let Some(number) = renumber(scope, number) else { continue };
+            let bytes = self.bytes(at as u32);
+            let (length, slot) =
+                (bytes.len(), Slot { entry: kept as u32, hash: hash(scope, bytes) });
+            self.table.insert_unique(spread(slot.hash), slot, |slot| spread(slot.hash));
+            self.arena.copy_within(start as usize..start as usize + length, end);
+            self.entries[kept] = Entry { start: end as u64, scope, number };
+            (kept, end) = (kept + 1, end + length);
+        }
+        self.entries.truncate(kept);
+        self.arena.truncate(end);
+    }
+
     /// Every string of a scope with its number, in the order in which they came.
     pub(crate) fn scope(&self, scope: u32) -> impl Iterator<Item = (u32, &[u8])> {
         let by_scope = self.by_scope.get_or_init(|| ByScope::of(&self.entries));
@@ -143,6 +163,19 @@ mod tests {
         for none in [0, 3, 5, 1_000] {
             assert_eq!(scope(none), []);
         }
+    }
+
+    #[test]
+    fn retained_strings_are_found_under_their_new_numbers() {
+        let mut interner = Interner::default();
+        for (number, text) in (1..).zip(["one", "", "three", "four"]) {
+            interner.intern(1, text.as_bytes(), || number);
+        }
+        assert_eq!(interner.scope(1).count(), 4);
+        interner.retain(|_, number| (number % 2 == 0).then_some(number / 2));
+        assert_eq!(interner.scope(1).collect::<Vec<_>>(), [(1, b"".as_slice()), (2, b"four")]);
+        assert_eq!(interner.intern(1, b"four", || 9), 2);
+        assert_eq!(interner.intern(1, b"one", || 9), 9);
     }
 
     #[test]

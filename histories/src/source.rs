@@ -126,7 +126,7 @@ impl Source {
         let mut positions = FilePositions::listed(std::mem::take(&mut self.places));
         let mut assumed = Assumed::default();
         match self.events {
-            Events::Streamed(reader) => reader.visit_with_attempts(listener)?,
+            Events::Streamed(reader) => reader.deliver(&mut listener, None)?,
             Events::Values(reader) => reader.visit(listener)?,
             Events::Imported(importer) => {
                 assumed = importer.visit(Some(&mut positions), |event| listener(event, &[]))?;
@@ -136,6 +136,24 @@ impl Source {
             }
         }
         Ok((positions, assumed))
+    }
+
+    /// Like [`Self::visit_with_attempts`], for two listeners that may run in parallel. One may get
+    /// events that follow an event that the other has refused.
+    #[doc(hidden)]
+    pub fn visit_both<E: From<ReadError> + Send>(
+        self,
+        mut first: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,
+        mut second: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,
+    ) -> Result<(FilePositions, Assumed), E> {
+        if let Events::Streamed(reader) = self.events {
+            reader.deliver(&mut first, Some(&mut second))?;
+            return Ok((FilePositions::listed(self.places), Assumed::default()));
+        }
+        self.visit_with_attempts(|event, attempts| {
+            first(event, attempts)?;
+            second(event, attempts)
+        })
     }
 
     /// Reads a streamed history in EDN, JSON or a text log by these conventions. Other formats

@@ -210,3 +210,41 @@ fn long_files_are_heard_in_order_and_refused_at_the_right_line() {
         }
     }
 }
+
+#[test]
+fn two_listeners_get_the_same_events_and_the_earlier_refusal_counts() {
+    let steps: Vec<Step> = (0..20_000).map(|it| (it % 4, it as u8, 4, "v".into())).collect();
+    let stored = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(&stored, file(&steps)).expect("room");
+    // Each listener refuses the event at its limit, with its own number as the line.
+    let visit = |limits: [u64; 2]| {
+        let source = histories::source::stream(stored.path(), histories::ReadOptions::default());
+        let (mut first, mut second) = (Vec::new(), Vec::new());
+        let take = |seen: &mut Vec<Event>, event: Event, line: u64| {
+            if event.index == limits[line as usize] {
+                return Err(ReadError::TornTail { line });
+            }
+            seen.push(event);
+            Ok(())
+        };
+        let result = source.expect("a history").visit_both(
+            |event, _| take(&mut first, event.to_event(), 0),
+            |event, _| take(&mut second, event.to_event(), 1),
+        );
+        (result.err(), first, second)
+    };
+    let (refusal, first, second) = visit([u64::MAX; 2]);
+    assert!(refusal.is_none() && first.len() == steps.len() && first == second);
+    for (limits, listener) in [([7, 8], 0), ([8, 7], 1), ([7, 7], 0)] {
+        assert!(matches!(visit(limits).0, Some(ReadError::TornTail { line }) if line == listener));
+    }
+}
+
+#[test]
+fn the_response_to_a_cas_may_name_other_values_than_its_request() {
+    let text = String::from_utf8(file(&[(0, 5, 0, String::new()), (0, 0, 2, String::new())]))
+        .expect("text");
+    let changed = text.replacen(r#""new":"""#, r#""new":"other""#, 1);
+    assert_ne!(text, changed);
+    assert_eq!(both(changed.as_bytes()).expect("the same events"), (2, None));
+}

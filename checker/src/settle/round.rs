@@ -77,28 +77,28 @@ impl History {
 
     /// Keeps only the values that a call mentions, and numbers them anew.
     fn forget_values(&mut self) {
-        let old = std::mem::take(&mut self.values);
-        let mut renamed = Vec::new();
-        for key in &mut self.keys {
-            renamed.clear();
-            renamed.resize(key.values as usize + 1, ABSENT);
-            for value in mentioned(key) {
-                renamed[*value as usize] = *value;
-            }
-            key.values = 0;
-            for (value, bytes) in old.scope(key.number) {
-                let entry = &mut renamed[value as usize];
-                if *entry != ABSENT {
-                    key.values += 1;
-                    *entry = key.values;
-                    self.values.intern(key.number, bytes, || key.values);
-                }
-            }
-            for value in mentioned(key) {
-                *value = renamed[*value as usize];
-            }
-        }
+        let renamed: Vec<_> = self.keys.par_iter_mut().map(renumber).collect();
+        self.values.retain(|key, value| {
+            Some(renamed[key as usize][value as usize]).filter(|new| *new != ABSENT)
+        });
     }
+}
+
+/// Numbers a key's values without gaps. Returns each new number, or `ABSENT` for an unused value.
+fn renumber(key: &mut KeyHistory) -> Vec<ValueId> {
+    let mut renamed = vec![ABSENT; key.values as usize + 1];
+    for value in mentioned(key) {
+        renamed[*value as usize] = *value;
+    }
+    key.values = 0;
+    for new in renamed.iter_mut().filter(|it| **it != ABSENT) {
+        key.values += 1;
+        *new = key.values;
+    }
+    for value in mentioned(key) {
+        *value = renamed[*value as usize];
+    }
+    renamed
 }
 
 /// Iterates over every mention of a value by a call on a key.

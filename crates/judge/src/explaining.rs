@@ -1,7 +1,7 @@
 //! Gathers what [`explain`] needs for a run that failed, and stores its result.
 //!
-//! A short history is gathered while it is checked. Of a long one, only the nemesis's events are;
-//! the invalid keys and a sample of the others are then read again.
+//! A short history is gathered while it is checked. A longer one is read again if it has failed:
+//! whole if that takes little memory, or else only its invalid keys and a sample of the others.
 
 pub use crate::opening::Input;
 use crate::{Assessment, JudgeError, OPERATIONS, opening};
@@ -13,8 +13,10 @@ use run_directory::RunDirectory;
 use std::{borrow::Cow, collections::BTreeSet, path::Path};
 use timeline::{Recording, Timeline};
 
-/// The number of operations that are kept before a history is known to be invalid.
+/// A timeline has all operations of a history of up to this many.
 const OPERATIONS_MAX: usize = Collector::HELD_CALLS;
+/// The number of operations that are kept to save a second reading.
+const OPERATIONS_KEPT: usize = 60_000;
 /// The number of calls that are traced on invalid keys, and on valid ones.
 const INVALID_CALLS_MAX: u64 = 4_000_000;
 const VALID_CALLS_MAX: u64 = 10_000;
@@ -26,15 +28,23 @@ const LINE_NS_MAX: u64 = 2;
 pub(crate) struct Gathered {
     recording: Recording,
     reads: TransactionReads,
+    operations_max: usize,
     is_cut: bool,
 }
 
 impl Gathered {
+    /// Begins the first reading of a history.
+    pub fn of(history: &Path) -> Self {
+        let can_reread = opening::can_reread(history);
+        let operations_max = if can_reread { OPERATIONS_KEPT } else { OPERATIONS_MAX };
+        Self { operations_max, ..Self::default() }
+    }
+
     /// Takes an event of the first reading.
     pub fn observe(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
         if !self.is_cut || event.process == Process::Nemesis {
             self.keep(event, attempts);
-            self.is_cut |= self.recording.operation_count() > OPERATIONS_MAX;
+            self.is_cut |= self.recording.operation_count() > self.operations_max;
         }
     }
 
@@ -43,14 +53,18 @@ impl Gathered {
         self.reads.observe(event);
     }
 
-    fn again(input: Input<'_>, keys: &BTreeSet<Key>) -> Result<(History, Self), JudgeError> {
+    fn again(
+        input: Input<'_>,
+        keys: &BTreeSet<Key>,
+        keeps_others: bool,
+    ) -> Result<(History, Self), JudgeError> {
         let mut gathered = Self::default();
         let history = opening::read_keys(input, keys, |event, attempts| {
             use OperationRef::{Cas, Delete, Get, Put};
             let is_wanted = match event.what {
                 WhatRef::Invoke(
                     Get { key } | Put { key, .. } | Delete { key } | Cas { key, .. },
-                ) => keys.contains(key),
+                ) => keeps_others || keys.contains(key),
                 _ => true,
             };
             if is_wanted {
@@ -64,7 +78,7 @@ impl Gathered {
 /// Reads some keys of a history, for [`History::traces`]. The timeline has the operations on those
 /// keys, and all that concern several.
 pub fn examine(input: Input<'_>, keys: &BTreeSet<Key>) -> Result<(History, Timeline), JudgeError> {
-    let (history, gathered) = Gathered::again(input, keys)?;
+    let (history, gathered) = Gathered::again(input, keys, false)?;
     Ok((history, gathered.recording.finish(run_of(input.0).as_ref())))
 }
 
@@ -87,13 +101,14 @@ pub(crate) fn add(
     }
     let keys = traced_keys(run);
     let needs_operations = !keys.is_empty() || run.checked().validity == Validity::Invalid;
-    if needs_operations
+    let fits = run.operation_count() <= OPERATIONS_MAX as u64;
+    if (needs_operations || fits)
         && (gathered.is_cut || whole.is_none() && !keys.is_empty())
         && opening::can_reread(input.0)
     {
+        let traced = keys.iter().map(|it| it.key.0.clone()).collect();
         // If the file has changed, the findings alone are explained.
-        if let Ok(again) = Gathered::again(input, &keys.iter().map(|it| it.key.0.clone()).collect())
-        {
+        if let Ok(again) = Gathered::again(input, &traced, fits) {
             (whole, gathered) = (Some(again.0), again.1);
         }
     }

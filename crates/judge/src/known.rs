@@ -2,12 +2,14 @@
 
 mod lagging_leader;
 mod merged_gets;
+mod stock_scans;
 #[cfg(test)]
 mod tests;
 
 pub use lagging_leader::FOLLOWER_READS;
 pub(crate) use lagging_leader::with_lagging_leader;
 pub(crate) use merged_gets::{may_be_merged_get, with_merged_gets};
+pub(crate) use stock_scans::trace_stock_scans;
 
 use crate::{Assessment, Details, crashes::signature};
 use checker::AnomalyKind;

@@ -17,7 +17,7 @@ use crate::{
 };
 use checker::{Collector, Engine, History, Model, Options, ProofLine, ReadAgain, Verdict};
 use histories::{
-    Header, ReadOptions, Shard, Source, Value, WhatRef,
+    Attempt, EventRef, Header, ReadOptions, Shard, Source, Value, WhatRef,
     import::{Assumed, FilePositions},
     jsonl::Position,
 };
@@ -102,8 +102,8 @@ fn assess_with_timeline(
         Box::new(EpisodeFinder::default()),
         Box::new(DriftFinder::of(&header)),
     ];
-    let mut gathered = Gathered::default();
-    let visited = source.visit_with_attempts(|event, attempts| {
+    let mut gathered = Gathered::of(path);
+    let observe = |event: EventRef<'_>, attempts: &[Attempt]| {
         if let WhatRef::Invoke(operation) = event.what
             && !judging.model.admits(operation)
         {
@@ -112,12 +112,10 @@ fn assess_with_timeline(
         finders.observe(event);
         gathered.observe(event, attempts);
         checks.iter_mut().try_for_each(|it| it.observe(event)).map_err(Refusal::Observation)?;
-        explanations
-            .iter_mut()
-            .try_for_each(|it| it.observe(event))
-            .map_err(Refusal::Observation)?;
-        collector.observe(event).map_err(Refusal::Event)
-    });
+        explanations.iter_mut().try_for_each(|it| it.observe(event)).map_err(Refusal::Observation)
+    };
+    let visited =
+        source.visit_both(observe, |event, _| collector.observe(event).map_err(Refusal::Event));
     let (positions, assumed) = visited.map_err(|refusal| refused(path, &refusal))?;
     let (mut measured, traffic) = finders.finish(&header);
     let (mut checked, whole) = checked(path, judging, assumptions, collector)?;
@@ -127,8 +125,9 @@ fn assess_with_timeline(
     let assessment = check::conclude(checks, &header, &traffic, measured);
     let again = || reopened(path, judging, assumptions);
     let assessment = crate::known::with_merged_gets(assessment, (&header, &judging.options), again);
-    let assessment =
+    let mut assessment =
         crate::known::with_lagging_leader(assessment, (&header, &judging.options), again);
+    crate::known::trace_stock_scans(&mut assessment, (&header, &judging.options), again);
     let mut assessment = explained((path, judging, assumptions), assessment, (&header, assumed))?;
     for explanation in explanations {
         explanation.finish(&mut assessment);

@@ -69,10 +69,12 @@ impl Span {
 impl OptionalSpan {
     const NULL: Self = Self(Span { start: u32::MAX, length: 0 });
 
+    #[inline]
     pub(super) fn of(self, bytes: &[u8]) -> Option<&[u8]> {
         (self != Self::NULL).then(|| self.0.of(bytes))
     }
 
+    #[inline]
     pub(super) fn text(self, bytes: &[u8]) -> Option<&str> {
         std::str::from_utf8(self.of(bytes)?).ok()
     }
@@ -160,6 +162,7 @@ impl PlainLine {
     }
 
     /// The operation that the line names; `None` if it lacks the written value, as an answer may.
+    #[inline]
     pub(super) fn operation<'a>(&self, bytes: &'a [u8]) -> Option<OperationRef<'a>> {
         let key = self.key.of(bytes);
         Some(match self.f {
@@ -184,6 +187,7 @@ impl PlainLine {
     }
 
     /// The answer in this line, whose kind is ok.
+    #[inline]
     pub(super) fn answer<'a>(&self, bytes: &'a [u8]) -> AnswerRef<'a> {
         match self.f {
             F::Get => AnswerRef::Got(self.value.of(bytes)),
@@ -216,12 +220,15 @@ impl Scan<'_> {
         self.bytes.get(self.at..)?.starts_with(literal).then(|| self.at += literal.len())
     }
 
-    #[inline]
+    #[inline(always)]
+    #[expect(clippy::inline_always, reason = "constant literals are compared without memcmp")]
     fn one_of<T: Copy>(&mut self, choices: &[(&[u8], T)]) -> Option<T> {
-        choices
-            .iter()
-            .find(|(literal, _)| self.literal(literal).is_some())
-            .map(|(_, choice)| *choice)
+        for (literal, choice) in choices {
+            if self.literal(literal).is_some() {
+                return Some(*choice);
+            }
+        }
+        None
     }
 
     /// A number as JSON writes it, without a sign, a fraction or an exponent.

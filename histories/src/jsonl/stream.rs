@@ -1,32 +1,32 @@
 //! Reads a history fast: batches of lines, parsed on all threads while the batch before them is
 //! delivered.
 //!
-//! In: a [`Reader`] behind its header. Out: every event, in order, to one listener. The events,
-//! errors and line numbers are exactly those of the reader's iterator.
+//! In: a [`Reader`] behind its header. Out: every event, in order, to one listener or two. The
+//! events, errors and line numbers are exactly those of the reader's iterator.
 //!
-//! Parsing needs no order, so rayon's current pool parses pieces of a batch. The [rules between
-//! events](crate::order) and the listener need the order, so one thread at a time goes through the
-//! batch before. Three batches are in memory: one delivered, one parsed, one read from the file. No
-//! thread waits for another one, so a pool of one thread works as well.
+//! Parsing needs no order, so rayon's current pool parses pieces of a batch. One thread then checks
+//! the [rules between events](crate::order). Meanwhile, each listener goes through the batch before.
+//! Three batches are in memory: one delivered, one parsed, one read from the file. No thread waits
+//! for another one, so a pool of one thread works as well.
 
 use std::io::{self, BufRead};
 
 use rayon::prelude::*;
 
-use crate::borrowed::{EventRef, OutcomeRef, WhatRef};
+use crate::borrowed::{EventRef, OperationRef, OutcomeRef, WhatRef};
 use crate::compressed;
 use crate::error::{MalformedReason, ReadError};
-use crate::event::{Attempt, Process};
+use crate::event::{Attempt, Event, Process};
 use crate::jsonl::line;
-use crate::jsonl::plain_line::{Kind, PlainLine};
+use crate::jsonl::plain_line::{F, Kind, PlainLine};
 use crate::jsonl::read::{Gap, Reader, refusal, says_nothing};
 use crate::limits::{EVENT_BYTES_MAX, Limit};
 use crate::order::EventOrder;
 
 /// The number of bytes read at once, unless a line is longer.
-const BATCH_BYTES: usize = 4 << 20;
+const BATCH_BYTES: usize = 1 << 20;
 /// The smallest piece in which a batch is parsed, in bytes.
-const PIECE_BYTES: usize = 256 << 10;
+const PIECE_BYTES: usize = 64 << 10;
 
 /// A batch of complete lines, unchanged from the file.
 #[derive(Default)]
@@ -43,14 +43,20 @@ enum End {
     File,
     Error(io::Error),
     LongLine,
+    /// A line is no event.
+    Malformed(ReadError),
 }
 
-/// The reason that the lines of a batch are not passed on.
-enum Stop<E> {
-    /// A line is no event.
-    Line(ReadError),
-    /// The listener refused an event.
-    Listener(E),
+/// Takes events with their attempts.
+pub(crate) type Listener<'a, E> =
+    &'a mut (dyn FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send);
+
+/// What the lines so far mean for the next one.
+struct Sequence {
+    order: EventOrder,
+    /// The number of the last line.
+    line: u64,
+    gap: Gap,
 }
 
 /// Some lines of a batch, parsed.
@@ -69,6 +75,8 @@ enum Parsed {
     Other(u32, u32),
     /// The numbers of blank lines and of their bytes.
     Blank(u32, u32),
+    /// A line that has been read in order, because its meaning depends on the lines before it.
+    Event(Box<Event>),
 }
 
 impl<R: BufRead + Send> Reader<R> {
@@ -78,52 +86,48 @@ impl<R: BufRead + Send> Reader<R> {
         self,
         mut listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
     ) -> Result<(), E> {
-        self.visit_with_attempts(|event, _| listener(event))
+        self.deliver(&mut |event, _| listener(event), None)
     }
 
-    /// Like [`Self::visit`], with the attempts of each event.
-    pub(crate) fn visit_with_attempts<E: From<ReadError> + Send>(
+    /// Like [`Self::visit`], for listeners that run in parallel. The error is that of the earliest
+    /// event, and the first listener's if both refuse it.
+    pub(crate) fn deliver<E: From<ReadError> + Send>(
         self,
-        mut listener: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,
+        first: Listener<'_, E>,
+        mut second: Option<Listener<'_, E>>,
     ) -> Result<(), E> {
         let is_compressed = self.is_compressed();
-        let (mut source, mut order, mut line) = self.into_parts();
-        let (mut left_over, mut gap) = (Vec::new(), Gap::default());
+        let (mut source, order, line) = self.into_parts();
+        let (mut left_over, mut sequence) =
+            (Vec::new(), Sequence { order, line, gap: Gap::default() });
         let [mut visited, mut parsed, mut read] = [(); 3].map(|()| Batch::default());
-        visited.read(&mut source, &mut left_over);
-        visited.parse();
-        if visited.end.is_none() {
-            parsed.read(&mut source, &mut left_over);
-        }
+        parsed.read(&mut source, &mut left_over);
         loop {
-            let is_last = visited.end.is_some();
-            let (result, ()) = rayon::join(
-                || visited.visit(&mut order, &mut line, &mut gap, &mut listener),
-                || {
-                    if !is_last {
-                        let has_more = parsed.end.is_none();
-                        rayon::join(
-                            || parsed.parse(),
-                            || {
-                                if has_more {
-                                    read.read(&mut source, &mut left_over);
-                                }
-                            },
-                        );
-                    }
-                },
-            );
-            match result {
-                Ok(()) => {}
-                Err(Stop::Listener(error)) => return Err(error),
-                Err(Stop::Line(error)) if is_compressed => {
-                    return Err(compressed::cause(error, &mut source).into());
+            let prepare = || {
+                if visited.end.is_none() {
+                    let has_more = parsed.end.is_none();
+                    rayon::join(
+                        || parsed.parse(&mut sequence),
+                        || has_more.then(|| read.read(&mut source, &mut left_over)),
+                    );
                 }
-                Err(Stop::Line(error)) => return Err(error.into()),
+            };
+            // The listeners begin first, because only parsing can be divided among idle threads.
+            let ((one, ()), other) = rayon::join(
+                || rayon::join(|| visited.refusal(first), prepare),
+                || visited.refusal(second.as_deref_mut()?),
+            );
+            if let Some((_, error)) = one.into_iter().chain(other).min_by_key(|it| it.0) {
+                return Err(error);
             }
+            let line = sequence.line;
             match visited.end.take() {
                 None => {}
                 Some(End::File) => return Ok(()),
+                Some(End::Malformed(error)) if is_compressed => {
+                    return Err(compressed::cause(error, &mut source).into());
+                }
+                Some(End::Malformed(error)) => return Err(error.into()),
                 Some(End::LongLine) => return Err(Limit::EventSize.at(line + 1).into()),
                 Some(End::Error(error)) if error.kind() == io::ErrorKind::UnexpectedEof => {
                     // The end of a compressed file is missing.
@@ -182,8 +186,8 @@ impl Batch {
         }
     }
 
-    /// Parses every line, in parallel.
-    fn parse(&mut self) {
+    /// Parses the lines in parallel, and checks them in order. It ends before a malformed one.
+    fn parse(&mut self, sequence: &mut Sequence) {
         let bytes = &self.bytes[..self.filled];
         let mut pieces = 0;
         let mut start = 0;
@@ -201,54 +205,93 @@ impl Batch {
         }
         self.pieces.truncate(pieces);
         self.pieces.par_iter_mut().for_each(|piece| piece.parse(bytes));
-    }
-
-    /// Passes every line in order to the listener. `line` is the number of the line before the
-    /// first.
-    fn visit<E>(
-        &self,
-        order: &mut EventOrder,
-        line: &mut u64,
-        gap: &mut Gap,
-        listener: &mut impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E>,
-    ) -> Result<(), Stop<E>> {
-        let bytes = &self.bytes[..self.filled];
-        for (piece, parsed) in
-            self.pieces.iter().flat_map(|it| std::iter::repeat(it).zip(&it.lines))
-        {
-            *line += 1;
-            match parsed {
-                Parsed::Plain(plain) => {
-                    let malformed =
-                        |reason| Stop::Line(ReadError::Malformed { line: *line, reason });
-                    let event = plain_event(plain, bytes, order).map_err(malformed)?;
-                    listener(event, plain.attempts.of(&piece.attempts)).map_err(Stop::Listener)?;
-                    *gap = Gap::default();
-                }
-                Parsed::Blank(lines, bytes) => {
-                    gap.widen(*line, *bytes as usize).map_err(Stop::Line)?;
-                    *line += u64::from(*lines) - 1;
-                }
-                Parsed::Other(start, end) => {
-                    let text = &bytes[*start as usize..*end as usize];
-                    if says_nothing(text) {
-                        gap.widen(*line, text.len()).map_err(Stop::Line)?;
-                        continue;
-                    }
-                    *gap = Gap::default();
-                    let whole = text.last() == Some(&b'\n');
-                    let event = line::event(text, order);
-                    let malformed = |error| Stop::Line(refusal(*line, whole, error));
-                    let event = event.map_err(malformed)?;
-                    listener(event.borrowed(), &event.attempts).map_err(Stop::Listener)?;
+        for (number, piece) in self.pieces.iter_mut().enumerate() {
+            for (at, parsed) in piece.lines.iter_mut().enumerate() {
+                if let Err(error) = sequence.take(parsed, bytes, &piece.attempts) {
+                    piece.lines.truncate(at);
+                    self.pieces.truncate(number + 1);
+                    self.end = Some(End::Malformed(error));
+                    return;
                 }
             }
         }
+    }
+
+    /// Passes the events to a listener. Returns the index of one that it refuses, and its error.
+    fn refusal<E>(&self, listener: Listener<'_, E>) -> Option<(u64, E)> {
+        for piece in &self.pieces {
+            for (event, attempts) in
+                piece.lines.iter().filter_map(|it| piece.event(it, &self.bytes))
+            {
+                if let Err(error) = listener(event, attempts) {
+                    return Some((event.index, error));
+                }
+            }
+        }
+        None
+    }
+}
+
+impl Sequence {
+    /// Checks the next line, and replaces it by its event unless it can be read on its own.
+    fn take(
+        &mut self,
+        parsed: &mut Parsed,
+        bytes: &[u8],
+        attempts: &[Attempt],
+    ) -> Result<(), ReadError> {
+        self.line += 1;
+        let line = self.line;
+        match *parsed {
+            Parsed::Plain(ref plain) => {
+                let operation = operation_of(plain, bytes, &mut self.order)
+                    .map_err(|reason| ReadError::Malformed { line, reason })?;
+                // The response to a CAS need not repeat its values.
+                if plain.f == F::Cas && plain.operation(bytes) != Some(operation) {
+                    let mut event = plain_event(plain, operation, bytes).to_event();
+                    event.attempts = plain.attempts.of(attempts).to_vec();
+                    *parsed = Parsed::Event(Box::new(event));
+                }
+            }
+            Parsed::Blank(lines, bytes) => {
+                self.line += u64::from(lines) - 1;
+                return self.gap.widen(line, bytes as usize);
+            }
+            Parsed::Other(start, end) => {
+                let text = &bytes[start as usize..end as usize];
+                if says_nothing(text) {
+                    return self.gap.widen(line, text.len());
+                }
+                let whole = text.last() == Some(&b'\n');
+                let event =
+                    line::event(text, &mut self.order).map_err(|it| refusal(line, whole, it))?;
+                *parsed = Parsed::Event(Box::new(event));
+            }
+            Parsed::Event(_) => {}
+        }
+        self.gap = Gap::default();
         Ok(())
     }
 }
 
 impl Piece {
+    /// The event of one of its lines, after that has been checked.
+    #[inline]
+    fn event<'a>(
+        &'a self,
+        line: &'a Parsed,
+        bytes: &'a [u8],
+    ) -> Option<(EventRef<'a>, &'a [Attempt])> {
+        match line {
+            Parsed::Plain(it) => {
+                let operation = it.operation(bytes).expect("a checked line names its operation");
+                Some((plain_event(it, operation, bytes), it.attempts.of(&self.attempts)))
+            }
+            Parsed::Event(it) => Some((it.borrowed(), &it.attempts)),
+            Parsed::Other(..) | Parsed::Blank(..) => None,
+        }
+    }
+
     fn parse(&mut self, bytes: &[u8]) {
         self.lines.clear();
         self.attempts.clear();
@@ -278,36 +321,40 @@ fn blank_lines(text: &[u8]) -> Option<&[u8]> {
     memchr::memrchr(b'\n', blank).map(|last| &blank[..=last])
 }
 
-/// A plain line's event, checked against the rules between events.
-fn plain_event<'a>(
+/// Checks a plain line against the rules between events, and returns its operation.
+fn operation_of<'a>(
     line: &PlainLine,
     bytes: &'a [u8],
     order: &'a mut EventOrder,
-) -> Result<EventRef<'a>, MalformedReason> {
+) -> Result<OperationRef<'a>, MalformedReason> {
     let PlainLine { index, time, client, kind, .. } = *line;
     order.index(index)?;
-    let named = line.operation(bytes);
-    let what = if kind == Kind::Invoke {
+    if kind == Kind::Invoke {
         // A plain invocation has every part of its operation.
-        let operation = named.ok_or_else(|| MalformedReason::Shape("no value".to_owned()))?;
+        let operation =
+            line.operation(bytes).ok_or_else(|| MalformedReason::Shape("no value".to_owned()))?;
         order.invoke(client, time, operation)?;
-        WhatRef::Invoke(operation)
-    } else {
-        let open = order.complete(client, time)?;
-        if !line.names(open, bytes) {
-            return Err(MalformedReason::OtherOperation {
-                client,
-                returned: line.described(bytes),
-                open: open.described(),
-            });
-        }
-        let outcome = match kind {
-            Kind::Fail => OutcomeRef::Fail,
-            Kind::Info | Kind::Invoke => OutcomeRef::Info,
-            Kind::Ok => OutcomeRef::Ok(line.answer(bytes)),
-        };
-        WhatRef::Complete(open, outcome)
+        return Ok(operation);
+    }
+    let open = order.complete(client, time)?;
+    if !line.names(open, bytes) {
+        return Err(MalformedReason::OtherOperation {
+            client,
+            returned: line.described(bytes),
+            open: open.described(),
+        });
+    }
+    Ok(open)
+}
+
+#[inline]
+fn plain_event<'a>(line: &PlainLine, operation: OperationRef<'a>, bytes: &'a [u8]) -> EventRef<'a> {
+    let what = match line.kind {
+        Kind::Invoke => WhatRef::Invoke(operation),
+        Kind::Fail => WhatRef::Complete(operation, OutcomeRef::Fail),
+        Kind::Info => WhatRef::Complete(operation, OutcomeRef::Info),
+        Kind::Ok => WhatRef::Complete(operation, OutcomeRef::Ok(line.answer(bytes))),
     };
-    let error = line.error.text(bytes);
-    Ok(EventRef { index, time_ns: time, process: Process::Client(client), what, error })
+    let (process, error) = (Process::Client(line.client), line.error.text(bytes));
+    EventRef { index: line.index, time_ns: line.time, process, what, error }
 }
