@@ -58,6 +58,7 @@ mod raft_faults;
 mod raw_sequences;
 mod real_tikv;
 mod releases;
+mod reproducers;
 mod server_settings;
 mod simulation;
 mod stalls;

@@ -411,7 +411,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: all_of("tikv-client 0.4.0"),
         workaround: Some("Turn off the client's retries of raw writes"),
         shown_by: Some(
-            "--workload register --nemesis pause-leader --client tikv-client-stock --time 60",
+            "--workload register --nemesis pause-leader --client tikv-client-stock --time 60 \
+             --operations get=8,put=5,cas=4",
         ),
         matcher: Matcher {
             kinds: &[Kind::OldValue, Kind::LostUpdate, Kind::FailedWriteObserved, Kind::NoOrder],
@@ -427,10 +428,12 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: all_of("tikv-client 0.4.0"),
         shown_by: Some(
-            "--workload register --nemesis none --client tikv-client-stock --regions 3 --time 20",
+            "--workload register --nemesis none --client tikv-client-stock --regions 3 --time 20 \
+             --operations get=4,put=4,scan=1",
         ),
         matcher: Matcher {
             kinds: &[Kind::MissingKey, Kind::Contradiction, Kind::EndlessCalls],
+            called: Some("tikv-client-scans"),
             client: Some("tikv-client-stock"),
             only_if: |_, run| run.reproducer_of.is_some(),
             ..NOTHING
