@@ -1,4 +1,5 @@
 //! Finds the commit for `--version` and runs: in `JEPSEN_TIKV_COMMIT`, or else in git.
+//! It also compiles the C part of the static binary.
 
 use std::{env, path::Path, process::Command};
 
@@ -11,6 +12,21 @@ fn main() {
     println!("cargo:rustc-env=COMMIT={:.DIGITS$}", commit.as_deref().unwrap_or_default());
     let commit = commit.map(|it| format!(" ({it:.DIGITS$})")).unwrap_or_default();
     println!("cargo:rustc-env=VERSION_WITH_COMMIT={}{commit}", env!("CARGO_PKG_VERSION"));
+    if env::var("TARGET").is_ok_and(|it| it == "x86_64-unknown-linux-musl") {
+        replace_string_functions();
+    }
+}
+
+fn replace_string_functions() {
+    let source = "src/musl/strings.c";
+    println!("cargo:rerun-if-changed={source}");
+    cc::Build::new()
+        .file(source)
+        .opt_level(2)
+        // Otherwise the compiler may turn the loop of memcpy into a call of memcpy.
+        .flag("-fno-builtin")
+        .compile("strings");
+    println!("cargo:rustc-link-arg=-Wl,--wrap=memcpy,--wrap=memcmp");
 }
 
 fn checked_out() -> Option<String> {

@@ -33,7 +33,7 @@ stage_format() { cargo fmt --all --check -- --color never; }
 
 stage_scripts() {
   from_apt shellcheck:shellcheck
-  shellcheck -ax .ci/run .cargo/runner bench/pages/run packaging/*.sh tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
+  shellcheck -ax .ci/run .cargo/runner bench/pages/run bench/ycsb packaging/*.sh tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
   shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
 
   # The clock library has no warnings, and no import that could allocate.
@@ -45,6 +45,9 @@ stage_scripts() {
   if grep -vE ' (dlsym|dlvsym|getenv|__errno_location|__aarch64_.*)$' "$scratch/imports.txt"; then
     echo "the clock library must not import these symbols" && exit 1
   fi
+
+  cc "${warnings[@]}" -fno-builtin src/musl/strings_test.c -o "$scratch/strings"
+  "$scratch/strings"
 }
 
 # The tools are installed next to a copy of the scripts, so that the sources get no node_modules.
