@@ -7,6 +7,8 @@ use crate::{
 use prost::Message;
 use proto::keys::encoded;
 
+/// Early releases lack this call.
+const READ_PROGRESS: &str = "/debugpb.Debug/GetRegionReadProgress";
 const KV_DB: i32 = 1;
 const COLUMN_FAMILIES: [&str; 3] = ["default", "write", "lock"];
 
@@ -24,7 +26,7 @@ pub fn inspect(servers: &mut dyn Servers, table: &Table, start_ts: u64) -> Resul
             ("/debugpb.Debug/RegionSize", of_region(COLUMN_FAMILIES.map(String::from).into())),
             ("/debugpb.Debug/GetRegionProperties", of_region(Vec::new())),
             ("/debugpb.Debug/GetRangeProperties", bounds.encode_to_vec()),
-            ("/debugpb.Debug/GetRegionReadProgress", progress.encode_to_vec()),
+            (READ_PROGRESS, progress.encode_to_vec()),
             ("/tikvpb.Tikv/MvccGetByStartTs", OfTransaction { context, start_ts }.encode_to_vec()),
             ("/tikvpb.Tikv/GetLockWaitInfo", Vec::new()),
         ];
@@ -32,6 +34,7 @@ pub fn inspect(servers: &mut dyn Servers, table: &Table, start_ts: u64) -> Resul
             for (method, request) in &calls {
                 if let Err(error @ Error::Unavailable(_)) =
                     servers.call(store, method, request.clone())
+                    && !(*method == READ_PROGRESS && error.to_string().contains("Unimplemented"))
                 {
                     return Err(error);
                 }

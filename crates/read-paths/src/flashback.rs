@@ -9,6 +9,8 @@ use proto::unreleased::kvrpcpb::{GetRequest, GetResponse};
 
 const FINISH: &str = "/tikvpb.Tikv/KvFlashbackToVersion";
 const CLOSES_WITHIN_PAUSES: u32 = 300;
+/// A flashback that has been prepared again this often will never finish.
+pub(crate) const PREPARATIONS_MAX: usize = 50;
 
 /// A finished flashback.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,7 +48,7 @@ pub fn flash_back(
         servers.ask(route.leader, "/tikvpb.Tikv/KvPrepareFlashbackToVersion", &request)
     };
     in_each_region(servers, &ranges, prepare)?;
-    let (commit_ts, mut left_closed, mut finished) = (servers.timestamp()?, false, Vec::new());
+    let (commit_ts, mut preparations, mut finished) = (servers.timestamp()?, 0, Vec::new());
     in_each_region(servers, &ranges, |servers, route, part| {
         let (context, Range { start, end }) = (Some(route.context()), part.clone());
         let request =
@@ -60,7 +62,14 @@ pub fn flash_back(
         // take a moment to show that the region is closed.
         for _ in (0..CLOSES_WITHIN_PAUSES).take_while(|_| !finished.contains(&part.start)) {
             if closed_by(servers, route, &part.start)?.is_some() {
-                left_closed = true;
+                if preparations == PREPARATIONS_MAX {
+                    for Range { start, end } in tables.iter().map(Table::range) {
+                        abandon_flashbacks(servers, start, end)?;
+                    }
+                    let why = "FlashbackNotPrepared, however often the flashback is prepared";
+                    return Err(Error::Rejected(why.into()));
+                }
+                preparations += 1;
                 prepare(servers, route, part.clone())?;
                 return Ok(response);
             }
@@ -68,7 +77,7 @@ pub fn flash_back(
         }
         Ok(FlashbackResponse::default())
     })?;
-    Ok(FlashedBack { start_ts, commit_ts, left_closed })
+    Ok(FlashedBack { start_ts, commit_ts, left_closed: preparations > 0 })
 }
 
 /// Reopens the regions of a range that an unfinished flashback has left closed. It changes no key.

@@ -226,6 +226,16 @@ fn a_flashback_must_not_leave_a_region_closed() {
         let result = crate::flash_back(&mut servers, &tables, 1, repeats);
         assert_eq!(result.ok().map(|it| it.left_closed), left_closed);
     }
+
+    let mut endless =
+        [&prepared, &unprepared, &closed].repeat(crate::flashback::PREPARATIONS_MAX + 1);
+    endless.extend([&closed, &finished]);
+    let responses = endless.into_iter().cloned().collect();
+    let mut servers = Recording { via: Via::KvScan, responses, last_table: 0 };
+    let result =
+        crate::flash_back(&mut servers, &[Table::new(1, Layout::default(), *b"a")], 1, false);
+    assert!(matches!(result, Err(Error::Rejected(_))), "{result:?}");
+    assert!(servers.responses.is_empty(), "the region is reopened");
 }
 
 #[test]

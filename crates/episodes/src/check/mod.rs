@@ -13,7 +13,7 @@ mod tests;
 
 use crate::{
     episode::KeyName,
-    trace::{Event, MAX_TS, Record, Trace, named},
+    trace::{Event, MAX_TS, Method, Record, Trace, named},
 };
 pub(crate) use responses::snapshot_ts;
 use serde::{Deserialize, Serialize};
@@ -104,6 +104,13 @@ pub(crate) fn violations(trace: &Trace) -> Vec<Violation> {
             detail: it.name.clone(),
             ..symptom.because(subject, format!("{}: {}", it.name, it.sentence))
         });
+    }
+    // A flashback that failed may have restored any part of the rows, so their values are unknown.
+    let mut flashbacks = trace.calls().filter(|(_, it)| it.request.method == Method::Flashback);
+    if let Some((failed, _)) = flashbacks.find(|(_, it)| it.errors().next().is_some())
+        && found.iter().any(|it| it.event == Some(failed))
+    {
+        found.retain(|it| it.symptom == Symptom::Crash || it.event.is_some_and(|at| at <= failed));
     }
     found.sort_by_key(|violation| violation.symptom);
     found

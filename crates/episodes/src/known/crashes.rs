@@ -51,6 +51,11 @@ pub(super) fn merges_a_stale_feed_lock(case: &Case<'_>) -> Vec<Scope> {
     })
 }
 
+/// Releases before 8.5 assert that a change feed has not resolved a commit's timestamp yet.
+pub(super) fn commits_below_resolved_ts(case: &Case<'_>) -> Vec<Scope> {
+    crash(case, (", resolved_ts: TimeStamp(", "cdc/src/delegate.rs"), || true)
+}
+
 pub(super) fn reads_flushed_lock(case: &Case<'_>) -> Vec<Scope> {
     crash(case, ("Unexpected LockType::Lock. pipelined-dml", "src/storage/mod.rs"), || {
         meets(case, Method::BufferBatchGet, &done_with(case.trace, Method::Flush, KeyOp::Lock))

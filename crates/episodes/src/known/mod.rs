@@ -58,6 +58,7 @@ const OF_A_TORN_COMMIT: &[Symptom] = &[
     UnexpectedError,
     WrongFeed,
     FeedStops,
+    Crash,
 ];
 
 /// All known bugs.

@@ -74,6 +74,12 @@ fn of_late_prewrite(case: &Case<'_>, (late, since): (Done<'_>, usize)) -> Vec<Sc
         scopes.extend([Scope::Visibility { start_ts, key, since }, Scope::Changes(key)]);
         scopes.extend(overwritten(case, key, commit));
     }
+    let mut later = case.trace.calls().skip_while(|(at, _)| *at < late.event);
+    if later.any(|(_, it)| {
+        it.request.is_about(start_ts) && decision(it, start_ts).is_some_and(|ts| ts != 0)
+    }) {
+        scopes.extend(super::crashes::commits_below_resolved_ts(case));
+    }
     scopes
 }
 

@@ -184,3 +184,28 @@ fn a_failed_check_explains_what_a_resolver_committed_or_read_before_the_rollback
         assert!(Recording(text.parse().expect("JSON")).unexplained().contains(&symptom));
     }
 }
+
+#[test]
+fn only_a_late_prewrite_explains_a_commit_below_the_feeds_resolved_ts() {
+    let panic =
+        "region 3 commit_ts: TimeStamp(4), resolved_ts: TimeStamp(6) (cdc/src/delegate.rs:7)";
+    for (bug, message, is_new) in [
+        ("prewrite-after-commit", panic, false),
+        ("prewrite-after-commit", "index out of bounds (cdc/src/delegate.rs:7)", true),
+        ("flashback-tears-commit", panic, true),
+    ] {
+        let mut recording = Recording::of(bug);
+        recording.0["trace"]["crash"] = message.into();
+        assert_eq!(recording.unexplained().contains(&Crash), is_new, "{bug}: {message}");
+    }
+}
+
+#[test]
+fn the_rows_after_a_failed_flashback_are_not_judged() {
+    let mut recording = Recording::of("flashback-tears-commit");
+    let is_flashback = |it: &&mut Value| it["call"]["request"]["method"] == "Flashback";
+    let flashback = recording.events().iter_mut().find(is_flashback).expect("a flashback");
+    let error = json!({"name": "an error", "reason": "stuck", "key": null, "ts": {}});
+    flashback["call"]["response"] = json!({"errors": [error]});
+    assert_eq!(symptoms(&recording), [UnexpectedError]);
+}
