@@ -454,9 +454,6 @@ fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
     if gap.contains(&judge::shards::SHARDS) {
         return Some("pass the verdicts of all shards".to_owned());
     }
-    if judged.has(Kind::DoubtfulStall) && judged.has(Kind::Vacuous) {
-        return Some("run it again on a less busy machine, or with a lower --rate".to_owned());
-    }
     if !judged.has(Kind::Vacuous) {
         return (!gap.is_empty()).then(|| {
             if has_ended_early {
@@ -466,17 +463,24 @@ fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
             }
         });
     }
+    Some(remedy_for_vacuous(judged, &logs))
+}
+
+/// Returns the advice for a run that tested too little.
+fn remedy_for_vacuous(judged: &Assessment, logs: &str) -> String {
     let ok: u64 = judged.operations().values().map(|counts| counts.ok).fold(0, u64::saturating_add);
     let uncounted = match judged.transactions() {
         Some(transactions) => transactions.unread > 0,
         None => judged.key_counts().before.is_none() || judged.key_counts().after.is_none(),
     };
-    Some(if !judged.details.suspensions_ns.is_empty() {
+    if !judged.details.suspensions_ns.is_empty() {
         "run it again without suspending the tester".to_owned()
+    } else if judged.has(Kind::DoubtfulStall) {
+        "run it again on a less busy machine, or with a lower --rate".to_owned()
     } else if judged.unchecked_reads() == Some(ok) {
         "reads of nil assert nothing: pass --nil-reads absent if they found the key absent"
             .to_owned()
-    } else if ok == 0 || uncounted && !has_ended_early {
+    } else if ok == 0 || uncounted && judged.ended_early().is_none() {
         format!("see {logs} for why the cluster was unavailable")
     } else if !judged.planned().is_empty() && judged.confirmed_faults().next().is_none() {
         "run it longer (--time): no fault was confirmed".to_owned()
@@ -491,7 +495,7 @@ fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
         }
     } else {
         "run it longer (--time), or with more operations (--rate)".to_owned()
-    })
+    }
 }
 
 /// Returns true if a finding is among the rows `seen`.

@@ -203,9 +203,12 @@ fn only_a_late_prewrite_explains_a_commit_below_the_feeds_resolved_ts() {
 #[test]
 fn the_rows_after_a_failed_flashback_are_not_judged() {
     let mut recording = Recording::of("flashback-tears-commit");
+    recording.violate_too(WrongRead, "a");
+    assert!(symptoms(&recording).contains(&WrongRead));
     let is_flashback = |it: &&mut Value| it["call"]["request"]["method"] == "Flashback";
     let flashback = recording.events().iter_mut().find(is_flashback).expect("a flashback");
     let error = json!({"name": "an error", "reason": "stuck", "key": null, "ts": {}});
     flashback["call"]["response"] = json!({"errors": [error]});
-    assert_eq!(symptoms(&recording), [UnexpectedError]);
+    // The commit was acknowledged before the flashback.
+    assert_eq!(symptoms(&recording), [TornCommit, UnexpectedError]);
 }
