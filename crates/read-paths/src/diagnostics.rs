@@ -7,7 +7,8 @@ use crate::{
 use prost::Message;
 use proto::keys::encoded;
 
-/// Early releases lack this call.
+/// Early releases lack these two calls.
+const RANGE_PROPERTIES: &str = "/debugpb.Debug/GetRangeProperties";
 const READ_PROGRESS: &str = "/debugpb.Debug/GetRegionReadProgress";
 const KV_DB: i32 = 1;
 const COLUMN_FAMILIES: [&str; 3] = ["default", "write", "lock"];
@@ -25,7 +26,7 @@ pub fn inspect(servers: &mut dyn Servers, table: &Table, start_ts: u64) -> Resul
             ("/debugpb.Debug/RegionInfo", of_region(Vec::new())),
             ("/debugpb.Debug/RegionSize", of_region(COLUMN_FAMILIES.map(String::from).into())),
             ("/debugpb.Debug/GetRegionProperties", of_region(Vec::new())),
-            ("/debugpb.Debug/GetRangeProperties", bounds.encode_to_vec()),
+            (RANGE_PROPERTIES, bounds.encode_to_vec()),
             (READ_PROGRESS, progress.encode_to_vec()),
             ("/tikvpb.Tikv/MvccGetByStartTs", OfTransaction { context, start_ts }.encode_to_vec()),
             ("/tikvpb.Tikv/GetLockWaitInfo", Vec::new()),
@@ -34,7 +35,8 @@ pub fn inspect(servers: &mut dyn Servers, table: &Table, start_ts: u64) -> Resul
             for (method, request) in &calls {
                 if let Err(error @ Error::Unavailable(_)) =
                     servers.call(store, method, request.clone())
-                    && !(*method == READ_PROGRESS && error.to_string().contains("Unimplemented"))
+                    && !([RANGE_PROPERTIES, READ_PROGRESS].contains(method)
+                        && error.to_string().contains("Unimplemented"))
                 {
                     return Err(error);
                 }
