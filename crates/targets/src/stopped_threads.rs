@@ -31,6 +31,7 @@ const STOPPED_POLL: Duration = Duration::from_millis(50);
 /// Threads that are stopped until this is released or dropped.
 #[derive(Debug)]
 pub(crate) struct StoppedThreads {
+    ids: Vec<Pid>,
     end: Sender<()>,
     tracer: JoinHandle<Option<Duration>>,
 }
@@ -53,6 +54,7 @@ impl StoppedThreads {
     /// Interrupts the threads. One that is waiting for the disk stops when that is done.
     pub fn stop(threads: Vec<Pid>) -> io::Result<Self> {
         let ((end, ended), (report, reported)) = (channel(), channel());
+        let ids = threads.clone();
         let tracer = thread::Builder::new().name("tracer".into()).spawn(move || {
             let seize = |it: &Pid| match ptrace::seize(*it, ptrace::Options::empty()) {
                 Ok(()) => ptrace::interrupt(*it),
@@ -63,7 +65,13 @@ impl StoppedThreads {
             seized.ok().and_then(|()| hold(&threads, &ended))
         })?;
         reported.recv().unwrap_or(Err(Errno::ESRCH))?;
-        Ok(Self { end, tracer })
+        Ok(Self { ids, end, tracer })
+    }
+
+    /// Returns true if a thread has stopped in its own code. An idle one waits in a system call.
+    pub fn interrupts_work(&self) -> bool {
+        let call = |id| fs::read_to_string(format!("/proc/{id}/task/{id}/syscall")).ok();
+        self.ids.iter().filter_map(call).any(|it| it.starts_with('-'))
     }
 
     /// Stops a thread for a moment. The error says what may prevent that.
@@ -188,6 +196,29 @@ mod tests {
         // The second seize fails, after the first has interrupted the thread.
         assert!(StoppedThreads::stop(vec![threads_of(&victim.1)[0].1; 2]).is_err());
         victim.await_states("SS");
+    }
+
+    #[test]
+    fn only_a_thread_that_computes_is_stopped_at_work() {
+        let idle = Victim::start();
+        let stopped = idle.stop_first();
+        idle.await_states("tS");
+        assert!(!stopped.interrupts_work());
+
+        // The sum holds the interpreter's lock throughout, and so makes no system call.
+        let script = "import _thread, time\n\
+                      _thread.start_new_thread(sum, (range(10**10),))\n\
+                      time.sleep(600)";
+        let child = Command::new("python3").args(["-c", script]).spawn().expect("python3");
+        let process = ProcessIdentity::of(child.id()).expect("it runs");
+        let busy = Victim(child, process);
+        // The first stops may still meet the thread's start.
+        assert!((0..1000).any(|_| {
+            busy.await_states("R");
+            let stopped = busy.stop_first();
+            busy.await_states("t");
+            (stopped.interrupts_work(), stopped.release()).0
+        }));
     }
 
     #[test]

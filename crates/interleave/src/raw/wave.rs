@@ -13,7 +13,10 @@ use episodes::{
 use nemesis::Pool;
 use read_paths::Error;
 use std::{
-    sync::{Condvar, Mutex},
+    sync::{
+        Condvar, Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
     thread::{ScopedJoinHandle, scope, sleep},
     time::{Duration, Instant},
 };
@@ -33,8 +36,10 @@ const HEAD_START: Duration = Duration::from_millis(400);
 const LATER_READERS_MS: [u64; 4] = [8, 20, 45, 100];
 /// To hold a read, this many clients repeat it without a break until the stores' read pools stop.
 const HELD_READERS: usize = 2;
-/// They stop before the write, which begins after half of the head start.
-const HOLD_AFTER: Duration = Duration::from_millis(150);
+/// A fast store's pool is idle most of the time, so it is stopped again until it is caught at work.
+const CATCH_WITHIN: Duration = Duration::from_secs(3);
+/// The time in which a pool's threads come to a stop, and the average for which they then run again.
+const CATCH_POLL: Duration = Duration::from_millis(5);
 /// A stopped thread may have a lock that the step or gRPC needs, and TiKV closes a connection that
 /// has been silent for 13 s.
 const HOLD_MAX: Duration = Duration::from_secs(5);
@@ -124,12 +129,29 @@ fn overlapped<T>(
     holder: Option<&Live>,
     work: impl FnOnce() -> Result<T, Error>,
 ) -> Result<T, Error> {
-    let (end, began) = (&End::default(), Instant::now());
+    let (end, is_held) = (&End::default(), &AtomicBool::new(false));
     scope(|scope| {
-        if let Some(link) = holder {
-            scope.spawn(move || hold_reads(link, end));
-        }
         let mut threads = Vec::new();
+        if let Some(link) = holder {
+            for &(client, at) in places {
+                let Some(step) = client.sequence.steps[at].chain().nth(2) else { continue };
+                let read = move || {
+                    loop {
+                        client.execute(Task { at, client: 2, step })?;
+                        if is_held.load(Ordering::Relaxed) {
+                            return Ok(());
+                        }
+                    }
+                };
+                threads.extend((0..HELD_READERS).map(|_| scope.spawn(read)));
+            }
+            hold_reads(link);
+            is_held.store(true, Ordering::Relaxed);
+            scope.spawn(move || {
+                end.comes_within(HOLD_MAX);
+                release_reads(link);
+            });
+        }
         for &(client, at) in places {
             let main = &client.sequence.steps[at];
             for (number, step) in main.chain().enumerate().skip(1) {
@@ -137,13 +159,6 @@ fn overlapped<T>(
                 let first = if step.during.is_some() { HEAD_START / 2 } else { Duration::ZERO };
                 let task = Task { at, client: number, step };
                 if holder.is_some() && number == 2 {
-                    let read = move || {
-                        while began.elapsed() < HEAD_START / 2 {
-                            client.execute(task)?;
-                        }
-                        Ok(())
-                    };
-                    threads.extend((0..HELD_READERS).map(|_| scope.spawn(read)));
                     continue;
                 }
                 threads.push(scope.spawn(move || {
@@ -168,16 +183,28 @@ fn overlapped<T>(
     })
 }
 
-/// Stalls the read pool of every store until a step is done.
-fn hold_reads(Live { target, runtime, stores, .. }: &Live, end: &End) {
-    sleep(HOLD_AFTER);
-    for (number, store) in stores.addresses().keys().enumerate() {
-        // The replay then reports the overlap as missed.
-        if let Err(error) = runtime.block_on(target.stall(number, (*store, Pool::Read), 0)) {
-            tracing::warn!(%error, "cannot hold reads");
+/// Stalls the read pool of every store, if possible in the middle of a read.
+fn hold_reads(link @ Live { target, runtime, stores, .. }: &Live) {
+    let deadline = Instant::now() + CATCH_WITHIN;
+    // The delays vary, because each release starts the readers' cycle anew.
+    for tenths in (1..=20).rev().cycle() {
+        sleep(CATCH_POLL * tenths / 10);
+        for (number, store) in stores.addresses().keys().enumerate() {
+            // The replay then reports the overlap as missed.
+            if let Err(error) = runtime.block_on(target.stall(number, (*store, Pool::Read), 0)) {
+                tracing::warn!(%error, "cannot hold reads");
+                return;
+            }
         }
+        sleep(CATCH_POLL);
+        if target.stalls_work() || Instant::now() > deadline {
+            return;
+        }
+        release_reads(link);
     }
-    end.comes_within(HOLD_MAX);
+}
+
+fn release_reads(Live { target, runtime, stores, .. }: &Live) {
     for number in 0..stores.addresses().len() {
         runtime.block_on(target.end_stall(number));
     }

@@ -89,6 +89,12 @@ impl UnderTest {
         lock(&self.stalls.active).contains_key(&fault)
     }
 
+    /// Returns true if a stall has stopped a thread in the middle of its work.
+    #[doc(hidden)]
+    pub fn stalls_work(&self) -> bool {
+        lock(&self.stalls.active).values().any(|it| it.threads.interrupts_work())
+    }
+
     /// Ends a stall. Returns its effect in words, if the threads were seen to stop.
     #[doc(hidden)]
     pub async fn end_stall(&self, fault: usize) -> Option<String> {
