@@ -125,3 +125,14 @@ fn a_stale_read_leads_to_the_stalled_reader_and_not_to_the_former_leader() {
         assert!(listing.contains(words), "{listing}");
     }
 }
+
+/// The plan is the result of `shrink`. Most of its few correct reads come from the deposed leader.
+#[test]
+fn a_deposed_leader_is_blamed_even_if_it_also_served_most_correct_reads() {
+    let place = Place::new();
+    std::fs::write(place.at("plan.json"), include_str!("one-stale-read.json")).expect("written");
+    let summary = place.expect("replay plan.json --fail-fast", 1);
+    let it = &stored(&place)[0];
+    assert!(text(&it["conclusion"]).ends_with("after another store had been elected"), "{summary}");
+    assert_eq!(trigger(it).map(|it| &it["store"]), Some(&it["store"]), "{summary}");
+}

@@ -42,6 +42,8 @@ pub(crate) enum Fact {
     SplitAtKey,
     /// Another store responded to the write.
     Follower,
+    /// Its successor responded to the write, and it had not stepped down by the read.
+    Superseded,
     /// This happened to it between the write and the read.
     Since(Kind),
     /// It was paused or dead when the write was acknowledged.
@@ -85,7 +87,7 @@ impl Fact {
         use Fact::{Across, After, Alone, Before, Disturbed, ElectedAlone, Since};
         match self {
             Self::SharedTerm | ElectedAlone | Self::Role(_) | Alone => Weight::Authority,
-            Self::Follower | Since(Kind::Elected) => Weight::Succession,
+            Self::Follower | Self::Superseded | Since(Kind::Elected) => Weight::Succession,
             Disturbed | Across(_) | Before(_) | After(_) | Self::SplitAtKey | Since(_) => {
                 Weight::Event
             }
@@ -110,6 +112,7 @@ pub(crate) fn predicate((fact, side): Circumstance) -> String {
         Fact::SplitAtKey => "followed a split right next to the key".into(),
         Fact::Since(kind) => format!("{by} a store that {} after the last write", verb(kind)),
         Fact::Follower => format!("{by} a store that was a follower during the last write"),
+        Fact::Superseded => format!("{by} a deposed leader, after a write to its successor"),
         Fact::MissedWrite => format!("{by} a store that was down during the last write"),
         Fact::ChangedMembers => format!("{by} a store that had led a membership change"),
         Fact::LastKey => "concerned the last key of a region".into(),
@@ -249,7 +252,13 @@ impl<'a> Circumstances<'a> {
             self.shown((Fact::Since(kind), Side::Read), events(kind).next());
         }
         if write.store().is_some_and(|it| it != store) {
-            self.0.push(((Fact::Follower, Side::Read), events(Kind::Elected).next()));
+            let deposed = (Fact::Role(Role::StaleLeader), Side::Read);
+            let terms = [write, &it.read].map(|it| it.by.and_then(|it| it.term));
+            if self.has(deposed) && terms[0] > terms[1] {
+                self.0.push(((Fact::Superseded, Side::Read), self.event(deposed)));
+            } else {
+                self.0.push(((Fact::Follower, Side::Read), events(Kind::Elected).next()));
+            }
         }
         let made_edge = |split: &&Event| {
             [1, -1].into_iter().any(|direction| {

@@ -70,6 +70,7 @@ impl Tally {
             (
                 Fact::Since(_)
                 | Fact::Follower
+                | Fact::Superseded
                 | Fact::MissedWrite
                 | Fact::SplitAtKey
                 | Fact::LastKey

@@ -61,7 +61,7 @@ pub(crate) fn add(
     };
     let mut events = during(scene, from_ns..=example.read.end_ns, concerns);
     // The election that deposed a leader precedes the write that it missed.
-    if let Some((Fact::Role(_) | Fact::SharedTerm, _)) = lead {
+    if let Some((Fact::Role(_) | Fact::Superseded | Fact::SharedTerm, _)) = lead {
         let terms = example
             .write
             .iter()
@@ -174,7 +174,7 @@ impl Comparison<'_> {
             let is_telling = match fact {
                 Fact::Store(_) => true,
                 Fact::ChangedMembers => matches!(lead, Some((Fact::Alone | Fact::ElectedAlone, _))),
-                Fact::Follower | Fact::Since(Kind::Elected) => false,
+                Fact::Follower | Fact::Superseded | Fact::Since(Kind::Elected) => false,
                 Fact::MissedWrite if matches!(lead, Some((Fact::Role(_), _))) => false,
                 _ => it.is_rare(),
             };
@@ -199,7 +199,7 @@ fn part((fact, side): Circumstance, example: &Circumstances<'_>) -> String {
             let change = dated(Fact::ChangedMembers).map(|it| format!(", after it {it}"));
             format!("{event} without a running majority{}", change.unwrap_or_default())
         }
-        Fact::Role(timeline::Role::StaleLeader) => {
+        Fact::Role(timeline::Role::StaleLeader) | Fact::Superseded => {
             format!("{did} after another store had been elected")
         }
         Fact::Role(role) => format!("{did} as a {}", words::role(role)),
