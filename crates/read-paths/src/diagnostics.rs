@@ -6,6 +6,7 @@ use crate::{
 };
 use prost::Message;
 use proto::keys::encoded;
+use std::collections::BTreeSet;
 
 /// Early releases lack these two calls.
 const RANGE_PROPERTIES: &str = "/debugpb.Debug/GetRangeProperties";
@@ -16,6 +17,17 @@ const COLUMN_FAMILIES: [&str; 3] = ["default", "write", "lock"];
 /// Asks every replica about a table's regions and keys, and about the transaction with this start
 /// timestamp. A store may reject any of these calls, but must survive it.
 pub fn inspect(servers: &mut dyn Servers, table: &Table, start_ts: u64) -> Result<(), Error> {
+    inspect_supported(servers, table, start_ts).map(drop)
+}
+
+/// Like [`inspect`], and returns the names of the calls that a store is too old to have.
+#[doc(hidden)]
+pub fn inspect_supported(
+    servers: &mut dyn Servers,
+    table: &Table,
+    start_ts: u64,
+) -> Result<BTreeSet<&'static str>, Error> {
+    let mut lacking = BTreeSet::new();
     for (route, range) in servers.regions(&table.range())? {
         let (region_id, context) = (route.region.id, Some(route.context()));
         let of_region = |cfs| OfRegion { region_id, cfs }.encode_to_vec();
@@ -33,18 +45,21 @@ pub fn inspect(servers: &mut dyn Servers, table: &Table, start_ts: u64) -> Resul
         ];
         for store in route.region.peers.iter().map(|peer| Server::Store(peer.store_id)) {
             for (method, request) in &calls {
-                if let Err(error @ Error::Unavailable(_)) =
-                    servers.call(store, method, request.clone())
-                    && !([RANGE_PROPERTIES, READ_PROGRESS].contains(method)
-                        && error.to_string().contains("Unimplemented"))
-                {
-                    return Err(error);
+                match servers.call(store, method, request.clone()) {
+                    Err(Error::Unavailable(why))
+                        if [RANGE_PROPERTIES, READ_PROGRESS].contains(method)
+                            && why.contains("Unimplemented") =>
+                    {
+                        lacking.extend(method.rsplit('/').next());
+                    }
+                    Err(error @ Error::Unavailable(_)) => return Err(error),
+                    _ => {}
                 }
             }
             servers.http(store, Http::Get, &format!("region/{region_id}"))?;
         }
     }
-    Ok(())
+    Ok(lacking)
 }
 
 /// Moves a table's commit records into SST files. Some paths skip files by their timestamps.

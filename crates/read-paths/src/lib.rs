@@ -28,6 +28,8 @@ pub mod wire {
     include!(concat!(env!("OUT_DIR"), "/wire.rs"));
 }
 
+#[doc(hidden)]
+pub use diagnostics::inspect_supported;
 pub use diagnostics::{compact, inspect};
 pub use flashback::{FlashedBack, abandon_flashbacks, flash_back};
 pub use names::{ReadOption, ReadPath, Via};

@@ -22,6 +22,8 @@ struct Recording {
     responses: VecDeque<(&'static str, Vec<u8>)>,
     /// The table of the last scan, which is a restored one if there is any.
     last_table: i64,
+    /// If set, this method fails with this error, and every other one returns nothing.
+    failing: Option<(&'static str, &'static str)>,
 }
 
 impl Recording {
@@ -34,7 +36,7 @@ impl Recording {
             let scan = ScanResponse::decode(&it.1[..]).expect("a scan");
             of_comparable(scan.pairs[0].key[1..9].try_into().expect("an id"))
         });
-        Self { via, responses, last_table }
+        Self { via, responses, last_table, failing: None }
     }
 
     /// Alters the last response of a method.
@@ -75,11 +77,15 @@ impl Servers for Recording {
     }
 
     fn call(&mut self, _: Server, method: &str, _: Vec<u8>) -> Result<Vec<Vec<u8>>, Error> {
-        self.next(method)
+        match self.failing {
+            Some((name, error)) if method.ends_with(name) => Err(Error::unavailable(error)),
+            Some(_) => Ok(Vec::new()),
+            None => self.next(method),
+        }
     }
 
     fn http(&mut self, _: Server, _: Http, path: &str) -> Result<String, Error> {
-        Err(Error::Unavailable(path.into()))
+        self.failing.map(|_| String::new()).ok_or_else(|| Error::Unavailable(path.into()))
     }
 
     fn pause(&mut self) {}
@@ -221,7 +227,7 @@ fn a_flashback_must_not_leave_a_region_closed() {
         (false, vec![&prepared, &unprepared], None),
     ] {
         let responses = responses.into_iter().cloned().collect();
-        let mut servers = Recording { via: Via::KvScan, responses, last_table: 0 };
+        let mut servers = Recording { via: Via::KvScan, responses, last_table: 0, failing: None };
         let tables = [Table::new(1, Layout::default(), *b"a")];
         let result = crate::flash_back(&mut servers, &tables, 1, repeats);
         assert_eq!(result.ok().map(|it| it.left_closed), left_closed);
@@ -231,7 +237,7 @@ fn a_flashback_must_not_leave_a_region_closed() {
         [&prepared, &unprepared, &closed].repeat(crate::flashback::PREPARATIONS_MAX + 1);
     endless.extend([&closed, &finished]);
     let responses = endless.into_iter().cloned().collect();
-    let mut servers = Recording { via: Via::KvScan, responses, last_table: 0 };
+    let mut servers = Recording { via: Via::KvScan, responses, last_table: 0, failing: None };
     let result =
         crate::flash_back(&mut servers, &[Table::new(1, Layout::default(), *b"a")], 1, false);
     assert!(matches!(result, Err(Error::Rejected(_))), "{result:?}");
@@ -252,4 +258,19 @@ fn damaged_responses_and_files_are_errors_and_never_panics() {
         }
         assert!(errors > 100, "{:?}: {errors}", recording.via);
     }
+}
+
+#[test]
+fn diagnostics_name_the_calls_that_an_old_store_lacks_and_excuse_no_other_error() {
+    let inspect = |method, error| {
+        let mut store = Recording { failing: Some((method, error)), ..Recording::of(Via::KvScan) };
+        let table = Table::new(store.last_table, Layout::default(), *b"ab");
+        crate::inspect_supported(&mut store, &table, 1).map(Vec::from_iter)
+    };
+    for method in ["GetRangeProperties", "GetRegionReadProgress"] {
+        assert_eq!(inspect(method, "Unimplemented"), Ok(vec![method]));
+        assert_eq!(inspect(method, "reset"), Err(Error::unavailable("reset")));
+    }
+    assert_eq!(inspect("ScanMvcc", "Unimplemented"), Err(Error::unavailable("Unimplemented")));
+    assert_eq!(inspect("Compact", "Unimplemented"), Ok(Vec::new()));
 }

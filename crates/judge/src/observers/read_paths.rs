@@ -12,7 +12,7 @@ use histories::{
 };
 use liveness::seconds;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Earlier releases made no read after healing. In their runs, a path may be silent for this long.
 const SILENT_MS_MAX: u64 = 30_000;
@@ -26,6 +26,10 @@ pub struct PathReport {
     pub client: Option<ClientId>,
     /// The result of its reads after healing.
     pub end: PathEnd,
+    /// The calls that were left out, because the build lacks them.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub lacking: BTreeSet<String>,
 }
 
 /// The result of a path's reads after healing.
@@ -54,7 +58,7 @@ pub enum PathEnd {
 impl PathReport {
     /// The report of a path.
     pub fn new(client: Option<ClientId>, end: PathEnd) -> Self {
-        Self { client, end }
+        Self { client, end, lacking: BTreeSet::new() }
     }
 
     /// The name of the finding that a path returned wrong rows.
@@ -100,7 +104,7 @@ impl Reads {
     ) {
         let mut own_reason = report.vacuous.clone();
         let has_exit = facts.exits().any(|it| it.covers(at_ns) == Some(true));
-        for (path, PathReport { client, end }) in self.paths(report, at_ns) {
+        for (path, PathReport { client, end, lacking }) in self.paths(report, at_ns) {
             let reads = report.counts.get(&path).copied().unwrap_or(0);
             let sentence = |detail: &str| format!("--read-paths {path} {detail}");
             let (status, detail, finding) = match end {
@@ -143,6 +147,9 @@ impl Reads {
             let wrong = wrong_read(report, &path, client, facts).map(|it| (Status::Failed, it));
             let (status, detail) = wrong.unwrap_or((status, detail));
             outcome.results.push(Requested::new(Topic::ReadPath, path, status, detail));
+            outcome.results.extend(lacking.into_iter().map(|call| {
+                Requested::new(Topic::ReadPath, call, Status::NotTested, "missing from this build")
+            }));
         }
         outcome.findings.extend(own_reason.map(vacuous));
     }
@@ -164,7 +171,7 @@ impl Reads {
             } else {
                 PathEnd::Served
             };
-            paths.entry(path.clone()).or_insert(PathReport { client, end });
+            paths.entry(path.clone()).or_insert(PathReport::new(client, end));
         }
         paths
     }

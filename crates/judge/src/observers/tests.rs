@@ -52,6 +52,17 @@ fn a_read_path_must_serve_after_healing() {
 }
 
 #[test]
+fn a_call_that_the_build_lacks_is_untested_although_its_path_passes() {
+    let path = json!({ "end": "served", "lacking": ["GetRangeProperties"] });
+    let report = json!({ "counts": { "diagnostics": 1 }, "paths": { "diagnostics": path } });
+    let run = reporting(9, "read-paths", report).with(&traffic()).assess();
+    let own = run.details.requests.iter().filter(|it| it.topic == Topic::ReadPath);
+    let own: Vec<_> = own.map(|it| (&*it.name, it.result)).collect();
+    assert_eq!(own, [("diagnostics", Status::Passed), ("GetRangeProperties", Status::NotTested)]);
+    assert_eq!(run.verdict(), Valid);
+}
+
+#[test]
 fn a_path_that_fell_silent_in_a_run_of_an_earlier_release_is_unknown() {
     for (healed_s, expected) in [(10, Unknown), (590, Valid), (601, Valid)] {
         let served = transaction(1, "w", "v");

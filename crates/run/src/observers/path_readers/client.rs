@@ -125,10 +125,16 @@ impl PathClient {
         let failures = self.tally.failures;
         if let Some(via) = via {
             client.read_blocking(read.clone(), || self.reply(via));
-        } else if let Err(error) = read_paths::inspect(&mut self.cluster, &self.table, 1) {
-            self.failed(None, &error);
         } else {
-            self.tally.reads += 1;
+            match read_paths::inspect_supported(&mut self.cluster, &self.table, 1) {
+                Ok(lacking) => {
+                    self.tally.reads += 1;
+                    self.tally.lacking.extend(lacking.into_iter().map(String::from));
+                }
+                Err(error) => {
+                    self.failed(None, &error);
+                }
+            }
         }
         self.tally.failures == failures
     }

@@ -3,6 +3,7 @@
 use histories::ClientId;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, PathEnd, PathReport};
 use read_paths::{Error, ReadPath};
+use std::collections::BTreeSet;
 
 /// What one client did.
 pub(super) struct Tally {
@@ -11,6 +12,8 @@ pub(super) struct Tally {
     pub reads: u64,
     pub failures: u64,
     pub end: PathEnd,
+    /// The path's calls that the build lacks.
+    pub lacking: BTreeSet<String>,
     pub first_flaw: Option<String>,
     pub last_error: Option<String>,
     pub unclosed: Option<Error>,
@@ -24,6 +27,7 @@ impl Tally {
             reads: 0,
             failures: 0,
             end: PathEnd::NotRead,
+            lacking: BTreeSet::new(),
             first_flaw: None,
             last_error: None,
             unclosed: None,
@@ -43,10 +47,12 @@ impl Tally {
 
 pub(super) fn report(tallies: &[Tally]) -> ObserverReport {
     let (mut report, mut clients) = (ObserverReport::default(), Vec::new());
-    for Tally { path, client, reads, first_flaw, last_error, end, .. } in tallies {
+    for Tally { path, client, reads, first_flaw, last_error, end, lacking, .. } in tallies {
         let path = path.name();
         report.counts.insert(path.into(), *reads);
-        report.paths.insert(path.into(), PathReport::new(Some(*client), end.clone()));
+        let mut ended = PathReport::new(Some(*client), end.clone());
+        ended.lacking.clone_from(lacking);
+        report.paths.insert(path.into(), ended);
         clients.push(format!("client {client} used {path}"));
         report.findings.extend(first_flaw.clone().map(|flaw| {
             let name = PathReport::wrong_rows(path);
