@@ -473,7 +473,9 @@ fn remedy_for_vacuous(judged: &Assessment, logs: &str) -> String {
         Some(transactions) => transactions.unread > 0,
         None => judged.key_counts().before.is_none() || judged.key_counts().after.is_none(),
     };
-    if !judged.details.suspensions_ns.is_empty() {
+    if judged.needs_newer_release() {
+        "leave out what this release lacks, or test a newer one".to_owned()
+    } else if !judged.details.suspensions_ns.is_empty() {
         "run it again without suspending the tester".to_owned()
     } else if judged.has(Kind::DoubtfulStall) {
         "run it again on a less busy machine, or with a lower --rate".to_owned()

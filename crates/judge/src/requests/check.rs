@@ -13,6 +13,7 @@ use crate::{
 };
 use findings::{Finding, Kind, Requested, Severity, Status};
 use histories::{EventRef, Header, WhatRef};
+use script::{Feature, Support, TransactionOption};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -134,7 +135,8 @@ impl RequestCheck {
                 took_effect(own.map(|it| it.times).min().ok_or(UNRECORDED)?)
             }
             (Evidence::Option(name), Some(totals)) if totals.untested.contains(name) => {
-                Err("the stores or the client lack it".into())
+                Err(needed_release(name, run)
+                    .unwrap_or_else(|| "the stores or the client lack it".into()))
             }
             (Evidence::Option(_) | Evidence::Traffic, Some(totals)) => {
                 let count = totals.episodes;
@@ -142,6 +144,7 @@ impl RequestCheck {
             }
             (Evidence::Option(name), None) => {
                 took_effect(self.options.get(name).copied().ok_or(UNRECORDED)?)
+                    .map_err(|why| needed_release(name, run).unwrap_or(why))
             }
             (Evidence::Traffic, None) => {
                 let ok = self.operations.successes();
@@ -154,6 +157,25 @@ impl RequestCheck {
             (Evidence::Nothing(why), _) => Err(why.clone()),
         }
     }
+}
+
+impl Assessment {
+    /// Returns true if the run is vacuous because its stores are too old for a protocol option.
+    #[doc(hidden)]
+    pub fn needs_newer_release(&self) -> bool {
+        let unmet = self.details.of_kind(Kind::Vacuous).filter_map(|it| it.detail());
+        let mut options = unmet.filter_map(|it| it.strip_prefix("--txn-options "));
+        options.any(|it| needed_release(it, self).is_some())
+    }
+}
+
+/// Names the releases that have a protocol option, if a store of the run is older.
+fn needed_release(option: &str, run: &Assessment) -> Option<String> {
+    let feature = Feature::from(*TransactionOption::ALL.iter().find(|it| it.name() == option)?);
+    let stores = Support::of(run.versions().iter().map(|it| (&*it.component, &*it.version)));
+    stores
+        .lacks(feature)
+        .then(|| format!("it needs TiKV {}", feature.first_versions().join(" or ")))
 }
 
 fn seen(count: u64, figure: String, otherwise: impl Into<String>) -> Effect {

@@ -135,3 +135,20 @@ fn a_response_that_breaks_the_protocol_costs_the_verdict() {
         assert_eq!(assess(&[], &nemesis(9, crate::traffic::PROBE, report)).verdict(), verdict);
     }
 }
+
+#[test]
+fn an_unused_option_is_blamed_on_the_release_only_if_that_lacks_it() {
+    for (version, why) in [("7.1.0", "it needs TiKV 8.1.0"), ("8.5.7", "it never took effect")] {
+        let ask = Ask::new(
+            Topic::Setting,
+            "--txn-options pipelined",
+            Evidence::Option("pipelined".into()),
+        );
+        let versions = json!([{ "component": "tikv", "version": version }]);
+        let header = json!({ "requests": [ask.required_if(true)], "versions": versions });
+        let used = nemesis(9, super::ask::OPTIONS_USED, json!({ "pipelined": 0 }));
+        let run = Run::new(header, &[&traffic(), &used]).assess();
+        assert_eq!((run.verdict(), &*run.details.requests[0].detail), (RunVerdict::Unknown, why));
+        assert_eq!(run.needs_newer_release(), version == "7.1.0");
+    }
+}
