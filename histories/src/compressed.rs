@@ -13,7 +13,8 @@ use flate2::bufread::MultiGzDecoder;
 use crate::error::ReadError;
 use crate::peeked::Peeked;
 
-const BUFFER_BYTES: usize = 1 << 20;
+/// Far smaller than a batch of lines, which is therefore read past the buffer, without a copy.
+pub(crate) const BUFFER_BYTES: usize = 32 << 10;
 /// The uncompressed bytes after an error that are searched for damage.
 const SEARCHED_BYTES_MAX: u64 = 1 << 30;
 /// The number of bytes that identify every kind but tar.

@@ -70,6 +70,10 @@ impl Check for FeedCheck {
         announced(header, CHANGE_FEED, "a change feed that covers every written key")
     }
 
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
     fn so_far(&mut self) -> Option<Box<dyn Check>> {
         let all = self.is_expected.then(|| self.violations_so_far())?.into_iter().flatten();
         Some(Box::new(Found(CHANGE_FEED, all.map(|it| violation(it.name, it.sentence)).collect())))

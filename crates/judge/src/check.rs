@@ -25,6 +25,11 @@ pub(crate) trait Check: Send {
         false
     }
 
+    /// Returns false if it needs only the nemesis's events, which are a tiny part of a history.
+    fn reads_operations(&self) -> bool {
+        true
+    }
+
     /// Takes the next event. The error says why it is malformed.
     fn observe(&mut self, _event: EventRef<'_>) -> Result<(), String> {
         Ok(())
@@ -55,6 +60,10 @@ impl Check for OfFacts {
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
         (self.obliged)(header)
+    }
+
+    fn reads_operations(&self) -> bool {
+        false
     }
 
     fn so_far(&mut self) -> Option<Box<dyn Check>> {
@@ -94,7 +103,7 @@ pub(crate) fn announced(
 
 /// Adds to the explanation of findings, and decides nothing.
 pub(crate) trait Explanation: Send {
-    /// Takes the next event. The error says why it is malformed.
+    /// Takes the nemesis's next event. The error says why it is malformed.
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String>;
 
     /// Adds what it collected.

@@ -16,7 +16,7 @@ use timeline::{Recording, Timeline};
 /// A timeline has all operations of a history of up to this many.
 const OPERATIONS_MAX: usize = Collector::HELD_CALLS;
 /// The number of operations that are kept to save a second reading.
-const OPERATIONS_KEPT: usize = 60_000;
+pub(crate) const OPERATIONS_KEPT: usize = 60_000;
 /// The number of calls that are traced on invalid keys, and on valid ones.
 const INVALID_CALLS_MAX: u64 = 4_000_000;
 const VALID_CALLS_MAX: u64 = 10_000;

@@ -97,6 +97,10 @@ impl Check for InterleavingFinder {
         announced(header, HEADER_FIELD, "the end of every episode")
     }
 
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
     fn restarts_stores(&self) -> bool {
         self.is_expected
     }

@@ -61,6 +61,10 @@ impl Check for ReplicaCheck {
         announced(header, "replica-comparison", "the comparison of replicas")
     }
 
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         let seen = event.observed(&FaultStep::ReplicaComparison);
         self.is_damaged |= seen.is_some_and(|it| it.get(field::COMPARISON).is_none());

@@ -70,11 +70,21 @@ impl Finders {
 
     pub fn observe(&mut self, event: EventRef<'_>) {
         self.direct.ended_ns = self.direct.ended_ns.max(Some(event.time_ns));
+        self.coverage.observe(event, self.traffic.observe(event));
+        self.transactions.iter_mut().for_each(|it| it.observe(event));
+        self.endless.iter_mut().for_each(|it| it.observe(event));
+        self.scenario.iter_mut().for_each(|it| it.observe(event));
+        self.counts.iter_mut().for_each(|it| it.observe(event));
+        if event.process == Process::Nemesis {
+            self.observe_nemesis(event);
+        }
+    }
+
+    fn observe_nemesis(&mut self, event: EventRef<'_>) {
         self.direct.leaders.observe(event);
         modes::observe(&mut self.direct.modes, event);
         let idle = event.observed(&FaultStep::IdleClients).and_then(|it| it.get(field::CLIENTS));
         self.direct.idle_clients.extend(idle.into_iter().flatten());
-        self.coverage.observe(event, self.traffic.observe(event));
         self.faults.observe(event);
         self.recovery.observe(event);
         self.exits.observe(event);
@@ -82,10 +92,6 @@ impl Finders {
         self.not_whole.observe(event);
         self.timestamps.observe(event);
         self.internals.observe(event);
-        self.transactions.iter_mut().for_each(|it| it.observe(event));
-        self.endless.iter_mut().for_each(|it| it.observe(event));
-        self.scenario.iter_mut().for_each(|it| it.observe(event));
-        self.counts.iter_mut().for_each(|it| it.observe(event));
     }
 
     /// Like [`Self::observe`], but keeps only what [`Self::so_far`] needs.

@@ -194,6 +194,10 @@ impl Check for ReportFinder {
         announced(header, self.name, self.words[0])
     }
 
+    fn reads_operations(&self) -> bool {
+        self.reads.is_some()
+    }
+
     fn restarts_stores(&self) -> bool {
         self.is_expected && self.name == RAFT_FAULTS
     }

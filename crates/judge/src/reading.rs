@@ -17,7 +17,7 @@ use crate::{
 };
 use checker::{Collector, Engine, History, Model, Options, ProofLine, ReadAgain, Verdict};
 use histories::{
-    Attempt, EventRef, Header, ReadOptions, Shard, Source, Value, WhatRef,
+    Attempt, EventRef, Header, Process, ReadOptions, Shard, Source, Value, WhatRef,
     import::{Assumed, FilePositions},
     jsonl::Position,
 };
@@ -103,6 +103,8 @@ fn assess_with_timeline(
         Box::new(DriftFinder::of(&header)),
     ];
     let mut gathered = Gathered::of(path);
+    let (mut of_operations, mut others): (Vec<_>, Vec<_>) =
+        checks.iter_mut().partition(|it| it.reads_operations());
     let observe = |event: EventRef<'_>, attempts: &[Attempt]| {
         if let WhatRef::Invoke(operation) = event.what
             && !judging.model.admits(operation)
@@ -111,7 +113,14 @@ fn assess_with_timeline(
         }
         finders.observe(event);
         gathered.observe(event, attempts);
-        checks.iter_mut().try_for_each(|it| it.observe(event)).map_err(Refusal::Observation)?;
+        of_operations
+            .iter_mut()
+            .try_for_each(|it| it.observe(event))
+            .map_err(Refusal::Observation)?;
+        if event.process != Process::Nemesis {
+            return Ok(());
+        }
+        others.iter_mut().try_for_each(|it| it.observe(event)).map_err(Refusal::Observation)?;
         explanations.iter_mut().try_for_each(|it| it.observe(event)).map_err(Refusal::Observation)
     };
     let visited =
@@ -291,4 +300,32 @@ pub fn prove_assuming(
     let history = collector.finish();
     let verdict = checker::check(&history, &judging.options);
     Ok(checker::prove(&history, &verdict, &judging.options))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fmt::Write;
+
+    #[test]
+    fn a_failed_history_that_is_read_twice_has_all_operations_in_its_timeline() {
+        let others = (0..explaining::OPERATIONS_KEPT).map(|it| ("put", it % 100 + 1, it));
+        let stale = [("put", 0, 1), ("put", 0, 2), ("get", 0, 1)];
+        let mut text = "{\"format\":\"jepsen-tikv history\",\"version\":2}\n".to_owned();
+        for (at, (f, key, value)) in others.chain(stale).enumerate() {
+            for (index, kind) in [(2 * at, "invoke"), (2 * at + 1, "ok")] {
+                let is_null = (f, kind) == ("get", "invoke");
+                let value = if is_null { "null".into() } else { format!("\"{value}\"") };
+                let head = format!(r#""index":{index},"time":{index},"process":0,"type":"{kind}""#);
+                writeln!(text, r#"{{{head},"f":"{f}","key":"{key}","value":{value}}}"#)
+                    .expect("a line");
+            }
+        }
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        std::fs::write(&file, text).expect("written");
+        let input = (file.path(), &Judging::default(), Assumptions::default());
+        let (run, timeline) = assess_with_timeline(input, &OnceLock::new()).expect("well formed");
+        assert_eq!(timeline.operations().len(), explaining::OPERATIONS_KEPT + stale.len());
+        assert_eq!(run.details.explanations[0].example.len(), stale.len());
+    }
 }

@@ -54,6 +54,10 @@ impl Check for SuspensionCheck {
         None
     }
 
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
     fn so_far(&mut self) -> Option<Box<dyn Check>> {
         Some(Box::new(Self))
     }

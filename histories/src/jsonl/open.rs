@@ -9,14 +9,14 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::compressed::uncompressed;
+use crate::compressed::{BUFFER_BYTES, uncompressed};
 use crate::error::ReadError;
 use crate::jsonl::Reader;
 use crate::jsonl::segments::{self, HEADER_BYTES, Segments};
 use crate::peeked::Peeked;
 use crate::plain_file;
 
-const BUFFER_BYTES: usize = 1 << 20;
+const FIRST_LINE_BYTES_MAX: usize = 1 << 20;
 
 /// The position up to which a file is read; any thread may ask for it while another reads.
 #[derive(Debug, Clone, Default)]
@@ -117,7 +117,7 @@ fn opened(file: File, path: &Path) -> io::Result<(Box<dyn BufRead + Send>, Posit
 /// The first line of the source, without consuming it; only its beginning if it is longer than any
 /// header.
 fn first_line(source: &mut Peeked<Box<dyn BufRead + Send>>) -> &[u8] {
-    for bytes in [HEADER_BYTES as usize, BUFFER_BYTES] {
+    for bytes in [HEADER_BYTES as usize, FIRST_LINE_BYTES_MAX] {
         // A later read meets the same error.
         let is_all = source.hold(bytes).unwrap_or(true);
         if is_all || source.held().contains(&b'\n') {

@@ -220,9 +220,8 @@ impl Batch {
     /// Passes the events to a listener. Returns the index of one that it refuses, and its error.
     fn refusal<E>(&self, listener: Listener<'_, E>) -> Option<(u64, E)> {
         for piece in &self.pieces {
-            for (event, attempts) in
-                piece.lines.iter().filter_map(|it| piece.event(it, &self.bytes))
-            {
+            for line in &piece.lines {
+                let Some((event, attempts)) = piece.event(line, &self.bytes) else { continue };
                 if let Err(error) = listener(event, attempts) {
                     return Some((event.index, error));
                 }
@@ -276,7 +275,8 @@ impl Sequence {
 
 impl Piece {
     /// The event of one of its lines, after that has been checked.
-    #[inline]
+    #[inline(always)]
+    #[expect(clippy::inline_always, reason = "the event is built where the listener reads it")]
     fn event<'a>(
         &'a self,
         line: &'a Parsed,

@@ -144,6 +144,10 @@ impl Check for ClientCheck {
         announced(header, FIELD, "the client's recovery after healing")
     }
 
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         if let WhatRef::FaultComplete(it) = event.what
             && it.step.name() == FIELD

@@ -31,6 +31,10 @@ impl Check for StopCheck {
         None
     }
 
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         if let WhatRef::FaultComplete(it) = event.what
             && it.step.name() == EVENT

@@ -42,6 +42,10 @@ impl Check for EndCheck {
         announced(header, FIELD, "the end of the run")
     }
 
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         if let WhatRef::FaultComplete(it) = event.what
             && it.step.name() == STOPPED

@@ -39,6 +39,10 @@ impl Check for PausedCount {
         announced(header, NAME, "both counts of the keys during a pause")
     }
 
+    fn reads_operations(&self) -> bool {
+        self.range.is_some()
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         let (Some(range), None) = (&self.range, self.counts) else { return Ok(()) };
         match event.what {

@@ -191,6 +191,10 @@ impl Check for ExpiryCheck {
         announced(header, FIELD, "a read after the end of a TTL")
     }
 
+    fn reads_operations(&self) -> bool {
+        self.is_needed
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         self.has_worked |= event.observed(&FaultStep::ClientsWork).is_some();
         match (event.process, event.what) {
