@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the archive of a release, and its sha256: the binary, licences, manual pages, completions, systemd units.
+# Makes the archive of a release, and its sha256: the binary, licences, the manual, man pages, completions, systemd units.
 #   packaging/archive.sh BINARY TARGET FOLDER
 set -euo pipefail
 (($# >= 3)) || { echo "usage: packaging/archive.sh BINARY TARGET FOLDER" >&2 && exit 1; }
@@ -17,7 +17,7 @@ folder="$work/$name"
 
 mkdir -p "$folder/completions"
 install --strip "$binary" "$folder/jepsen-tikv"
-cp LICENSE README.md CHANGELOG.md "$folder/"
+cp -r LICENSE README.md CHANGELOG.md docs "$folder/"
 cp -r packaging/*.service packaging/*.timer "$folder/"
 packaging/licences.py "$target" >"$folder/LICENSES-OF-DEPENDENCIES.txt"
 "$binary" man --out "$folder/man"
