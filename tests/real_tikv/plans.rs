@@ -65,10 +65,23 @@ fn bug_of(plan: &str) -> &'static known::KnownBug<'static> {
     known::named(name).unwrap_or_else(|| panic!("{name} is not in the registry"))
 }
 
+/// Nothing holds the race of an import inside the store, so its sequence runs several times, as it
+/// does under `--fixed`.
+fn text_of(plan: &str) -> String {
+    let text = fs::read_to_string(format!("{DIRECTORY}/{plan}.json")).expect(plan);
+    if plan != "ingest-tears-batch" {
+        return text;
+    }
+    let mut plan: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    let sequences = &mut plan["interleave"]["sequences"];
+    *sequences = vec![sequences[0].clone(); 5].into();
+    plan.to_string()
+}
+
 /// Replays a plan, calls `meanwhile` once the tester runs, and asserts the result.
 pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
     kept_on_failure(|place| {
-        fs::copy(format!("{DIRECTORY}/{plan}.json"), place.0.path().join("plan.json")).expect(plan);
+        fs::write(place.0.path().join("plan.json"), text_of(plan)).expect(plan);
         let mut tester = place.start(&format!("replay plan.json {}", programs()));
         meanwhile(place);
         let code = tester.wait().expect("it exits").code();
