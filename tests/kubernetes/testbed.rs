@@ -76,11 +76,12 @@ impl Bed {
         output(Command::new(SCRIPT).arg("--restart-api").arg(&self.directory)).expect("a restart");
     }
 
-    /// Makes each store exit whenever it next starts.
+    /// Makes each store panic whenever it next starts. TiKV flushes its log after a panic, whereas
+    /// it can lose the record of a fatal error.
     fn damage_stores(&self) {
         for store in 0..3 {
-            let mark = self.directory.join(format!("volumes/tikv-{store}/panic_mark_file"));
-            fs::write(mark, "").expect("written");
+            let lock = self.directory.join(format!("volumes/tikv-{store}/raft-engine/LOCK"));
+            fs::remove_file(&lock).and_then(|()| fs::create_dir(&lock)).expect("replaced");
         }
     }
 
@@ -172,7 +173,7 @@ fn faults_outlast_a_restart_of_the_api_and_leave_nothing_and_a_damaged_store_is_
         assert!(code == Some(3) && said.contains("CRASHED"), "{said}");
         let logs = fs::read_dir(place.latest().join("logs")).expect("logs").flatten();
         let logs: String = logs.filter_map(|it| fs::read_to_string(it.path()).ok()).collect();
-        assert!(logs.contains("panic_mark_file") && said.contains("panic_mark_file"), "{said}");
+        assert!(logs.contains("IsADirectory") && said.contains("IsADirectory"), "{said}");
         place.await_that("the removal of the tester's objects", || bed.objects() == objects);
 
         let group = format!("jepsen-tikv-testbed-{}", bed.script.id());
