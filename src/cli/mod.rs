@@ -249,7 +249,7 @@ pub enum Command {
     InternalPd(targets::internal::PdArgs),
     /// Serve as a store of the embedded cluster
     #[command(hide = true)]
-    InternalStore(targets::internal::StoreArgs),
+    InternalStore(targets::internal::StoreCommand),
 }
 
 impl Command {

@@ -4,6 +4,7 @@
 //! Each exists so that anyone can see the tester catch it. Store logic asks [`Defects::has`] at the
 //! one place where the defect departs; nothing else in the program may depend on a defect.
 
+use crate::later_defects::LaterDefect;
 use std::collections::BTreeSet;
 
 /// One departure from correctness.
@@ -74,7 +75,10 @@ pub enum Defect {
 
 /// The defects that are switched on.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Defects(BTreeSet<Defect>);
+pub struct Defects {
+    released: BTreeSet<Defect>,
+    later: BTreeSet<LaterDefect>,
+}
 
 impl Defect {
     /// Every defect that raw operations show, or PD by itself.
@@ -241,7 +245,7 @@ impl Defect {
         }
     }
 
-    /// Every defect there is.
+    /// Every variant. `jepsen-tikv defects` also lists defects that this enum lacks.
     pub fn every() -> impl Iterator<Item = Self> {
         Self::ALL.into_iter().chain(Self::TRANSACTIONAL)
     }
@@ -255,17 +259,37 @@ impl Defect {
 impl Defects {
     /// Returns true if a defect is on.
     pub fn has(&self, defect: Defect) -> bool {
-        self.0.contains(&defect)
+        self.released.contains(&defect)
     }
 
     /// The defects that are on, in a fixed order.
     pub fn iter(&self) -> impl Iterator<Item = Defect> + '_ {
-        self.0.iter().copied()
+        self.released.iter().copied()
+    }
+
+    /// Switches these later defects on as well.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_later(mut self, defects: impl IntoIterator<Item = LaterDefect>) -> Self {
+        self.later.extend(defects);
+        self
+    }
+
+    /// Returns true if a later defect is on.
+    #[doc(hidden)]
+    pub fn has_later(&self, defect: LaterDefect) -> bool {
+        self.later.contains(&defect)
+    }
+
+    /// The names of all defects that are on, including the later ones.
+    #[doc(hidden)]
+    pub fn names(&self) -> Vec<&'static str> {
+        self.iter().map(Defect::name).chain(self.later.iter().map(|it| it.name())).collect()
     }
 }
 
 impl FromIterator<Defect> for Defects {
     fn from_iter<I: IntoIterator<Item = Defect>>(defects: I) -> Self {
-        Self(defects.into_iter().collect())
+        Self { released: defects.into_iter().collect(), later: BTreeSet::new() }
     }
 }

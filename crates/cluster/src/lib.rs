@@ -18,5 +18,7 @@ pub mod process_clock;
 pub mod simulation;
 pub mod store;
 
+#[doc(hidden)]
+pub use cluster_settings::later_defects;
 pub use cluster_settings::{api_version, defects, profile, read_mode};
 pub use server_checks::foreign_requests;

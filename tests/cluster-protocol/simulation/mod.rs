@@ -1,5 +1,6 @@
 //! Tests of the simulation as a client sees it, and of its repeatability by seed.
 
+mod majorities;
 mod merges;
 mod pds;
 

@@ -19,7 +19,7 @@ use crate::{
     plural::counted,
 };
 use checker::Validity;
-use cluster::defects::Defect;
+use cluster::{defects::Defect, later_defects::AnyDefect};
 use evidence::Accepted;
 use findings::Kind;
 use judge::{Assessment, RunVerdict};
@@ -32,7 +32,7 @@ use std::{
     time::{Duration, Instant},
 };
 pub use table::{TaskRow, results};
-use trials::{DefectTrial, TrialPlan};
+use trials::{AnyTrial, TrialPlan};
 
 /// The longest run.
 const RUN_MAX: Duration = Duration::from_mins(10);
@@ -136,8 +136,15 @@ pub struct SelfTest {
 
 /// Runs the tasks and prints the table.
 pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
+    let only: Vec<AnyDefect> = options.only.iter().copied().map(AnyDefect::Released).collect();
+    of_defects(options, &only)
+}
+
+/// Like [`command`], with `only` in place of the options' field, which cannot name a later defect.
+#[doc(hidden)]
+pub fn of_defects(options: &SelfTest, only: &[AnyDefect]) -> Result<CommandEnd, CampaignError> {
     let tasks = if options.target.is_empty() {
-        tasks(&options.only, options.quick)
+        tasks(only, options.quick)
     } else {
         Lie::LIES.into_iter().map(Task::lie).chain([Task::correct(trials::LIES)]).collect()
     };
@@ -146,7 +153,7 @@ pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
 
 /// Runs only the canary and a correct cluster, for a few seconds each.
 pub fn short(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
-    let canary = Task { tries_max: TRIES_MIN, ..Task::defect(&trials::SHORT, "canary") };
+    let canary = Task { tries_max: TRIES_MIN, ..Task::defect(&trials::SHORT.any(), "canary") };
     run(options, vec![canary, Task::correct(trials::SHORT.plan)])
 }
 
@@ -176,10 +183,10 @@ fn run(options: &SelfTest, tasks: Vec<Task>) -> Result<CommandEnd, CampaignError
 }
 
 /// Returns the canary, the chosen defects, and the correct cluster under the same plans.
-fn tasks(only: &[Defect], quick: bool) -> Vec<Task> {
-    let chosen = Defect::every().filter(|defect| only.is_empty() || only.contains(defect));
-    let trials: Vec<DefectTrial> = chosen
-        .map(trials::of)
+fn tasks(only: &[AnyDefect], quick: bool) -> Vec<Task> {
+    let chosen = AnyDefect::every().filter(|defect| only.is_empty() || only.contains(defect));
+    let trials: Vec<AnyTrial> = chosen
+        .map(trials::of_any)
         // A defect named by the user is tried, quick or not.
         .filter(|trial| trial.quick || !quick || !only.is_empty())
         .collect();
@@ -189,7 +196,7 @@ fn tasks(only: &[Defect], quick: bool) -> Vec<Task> {
             plans.push(trial.plan);
         }
     }
-    let canary = Task { tries_max: 1, ..Task::defect(&trials::CANARY, "canary") };
+    let canary = Task { tries_max: 1, ..Task::defect(&trials::CANARY.any(), "canary") };
     let catches = trials.iter().map(|trial| Task::defect(trial, trial.defect.name()));
     std::iter::once(canary).chain(catches).chain(plans.into_iter().map(Task::correct)).collect()
 }
@@ -261,8 +268,9 @@ impl Task {
         Self { name: name.to_owned(), flaw: Some(flaw), tries_max, row, ..Self::correct(plan) }
     }
 
-    fn defect(trial: &DefectTrial, name: &str) -> Self {
-        Self::flawed(name, trial.plan, (trial.flag(), evidence::of(trial.defect)))
+    fn defect(trial: &AnyTrial, name: &str) -> Self {
+        let flag = format!("--defect={}", trial.defect.name());
+        Self::flawed(name, trial.plan, (flag, evidence::of_any(trial.defect)))
     }
 
     fn lie(lie: Lie) -> Self {
@@ -304,6 +312,12 @@ impl Task {
                 }
                 None => TaskOutcome::WrongEvidence,
             },
+            (Some((_, accepted)), Validity::Unknown) if accepted.may_be_undecided() => {
+                accepted.in_run(&judged).map_or(TaskOutcome::Escaped, |shown| {
+                    says = shown;
+                    TaskOutcome::Caught
+                })
+            }
             (Some(_), _) => TaskOutcome::Escaped,
         };
         (self.row.outcome, self.row.says) = (outcome, says);
@@ -357,7 +371,7 @@ mod tests {
 
     #[test]
     fn a_defect_is_caught_by_its_own_evidence() {
-        let task = || Task::defect(&trials::of(Defect::FailedCasWrites), "a");
+        let task = || Task::defect(&trials::of(Defect::FailedCasWrites).any(), "a");
         let of = |validity, findings| tried(task(), Ok(judgement(validity, findings)));
         let dirty = |failed| vec![evidence::tests::dirty(failed)];
         assert_eq!(of(Validity::Invalid, dirty(CallKind::Cas)), (Caught, false));
@@ -365,6 +379,35 @@ mod tests {
         assert_eq!(of(Validity::Invalid, Vec::new()), (WrongEvidence, true));
         assert_eq!(of(Validity::Valid, Vec::new()), (Escaped, true));
         assert_eq!(of(Validity::Unknown, Vec::new()), (Escaped, true));
+    }
+
+    #[test]
+    fn defects_of_majorities_and_failover_must_not_show_as_other_wrong_data() {
+        use cluster::later_defects::LaterDefect::{CommitWithoutMajority, NoFailover};
+        let found = |check: &str, kind, name: &str| {
+            let mut finding = findings::Finding::new(kind, name, "").distinguished_by(name);
+            finding.check = check.into();
+            finding
+        };
+        let of = |defect, findings: &[&findings::Finding]| {
+            let mut task = Task::defect(&trials::of_any(AnyDefect::Later(defect)), "a");
+            let mut judged = Assessment::of_nothing("why");
+            judged.details.findings = findings.iter().copied().cloned().collect();
+            task.judge(Ok(judged));
+            task.row.outcome
+        };
+        let stale = found(judge::OPERATIONS, Kind::OldValue, "stale read");
+        let write = found("majority", Kind::Violation, "write-without-majority");
+        let read = found("majority", Kind::Violation, "read-without-majority");
+        assert_eq!(of(CommitWithoutMajority, &[&read, &write]), Caught);
+        assert_eq!(of(CommitWithoutMajority, &[&read]), WrongEvidence);
+        assert_eq!(of(CommitWithoutMajority, &[&write, &stale]), WrongEvidence);
+        for (kind, otherwise) in [(Kind::Stall, WrongEvidence), (Kind::DoubtfulStall, Escaped)] {
+            let failover = found("liveness", kind, "failover");
+            assert_eq!(of(NoFailover, &[&failover]), Caught);
+            assert_eq!(of(NoFailover, &[&failover, &stale]), WrongEvidence);
+            assert_eq!(of(NoFailover, &[&found("liveness", kind, "isolation")]), otherwise);
+        }
     }
 
     #[test]
@@ -390,7 +433,7 @@ mod tests {
 
     #[test]
     fn the_next_try_is_longer_only_if_faults_were_left_out() {
-        let trial = trials::of(Defect::ForgetfulSnapshot);
+        let trial = trials::of(Defect::ForgetfulSnapshot).any();
         let (mut task, mut escaped) =
             (Task::defect(&trial, "a"), judgement(Validity::Valid, Vec::new()));
         let first = format!("test {} --seed=7 --defect=forgetful-snapshot", trial.plan.flags);
@@ -425,9 +468,9 @@ mod tests {
         let all = tasks(&[], false);
         assert_eq!((&*all[0].name, all[0].tries_max), ("canary", 1));
         let (flawed, correct): (Vec<_>, Vec<_>) = all[1..].iter().partition(|it| it.flaw.is_some());
-        assert_eq!(flawed.len(), Defect::every().count());
+        assert_eq!(flawed.len(), AnyDefect::every().count());
         assert!(flawed.iter().all(|task| correct.iter().any(|it| it.plan == task.plan)));
-        let one = tasks(&[Defect::LongLease], true);
+        let one = tasks(&[AnyDefect::Released(Defect::LongLease)], true);
         assert_eq!(one.len(), 3, "the canary, the defect and the correct cluster: {one:?}");
     }
 }

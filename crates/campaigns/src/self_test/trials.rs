@@ -4,7 +4,10 @@
 //! plan, and the correct cluster runs under each plan too. The evidence that a plan must bring is
 //! defined in [`super::evidence`].
 
-use cluster::defects::Defect;
+use cluster::{
+    defects::Defect,
+    later_defects::{AnyDefect, LaterDefect},
+};
 
 /// A workload with its faults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,6 +42,20 @@ impl DefectTrial {
     pub fn flag(&self) -> String {
         format!("--defect={}", self.defect.name())
     }
+
+    pub(super) fn any(&self) -> AnyTrial {
+        AnyTrial { defect: AnyDefect::Released(self.defect), plan: self.plan, quick: self.quick }
+    }
+}
+
+/// A [`DefectTrial`] that can also be that of a later defect.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy)]
+pub struct AnyTrial {
+    pub(super) defect: AnyDefect,
+    /// The plan that catches the defect.
+    pub plan: TrialPlan,
+    pub(super) quick: bool,
 }
 
 const fn plan(flags: &'static str, takes_s: u64) -> TrialPlan {
@@ -177,6 +194,16 @@ const STALE_READS: TrialPlan = plan(
     25,
 );
 
+/// The leader and one follower are half of the voters. The interval lets the correct cluster elect
+/// a leader and serve between two pauses.
+const HALF_PAUSED: TrialPlan = plan(
+    "--nemesis pause-two --nemesis-interval 3 --pause-ms-min 1500 --pause-ms-max 1500 --stores 4 --replicas 4 --keys 100 --rate 200 --time 10",
+    15,
+);
+/// The run has room for one pause that outlasts the failover bound.
+const FAILOVER: TrialPlan =
+    plan("--nemesis pause-until-failover --stores 3 --keys 100 --rate 100 --time 20", 25);
+
 /// The run that must stay invalid whatever else is chosen: it needs no fault, no luck and one try.
 pub const CANARY: DefectTrial =
     DefectTrial { defect: Defect::FailedCasWrites, plan: REGISTER, quick: true };
@@ -225,13 +252,24 @@ pub fn of(defect: Defect) -> DefectTrial {
     DefectTrial { defect, plan, quick }
 }
 
+/// Returns the trial of a released or later defect.
+#[doc(hidden)]
+pub fn of_any(defect: AnyDefect) -> AnyTrial {
+    let plan = match defect {
+        AnyDefect::Released(defect) => return of(defect).any(),
+        AnyDefect::Later(LaterDefect::CommitWithoutMajority) => HALF_PAUSED,
+        AnyDefect::Later(LaterDefect::NoFailover) => FAILOVER,
+    };
+    AnyTrial { defect, plan, quick: true }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn the_quick_half_is_about_a_half() {
-        let quick = Defect::every().filter(|defect| of(*defect).quick).count();
-        assert_eq!(quick, 11);
+        let quick = AnyDefect::every().filter(|defect| of_any(*defect).quick).count();
+        assert_eq!(quick, 13);
     }
 }

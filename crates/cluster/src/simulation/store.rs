@@ -8,6 +8,7 @@ use crate::store::node::{
     Node,
     disk::{self, Corrupt},
     effects::{Input, NodeConfig, Outputs},
+    epochs::NewestEpochs,
 };
 use std::collections::BTreeSet;
 
@@ -44,6 +45,8 @@ pub struct SimulatedStore {
     /// Questions to that member without an answer yet.
     pub unanswered: BTreeSet<u64>,
     node: Option<Node>,
+    /// The epochs that its earlier processes had applied, which the disk may have lost.
+    earlier_epochs: NewestEpochs,
     inbox: Vec<Input>,
 }
 
@@ -63,6 +66,7 @@ impl SimulatedStore {
             pd: 1,
             unanswered: BTreeSet::new(),
             node: None,
+            earlier_epochs: NewestEpochs::default(),
             inbox: Vec::new(),
         }
     }
@@ -82,6 +86,7 @@ impl SimulatedStore {
     /// Ends the process; its memory is lost.
     pub fn die(&mut self) {
         self.state = SimulatedProcessState::Dead;
+        self.earlier_epochs = self.newest_epochs();
         self.node = None;
         self.inbox.clear();
         self.catches_up = false;
@@ -119,6 +124,13 @@ impl SimulatedStore {
     /// The time at which the node wants to step even if nothing happens, world time.
     pub fn wakes_at_us(&self) -> u64 {
         self.node.as_ref().map_or(u64::MAX, |node| self.clock.world_us(node.wakes_at_ms()))
+    }
+
+    /// The newest epochs that any of its processes has applied.
+    pub fn newest_epochs(&self) -> NewestEpochs {
+        let mut epochs = self.node.as_ref().map(Node::newest_epochs).unwrap_or_default();
+        epochs.merge(&self.earlier_epochs);
+        epochs
     }
 
     /// The number of regions that it holds, for its heartbeats.

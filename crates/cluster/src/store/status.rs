@@ -70,7 +70,7 @@ pub fn settings(config: &StoreConfig, addr: SocketAddr, status_addr: SocketAddr)
         "coprocessor": {},
         "embedded": {
             "profile": config.profile.name(),
-            "defects": config.defects.iter().map(crate::defects::Defect::name).collect::<Vec<_>>(),
+            "defects": config.defects.names(),
         },
     });
     if let Some(keys) = config.region_max_keys {

@@ -21,6 +21,8 @@ mod workloads;
 pub use access::{Access, encoding::TopologySource};
 pub use capabilities::TargetCapabilities;
 pub use defaults::{FaultTimes, default_name};
+#[doc(hidden)]
+pub use defects::any_defect_named;
 pub use defects::{DefectSpec, of_name as defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
 pub use operations::{OperationName, OperationWeights, parse_weight};

@@ -67,7 +67,10 @@ fn config(plan: &Plan) -> SimulationConfig {
     let shape = &plan.config.cluster;
     // A simulated store's id is its number.
     let defects = (1..=shape.stores)
-        .map(|number| (u64::from(number), shape.defects_of(number).into_iter().collect()))
+        .map(|number| {
+            let defects: cluster::defects::Defects = shape.defects_of(number).into_iter().collect();
+            (u64::from(number), defects.with_later(shape.later_defects_of(number)))
+        })
         .collect();
     SimulationConfig {
         stores: shape.stores,

@@ -13,7 +13,7 @@ use crate::{
     deployment::EndedProcess,
     groups::{Group, Places},
     held_port::HeldPort,
-    internal::{PdArgs, StoreArgs},
+    internal::{PdArgs, StoreArgs, StoreCommand},
     network::{Network, PortRole, ProcessNumber},
     processes::{ServingProcess, Spawner, StartError, Surroundings},
     small_disks::SmallDisk,
@@ -331,7 +331,7 @@ pub fn start_store(
     if let Some(foreign) = foreign {
         return start_foreign_store(launcher, foreign, pds, slot);
     }
-    let arguments = StoreArgs {
+    let released = StoreArgs {
         parent_pid: std::process::id(),
         store_id: u64::from(slot.number),
         pd_endpoints: binaries::joined(pds),
@@ -347,7 +347,8 @@ pub fn start_store(
         loses_power: slot.disk.is_some(),
         defect: shape.defects_of(slot.number),
     };
-    let arguments = arguments.to_arguments();
+    let later_defect = shape.later_defects_of(slot.number);
+    let arguments = StoreCommand { released, later_defect }.to_arguments();
     let born = |pid| launcher.born(slot.number, pid);
     let at = launcher.surroundings(slot, &slot.log, &born);
     let started = spawner.start(&slot.name, StoreArgs::PROGRAM, &arguments, &at);

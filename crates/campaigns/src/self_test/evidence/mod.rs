@@ -13,8 +13,11 @@ use crate::plural::counted;
 use checker::{
     AnomalyKind, CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant,
 };
-use cluster::defects::Defect;
-use findings::Kind;
+use cluster::{
+    defects::Defect,
+    later_defects::{AnyDefect, LaterDefect},
+};
+use findings::{Kind, Severity};
 use histories::jsonl::Text;
 use judge::{Assessment, FaultJudged};
 use plan::config::Lie;
@@ -47,13 +50,22 @@ enum Shown {
     By(fn(&Assessment) -> Option<String>),
     /// In an episode of interleavings with this symptom.
     Symptom(&'static str),
+    /// In an exceeded bound of this check, in a run without wrong data.
+    Stall(liveness::Check),
 }
 
 impl Accepted {
+    /// Returns true if an unknown run can have the evidence. On an overloaded machine an exceeded
+    /// bound is reported, but rightly not blamed on the cluster.
+    pub(super) fn may_be_undecided(&self) -> bool {
+        matches!(self.shown, Shown::Stall(_))
+    }
+
     /// Returns the sentence of the evidence in an assessment; `None` if there is none.
     pub(crate) fn in_run(&self, judged: &Assessment) -> Option<String> {
         match self.shown {
             Shown::By(shown) => shown(judged),
+            Shown::Stall(check) => only_stalled(judged, check),
             Shown::Symptom(symptom) => {
                 let mut new =
                     judged.details.of_kind(Kind::Episode).filter(|it| it.is_new_failure());
@@ -161,6 +173,39 @@ pub fn of(defect: Defect) -> Accepted {
         of_them => return of_transactions(of_them),
     };
     Accepted { evidence, reason, shown: Shown::By(shown) }
+}
+
+/// Returns the evidence that shows a released or later defect.
+#[doc(hidden)]
+pub fn of_any(defect: AnyDefect) -> Accepted {
+    match defect {
+        AnyDefect::Released(defect) => of(defect),
+        AnyDefect::Later(LaterDefect::CommitWithoutMajority) => Accepted {
+            evidence: "a write that was sent and acknowledged while half of its region's voters were paused; no other check finds wrong data",
+            reason: "no majority can have stored the write, yet it is not lost, because every election needs a voter that has it",
+            shown: Shown::By(only_without_majority),
+        },
+        AnyDefect::Later(LaterDefect::NoFailover) => Accepted {
+            evidence: "a region exceeds the failover bound while its leader is paused; no check finds wrong data",
+            reason: "a majority of its voters is running and connected, so it only lacks an election",
+            shown: Shown::Stall(liveness::Check::Failover),
+        },
+    }
+}
+
+fn wrong_data(judged: &Assessment) -> impl Iterator<Item = &findings::Finding> {
+    judged.findings().iter().filter(|it| it.severity == Severity::WrongData)
+}
+
+fn only_without_majority(judged: &Assessment) -> Option<String> {
+    let write = wrong_data(judged).find(|it| it.identity == "violation/write-without-majority")?;
+    wrong_data(judged).all(|it| it.check == write.check).then(|| write.reason())
+}
+
+fn only_stalled(judged: &Assessment, check: liveness::Check) -> Option<String> {
+    let of_kind = |kind| judged.details.of_kind(kind).find(|it| it.name == check.name());
+    let stall = of_kind(Kind::Stall).or_else(|| of_kind(Kind::DoubtfulStall))?;
+    wrong_data(judged).next().is_none().then(|| stall.reason())
 }
 
 /// Returns the evidence that shows a defect of transactions.

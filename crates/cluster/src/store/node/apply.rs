@@ -233,6 +233,7 @@ impl Peer {
             .expect("the leader put the peer into the change");
         let leads = self.is_leader();
         let changed = self.raw.apply_conf_change(&change);
+        self.last_index_at_conf_change = self.raw.raft.raft_log.last_index();
         let torn = shared.config.defects.has(Defect::TornMembership);
         assert!(torn || changed.is_ok(), "the leader checked the change: {changed:?}");
         if torn && leads && change.get_change_type() == ConfChangeType::RemoveNode {

@@ -110,6 +110,7 @@ impl Node {
         merged_into: Option<Region>,
     ) -> Option<RegionData> {
         let mut peer = self.peers.remove(&region_id)?;
+        self.destroyed_epochs.note(peer.region());
         self.merged.remove(&region_id);
         peer.fail_all(&mut self.shared);
         let peer_id = peer.peer_id();

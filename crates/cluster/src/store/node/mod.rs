@@ -14,6 +14,7 @@ pub mod command;
 pub mod data;
 pub mod disk;
 pub mod effects;
+pub mod epochs;
 mod lease;
 mod membership;
 mod merge;
@@ -21,6 +22,7 @@ mod operators;
 pub mod peer;
 mod peer_storage;
 mod proposals;
+mod quorum_defects;
 mod read_queue;
 mod reads;
 pub mod region_errors;
@@ -35,6 +37,7 @@ use crate::{api_version::ApiVersion, defects::Defect};
 use command::RegionRecord;
 use disk::{Batch, StoredRegion};
 use effects::{Input, NodeConfig, Now, Outputs, Persist, Shared};
+use epochs::NewestEpochs;
 use peer::Peer;
 use peer_storage::PeerStorage;
 use proto::{
@@ -56,6 +59,8 @@ pub struct Node {
     peers: BTreeMap<u64, Peer>,
     /// Regions of which this store once had a peer.
     tombstones: BTreeMap<u64, RegionRecord>,
+    /// The last epochs of destroyed peers. A tombstone lasts only until the region's next peer.
+    destroyed_epochs: NewestEpochs,
     /// Requests for votes in regions that a split has yet to create here.
     early_votes: BTreeMap<u64, RaftMessage>,
     /// Regions of our peers that were merged elsewhere, with their targets as they were just
@@ -93,6 +98,7 @@ impl Node {
         let mut node = Self {
             peers: BTreeMap::new(),
             tombstones: BTreeMap::new(),
+            destroyed_epochs: NewestEpochs::default(),
             early_votes: BTreeMap::new(),
             merged: BTreeMap::new(),
             touched: BTreeSet::new(),

@@ -55,6 +55,8 @@ pub struct Peer {
     pub(super) next_merge_check_ms: u64,
     /// The index of the newest snapshot that this peer has sent.
     pub(super) snapshot_sent_index: u64,
+    /// The log's last index when the latest membership change was applied.
+    pub(super) last_index_at_conf_change: u64,
     /// The time at which each other peer was last heard from.
     pub(super) last_contact_ms: BTreeMap<u64, u64>,
     /// Peers that sent messages before they were known from the region.
@@ -120,6 +122,7 @@ impl Peer {
             rollback_wanted_by: BTreeSet::new(),
             next_merge_check_ms: 0,
             snapshot_sent_index: 0,
+            last_index_at_conf_change: 0,
             last_contact_ms: BTreeMap::new(),
             strangers: BTreeMap::new(),
             next_heartbeat_ms: 0,
@@ -202,7 +205,12 @@ impl Peer {
         // A disk that hangs must not make this peer a candidate: the entries that it would stand
         // for are not safe yet.
         if self.is_leader() || self.unsynced_seq <= shared.persisted_seq {
-            self.raw.tick();
+            if self.waits_for_ever(shared) {
+                // It still votes for others once the election timeout has passed.
+                self.raw.raft.election_elapsed += 1;
+            } else {
+                self.raw.tick();
+            }
         }
         self.fix_election_timeout(shared);
         let kept = shared.config.log_entries_kept;
@@ -234,6 +242,8 @@ impl Peer {
         if self.votes_too_early(&message, shared) || self.reads_too_early(&message, shared) {
             return;
         }
+        self.confirm_with_half(&message, shared);
+        self.notice_resignation(&message, shared);
         if let Err(error) = self.raw.step(message) {
             shared.out.note(self.region().id, format!("raft: {error}"));
         }
@@ -260,6 +270,7 @@ impl Peer {
         loop {
             self.propose_fresh_writes(shared);
             loop {
+                self.commit_with_half(shared);
                 self.ask_for_read_index(shared);
                 if self.gone || !self.raw.has_ready() {
                     break;
