@@ -463,3 +463,13 @@ fn boundary_values_are_empty_once_a_key_or_noisy_and_a_correct_cluster_stays_val
     }
     assert!(large > 0 && !emptied.is_empty(), "{large} large values, empty ones in {emptied:?}");
 }
+
+#[test]
+fn a_cluster_that_never_fails_over_is_stuck_and_its_plan_keeps_the_defect() {
+    let place = crate::place::Place::new();
+    let flags = "--nemesis pause-until-failover --stores 3 --keys 20 --rate 20 --time 20 --seed 1";
+    let summary = place.expect(&format!("simulate {flags} --defect no-failover"), 3);
+    assert!(summary.contains("--defect no-failover"), "{summary}");
+    assert!(place.judgement().findings().iter().any(|it| it.identity == "stall/failover"));
+    place.expect("replay runs/latest/plan.json", 3);
+}
