@@ -122,6 +122,8 @@ def command_lines(path):
         text = run("help", "help --all")
     prefix = " ".join(["jepsen-tikv", *path])
     yield prefix
+    # The second line of an example can begin with a flag.
+    text = text.replace("\\\n", "")
     flags = re.finditer(r"^ {2,6}(?:(-\w), )?(--[\w.-]*\w)(?:\.\.\.)?( \[?<|\[=)?", text, re.MULTILINE)
     for short, long, value in sorted(flag.groups("") for flag in flags):
         for flag in filter(None, [short, long]):
@@ -162,6 +164,7 @@ def real(_):
     (ROOT / "real/metrics.out").write_text(metrics)
     server = start("real", f"serve runs --port {address.split(':')[1]}")
     (ROOT / "real/runs.json.out").write_text(wait_for(lambda: get(address, "/runs.json")))
+    (ROOT / "real/panels.out").write_text(get(address, f"/panels/{os.readlink(ROOT / 'real/runs/latest')}"))
     server.kill()
     server.wait()
     run("real", "doctor --json", "doctor")
@@ -231,6 +234,37 @@ def requests(has):
     run("untested", f"simulate {SMALL} --workload register {faults} --time 10 --seed 1", "run", codes=(2,))
 
 
+def stalls(has):
+    if not has("report --store="):
+        return
+    tester = start("stalls", f"test {SMALL} --nemesis stall@leader --nemesis-interval 3 --time 25 --seed 1")
+    history = ROOT / "stalls/runs/latest/history.jsonl"
+    wait_for(lambda: history.read_text().count('"stop-cpu-pressure"') >= 2)
+    tester.send_signal(signal.SIGSTOP)
+    time.sleep(1.5)
+    tester.send_signal(signal.SIGCONT)
+    if tester.wait() != 0:
+        sys.exit(f"the suspended run: exit code {tester.returncode}")
+    # A drawn plan lists no episodes, so this one is edited and then checked by the release.
+    plan = json.loads(run("plans", "plan draw --raft-faults --seed 1"))
+    plan["raft-faults"]["episodes"] = [[{"stall": ["store-writer", "leader", 300]}, "split", "heal"]]
+    (ROOT / "plans/stall-step.out").write_text(json.dumps(plan, indent=2))
+    run("plans", "plan check stall-step.out")
+
+
+def records(has):
+    if not has("report --store="):
+        return
+    for folder, flags, code in [
+        ("failed-records", "--defect failed-cas-writes --operations get=1,cas=1 --time 5", 1),
+        ("unknown-records", "--time 1", 2),
+    ]:
+        for shard in (1, 2):
+            seeds = f"--seed 1 --runs 2 --shard {shard}/2 --runs-dir {shard}"
+            run(folder, f"simulate {SMALL} --workload register --nemesis none {flags} {seeds}", codes=(code,))
+        run(folder, "nightly merge 1 2 --out merged", "merge", codes=(code,))
+
+
 def change_feed(has):
     if not has("test --change-feed"):
         return
@@ -296,11 +330,11 @@ def cluster(has):
         run("cluster", "cluster down --tag old")
 
 
-STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, change_feed, campaigns, cluster, nightly]
+STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, stalls, records, change_feed, campaigns, cluster, nightly]
 
 
 def anonymise():
-    identifiers = [os.readlink("/proc/self/ns/pid")]
+    identifiers = [os.readlink("/proc/self/ns/pid"), os.environ.get("CARGO_HOME") or os.path.expanduser("~/.cargo")]
     for path in map(pathlib.Path, ["/etc/machine-id", "/proc/sys/kernel/random/boot_id"]):
         identifiers += path.read_text().split() if path.exists() else []
     for path in ROOT.rglob("*"):

@@ -1,7 +1,7 @@
 //! Run directories, plans and settings of the releases.
 
 use super::{
-    AFTER_FIRST, FIRST, RELEASES,
+    AFTER_FIRST, FIRST, RELEASES, WITH_EXPLANATIONS,
     fixture::{Fixture, http_get},
     json_fields::{assert_fields_kept, assert_fields_kept_except, assert_metrics_kept},
 };
@@ -98,6 +98,34 @@ fn old_runs_are_served_on_the_same_routes() {
         ] {
             get(&path);
         }
+    }
+}
+
+/// Up to `ab5fe04a` the throughput had a series for each operation, and in `5e5c1e61` only totals.
+#[test]
+fn the_panels_have_the_series_of_every_release() {
+    let list = |it: &Value| it.as_array().expect("a list").clone();
+    let throughput = |text: &str| {
+        let panels = list(&serde_json::from_str::<Value>(text).expect("JSON")["panels"]);
+        list(&panels.iter().find(|it| it["id"] == "throughput").expect("a panel")["series"])
+    };
+    for release in WITH_EXPLANATIONS {
+        let fixture = Fixture::of(release, "real");
+        let (_server, address) = Server::start(&fixture, "serve runs --port 0");
+        let run = fs::read_link(fixture.at("runs/latest")).expect("a link");
+        let new = http_get(&address, &format!("/panels/{}", run.display())).expect("panels");
+        let old = fixture.text("panels.out");
+        assert_fields_kept(release, &old, &new);
+        let series = throughput(&new);
+        let named = |name: &str| series.iter().find(|it| it["name"] == name).expect(name);
+        for recorded in throughput(&old) {
+            let name = recorded["name"].as_str().expect("a name");
+            assert_eq!(named(name)["values"], recorded["values"], "{name}");
+        }
+        // Puts are this workload's only writes.
+        assert_eq!(named("put ok")["values"], named("writes")["values"]);
+        assert_eq!(named("get ok")["detail"], true);
+        assert_eq!(named("reads").get("detail"), None);
     }
 }
 

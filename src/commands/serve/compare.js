@@ -8,7 +8,9 @@
   const get = async id => {
     const answer = await fetch("/panels/" + id.split("/").map(encodeURIComponent).join("/"));
     if (!answer.ok) throw new Error((await answer.text()).trim());
-    return answer.json();
+    const data = await answer.json();
+    for (const panel of data.panels) panel.series &&= panel.series.filter(series => !series.detail);
+    return data;
   };
   const got = await Promise.all(DATA.map(async (id, index) => {
     try { return await get(id); } catch (error) { byId("wait-" + index).textContent = "cannot be drawn: " + error.message; return null; }

@@ -82,13 +82,20 @@ pub(crate) fn open(run: &RunDirectory) -> Result<Source, ReadError> {
     histories::source::stream_found(&run.history(), ReadOptions::default())
 }
 
-/// Returns the panels of a run, as `panels.js` understands them.
+/// Returns the panels of a run, as `panels.js` understands them. The throughput also has a series
+/// for each kind of operation and outcome. Those are for scripts, and are marked as `detail`.
 pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
     let judged = &assessed(run).unwrap_or_else(|_| Assessment::of_nothing(""));
     let facts = open(run)
         .map(|it| Facts::of(it, &mut |_, _| {}))
         .map_err(|error| judge::unreadable(&run.history(), &error))?;
-    Ok(visible_data(Shown::of(run, judged, &facts).data))
+    let mut data = Shown::of(run, judged, &facts).data;
+    let mut all = data["panels"].as_array_mut().into_iter().flatten();
+    let throughput = all.find(|it| it["id"] == "throughput");
+    if let Some(series) = throughput.and_then(|it| it["series"].as_array_mut()) {
+        series.extend(panels::throughput_by_operation(&facts));
+    }
+    Ok(visible_data(data))
 }
 
 /// Returns the run's verdict, or judges the history if there is no verdict yet.

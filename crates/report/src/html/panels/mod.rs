@@ -13,7 +13,7 @@ mod units;
 mod violations;
 
 pub use faults::{bands, faults};
-pub use operations::{latency, throughput};
+pub use operations::{latency, throughput, throughput_by_operation};
 pub use processes::processes;
 pub use service::service;
 pub use units::seconds;

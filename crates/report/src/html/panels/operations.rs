@@ -3,7 +3,7 @@
 use super::units::{rounded, seconds};
 use crate::html::facts::{Done, Facts, OperationEnd};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The approximate number of buckets over the whole time.
 const BUCKETS: f64 = 300.0;
@@ -15,9 +15,7 @@ const GREY: u32 = 7;
 
 /// Returns the panel of operations a second, for reads, writes, transactions and errors.
 pub fn throughput(facts: &Facts) -> Value {
-    let (width, end_s) = (bucket_s(facts.end_s()), facts.end_s());
-    let buckets = (end_s / width).ceil().max(1.0) as usize;
-    let first = (facts.start_s() / width) as usize;
+    let width = bucket_s(facts.end_s());
     let mut groups: BTreeMap<_, Vec<u64>> = BTreeMap::new();
     for ((ended, kind), counts) in facts.done.counts(width_ns(width)) {
         let sums = groups.entry(group(ended, kind)).or_default();
@@ -27,20 +25,43 @@ pub fn throughput(facts: &Facts) -> Value {
     let series: Vec<Value> = groups
         .iter()
         .map(|((dash, name, tone), counts)| {
-            let last_width = (end_s - (buckets - 1) as f64 * width).clamp(width / 10.0, width);
-            let points = (first..buckets).map(|bucket| {
-                let wide = if bucket + 1 == buckets { last_width } else { width };
-                // Operations that completed at the very end are in one more bucket, which joins the
-                // last one.
-                let last = if bucket + 1 == buckets { counts.len() } else { bucket + 1 };
-                let count: u64 = counts.get(bucket..last).into_iter().flatten().sum();
-                [rounded((bucket as f64 + 0.5) * width).min(end_s), rounded(count as f64 / wide)]
-            });
-            json!({ "name": name, "tone": tone, "dash": dash,
-                "values": points.collect::<Vec<_>>() })
+            json!({ "name": name, "tone": tone, "dash": dash, "values": rates(facts, counts) })
         })
         .collect();
     json!({ "id": "throughput", "title": "Operations per second", "series": series, "reach": width })
+}
+
+/// Returns a series of throughput for each kind of operation and outcome, such as `get ok`.
+pub fn throughput_by_operation(facts: &Facts) -> Vec<Value> {
+    let all = facts.done.counts(width_ns(bucket_s(facts.end_s())));
+    let kinds: BTreeSet<&str> = all.keys().map(|(_, kind)| *kind).collect();
+    let series = all.iter().map(|((ended, kind), counts)| {
+        let (outcome, dash) = match ended {
+            OperationEnd::Ok => ("ok", 0),
+            OperationEnd::Fail => ("failed", 1),
+            OperationEnd::Info => ("unknown", 2),
+        };
+        json!({ "name": format!("{kind} {outcome}"), "tone": kinds.iter().position(|it| it == kind),
+            "dash": dash, "values": rates(facts, counts), "detail": true })
+    });
+    series.collect()
+}
+
+/// Converts the count of each bucket to a point: its time, and its operations a second.
+fn rates(facts: &Facts, counts: &[u64]) -> Vec<[f64; 2]> {
+    let (width, end_s) = (bucket_s(facts.end_s()), facts.end_s());
+    let buckets = (end_s / width).ceil().max(1.0) as usize;
+    let first = (facts.start_s() / width) as usize;
+    let last_width = (end_s - (buckets - 1) as f64 * width).clamp(width / 10.0, width);
+    let points = (first..buckets).map(|bucket| {
+        let wide = if bucket + 1 == buckets { last_width } else { width };
+        // Operations that completed at the very end are in one more bucket, which joins the
+        // last one.
+        let last = if bucket + 1 == buckets { counts.len() } else { bucket + 1 };
+        let count: u64 = counts.get(bucket..last).into_iter().flatten().sum();
+        [rounded((bucket as f64 + 0.5) * width).min(end_s), rounded(count as f64 / wide)]
+    });
+    points.collect()
 }
 
 /// The dash, name and tone of the series that an operation counts in.
