@@ -33,7 +33,7 @@ fn stopped_threads(place: &Place) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "long: runs a real cluster"]
+#[ignore = "needs ptrace"]
 fn a_stall_stops_one_thread_and_does_not_outlive_a_killed_tester() {
     let place = Place::new();
     let mut tester =
@@ -45,7 +45,7 @@ fn a_stall_stops_one_thread_and_does_not_outlive_a_killed_tester() {
 }
 
 #[test]
-#[ignore = "long: runs a real cluster"]
+#[ignore = "needs Python"]
 fn without_ptrace_the_standard_test_warns_once_and_a_named_stall_is_rejected() {
     let place = Place::new();
     let tester = place.spawn(&mut without_ptrace(&place, &format!("{SMALL} {LONG_TIME}")));

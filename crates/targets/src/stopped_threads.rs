@@ -173,6 +173,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs Python and ptrace"]
     fn a_stall_and_a_pause_do_not_end_each_other() {
         let victim = Victim::start();
         let stopped = victim.stop_first();
@@ -191,6 +192,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs Python and ptrace"]
     fn a_tracer_that_exits_without_detaching_leaves_no_thread_stopped() {
         let victim = Victim::start();
         // The second seize fails, after the first has interrupted the thread.
@@ -199,6 +201,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs Python and ptrace"]
     fn only_a_thread_that_computes_is_stopped_at_work() {
         let idle = Victim::start();
         let stopped = idle.stop_first();
@@ -222,6 +225,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs Python and ptrace"]
     fn a_stalled_process_can_be_killed_and_reaped() {
         let mut victim = Victim::start();
         let _stopped = victim.stop_first();
