@@ -17,8 +17,9 @@ from_apt() {
 apt_install() {
   [ "$EUID" = 0 ] || fail "install these packages first: $*"
   echo "installing $*"
-  apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+  # A stage in the background may be installing too.
+  flock .ci/install.sh apt-get update -qq
+  DEBIAN_FRONTEND=noninteractive flock .ci/install.sh apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 }
 
 # from_conda PROGRAM PACKAGE...: does nothing if PROGRAM is there.

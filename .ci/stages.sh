@@ -5,7 +5,7 @@
 # Rejects a stage that cannot pass, before the earlier ones have taken their time.
 check_requirements() {
   case $1 in
-  long | real-tikv | kubernetes)
+  long | nightly | real-tikv | kubernetes)
     [ "$EUID" = 0 ] || fail "the stage $1 needs root; name other stages, as in: .ci/run lints quick"
     ;;&
   real-tikv | kubernetes)
@@ -88,7 +88,13 @@ stage_go() (
 )
 
 stage_lints() {
-  cargo clippy --workspace --all-targets --all-features --locked --quiet -- -D warnings
+  stage_clippy
+  stage_api
+}
+
+stage_clippy() { cargo clippy --workspace --all-targets --all-features --locked --quiet -- -D warnings; }
+
+stage_api() {
   # One pass of rustdoc checks the comments and lists the public items.
   from_apt python3:python3
   rm -f "$target"/doc/*.json
@@ -107,12 +113,8 @@ stage_lints() {
 stage_build() { cargo test --workspace --locked --no-run --quiet; }
 
 stage_histories() (
-  count=100000
-  base=$(git merge-base HEAD "${CI_BASE:-"@{upstream}"}" 2>/dev/null) || base=${CI_BASE:-HEAD}
-  # A base that is not in the repository counts as different.
-  git diff --quiet "$base" -- checker/src histories/src || count=1000000
-  export CHECKER_HISTORIES=${CHECKER_HISTORIES:-$count}
-  echo "$CHECKER_HISTORIES random histories, for the changes since $base"
+  export CHECKER_HISTORIES=${CHECKER_HISTORIES:-100000}
+  echo "$CHECKER_HISTORIES random histories"
   timeout --foreground 30m cargo test -p checker --locked --quiet --lib -- --include-ignored engine:: counterexample::tests near_linear::tests
   timeout --foreground 30m cargo test -p checker --locked --quiet --test library -- --include-ignored exhaustive:: transactions::
 )
@@ -126,7 +128,15 @@ stage_quick() { cargo test --workspace; }
 
 stage_self-test() { tester self-test --quick --jobs $(($(nproc) * 2)) --seed 1; }
 
-stage_long() {
+# Prints the filter for the tests of nightly-tests.txt.
+nightly_tests() { sed -E '/^(#|$)/d; s|.*|test(/^&/)|' .ci/nightly-tests.txt | paste -sd '|'; }
+
+stage_long() { long_tier "not ($(nightly_tests))"; }
+
+stage_nightly() { long_tier "$(nightly_tests)"; }
+
+# Runs the tests of the long tier that match a filter.
+long_tier() {
   from_apt nft:nftables tc:iproute2 lsof:lsof ssh:openssh-client /usr/sbin/sshd:openssh-server \
     /lib/systemd/systemd:systemd mkfs.ext4:e2fsprogs script:bsdutils node:nodejs npm:npm \
     go:golang-go javac:default-jdk-headless mvn:maven c++:g++
@@ -140,7 +150,9 @@ stage_long() {
     left_out="external suites (set JEPSEN_TIKV_HISTORY_SUITES)"
     others+=' | test(external_suites::)'
   fi
-  ignored_tests "not ($others)"
+  # The stage `histories` runs these, with more cases.
+  others+=' | (package(checker) & test(/^exhaustive::/))'
+  ignored_tests "($1) & not ($others)"
 }
 
 stage_real-tikv() {

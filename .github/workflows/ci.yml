@@ -19,9 +19,6 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
-        with:
-          # The stage `histories` compares the change with its base.
-          fetch-depth: 0
       - name: Rust
         run: rustup toolchain install 1.95 --profile minimal --component rustfmt,clippy && rustup default 1.95
       - uses: actions/cache@v4
@@ -39,7 +36,6 @@ jobs:
       - name: Everything that a change must pass
         env:
           ADVISORIES: 1
-          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         # The long tier needs root.
         run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run
       - name: Give the build back to the runner's user, for the cache

@@ -158,6 +158,20 @@ jobs:
           # A release has no failpoints.
           sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" TESTS='not test(failpoints::)' .ci/run real-tikv
 
+  # The part of the long tier that a change need not wait for (.ci/nightly-tests.txt).
+  slow-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - name: Rust
+        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-nextest@0.9.132
+      - name: The slowest tests
+        run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run nightly
+
   # Property tests have a fixed seed everywhere else (docs/testing.md).
   properties:
     runs-on: ubuntu-latest

@@ -1,6 +1,7 @@
 //! The shipped action, workflows and batch script, run against mock programs.
 
 mod runner;
+mod stages;
 
 use crate::place::BINARY;
 use runner::{Runner, source, yaml};

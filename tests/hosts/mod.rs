@@ -90,7 +90,7 @@ fn network_and_disk_faults_show_their_effects() {
 
 #[test]
 #[ignore = "needs root, systemd, sshd and nftables"]
-fn process_faults_show_their_effects() {
+fn process_faults_show_their_effects_and_crashes_are_diagnosed() {
     let (one, leader) = (|| json!({"whom": "one"}), || json!({"leader": true}));
     let faults = [
         ("pause-one", action("pause", 500, one()), ""),
@@ -107,6 +107,8 @@ fn process_faults_show_their_effects() {
         assert_eq!(rows.matches(": pause, kill, network, disk, log").count(), 4, "{rows}");
         assert_wrong_host_is_rejected(testbed);
         assert_effects(testbed, &faults);
+        assert_crash_is_diagnosed(testbed);
+        assert_failed_restart_is_diagnosed(testbed);
     });
 }
 
@@ -122,15 +124,6 @@ fn assert_wrong_host_is_rejected(testbed: &Testbed) {
     fs::write(&cluster, right).expect("written");
     let check = check.expect("it runs");
     assert!(!check.status.success() && format!("{check:?}").contains("manage_host"), "{check:?}");
-}
-
-#[test]
-#[ignore = "needs root, systemd, sshd and nftables"]
-fn a_crash_and_a_failed_restart_are_diagnosed() {
-    with_testbed(|testbed| {
-        assert_crash_is_diagnosed(testbed);
-        assert_failed_restart_is_diagnosed(testbed);
-    });
 }
 
 fn assert_failed_restart_is_diagnosed(testbed: &Testbed) {
