@@ -127,7 +127,7 @@ pub(crate) fn mark_own(
     let first = findings.iter().find(|it| is_candidate(it)).map(|it| &*it.identity);
     let identity = before.or(first)?.to_owned();
     for finding in findings.iter_mut().filter(|it| is_candidate(it) && it.identity == identity) {
-        finding.known = Some(issue.to_owned());
+        finding.excuse_as(issue, &format!("its reproducer first showed {identity}"));
     }
     Some(identity)
 }

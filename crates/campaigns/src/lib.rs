@@ -16,7 +16,6 @@ mod executor;
 pub mod fuzz;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
-mod gap;
 mod journal;
 mod known;
 mod ledger;

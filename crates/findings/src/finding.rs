@@ -1,6 +1,6 @@
 //! [`Finding`] and [`Coverage`]: what a check returns, and what `verdict.json` stores of it.
 
-use crate::{Kind, Severity};
+use crate::{Kind, Severity, excuse::Excuse};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -38,6 +38,10 @@ pub struct Finding {
     /// The known bug that excuses it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub known: Option<String>,
+    /// Why it counts for less, with the evidence.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub excuses: Vec<Excuse>,
     /// The part of a long run that it belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub part: Option<u64>,
@@ -87,6 +91,7 @@ impl Finding {
             at_ns: None,
             cause: None,
             known: None,
+            excuses: Vec::new(),
             part: None,
         }
     }

@@ -4,8 +4,11 @@
 //! excused, and the [`Failure`] that `replay`, `shrink` and `bisect` follow. All functions are pure.
 //! This crate knows no history, check or file.
 
+#[doc(hidden)]
+pub mod excuse;
 mod failure;
 mod finding;
+mod gap;
 mod kind;
 pub mod known;
 #[cfg(test)]
@@ -15,6 +18,8 @@ mod verdict;
 
 pub use failure::Failure;
 pub use finding::{Coverage, Finding, Subject};
+#[doc(hidden)]
+pub use gap::Gap;
 pub use kind::{Kind, Severity};
 pub use requested::{Requested, Status, Topic};
 pub use verdict::{RunVerdict, Standing, bugs, known_names, ranked, standing, verdict};

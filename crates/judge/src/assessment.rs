@@ -100,13 +100,6 @@ impl Assessment {
         Failure::of(self.findings())
     }
 
-    /// The assessment of a run that is meant to go on until it is interrupted.
-    #[must_use]
-    pub fn without_interruption(mut self) -> Self {
-        self.details.findings.retain(|it| it.kind != Kind::Interrupted);
-        self.concluded()
-    }
-
     fields! { std::convert::identity =>
         /// The findings as sentences, in the words of the release that checked the run.
         reasons: &[String],

@@ -3,8 +3,10 @@
 use crate::{
     Details,
     check::{Check, Facts, Found, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
     observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport, violation},
     promises::{END_CHECK, END_FIELD},
+    traffic::Window,
     versions::TestedVersion,
 };
 use change_feed::{Checked, Support, Violation};
@@ -91,10 +93,14 @@ impl Check for FeedCheck {
                 (ObserverReport::default(), Some(gap))
             }
         };
-        let gap = gap.filter(|_| !facts.is_unhealthy());
         report.vacuous = gap.as_ref().map(|it| it.sentence.clone());
-        let mut outcome = report.outcome(facts, u64::MAX);
-        outcome.findings.extend(gap);
+        // A feed stalls from its time until the end of the run.
+        let end_ns = facts.measured.ended_ns().unwrap_or_default();
+        let mut outcome = report.outcome(u64::MAX, |at_ns| match at_ns {
+            Some(begin_ns) => Premise::Watched(Window { begin_ns, end_ns }),
+            None => Premise::waited(Premise::WAIT_NS_MAX, end_ns),
+        });
+        outcome.claims.extend(gap.map(|it| Claim::new(it, [Premise::Healthy])));
         details.change_feed = Some(report);
         outcome
     }

@@ -1,15 +1,21 @@
 //! The interface of every check, and how their results become a verdict.
 //!
 //! A check cannot change the verdict. It returns findings and what it covered; [`conclude`] adds a
-//! finding for every check that was obliged to have evidence and covered nothing.
+//! finding for every check that was obliged to have evidence and covered nothing, and passes all
+//! to the stage that applies excuses.
 
 use crate::{
-    Assessment, AuxiliaryKeys, Details, ended_early::Why, extent::counted_range, known,
+    Assessment, AuxiliaryKeys, Details,
+    excuses::{Claim, Operations, Premise, Stage},
+    extent::counted_range,
     traffic::Traffic,
 };
 use findings::{Coverage, Finding, Kind, Requested};
 use histories::{EventRef, Header};
 use std::collections::BTreeMap;
+
+/// The checks that read from the stores after healing.
+const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry"];
 
 /// One check of one history. `checks::all` lists them.
 pub(crate) trait Check: Send {
@@ -124,6 +130,8 @@ pub(crate) struct Facts<'a> {
 #[derive(Debug, Default)]
 pub(crate) struct Outcome {
     pub findings: Vec<Finding>,
+    /// The findings that have premises. They come before the others.
+    pub claims: Vec<Claim>,
     pub covered: BTreeMap<String, u64>,
     /// The results of the requests that this check follows.
     pub results: Vec<Requested>,
@@ -132,6 +140,10 @@ pub(crate) struct Outcome {
 impl Outcome {
     pub fn of(findings: impl IntoIterator<Item = Finding>) -> Self {
         Self { findings: findings.into_iter().collect(), ..Self::default() }
+    }
+
+    pub fn claiming(claims: impl IntoIterator<Item = Claim>) -> Self {
+        Self { claims: claims.into_iter().collect(), ..Self::default() }
     }
 
     /// Notes how many things of one kind were checked.
@@ -157,9 +169,12 @@ pub(crate) fn conclude(
     header: &Header,
     traffic: &Traffic,
     mut measured: Assessment,
+    operations: &Operations<'_>,
 ) -> Assessment {
     let restarts_stores = checks.iter().any(|it| it.restarts_stores());
     let facts = &Facts { header, traffic, measured: &measured, restarts_stores };
+    let stage =
+        Stage { header, measured: &measured, suspensions: traffic.suspensions(), restarts_stores };
     let requested = header.fields.get("nemesis").cloned().map(serde_json::from_value);
     let mut details = Details {
         load: traffic.load(),
@@ -169,40 +184,23 @@ pub(crate) fn conclude(
     };
     for check in checks {
         let (name, obliged) = (check.name(), check.obliged(facts.header));
-        let Outcome { mut findings, covered, results } = check.finish(facts, &mut details);
+        let Outcome { findings, mut claims, covered, results } = check.finish(facts, &mut details);
         details.requests.extend(results);
-        let is_silent = findings.iter().all(|it| it.severity == findings::Severity::Leak);
-        if let Some(evidence) = obliged.filter(|_| is_silent && !facts.is_unhealthy())
+        claims.extend(findings.into_iter().map(Claim::from));
+        let is_silent = claims.iter().all(|it| it.finding.severity == findings::Severity::Leak);
+        if let Some(evidence) = obliged.filter(|_| is_silent)
             && covered.values().all(|count| *count == 0)
         {
-            findings.push(missing(format!("the history lacks {evidence}")));
+            let premises = FINAL_READS.contains(&name).then_some(Premise::FINAL_READS);
+            let premises = [Premise::Healthy].into_iter().chain(premises);
+            claims.push(Claim::new(missing(format!("the history lacks {evidence}")), premises));
         }
-        for finding in &mut findings {
-            name.clone_into(&mut finding.check);
-        }
-        details.findings.append(&mut findings);
-        if facts.stopped_at_one_of(&details.findings) {
-            details.findings.retain(|it| it.kind != Kind::Vacuous);
-        }
+        stage.admit(name, claims, &mut details);
         if obliged.is_some() || !covered.is_empty() {
             details.checks.push(Coverage::new(name, obliged, covered));
         }
     }
-    known::mark_registered(header, &measured, &mut details);
+    stage.finish(operations, &mut details);
     measured.details = details;
     measured.concluded()
-}
-
-impl Facts<'_> {
-    /// Returns true if the cluster did not become healthy. That makes the run unknown at best, and
-    /// is the cause of any evidence that is missing after healing.
-    pub fn is_unhealthy(&self) -> bool {
-        self.measured.not_whole().is_some()
-    }
-
-    /// Returns true if `--fail-fast` ended the run. It has then tested enough to fail.
-    fn stopped_at_one_of(&self, findings: &[Finding]) -> bool {
-        findings.iter().any(|it| it.severity.is_failure())
-            && self.measured.ended_early().is_some_and(|it| it.why == Why::BrokenPromise)
-    }
 }

@@ -16,6 +16,10 @@ pub struct Details {
     /// Everything that the checks found: new failures first, then by severity.
     #[serde(default)]
     pub findings: Vec<Finding>,
+    /// The findings that do not count, each with its excuse.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub excused: Vec<Finding>,
     /// One account of each failure. Read it through `Assessment::explanations`.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -12,7 +12,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-use crate::FaultJudged;
+use crate::{
+    FaultJudged,
+    traffic::{Window, awake::Suspensions},
+};
 
 /// The clients that are tested together with the cluster, by their names in a header.
 const TESTED: [&str; 2] = ["tikv-client-stock", "command"];
@@ -72,6 +75,7 @@ pub struct EndlessFinder {
     successes: u64,
     succeeded: BTreeMap<String, u64>,
     late: Vec<LateCall>,
+    suspensions: Suspensions,
 }
 
 impl EndlessFinder {
@@ -84,6 +88,7 @@ impl EndlessFinder {
 
     /// Takes one event of the history, in order.
     pub fn observe(&mut self, event: EventRef<'_>) {
+        self.suspensions.observe(event);
         let Process::Client(client) = event.process else { return };
         match event.what {
             WhatRef::Invoke(_) => {
@@ -114,7 +119,10 @@ impl EndlessFinder {
                 let recovered_ns = fault.seen.settled_ns().saturating_add(RECOVERY_NS);
                 fault.seen.begin_ns <= call.end_ns && call.begin_ns <= recovered_ns
             };
-            call.others >= OTHERS_MIN && !faults.iter().any(touches)
+            let begin_ns = call.begin_ns.saturating_sub(RECOVERY_NS);
+            call.others >= OTHERS_MIN
+                && !faults.iter().any(touches)
+                && self.suspensions.within(Window { begin_ns, end_ns: call.end_ns }) == 0
         };
         let mut found: BTreeMap<&String, EndlessCalls> = BTreeMap::new();
         for call in self.late.iter().filter(at_peace) {

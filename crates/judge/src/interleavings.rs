@@ -10,6 +10,8 @@ pub use crate::compat::{episode_failures as failures, only_known};
 use crate::{
     Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
+    traffic::Window,
 };
 use episodes::{Finding, FindingReport, Severity, Totals, raw::RawFinding};
 use findings::{Kind, Requested, Status, Subject, Topic};
@@ -76,6 +78,8 @@ pub(crate) struct InterleavingFinder {
     is_raw: bool,
     totals: Option<Totals>,
     findings: BTreeMap<u32, Vec<FindingReport>>,
+    /// When each of them was last recorded.
+    recorded_ns: BTreeMap<u32, u64>,
 }
 
 impl InterleavingFinder {
@@ -119,11 +123,13 @@ impl Check for InterleavingFinder {
                 let finding =
                     Finding::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?;
                 self.findings.insert(finding.number(), finding.reports().map_err(malformed)?);
+                self.recorded_ns.insert(finding.number(), event.time_ns);
             }
             RAW_FAILED => {
                 let finding =
                     RawFinding::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?;
                 self.findings.insert(finding.number(), finding.reports().map_err(malformed)?);
+                self.recorded_ns.insert(finding.number(), event.time_ns);
             }
             _ => {}
         }
@@ -135,9 +141,20 @@ impl Check for InterleavingFinder {
             return Outcome::default();
         }
         let reports = distinct(self.findings.into_values());
-        let found = reports.iter().map(finding).chain(gap(self.totals.as_ref()));
+        let claim = |report: &FindingReport| {
+            // Its trace is from some time between its first episode and the end of its shrinking.
+            let first_ns = report.first_after_ms.saturating_mul(1_000_000);
+            let end_ns = self.recorded_ns.get(&report.number).copied().unwrap_or(u64::MAX);
+            let begin_ns = first_ns.min(end_ns).saturating_sub(Premise::WAIT_NS_MAX);
+            let is_stall = report.severity == Severity::LostProgress;
+            Claim::new(
+                finding(report),
+                is_stall.then_some(Premise::Awake(Window { begin_ns, end_ns })),
+            )
+        };
+        let found = reports.iter().map(claim).chain(gap(self.totals.as_ref()).map(Claim::from));
         let totals = self.totals.clone().unwrap_or_default();
-        let mut outcome = Outcome::of(found).covering("episodes", totals.episodes);
+        let mut outcome = Outcome::claiming(found).covering("episodes", totals.episodes);
         outcome.results.extend(totals.used_paths().map(|path| path_result(path, &reports)));
         details.interleavings = Some(Interleavings { totals, findings: reports });
         outcome

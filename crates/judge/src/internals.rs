@@ -9,6 +9,7 @@ use crate::{
     check::{Check, Facts, Outcome, announced, missing},
     compat,
     ended_processes::quoted,
+    excuses::{Claim, Premise},
 };
 use findings::{Finding, Kind};
 use histories::{
@@ -82,19 +83,26 @@ impl Check for ReplicaCheck {
 
 fn outcome(facts: &Facts<'_>) -> Outcome {
     let Some(comparison) = facts.measured.replica_comparison() else { return Outcome::default() };
-    // A store's exit is a finding already, even if PD has not noticed it by the end of the run.
-    let exits = facts.measured.ended_by_themselves().iter().filter(|_| !facts.restarts_stores);
-    let has_exited = |store| exits.clone().any(|it| it.process == format!("store-{store}"));
-    let unread = comparison.not_compared.iter().find(|it| !it.store.is_some_and(has_exited));
+    let mut stores = std::collections::BTreeSet::new();
+    let unread = comparison.not_compared.iter().filter(|it| stores.insert(it.store));
+    let claim = |sentence: String, store: Option<u64>| {
+        // A store's exit is a finding already, even if PD has not noticed it by the end of the run.
+        let own = store.map(|store| Premise::StoreUp { store });
+        let is_first = Premise::NoFinding(|it| it.check == CHECK.name());
+        let premises = [Premise::Healthy, is_first, Premise::FINAL_READS];
+        Claim::new(missing(sentence), own.into_iter().chain(premises))
+    };
     let skipped = unread.map(|it| match it.store {
-        Some(store) => format!("a replica on store-{store} could not be read after healing"),
-        None => format!("the replicas were not all compared: {}", it.reason),
+        Some(store) => {
+            claim(format!("a replica on store-{store} could not be read after healing"), it.store)
+        }
+        None => claim(format!("the replicas were not all compared: {}", it.reason), None),
     });
-    let nothing = (comparison.regions == 0).then(|| "no region's replicas were compared".into());
-    let is_excused =
-        facts.is_unhealthy() || compat::had_nothing_to_compare(facts.header, comparison);
-    let skipped = skipped.or(nothing).filter(|_| !is_excused).map(missing);
-    Outcome::of(divergence(comparison).into_iter().chain(skipped))
+    let nothing =
+        (comparison.regions == 0).then(|| claim("no region's replicas were compared".into(), None));
+    let is_required = !compat::had_nothing_to_compare(facts.header, comparison);
+    let claims = skipped.chain(nothing).filter(|_| is_required).collect();
+    Outcome { claims, ..Outcome::of(divergence(comparison)) }
         .covering("replicas", comparison.replicas)
         .covering("keys", comparison.keys)
 }

@@ -1,22 +1,15 @@
-//! Matches the findings of a history with known bugs.
+//! What a history shows of known bugs: the circumstances of its run, and their mechanisms.
 
-mod lagging_leader;
-mod merged_gets;
-mod stock_scans;
+pub(crate) mod lagging_leader;
+pub(crate) mod merged_gets;
+pub(crate) mod stock_scans;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 
 pub use lagging_leader::FOLLOWER_READS;
-pub(crate) use lagging_leader::with_lagging_leader;
-pub(crate) use merged_gets::{may_be_merged_get, with_merged_gets};
-pub(crate) use stock_scans::trace_stock_scans;
 
-use crate::{Assessment, Details, crashes::signature};
-use checker::AnomalyKind;
-use findings::{
-    Finding, Kind,
-    known::{self, Circumstances, REGISTRY},
-};
+use crate::Assessment;
+use findings::known::{self, Circumstances, REGISTRY};
 use histories::Header;
 use plan::config::{Config, Servers, TargetConfig};
 use serde::Deserialize;
@@ -75,7 +68,7 @@ pub fn workarounds_field(config: &Config) -> Option<(String, serde_json::Value)>
     (!off.is_empty()).then(|| (SWITCHED_OFF.to_owned(), off.into_iter().collect()))
 }
 
-fn circumstances(header: &Header, measured: &Assessment) -> Circumstances {
+pub(crate) fn circumstances(header: &Header, measured: &Assessment) -> Circumstances {
     let mut run = measured.circumstances();
     run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
     run.merges_gets = merges_gets(header, measured);
@@ -84,26 +77,9 @@ fn circumstances(header: &Header, measured: &Assessment) -> Circumstances {
     run
 }
 
-/// Marks the findings that a registered bug excuses.
-pub(crate) fn mark_registered(header: &Header, measured: &Assessment, details: &mut Details) {
-    let run = circumstances(header, measured);
-    trace_crashes(&mut details.findings);
-    trace_replayed(details);
-    known::mark(&mut details.findings, REGISTRY, &run);
-    let Some(reports) = details.interleavings.as_mut().map(|it| &mut it.findings) else { return };
-    let of_episodes = details.findings.iter().filter(|it| it.kind == Kind::Episode);
-    for (report, finding) in reports.iter_mut().zip(of_episodes) {
-        report.known.clone_from(&finding.known);
-        report.sentence.clone_from(&finding.sentence);
-        let cause = finding.known.as_ref().or(finding.cause.as_ref());
-        report.cause = cause.and_then(|name| known::named(name)).map(|bug| match finding.known {
-            Some(_) => bug.cause.to_owned(),
-            None => format!("As in {} ({}): {}", bug.name, bug.affected, bug.cause),
-        });
-    }
-    reports.sort_by_key(|it| {
-        (it.severity == episodes::Severity::Leak, it.known.is_some(), it.severity)
-    });
+/// Returns true if a run may have a known bug that only its operations tell from others.
+pub(crate) fn needs_operations(header: &Header) -> bool {
+    header.fields.contains_key(FOLLOWER_READS) || has_merging_load(header)
 }
 
 /// A history cannot show which gets were merged, so only a run that was made for it counts.
@@ -113,46 +89,17 @@ fn merges_gets(header: &Header, measured: &Assessment) -> bool {
 }
 
 /// The part of that which is known before the run has ended.
-fn may_merge_gets(header: &Header, measured: &Assessment) -> bool {
+pub(crate) fn may_merge_gets(header: &Header, measured: &Assessment) -> bool {
+    has_merging_load(header)
+        && !measured.versions().is_empty()
+        && measured.faults().iter().all(|it| it.seen.requested().is_some_and(|it| it.is_stall()))
+}
+
+fn has_merging_load(header: &Header) -> bool {
     let field = |name| header.fields.get(name);
     let commits_early = ["async-commit", "one-pc"]
         .iter()
         .any(|name| field("transactions").is_some_and(|it| it[name] == true));
     commits_early
-        && !measured.versions().is_empty()
-        && measured.faults().iter().all(|it| it.seen.requested().is_some_and(|it| it.is_stall()))
         && field("concurrency").and_then(serde_json::Value::as_u64) >= Some(MERGING_CLIENTS_MIN)
-}
-
-/// A replay, unlike a search, also has its failed episodes in the history, where the checker finds
-/// their wrong data again. If one cause explains that of every episode, it explains these too,
-/// unless they show a value that no outcome of a transaction could give.
-fn trace_replayed(Details { findings, interleavings, .. }: &mut Details) {
-    let Some(run) = interleavings.as_ref().filter(|it| it.totals.situations == 0) else { return };
-    let mut wrong = run.findings.iter().filter(|it| it.severity == episodes::Severity::WrongData);
-    if let (Some(only), None) = (wrong.next(), wrong.next())
-        && only.episodes == run.totals.episodes
-    {
-        let unrelated =
-            [AnomalyKind::Phantom, AnomalyKind::IntermediateRead, AnomalyKind::MalformedScan]
-                .map(|it| it.to_string());
-        let follows = |it: &Finding| it.kind == Kind::Isolation && !unrelated.contains(&it.name);
-        for finding in findings.iter_mut().filter(|it| follows(it)) {
-            finding.cause.clone_from(&only.known);
-        }
-    }
-}
-
-/// A store that crashes in an episode is found twice: by the episode, which knows the cause, and by
-/// its exit. This gives that cause to the exit with the same signature.
-fn trace_crashes(findings: &mut [Finding]) {
-    // Only the episodes that crashed have evidence here.
-    let is_of_episode = |it: &&Finding| it.kind == Kind::Episode;
-    let episodes: Vec<Finding> = findings.iter().filter(is_of_episode).cloned().collect();
-    for exit in findings.iter_mut().filter(|it| it.kind == Kind::Crash) {
-        let quotes = |it: &&Finding| {
-            it.evidence.iter().any(|quote| Some(&*signature::of_quote(quote)) == exit.detail())
-        };
-        exit.cause = episodes.iter().find(quotes).and_then(|it| it.cause.clone());
-    }
 }

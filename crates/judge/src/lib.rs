@@ -26,6 +26,7 @@ pub mod ended_early;
 pub mod ended_processes;
 pub mod endless_calls;
 mod error;
+mod excuses;
 pub mod experiment;
 #[doc(hidden)]
 pub mod explaining;

@@ -15,6 +15,7 @@ pub use crate::compat::{FEED_NOT_CHECKED, violations};
 use crate::{
     Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
     progress::stall,
 };
 use findings::{Finding, Kind};
@@ -98,31 +99,29 @@ impl ObserverReport {
         [What::FaultInvoke(event(serde_json::json!({}))), What::FaultComplete(event(value))]
     }
 
-    /// Removes the stalls that an exit explains, and returns the other findings and the counts.
-    /// `recorded_ns` is the time of the report.
-    pub(crate) fn outcome(&mut self, facts: &Facts<'_>, recorded_ns: u64) -> Outcome {
-        self.findings.retain_mut(|it| {
+    /// Returns its findings and counts. `recorded_ns` is the time of the report, and `awake` says when
+    /// the tester had to run to see a stall with some time.
+    pub(crate) fn outcome(
+        &mut self,
+        recorded_ns: u64,
+        awake: impl Fn(Option<u64>) -> Premise,
+    ) -> Outcome {
+        let claims = self.findings.iter_mut().filter_map(|it| {
             it.at_ns = it.at_ns.or_else(|| crate::compat::time_in_sentence(&it.sentence));
-            let follows_exit = |at_ns| facts.exits().any(|exit| exit.covers(at_ns) == Some(true));
-            it.kind != ObserverFindingKind::Stall || !it.at_ns.is_some_and(follows_exit)
-        });
-        let has_exit =
-            facts.measured.ended_by_themselves().iter().any(|it| it.at_ns <= recorded_ns)
-                || facts.exits().any(|it| it.covers(recorded_ns) == Some(true));
-        let findings = self.findings.iter().filter_map(|it| {
             let (name, sentence) = (&it.name, it.sentence.clone());
-            let finding = match it.kind {
+            let no_exit = it.at_ns.map_or(Premise::NoExitBefore { recorded_ns }, |at_ns| {
+                Premise::ServersUp { at_ns }
+            });
+            let (finding, premises) = match it.kind {
                 ObserverFindingKind::Context => return None,
-                ObserverFindingKind::Stall if it.at_ns.is_none() && has_exit => {
-                    let sentence = format!("{sentence}, but a server may have exited before that");
-                    stall(Kind::DoubtfulStall, name, sentence)
+                ObserverFindingKind::Stall => {
+                    (stall(Kind::Stall, name, sentence), vec![no_exit, awake(it.at_ns)])
                 }
-                ObserverFindingKind::Stall => stall(Kind::Stall, name, sentence),
-                ObserverFindingKind::Violation => violation(name, sentence),
+                ObserverFindingKind::Violation => (violation(name, sentence), Vec::new()),
             };
-            Some(finding.at(it.at_ns).shown_by(it.evidence.clone()))
+            Some(Claim::new(finding.at(it.at_ns).shown_by(it.evidence.clone()), premises))
         });
-        Outcome { covered: self.counts.clone(), ..Outcome::of(findings) }
+        Outcome { covered: self.counts.clone(), ..Outcome::claiming(claims) }
     }
 }
 
@@ -228,7 +227,9 @@ impl Check for ReportFinder {
             return Outcome::of([missing(why)]);
         };
         let report = (self.place)(details).insert(report);
-        let mut outcome = report.outcome(facts, recorded_ns);
+        let mut outcome = report.outcome(recorded_ns, |at_ns| {
+            Premise::waited(Premise::WAIT_NS_MAX, at_ns.unwrap_or(recorded_ns))
+        });
         match self.reads {
             Some(reads) => reads.check((report, recorded_ns), facts, &mut outcome),
             None => outcome.findings.extend(report.vacuous.iter().map(vacuous)),

@@ -2,7 +2,7 @@
 
 use crate::{Assumptions, JudgeError, Judging};
 use checker::{Collector, History};
-use histories::{Attempt, EventRef, Format, Key, MalformedReason, ReadError, Source};
+use histories::{Attempt, Event, EventRef, Format, Key, MalformedReason, ReadError, Source};
 use std::{collections::BTreeSet, path::Path};
 
 /// A history's path, and how to read it.
@@ -51,6 +51,16 @@ pub(crate) fn opened(
 
 pub(crate) fn reopened(path: &Path, judging: &Judging, assumptions: Assumptions) -> Option<Source> {
     can_reread(path).then(|| opened(path, judging, assumptions).ok())?
+}
+
+/// Reads all events, with their attempts.
+pub(crate) fn events(source: Source) -> Option<Vec<Event>> {
+    let mut events = Vec::new();
+    let read = source.visit_with_attempts(|event, attempts| {
+        events.push(Event { attempts: attempts.to_vec(), ..event.to_event() });
+        Ok::<(), ReadError>(())
+    });
+    read.ok().map(|_| events)
 }
 
 /// A collector that knows how to take the events of a source.

@@ -1,6 +1,6 @@
 //! The failures that the beginning of a history already proves, for `--fail-fast`.
 //!
-//! It runs the same checks and the same matching of known bugs as the verdict does.
+//! It runs the same checks and the same stage of excuses as the verdict does.
 
 pub use crate::checks::early_stop::stop_events;
 
@@ -9,16 +9,21 @@ use crate::{
     check::{self, Check},
     checks,
     coverage::CoverageFinder,
-    known::may_be_merged_get,
+    excuses::Operations,
+    known,
     measuring::Finders,
 };
-use checker::Verdict;
-use findings::Finding;
+use checker::{Budget, Options, Verdict};
+use findings::{Finding, Kind};
 use histories::{Event, EventRef, Header, Process, Shard, What};
 use std::{collections::BTreeMap, path::Path};
 
 /// Timestamps, exits and the change feed are recorded with some delay, and can explain a finding.
 const CONFIRMED_AFTER_NS: u64 = 3_000_000_000;
+/// With more events, the verdict alone tells wrong operations from the known bugs of their run.
+const EVENTS_MAX: usize = 200_000;
+/// The search budget for telling them apart.
+const CONFIGURATIONS: u64 = 100_000;
 
 /// The checks of a growing history.
 pub struct Prefix {
@@ -26,6 +31,8 @@ pub struct Prefix {
     finders: Finders,
     checks: Vec<Box<dyn Check>>,
     includes_known: bool,
+    /// The clients' events, if a known bug of this run is recognised by them.
+    events: Option<Vec<Event>>,
     /// When each failure of the last look was first seen, by its identity.
     suspects: BTreeMap<String, u64>,
 }
@@ -36,11 +43,25 @@ impl Prefix {
         let mut checks = checks::all(&header, history);
         checks.retain_mut(|it| it.so_far().is_some());
         let finders = Finders::of(&header, CoverageFinder::default(), false);
-        Self { header, finders, checks, includes_known, suspects: BTreeMap::new() }
+        let events = (!includes_known && known::needs_operations(&header)).then(Vec::new);
+        Self { header, finders, checks, includes_known, events, suspects: BTreeMap::new() }
+    }
+
+    /// Like [`Self::observe`], with the event's attempts.
+    pub fn record(&mut self, event: &Event) {
+        self.pass_on(event.borrowed());
+        self.events.take_if(|it| it.len() >= EVENTS_MAX);
+        if let Some(events) = self.events.as_mut().filter(|_| event.process != Process::Nemesis) {
+            events.push(event.clone());
+        }
     }
 
     /// Takes the next event. A check that finds it malformed is left to the verdict.
     pub fn observe(&mut self, event: EventRef<'_>) {
+        self.record(&event.to_event());
+    }
+
+    fn pass_on(&mut self, event: EventRef<'_>) {
         self.finders.observe_prefix(event);
         self.checks.retain_mut(|it| it.observe(event).is_ok());
     }
@@ -61,15 +82,18 @@ impl Prefix {
         }
         let (mut measured, traffic) = self.finders.so_far().finish(&self.header);
         measured.set_checked(Shard::default(), checked);
-        let so_far = check::conclude(checks, &self.header, &traffic, measured);
-        let is_new =
-            |it: &Finding| it.known.is_none() && !may_be_merged_get(it, &self.header, &so_far);
+        let budget = Budget { configurations: CONFIGURATIONS, ..Budget::default() };
+        let (events, options) = (|| self.events.clone(), Options { budget, ..Options::default() });
+        let operations = Operations { events: &events, options: &options, is_growing: true };
+        let so_far = check::conclude(checks, &self.header, &traffic, measured, &operations);
         let counts =
-            |it: &&Finding| it.severity.is_failure() && (self.includes_known || is_new(it));
+            |it: &&Finding| it.severity.is_failure() && (self.includes_known || it.known.is_none());
         let before = std::mem::take(&mut self.suspects);
         for it in so_far.findings().iter().filter(counts) {
             let since_ns = before.get(&it.identity).copied().unwrap_or(now_ns);
-            let is_final = [OPERATIONS, checks::exits::CHECK.name].contains(&&*it.check);
+            // The timestamp of an open commit can still show that a get was merged.
+            let may_be_known = it.kind == Kind::Isolation && self.events.is_some();
+            let is_final = [OPERATIONS, checks::exits::NAME].contains(&&*it.check) && !may_be_known;
             if is_final || now_ns.saturating_sub(since_ns) >= CONFIRMED_AFTER_NS {
                 return Some(it.clone());
             }

@@ -8,10 +8,11 @@ pub use crate::compat::stalls as failures;
 use crate::{
     Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
 };
-use findings::{Finding, Kind, Subject};
+use findings::{Finding, Kind, Subject, excuse::Ground};
 use histories::{EventRef, Header};
-use liveness::{Absence, Checker, Context, Violation};
+use liveness::{Absence, Checker, Context, Examined, Exceeded};
 
 /// The name of the check, and the header field that announces it.
 pub const LIVENESS: &str = "liveness";
@@ -39,18 +40,26 @@ impl Check for LivenessCheck {
 
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
         let unusable = self.0.unusable_evidence().map(missing);
-        let Some((liveness, results)) = self.0.finish_in(&context(facts)) else {
+        let Some(examined) = self.0.examine(&context(facts)) else {
             return Outcome::of(unusable);
         };
-        let mut findings: Vec<Finding> = liveness.violations.iter().map(finding).collect();
-        findings.extend(liveness.no_failover.iter().filter(|_| liveness.is_vacuous).map(vacuous));
+        let Examined { liveness, results, exceeded, has_abandoned, lost_majority } = examined;
+        let mut claims: Vec<Claim> = exceeded.into_iter().map(claim).collect();
+        let untested = liveness.no_failover.iter().filter(|_| liveness.is_vacuous);
+        claims.extend(untested.map(|it| Claim::from(vacuous(it))));
+        // Any exit leaves the cluster unhealthy, but a region with a majority must still serve.
+        let had_to_serve =
+            has_abandoned && lost_majority.is_none() && facts.exits().next().is_some();
+        let premises = || {
+            let lost = lost_majority.iter().map(|it| Premise::Refuted(Ground::Exit.explains(it)));
+            (!had_to_serve).then_some(Premise::Healthy).into_iter().chain(lost)
+        };
         let gap = |gap: &String| match results.iter().find(|it| gap.starts_with(&it.name)) {
             Some(bound) => missing(gap).distinguished_by(&bound.name),
             None => missing(gap),
         };
-        findings.extend(liveness.gaps.iter().filter(|_| !facts.is_unhealthy()).map(gap));
-        findings.extend(unusable);
-        let outcome = Outcome { results, ..Outcome::of(findings) }
+        claims.extend(liveness.gaps.iter().map(|it| Claim::new(gap(it), premises())));
+        let outcome = Outcome { claims, results, ..Outcome::of(unusable) }
             .covering("regions served", liveness.served_regions)
             .covering("checks after healing", liveness.passed.len() as u64)
             .covering("failovers", liveness.failover().map_or(0, |it| it.count));
@@ -75,15 +84,12 @@ fn context(facts: &Facts<'_>) -> Context {
     context
 }
 
-fn finding(it: &Violation) -> Finding {
-    let (kind, sentence) = match &it.doubt {
-        None => (Kind::Stall, it.describe()),
-        Some(doubt) => (Kind::DoubtfulStall, format!("{}, but {doubt}", it.describe())),
-    };
-    stall(kind, it.check.name(), sentence)
-        .about(it.region.map(Subject::Region))
-        .at(Some(it.exceeded_ns()))
-        .shown_by(it.reports.clone())
+fn claim(Exceeded { violation, excuse }: Exceeded) -> Claim {
+    let finding = stall(Kind::Stall, violation.check.name(), violation.describe())
+        .about(violation.region.map(Subject::Region))
+        .at(Some(violation.exceeded_ns()))
+        .shown_by(violation.reports);
+    Claim::new(finding, excuse.map(Premise::Refuted))
 }
 
 /// A finding of an exceeded bound.

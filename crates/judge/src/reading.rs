@@ -6,6 +6,7 @@ use crate::{
     checks,
     clock_drift::DriftFinder,
     coverage::CoverageFinder,
+    excuses::Operations,
     explaining::{self, Gathered},
     failed_transactions,
     foreign_faults::NemesisFinder,
@@ -131,12 +132,9 @@ fn assess_with_timeline(
     stale_or_lost::rename(&mut checked, measured.faults(), || reopened(path, judging, assumptions));
     measured.set_checked(judging.shard, checked);
     measured.set_transaction_evidence(evidence(path, judging, measured.checked()));
-    let assessment = check::conclude(checks, &header, &traffic, measured);
-    let again = || reopened(path, judging, assumptions);
-    let assessment = crate::known::with_merged_gets(assessment, (&header, &judging.options), again);
-    let mut assessment =
-        crate::known::with_lagging_leader(assessment, (&header, &judging.options), again);
-    crate::known::trace_stock_scans(&mut assessment, (&header, &judging.options), again);
+    let events = || crate::opening::events(reopened(path, judging, assumptions)?);
+    let operations = Operations { events: &events, options: &judging.options, is_growing: false };
+    let assessment = check::conclude(checks, &header, &traffic, measured, &operations);
     let mut assessment = explained((path, judging, assumptions), assessment, (&header, assumed))?;
     for explanation in explanations {
         explanation.finish(&mut assessment);

@@ -79,8 +79,12 @@ fn findings(shards: &[Assessment], checked: &Verdict) -> Vec<Finding> {
     let mut findings = operations::findings(checked);
     for finding in &mut findings {
         let same =
-            of_shards().find(|it| it.identity == finding.identity && it.name == finding.name);
-        finding.known = same.and_then(|it| it.known.clone());
+            of_shards().filter(|it| it.identity == finding.identity && it.name == finding.name);
+        // It stands for those of all shards, so it is known only if each of them is.
+        if let Some(worst) = same.min_by_key(|it| it.known.is_some()) {
+            finding.known.clone_from(&worst.known);
+            finding.excuses.clone_from(&worst.excuses);
+        }
     }
     let mut others: Vec<&Finding> = Vec::new();
     for shard in shards {

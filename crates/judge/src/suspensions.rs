@@ -1,25 +1,20 @@
 //! The times in which the tester did not run. They say nothing about the cluster, for or against it.
 //!
 //! A run records each as a nemesis event at its end, before any later event. `traffic` and the
-//! liveness checks leave them out of their measurements. This check casts doubt on the stalls that
-//! other checks found around them, and keeps a run that slept through its test from being valid.
+//! liveness checks leave them out of their measurements. This check keeps a run that slept through
+//! its test from being valid.
 
 use crate::{
     Assessment, Details,
     check::{Check, Facts, Outcome, vacuous},
-    progress::LIVENESS,
     traffic::{
         Window,
         awake::{BEGIN, EVENT, Suspensions},
     },
 };
-use findings::{Kind, Severity};
 use histories::{FaultEvent, Header, What};
 use liveness::seconds;
 use std::collections::BTreeSet;
-
-/// A stall is taken to rest on observations of at most this age.
-const STALL_NS_MAX: u64 = 120_000_000_000;
 
 /// The events of a suspension that began at this time, and ends with them.
 pub fn events(begin_ns: u64) -> [What; 2] {
@@ -42,7 +37,7 @@ pub fn warning(run: &Assessment) -> Option<String> {
     })
 }
 
-/// It follows every check that can find a stall.
+/// It follows the check of episodes.
 pub(crate) struct SuspensionCheck;
 
 impl Check for SuspensionCheck {
@@ -66,21 +61,6 @@ impl Check for SuspensionCheck {
         let all = facts.traffic.suspensions();
         details.suspensions_ns = all.all();
         let end_ns = facts.measured.ended_ns().unwrap_or_default();
-        let stalls = details.findings.iter_mut().filter(|it| it.severity == Severity::Stall);
-        for it in stalls.filter(|it| it.check != LIVENESS) {
-            let is_episode = it.kind == Kind::Episode;
-            let at_ns = if is_episode { 0 } else { it.at_ns.unwrap_or(end_ns) };
-            let ns = all.within(Window {
-                begin_ns: at_ns.saturating_sub(STALL_NS_MAX),
-                end_ns: if is_episode { end_ns } else { at_ns.saturating_add(STALL_NS_MAX) },
-            });
-            if ns > 0 {
-                let length = seconds(ns / 1_000_000);
-                it.sentence = format!("{}, but the tester was suspended for {length}", it.sentence);
-                it.severity = Severity::Undecided;
-                it.kind = if is_episode { Kind::Episode } else { Kind::DoubtfulStall };
-            }
-        }
         // Clients make up for the lost time, but a fault or a search of episodes does not.
         let (missed, seen): (Vec<_>, Vec<_>) =
             facts.measured.confirmed_faults().partition(|it| all.cover_most_of(it.seen.window()));
@@ -97,10 +77,8 @@ impl Check for SuspensionCheck {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        RunVerdict,
-        checks::samples::{Run, liveness, nemesis, pause, put, stall, traffic},
-    };
+    use crate::checks::samples::{Run, liveness, nemesis, pause, put, stall, traffic};
+    use findings::Kind;
     use serde_json::{Value, json};
 
     const SECOND: u64 = 1_000_000_000;
@@ -116,7 +94,7 @@ mod tests {
             run.assess().findings().iter().map(|it| it.kind).collect::<Vec<_>>()
         };
         assert_eq!(kinds(101, 159), [Kind::Vacuous]);
-        assert_eq!(kinds(101, 103), [Kind::DoubtfulStall]);
+        assert_eq!(kinds(101, 103), [Kind::Stall]);
         assert_eq!(kinds(10, 60), [Kind::Stall]);
     }
 
@@ -129,14 +107,5 @@ mod tests {
         assert_eq!(run.details.served_percent, Some(100));
         assert_eq!(run.faults()[0].longest_gap_ns / SECOND, 2);
         assert!(warning(&run).is_some_and(|it| it.contains("could not heal pause-leader")));
-    }
-
-    #[test]
-    fn it_casts_doubt_on_the_stalls_of_other_checks() {
-        let hanging = json!({ "hanging": { "processes": 1, "waited-s": 60 } });
-        let report = nemesis(500, "client-recovery", json!({ "client": "c", "recovery": hanging }));
-        let run = Run::new(json!({}), &[&traffic(), &report]);
-        let verdict = |to_s| run.clone().with(&suspended(10, to_s)).assess().verdict();
-        assert_eq!([20, 490].map(verdict), [RunVerdict::Stuck, RunVerdict::Unknown]);
     }
 }

@@ -4,6 +4,7 @@
 
 use crate::{
     check::{Facts, OfFacts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
     interleavings::is_raw,
     traffic::OutcomeCounts,
 };
@@ -92,8 +93,10 @@ fn key_count(Facts { header, measured, .. }: &Facts<'_>) -> Outcome {
     let counts = [measured.key_counts().before, measured.key_counts().after];
     let is_unfinished = header.fields.contains_key("key-count") && counts.contains(&None);
     let unfinished = "the key count did not finish, so lost keys could go undetected";
-    Outcome::of(is_unfinished.then(|| missing(unfinished)))
-        .covering("counts", counts.iter().flatten().count() as u64)
+    Outcome::claiming(
+        is_unfinished.then(|| Claim::new(missing(unfinished), [Premise::FINAL_READS])),
+    )
+    .covering("counts", counts.iter().flatten().count() as u64)
 }
 
 fn modes(Facts { header, measured, .. }: &Facts<'_>) -> Outcome {

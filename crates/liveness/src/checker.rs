@@ -1,31 +1,32 @@
 //! Collects the observations and faults of a history, and compares them with the bounds.
 
+mod evidence;
 mod stalls;
 
 use crate::{
     bound_results::{Trials, recovery},
     context::{Context, Excuses},
     eviction::Eviction,
+    exceeded::{Examined, Exceeded, first_of_each},
     fault_times::fault_times,
     gaps::Results,
     impairments::{Impairment, Impairments},
     observation::{Degraded, Observation, Outage, Setup, Wait},
     pd::Issued,
-    result::{FaultTimes, Liveness, Violation},
+    result::{FaultTimes, Liveness},
     service::{self, Series, faults::Periods},
     timing::{Check, seconds},
 };
+use evidence::Evidence;
 use findings::Requested;
 use histories::{EventRef, Process, WhatRef};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 pub(crate) const NS_PER_MS: u64 = 1_000_000;
 /// A store may be slow for this long after its fault, and an observation may lag by this much.
 pub(crate) const AFTERMATH_NS: u64 = 3_000 * NS_PER_MS;
 /// The fault that PD must repair.
 pub(crate) const LOSE_STORE: &str = nemesis::Deck::LOSE_STORE;
-/// A hundred regions of one store fail alike.
-const VIOLATIONS_PER_CHECK_MAX: usize = 3;
 
 fn deposes_leader(name: &str) -> bool {
     nemesis::Fault::named(name).is_some_and(|it| it.deposes_leader())
@@ -113,7 +114,13 @@ impl Checker {
     }
 
     /// Like [`Self::finish`], with what other checks know. Also returns the result of each bound.
-    pub fn finish_in(mut self, context: &Context) -> Option<(Liveness, Vec<Requested>)> {
+    pub fn finish_in(self, context: &Context) -> Option<(Liveness, Vec<Requested>)> {
+        self.examine(context).map(|it| (it.liveness, it.results))
+    }
+
+    /// Like [`Self::finish_in`], with every exceeded bound and the evidence against it.
+    #[doc(hidden)]
+    pub fn examine(mut self, context: &Context) -> Option<Examined> {
         self.impairments.close();
         let stop = self.results.unchecked.extract_if(.., |it| it.check.is_of_service()).last();
         let (setup, impairments) = (self.setup.as_ref()?, &self.impairments);
@@ -123,10 +130,12 @@ impl Checker {
             |it| service::results::check((&self.series, &periods), it, context, stopped_for);
         let of_service = bounds.map(check).unwrap_or_default();
 
-        let mut stalls = self.stalls(&Excuses { absences: &context.absences, impairments, setup });
-        stalls.drop_unwatched(context);
+        let absent = Excuses { absences: &context.absences, impairments, setup };
+        let lost_majority = absent.lost_majority(&self.outages, self.end_ns);
+        let stalls = self.stalls(&Evidence { checker: &self, context, absent });
         let trials = Trials { all: &stalls.trials, impairments, setup, end_ns: self.end_ns };
-        let violations = first_of_each(stalls.violations().chain(&of_service.violations));
+        let exceeded = first_of_each([&stalls.exceeded[..], &of_service.exceeded[..]].concat());
+        let violations: Vec<_> = exceeded.iter().filter_map(Exceeded::reported).collect();
         let gaps = self.results.gaps(setup, &self.waits, &stalls.abandoned);
         let is_checked = gaps.is_empty()
             && stalls.abandoned.is_empty()
@@ -166,7 +175,8 @@ impl Checker {
         };
         results.extend(recovery(&liveness, &stalls.of_recovery(), is_checked));
         results.extend(of_service.results);
-        Some((liveness, results))
+        let has_abandoned = !stalls.abandoned.is_empty();
+        Some(Examined { liveness, results, exceeded, has_abandoned, lost_majority })
     }
 
     /// The checks whose waits all passed, each with their total time.
@@ -223,16 +233,4 @@ impl Checker {
             )
         })
     }
-}
-
-/// The first few violations of each check, those beyond doubt first.
-fn first_of_each<'a>(all: impl Iterator<Item = &'a Violation>) -> Vec<Violation> {
-    let (mut all, mut counts) = (all.cloned().collect::<Vec<_>>(), BTreeMap::<Check, usize>::new());
-    all.sort_by_key(|it| (it.doubt.is_some(), it.begin_ns));
-    all.retain(|it| {
-        let count = counts.entry(it.check).or_default();
-        *count += 1;
-        *count <= VIOLATIONS_PER_CHECK_MAX
-    });
-    all
 }

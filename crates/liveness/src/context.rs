@@ -10,6 +10,7 @@ use crate::{
     result::Violation,
     timing::Check,
 };
+use findings::excuse::{Excuse, Ground};
 use std::collections::BTreeSet;
 
 /// The doubt about a stall that a process would explain, if it was stopped early enough.
@@ -82,6 +83,15 @@ impl Absence {
     }
 }
 
+fn names(absences: &[&Absence]) -> String {
+    let name = |it: &&Absence| match it.server {
+        Server::Store(id) => format!("store-{id}"),
+        Server::Member(number) => format!("pd{number}"),
+        Server::Unknown => "a server".into(),
+    };
+    absences.iter().map(name).collect::<Vec<_>>().join(" and ")
+}
+
 /// Decides which stalls the absences explain.
 pub(crate) struct Excuses<'a> {
     pub(crate) absences: &'a [Absence],
@@ -91,7 +101,7 @@ pub(crate) struct Excuses<'a> {
 
 impl Excuses<'_> {
     /// For a region, they must take away its majority or PD's, or have just forced an election.
-    pub(crate) fn explain_outage(&self, stall: &Violation, outage: &Outage) -> bool {
+    pub(crate) fn explain_outage(&self, stall: &Violation, outage: &Outage) -> Option<Excuse> {
         let at_ns = stall.exceeded_ns();
         // A store that was already stopped did not respond to control requests.
         let was_silent = |it: &Absence| {
@@ -111,7 +121,7 @@ impl Excuses<'_> {
             && outage.voters.iter().all(|it| it.iter().filter(is_healthy).count() * 2 > it.len());
         let [election_ms, pd_ms] =
             [Check::Service, Check::PdFailover].map(|it| self.setup.timing.bound(it, false).ms);
-        gone.iter().any(|it| match it.server {
+        self.explained(stall, &gone, |it| match it.server {
             Server::Store(id) if stall.voters.contains(&id) && !outage.is_merging => {
                 let has_led = outage.leader_before == Some(id) || outage.leaders.contains(&id);
                 !has_majority || has_led && it.is_recent(stall, election_ms.max(stall.bound.ms))
@@ -125,10 +135,10 @@ impl Excuses<'_> {
     }
 
     /// PD needs no store. With `counts_stopped`, a process that was found stopped was so already.
-    pub(crate) fn explain_pd(&self, stall: &Violation, counts_stopped: bool) -> bool {
+    pub(crate) fn explain_pd(&self, stall: &Violation, counts_stopped: bool) -> Option<Excuse> {
         let gone = self.gone(stall.exceeded_ns(), |_| counts_stopped);
         let election_ms = self.setup.timing.bound(Check::PdFailover, false).ms;
-        gone.iter().any(|it| match it.server {
+        self.explained(stall, &gone, |it| match it.server {
             Server::Store(_) => false,
             Server::Member(_) => {
                 !self.pd_has_majority(&gone, stall) || it.is_recent(stall, election_ms)
@@ -138,11 +148,52 @@ impl Excuses<'_> {
     }
 
     /// The waits after healing need every server, and a run gives them up at an exit.
-    pub(crate) fn explain_wait(&self, stall: &Violation) -> bool {
+    pub(crate) fn explain_wait(&self, stall: &Violation) -> Option<Excuse> {
         if stall.check == Check::Timestamps && stall.length_ms > stall.bound.ms {
             return self.explain_pd(stall, true);
         }
-        !self.gone(stall.exceeded_ns(), |_| true).is_empty()
+        self.explained(stall, &self.gone(stall.exceeded_ns(), |_| true), |_| true)
+    }
+
+    /// Says which region or PD had no majority when the run gave up on it, or else at `end_ns`.
+    pub(crate) fn lost_majority(&self, outages: &[Outage], end_ns: u64) -> Option<String> {
+        let of_region = |outage: &Outage| {
+            let at_ns = if outage.leader_after.is_none() { outage.end_ns } else { end_ns };
+            let gone = self.gone(at_ns, |_| false);
+            let is_gone = |id: &u64| gone.iter().any(|it| it.server == Server::Store(*id));
+            let is_ready = |id: &&u64| !is_gone(id) && !outage.pending.contains(id);
+            let is_lost = outage.voters.iter().any(|voters| {
+                voters.iter().any(is_gone)
+                    && voters.iter().filter(is_ready).count() * 2 <= voters.len()
+            });
+            is_lost.then(|| {
+                format!("region {} had no majority without {}", outage.region, names(&gone))
+            })
+        };
+        let mut members = self.gone(end_ns, |_| false);
+        members.retain(|it| matches!(it.server, Server::Member(_)));
+        let is_lost = members.len() * 2 >= self.setup.pd_members.unwrap_or(1).max(1) as usize;
+        let of_pd = is_lost.then(|| format!("PD had no majority without {}", names(&members)));
+        let abandoned = outages.iter().filter(|it| it.leader_after.is_none());
+        abandoned.chain(outages.last()).find_map(of_region).or(of_pd)
+    }
+
+    /// Names the causes among the absences, unless the stall went on for too long after all were back.
+    fn explained(
+        &self,
+        stall: &Violation,
+        gone: &[&Absence],
+        is_cause: impl Fn(&Absence) -> bool,
+    ) -> Option<Excuse> {
+        let end_ns = stall.begin_ns.saturating_add(stall.length_ms.saturating_mul(NS_PER_MS));
+        let begun =
+            self.absences.iter().filter(|it| it.since_ns.is_none_or(|(from, _)| from <= end_ns));
+        let back_ns = begun.map(|it| it.until_ns).max().unwrap_or(u64::MAX);
+        let allowed_ms = stall.bound.ms.max(self.setup.timing.bound(Check::Service, true).ms);
+        let causes: Vec<_> = gone.iter().copied().filter(|it| is_cause(it)).collect();
+        (!causes.is_empty() && end_ns.saturating_sub(back_ns) / NS_PER_MS <= allowed_ms).then(
+            || Ground::Exit.dismisses(format!("{} had exited or was stopped", names(&causes))),
+        )
     }
 
     /// The conditions of an outage, in which the silence of absent stores is no sign of starvation.

@@ -14,6 +14,7 @@ mod bound_results;
 mod checker;
 mod context;
 mod eviction;
+mod exceeded;
 mod fault_span;
 mod fault_times;
 mod gaps;
@@ -29,10 +30,13 @@ mod stretch;
 #[cfg(test)]
 mod tests;
 mod timing;
+mod watched;
 
 pub use checker::Checker;
 pub use context::{Absence, Context};
 pub use eviction::Eviction;
+#[doc(hidden)]
+pub use exceeded::{Examined, Exceeded};
 pub use fault_span::FaultSpan;
 pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread, Violation};

@@ -8,8 +8,6 @@ use crate::{
     impairments::{Effect, Impairment, Impairments},
     observation::Setup,
     result::Violation,
-    service::Series,
-    starvation::starved,
     stretch::{Failover, Stretch},
     timing::{Check, seconds},
 };
@@ -109,24 +107,12 @@ impl Issued {
         stretches
     }
 
-    /// Describes a late stretch. `has_returned` is true if PD passed its check after healing.
-    pub(crate) fn violation(
-        &self,
-        it: &Stretch,
-        (all, series): (&Impairments, &Series),
-        has_returned: bool,
-    ) -> Violation {
+    /// Describes a late stretch.
+    pub(crate) fn violation(it: &Stretch, all: &Impairments) -> Violation {
         let up = if it.failover.is_some() {
             "a majority of its members was up"
         } else {
             "no fault affected it"
-        };
-        let doubt = if self.is_damaged || has_returned && !self.reaches(it.window.1) {
-            Some("the record of timestamps is incomplete".into())
-        } else if series.covered().1 <= it.window.0 {
-            Some("the load of the machine was not recorded".into())
-        } else {
-            starved(&series.conditions(it.window))
         };
         Violation {
             check: it.check,
@@ -141,7 +127,7 @@ impl Issued {
             bound: it.bound.clone(),
             faults: all.during((it.window.0, it.window.0)).map(|it| all.describe(it)).collect(),
             reports: Vec::new(),
-            doubt,
+            doubt: None,
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::{
 
 /// Beyond these, a machine is starved. A healthy debug cluster on two cores waits for a CPU two
 /// thirds of the time.
-const STALL_MS_MAX: u64 = 500;
+pub(crate) const STALL_MS_MAX: u64 = 500;
 const CPU_PERCENT_MAX: u64 = 90;
 const IO_PERCENT_MAX: u64 = 25;
 

@@ -25,6 +25,10 @@ pub(crate) struct Failover {
 }
 
 impl Stretch {
+    pub(crate) fn time(&self) -> std::ops::Range<u64> {
+        self.window.0..self.window.1
+    }
+
     pub(crate) fn length_ms(&self) -> u64 {
         (self.window.1 - self.window.0) / NS_PER_MS
     }

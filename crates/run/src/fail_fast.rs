@@ -132,7 +132,7 @@ impl SoFar {
 
     pub fn push(&mut self, event: Event) {
         self.latest_ns = self.latest_ns.max(event.time_ns);
-        self.checks.observe(event.borrowed());
+        self.checks.record(&event);
         // The judge will name the broken rule of histories.
         self.operations.take_if(|it| it.push(event).is_err());
     }

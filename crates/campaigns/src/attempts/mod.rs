@@ -14,10 +14,10 @@ pub use options::RunOptions;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::PlanAttempt;
 
-use crate::{CampaignError, gap::Gap};
+use crate::CampaignError;
 use checker::Validity;
 use children::{ChildEnd, Children};
-use findings::{Failure, Finding};
+use findings::{Failure, Finding, Gap};
 use held::HeldCluster;
 use judge::{Assessment, Judging};
 use plan::Plan;

@@ -11,7 +11,7 @@ mod tally;
 pub(crate) mod tests;
 mod text;
 
-pub use crate::gap::Gap;
+pub use findings::Gap;
 pub use found::Found;
 pub use record::{Effort, Policy, Record, RunOutcome, Tolerated, request_name};
 pub use tally::{Bug, Objection, Scope, Tally};

@@ -122,7 +122,7 @@ fn of_cell(row: &NightRow, is_meant: fn(&&Requested) -> bool) -> impl Iterator<I
 mod tests {
     use super::*;
     use crate::{
-        gap::Gap,
+        ledger::Gap,
         nightly::{
             journal::NightHeader,
             summary::tests::{row, summary_of},

@@ -75,6 +75,23 @@ impl Matcher<'_> {
             && (self.only_if)(bug, run)
     }
 
+    /// Says why a finding that fits is taken for the bug.
+    pub(super) fn evidence(&self, bug: &str, finding: &Finding) -> String {
+        let text = match finding.kind {
+            Kind::Stall => self.stall,
+            Kind::ReplicaDivergence => self.crash,
+            _ => self.crash.filter(|_| finding.severity == Severity::Crash),
+        };
+        let symptom = match text {
+            _ if finding.cause.as_deref() == Some(bug) => "the history shows its cause".into(),
+            Some(text) => format!("the message contains `{text}`"),
+            None => format!("{} is its symptom in such a run", finding.name),
+        };
+        let client = self.client.map(|it| format!(", with the client {it}"));
+        let fault = self.fault.map(|it| format!(", after {it}"));
+        [Some(symptom), client, fault].into_iter().flatten().collect()
+    }
+
     fn has_symptom(&self, bug: &str, finding: &Finding) -> bool {
         let is_in = |part: Option<&str>, text: &str| {
             part.is_some_and(|part| !part.trim().is_empty() && text.contains(part))

@@ -15,7 +15,7 @@ pub use matcher::{Circumstances, Matcher};
 pub use registry::{REGISTRY, cause_of};
 pub use versions::Affected;
 
-use crate::{Finding, Severity};
+use crate::{Finding, Severity, excuse::Ground};
 
 /// A bug that this tester has found, or an issue that a user declared.
 #[derive(Debug, Clone, Copy)]
@@ -79,7 +79,7 @@ pub fn mark(findings: &mut [Finding], bugs: &[KnownBug<'_>], run: &Circumstances
                 finding.note(&format!("like {name}, which {reason}"));
                 finding.cause = Some((*name).to_owned());
             } else {
-                finding.known = Some((*name).to_owned());
+                finding.excuse_as(name, &matcher.evidence(name, finding));
             }
         }
     }
@@ -91,11 +91,19 @@ pub fn withdraw(findings: &mut [Finding], fixed: &[String]) {
         if let Some(bug) = finding.known.take_if(|bug| fixed.contains(bug)) {
             finding.note(&format!("this is {bug}, which was declared fixed"));
             finding.cause = Some(bug);
+            finding.excuses.retain(|it| it.ground != Ground::KnownBug);
         }
     }
 }
 
 impl Finding {
+    /// Makes it a finding of a known bug.
+    #[doc(hidden)]
+    pub fn excuse_as(&mut self, bug: &str, evidence: &str) {
+        self.known = Some(bug.to_owned());
+        Ground::KnownBug.explains(format!("{bug}: {evidence}")).apply(self);
+    }
+
     /// Adds the reason why a bug does not excuse it, once.
     fn note(&mut self, reason: &str) {
         if !self.sentence.contains(reason) {
@@ -209,6 +217,8 @@ mod tests {
             (&stale, &own("tikv-client-scans"), None),
             (&found(Kind::PhantomValue, ""), &own("cas-beside-plain-puts"), None),
             (&found(Kind::MissingKey, ""), &own("tikv-client-scans"), Some("tikv-client-scans")),
+            (&found(Kind::EndlessCalls, ""), &own("tikv-client-scans"), None),
+            (&found(Kind::Contradiction, ""), &own("tikv-client-scans"), None),
             (&found(Kind::MissingKey, ""), &ordinary, None),
         ] {
             assert_eq!(known(finding.clone(), run).as_deref(), expected, "{finding:?} {run:?}");

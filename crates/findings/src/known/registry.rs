@@ -432,7 +432,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
              --operations get=4,put=4,scan=1",
         ),
         matcher: Matcher {
-            kinds: &[Kind::MissingKey, Kind::Contradiction, Kind::EndlessCalls],
+            kinds: &[Kind::MissingKey],
             called: Some("tikv-client-scans"),
             client: Some("tikv-client-stock"),
             only_if: |_, run| run.reproducer_of.is_some(),

@@ -6,6 +6,7 @@
 use crate::{
     Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
 };
 use findings::{Finding, Kind, Requested, Severity, Status, Topic};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
@@ -113,7 +114,7 @@ impl ClientReport {
             .shown_by(exit.stderr.clone())
     }
 
-    fn stall(&self) -> Option<Finding> {
+    fn stall(&self, recorded_ns: u64) -> Option<Claim> {
         let (what, waited_s, error) = match &self.recovery {
             Recovery::Failing { failing, instances, request, error, waited_s } => {
                 let what = format!("{failing} of {instances} instances failed every {request}");
@@ -127,13 +128,21 @@ impl ClientReport {
         let sentence = format!("{} did not serve again after healing", self.client);
         let what = format!("{what} for {waited_s} s, while the tester's own client was served");
         let evidence = [what].into_iter().chain(error).collect();
-        Some(Finding::new(Kind::Stall, NAME, sentence).distinguished_by(NAME).shown_by(evidence))
+        let finding =
+            Finding::new(Kind::Stall, NAME, sentence).distinguished_by(NAME).shown_by(evidence);
+        Some(Claim::new(
+            finding,
+            [Premise::waited(waited_s.saturating_mul(1_000_000_000), recorded_ns)],
+        ))
     }
 }
 
 /// Finds the report, and turns it into findings.
 #[derive(Clone, Default)]
-pub(crate) struct ClientCheck(Option<ClientReport>);
+pub(crate) struct ClientCheck {
+    report: Option<ClientReport>,
+    recorded_ns: u64,
+}
 
 impl Check for ClientCheck {
     fn name(&self) -> &'static str {
@@ -153,7 +162,9 @@ impl Check for ClientCheck {
             && it.step.name() == FIELD
         {
             let report = ClientReport::deserialize(it.value());
-            self.0 = Some(report.map_err(|it| format!("event {}: {FIELD}: {it}", event.index))?);
+            self.recorded_ns = event.time_ns;
+            self.report =
+                Some(report.map_err(|it| format!("event {}: {FIELD}: {it}", event.index))?);
         }
         Ok(())
     }
@@ -162,16 +173,17 @@ impl Check for ClientCheck {
         Some(Box::new(self.clone()))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
         let result = |status, detail: &str| Requested::new(Topic::Setting, NAME, status, detail);
-        let Some(report) = &self.0 else {
+        let Some(report) = &self.report else {
             let absent = |_| result(Status::NotTested, "its recovery was not recorded");
             let results = Vec::from_iter(self.obliged(facts.header).map(absent));
             return Outcome { results, ..Outcome::default() };
         };
-        let exits = report.exits.iter().map(|it| report.of_exit(it));
-        let mut outcome = Outcome::of(exits.chain(report.stall())).covering("clients", 1);
-        let worst = outcome.findings.iter().min_by_key(|it| it.severity);
+        let exits = report.exits.iter().map(|it| Claim::from(report.of_exit(it)));
+        let mut outcome =
+            Outcome::claiming(exits.chain(report.stall(self.recorded_ns))).covering("clients", 1);
+        let worst = outcome.claims.iter().map(|it| &it.finding).min_by_key(|it| it.severity);
         let own = match (worst.map(|it| it.kind), &report.recovery) {
             (Some(Kind::Crash), _) => result(Status::Failed, "crashed"),
             (Some(Kind::Stall), _) => result(Status::Failed, "did not serve again after healing"),
@@ -182,17 +194,18 @@ impl Check for ClientCheck {
             }
             (None, _) => result(Status::NotTested, "the cluster did not serve after healing"),
         };
-        // Usually an earlier check has found the cause.
-        let explains = |it: &Finding| {
-            it.severity != Severity::Leak
-                && (it.kind != Kind::Vacuous || report.recovery == Recovery::NeverServed)
-        };
-        let is_explained = worst.is_some() || details.findings.iter().any(explains);
-        if own.result == Status::NotTested && !is_explained {
+        if own.result == Status::NotTested && worst.is_none() {
             let sentence = format!("{} was not tested: {}", report.client, own.detail);
-            outcome.findings.push(match report.recovery {
-                Recovery::NeverServed => vacuous(sentence),
-                _ => Finding::new(Kind::Inconclusive, "untested client", sentence),
+            // Usually an earlier check has found the cause.
+            outcome.claims.push(match report.recovery {
+                Recovery::NeverServed => Claim::new(
+                    vacuous(sentence),
+                    [Premise::NoFinding(|it| it.severity != Severity::Leak)],
+                ),
+                _ => Claim::new(
+                    Finding::new(Kind::Inconclusive, "untested client", sentence),
+                    [Premise::NoFinding(can_stop_service)],
+                ),
             });
         }
         // Such a response may have been a wrong one.
@@ -208,6 +221,14 @@ impl Check for ClientCheck {
             Requested::new(Topic::Operation, name, Status::NotTested, reason)
         }));
         outcome
+    }
+}
+
+/// A wrong response is no reason for a cluster not to serve, but a store that diverges exits.
+fn can_stop_service(it: &Finding) -> bool {
+    match it.severity {
+        Severity::WrongData | Severity::Leak => it.check == super::exits::NAME,
+        _ => it.kind != Kind::Vacuous,
     }
 }
 

@@ -1,38 +1,65 @@
 //! Processes that exited, a cluster that stayed unhealthy, and when each process was absent.
 
 use crate::{
-    Assessment,
-    check::{Facts, OfFacts, Outcome},
+    Assessment, Details,
+    check::{Check, Facts, Outcome},
     crashes::ServerCrash,
-    ended_processes::EndedByItself,
+    excuses::{Claim, Premise, absence},
 };
 use findings::{Finding, Kind, Subject};
+use histories::{EventRef, FaultStep, Header};
 use liveness::Absence;
 
-const SECOND_NS: u64 = 1_000_000_000;
-/// A server that panics stops working long before it exits, while it writes its backtrace.
-const CRASH_TAKES_NS: u64 = 20 * SECOND_NS;
-/// Any other exit is noticed within this time.
-const NOTICED_WITHIN_NS: u64 = 3 * SECOND_NS;
-/// A crashed store that the run restarts is back within this time.
-const RESTART_TAKES_NS: u64 = 120 * SECOND_NS;
+pub(crate) const NAME: &str = "processes";
 
-pub(crate) const CHECK: OfFacts = OfFacts {
-    name: "processes",
-    obliged: |_| None,
-    outcome: |facts| Outcome::of(findings(facts.measured, facts.restarts_stores)),
-};
+#[derive(Clone, Default)]
+pub(crate) struct ExitCheck {
+    /// When the cluster was found unhealthy.
+    unhealthy_ns: u64,
+}
 
-/// Returns the findings of a run's exits and of its health after the faults.
-pub(crate) fn findings(measured: &Assessment, restarts_stores: bool) -> Vec<Finding> {
+impl Check for ExitCheck {
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, _: &Header) -> Option<&'static str> {
+        None
+    }
+
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        if event.observed(&FaultStep::NotWhole).is_some() {
+            self.unhealthy_ns = event.time_ns;
+        }
+        Ok(())
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(self.clone()))
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+        // No exit accounts for another process that hangs.
+        let hangs = facts.measured.not_whole().is_some_and(|it| !it.paused.is_empty());
+        Outcome::claiming(findings(facts.measured, Kind::Unhealthy).into_iter().map(|it| {
+            let may_follow = it.kind == Kind::Unhealthy && !hangs;
+            Claim::new(it, may_follow.then_some(Premise::NoLoss { at_ns: self.unhealthy_ns }))
+        }))
+    }
+}
+
+/// Returns the findings of a run's exits, and one of this kind if it stayed unhealthy.
+pub(crate) fn findings(measured: &Assessment, kind: Kind) -> Vec<Finding> {
     let exits = measured.ended_by_themselves();
     let others = exits.iter().filter(|it| it.finding().is_none()).map(|it| {
         Finding::new(Kind::Exit, "unexpected exit", it.reason())
             .about(Some(Subject::Process(it.process.clone())))
             .at(Some(it.at_ns))
     });
-    let is_explained = !exits.is_empty() && !restarts_stores;
-    let kind = if is_explained { Kind::AfterExit } else { Kind::Unhealthy };
     let unhealthy =
         measured.not_whole().map(|it| Finding::new(kind, "unhealthy cluster", it.reason()));
     measured.crashes().iter().map(of_crash).chain(others).chain(unhealthy).collect()
@@ -55,16 +82,6 @@ impl Facts<'_> {
     /// When each process that exited was gone. An exit is a finding of its own, and a stall that
     /// it explains proves nothing more.
     pub(crate) fn exits(&self) -> impl Iterator<Item = Absence> {
-        let gone_for_ns = if self.restarts_stores { RESTART_TAKES_NS } else { u64::MAX };
-        self.measured.ended_by_themselves().iter().map(move |exit: &EndedByItself| {
-            let lag_ns = if exit.is_machine_trouble() { NOTICED_WITHIN_NS } else { CRASH_TAKES_NS };
-            let since_ns = (exit.at_ns.saturating_sub(lag_ns), exit.at_ns);
-            Absence::exited(
-                &exit.process,
-                exit.store,
-                since_ns,
-                exit.at_ns.saturating_add(gone_for_ns),
-            )
-        })
+        self.measured.ended_by_themselves().iter().map(|it| absence(it, self.restarts_stores))
     }
 }

@@ -3,6 +3,7 @@
 use crate::{
     Assessment,
     check::{OfFacts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
     experiment::{ExperimentResult, Weight},
     transactions::TransactionsSeen,
 };
@@ -54,7 +55,11 @@ pub(crate) const TRANSACTIONS: OfFacts = OfFacts {
     obliged: |header| announced(header, "transactions", "a read of each key after its last write"),
     outcome: |facts| {
         let Some(seen) = facts.measured.transactions() else { return Outcome::default() };
-        Outcome::of(invariant(facts.measured).into_iter().chain(gaps(seen)))
+        let claim = |it: Finding| {
+            let is_unread = it.kind == Kind::MissingEvidence;
+            Claim::new(it, is_unread.then_some(Premise::FINAL_READS))
+        };
+        Outcome::claiming(invariant(facts.measured).into_iter().chain(gaps(seen)).map(claim))
             .covering("keys read again", seen.keys.saturating_sub(seen.unread))
             .covering("invariants", seen.promise.as_ref().map_or(0, |it| it.looks))
     },

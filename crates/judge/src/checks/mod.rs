@@ -29,7 +29,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
     vec![
         Box::new(operations::CHECK),
         Box::new(expiry::ExpiryCheck::of(header)),
-        Box::new(exits::CHECK),
+        Box::new(exits::ExitCheck::default()),
         Box::new(guarantees::SCENARIO),
         Box::new(guarantees::RECOVERY),
         Box::new(guarantees::CLIENT_CALLS),

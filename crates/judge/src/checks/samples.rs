@@ -86,7 +86,7 @@ pub(crate) fn put(at_s: u64, key: &str) -> Vec<Value> {
     pair(at_s, &0.into(), "put", &key.into(), ["v".into(), "v".into()])
 }
 
-pub(super) fn scan(at_s: u64, pairs: Value) -> Vec<Value> {
+pub(crate) fn scan(at_s: u64, pairs: Value) -> Vec<Value> {
     let page =
         json!({ "start": "k", "end": "l", "limit": 5000, "reverse": false, "key_only": false });
     pair(at_s, &0.into(), "scan", &Value::Null, [page, pairs])
@@ -140,7 +140,7 @@ pub(crate) fn liveness() -> Run {
     Run::new(json!({ "liveness": true }), &[&events.concat()])
 }
 
-fn recorded(file: &str) -> String {
+pub(crate) fn recorded(file: &str) -> String {
     std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(file))
         .expect(file)
 }

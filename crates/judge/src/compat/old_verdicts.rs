@@ -80,7 +80,9 @@ pub(super) fn findings_of(stored: &Assessment) -> Vec<Finding> {
 
 fn of_fields(stored: &Assessment) -> Vec<Finding> {
     let mut findings = operations::findings(stored.checked());
-    findings.extend(exits::findings(stored, false));
+    let has_exit = !stored.ended_by_themselves().is_empty();
+    findings
+        .extend(exits::findings(stored, if has_exit { Kind::AfterExit } else { Kind::Unhealthy }));
     for mut finding in stored.scenario().iter().filter_map(guarantees::of_result) {
         finding.check = guarantees::SCENARIO_CHECK.into();
         findings.push(finding);

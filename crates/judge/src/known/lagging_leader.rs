@@ -2,25 +2,25 @@
 //!
 //! A leader acknowledges a write when it has applied it, and a follower may apply it sooner. So the
 //! bug lets a read miss only a write that is still open on the same store, and that another store
-//! has returned. Each such read is backdated to before that sighting, and the bug is the cause only
-//! if the history is then valid. A read that misses an earlier acknowledged write stays wrong.
+//! has returned. It is the cause only if each of two changes makes the history valid by itself:
+//!
+//! - Such reads begin before that sighting. Reads of other stores and keys stay wrong, and so do those
+//!   of a leader that had applied a later write or had been replaced.
+//! - The followers' reads end with the write. A read stays wrong if it misses an acknowledged write,
+//!   or one that the leader itself had returned.
 //!
 //! ```text
 //! leader    ├──────────── put x=1 ────────────┤
-//! follower      ├─ get: 1 ─┤
+//! follower      ├─ get: 1 ─┤ ─ ─ ─ ─ ─ ─ ─ ─ ►┊
 //! leader        ┊◄ ─ ─ ─ ─ ─ ─ ├─ get: 0 ─┤
 //! ```
 
-use super::circumstances;
-use crate::{Assessment, OPERATIONS};
+mod calls;
+
+use calls::{Call, Place, calls};
 use checker::{Collector, Options, Validity};
-use findings::{
-    Finding,
-    known::{self, REGISTRY},
-};
-use histories::{
-    Answer, Event, Header, Key, Operation, Outcome, Process, ReadError, Source, Value, What,
-};
+use findings::Kind;
+use histories::{Event, Operation, Process};
 use std::collections::BTreeMap;
 
 /// The header field of a run whose raw reads go to followers.
@@ -28,59 +28,40 @@ use std::collections::BTreeMap;
 pub const FOLLOWER_READS: &str = "follower-reads";
 /// A slower read is not explained.
 const READ_NS_MAX: u64 = 2_000_000_000;
+/// The findings that a missed write can become.
+pub(crate) const EFFECTS: [Kind; 5] =
+    [Kind::OldValue, Kind::NoOrder, Kind::LostUpdate, Kind::MissingKey, Kind::UnexpectedKey];
 
-/// An operation that did not fail.
-struct Call<'a> {
-    events: [usize; 2],
-    invoked_ns: u64,
-    completed_ns: u64,
-    operation: &'a Operation,
-    answer: Option<&'a Answer>,
-    /// The region and store of each attempt.
-    places: Vec<(u64, u64)>,
+/// New times for the two events of some reads, by the positions of those events.
+type Times = BTreeMap<[usize; 2], [u64; 2]>;
+
+/// A write that is known to be committed from some time on.
+struct Commit<'a> {
+    write: &'a Call<'a>,
+    known_ns: u64,
+    is_acknowledged: bool,
 }
 
-/// Marks a run's wrong reads as that bug if it accounts for all of them.
-pub(crate) fn with_lagging_leader(
-    mut assessed: Assessment,
-    (header, options): (&Header, &Options),
-    open: impl FnOnce() -> Option<Source>,
-) -> Assessment {
-    let is_candidate = |it: &Finding| it.check == OPERATIONS && it.severity.is_failure();
-    let is_explained = header.fields.contains_key(FOLLOWER_READS)
-        && assessed.findings().iter().any(is_candidate)
-        && open().and_then(read).and_then(|it| check_backdated(it, options))
-            == Some(Validity::Valid);
-    if !is_explained {
-        return assessed;
-    }
-    let run = circumstances(header, &assessed);
-    for finding in assessed.details.findings.iter_mut().filter(|it| is_candidate(it)) {
-        finding.cause = Some("leader-read-behind-follower".into());
-        known::mark(std::slice::from_mut(finding), REGISTRY, &run);
-    }
-    assessed.concluded()
+/// Checks what the bug leaves unexplained. In a growing history, an open write may be on any store.
+pub(crate) fn check_rest(
+    events: &[Event],
+    options: &Options,
+    is_growing: bool,
+) -> Option<Validity> {
+    let calls = calls(events, is_growing);
+    let end_ns = events.iter().map(|it| it.time_ns).max()?.saturating_add(1);
+    let first = check_with(events.to_vec(), backdated(&calls), options)?;
+    Some(first.merge(check_with(events.to_vec(), postponed(&calls, end_ns), options)?))
 }
 
-fn read(source: Source) -> Option<Vec<Event>> {
-    let mut events = Vec::new();
-    let read = source.visit_with_attempts(|event, attempts| {
-        events.push(Event { attempts: attempts.to_vec(), ..event.to_event() });
-        Ok::<(), ReadError>(())
-    });
-    read.ok().map(|_| events)
-}
-
-fn check_backdated(mut events: Vec<Event>, options: &Options) -> Option<Validity> {
+fn check_with(mut events: Vec<Event>, times: Times, options: &Options) -> Option<Validity> {
     let id = |it: &Event| if let Process::Client(id) = it.process { id } else { 0 };
     let unused = events.iter().map(id).max()?.checked_add(1)?..u64::MAX;
-    for (([invocation, completion], time_ns), id) in
-        backdated(&calls(&events)).into_iter().zip(unused)
-    {
-        // It may now overlap its client's previous operation.
-        (events[invocation].process, events[completion].process) =
-            (Process::Client(id), Process::Client(id));
-        events[invocation].time_ns = time_ns;
+    for ((positions, times), id) in times.into_iter().zip(unused) {
+        for (at, time_ns) in positions.into_iter().zip(times) {
+            // It may now overlap another operation of its client.
+            (events[at].process, events[at].time_ns) = (Process::Client(id), time_ns);
+        }
     }
     events.sort_by_key(|it| it.time_ns);
     let mut collector = Collector::new();
@@ -90,105 +71,101 @@ fn check_backdated(mut events: Vec<Event>, options: &Options) -> Option<Validity
     Some(checker::check(&collector.finish(), options).validity)
 }
 
-/// Returns the events and the new start of each read that the bug may have affected.
-fn backdated(calls: &[Call<'_>]) -> BTreeMap<[usize; 2], u64> {
-    let mut starts = BTreeMap::new();
-    for (at, write) in calls.iter().enumerate().filter(|it| !it.1.operation.is_read()) {
-        let meanwhile =
-            calls[..at].iter().rev().take_while(|it| it.completed_ns >= write.invoked_ns);
-        let sighting = meanwhile.filter(|it| it.meets(write, false) && it.returns(write)).last();
-        let Some(sighting) = sighting else { continue };
-        let after = calls.partition_point(|it| it.completed_ns < sighting.completed_ns);
+/// The reads of a write's keys that ended while it was open, or up to `late_ns` afterwards.
+fn reads_during<'a>(
+    calls: &'a [Call<'a>],
+    write: &'a Call<'a>,
+    late_ns: u64,
+) -> impl Iterator<Item = &'a Call<'a>> {
+    let first = calls.partition_point(|it| it.completed_ns < write.invoked_ns);
+    let until_ns = write.completed_ns.saturating_add(late_ns);
+    calls[first..]
+        .iter()
+        .take_while(move |it| it.completed_ns <= until_ns)
+        .filter(move |it| it.reads(write))
+}
+
+fn postponed(calls: &[Call<'_>], end_ns: u64) -> Times {
+    let mut times = Times::new();
+    for write in calls.iter().filter(|it| !it.operation.is_read()) {
+        let applied_ns = if write.answer.is_some() { write.completed_ns } else { end_ns };
+        for read in reads_during(calls, write, 0).filter(|it| it.meets(write, false)) {
+            let [_, end] = times.entry(read.events).or_insert([read.invoked_ns, applied_ns]);
+            *end = applied_ns.max(*end);
+        }
+    }
+    times
+}
+
+fn backdated(calls: &[Call<'_>]) -> Times {
+    let (mut times, commits) = (Times::new(), commits(calls));
+    for write in calls.iter().filter(|it| !it.operation.is_read()) {
+        let is_sighting = |it: &&Call<'_>| it.meets(write, false) && it.returns(write);
+        let sightings: Vec<_> = reads_during(calls, write, 0).filter(is_sighting).collect();
+        let Some(first) = sightings.first() else { continue };
         // A read that began before the acknowledgement may end after it.
-        let until_ns = write.completed_ns.saturating_add(READ_NS_MAX);
-        for read in calls[after..].iter().take_while(|it| it.completed_ns <= until_ns) {
-            if (sighting.completed_ns..=write.completed_ns).contains(&read.invoked_ns)
-                && read.operation.is_read()
-                && read.meets(write, true)
-            {
-                let start = starts.entry(read.events).or_insert(u64::MAX);
-                *start = sighting.invoked_ns.max(write.invoked_ns).min(*start);
+        let reads = reads_during(calls, write, READ_NS_MAX);
+        for read in reads.filter(|it| it.invoked_ns <= write.completed_ns && it.meets(write, true))
+        {
+            // Values repeat, so the earlier sightings may be of another write.
+            let last = sightings.iter().rfind(|it| it.completed_ns <= read.invoked_ns);
+            if last.is_some_and(|it| may_lag(read, write, it.completed_ns, &commits)) {
+                let [begin, _] =
+                    times.entry(read.events).or_insert([read.invoked_ns, read.completed_ns]);
+                *begin = first.invoked_ns.max(write.invoked_ns).min(*begin);
             }
         }
     }
-    starts
+    times
 }
 
-/// Returns them in the order of their completions.
-fn calls(events: &[Event]) -> Vec<Call<'_>> {
-    let (mut open, mut calls) = (BTreeMap::new(), Vec::new());
-    for (at, event) in events.iter().enumerate() {
-        match &event.what {
-            What::Invoke(operation) => _ = open.insert(event.process, (at, operation)),
-            What::Complete(_, outcome) if *outcome != Outcome::Fail => {
-                calls.extend(open.remove(&event.process).map(|(invocation, operation)| Call {
-                    events: [invocation, at],
-                    invoked_ns: events[invocation].time_ns,
-                    completed_ns: event.time_ns,
-                    operation,
-                    answer: if let Outcome::Ok(answer) = outcome { Some(answer) } else { None },
-                    places:
-                        event.attempts.iter().filter_map(|it| it.region.zip(it.store)).collect(),
-                }));
-            }
-            _ => {}
+/// Returns them in the order in which they became known. A CAS may have written nothing.
+fn commits<'a>(calls: &'a [Call<'a>]) -> Vec<Commit<'a>> {
+    let mut all = Vec::new();
+    for write in calls.iter().filter(|it| !it.operation.is_read()) {
+        if write.answer.is_some() && !matches!(write.operation, Operation::Cas { .. }) {
+            all.push(Commit { write, known_ns: write.completed_ns, is_acknowledged: true });
+        }
+        if matches!(write.operation, Operation::Put { .. }) {
+            let mut gets = reads_during(calls, write, 0)
+                .filter(|it| matches!(it.operation, Operation::Get { .. }));
+            let seen = gets.find(|it| it.returns(write));
+            all.extend(seen.map(|it| Commit {
+                write,
+                known_ns: it.completed_ns,
+                is_acknowledged: false,
+            }));
         }
     }
-    calls.sort_by_key(|it| it.completed_ns);
-    calls
+    all.sort_by_key(|it| it.known_ns);
+    all
 }
 
-impl Call<'_> {
-    /// Returns true if it went to a region of the write, on the same store or on another.
-    fn meets(&self, write: &Self, on_same_store: bool) -> bool {
-        let fits = |own: &(u64, u64)| {
-            write.places.iter().any(|it| it.0 == own.0 && (it.1 == own.1) == on_same_store)
-        };
-        self.places.iter().any(fits)
-    }
-
-    /// Returns true if it is a read that shows the write's effect on some key.
-    fn returns(&self, write: &Self) -> bool {
-        match write.operation {
-            Operation::Put { key, value, .. } | Operation::Cas { key, new: value, .. } => {
-                self.shows(key, Some(value))
+/// Returns false if, before the read, its store had applied a later write than the one that was seen
+/// at `seen_ns`, or another store had committed one as the region's leader.
+fn may_lag(read: &Call<'_>, write: &Call<'_>, seen_ns: u64, commits: &[Commit<'_>]) -> bool {
+    let since = &commits[commits.partition_point(|it| it.known_ns < write.invoked_ns)..];
+    let meanwhile = &since[..since.partition_point(|it| it.known_ns < read.invoked_ns)];
+    let overtakes = |commit: &Commit<'_>, own: &Place| {
+        commit.write.places.iter().filter(|it| it.region == own.region).any(|it| {
+            if it.store == own.store {
+                commit.is_acknowledged && it.sent_ns > seen_ns
+            } else {
+                it.sent_ns > own.sent_ns
             }
-            Operation::BatchPut { pairs } => pairs.iter().any(|it| self.shows(&it.0, Some(&it.1))),
-            Operation::Delete { key } => self.shows(key, None),
-            Operation::BatchDelete { keys } => keys.iter().any(|it| self.shows(it, None)),
-            Operation::DeleteRange { start, end } => {
-                let covers = |key: &Key| key >= start && end.as_ref().is_none_or(|end| key < end);
-                let own = match self.operation {
-                    Operation::Get { key } => std::slice::from_ref(key),
-                    Operation::BatchGet { keys } => keys,
-                    _ => std::slice::from_ref(start),
-                };
-                own.iter().any(|it| covers(it) && self.shows(it, None))
-            }
-            _ => false,
-        }
-    }
-
-    fn shows(&self, key: &Key, value: Option<&Value>) -> bool {
-        match (self.operation, self.answer) {
-            (Operation::Get { key: own }, Some(Answer::Got(got))) => {
-                own == key && got.as_ref() == value
-            }
-            (_, Some(Answer::GotBatch(all))) => {
-                all.iter().any(|it| it.0 == *key && it.1.as_ref() == value)
-            }
-            (_, Some(Answer::Scanned(all))) => {
-                all.iter().find(|it| it.0 == *key).map(|it| &it.1) == value
-            }
-            _ => false,
-        }
-    }
+        })
+    };
+    let lags = |own: &Place| {
+        read.places.iter().any(|it| it.region == own.region && it.store == own.store)
+            && !meanwhile.iter().any(|it| overtakes(it, own))
+    };
+    write.completed_ns == u64::MAX || write.places.iter().any(lags)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use histories::Attempt;
+    use histories::{Answer, Attempt, Outcome, What};
 
     /// Each call on the one key is a put or a get, with its value, times and store.
     fn validity(calls: &[(&str, &str, [u64; 2], Option<u64>)]) -> Option<Validity> {
@@ -215,7 +192,7 @@ mod tests {
                 vec![attempt],
             ));
         }
-        check_backdated(events, &Options::default())
+        check_rest(&events, &Options::default(), false)
     }
 
     #[test]

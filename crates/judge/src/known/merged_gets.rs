@@ -4,16 +4,10 @@
 //! writes that no client knew of at that time. The checker shows just the first few anomalies, so
 //! such gets are removed from the whole history, and the bug is the cause only if the rest is valid.
 
-use super::circumstances;
-use crate::Assessment;
-use checker::{AnomalyKind, Collector, Options, TransactionsVerdict, Validity};
-use findings::{
-    Finding, Kind,
-    known::{self, REGISTRY},
-};
+use checker::{AnomalyKind, Collector, Options, TransactionsVerdict};
+use findings::{Finding, Kind};
 use histories::{
-    Answer, Committed, Event, Header, Key, Mode, Operation, Outcome, ReadError, Seen, Source, Step,
-    Transaction, Value, What,
+    Answer, Committed, Event, Key, Mode, Operation, Outcome, Seen, Step, Transaction, Value, What,
 };
 use std::collections::BTreeMap;
 
@@ -47,47 +41,12 @@ struct Version<'a> {
     visible_ns: u64,
 }
 
-fn is_candidate(it: &Finding) -> bool {
+pub(crate) fn is_candidate(it: &Finding) -> bool {
     it.kind == Kind::Isolation && EFFECTS.iter().any(|effect| effect.to_string() == it.name)
 }
 
-/// Returns true if only the whole history can tell a finding from this bug.
-pub(crate) fn may_be_merged_get(it: &Finding, header: &Header, so_far: &Assessment) -> bool {
-    is_candidate(it) && super::may_merge_gets(header, so_far)
-}
-
-/// Marks a run's anomalies as `merged-gets` if that bug accounts for all of them.
-pub(crate) fn with_merged_gets(
-    mut assessed: Assessment,
-    (header, options): (&Header, &Options),
-    open: impl FnOnce() -> Option<Source>,
-) -> Assessment {
-    let run = circumstances(header, &assessed);
-    if !run.merges_gets || !assessed.findings().iter().any(is_candidate) {
-        return assessed;
-    }
-    let Some(rest) = open().and_then(|source| check_rest(source, options)) else { return assessed };
-    for finding in assessed.details.findings.iter_mut().filter(|it| is_candidate(it)) {
-        if rest.validity == Validity::Valid {
-            finding.cause = Some("merged-gets".into());
-            known::mark(std::slice::from_mut(finding), REGISTRY, &run);
-        } else if let Some(other) =
-            rest.anomalies.iter().find(|it| it.kind.to_string() == finding.name)
-        {
-            finding.sentence.clone_from(&other.counterexample.sentence);
-        }
-    }
-    assessed.concluded()
-}
-
 /// Checks a history without the gets that the bug explains.
-fn check_rest(source: Source, options: &Options) -> Option<TransactionsVerdict> {
-    let mut events = Vec::new();
-    let read = source.visit(|event| {
-        events.push(event.to_event());
-        Ok::<(), ReadError>(())
-    });
-    read.ok()?;
+pub(crate) fn check_rest(mut events: Vec<Event>, options: &Options) -> Option<TransactionsVerdict> {
     for (event, step) in explained_gets(&calls(&events)).into_iter().rev() {
         remove_get(&mut events[event].what, step);
     }

@@ -23,7 +23,7 @@ fn transaction((from, to): (u64, u64), step: [&str; 3], timestamps: &[u64]) -> [
 }
 
 /// More gets miss a concurrent commit than the checker shows.
-fn merged_gets() -> Run {
+pub(crate) fn merged_gets() -> Run {
     let mut run = Run::default()
         .with(&transaction((1, 2), ["w", "a", "1"], &[10, 11]))
         .with(&transaction((3, 90), ["w", "a", "2"], &[20, 21]))
@@ -81,7 +81,9 @@ fn merged_gets_excuse_only_gets_that_miss_a_concurrent_commit() {
         ("write conflict", vec![write(&[100, 102]), other(&[101, 103])], false),
         ("old start", vec![transaction(late, ["w", "b", "1"], &[15, 100])], false),
     ] {
-        assert_eq!(is_known(&merged_gets().with(&added.concat())), expected, "{case}");
+        let run = merged_gets().with(&added.concat());
+        assert_eq!(is_known(&run), expected, "{case}");
+        assert_eq!(crate::prefix::tests::stop(&run, 0, false).is_none(), expected, "{case}");
     }
 }
 

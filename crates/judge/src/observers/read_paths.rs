@@ -4,9 +4,10 @@ use super::ObserverReport;
 use crate::{
     check::{Facts, Outcome, missing, vacuous},
     compat::clients_of_paths,
+    excuses::{Claim, Premise},
     progress::stall,
 };
-use findings::{Kind, Requested, Status, Topic};
+use findings::{Kind, Requested, Status, Topic, excuse::Ground};
 use histories::{
     ClientId, EventRef, Operation, OperationRef, OutcomeRef, Process, StepKind, WhatRef,
 };
@@ -16,6 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Earlier releases made no read after healing. In their runs, a path may be silent for this long.
 const SILENT_MS_MAX: u64 = 30_000;
+const UNSEEN: &str = "was not seen to serve after healing";
 
 /// How one read path ended.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,43 +109,47 @@ impl Reads {
         for (path, PathReport { client, end, lacking }) in self.paths(report, at_ns) {
             let reads = report.counts.get(&path).copied().unwrap_or(0);
             let sentence = |detail: &str| format!("--read-paths {path} {detail}");
-            let (status, detail, finding) = match end {
+            let (status, detail, claim) = match end {
                 PathEnd::Needs(versions) => {
                     (Status::NotTested, format!("needs TiKV {versions}"), None)
                 }
                 _ if reads == 0 => {
                     let detail = "served no read";
                     let why = own_reason.take().unwrap_or_else(|| sentence(detail));
-                    (Status::NotTested, detail.into(), Some(vacuous(why)))
+                    (Status::NotTested, detail.into(), Some(Claim::from(vacuous(why))))
                 }
                 PathEnd::Served => (
                     Status::Passed,
                     format!("{reads} read{}", if reads == 1 { "" } else { "s" }),
                     None,
                 ),
-                PathEnd::Failed { tried_ms, error, doubt } if !has_exit => {
+                PathEnd::Failed { tried_ms, error, doubt } => {
                     let failed =
                         format!("served no read for {} after healing ({error})", seconds(tried_ms));
-                    let (status, kind, detail) = match doubt {
-                        None => (Status::Failed, Kind::Stall, failed),
-                        Some(it) => {
-                            (Status::NotTested, Kind::DoubtfulStall, format!("{failed}, but {it}"))
-                        }
+                    let finding = stall(Kind::Stall, &path, sentence(&failed)).at(Some(at_ns));
+                    let (status, detail) = match &doubt {
+                        _ if has_exit => (Status::NotTested, UNSEEN.into()),
+                        None => (Status::Failed, failed),
+                        Some(it) => (Status::NotTested, format!("{failed}, but {it}")),
                     };
-                    let finding = stall(kind, &path, sentence(&detail)).at(Some(at_ns));
-                    (status, detail, Some(finding))
+                    let waited_ns = tried_ms.saturating_mul(1_000_000).max(Premise::WAIT_NS_MAX);
+                    let premises =
+                        [Premise::ServersUp { at_ns }, Premise::waited(waited_ns, at_ns)];
+                    let doubt = doubt.map(|it| Premise::Refuted(Ground::Conditions.doubts(it)));
+                    (status, detail, Some(Claim::new(finding, premises.into_iter().chain(doubt))))
                 }
-                PathEnd::Failed { .. } | PathEnd::NotRead => {
-                    let detail = "was not seen to serve after healing";
-                    let is_explained = has_exit || facts.is_unhealthy();
+                PathEnd::NotRead => {
+                    let premises = [Premise::ServersUp { at_ns }, Premise::Healthy];
                     (
                         Status::NotTested,
-                        detail.into(),
-                        (!is_explained).then(|| missing(sentence(detail))),
+                        UNSEEN.into(),
+                        Some(Claim::new(missing(sentence(UNSEEN)), premises)),
                     )
                 }
             };
-            outcome.findings.extend(finding.map(|it| it.distinguished_by(&path)));
+            outcome.claims.extend(
+                claim.map(|it| Claim::new(it.finding.distinguished_by(&path), it.premises)),
+            );
             let wrong = wrong_read(report, &path, client, facts).map(|it| (Status::Failed, it));
             let (status, detail) = wrong.unwrap_or((status, detail));
             outcome.results.push(Requested::new(Topic::ReadPath, path, status, detail));

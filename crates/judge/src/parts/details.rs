@@ -2,6 +2,7 @@
 
 use super::{FAULTS_MAX, REASONS_MAX};
 use crate::{Details, observers::ObserverReport};
+use findings::Finding;
 use liveness::Liveness;
 use std::collections::BTreeMap;
 
@@ -25,18 +26,8 @@ pub(super) fn add(whole: &mut Details, part: &Details, shift: Shift) {
         let sum = whole.load.entry(kind.clone()).or_default();
         *sum = [*sum, *counts].into_iter().sum();
     }
-    for finding in &part.findings {
-        // Repetitions are limited, so that they cannot crowd out another finding.
-        let is_first = whole.findings.iter().all(|it| {
-            (&it.identity, it.severity, &it.known)
-                != (&finding.identity, finding.severity, &finding.known)
-        });
-        if is_first || whole.findings.len() < REASONS_MAX {
-            let mut finding = finding.clone().at(finding.at_ns.map(|it| it + shift.ns));
-            finding.part = Some(shift.part);
-            whole.findings.push(finding);
-        }
-    }
+    add_findings(&mut whole.findings, &part.findings, shift);
+    add_findings(&mut whole.excused, &part.excused, shift);
     for check in &part.checks {
         match whole.checks.iter_mut().find(|it| it.check == check.check) {
             Some(sum) => add_counts(&mut sum.covered, &check.covered),
@@ -48,6 +39,22 @@ pub(super) fn add(whole: &mut Details, part: &Details, shift: Shift) {
     add_report(&mut whole.change_feed, part.change_feed.as_ref());
     if let Some(liveness) = &part.liveness {
         add_liveness(&mut whole.liveness, liveness, shift);
+    }
+}
+
+/// Repetitions are limited, so that they cannot crowd out another finding.
+fn add_findings(whole: &mut Vec<Finding>, part: &[Finding], shift: Shift) {
+    let grounds = |it: &Finding| it.excuses.iter().map(|it| it.ground).collect::<Vec<_>>();
+    for finding in part {
+        let is_first = whole.iter().all(|it| {
+            (&it.identity, it.severity, &it.known, grounds(it))
+                != (&finding.identity, finding.severity, &finding.known, grounds(finding))
+        });
+        if is_first || whole.len() < REASONS_MAX {
+            let mut finding = finding.clone().at(finding.at_ns.map(|it| it + shift.ns));
+            finding.part = Some(shift.part);
+            whole.push(finding);
+        }
     }
 }
 

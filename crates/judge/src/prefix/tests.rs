@@ -6,7 +6,6 @@ use crate::{
     checks::samples::{self, Run, liveness, nemesis, stall, traffic},
 };
 use checks::early_stop::EVENT;
-use findings::Kind;
 use serde_json::json;
 
 /// The failure at which a run stops, if its last `previewed` events are not recorded yet.
@@ -19,7 +18,7 @@ pub(crate) fn stop(run: &Run, previewed: usize, includes_known: bool) -> Option<
     let previews: Vec<What> = events.drain(events.len() - previewed..).map(|it| it.what).collect();
     let mut operations = checker::Collector::new();
     for event in events {
-        prefix.observe(event.borrowed());
+        prefix.record(&event);
         operations.push(event).expect("well formed");
     }
     let checked = checker::check(&operations.finish(), &checker::Options::default());

@@ -8,6 +8,7 @@ use crate::{
     Assessment, Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     ended_processes::quoted,
+    excuses::{Claim, Premise},
     faults_seen::FaultSeen,
     promises::END_CHECK,
 };
@@ -89,14 +90,12 @@ impl Check for RequestCheck {
         details.requests = results;
         // A run that was cut short or broke down cannot pass, and has a better reason.
         let explains = |it: &Finding| it.check == END_CHECK || it.kind == Kind::Crash;
-        let is_explained = facts.measured.ended_early().is_some()
-            || facts.is_unhealthy()
-            || details.findings.iter().any(explains);
+        let claim = |it| {
+            Claim::new(it, [Premise::FullLength, Premise::Healthy, Premise::NoFinding(explains)])
+        };
         let mut unmet = unmet(&asks, &details.requests);
-        unmet.retain(|it| {
-            !is_explained && details.findings.iter().all(|own| own.detail() != it.detail())
-        });
-        Outcome::of(unmet).covering(REQUESTS, tested as u64)
+        unmet.retain(|it| details.findings.iter().all(|own| own.detail() != it.detail()));
+        Outcome::claiming(unmet.into_iter().map(claim)).covering(REQUESTS, tested as u64)
     }
 }
 

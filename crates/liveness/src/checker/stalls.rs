@@ -1,14 +1,14 @@
 //! Turns the outages and waits that exceeded their bounds into violations.
 
-use super::{Checker, LOSE_STORE, NS_PER_MS};
+use super::{Checker, LOSE_STORE, NS_PER_MS, evidence::Evidence};
 use crate::{
     bound_results::Trial,
-    context::{Context, Excuses, MAYBE_STOPPED},
+    exceeded::Exceeded,
     impairments::Impairment,
     observation::{Outage, Setup, Wait},
     outages::stretches,
+    pd::Issued,
     result::Violation,
-    starvation::Stall,
     stretch::Stretch,
     timing::{Check, seconds},
 };
@@ -16,6 +16,8 @@ use std::collections::BTreeSet;
 
 #[derive(Default)]
 pub(super) struct Stalls {
+    pub exceeded: Vec<Exceeded>,
+    /// The stretches that say something about their bound.
     pub trials: Vec<Trial>,
     of_waits: Vec<Violation>,
     /// The regions that the run gave up probing, each with true if it exceeded a bound.
@@ -23,20 +25,23 @@ pub(super) struct Stalls {
 }
 
 impl Stalls {
-    /// Drops the stretches whose length is unknown because the tester did not run. They neither pass
-    /// nor fail. One that is too long even without that time stays, in doubt.
-    pub fn drop_unwatched(&mut self, context: &Context) {
-        self.trials.retain_mut(|Trial { stretch, violation }| {
-            let ms = context.suspended_ms(stretch.window);
-            if let Some(it) = violation.as_mut().filter(|_| ms > 0) {
-                it.doubt = Some(format!("the tester was suspended for {} of that", seconds(ms)));
-            }
-            ms == 0 || stretch.length_ms().saturating_sub(ms) > stretch.bound.ms
-        });
-    }
-
-    pub fn violations(&self) -> impl Iterator<Item = &Violation> {
-        self.trials.iter().filter_map(|it| it.violation.as_ref()).chain(&self.of_waits)
+    /// Adds a stretch. A late one is cut to its first uninterrupted part that is late by itself.
+    fn add(
+        &mut self,
+        mut stretch: Stretch,
+        evidence: &Evidence<'_>,
+        examine: impl Fn(&Stretch) -> Exceeded,
+    ) {
+        if let Some(part) = evidence.late_part(stretch.time(), stretch.check, stretch.bound.ms) {
+            stretch.window = (part.start, part.end);
+        }
+        let exceeded = stretch.is_late().then(|| examine(&stretch));
+        let violation = exceeded.as_ref().and_then(Exceeded::reported);
+        self.exceeded.extend(exceeded);
+        // No bound passes by a stretch whose length is unknown.
+        if violation.is_some() || evidence.context.suspended_ms(stretch.window) == 0 {
+            self.trials.push(Trial { stretch, violation });
+        }
     }
 
     /// The violations during which no fault was on the leader.
@@ -47,11 +52,13 @@ impl Stalls {
 }
 
 impl Checker {
-    pub(super) fn stalls(&self, excuses: &Excuses<'_>) -> Stalls {
-        let (setup, mut found) = (excuses.setup, Stalls::default());
+    pub(super) fn stalls(&self, evidence: &Evidence<'_>) -> Stalls {
+        let (setup, mut found) = (evidence.absent.setup, Stalls::default());
         for stretch in self.issued.stretches(&self.impairments, self.series.covered().1, setup) {
-            let violation = stretch.is_late().then(|| self.of_pd(&stretch, excuses)).flatten();
-            found.trials.push(Trial { stretch, violation });
+            found.add(stretch, evidence, |late| {
+                let violation = Issued::violation(late, &self.impairments);
+                Exceeded { excuse: evidence.of_pd(&violation, late), violation }
+            });
         }
         for outage in &self.outages {
             let all = stretches(outage, &self.impairments, setup);
@@ -59,36 +66,23 @@ impl Checker {
                 found.abandoned.push((outage.region, all.iter().any(Stretch::is_late)));
             }
             for stretch in all {
-                let late = stretch.is_late().then(|| self.of_outage(outage, &stretch, excuses));
-                let violation = late.filter(|it| !excuses.explain_outage(it, outage));
-                found.trials.push(Trial { stretch, violation });
+                found.add(stretch, evidence, |late| {
+                    let violation = self.of_outage(outage, late);
+                    Exceeded { excuse: evidence.of_outage(&violation, late, outage), violation }
+                });
             }
         }
-        let late = self.waits.iter().filter_map(|(wait, at_ns)| self.of_wait(wait, *at_ns, setup));
-        found.of_waits.extend(late.filter(|it| !excuses.explain_wait(it)));
-        let all = found.trials.iter_mut().filter_map(|it| it.violation.as_mut());
-        for it in all.chain(&mut found.of_waits) {
-            if setup.timing.is_assumed && setup.own_failover_bound().as_ref() != Some(&it.bound) {
-                it.doubt.get_or_insert("the servers' timers are not known".into());
-            }
+        for (wait, at_ns) in &self.waits {
+            let Some(violation) = self.of_wait(wait, *at_ns, setup) else { continue };
+            let exceeded =
+                Exceeded { excuse: evidence.of_wait(&violation, wait, *at_ns), violation };
+            found.of_waits.extend(exceeded.reported());
+            found.exceeded.push(exceeded);
         }
         found
     }
 
-    fn of_pd(&self, stretch: &Stretch, excuses: &Excuses<'_>) -> Option<Violation> {
-        let has_returned = self.passed().iter().any(|it| it.0 == Check::Timestamps);
-        let mut it =
-            self.issued.violation(stretch, (&self.impairments, &self.series), has_returned);
-        if excuses.explain_pd(&it, !self.issued.reaches(stretch.window.1)) {
-            return None;
-        }
-        if stretch.failover.is_some() && excuses.explain_pd(&it, true) {
-            it.doubt.get_or_insert(MAYBE_STOPPED.into());
-        }
-        Some(it)
-    }
-
-    fn of_outage(&self, outage: &Outage, stretch: &Stretch, excuses: &Excuses<'_>) -> Violation {
+    fn of_outage(&self, outage: &Outage, stretch: &Stretch) -> Violation {
         let length_ms = stretch.length_ms();
         let Stretch { check, window, bound, failover } = stretch.clone();
         let although = match check {
@@ -99,10 +93,7 @@ impl Checker {
         let responses =
             outage.responses.iter().map(|(store, said)| format!("store-{store}: {said}"));
         let active = self.impairments.during((window.0, window.0));
-        // A leader that hangs must be replaced, whatever the check that applied without it.
-        let bound_ms = bound.ms.max(excuses.setup.timing.bound(Check::Service, false).ms);
         let voters: BTreeSet<u64> = outage.voters.iter().flatten().copied().collect();
-        let stall = Stall { window, bound_ms, outage: Some(outage) };
         Violation {
             check,
             region: Some(outage.region),
@@ -117,7 +108,7 @@ impl Checker {
             bound,
             faults: active.map(|it| self.impairments.describe(it)).collect(),
             reports: std::iter::once(format!("PD: {}", outage.pd)).chain(responses).collect(),
-            doubt: stall.doubt(&excuses.conditions(outage), &self.impairments),
+            doubt: None,
         }
     }
 
@@ -125,16 +116,7 @@ impl Checker {
         let (missing, bound) = (wait.missing.as_ref()?, setup.timing.bound(wait.check, false));
         let begin_ns = at_ns.saturating_sub(wait.stalled_ms.saturating_mul(NS_PER_MS));
         let is_of_loss = |it: &&Impairment| self.impairments.name(it) == Some(LOSE_STORE);
-        let (lost, others): (Vec<_>, Vec<_>) =
-            self.impairments.during((begin_ns, at_ns)).partition(is_of_loss);
-        let doubt = match others.first() {
-            Some(it) => Some(format!("{} was not healed", self.impairments.describe(it))),
-            None if wait.stalled_ms <= bound.ms => {
-                Some("the cluster was still making progress".into())
-            }
-            None => Stall { window: (begin_ns, at_ns), bound_ms: bound.ms, outage: None }
-                .doubt(&wait.conditions, &self.impairments),
-        };
+        let lost = self.impairments.during((begin_ns, at_ns)).filter(is_of_loss);
         Some(Violation {
             check: wait.check,
             region: None,
@@ -143,9 +125,9 @@ impl Checker {
             length_ms: wait.stalled_ms,
             sentence: format!("after {} without progress, {missing}", seconds(wait.stalled_ms)),
             bound,
-            faults: lost.into_iter().map(|it| self.impairments.describe(it)).collect(),
+            faults: lost.map(|it| self.impairments.describe(it)).collect(),
             reports: Vec::new(),
-            doubt,
+            doubt: None,
         })
     }
 }

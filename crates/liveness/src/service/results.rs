@@ -9,12 +9,12 @@ use super::{
 };
 use crate::{
     bound_results::{ABSENT, of_violations, result},
-    checker::NS_PER_MS,
-    context::Context,
-    result::Violation,
+    checker::{AFTERMATH_NS, NS_PER_MS},
+    context::{Context, MAYBE_STOPPED},
+    exceeded::Exceeded,
     timing::{Check, seconds},
 };
-use findings::{Requested, Status};
+use findings::{Requested, Status, excuse::Ground};
 use serde::{Deserialize, Serialize};
 
 /// A bound on throughput or latency, as a chart draws it.
@@ -35,7 +35,7 @@ pub struct ServiceLimit {
 /// What the check of the bounds found.
 #[derive(Default)]
 pub(crate) struct Checked {
-    pub violations: Vec<Violation>,
+    pub exceeded: Vec<Exceeded>,
     pub gaps: Vec<String>,
     pub results: Vec<Requested>,
     pub limits: Vec<ServiceLimit>,
@@ -43,7 +43,7 @@ pub(crate) struct Checked {
 
 /// The check of one goal under all faults.
 struct OfGoal<'a> {
-    violations: Vec<Violation>,
+    exceeded: Vec<Exceeded>,
     /// Why it was not tested, or not under every fault.
     flaw: Option<String>,
     /// The worst window, and the longest time until the goal stayed met, each with its fault. That
@@ -73,8 +73,9 @@ pub(crate) fn check(
         };
         let name = if limit.is_some() { flag } else { "--recovery-max" };
         checked.gaps.extend(own.flaw.iter().map(|why| format!("{name} was not tested: {why}")));
+        let violations: Vec<_> = own.exceeded.iter().filter_map(Exceeded::reported).collect();
         let unmet =
-            of_violations(own.violations.iter()).or(own.flaw.map(|why| (Status::NotTested, why)));
+            of_violations(violations.iter()).or(own.flaw.map(|why| (Status::NotTested, why)));
         let decided = |worst: String, fault: &str, limit: String| match &unmet {
             Some(untested @ (Status::NotTested, _)) => untested.clone(),
             _ => (
@@ -94,7 +95,7 @@ pub(crate) fn check(
         recoveries.extend(
             bounds.recovery_max_ms.map(|limit| (ms, decided(worst, fault, seconds(limit)))),
         );
-        checked.violations.append(&mut own.violations);
+        checked.exceeded.append(&mut own.exceeded);
         checked.limits.push(own.limit);
     }
     let recovery = recoveries.into_iter().max_by_key(|(ms, (status, _))| {
@@ -119,7 +120,7 @@ fn of_goal<'a>(
     };
     let flaw =
         if faults.is_empty() { Some("no fault began".into()) } else { it.flaw_of_baseline(goal) };
-    let mut own = OfGoal { violations: Vec::new(), flaw, worst: None, slowest: None, limit };
+    let mut own = OfGoal { exceeded: Vec::new(), flaw, worst: None, slowest: None, limit };
     if own.flaw.is_some() {
         return own;
     }
@@ -128,23 +129,38 @@ fn of_goal<'a>(
     for fault in faults {
         if context.suspended_ms((fault.begin_ns, fault.next_ns.min(it.series.covered().1))) > 0 {
             own.flaw.get_or_insert(format!("the tester was suspended under {}", fault.name));
+            // A miss before the suspension still counts.
+            let mut watched = fault.clone();
+            let first = context.interruptions(fault.begin_ns..fault.next_ns).next();
+            watched.next_ns = first.map_or(0, |it| it.start.saturating_sub(AFTERMATH_NS));
+            let due = it.due(&watched, goal);
+            if due.len() >= WINDOW as usize && !goal.misses(it.series, due).is_empty() {
+                own.add(it, goal, &watched, &fault.name, context);
+            }
             continue;
         }
         if !it.has_watched(fault, goal) {
             own.flaw.get_or_insert(format!("{} was watched for too short a time", fault.name));
         }
         if it.due(fault, goal).len() >= WINDOW as usize {
-            own.add(it, goal, fault, context);
+            own.add(it, goal, fault, &fault.name, context);
         }
     }
     own
 }
 
 impl<'a> OfGoal<'a> {
-    fn add(&mut self, it: &Experiment<'_>, goal: Goal, fault: &'a Period, context: &Context) {
+    fn add(
+        &mut self,
+        it: &Experiment<'_>,
+        goal: Goal,
+        fault: &Period,
+        name: &'a str,
+        context: &Context,
+    ) {
         let (all, due) = (goal.slices(it.series, fault), it.due(fault, goal));
         let levels = (due.start..=due.end - WINDOW).map(|at| it.series.level(at..at + WINDOW));
-        let levels = levels.map(|level| (level, &*fault.name)).chain(self.worst);
+        let levels = levels.map(|level| (level, name)).chain(self.worst);
         self.worst = levels.max_by_key(|it| goal.badness(it.0));
         let back = goal.met_from(it.series, all.clone());
         let back_ms = match back {
@@ -152,7 +168,7 @@ impl<'a> OfGoal<'a> {
             Some(at) => start_ns(at).saturating_sub(fault.begin_ns) / NS_PER_MS,
             None => u64::MAX,
         };
-        self.slowest = self.slowest.max(Some((back_ms, &fault.name)));
+        self.slowest = self.slowest.max(Some((back_ms, name)));
         let Some((mut violation, missed)) = it.violation(fault, goal) else { return };
         for (from, to) in missed.iter().map(times) {
             match self.limit.missed_ns.last_mut() {
@@ -165,13 +181,13 @@ impl<'a> OfGoal<'a> {
         }
         // The loss of any server can cost throughput, but only from then on.
         let (missed_ns, lasts) = (times(&missed[0]).1, back.is_none() && fault.next_ns == u64::MAX);
+        let mut excuse = violation.doubt.take().map(|it| Ground::Conditions.doubts(it));
         if context.absences.iter().any(|it| it.covers(missed_ns).unwrap_or(lasts)) {
             self.flaw.get_or_insert(ABSENT.into());
-            return;
+            excuse = Some(Ground::Exit.dismisses(ABSENT));
+        } else if context.absences.iter().any(|it| it.covers(missed_ns).is_none()) {
+            excuse.get_or_insert(Ground::Exit.doubts(MAYBE_STOPPED));
         }
-        if context.absences.iter().any(|it| it.covers(missed_ns).is_none()) {
-            violation.doubt.get_or_insert(crate::context::MAYBE_STOPPED.into());
-        }
-        self.violations.push(violation);
+        self.exceeded.push(Exceeded { violation, excuse });
     }
 }

@@ -141,3 +141,16 @@ fn throughput_has_not_held_if_a_short_fault_stopped_it() {
     let it = &sampled(history, (0..40).map(of)).checked().service[0];
     assert_eq!((it.during.successes, it.throughput_back_ms), (0, Some(1_000)));
 }
+
+#[test]
+fn a_miss_counts_if_it_came_before_a_suspension() {
+    for (suspended_s, is_missed) in [(5, true), (21, false), (30, false), (70, true)] {
+        let history = History::new(|it| it.service_bounds = Some(bounds(Some(50), None, None)));
+        let of = |at_s| (at_s, if (30..40).contains(&at_s) { (0, 0, 10) } else { USUAL });
+        let history = sampled(history.pause("pause@leader", 1, [20, 60]), (0..80).map(of));
+        let suspensions_ns = vec![(suspended_s * SECOND, (suspended_s + 1) * SECOND)];
+        let context = crate::Context { suspensions_ns, ..Default::default() };
+        let (found, _) = history.checker().finish_in(&context).expect("a setup");
+        assert_eq!(!found.violations.is_empty(), is_missed, "{suspended_s}");
+    }
+}

@@ -1,7 +1,7 @@
 //! The table of a run's checks: what each requires, its result, and how much evidence it had.
 
 use crate::figures::count;
-use findings::{Coverage, Severity, Status, Topic};
+use findings::{Coverage, Severity, Status, Topic, excuse::Effect};
 use judge::Details;
 use maud::{Markup, html};
 use pages::parts::{self, TableColumn::Prose};
@@ -33,6 +33,33 @@ pub(super) fn html(details: &Details) -> Markup {
     html! { @if !details.checks.is_empty() {
         h2 { "Checks" }
         (parts::cards("Checks", &columns, details.checks.iter().map(row)))
+    } (excuses(details)) }
+}
+
+/// The table of the findings that count for less, each with its evidence.
+fn excuses(details: &Details) -> Markup {
+    let mut rows = Vec::new();
+    for finding in details.findings.iter().chain(&details.excused) {
+        for excuse in &finding.excuses {
+            let effect = match excuse.effect {
+                Effect::Explained => "explained",
+                Effect::Doubted => "undecided",
+                Effect::Dismissed => "not counted",
+            };
+            // Only a dismissed finding is not described elsewhere on the page.
+            let what = if finding.is_dismissed() { &finding.sentence } else { &finding.name };
+            rows.push(vec![
+                finding.check.clone(),
+                what.clone(),
+                effect.into(),
+                excuse.evidence.clone(),
+            ]);
+        }
+    }
+    let columns = ["Check", "Finding", "Result", "Evidence"].map(Prose);
+    html! { @if !rows.is_empty() {
+        h2 { "Excused findings" }
+        (parts::cards("Excused findings", &columns, rows.into_iter()))
     } }
 }
 

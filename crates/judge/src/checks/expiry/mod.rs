@@ -14,6 +14,7 @@ pub use clocks::LOCAL_GRACE;
 use crate::{
     Details,
     check::{Check, Facts, Found, Outcome, announced, vacuous},
+    excuses::{Claim, Premise},
     observers::violation,
     traffic::Window,
 };
@@ -226,8 +227,9 @@ impl Check for ExpiryCheck {
                 (Status::Failed, format!("values outlived their TTL on {late} of {keys} keys"))
             }
         };
-        if status == Status::NotTested && is_promised && self.has_worked && !facts.is_unhealthy() {
-            outcome.findings.push(vacuous(format!("expiry was not tested: {detail}")));
+        if status == Status::NotTested && is_promised && self.has_worked {
+            let untested = vacuous(format!("expiry was not tested: {detail}"));
+            outcome.claims.push(Claim::new(untested, [Premise::Healthy]));
         }
         outcome.results.push(Requested::new(Topic::Setting, NAME, status, detail));
         outcome

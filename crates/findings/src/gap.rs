@@ -1,14 +1,14 @@
 //! The reasons why a run is unknown, and which of them a campaign tolerates.
+//!
+//! It excuses nothing itself: each finding is classified by the excuses that it has.
 
-use findings::{Finding, Kind, Severity};
+use crate::{Finding, Kind, Severity, excuse::Ground};
 use serde::{Deserialize, Serialize};
-
-/// The checks that read from the stores after healing.
-const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry"];
 
 /// Why a run is unknown, the most harmless first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[doc(hidden)]
 pub enum Gap {
     /// The cluster was healthy, but the run tested too little.
     TooShort,
@@ -24,17 +24,12 @@ impl Gap {
     /// Returns the worst gap among the findings of an unknown run, with its reason.
     pub fn of(findings: &[Finding]) -> (Self, String) {
         let has_crashed = findings.iter().any(|it| it.kind == Kind::Crash && it.known.is_some());
-        let lost_server = has_crashed && findings.iter().any(|it| it.kind == Kind::AfterExit);
-        let is_unread =
-            |it: &Finding| it.kind == Kind::MissingEvidence && FINAL_READS.contains(&&*it.check);
-        let lost_reads = has_crashed && findings.iter().any(is_unread);
         let gap = |it: &Finding| match it.kind {
             Kind::Vacuous => Self::TooShort,
-            Kind::DoubtfulStall => Self::Starved,
-            Kind::AfterExit | Kind::MissingEvidence if lost_server => Self::KnownCrash,
-            // A short run can end before PD notices the crash. It does not wait for a region that
-            // has lost its majority either.
-            Kind::MissingEvidence if lost_reads && (is_unread(it) || it.check == "liveness") => {
+            // What the tester did see of an interrupted stall speaks for a failure.
+            Kind::DoubtfulStall if !it.is_excused_by(Ground::Suspension) => Self::Starved,
+            Kind::AfterExit if has_crashed => Self::KnownCrash,
+            Kind::MissingEvidence if has_crashed && it.is_excused_by(Ground::Exit) => {
                 Self::KnownCrash
             }
             _ => Self::Unexplained,
@@ -88,9 +83,12 @@ mod tests {
 
     #[test]
     fn a_known_crash_explains_only_the_loss_of_its_server() {
-        assert_eq!(gap(&[Crash, AfterExit, MissingEvidence]).0, Gap::KnownCrash);
-        for kinds in [&[Crash, AfterExit, Exit][..], &[Crash, MissingEvidence], &[Stall, AfterExit]]
-        {
+        assert_eq!(gap(&[Crash, AfterExit]).0, Gap::KnownCrash);
+        for kinds in [
+            &[Crash, AfterExit, Exit][..],
+            &[Crash, AfterExit, MissingEvidence],
+            &[Stall, AfterExit],
+        ] {
             assert_eq!(gap(kinds).0, Gap::Unexplained, "{kinds:?}");
         }
     }
@@ -98,19 +96,9 @@ mod tests {
     #[test]
     fn final_reads_may_fail_after_a_known_crash_that_pd_has_not_noticed() {
         let [mut crash, mut count] = [Crash, MissingEvidence].map(|it| Finding::new(it, "", ""));
-        (crash.known, count.check) = (Some("bug".into()), "key-count".into());
+        crash.known = Some("bug".into());
+        Ground::Exit.explains("store-1 exited").apply(&mut count);
         let both = [crash, count];
         assert_eq!([Gap::of(&both).0, Gap::of(&both[1..]).0], [Gap::KnownCrash, Gap::Unexplained]);
-    }
-
-    #[test]
-    fn liveness_may_stay_unchecked_if_a_known_crash_also_stopped_the_final_reads() {
-        let mut all = [Crash, MissingEvidence, MissingEvidence].map(|it| Finding::new(it, "", ""));
-        all[0].known = Some("bug".into());
-        (all[1].check, all[2].check) = ("liveness".into(), "key-count".into());
-        assert_eq!(Gap::of(&all).0, Gap::KnownCrash);
-        assert_eq!([Gap::of(&all[..2]).0, Gap::of(&all[1..]).0], [Gap::Unexplained; 2]);
-        all[1].check = "change-feed".into();
-        assert_eq!(Gap::of(&all).0, Gap::Unexplained);
     }
 }

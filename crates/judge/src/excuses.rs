@@ -1,0 +1,88 @@
+//! The one stage that excuses findings. The verdict, `--fail-fast` and the ledger use its result.
+//!
+//! A check only adds findings. If one is no proof by itself, the check states its premises, and this
+//! stage looks for evidence against them. `known_bugs` then matches what is left.
+//!
+//! - No finding is deleted. One that does not count moves to [`Details::excused`].
+//! - No excuse covers more than one finding, or lacks its evidence.
+//! - No excuse but a known bug applies to a failure without premises.
+
+mod known_bugs;
+mod premises;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use known_bugs::Operations;
+pub(crate) use premises::{Claim, Premise, absence};
+
+use crate::{Assessment, Details, ended_early::Why, traffic::awake::Suspensions};
+use findings::{
+    Finding, Kind,
+    excuse::{Excuse, Ground},
+};
+use histories::Header;
+
+/// The evidence for the excuses of one run.
+pub(crate) struct Stage<'a> {
+    pub header: &'a Header,
+    pub measured: &'a Assessment,
+    pub suspensions: &'a Suspensions,
+    /// True if the run starts a crashed store again.
+    pub restarts_stores: bool,
+}
+
+impl Stage<'_> {
+    /// Adds the findings of one check, each with the excuse for its first premise that is false.
+    pub fn admit(&self, check: &str, claims: Vec<Claim>, details: &mut Details) {
+        for Claim { mut finding, premises } in claims {
+            check.clone_into(&mut finding.check);
+            let excuse = premises.into_iter().find_map(|it| self.refute(it, &details.findings));
+            file(finding, excuse, details);
+        }
+        let has_stopped =
+            self.measured.ended_early().is_some_and(|it| it.why == Why::BrokenPromise);
+        if has_stopped && details.findings.iter().any(|it| it.severity.is_failure()) {
+            dismiss(Kind::Vacuous, "--fail-fast stopped the run at a failure", details);
+        }
+    }
+
+    /// Matches the findings of all checks with known bugs, and updates the checks' own reports.
+    pub fn finish(&self, operations: &Operations<'_>, details: &mut Details) {
+        known_bugs::mark(self, operations, details);
+        let reports = [&mut details.raft_faults, &mut details.read_paths, &mut details.change_feed];
+        for report in reports.into_iter().flatten() {
+            for dismissed in &details.excused {
+                let Finding { sentence, at_ns, .. } = dismissed;
+                report.findings.retain(|it| it.sentence != *sentence || it.at_ns != *at_ns);
+                report
+                    .vacuous
+                    .take_if(|it| it == sentence && dismissed.is_excused_by(Ground::Unhealthy));
+            }
+        }
+    }
+}
+
+impl Assessment {
+    /// The assessment of a run that is meant to go on until it is interrupted.
+    #[must_use]
+    pub fn without_interruption(mut self) -> Self {
+        dismiss(Kind::Interrupted, "the run has no planned end", &mut self.details);
+        self.concluded()
+    }
+}
+
+/// Dismisses the findings of a kind that the intended end of a run brings with it.
+fn dismiss(kind: Kind, evidence: &str, details: &mut Details) {
+    for finding in std::mem::take(&mut details.findings) {
+        let excuse = (finding.kind == kind).then(|| Ground::EarlyEnd.dismisses(evidence));
+        file(finding, excuse, details);
+    }
+}
+
+fn file(mut finding: Finding, excuse: Option<Excuse>, details: &mut Details) {
+    if let Some(excuse) = excuse {
+        excuse.apply(&mut finding);
+    }
+    let list = if finding.is_dismissed() { &mut details.excused } else { &mut details.findings };
+    list.push(finding);
+}
