@@ -46,6 +46,7 @@ mod lies;
 mod liveness;
 mod long_runs;
 mod main_job;
+mod majorities;
 mod namespaces;
 mod needs;
 mod network;

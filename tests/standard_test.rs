@@ -22,6 +22,7 @@ fn in_simulation_it_finds_defects_of_reads_writes_snapshots_and_membership() {
         "forgetful-snapshot",
         "torn-membership",
         "put-reports-failure-but-applies",
+        "commit-without-majority",
         "cas-race",
         "failed-cas-writes",
     ] {
@@ -39,6 +40,12 @@ fn in_simulation_a_correct_cluster_serves_most_of_the_time_and_every_store_leads
     let run = place.judgement();
     assert_eq!(run.leaders().led.len(), 6, "{output}");
     assert!(run.served().is_some_and(|it| it.percent() >= 67), "{output}");
+    for goal in
+        ["failover", "majority", "pause-with-learner", "pause-even-voters", "pause-after-removal"]
+    {
+        let result = run.details.requests.iter().find(|it| it.name == goal).map(|it| it.result);
+        assert_eq!(result, Some(findings::Status::Passed), "{goal}: {output}");
+    }
     let confirmed = |name| place.confirmed(name).len();
     assert!(confirmed("transfer-leader") > 200 && confirmed("stall") > 30, "{output}");
     for kind in ["cas", "delete", "scan", "batch-get", "batch-put", "batch-delete"] {

@@ -10,6 +10,7 @@ mod engine;
 mod files;
 mod generate;
 mod imports;
+mod majority;
 mod scaling;
 mod simulated;
 mod table;
@@ -112,6 +113,18 @@ enum Command {
         #[arg(long, default_value_t = 1)]
         repetitions: u32,
     },
+    /// `jepsen-tikv check` with and without the evidence for the majority check
+    Majority {
+        /// The binary to measure [default: jepsen-tikv in this program's directory]
+        #[arg(long)]
+        program: Option<PathBuf>,
+        /// Puts of the history
+        #[arg(long, default_value_t = 1_000_000)]
+        puts: u64,
+        /// Number of repetitions
+        #[arg(long, default_value_t = 5)]
+        repetitions: u32,
+    },
     /// `jepsen-tikv check` on ten times the puts of a raw change feed, and ten times the faults
     Scaling {
         /// The binary to measure [default: jepsen-tikv in this program's directory]
@@ -180,6 +193,9 @@ fn main() -> Result<(), AnyError> {
         }
         Command::ChangeFeed { program, sizes, repetitions } => {
             change_feed::print(&program_or_sibling(program)?, &sizes, repetitions)
+        }
+        Command::Majority { program, puts, repetitions } => {
+            majority::print(&program_or_sibling(program)?, puts, repetitions)
         }
         Command::Scaling { program, puts, faults, repetitions } => {
             scaling::print(&program_or_sibling(program)?, puts, faults, repetitions)

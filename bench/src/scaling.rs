@@ -42,22 +42,39 @@ pub fn print(program: &Path, puts: u64, faults: u64, repetitions: u32) -> Result
     Ok(())
 }
 
-struct History {
-    file: BufWriter<File>,
+pub(crate) struct History {
+    pub file: BufWriter<File>,
     index: u64,
 }
 
 impl History {
-    fn create(directory: &Path, announced: &str) -> io::Result<Self> {
+    pub fn create(directory: &Path, announced: &str) -> io::Result<Self> {
         let mut file = BufWriter::new(File::create(directory.join("history.jsonl"))?);
         writeln!(file, r#"{{"format":"jepsen-tikv history","version":2,"{announced}":true}}"#)?;
         Ok(Self { file, index: 0 })
     }
 
     /// Writes an invocation and its completion: of a client if there is a key, else of the nemesis.
-    fn pair(&mut self, at_ns: u64, f: &str, key: Option<&str>, value: &Value) -> io::Result<()> {
-        let (process, end) =
-            if key.is_some() { (json!(0), "ok") } else { (json!("nemesis"), "info") };
+    pub fn pair(
+        &mut self,
+        at_ns: u64,
+        f: &str,
+        key: Option<&str>,
+        value: &Value,
+    ) -> io::Result<()> {
+        self.ending_as(if key.is_some() { "ok" } else { "info" }, at_ns, f, key, value)
+    }
+
+    /// Like [`Self::pair`], with this type of completion.
+    pub fn ending_as(
+        &mut self,
+        end: &str,
+        at_ns: u64,
+        f: &str,
+        key: Option<&str>,
+        value: &Value,
+    ) -> io::Result<()> {
+        let process = if key.is_some() { json!(0) } else { json!("nemesis") };
         for kind in ["invoke", end] {
             let value = if (f, kind) == ("get", "invoke") { &Value::Null } else { value };
             let event = json!({

@@ -60,6 +60,12 @@ pub trait Cluster: Send + Sync {
     fn maintenance(&self) -> Result<&dyn Maintenance, TargetError> {
         Err(TargetError::Unsupported("perform administrative operations"))
     }
+
+    /// Its [`ChangeSteps`], if it has that ability.
+    #[doc(hidden)]
+    fn change_steps(&self) -> Result<&dyn ChangeSteps, TargetError> {
+        Err(TargetError::Unsupported("hold a replica change"))
+    }
 }
 
 /// Pauses of stores.
@@ -162,4 +168,27 @@ pub trait Maintenance: Send + Sync {
 
     /// Returns true once a fault's disturbance has had the effect that the fault waits for.
     fn has_taken_effect(&self, fault: usize) -> Pending<'_, bool>;
+}
+
+/// Single steps of a replica change. None waits for its effect.
+#[doc(hidden)]
+pub trait ChangeSteps: Send + Sync {
+    /// The number of regions whose replicas PD corrects at once.
+    fn repair_limit(&self) -> Pending<'_, u64>;
+
+    /// Sets that number. At 0, PD leaves every unfinished change as it is.
+    fn limit_repairs(&self, limit: u64) -> Pending<'_, ()>;
+
+    /// Asks PD to add a voter or a learner.
+    fn add_replica(&self, region: RegionId, store: StoreId, votes: bool) -> Pending<'_, ()>;
+
+    /// Asks PD to give a region these voters and this learner, by joint consensus.
+    fn set_roles(
+        &self,
+        _region: RegionId,
+        _voters: Vec<StoreId>,
+        _learner: StoreId,
+    ) -> Pending<'_, ()> {
+        Box::pin(async { Err(TargetError::Unsupported("use joint consensus")) })
+    }
 }

@@ -117,7 +117,9 @@ impl Injection {
                     random,
                 )
             });
-            let side = side.as_ref().filter(|_| fault.is_stall() || fault.action == Verb::Pause);
+            let side = side
+                .as_ref()
+                .filter(|_| fault.is_stall() || fault.action.stored_as() == Verb::Pause);
             let mut among = |down: &BTreeSet<StoreId>| {
                 victims(&fault, &Scene { servers: &servers, pds, regions, down, side }, random)
             };

@@ -109,9 +109,12 @@ impl Deck {
                 None => return Err(FaultsError::Unknown((*name).to_owned())),
             }
         }
-        // Not every machine allows stalls.
+        // Not every machine allows stalls, and overlapping faults can keep a region from serving.
         let is_kept = |it: &FaultSpec| {
-            overlap && !it.fault.is_stall() && !names.contains(&&*Self::exclusion(it.name))
+            overlap
+                && !it.fault.is_stall()
+                && !it.fault.awaits_service()
+                && !names.contains(&&*Self::exclusion(it.name))
         };
         // Who leaves out `kill-one` does not want `kill-host` either.
         let has_basis = |it: &FaultSpec| {

@@ -44,7 +44,7 @@ pub(crate) async fn inject(
         taken: Vec::new(),
         disturbance: None,
         domain: None,
-
+        pause_fields: serde_json::Map::new(),
         before: Vec::new(),
         leaders_stay: false,
         shared,
@@ -64,6 +64,8 @@ pub(crate) struct Injection {
     pub(crate) disturbance: Option<(Disturbance, Vec<NetworkPlace>)>,
     /// The name of the host or zone that this fault kills.
     pub(crate) domain: Option<String>,
+    /// Further fields for the event of its next pause.
+    pub(crate) pause_fields: serde_json::Map<String, serde_json::Value>,
     /// The workload's regions when the fault began.
     pub(crate) before: Vec<Region>,
     /// True if the fault would move leaders and the target cannot.
@@ -176,7 +178,7 @@ impl Injection {
         let whom =
             self.with_true_roles(region, self.record.hurt[place..].iter().map(Hurt::to_whom));
         let (step, _) = how.steps();
-        let begun = FaultEvent::new(step.clone())
+        let begun = FaultEvent::read(step.clone(), std::mem::take(&mut self.pause_fields).into())
             .with(field::REGION, region.id)
             .with(field::STORES, whom)
             .with(field::LENGTH_MS, length_ms);

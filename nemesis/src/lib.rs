@@ -33,6 +33,7 @@ mod journal;
 mod kind;
 mod limits;
 mod machine;
+mod membership;
 mod options;
 mod paused;
 mod process;
@@ -61,6 +62,8 @@ pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pa
 pub use failpoint::{Failpoint, Requests};
 pub use families::Operation;
 #[doc(hidden)]
+pub use families::{ChangeState, PATIENCE_FIELD, TAKES_MAJORITY_FIELD};
+#[doc(hidden)]
 pub use fault::Pool;
 pub use fault::{Fault, Scheduled, Scope, Server, Verb, Who};
 pub use faults::{Deck, FaultsError, did_you_mean};
@@ -69,7 +72,11 @@ pub use journal::{HealReport, JournalError, heal, left_paused};
 pub use kind::FaultKind;
 pub use limits::Limits;
 pub use machine::{Machine, Whereabouts};
+#[doc(hidden)]
+pub use membership::Membership;
 pub use options::{Options, PauseHooks};
+#[doc(hidden)]
+pub use options::{RegionReport, RegionWatch};
 pub use paused::{PauseError, PausedProcesses, Signalled};
 pub use process::{ProcessIdentity, ProcessState, SignalError};
 pub use record::{FaultRecord, Hurt, RegionChange, StoreRole, region_change};

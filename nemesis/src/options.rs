@@ -1,6 +1,6 @@
 //! How a schedule is executed, beyond its faults.
 
-use crate::{Region, StoreId, limits::Limits};
+use crate::{Membership, Region, RegionId, StoreId, TargetError, limits::Limits};
 use futures::future::BoxFuture;
 use std::sync::Arc;
 
@@ -19,6 +19,36 @@ pub struct Options {
     pub provokes_races: bool,
     /// Clients that act in step with pauses.
     pub hooks: Option<Arc<dyn PauseHooks>>,
+    /// What faults need that wait for a region.
+    #[doc(hidden)]
+    pub regions: Option<Arc<dyn RegionWatch>>,
+}
+
+impl Options {
+    pub(crate) fn region_watch(&self) -> Result<&dyn RegionWatch, TargetError> {
+        self.regions.as_deref().ok_or(TargetError::Unsupported("probe its regions"))
+    }
+}
+
+/// PD's view of a region.
+#[doc(hidden)]
+#[derive(Debug, Clone)]
+pub struct RegionReport {
+    pub members: Membership,
+    pub has_lagging_replica: bool,
+}
+
+/// Looks at the workload's regions as a client does. Each call ends within seconds.
+#[doc(hidden)]
+pub trait RegionWatch: Send + Sync {
+    /// Asks PD about a region.
+    fn report(&self, region: RegionId) -> BoxFuture<'_, Option<RegionReport>>;
+
+    /// Sends a write that changes no value, and returns the store that acknowledged it.
+    fn serving_store(&self, region: RegionId) -> BoxFuture<'_, Option<StoreId>>;
+
+    /// The time after which a region that does not serve has exceeded its bound.
+    fn patience_ms(&self) -> u64;
 }
 
 /// Calls around each pause. The fault waits for them, so they must end in bounded time.

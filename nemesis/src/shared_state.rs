@@ -103,6 +103,8 @@ struct Records {
     disturbed: BTreeMap<usize, Vec<Disturbance>>,
     in_force: BTreeMap<usize, InForce>,
     replicas: Option<Replicas>,
+    /// PD's own limit, while its repairs are suspended.
+    repair_limit: Option<u64>,
     leaders_hurt: LeadersHurt,
     round: Round,
 }
@@ -346,6 +348,22 @@ impl SharedState {
         self.records().replicas.map(|replicas| replicas.wanted)
     }
 
+    /// Keeps PD from correcting the replicas of any region.
+    pub(crate) async fn suspend_repairs(&self) -> Result<(), TargetError> {
+        let pd = self.target.change_steps()?;
+        let limit = pd.repair_limit().await?;
+        self.records().repair_limit.get_or_insert(limit);
+        pd.limit_repairs(0).await
+    }
+
+    /// Undoes [`Self::suspend_repairs`], if that is still to be done.
+    pub(crate) async fn resume_repairs(&self) -> Result<(), TargetError> {
+        let Some(limit) = self.records().repair_limit else { return Ok(()) };
+        self.target.change_steps()?.limit_repairs(limit).await?;
+        self.records().repair_limit = None;
+        Ok(())
+    }
+
     /// Heals everything that the faults left, which is nothing if each ended in order. Returns the
     /// failures in sentences; `verb` says in them what a store could not be.
     pub async fn heal(&self, verb: &str) -> Vec<String> {
@@ -368,6 +386,9 @@ impl SharedState {
                     }
                 }
             }
+        }
+        if let Err(error) = self.resume_repairs().await {
+            unhealed.push(format!("PD's replica-schedule-limit could not be restored: {error}"));
         }
         if let Some((initial, wanted)) = self.changed_replicas() {
             let step = FaultEvent::new(FaultStep::MaxReplicas)

@@ -62,7 +62,11 @@ impl FaultSpec {
     /// Returns the row with this victim and this action, whatever its size.
     pub fn of(action: Verb, victim: Who) -> Option<&'static Self> {
         let kind = std::mem::discriminant::<Verb>;
-        TABLE.iter().find(|it| kind(&it.fault.action) == kind(&action) && it.fault.victim == victim)
+        let is_alike = |own: Verb| match own {
+            Verb::PauseInChange(_) => own == action,
+            _ => kind(&own) == kind(&action),
+        };
+        TABLE.iter().find(|it| is_alike(it.fault.action) && it.fault.victim == victim)
     }
 
     pub(crate) fn new(name: &'static str, action: Verb, victim: Who) -> Self {

@@ -4,7 +4,7 @@
 //! `size`. The order is part of what a seed means, so a new row goes at the end.
 
 use crate::{
-    DiskErrors, FaultSpec,
+    ChangeState, DiskErrors, FaultSpec,
     Layer::{Ambient, Change, Outage},
     Operation, Shape, Topology, Verb, Victim,
     Who::{All, AnyMember, Cluster, Host, Leader, One, Pd, PdLeader, Two, TwoFollowers, Zone},
@@ -16,6 +16,9 @@ use std::sync::LazyLock;
 pub(crate) static TABLE: LazyLock<Vec<FaultSpec>> = LazyLock::new(|| {
     use Verb::*;
     let row = FaultSpec::new;
+    let held = |name, state| row(name, PauseInChange(state), Cluster)
+        .on(Topology { spare_stores: 1, ..Topology::replicas(3) })
+        .hitting(&[Victim::Follower, Victim::Both]);
     vec![
         row("pause-one", Pause, One)
             .about("Pauses one store that holds a voter of a workload region.")
@@ -217,5 +220,21 @@ pub(crate) static TABLE: LazyLock<Vec<FaultSpec>> = LazyLock::new(|| {
         row("stall", Stall(None), One)
             .about("Stops one thread pool of a store while its other threads run. It is not part \
                     of mix."),
+        row("pause-until-failover", PauseUntilFailover, Leader)
+            .about("Keeps a leader paused until its successor serves or the failover bound has \
+                    passed. It is not part of mix.")
+            .on(Topology::replicas(3)),
+        held("pause-with-learner", ChangeState::Learner)
+            .about("Gives a region a learner, and pauses just too few and then just enough stores \
+                    to take its majority. It is not part of mix."),
+        held("pause-even-voters", ChangeState::EvenVoters)
+            .about("Like pause-with-learner, while the region has an even number of voters."),
+        held("pause-in-joint", ChangeState::Joint)
+            .about("Like pause-with-learner, for each half of a joint configuration."),
+        held("pause-after-demotion", ChangeState::Demoted)
+            .about("Like pause-with-learner, after a voter has become that learner."),
+        held("pause-after-removal", ChangeState::Removed)
+            .about("Like pause-with-learner, after a paused replica was removed. That replica \
+                    resumes as the majority is lost."),
     ]
 });

@@ -9,7 +9,7 @@ use plan::{
 use report::Form;
 
 /// The column in which the effects begin.
-const MARGIN: usize = 22;
+const MARGIN: usize = 23;
 
 /// Prints the list, the table of targets, or the manual's reference page.
 pub fn command(matrix: bool, reference: bool) -> Exit {

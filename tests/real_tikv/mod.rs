@@ -16,6 +16,7 @@ mod execution;
 mod failpoints;
 mod interleavings;
 mod maintenance;
+mod majorities;
 mod options;
 mod plans;
 mod raw_sequences;

@@ -41,6 +41,9 @@ pub(crate) trait Check: Send {
         Ok(())
     }
 
+    /// Takes the attempts behind the event that it has just observed, if the client recorded any.
+    fn observe_attempts(&mut self, _event: EventRef<'_>, _attempts: &[histories::Attempt]) {}
+
     /// Returns a check of the events so far, whose failures no later event can undo. `None` if it
     /// always needs the end of the run.
     fn so_far(&mut self) -> Option<Box<dyn Check>> {

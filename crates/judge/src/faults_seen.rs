@@ -254,6 +254,11 @@ impl FaultFinder {
             // A store that lags is not the fault yet: the run may end before the merge begins.
             let confirmation = fault.requested().map(|it| it.confirmed_by());
             fault.confirmed &= fault.has_merged || confirmation != Some(Confirmation::Merge);
+            // Nor is a held replica change, before its pauses have taken the majority.
+            if fault.requested().is_some_and(|it| matches!(it.action, plan::Verb::PauseInChange(_)))
+            {
+                fault.confirmed &= fault.lost_majority_in_overlap;
+            }
             if confirmation == Some(Confirmation::Failpoint) {
                 fault.confirmed = fault.was_hit;
             }
@@ -270,6 +275,7 @@ impl FaultSeen {
         if let Some(name) = step.get(field::NAME) {
             self.name = name;
         }
+        self.lost_majority_in_overlap |= step.value()[nemesis::TAKES_MAJORITY_FIELD] == true;
         let kind = step.step.kind();
         if kind == StepKind::Hurts || kind.is_disturbance() {
             self.stores.extend(ids(step));

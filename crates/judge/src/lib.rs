@@ -43,6 +43,8 @@ mod key_kind;
 pub mod known;
 pub mod leaders_under_faults;
 pub mod logs;
+#[doc(hidden)]
+pub mod majority;
 mod measuring;
 #[cfg(test)]
 mod merge_tests;

@@ -50,6 +50,9 @@ impl Prefix {
     /// Like [`Self::observe`], with the event's attempts.
     pub fn record(&mut self, event: &Event) {
         self.pass_on(event.borrowed());
+        for check in &mut self.checks {
+            check.observe_attempts(event.borrowed(), &event.attempts);
+        }
         self.events.take_if(|it| it.len() >= EVENTS_MAX);
         if let Some(events) = self.events.as_mut().filter(|_| event.process != Process::Nemesis) {
             events.push(event.clone());
@@ -93,7 +96,9 @@ impl Prefix {
             let since_ns = before.get(&it.identity).copied().unwrap_or(now_ns);
             // The timestamp of an open commit can still show that a get was merged.
             let may_be_known = it.kind == Kind::Isolation && self.events.is_some();
-            let is_final = [OPERATIONS, checks::exits::NAME].contains(&&*it.check) && !may_be_known;
+            let is_final = [OPERATIONS, checks::exits::NAME, crate::majority::NAME]
+                .contains(&&*it.check)
+                && !may_be_known;
             if is_final || now_ns.saturating_sub(since_ns) >= CONFIRMED_AFTER_NS {
                 return Some(it.clone());
             }

@@ -118,6 +118,11 @@ fn assess_with_timeline(
             .iter_mut()
             .try_for_each(|it| it.observe(event))
             .map_err(Refusal::Observation)?;
+        if !attempts.is_empty() {
+            for check in &mut of_operations {
+                check.observe_attempts(event, attempts);
+            }
+        }
         if event.process != Process::Nemesis {
             return Ok(());
         }

@@ -35,6 +35,8 @@ pub(crate) struct Impairment {
     pub(crate) begin_ns: u64,
     /// `u64::MAX` if it was never healed.
     pub(crate) end_ns: u64,
+    /// The time for which its fault would have waited for a successor to serve.
+    pub(crate) patience_ms: u64,
     /// True if resuming or starting its store heals it.
     is_of_process: bool,
 }
@@ -50,6 +52,11 @@ pub(crate) struct Impairments {
 }
 
 impl Impairment {
+    /// When it would have ended if no successor had served.
+    pub(crate) fn latest_end_ns(&self) -> u64 {
+        self.end_ns.max(self.begin_ns.saturating_add(self.patience_ms.saturating_mul(1_000_000)))
+    }
+
     pub(crate) fn hits_members(&self) -> bool {
         !self.members.is_empty() || !self.slow_members.is_empty()
     }
@@ -105,6 +112,7 @@ impl Impairments {
                 leader: step.get(field::LEADER),
                 begin_ns: at_ns,
                 end_ns: u64::MAX,
+                patience_ms: step.value()[nemesis::PATIENCE_FIELD].as_u64().unwrap_or_default(),
                 is_of_process,
             });
         }

@@ -36,10 +36,11 @@ pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setu
         let Some((check, bound)) = obliged else { continue };
         let leaders = outage.leaders.iter().chain(&outage.leader_before);
         let hit = active.iter().rfind(|it| leaders.clone().any(|store| it.affects(*store)));
-        let failover = hit.map(|it| Failover {
-            fault: it.fault,
-            healed_ns: it.end_ns,
-            is_complete: outage.leader_after.is_some_and(|store| !it.affects(store)),
+        let failover = hit.map(|it| {
+            let is_complete = outage.leader_after.is_some_and(|store| !it.affects(store));
+            let was_awaited = is_complete && outage.end_ns <= it.end_ns;
+            let healed_ns = if was_awaited { it.latest_end_ns() } else { it.end_ns };
+            Failover { fault: it.fault, healed_ns, is_complete }
         });
         let stretch = Stretch { check, window: (from, to), bound, failover };
         stretch.add_to(&mut stretches, &active, setup.failover_max_ms.is_some());

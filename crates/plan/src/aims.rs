@@ -90,6 +90,12 @@ impl Plan {
         self.faults().iter().any(|it| is_it(&it.fault))
     }
 
+    /// Returns true if a fault lasts until a region serves. Only `aims` can name such a fault.
+    pub(crate) fn awaits_service(&self) -> bool {
+        let mut own = FaultSpec::all().iter().filter(|it| it.fault.awaits_service());
+        own.any(|spec| self.aims.iter().any(|it| it.fault == spec.name))
+    }
+
     /// Returns true if a fault can affect PD, and so its timestamps.
     pub fn affects_pd(&self) -> bool {
         self.has_fault(Fault::risks_timestamps)
@@ -132,6 +138,14 @@ impl Plan {
         parsed(&self.config.nemesis.faults, &self.config.target).unwrap_or_default().specs
     }
 
+    /// The faults that `aims` may list: those that are named, and the standard test's own.
+    fn allowed_aims(&self) -> Vec<FaultSpec> {
+        let own = FaultSpec::all()
+            .iter()
+            .filter(|it| it.fault.awaits_service() && self.is_standard_test());
+        own.copied().chain(self.named_faults()).collect()
+    }
+
     /// Gives the faults of a file without `aims` the configured names in turn.
     pub(crate) fn deal_aims(&mut self) {
         if !self.aims.is_empty() {
@@ -152,7 +166,7 @@ impl Plan {
 
     /// Takes the aim from faults whose name is no longer configured.
     pub(crate) fn narrow_aims(&mut self) {
-        let named = self.named_faults();
+        let named = self.allowed_aims();
         for listed in &mut self.aims {
             if let Some(basis) = listed.unconfigured(&named) {
                 listed.fault = basis.name.into();
@@ -171,8 +185,9 @@ impl Plan {
             return reject("--zones must be at most 26, and at most --stores".into());
         }
         // The user confirms the configured names.
+        let allowed = self.allowed_aims();
         for (index, it) in self.aims.iter().enumerate() {
-            if it.unconfigured(&named).is_some() || Deck::parse(&[&it.fault]).is_err() {
+            if it.unconfigured(&allowed).is_some() || Deck::parse(&[&it.fault]).is_err() {
                 return reject(format!(
                     "aims[{index}]: {:?} is not in config.nemesis.faults",
                     it.fault

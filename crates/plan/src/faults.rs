@@ -325,6 +325,14 @@ fn require_places(
     may_have_zones: bool,
 ) -> Result<(), FaultsError> {
     let what = match spec.fault.victim {
+        _ if spec.fault.awaits_service() && target.capabilities().shared => {
+            "prolong pauses or hold replica changes, which needs a cluster that the tester starts"
+        }
+        _ if matches!(spec.fault.action, Verb::PauseInChange(it) if it.needs_joint_consensus())
+            && !target.capabilities().real_tikv =>
+        {
+            "use joint consensus, which needs real TiKV: use --target binaries"
+        }
         _ if spec.fault.action == Verb::DeletePod && !target.capabilities().pods => {
             "delete pods, which needs --kubernetes"
         }

@@ -56,7 +56,8 @@ impl Plan {
     pub fn checks_liveness(&self) -> bool {
         let (target, it) = (&self.config.target, &self.liveness);
         // A simulation has its own check of recovery, and a failpoint can delay anything.
-        let is_usual = !target.capabilities().virtual_time && target.failpoints().is_empty();
+        let is_usual = (!target.capabilities().virtual_time || self.awaits_service())
+            && target.failpoints().is_empty();
         let is_wanted = it.failover_max_ms.is_some() || it.idle_regions > 0 || self.loses_store();
         self.kind().allows_liveness
             && it.checks.unwrap_or(is_usual || is_wanted || it.has_service_bounds())

@@ -183,6 +183,7 @@ impl Plan {
                 &possible,
                 has_experiment,
                 (cluster.regions, stalls),
+                is_tikv,
             )
         } else {
             nemesis::standard_schedule(&pace, &possible, has_experiment)

@@ -30,6 +30,14 @@ pub(crate) fn key_counts(judged: &Assessment) -> Option<EndingRow> {
     Some(EndingRow::prose("keys", text))
 }
 
+/// Says how many requests met a region without a majority, if none of them succeeded.
+pub(crate) fn majority(judged: &Assessment) -> Option<EndingRow> {
+    let name = judge::majority::NAME;
+    let check = judged.details.checks.iter().find(|it| it.check == name)?;
+    let summary = judge::majority::summary(&check.covered)?;
+    judged.findings().iter().all(|it| it.check != name).then(|| EndingRow::prose(name, summary))
+}
+
 /// Names the parts of the standard test that a passing run with `pause-two` lacks.
 pub(crate) fn limits(judged: &Assessment) -> Option<EndingRow> {
     let is_pair = |it: Fault| it.is(Verb::Pause, Who::TwoFollowers);

@@ -27,7 +27,7 @@ pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
     let has_own_row = |it: &Requested| match it.topic {
         Topic::Fault => details.unscheduled_faults().is_none() && details.interleavings.is_none(),
         Topic::Bound => matches!(&*it.name, "failover" | "recovery"),
-        _ => false,
+        _ => it.name == judge::majority::NAME,
     };
     let mut rows = Vec::new();
     for (label, status) in
@@ -66,7 +66,9 @@ fn is_users_bound(it: &Requested) -> bool {
 
 /// Returns true for what counts as failed only because the run failed with it.
 fn is_bystander(it: &Requested) -> bool {
-    it.result == Status::Failed && matches!(it.topic, Topic::Setting | Topic::ReadPath)
+    it.result == Status::Failed
+        && matches!(it.topic, Topic::Setting | Topic::ReadPath)
+        && it.name != judge::majority::NAME
 }
 
 /// How often a fault or an operation took effect is not the reason why it failed.
@@ -107,6 +109,7 @@ fn by_reason<'a>(all: impl Iterator<Item = &'a Requested>) -> Vec<String> {
 fn names(all: &[&Requested], most: usize) -> String {
     let name = |it: &&Requested| match it.topic {
         Topic::Bound if !is_users_bound(it) => format!("the {} bound", it.name),
+        Topic::Setting if it.name == judge::majority::NAME => "the majority check".into(),
         Topic::Setting if it.name == "client" => "client recovery".into(),
         _ => it.name.replacen(' ', &JOINT.to_string(), 1),
     };

@@ -2,6 +2,7 @@
 
 use crate::{
     counting,
+    memberships::Memberships,
     recording::Recording,
     stage::{COUNT_WITHIN, ClusterUnderTest, Stage},
     workers::{Chasers, OldRoutes, Workers},
@@ -26,6 +27,7 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
         workers: &Workers,
         limits: Option<Limits>,
         observer: Arc<dyn Observer>,
+        memberships: Option<Arc<Memberships>>,
         stop: watch::Receiver<bool>,
     ) -> NemesisReport {
         let plan = self.plan;
@@ -51,6 +53,7 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
         options.catches_up = plan.is_standard_test();
         options.provokes_races = plan.provokes_races();
         options.hooks = clients.clone().map(|it| it as _);
+        options.regions = memberships.map(|it| it as _);
         let target = self.cluster.clone();
         let report = nemesis::run_with(&plan.faults(), options, target, observer, stop).await;
         if let Some(clients) = clients {

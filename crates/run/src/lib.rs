@@ -26,6 +26,7 @@ mod leaders;
 pub mod listener;
 mod liveness;
 pub mod measurement;
+mod memberships;
 mod mvcc_dump;
 mod observers;
 pub mod open_files;

@@ -14,11 +14,11 @@ use histories::{
     Attempt, ClientId, Key, Operation, Outcome, Process, RecordedEvent, RecorderHandle,
     Transaction, What,
 };
-use judge::ended_early::EndedEarly;
+use judge::{ended_early::EndedEarly, majority::Outages};
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     sync::{
-        Arc, Mutex, OnceLock, PoisonError, Weak,
+        Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak,
         atomic::{AtomicBool, AtomicU64, Ordering},
         mpsc::{self, Receiver, Sender},
     },
@@ -42,6 +42,7 @@ pub struct Recording {
     resumed: Mutex<tokio::time::Instant>,
     /// What observers will record later, for `--fail-fast`.
     pub(crate) previews: crate::previews::Previews,
+    outages: Mutex<Outages>,
     /// False only while the cost of recording is measured.
     records: AtomicBool,
     next_client: AtomicU64,
@@ -86,6 +87,7 @@ impl Recording {
             copies: OnceLock::new(),
             resumed: Mutex::new(tokio::time::Instant::now()),
             previews: crate::previews::Previews::default(),
+            outages: Mutex::default(),
             records: AtomicBool::new(true),
             next_client: AtomicU64::new(0),
             completed: AtomicU64::new(0),
@@ -255,8 +257,18 @@ impl Recording {
     /// Records an event of the nemesis now and returns its time.
     pub fn nemesis(&self, what: What) -> u64 {
         let now_ns = self.clock.now_ns();
+        match &what {
+            What::FaultInvoke(step) => self.outages().invoked(step, now_ns),
+            What::FaultComplete(step) => self.outages().completed(step, now_ns),
+            _ => {}
+        }
         self.record(RecordedEvent::new(now_ns, Process::Nemesis, what));
         now_ns
+    }
+
+    /// What the recorded faults have taken down.
+    pub(crate) fn outages(&self) -> MutexGuard<'_, Outages> {
+        self.outages.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records an event of a client that kept its own history.

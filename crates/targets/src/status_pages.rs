@@ -50,9 +50,7 @@ async fn request(
 }
 
 pub(crate) async fn timing(pd: &PdHttp, security: Option<&Security>) -> Timing {
-    // Without `full`, TiKV leaves out its Raft ticks.
-    let pages = read(pd, security, "config?full=true").await.into_values();
-    let stores: Vec<_> = pages.filter_map(|page| serde_json::from_str(&page).ok()).collect();
+    let stores = configurations(pd, security).await;
     let settings = pd.settings().await.unwrap_or_default();
     let mut timing = Timing::read(&stores, &settings);
     timing.dns_cache_ms = crate::kubernetes::is_in_pod().then_some(DNS_CACHE_MS);
@@ -64,6 +62,20 @@ pub(crate) async fn timing(pd: &PdHttp, security: Option<&Security>) -> Timing {
         timing.dr_sites = Some(labels.into_iter().filter_map(site).collect());
     }
     timing
+}
+
+/// The longest lease of any store, unless one does not show its configuration.
+pub(crate) async fn lease_ms(pd: &PdHttp, security: Option<&Security>) -> Option<u64> {
+    let stores = configurations(pd, security).await;
+    let timing = Timing::read(&stores, &Value::Null);
+    let is_complete = stores.len() >= pd.tikv_stores().await.ok()?.len();
+    (is_complete && !timing.is_assumed).then_some(timing.lease_ms)
+}
+
+async fn configurations(pd: &PdHttp, security: Option<&Security>) -> Vec<Value> {
+    // Without `full`, TiKV leaves out its Raft ticks.
+    let pages = read(pd, security, "config?full=true").await.into_values();
+    pages.filter_map(|page| serde_json::from_str(&page).ok()).collect()
 }
 
 /// The label that tells the two sites apart, if DR auto-sync is on.

@@ -194,8 +194,14 @@ impl Injection {
             choose_next_leader(regions, &shared.down(), &shared.leaders_hurt(), can_move, random)
         };
         let (region, to) = self.find(pick).await?;
+        self.prepare_leader(&region, to).await?;
+        Ok((region.id, to))
+    }
+
+    /// Asks for a transfer of leadership that a fault needs, and waits for it up to a limit.
+    pub(super) async fn prepare_leader(&self, region: &Region, to: StoreId) -> Result<(), Ended> {
         if region.leader == Some(to) {
-            return Ok((region.id, to));
+            return Ok(());
         }
         self.admit_request().await?;
         // This transfer only prepares the fault, so its event does not bear the fault's number.
@@ -210,7 +216,7 @@ impl Injection {
             Err(error) => step.set(field::ERROR, error.to_string()),
         }
         self.shared.observer.record(What::FaultComplete(step));
-        Ok((region.id, to))
+        Ok(())
     }
 
     /// Waits until another store leads the region and returns the region then. Returns `None` if no

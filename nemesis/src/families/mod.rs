@@ -3,12 +3,16 @@
 
 mod choreographies;
 pub(crate) mod failpoints;
+mod held_changes;
+mod majorities;
 pub(crate) mod merges;
 mod operations;
 mod pd;
 mod process;
 mod region;
 
+pub use held_changes::ChangeState;
+pub use majorities::{PATIENCE_FIELD, TAKES_MAJORITY_FIELD};
 pub use operations::Operation;
 
 use crate::{
@@ -24,10 +28,10 @@ impl Injection {
         // Any long wait comes before the choice of victims, whose roles change meanwhile.
         self.admit_request().await?;
         let (action, length_ms) = (self.fault.action, self.fault.length_ms);
-        if let Some(how) = Down::by(action) {
-            return self.down(how).await;
-        }
         match action {
+            Verb::PauseUntilFailover => self.pause_until_failover().boxed().await,
+            Verb::PauseInChange(state) => self.pause_in_change(state).boxed().await,
+            _ if let Some(how) = Down::by(action) => self.down(how).await,
             Verb::PauseOverlap { election_ms, serve_ms } => {
                 self.until_met(|it| it.try_to_overlap(election_ms, serve_ms, length_ms).boxed())
                     .await

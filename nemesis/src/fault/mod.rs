@@ -18,7 +18,7 @@ pub use scope::Scope;
 pub use verb::Verb;
 pub use victims::{Server, Who};
 
-use crate::{Capability, Confirmation, Family, FaultSpec, VotersLost};
+use crate::{Capability, ChangeState, Confirmation, Family, FaultSpec, VotersLost};
 
 /// One fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -137,6 +137,12 @@ impl Fault {
             && self.ends().eq([Who::Leader])
     }
 
+    /// Returns true if it lasts until a region serves or its bound has passed.
+    #[doc(hidden)]
+    pub fn awaits_service(&self) -> bool {
+        matches!(self.action, Verb::PauseUntilFailover | Verb::PauseInChange(_))
+    }
+
     /// The expected length. The time spent waiting for the cluster is a guess.
     pub fn expected_ms(&self) -> u64 {
         const CLUSTER_REACTS_MS: u64 = 1_000;
@@ -145,6 +151,10 @@ impl Fault {
             Verb::PauseOverlap { election_ms, serve_ms: step_ms }
             | Verb::KillFollowers { election_ms, alone_ms: step_ms } => {
                 election_ms / 4 + step_ms + self.length_ms
+            }
+            Verb::PauseInChange(state) => {
+                let outages = if state == ChangeState::Joint { 3 } else { 2 };
+                2 * CLUSTER_REACTS_MS + outages * (self.length_ms + 3 * CLUSTER_REACTS_MS / 2)
             }
             Verb::MergeLagging => 3 * CLUSTER_REACTS_MS,
             Verb::MergeRollback { election_ms } => CLUSTER_REACTS_MS + election_ms / 4,

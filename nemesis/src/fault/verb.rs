@@ -2,7 +2,8 @@
 
 use super::{Pool, size::Size};
 use crate::{
-    Capability, Confirmation, DiskErrors, Failpoint, Family, Operation, Shape, VotersLost,
+    Capability, ChangeState, Confirmation, DiskErrors, Failpoint, Family, Operation, Shape,
+    VotersLost,
 };
 
 /// An action with its size. The last five are sequences of steps, in which `election_ms` is the
@@ -12,6 +13,10 @@ use crate::{
 #[expect(missing_docs, reason = "the table of names and the plan's schema describe them")]
 pub enum Verb {
     Pause,
+    #[doc(hidden)]
+    PauseUntilFailover,
+    #[doc(hidden)]
+    PauseInChange(ChangeState),
     Kill,
     DeletePod,
     Freeze,
@@ -132,6 +137,7 @@ impl Verb {
     #[must_use]
     pub fn stored_as(self) -> Self {
         match self {
+            Self::PauseUntilFailover | Self::PauseInChange(_) => Self::Pause,
             Self::DeletePod => Self::Kill,
             Self::Stall(_) => Self::CpuPressure { percent: 1 },
             Self::Isolate => Self::Partition(None),
@@ -201,7 +207,8 @@ impl Verb {
             Self::Pause | Self::Kill | Self::DeletePod if on_pd => {
                 (Pd, &[C::PdProcess], Zero, ProcessState)
             }
-            Self::Pause => (Process, &[C::Pause], One, ProcessState),
+            Self::Pause | Self::PauseUntilFailover => (Process, &[C::Pause], One, ProcessState),
+            Self::PauseInChange(_) => (Region, &[C::Operators, C::Pause], All, ProcessState),
             Self::Kill | Self::DeletePod => (Process, &[C::Kill], One, ProcessState),
             Self::Freeze => (Process, &[C::Freezer], One, Measured("the cgroup's state")),
             Self::CpuPressure { .. } => {

@@ -3,20 +3,28 @@
 //! It opens with the experiment of TiKV's guide. Rounds follow, each a pause during or just after
 //! a change of the region. Pauses and changes come from two shuffled decks, so every form occurs
 //! before any is repeated. Forms that the cluster is too small for are left out. Between
-//! these rounds come short ones, the `races`.
+//! these rounds come short ones, the `races`, and now and then one of the `held_changes`.
 
+mod held_changes;
 mod races;
 
 pub use races::Stalls;
 
 use super::{FAULTS_MAX, Pace, STEP_MS_MIN};
-use crate::{Fault, FaultSpec, Possible, Scheduled, Verb, Who, draw::Draw};
+use crate::{
+    Fault, FaultSpec, Possible, Scheduled, Verb, Who, draw::Draw, injection::ELECTION_MS_MIN,
+};
+use held_changes::HeldChanges;
 use races::Races;
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 
 /// A pause that begins this soon after a change meets it in progress.
 const DURING_MS_MAX: u64 = 200;
+/// A run of so many of its longest pauses has time to wait for a bound, which takes about five.
+const PAUSES_FOR_BOUNDS: u64 = 15;
+/// A run of this length tests the bounds whatever its timers are.
+const FULL_TEST_MS: u64 = 300_000;
 
 /// The stores that a round pauses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -72,19 +80,23 @@ pub fn standard_schedule(
     possible: &Possible,
     has_experiment: bool,
 ) -> Vec<Scheduled> {
-    draw(config, possible, has_experiment, None)
+    draw(config, possible, has_experiment, None, None)
 }
 
-/// Like [`standard_schedule`], with races on this many regions between its pauses.
+/// Like [`standard_schedule`], with races on this many regions and held replica changes.
 #[doc(hidden)]
 pub fn schedule_with_races(
     config: &Pace,
     possible: &Possible,
     has_experiment: bool,
     (regions, stalls): (u32, Stalls),
+    has_joint_consensus: bool,
 ) -> Vec<Scheduled> {
-    let faults = draw(config, possible, has_experiment, Some(Races::new(regions, stalls)));
-    if faults.len() <= FAULTS_MAX { faults } else { draw(config, possible, has_experiment, None) }
+    let with = |races| {
+        draw(config, possible, has_experiment, races, Some(HeldChanges::new(has_joint_consensus)))
+    };
+    let faults = with(Some(Races::new(regions, stalls)));
+    if faults.len() <= FAULTS_MAX { faults } else { with(None) }
 }
 
 fn draw(
@@ -92,6 +104,7 @@ fn draw(
     possible: &Possible,
     has_experiment: bool,
     mut races: Option<Races>,
+    mut held_changes: Option<HeldChanges>,
 ) -> Vec<Scheduled> {
     let mut random = ChaCha8Rng::seed_from_u64(config.seed);
     random.set_stream(1);
@@ -101,6 +114,7 @@ fn draw(
         possible,
         random,
         voters: config.replicas,
+        tests_bounds: held_changes.is_some(),
         at_ms: margin_ms / 2,
         planned: Vec::new(),
     };
@@ -132,6 +146,9 @@ fn draw(
             Some(races) => races.fill(&mut rounds, rest_ms, end_ms),
             None => rounds.at_ms += rest_ms,
         }
+        if let Some(held_changes) = &mut held_changes {
+            held_changes.add_if_due(&mut rounds, end_ms);
+        }
     }
     if rounds.planned.is_empty() {
         rounds.at_ms = margin_ms / 2;
@@ -154,6 +171,8 @@ struct Rounds<'a> {
     random: ChaCha8Rng,
     /// The voters of a region after the faults so far.
     voters: u32,
+    /// False for the schedules of earlier releases.
+    tests_bounds: bool,
     /// The start of the next fault.
     at_ms: u64,
     planned: Vec<Scheduled>,
@@ -185,6 +204,9 @@ impl Rounds<'_> {
         let Pace { pause_ms_min: short_ms, pause_ms_max: long_ms, .. } = *self.config;
         let any_ms = self.between(short_ms, long_ms);
         match pause {
+            Pause::NextLeader if self.may_await_service() => {
+                self.add((Verb::PauseUntilFailover, Who::Leader), long_ms, false);
+            }
             Pause::NextLeader | Pause::Leader => self.pause(Who::Leader, long_ms, overlaps),
             Pause::LeaderUntilElection => {
                 // The longest pause is about twice the longest election timeout.
@@ -208,6 +230,16 @@ impl Rounds<'_> {
             }
             _ => self.pause(Who::One, any_ms, overlaps),
         }
+    }
+
+    /// Returns true if a pause may last until its region serves. Users who ask for pauses that end
+    /// before an election get none of those.
+    fn may_await_service(&self) -> bool {
+        let Pace { pause_ms_max, duration_ms, .. } = *self.config;
+        self.tests_bounds
+            && self.voters > 2
+            && pause_ms_max >= 2 * ELECTION_MS_MIN
+            && duration_ms >= (PAUSES_FOR_BOUNDS * pause_ms_max).min(FULL_TEST_MS)
     }
 
     /// The time until the next round, which is longer if the cluster could not serve in this one.

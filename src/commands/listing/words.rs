@@ -145,7 +145,8 @@ fn value(bytes: Option<&[u8]>) -> String {
 /// Describes the beginning of a fault's step by its victims, and its end by its effects, if any.
 fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
     let (name, fields) = (step.step.name(), step.value());
-    let observes = step.step.kind() == StepKind::Observes || name == "liveness";
+    let observes = step.step.kind() == StepKind::Observes
+        || ["liveness", judge::majority::STEP].contains(&name);
     let unit = if matches!(name, "transfer-leader" | "move-replica") { "store-" } else { "" };
     let ends =
         ["from", "to"].map(|end| Some(format!("{end} {unit}{}", fields.get(end)?.as_u64()?)));

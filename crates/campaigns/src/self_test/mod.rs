@@ -397,8 +397,8 @@ mod tests {
             task.row.outcome
         };
         let stale = found(judge::OPERATIONS, Kind::OldValue, "stale read");
-        let write = found("majority", Kind::Violation, "write-without-majority");
-        let read = found("majority", Kind::Violation, "read-without-majority");
+        let write = found("majority", Kind::Violation, "write without a majority");
+        let read = found("majority", Kind::Violation, "read without a majority");
         assert_eq!(of(CommitWithoutMajority, &[&read, &write]), Caught);
         assert_eq!(of(CommitWithoutMajority, &[&read]), WrongEvidence);
         assert_eq!(of(CommitWithoutMajority, &[&write, &stale]), WrongEvidence);

@@ -79,6 +79,12 @@ impl ProbedRegion {
         self.region.id
     }
 
+    /// Its bounds, epoch and peers.
+    #[doc(hidden)]
+    pub fn description(&self) -> &metapb::Region {
+        &self.region
+    }
+
     /// The stores of all its peers.
     pub fn stores(&self) -> BTreeSet<u64> {
         self.region.peers.iter().map(|peer| peer.store_id).collect()
@@ -165,6 +171,19 @@ impl DirectClient {
             })
         }
         .boxed()
+    }
+
+    /// Asks a leader for its own view of a region, which it gives when it rejects a wrong epoch.
+    #[doc(hidden)]
+    pub fn leaders_view(
+        &self,
+        known: &ProbedRegion,
+        store: u64,
+    ) -> BoxFuture<'_, Option<ProbedRegion>> {
+        let mut outdated = known.clone();
+        outdated.region.region_epoch = Some(metapb::RegionEpoch::default());
+        async move { Some(*self.probe(&outdated, store, Probe::Read).await.err()?.current?) }
+            .boxed()
     }
 
     /// Takes a timestamp from PD, in one attempt.

@@ -300,6 +300,39 @@ impl PdHttp {
         self.post("operators", &operator).await
     }
 
+    /// Asks PD to add a learner to a region. It happens later, or not at all.
+    #[doc(hidden)]
+    pub async fn add_learner(&self, region: u64, store: u64) -> Result<(), PdHttpError> {
+        let operator = json!({"name": "add-learner", "region_id": region, "store_id": store});
+        self.post("operators", &operator).await
+    }
+
+    /// Asks PD to give a region exactly these replicas. It happens later, or not at all.
+    #[doc(hidden)]
+    pub async fn transfer_region(
+        &self,
+        region: u64,
+        voters: &[u64],
+        learner: u64,
+    ) -> Result<(), PdHttpError> {
+        let voters = voters.iter().map(|store| (*store, "voter"));
+        let (stores, roles): (Vec<_>, Vec<_>) = voters.chain([(learner, "learner")]).unzip();
+        let operator = json!({
+            "name": "transfer-region", "region_id": region,
+            "to_store_ids": stores, "peer_roles": roles,
+        });
+        self.post("operators", &operator).await
+    }
+
+    /// Pauses one of PD's checkers, if it has checkers. A pause of 0 s resumes it.
+    #[doc(hidden)]
+    pub async fn pause_checker(&self, name: &str, seconds: u64) -> Result<(), PdHttpError> {
+        match self.post(&format!("checker/{name}"), &json!({ "delay": seconds })).await {
+            Err(PdHttpError::Refused { status: 404, .. }) => Ok(()),
+            response => response,
+        }
+    }
+
     /// Asks PD to remove a region's peer from a store. It happens later, or not at all.
     pub async fn remove_peer(&self, region: u64, store: u64) -> Result<(), PdHttpError> {
         let operator = json!({"name": "remove-peer", "region_id": region, "store_id": store});

@@ -29,6 +29,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
     vec![
         Box::new(operations::CHECK),
         Box::new(expiry::ExpiryCheck::of(header)),
+        Box::new(crate::majority::MajorityCheck::of(header, history)),
         Box::new(exits::ExitCheck::default()),
         Box::new(guarantees::SCENARIO),
         Box::new(guarantees::RECOVERY),

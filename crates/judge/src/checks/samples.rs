@@ -65,7 +65,7 @@ impl Run {
     }
 }
 
-pub(super) fn pair(
+pub(crate) fn pair(
     at_s: u64,
     process: &Value,
     f: &str,
@@ -239,6 +239,7 @@ fn made() -> Vec<Sample> {
         sample("operations", no_header(), &[], stale),
         sample("processes", no_header(), &[], exit(900, "crash", "an assertion failed")),
         sample("suspensions", no_header(), &[], none()),
+        sample("majority", no_header(), &[], crate::majority::tests::Case::default().events()),
         sample("fail-fast", no_header(), &[], none()),
         // `endless_calls::tests` has its violations.
         sample("client-calls", no_header(), &[], none()),

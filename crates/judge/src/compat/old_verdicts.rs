@@ -101,9 +101,10 @@ fn of_reason(reason: &str, judgement: &Judgement) -> Finding {
     let reason = numbered.map_or(reason, |(_, rest)| rest);
     let mut finding = if let Some((_, (name, sentence))) = labelled(reason, &["stuck"]) {
         progress::stall(Kind::Stall, name, sentence.into())
-    } else if let Some((check, (name, sentence))) =
-        labelled(reason, &[RAFT_FAULTS, CHANGE_FEED, READ_PATHS, crate::checks::expiry::NAME])
-    {
+    } else if let Some((check, (name, sentence))) = labelled(
+        reason,
+        &[RAFT_FAULTS, CHANGE_FEED, READ_PATHS, crate::checks::expiry::NAME, crate::majority::NAME],
+    ) {
         let mut finding = observers::violation(name, sentence.into());
         finding.check = check.into();
         finding

@@ -16,6 +16,7 @@ mod server_events;
 
 pub(crate) use finder::CoverageFinder;
 pub use lease::LeaseSeen;
+pub(crate) use samples::ClusterSamples;
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

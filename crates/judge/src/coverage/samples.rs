@@ -37,6 +37,11 @@ impl ClusterSamples {
         samples
     }
 
+    /// All samples that have not been asked for.
+    pub(crate) fn all(mut self) -> impl Iterator<Item = Sample> {
+        std::iter::successors(self.next.take(), move |_| self.read())
+    }
+
     /// Reads the next sample with a time of the run. A line that is torn or malformed is the last.
     fn read(&mut self) -> Option<Sample> {
         let lines = self.lines.as_mut()?;

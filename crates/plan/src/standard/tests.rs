@@ -14,7 +14,7 @@ fn five_minutes_begin_with_the_experiment_and_have_every_form() {
         let all = &plan.schedule;
         assert_eq!(all[0].what, Action::MaxReplicas { to: 5 });
         assert_eq!((all[1].kind, plan.counted_pause()), (FaultKind::PauseTwo, Some(1)));
-        assert_eq!(plan.planned().len(), 9, "{:?}", plan.planned());
+        assert_eq!(plan.planned().len(), 13, "{:?}", plan.planned());
         assert!(plan.planned()["transfer-leader"] >= 6);
         let on_leader = all.iter().filter_map(|it| match it.what {
             Action::Pause { whom: Whom::Leader, length_ms } => Some(length_ms),

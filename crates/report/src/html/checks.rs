@@ -66,6 +66,7 @@ fn excuses(details: &Details) -> Markup {
 fn requirement(it: &Coverage) -> String {
     match &*it.check {
         "operations" => "Each key is linearizable, and transactions satisfy snapshot isolation.",
+        "majority" => "A region without a majority serves no write, and no read after its lease.",
         "processes" => "No server exits unless a fault kills it.",
         "scenario" => "Each step of the scenario has its expected result.",
         "recovery" => "After healing, every region serves and has all its replicas.",

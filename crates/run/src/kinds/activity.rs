@@ -5,6 +5,7 @@
 use crate::{
     RunError,
     liveness::Monitor,
+    memberships::Memberships,
     scenario::{self, Script, ScriptParts},
     session::Session,
     watcher::RunObserver,
@@ -21,6 +22,7 @@ use tokio::sync::watch;
 pub(super) struct Phase<'a> {
     pub session: &'a Session<'a>,
     pub monitor: Option<&'a Monitor<'a, UnderTest>>,
+    pub memberships: Option<Arc<Memberships>>,
     /// Records and prints the faults.
     pub events: Arc<RunObserver>,
     /// True once faults and clients must end.
@@ -114,7 +116,7 @@ impl Phase<'_> {
             stage.cluster.stop_balancing(plan.config.target.settings()).await;
         }
         let (limits, stop) = (stage.cluster.limits(plan), self.stop.clone());
-        let report = stage.inject(workers, limits, observer, stop).await;
+        let report = stage.inject(workers, limits, observer, self.memberships.clone(), stop).await;
         Worked { unhealed: unhealed(progress, &report), counted: false }
     }
 }

@@ -82,7 +82,13 @@ async fn work(
         lines: time.map(|_| EventLines::default()),
         leaders: LeadersWatched::default(),
     });
-    let phase = Phase { session, monitor: observers.monitor(), events, stop: &stop };
+    let phase = Phase {
+        session,
+        monitor: observers.monitor(),
+        memberships: observers.memberships.clone(),
+        events,
+        stop: &stop,
+    };
     recording.emit(RunEvent::Work(true));
     stage.cluster.gate().agree(stage.cluster.limits(stage.plan));
     let (over, is_over) = oneshot::channel();

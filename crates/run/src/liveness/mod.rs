@@ -130,7 +130,7 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
         self.recording.nemesis_all(observation.events());
     }
 
-    fn timing(&self) -> ::liveness::Timing {
+    pub(crate) fn timing(&self) -> ::liveness::Timing {
         locked(&self.setup).timing.clone()
     }
 }

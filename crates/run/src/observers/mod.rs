@@ -13,6 +13,7 @@ use crate::{
     RunError,
     audience::{Listeners, Running},
     liveness::Monitor,
+    memberships::{self, Memberships},
     session::Session,
 };
 use futures::{
@@ -59,11 +60,18 @@ trait Observer<'a>: Send + Sync {
     }
 }
 
+impl Observer<'_> for Arc<Memberships> {
+    fn background(&self) -> BoxFuture<'_, Infallible> {
+        self.watch().boxed()
+    }
+}
+
 /// The observers of one run.
 #[derive(Default)]
 pub(crate) struct Observers<'a> {
     all: Vec<Box<dyn Observer<'a> + 'a>>,
     monitor: Option<Arc<Monitor<'a, UnderTest>>>,
+    pub memberships: Option<Arc<Memberships>>,
     listeners: Listeners,
 }
 
@@ -86,9 +94,20 @@ impl<'a> Observers<'a> {
         let feed = change_feed::Subscribers::begin(session).await?;
         let monitor = liveness.as_ref().map(|it| Arc::clone(&it.monitor));
         let paths = path_readers::ReadPaths::new(session, monitor.clone());
+        let memberships = if memberships::are_needed(session.stage.plan) {
+            let timing = match &monitor {
+                Some(monitor) => monitor.timing(),
+                None => session.stage.cluster.timing().await,
+            };
+            let lease_ms = session.stage.cluster.lease_ms().await;
+            Some(Memberships::begin(session.stage, session.recording, &timing, lease_ms, None))
+        } else {
+            None
+        };
         // Every later step has this order. Locks must expire by themselves before the feed resolves
         // them, and replicas are compared after the last write.
-        Ok(Self { all: Vec::new(), monitor, listeners }
+        Ok(Self { all: Vec::new(), monitor, memberships: memberships.clone(), listeners }
+            .with(memberships)
             .with(Some(samples))
             .with(liveness)
             .with(feed)

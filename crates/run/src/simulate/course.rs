@@ -12,6 +12,7 @@ use crate::{
     HISTORY_SEGMENT_MIB, RunError,
     interrupt::{Interrupt, Urgency},
     liveness::Monitor,
+    memberships::{self, Memberships},
     observers::{
         cluster_samples,
         timestamps::{self, Oracle},
@@ -31,6 +32,7 @@ use std::{sync::Arc, time::Duration};
 use targets::observed_cluster::ObservedCluster;
 use tokio::{
     sync::watch,
+    task::JoinSet,
     time::{Instant, sleep},
 };
 
@@ -70,7 +72,23 @@ impl SimulatedCourse<'_> {
         let look = || (self.stage.early_checks("".as_ref()), workers.recording.copies());
         let looking = self.stage.plan.execution.fail_fast.then(look);
         let monitor = self.stage.plan.checks_liveness().then(|| self.monitor(&workers.recording));
-        let work = Box::pin(self.work(workers, monitor.as_ref(), looking));
+        let memberships = memberships::are_needed(self.stage.plan).then(|| {
+            let simulation = self.stage.cluster.simulation().clone();
+            let (recording, timing) = (&workers.recording, self.timing());
+            Memberships::begin(
+                &self.stage,
+                recording,
+                &timing,
+                Some(timing.lease_ms),
+                Some(simulation),
+            )
+        });
+        // On a task of its own, its timers do not change the order in which clients are polled.
+        let mut watching = JoinSet::new();
+        if let Some(memberships) = memberships.clone() {
+            watching.spawn(async move { memberships.watch().await });
+        }
+        let work = Box::pin(self.work(workers, monitor.as_ref(), memberships, looking));
         let report = match &monitor {
             Some(monitor) => Box::pin(monitor.during(work)).await?.0,
             None => work.await?,
@@ -85,14 +103,18 @@ impl SimulatedCourse<'_> {
         Ok(report.unhealed)
     }
 
-    fn monitor(&self, recording: &Arc<Recording>) -> Monitor<'_, SimulatedTarget> {
+    fn timing(&self) -> Timing {
         let profile = self.stage.plan.config.cluster.profile.timing();
-        let mut setup = Setup::new(Timing::read(&[], &serde_json::Value::Null));
-        let timing = &mut setup.timing;
+        let mut timing = Timing::read(&[], &serde_json::Value::Null);
         timing.election_min_ms = profile.election_ticks_min as u64 * profile.raft_tick_ms;
         timing.election_max_ms = profile.election_ticks_max as u64 * profile.raft_tick_ms;
         (timing.lease_ms, timing.wake_ms, timing.is_assumed) = (profile.leader_lease_ms, 0, false);
         timing.region_heartbeat_ms = profile.region_heartbeat_ms;
+        timing
+    }
+
+    fn monitor(&self, recording: &Arc<Recording>) -> Monitor<'_, SimulatedTarget> {
+        let mut setup = Setup::new(self.timing());
         setup.failover_max_ms = self.stage.plan.liveness.failover_max_ms;
         // `recover` takes the place of the waits.
         setup.required = Some(vec![Check::Service]);
@@ -105,6 +127,7 @@ impl SimulatedCourse<'_> {
         &self,
         workers: &Workers,
         monitor: Option<&Monitor<'_, SimulatedTarget>>,
+        memberships: Option<Arc<Memberships>>,
         looking: Option<fail_fast::Looking>,
     ) -> Result<Option<NemesisReport>, RunError> {
         let (stop, stop_signal) = watch::channel(false);
@@ -127,7 +150,7 @@ impl SimulatedCourse<'_> {
         let observer: Arc<dyn Observer> =
             Arc::new(SimulationObserver(Arc::clone(&workers.recording)));
         let observer = monitor.map_or(observer.clone(), |monitor| monitor.notified_by(observer));
-        let nemesis = self.stage.inject(workers, None, observer, stop_signal.clone());
+        let nemesis = self.stage.inject(workers, None, observer, memberships, stop_signal.clone());
         let began = Instant::now();
         let until_over = async {
             tokio::select! {

@@ -19,7 +19,7 @@ use histories::Key;
 use nemesis::{
     Capabilities, DiskErrors, Disturbance, FailingOperation, Pds, Pending, ProcessState, Region,
     RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
-    abilities::{self, Cluster, Kills, Operators, Pauses},
+    abilities::{self, ChangeSteps, Cluster, Kills, Operators, Pauses},
 };
 use plan::config::{AtomicMode, Config, TargetConfig};
 use std::{
@@ -211,6 +211,10 @@ impl Cluster for SimulatedTarget {
         Ok(self)
     }
 
+    fn change_steps(&self) -> Result<&dyn ChangeSteps, TargetError> {
+        Ok(self)
+    }
+
     fn operators(&self) -> Result<&dyn Operators, TargetError> {
         Ok(self)
     }
@@ -322,6 +326,20 @@ impl Operators for SimulatedTarget {
             let moved = timeout(PD_MOVES_WITHIN, moved).await;
             Ok(moved.ok().map(|()| format!("pd{to} leads PD instead of pd{leader}")))
         })
+    }
+}
+
+impl ChangeSteps for SimulatedTarget {
+    fn repair_limit(&self) -> Pending<'_, u64> {
+        at_once(Ok(self.simulation.repair_limit()))
+    }
+
+    fn limit_repairs(&self, limit: u64) -> Pending<'_, ()> {
+        obeyed(self.simulation.limit_repairs(limit))
+    }
+
+    fn add_replica(&self, region: RegionId, store: StoreId, votes: bool) -> Pending<'_, ()> {
+        obeyed(self.simulation.add_peer(region, store, votes))
     }
 }
 

@@ -15,7 +15,7 @@ use histories::Key;
 use nemesis::{
     Capabilities, Disturbance, NetworkPlace, Operation, Pds, Pending, ProcessIdentity, Region,
     RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
-    abilities::{Cluster, Disturbances, Kills, Maintenance, Operators, Pauses},
+    abilities::{ChangeSteps, Cluster, Disturbances, Kills, Maintenance, Operators, Pauses},
     gate::Guarded,
 };
 use std::{
@@ -143,6 +143,13 @@ impl Cluster for UnderTest {
 
     fn disturbances(&self) -> Result<&dyn Disturbances, TargetError> {
         Ok(self)
+    }
+
+    fn change_steps(&self) -> Result<&dyn ChangeSteps, TargetError> {
+        match self.attachment {
+            Some(_) => Err(TargetError::Unsupported("hold a replica change")),
+            None => Ok(self),
+        }
     }
 
     fn maintenance(&self) -> Result<&dyn Maintenance, TargetError> {
@@ -307,7 +314,7 @@ impl Maintenance for UnderTest {
 }
 
 /// Repeats a request for an operator, which PD rejects while the region has another one.
-async fn until_accepted<F: Future<Output = Result<(), PdHttpError>>>(
+pub(super) async fn until_accepted<F: Future<Output = Result<(), PdHttpError>>>(
     request: impl Fn() -> F,
 ) -> Result<(), TargetError> {
     for _ in 0..REFUSALS_MAX {

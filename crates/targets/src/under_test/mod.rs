@@ -7,6 +7,7 @@
 
 mod aims;
 mod attachment;
+mod change_steps;
 mod disturbances;
 mod diverged;
 mod failpoints;

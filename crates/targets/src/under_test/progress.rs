@@ -28,6 +28,12 @@ impl UnderTest {
         timing
     }
 
+    /// The longest lease of any store, if all show theirs.
+    #[doc(hidden)]
+    pub async fn lease_ms(&self) -> Option<u64> {
+        status_pages::lease_ms(&self.pd, self.security()).await
+    }
+
     /// Stops PD from keeping leaders off a slow store, which it does for half an hour. Stores that
     /// share a busy machine are often taken for slow. An attached cluster stays as it is.
     pub async fn let_slow_stores_lead(&self) {

@@ -43,6 +43,7 @@ fn request(line: &FaultEvent) -> Option<String> {
     let (region, from, to) = (line.get(field::REGION), line.get(field::FROM), line.get(field::TO));
     Some(match line.step {
         Step::TransferLeader => format!("make store-{} leader", to?),
+        Step::MoveReplica if from.is_none() => format!("add a replica on store-{}", to?),
         Step::MoveReplica if from == to => format!("remove the replica on store-{}", from?),
         Step::MoveReplica => format!("move a replica from store-{} to store-{}", from?, to?),
         Step::MaxReplicas => format!("go from {} to {} replicas", from?, to?),

@@ -208,7 +208,7 @@ impl Rounds<'_> {
         self.at_ms = end_ms;
     }
 
-    fn if_it_fits(&mut self, end_ms: u64, add: impl FnOnce(&mut Self)) {
+    pub(super) fn if_it_fits(&mut self, end_ms: u64, add: impl FnOnce(&mut Self)) {
         let fitting = self.planned.len();
         add(self);
         if self.at_ms > end_ms {

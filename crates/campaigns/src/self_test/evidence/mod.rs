@@ -198,7 +198,8 @@ fn wrong_data(judged: &Assessment) -> impl Iterator<Item = &findings::Finding> {
 }
 
 fn only_without_majority(judged: &Assessment) -> Option<String> {
-    let write = wrong_data(judged).find(|it| it.identity == "violation/write-without-majority")?;
+    let write =
+        wrong_data(judged).find(|it| it.identity == "violation/write without a majority")?;
     wrong_data(judged).all(|it| it.check == write.check).then(|| write.reason())
 }
 

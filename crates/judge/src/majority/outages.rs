@@ -1,0 +1,202 @@
+//! The times at which stores were certainly down, and links certainly cut.
+//!
+//! An outage lasts from the *completion* of its step to the *invocation* of its healing, so it is
+//! never longer than the real one. The liveness checks need the opposite, and have their own.
+
+use histories::{
+    FaultEvent, FaultStep, StepKind,
+    cluster_sample::ProcessWord,
+    fault::field::{self, Cut, NetworkPlace},
+};
+use nemesis::{Fault, Membership, StoreId, Verb};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Further outages at the same time are ignored, which can only hide a violation.
+const ACTIVE_MAX: usize = 64;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Loss {
+    Paused(StoreId),
+    Killed(StoreId),
+    /// The pairs of stores of which the first cannot reach the second.
+    Links(BTreeSet<[StoreId; 2]>),
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Outage {
+    pub loss: Loss,
+    pub fault: Option<u64>,
+    pub begin_ns: u64,
+    pub end_ns: u64,
+    /// The time until which its effect was seen. Someone else may have undone the fault.
+    pub seen_until_ns: u64,
+}
+
+/// The outages of a history so far.
+#[derive(Debug, Clone, Default)]
+pub struct Outages {
+    pub(super) all: Vec<Outage>,
+    /// The indexes of those that have not ended, the oldest first.
+    pub(super) active: Vec<usize>,
+    /// The steps that have begun to take stores down or to cut links, by fault.
+    begun: BTreeMap<Option<u64>, FaultEvent>,
+    last_of_store: BTreeMap<StoreId, usize>,
+    partition_of_fault: BTreeMap<Option<u64>, usize>,
+}
+
+impl Outage {
+    pub fn store(&self) -> Option<StoreId> {
+        match self.loss {
+            Loss::Paused(store) | Loss::Killed(store) => Some(store),
+            Loss::Links(_) => None,
+        }
+    }
+
+    pub fn affects(&self, store: StoreId) -> bool {
+        match &self.loss {
+            Loss::Links(links) => links.iter().any(|it| it.contains(&store)),
+            _ => self.store() == Some(store),
+        }
+    }
+}
+
+/// Returns true if some replica can exchange messages with a majority in spite of these outages.
+/// With `asked`, that store must also reach the replica and hear from it, if only through others.
+pub(super) fn has_majority<'a>(
+    members: &Membership,
+    asked: Option<StoreId>,
+    outages: &(impl Iterator<Item = &'a Outage> + Clone),
+) -> bool {
+    let reaches = |from, to| {
+        outages.clone().all(|it| match &it.loss {
+            Loss::Paused(store) | Loss::Killed(store) => ![from, to].contains(store),
+            Loss::Links(links) => !links.contains(&[from, to]),
+        })
+    };
+    let has_path = |from, to| {
+        let (mut reached, mut others) = (vec![from], members.stores());
+        while let Some(store) = reached.pop() {
+            reached.extend(others.extract_if(.., |it| reaches(store, *it)));
+        }
+        !others.contains(&to)
+    };
+    members.halves().flatten().any(|&leader| {
+        members.has_majority(|voter| reaches(leader, voter) && reaches(voter, leader))
+            && asked.is_none_or(|it| has_path(it, leader) && has_path(leader, it))
+    })
+}
+
+impl Outages {
+    /// Returns true if a region has no majority now, or a partition may keep a replica from it.
+    pub fn endanger(&self, members: &Membership) -> bool {
+        let mut partitions = self.of(&self.active).filter(|it| it.store().is_none());
+        self.take_majority_of(members)
+            || partitions.any(|it| members.halves().flatten().any(|store| it.affects(*store)))
+    }
+
+    /// Returns true if a region has no majority now.
+    pub(super) fn take_majority_of(&self, members: &Membership) -> bool {
+        !has_majority(members, None, &self.of(&self.active))
+    }
+
+    /// The stores that are down now, each with the time since when.
+    pub fn stores_down(&self) -> BTreeMap<StoreId, u64> {
+        self.of(&self.active).filter_map(|it| Some((it.store()?, it.begin_ns))).collect()
+    }
+
+    /// Takes the beginning of a step.
+    pub fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
+        let fault = step.get(field::FAULT);
+        match (&step.step, step.step.kind()) {
+            (FaultStep::StartPartition, _) | (_, StepKind::Hurts) => {
+                self.begun.insert(fault, step.clone());
+            }
+            // The healing at the end of a run names no fault.
+            (FaultStep::StopPartition, _) => {
+                self.end(at_ns, |it| {
+                    it.store().is_none() && (fault.is_none() || it.fault == fault)
+                });
+            }
+            (_, StepKind::Heals) => {
+                let stores = step.stores();
+                // On other hosts, a new process escapes a partition until its rules are renewed.
+                let restarts = step.step == FaultStep::Start;
+                self.end(at_ns, |it| {
+                    let mut ids = stores.iter().map(|it| it.id.or(it.older_id));
+                    (restarts || it.store().is_some())
+                        && (stores.is_empty() || ids.any(|id| id.is_none_or(|id| it.affects(id))))
+                });
+            }
+            _ => {}
+        }
+    }
+
+    /// Takes the end of a step.
+    pub fn completed(&mut self, step: &FaultEvent, at_ns: u64) {
+        let fault = step.get(field::FAULT);
+        if step.step == FaultStep::StopPartition
+            && let Some(index) = self.partition_of_fault.remove(&fault)
+            && step.get(field::TOUCHED).is_some()
+        {
+            self.all[index].seen_until_ns = at_ns;
+        }
+        if self.begun.get(&fault).is_none_or(|it| it.step != step.step) {
+            return;
+        }
+        let begun = self.begun.remove(&fault).filter(|_| step.get(field::ERROR).is_none());
+        for loss in begun.map(|it| losses(&it, step)).unwrap_or_default() {
+            if self.active.len() == ACTIVE_MAX {
+                break;
+            }
+            let outage =
+                Outage { loss, fault, begin_ns: at_ns, end_ns: u64::MAX, seen_until_ns: 0 };
+            match outage.store() {
+                Some(store) => self.last_of_store.insert(store, self.all.len()),
+                None => self.partition_of_fault.insert(fault, self.all.len()),
+            };
+            self.active.push(self.all.len());
+            self.all.push(outage);
+        }
+    }
+
+    pub(super) fn note_silent(&mut self, store: StoreId, at_ns: u64) {
+        if let Some(index) = self.last_of_store.get(&store) {
+            self.all[*index].seen_until_ns = at_ns;
+        }
+    }
+
+    pub(super) fn end(&mut self, at_ns: u64, is_over: impl Fn(&Outage) -> bool) {
+        let over: Vec<_> = self.active.extract_if(.., |index| is_over(&self.all[*index])).collect();
+        for index in over {
+            self.all[index].end_ns = at_ns;
+        }
+    }
+
+    pub(super) fn of<'a>(
+        &'a self,
+        indexes: &'a [usize],
+    ) -> impl Iterator<Item = &'a Outage> + Clone {
+        indexes.iter().map(|index| &self.all[*index])
+    }
+}
+
+fn losses(begun: &FaultEvent, ended: &FaultEvent) -> Vec<Loss> {
+    if begun.step == FaultStep::StartPartition {
+        let links = begun.get(field::CUTS).into_iter().flatten().filter_map(|cut| match cut {
+            Cut(NetworkPlace::Store(from), NetworkPlace::Store(to)) => Some([from, to]),
+            _ => None,
+        });
+        return vec![Loss::Links(links.collect())];
+    }
+    // Kubernetes replaces a pod at once, and stores may find the new one before the tester does.
+    let fault = begun.get(field::NAME).and_then(|name| Fault::named(&name));
+    if fault.is_some_and(|it| it.action == Verb::DeletePod) {
+        return Vec::new();
+    }
+    let loss = |store: field::StoreSaid| match store.state? {
+        ProcessWord::Paused => store.id.map(Loss::Paused),
+        ProcessWord::Gone => store.id.map(Loss::Killed),
+        ProcessWord::Running => None,
+    };
+    ended.stores().into_iter().filter_map(loss).collect()
+}

@@ -1,0 +1,163 @@
+//! Decides which of the collected requests are proven violations, and how many tested the rule.
+
+use super::{
+    Access, MajorityCheck, NAME,
+    outages::{Loss, Outage, has_majority},
+    trials::{Request, Served, Trial},
+};
+use crate::{
+    check::{Facts, Outcome},
+    ended_processes::quoted,
+    observers::violation,
+};
+use explain::words::{counted, moment};
+use findings::{Finding, Requested, Status, Subject, Topic};
+use std::collections::BTreeMap;
+
+impl MajorityCheck {
+    /// Returns true if the outages that began in time for a request, and `last`, take the majority.
+    pub(super) fn lacked_majority(
+        &self,
+        trial: &Trial,
+        request: &Request,
+        last: impl Fn(&Outage) -> bool,
+    ) -> bool {
+        let latest_ns = request.begin_ns.saturating_sub(self.lead_ns(request.access));
+        let outages =
+            self.outages.of(&trial.outages).filter(|it| it.begin_ns < latest_ns && last(it));
+        !has_majority(&self.epochs.all[trial.epoch].members, trial.asked, &outages)
+    }
+
+    fn is_proven(&self, trial: &Trial, served: &Served) -> bool {
+        self.epochs.all[trial.epoch].confirmed_ns >= served.end_ns
+            && self.lacked_majority(trial, &served.request, |it| {
+                it.end_ns.min(it.seen_until_ns) > served.end_ns
+            })
+    }
+
+    /// Returns true if a trial's outages and epoch were confirmed, and left a replica to ask.
+    fn could_fail(&self, trial: &Trial) -> bool {
+        let epoch = &self.epochs.all[trial.epoch];
+        let outages = self.outages.of(&trial.outages);
+        let runs = |store| outages.clone().all(|it| it.store() != Some(store));
+        epoch.confirmed_ns > trial.since_ns
+            && epoch.members.stores().into_iter().any(runs)
+            && !has_majority(
+                &epoch.members,
+                trial.asked,
+                &outages.filter(|it| it.seen_until_ns > trial.since_ns),
+            )
+    }
+
+    /// One finding for all writes, and one for all reads.
+    pub(super) fn findings(&self) -> Vec<Finding> {
+        let of = |access| {
+            let all =
+                self.trials.iter().flat_map(|trial| trial.served.iter().map(move |it| (trial, it)));
+            let proven =
+                all.filter(|(trial, it)| it.request.access == access && self.is_proven(trial, it));
+            let (trial, first) = proven.clone().min_by_key(|(_, it)| it.end_ns)?;
+            Some(self.finding(trial, first, proven.count()))
+        };
+        Access::ALL.into_iter().filter_map(of).collect()
+    }
+
+    fn finding(&self, trial: &Trial, first: &Served, count: usize) -> Finding {
+        let Served { request: Request { key, access, begin_ns }, client, operation, end_ns } =
+            first;
+        let (members, noun) = (&self.epochs.all[trial.epoch].members, access.name());
+        let condition = match access {
+            Access::Write => "that no majority can have stored",
+            Access::Read => "after every lease had ended",
+        };
+        let mut evidence = vec![
+            format!(
+                "first: client {client} sent a {operation} of {} at {}, which succeeded at {}",
+                quoted(&key.to_string()),
+                moment(*begin_ns),
+                moment(*end_ns)
+            ),
+            format!("region {} had {}", members.region, members.describe()),
+        ];
+        evidence.extend(
+            trial
+                .asked
+                .map(|it| format!("store-{it} responded, and was cut off from the majority")),
+        );
+        let is_relevant = |it: &&Outage| {
+            it.end_ns.min(it.seen_until_ns) > *end_ns
+                && members.halves().flatten().any(|store| it.affects(*store))
+        };
+        evidence.extend(self.outages.of(&trial.outages).filter(is_relevant).map(describe));
+        let lease_ms = self.lease_ms.filter(|_| *access == Access::Read);
+        evidence.extend(lease_ms.map(|ms| format!("a lease lasts {}", liveness::seconds(ms))));
+        let sentence = format!("{} succeeded {condition}", counted(count, noun));
+        violation(&format!("{noun} without a majority"), sentence)
+            .about(Some(Subject::Region(members.region)))
+            .at(Some(*end_ns))
+            .shown_by(evidence)
+    }
+
+    pub(super) fn outcome(&self, facts: &Facts<'_>) -> Outcome {
+        let findings = self.findings();
+        let is_decided =
+            |it: &&Trial| self.could_fail(it) && (it.served.is_empty() || !findings.is_empty());
+        let [writes, reads] = Access::ALL.map(|access| {
+            self.trials.iter().filter(is_decided).map(|it| it.sent[access as usize]).sum::<u64>()
+        });
+        let served = self.trials.iter().map(|it| it.served.len() as u64).sum();
+        let undecided = if findings.is_empty() { served } else { 0 };
+        let was_lost = !self.trials.is_empty()
+            || facts.measured.confirmed_faults().any(|it| it.seen.leaves_majority() == Some(false));
+        let result =
+            |status, detail: &str| Some(Requested::new(Topic::Setting, NAME, status, detail));
+        let failure = findings.first().and_then(|it| result(Status::Failed, &it.sentence));
+        let mut outcome = Outcome::of(findings);
+        if writes + reads > 0 {
+            outcome = outcome
+                .covering("writes", writes)
+                .covering("reads", reads)
+                .covering("undecided", undecided);
+        }
+        let result = match summary(&outcome.covered) {
+            _ if failure.is_some() => failure,
+            None if undecided > 0 => result(Status::NotTested, &doubt(undecided)),
+            // An earlier release's run keeps its goals, unless it gives cause for concern.
+            _ if self.earlier_run.is_some() => None,
+            Some(summary) => result(Status::Passed, &summary),
+            None if was_lost => {
+                result(Status::NotTested, "no request is known to have met a running minority")
+            }
+            None => None,
+        };
+        outcome.results.extend(result);
+        outcome
+    }
+}
+
+/// Describes what a check without findings has covered, if anything.
+pub fn summary(covered: &BTreeMap<String, u64>) -> Option<String> {
+    let count = |name, noun| counted(covered.get(name).copied().unwrap_or_default() as usize, noun);
+    let (writes, reads) = (count("writes", "write"), count("reads", "read"));
+    let rest = covered.get("undecided").map(|it| format!("; besides those, {}", doubt(*it)));
+    let rest = rest.unwrap_or_default();
+    (!covered.is_empty())
+        .then(|| format!("replicas without a majority served none of {writes} and {reads}{rest}"))
+}
+
+fn doubt(requests: u64) -> String {
+    let requests = counted(requests as usize, "request");
+    format!("{requests} succeeded while the voters or the faults were uncertain")
+}
+
+fn describe(outage: &Outage) -> String {
+    let what = match outage.loss {
+        Loss::Paused(store) => format!("store-{store} was paused"),
+        Loss::Killed(store) => format!("store-{store} was down"),
+        Loss::Links(_) => "a partition separated voters".to_owned(),
+    };
+    match outage.end_ns {
+        u64::MAX => format!("{what} from {} on", moment(outage.begin_ns)),
+        end_ns => format!("{what} from {} to {}", moment(outage.begin_ns), moment(end_ns)),
+    }
+}
