@@ -72,7 +72,7 @@ impl Membership {
         is_victim: bool,
         random: &mut impl RngExt,
     ) -> Vec<StoreId> {
-        let mut voters = Vec::from_iter(half.iter().copied());
+        let mut voters: Vec<_> = half.iter().copied().collect();
         voters.shuffle(random);
         voters.sort_by_key(|it| ((*it == leader) != is_victim, self.votes_in_all_halves(*it)));
         voters.truncate(half.len().div_ceil(2));
@@ -117,7 +117,7 @@ mod tests {
                 let is_lost = |half: &&BTreeSet<u64>| {
                     victims.iter().filter(|it| half.contains(it)).count() * 2 >= half.len()
                 };
-                assert_eq!(Vec::from_iter(region.halves().filter(is_lost)), [*half]);
+                assert_eq!(region.halves().filter(is_lost).collect::<Vec<_>>(), [*half]);
                 for back in &victims {
                     assert!(region.has_majority(|it| it == *back || !victims.contains(&it)));
                 }

@@ -92,7 +92,7 @@ impl Injection {
         let reached = reached.and_then(|it| it.ok_or_else(late));
         match &reached {
             Ok(held) => {
-                ended.set(field::CHANGED, format!("region {region} has {}", held.describe()))
+                ended.set(field::CHANGED, format!("region {region} has {}", held.describe()));
             }
             Err(Ended::Error(error)) => ended.set(field::ERROR, error.clone()),
             Err(Ended::CutShort) => {}

@@ -41,7 +41,9 @@ pub(super) fn visit(operation: OperationRef<'_>, mut visit: impl FnMut(&[u8], Ac
         | Operation::Delete { key }
         | Operation::Cas { key, .. } => visit(key, access),
         Operation::BatchGet { keys } | Operation::BatchDelete { keys } => {
-            keys.iter().for_each(|key| visit(key, access));
+            for key in keys {
+                visit(key, access);
+            }
         }
         Operation::BatchPut { pairs } => pairs.iter().for_each(|(key, _)| visit(key, access)),
         Operation::Scan { reverse: true, .. } | Operation::Scan { limit: 0, .. } => {}

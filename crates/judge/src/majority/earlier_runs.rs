@@ -180,7 +180,7 @@ impl MajorityCheck {
         let Some(run) = &mut self.earlier_run else { return };
         match (&step.step, step.step.kind(), is_completion) {
             (MaxReplicas | Merge | MoveReplica | Split, ..) => {
-                run.changes.note(is_completion, at_ns)
+                run.changes.note(is_completion, at_ns);
             }
             (_, StepKind::Disturbs, false) | (_, StepKind::Restores, true) => {
                 run.disturbances.note(is_completion, at_ns);

@@ -74,9 +74,9 @@ pub(super) fn has_majority<'a>(
         })
     };
     let has_path = |from, to| {
-        let (mut reached, mut others) = (vec![from], members.stores());
-        while let Some(store) = reached.pop() {
-            reached.extend(others.extract_if(.., |it| reaches(store, *it)));
+        let (mut frontier, mut others) = (vec![from], members.stores());
+        while let Some(store) = frontier.pop() {
+            frontier.extend(others.extract_if(.., |it| reaches(store, *it)));
         }
         !others.contains(&to)
     };

@@ -22,7 +22,8 @@ fn with(mut object: Value, more: &Value) -> Value {
 
 fn down(step: &str, stores: &[u64], more: &Value) -> Vec<Value> {
     let (state, healing) = if step == "kill" { ("gone", "start") } else { ("stopped", "resume") };
-    let all = |state| Value::from_iter(stores.iter().map(|id| json!({ "id": id, "state": state })));
+    let all =
+        |state| stores.iter().map(|id| json!({ "id": id, "state": state })).collect::<Value>();
     let value = |state| json!({ "fault": 7, "name": "pause-two", "stores": all(state) });
     [nemesis(210, step, with(value(state), more)), nemesis(230, healing, value("running"))].concat()
 }

@@ -9,7 +9,9 @@ use crate::{
 /// The start of the first, and the time between two, in multiples of the longest pause. Five minutes
 /// at the default pace then have every state, even if the run is a quarter late.
 const FIRST_AFTER: u64 = 5;
-const EVERY: u64 = 12;
+const EVERY: u64 = 10;
+/// Later ones come half as often, which leaves more time to the other faults.
+const FREQUENT: u64 = 4;
 
 /// The deck from which the states are dealt.
 pub(super) struct HeldChanges {
@@ -28,7 +30,8 @@ impl HeldChanges {
     /// Adds the next one if it is due, and ends before `end_ms`.
     pub fn add_if_due(&mut self, rounds: &mut Rounds<'_>, end_ms: u64) {
         let longest_ms = rounds.config.pause_ms_max;
-        let is_due = rounds.at_ms >= (FIRST_AFTER + EVERY * self.count) * longest_ms;
+        let periods = self.count + self.count.saturating_sub(FREQUENT);
+        let is_due = rounds.at_ms >= (FIRST_AFTER + EVERY * periods) * longest_ms;
         if !is_due || !rounds.may_await_service() || !rounds.allows(Verb::MoveReplica) {
             return;
         }

@@ -150,7 +150,7 @@ pub fn excused() -> &'static [Excused] {
 pub fn failures(at_s: u64) -> Vec<Failure> {
     let failure =
         |name, check, events| Failure { name, check, run: Run { events, ..Run::default() } };
-    let at_ms = at_s * 1_000;
+    let begin_ms = at_s * 1_000;
     let steps = [["w", "1"], ["w", "2"], ["r", "1"]].into_iter().zip(at_s..);
     let mut missed_commit: Vec<Value> =
         steps.flat_map(|([step, value], at_s)| samples::transaction(at_s, step, value)).collect();
@@ -158,8 +158,8 @@ pub fn failures(at_s: u64) -> Vec<Failure> {
         event["value"]["steps"][0][1] = "other".into();
     }
     vec![
-        failure("stale read", "operations", stale_read("other", at_ms)),
-        failure("phantom", "operations", call("get k=ghost", at_ms + 1..at_ms + 2, 1)),
+        failure("stale read", "operations", stale_read("other", begin_ms)),
+        failure("phantom", "operations", call("get k=ghost", begin_ms + 1..begin_ms + 2, 1)),
         failure("missed commit", "operations", missed_commit),
         failure("outage", "liveness", outage(at_s..at_s + 60, &json!({}))),
         failure("crash", "processes", exit(at_s + 700, "crash", "another panic")),
