@@ -42,6 +42,12 @@ fn a_pause_that_waits_for_the_successor_tests_the_failover_bound() {
     assert_eq!(result(&place, "failover"), Some(Status::Passed), "{output}");
     let output = place.expect(&format!("{test} --defect no-failover"), 3);
     assert_eq!(result(&place, "failover"), Some(Status::Failed), "{output}");
+    for fault in ["pause-until-failover", "pause-even-voters"] {
+        let too_short =
+            format!("simulate {SMALL} --nemesis {fault} --time 12 --defect no-failover");
+        let output = place.expect(&too_short, 2);
+        assert_eq!(result(&place, fault), Some(Status::NotTested), "{output}");
+    }
 }
 
 #[test]

@@ -135,6 +135,17 @@ impl FaultSeen {
         Some(left * 2 > voters)
     }
 
+    /// Returns true if its region got a new leader in place of the one that it took down last.
+    pub(crate) fn has_replaced_leader(&self) -> bool {
+        let last = self.steps.iter().rfind(|it| it.f.kind() == StepKind::Hurts);
+        last.is_some_and(|step| {
+            let was_hit = |store| step.stores.contains(&store);
+            self.leader_moves
+                .iter()
+                .any(|it| Some(it.region) == self.region && it.from.is_some_and(was_hit))
+        })
+    }
+
     /// Returns true if the fault bends clocks, and with them the times in logs.
     pub fn bends_clocks(&self) -> bool {
         self.requested().is_some_and(|it| it.family() == Family::Clock)

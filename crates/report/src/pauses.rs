@@ -33,7 +33,14 @@ pub(crate) fn key_counts(judged: &Assessment) -> Option<EndingRow> {
 /// Says how many requests met a region without a majority, if none of them succeeded.
 pub(crate) fn majority(judged: &Assessment) -> Option<EndingRow> {
     let name = judge::majority::NAME;
-    let check = judged.details.checks.iter().find(|it| it.check == name)?;
+    let Some(check) = judged.details.checks.iter().find(|it| it.check == name) else {
+        // The runs of earlier releases have no goal that would say so.
+        let is_unlisted = judged.details.requests.iter().all(|it| it.name != name)
+            && judged.validity() == Validity::Valid
+            && judged.confirmed_faults().any(|it| it.seen.leaves_majority() == Some(false));
+        return is_unlisted
+            .then(|| EndingRow::prose(name, "not tested: the run lacks the evidence"));
+    };
     let summary = judge::majority::summary(&check.covered)?;
     judged.findings().iter().all(|it| it.check != name).then(|| EndingRow::prose(name, summary))
 }

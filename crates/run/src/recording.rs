@@ -257,11 +257,7 @@ impl Recording {
     /// Records an event of the nemesis now and returns its time.
     pub fn nemesis(&self, what: What) -> u64 {
         let now_ns = self.clock.now_ns();
-        match &what {
-            What::FaultInvoke(step) => self.outages().invoked(step, now_ns),
-            What::FaultComplete(step) => self.outages().completed(step, now_ns),
-            _ => {}
-        }
+        self.outages().observe(&what, now_ns);
         self.record(RecordedEvent::new(now_ns, Process::Nemesis, what));
         now_ns
     }

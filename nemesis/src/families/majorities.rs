@@ -19,7 +19,8 @@ pub const PATIENCE_FIELD: &str = "patience_ms";
 #[doc(hidden)]
 pub const TAKES_MAJORITY_FIELD: &str = "takes_majority";
 
-/// The time for which clients write while just too few stores are paused.
+/// The time for which clients write while just too few stores are paused. The liveness checks
+/// also need it to see that a failover has ended.
 const SERVE_MS: u64 = 400;
 
 impl Injection {
@@ -30,7 +31,8 @@ impl Injection {
         self.down(Down::Paused).await?;
         let paused = self.taken_as(Down::Paused);
         let led = self.before.iter().filter(|it| it.leader.is_some_and(|id| paused.contains(&id)));
-        try_join_all(led.map(|it| self.await_service(it.id))).await.map(drop)
+        try_join_all(led.map(|it| self.await_service(it.id))).await?;
+        self.hold(SERVE_MS).await
     }
 
     /// Takes the majority from the leader, once for each half, and then from the followers.
@@ -72,6 +74,8 @@ impl Injection {
         self.take_majority(held.region, &victims, &lagging).await?;
         self.resume(&victims[victims.len().saturating_sub(1)..]).await?;
         self.await_service(held.region).await?;
+        self.hold(SERVE_MS).await?;
+        self.compare().await;
         self.resume_all().await
     }
 

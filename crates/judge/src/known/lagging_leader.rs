@@ -17,6 +17,7 @@
 
 mod calls;
 
+use crate::majority::Outages;
 use calls::{Call, Place, calls};
 use checker::{Collector, Options, Validity};
 use findings::Kind;
@@ -39,7 +40,8 @@ type Times = BTreeMap<[usize; 2], [u64; 2]>;
 struct Commit<'a> {
     write: &'a Call<'a>,
     known_ns: u64,
-    is_acknowledged: bool,
+    /// True if its own store has acknowledged or returned it.
+    is_applied: bool,
 }
 
 /// Checks what the bug leaves unexplained. In a growing history, an open write may be on any store.
@@ -50,7 +52,8 @@ pub(crate) fn check_rest(
 ) -> Option<Validity> {
     let calls = calls(events, is_growing);
     let end_ns = events.iter().map(|it| it.time_ns).max()?.saturating_add(1);
-    let first = check_with(events.to_vec(), backdated(&calls), options)?;
+    let first =
+        check_with(events.to_vec(), backdated(&calls, &Outages::of_events(events)), options)?;
     Some(first.merge(check_with(events.to_vec(), postponed(&calls, end_ns), options)?))
 }
 
@@ -97,16 +100,24 @@ fn postponed(calls: &[Call<'_>], end_ns: u64) -> Times {
     times
 }
 
-fn backdated(calls: &[Call<'_>]) -> Times {
+fn backdated(calls: &[Call<'_>], outages: &Outages) -> Times {
     let (mut times, commits) = (Times::new(), commits(calls));
     for write in calls.iter().filter(|it| !it.operation.is_read()) {
         let is_sighting = |it: &&Call<'_>| it.meets(write, false) && it.returns(write);
         let sightings: Vec<_> = reads_during(calls, write, 0).filter(is_sighting).collect();
         let Some(first) = sightings.first() else { continue };
+        // A follower asks its leader before it reads, so a store that was down then no longer led.
+        let had_other_leader = |read: &&&Call<'_>| {
+            let is_down =
+                |it: &Place| outages.was_down(it.store, read.invoked_ns..read.completed_ns);
+            !write.places.is_empty() && write.places.iter().all(is_down)
+        };
+        let replaced_ns =
+            sightings.iter().find(had_other_leader).map_or(u64::MAX, |it| it.completed_ns);
+        let latest_ns = write.completed_ns.min(replaced_ns);
         // A read that began before the acknowledgement may end after it.
         let reads = reads_during(calls, write, READ_NS_MAX);
-        for read in reads.filter(|it| it.invoked_ns <= write.completed_ns && it.meets(write, true))
-        {
+        for read in reads.filter(|it| it.invoked_ns <= latest_ns && it.meets(write, true)) {
             // Values repeat, so the earlier sightings may be of another write.
             let last = sightings.iter().rfind(|it| it.completed_ns <= read.invoked_ns);
             if last.is_some_and(|it| may_lag(read, write, it.completed_ns, &commits)) {
@@ -124,17 +135,20 @@ fn commits<'a>(calls: &'a [Call<'a>]) -> Vec<Commit<'a>> {
     let mut all = Vec::new();
     for write in calls.iter().filter(|it| !it.operation.is_read()) {
         if write.answer.is_some() && !matches!(write.operation, Operation::Cas { .. }) {
-            all.push(Commit { write, known_ns: write.completed_ns, is_acknowledged: true });
+            all.push(Commit { write, known_ns: write.completed_ns, is_applied: true });
         }
         if matches!(write.operation, Operation::Put { .. }) {
-            let mut gets = reads_during(calls, write, 0)
-                .filter(|it| matches!(it.operation, Operation::Get { .. }));
-            let seen = gets.find(|it| it.returns(write));
-            all.extend(seen.map(|it| Commit {
-                write,
-                known_ns: it.completed_ns,
-                is_acknowledged: false,
-            }));
+            let gets = reads_during(calls, write, 0)
+                .filter(|it| matches!(it.operation, Operation::Get { .. }) && it.returns(write));
+            let mut seen: Vec<_> = gets
+                .map(|it| Commit {
+                    write,
+                    known_ns: it.completed_ns,
+                    is_applied: it.meets(write, true),
+                })
+                .collect();
+            seen.dedup_by_key(|it| it.is_applied);
+            all.extend(seen);
         }
     }
     all.sort_by_key(|it| it.known_ns);
@@ -149,7 +163,7 @@ fn may_lag(read: &Call<'_>, write: &Call<'_>, seen_ns: u64, commits: &[Commit<'_
     let overtakes = |commit: &Commit<'_>, own: &Place| {
         commit.write.places.iter().filter(|it| it.region == own.region).any(|it| {
             if it.store == own.store {
-                commit.is_acknowledged && it.sent_ns > seen_ns
+                commit.is_applied && it.sent_ns > seen_ns
             } else {
                 it.sent_ns > own.sent_ns
             }

@@ -4,12 +4,15 @@
 //! never longer than the real one. The liveness checks need the opposite, and have their own.
 
 use histories::{
-    FaultEvent, FaultStep, StepKind,
+    Event, FaultEvent, FaultStep, StepKind, What,
     cluster_sample::ProcessWord,
     fault::field::{self, Cut, NetworkPlace},
 };
 use nemesis::{Fault, Membership, StoreId, Verb};
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Range,
+};
 
 /// Further outages at the same time are ignored, which can only hide a violation.
 const ACTIVE_MAX: usize = 64;
@@ -87,6 +90,32 @@ pub(super) fn has_majority<'a>(
 }
 
 impl Outages {
+    pub(crate) fn of_events(events: &[Event]) -> Self {
+        let mut outages = Self::default();
+        for event in events {
+            outages.observe(&event.what, event.time_ns);
+        }
+        outages
+    }
+
+    /// Takes the next event.
+    pub fn observe(&mut self, what: &What, at_ns: u64) {
+        match what {
+            What::FaultInvoke(step) => self.invoked(step, at_ns),
+            What::FaultComplete(step) => self.completed(step, at_ns),
+            _ => {}
+        }
+    }
+
+    /// Returns true if a fault had a store down for the whole of a time.
+    pub(crate) fn was_down(&self, store: StoreId, during: Range<u64>) -> bool {
+        let earlier = &self.all[..self.all.partition_point(|it| it.begin_ns < during.start)];
+        earlier
+            .iter()
+            .rfind(|it| it.store() == Some(store))
+            .is_some_and(|it| it.end_ns > during.end)
+    }
+
     /// Returns true if a region has no majority now, or a partition may keep a replica from it.
     pub fn endanger(&self, members: &Membership) -> bool {
         let mut partitions = self.of(&self.active).filter(|it| it.store().is_none());
@@ -105,7 +134,7 @@ impl Outages {
     }
 
     /// Takes the beginning of a step.
-    pub fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
+    pub(super) fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
         let fault = step.get(field::FAULT);
         match (&step.step, step.step.kind()) {
             (FaultStep::StartPartition, _) | (_, StepKind::Hurts) => {
@@ -132,7 +161,7 @@ impl Outages {
     }
 
     /// Takes the end of a step.
-    pub fn completed(&mut self, step: &FaultEvent, at_ns: u64) {
+    pub(super) fn completed(&mut self, step: &FaultEvent, at_ns: u64) {
         let fault = step.get(field::FAULT);
         if step.step == FaultStep::StopPartition
             && let Some(index) = self.partition_of_fault.remove(&fault)

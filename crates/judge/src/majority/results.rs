@@ -72,7 +72,7 @@ impl MajorityCheck {
         };
         let mut evidence = vec![
             format!(
-                "first: client {client} sent a {operation} of {} at {}, which succeeded at {}",
+                "first: client {client} sent a {operation} with the key {} at {}, which succeeded at {}",
                 quoted(&key.to_string()),
                 moment(*begin_ns),
                 moment(*end_ns)
@@ -125,9 +125,10 @@ impl MajorityCheck {
             // An earlier release's run keeps its goals, unless it gives cause for concern.
             _ if self.earlier_run.is_some() => None,
             Some(summary) => result(Status::Passed, &summary),
-            None if was_lost => {
-                result(Status::NotTested, "no request is known to have met a running minority")
-            }
+            None if was_lost => result(
+                Status::NotTested,
+                "no write, and no read after the lease, was sent to a confirmed minority",
+            ),
             None => None,
         };
         outcome.results.extend(result);
@@ -137,12 +138,15 @@ impl MajorityCheck {
 
 /// Describes what a check without findings has covered, if anything.
 pub fn summary(covered: &BTreeMap<String, u64>) -> Option<String> {
-    let count = |name, noun| counted(covered.get(name).copied().unwrap_or_default() as usize, noun);
-    let (writes, reads) = (count("writes", "write"), count("reads", "read"));
-    let rest = covered.get("undecided").map(|it| format!("; besides those, {}", doubt(*it)));
-    let rest = rest.unwrap_or_default();
-    (!covered.is_empty())
-        .then(|| format!("replicas without a majority served none of {writes} and {reads}{rest}"))
+    let sent = Access::ALL.iter().filter_map(|it| {
+        Some(counted(*covered.get(&format!("{}s", it.name()))? as usize, it.name()))
+    });
+    let sent = sent.reduce(|writes, reads| format!("{writes} and {reads}"))?;
+    let mut parts = vec![format!("replicas without a majority served none of {sent}")];
+    let untested = ["writes", "reads"].into_iter().filter(|it| !covered.contains_key(*it));
+    parts.extend(untested.map(|it| format!("{it} were not tested")));
+    parts.extend(covered.get("undecided").map(|it| format!("besides those, {}", doubt(*it))));
+    Some(parts.join("; "))
 }
 
 fn doubt(requests: u64) -> String {

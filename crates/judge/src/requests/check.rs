@@ -191,6 +191,10 @@ fn of_faults(ask: &Ask, run: &Assessment, details: &Details) -> Effect {
         run.faults().iter().map(|it| &it.seen).filter(|it| ask.is_of(it)).collect();
     let first = own.first().ok_or("it was never injected")?;
     let lacks_election = details.liveness.as_ref().is_some_and(|it| it.is_vacuous);
+    // Each of these faults ends with a failover or a stall, unless the end of the run cuts it short.
+    let lacks_failover = first.requested().is_some_and(|it| it.awaits_service())
+        && own.iter().all(|it| !it.has_replaced_leader())
+        && details.findings.iter().all(|it| !it.severity.is_failure());
     match (own.iter().filter(|it| it.confirmed).count(), own.len()) {
         (0, all) => {
             let error = own.iter().find_map(|it| it.errors.first());
@@ -199,6 +203,9 @@ fn of_faults(ask: &Ask, run: &Assessment, details: &Details) -> Effect {
         }
         _ if lacks_election && first.requested().is_some_and(|it| it.deposes_leader()) => {
             Err("it caused no election".into())
+        }
+        _ if lacks_failover => {
+            Err("the run ended before its failover or the bound for that".into())
         }
         (confirmed, all) => Ok(format!("{confirmed} of {all} took effect")),
     }

@@ -40,6 +40,11 @@ fn a_lagging_leader_misses_only_its_open_write_for_the_verdict_and_for_fail_fast
         ("an earlier write is acknowledged", vec![call("put x=1", 25..55, 1), misses()], true),
         ("and is missed", vec![call("put k=c", 25..55, 1)], false),
         ("a later write is applied", vec![call("put x=1", 100..110, 1), misses()], false),
+        (
+            "a later write is returned",
+            vec![call("put x=1?", 100..9_000, 1), call("get x=1", 120..130, 1), misses()],
+            false,
+        ),
         ("another store leads", vec![call("put x=1", 35..110, 2), misses()], false),
         (
             "another leader's open write",
@@ -180,4 +185,16 @@ fn the_verdict_keeps_a_dismissed_finding_with_its_evidence() {
         json!([{ "ground": "exit", "effect": "dismissed", "evidence": evidence }])
     );
     assert_eq!(stored["findings"][0]["excuses"][0]["ground"], "known-bug");
+}
+
+#[test]
+fn a_store_that_was_paused_while_another_served_is_no_lagging_leader() {
+    let resumed = lagging_leader().with(&crate::checks::samples::pause(2, 9)).with(&call(
+        "get k=a",
+        9_500..9_510,
+        1,
+    ));
+    assert!(passes(resumed.assess().findings()));
+    let replaced = resumed.with(&call("get k=b", 5_000..5_010, 2));
+    assert!(!passes(replaced.assess().findings()));
 }
