@@ -53,6 +53,7 @@ pub mod mvcc;
 pub mod not_whole;
 pub mod observers;
 mod opening;
+mod outages;
 pub mod parts;
 #[doc(hidden)]
 pub mod prefix;

@@ -164,7 +164,7 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
 }
 
 #[test]
-fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_twelve_lines() {
+fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_thirteen_lines() {
     let text = std::fs::read_to_string(folder().join("many-kinds.json")).expect("a verdict");
     let details: judge::Details = serde_json::from_str(&text).expect("details");
     let mut judgement = judgement("many-kinds");
@@ -185,7 +185,7 @@ fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_twelve_lines() {
     };
     let lines = ending_with(&judgement, &details, &around, Form { width: 100, colour: false });
     let labels = lines.iter().map(|it| it[..9].trim()).collect::<Vec<_>>().join(",");
-    let expected = "VALID,target,faults,,untested,,liveness,,clients,keys,report,repeat";
+    let expected = "VALID,target,faults,,untested,,liveness,,clients,majority,keys,report,repeat";
     assert_eq!(labels, expected, "{lines:#?}");
 }
 

@@ -39,7 +39,7 @@ pub(crate) fn majority(judged: &Assessment) -> Option<EndingRow> {
             && judged.validity() == Validity::Valid
             && judged.confirmed_faults().any(|it| it.seen.leaves_majority() == Some(false));
         return is_unlisted
-            .then(|| EndingRow::prose(name, "not tested: the run lacks the evidence"));
+            .then(|| EndingRow::prose(name, "not tested, although a fault took a majority down"));
     };
     let summary = judge::majority::summary(&check.covered)?;
     judged.findings().iter().all(|it| it.check != name).then(|| EndingRow::prose(name, summary))

@@ -17,7 +17,7 @@
 
 mod calls;
 
-use crate::majority::Outages;
+use crate::outages::Outages;
 use calls::{Call, Place, calls};
 use checker::{Collector, Options, Validity};
 use findings::Kind;

@@ -4,12 +4,11 @@
 //! as no change was requested, and every other view in the history and the samples agrees with it.
 //! One of those must come well afterwards, when no fault kept news from PD.
 
-use super::{
-    MajorityCheck,
-    epochs::Epoch,
+use super::{MajorityCheck, epochs::Epoch};
+use crate::{
+    coverage::ClusterSamples,
     outages::{Loss, Outage},
 };
-use crate::coverage::ClusterSamples;
 use histories::{
     FaultEvent, FaultStep, Header, StepKind,
     cluster_sample::{ProcessWord, Sample},

@@ -13,14 +13,13 @@
 mod access;
 mod earlier_runs;
 mod epochs;
-mod outages;
 mod record;
 mod results;
 #[cfg(test)]
 pub(crate) mod tests;
 mod trials;
 
-pub use outages::Outages;
+pub use crate::outages::Outages;
 pub use record::{Record, STEP};
 pub use results::summary;
 

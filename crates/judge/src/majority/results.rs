@@ -2,13 +2,13 @@
 
 use super::{
     Access, MajorityCheck, NAME,
-    outages::{Loss, Outage, has_majority},
     trials::{Request, Served, Trial},
 };
 use crate::{
     check::{Facts, Outcome},
     ended_processes::quoted,
     observers::violation,
+    outages::{Loss, Outage, has_majority},
 };
 use explain::words::{counted, moment};
 use findings::{Finding, Requested, Status, Subject, Topic};

@@ -3,8 +3,8 @@
 use super::{
     MajorityCheck,
     access::{self, Access},
-    outages::has_majority,
 };
+use crate::outages::has_majority;
 use histories::{AnswerRef, Attempt, ClientId, Operation, OperationRef, OutcomeRef, jsonl::Text};
 use nemesis::StoreId;
 use proto::{keys::KeyMode, kvrpcpb::ApiVersion};

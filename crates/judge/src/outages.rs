@@ -18,7 +18,7 @@ use std::{
 const ACTIVE_MAX: usize = 64;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Loss {
+pub(crate) enum Loss {
     Paused(StoreId),
     Killed(StoreId),
     /// The pairs of stores of which the first cannot reach the second.
@@ -26,7 +26,7 @@ pub(super) enum Loss {
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct Outage {
+pub(crate) struct Outage {
     pub loss: Loss,
     pub fault: Option<u64>,
     pub begin_ns: u64,
@@ -36,11 +36,12 @@ pub(super) struct Outage {
 }
 
 /// The outages of a history so far.
+#[doc(hidden)]
 #[derive(Debug, Clone, Default)]
 pub struct Outages {
-    pub(super) all: Vec<Outage>,
+    pub(crate) all: Vec<Outage>,
     /// The indexes of those that have not ended, the oldest first.
-    pub(super) active: Vec<usize>,
+    pub(crate) active: Vec<usize>,
     /// The steps that have begun to take stores down or to cut links, by fault.
     begun: BTreeMap<Option<u64>, FaultEvent>,
     last_of_store: BTreeMap<StoreId, usize>,
@@ -65,7 +66,7 @@ impl Outage {
 
 /// Returns true if some replica can exchange messages with a majority in spite of these outages.
 /// With `asked`, that store must also reach the replica and hear from it, if only through others.
-pub(super) fn has_majority<'a>(
+pub(crate) fn has_majority<'a>(
     members: &Membership,
     asked: Option<StoreId>,
     outages: &(impl Iterator<Item = &'a Outage> + Clone),
@@ -124,7 +125,7 @@ impl Outages {
     }
 
     /// Returns true if a region has no majority now.
-    pub(super) fn take_majority_of(&self, members: &Membership) -> bool {
+    pub(crate) fn take_majority_of(&self, members: &Membership) -> bool {
         !has_majority(members, None, &self.of(&self.active))
     }
 
@@ -134,7 +135,7 @@ impl Outages {
     }
 
     /// Takes the beginning of a step.
-    pub(super) fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
+    pub(crate) fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
         let fault = step.get(field::FAULT);
         match (&step.step, step.step.kind()) {
             (FaultStep::StartPartition, _) | (_, StepKind::Hurts) => {
@@ -161,7 +162,7 @@ impl Outages {
     }
 
     /// Takes the end of a step.
-    pub(super) fn completed(&mut self, step: &FaultEvent, at_ns: u64) {
+    pub(crate) fn completed(&mut self, step: &FaultEvent, at_ns: u64) {
         let fault = step.get(field::FAULT);
         if step.step == FaultStep::StopPartition
             && let Some(index) = self.partition_of_fault.remove(&fault)
@@ -188,20 +189,20 @@ impl Outages {
         }
     }
 
-    pub(super) fn note_silent(&mut self, store: StoreId, at_ns: u64) {
+    pub(crate) fn note_silent(&mut self, store: StoreId, at_ns: u64) {
         if let Some(index) = self.last_of_store.get(&store) {
             self.all[*index].seen_until_ns = at_ns;
         }
     }
 
-    pub(super) fn end(&mut self, at_ns: u64, is_over: impl Fn(&Outage) -> bool) {
+    pub(crate) fn end(&mut self, at_ns: u64, is_over: impl Fn(&Outage) -> bool) {
         let over: Vec<_> = self.active.extract_if(.., |index| is_over(&self.all[*index])).collect();
         for index in over {
             self.all[index].end_ns = at_ns;
         }
     }
 
-    pub(super) fn of<'a>(
+    pub(crate) fn of<'a>(
         &'a self,
         indexes: &'a [usize],
     ) -> impl Iterator<Item = &'a Outage> + Clone {
