@@ -23,11 +23,14 @@ fn in_simulation_it_finds_defects_of_reads_writes_snapshots_and_membership() {
         "torn-membership",
         "put-reports-failure-but-applies",
         "commit-without-majority",
+        "no-failover",
         "cas-race",
         "failed-cas-writes",
     ] {
         let (code, output) = place.run(&format!("{MAIN} --defect {defect} --fail-fast"));
-        assert_eq!(code, Some(1), "{defect}: {output}");
+        // The followers that a torn membership drops cannot elect a leader.
+        let is_stuck = ["torn-membership", "no-failover"].contains(&defect);
+        assert_eq!(code, Some(if is_stuck { 3 } else { 1 }), "{defect}: {output}");
     }
 }
 
