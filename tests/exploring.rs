@@ -190,5 +190,8 @@ fn a_dry_run_lists_the_axes_that_vary_and_writes_nothing() {
     assert!(!output.contains("without a run for"), "{output}");
     let short = "nightly --config nightly.toml --target embedded --dry-run --time-limit 35";
     assert!(said(&place, short, 0).contains("without a run for the nemesis"));
+    fs::write(place.at("nightly.toml"), format!("{settings}\njobs = 2")).expect("written");
+    assert!(!said(&place, short, 0).contains("without a run for"));
+    assert!(said(&place, &format!("{short} --jobs 1"), 0).contains("without a run for"));
     assert!(!place.at("nights").exists());
 }

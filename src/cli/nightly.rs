@@ -4,7 +4,7 @@ use super::{Command, parse_from, parse_ms, target_words::TargetWords, watching};
 use crate::failure::{Exit, Failure, ending};
 use campaigns::{
     ExitCodes,
-    nightly::{self, MergeOptions, NightSettings, NightlyOptions, Span},
+    nightly::{self, ChosenSettings, MergeOptions, NightSettings, NightlyOptions, Span},
 };
 use clap::{Args, Subcommand};
 use histories::Shard;
@@ -25,6 +25,9 @@ pub struct NightlyArgs {
     /// 6h) [default: 1h]
     #[arg(long, value_name = "TIME", value_parser = parse_ms, visible_alias = "time-limit")]
     pub budget: Option<u64>,
+    /// Number of clusters that run at once; allow two cores for each [default: 1]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
+    pub jobs: Option<u16>,
     /// Random seed of the order and of every run [default: random, and printed]
     #[arg(long)]
     pub seed: Option<u64>,
@@ -98,7 +101,8 @@ impl NightlyArgs {
         let (out, runs_dir) = (self.out.clone(), self.runs_dir.clone());
         let target =
             self.target.text.clone().filter(|_| self.target.is_typed || self.config.is_none());
-        let (mut settings, fixed) = NightSettings::chosen_on(self.config.as_deref(), target)?;
+        let ChosenSettings { mut settings, fixed, jobs } =
+            NightSettings::all_chosen(self.config.as_deref(), target)?;
         if let Some(ms) = self.budget {
             settings.budget = Span { ms };
         }
@@ -107,6 +111,7 @@ impl NightlyArgs {
         options.fixed = [fixed, self.fixed.clone()].concat();
         options.fixed.sort();
         options.fixed.dedup();
+        options.jobs = self.jobs.map(usize::from).or(jobs).unwrap_or(1);
         options.dry_run = self.dry_run;
         options.has_chosen = self.config.is_some() || self.budget.is_some();
         options.seed = self.seed;

@@ -20,13 +20,14 @@ use std::{
         Mutex, PoisonError,
         atomic::{AtomicBool, Ordering::Relaxed},
     },
+    thread::ScopedJoinHandle,
     time::Duration,
 };
 
 /// A source of tasks, and the consumer of their results. Its methods are called one at a time.
 pub(crate) trait Campaign: Send {
     /// What the campaign needs to interpret a result.
-    type Label;
+    type Label: Send;
 
     /// Returns a job's next task, or `None` to end that job.
     fn next(
@@ -34,6 +35,11 @@ pub(crate) trait Campaign: Send {
         job: usize,
         ledger: &Ledger,
     ) -> Result<Option<Task<Self::Label>>, CampaignError>;
+
+    /// Returns true if a job may begin its next task while this one is inspected and reviewed.
+    fn overlaps_next(_label: &Self::Label) -> bool {
+        false
+    }
 
     /// Returns the findings of a run. A campaign may know more bugs than the run did.
     fn findings(&self, _label: &Self::Label, attempt: &Attempt) -> Vec<Finding> {
@@ -102,6 +108,16 @@ impl<'a> Executor<'a> {
         campaign: &mut C,
         ledger: &mut Ledger,
     ) -> Result<(), CampaignError> {
+        self.run_inspecting(campaign, ledger, |_, _, _| Ok(()))
+    }
+
+    /// Like [`Self::run`], with slow work before each review, which holds up no other job.
+    pub fn run_inspecting<C: Campaign>(
+        &self,
+        campaign: &mut C,
+        ledger: &mut Ledger,
+        inspect: impl Fn(&mut C::Label, &RunResult, &Record) -> Result<(), CampaignError> + Sync,
+    ) -> Result<(), CampaignError> {
         let (shared, has_failed) = (Mutex::new((campaign, ledger)), AtomicBool::new(false));
         let lock = || shared.lock().unwrap_or_else(PoisonError::into_inner);
         let next = |job| {
@@ -113,29 +129,41 @@ impl<'a> Executor<'a> {
             }
             Ok::<_, CampaignError>(task)
         };
-        let work = |job| {
-            let mut held =
-                if self.fail_fast { HeldCluster::failing_fast() } else { HeldCluster::default() };
-            while !self.attempts.are_interrupted() && !has_failed.load(Relaxed) {
-                let Some(task) = next(job)? else { break };
-                task.work.plan().into_iter().for_each(run::interrupt::protect_cluster_of);
-                let result = self.execute(&task, &mut held)?;
-                let (campaign, ledger) = &mut *lock();
-                let findings = campaign.findings(&task.label, &result.attempt);
-                let record = Record::of(&result.attempt, task.work.plan(), findings, &self.policy);
-                if let Some(record) = campaign.review(task.label, result, record)? {
-                    ledger.append(record);
-                }
+        let fail = |_: &CampaignError| has_failed.store(true, Relaxed);
+        let finish = |mut task: Task<C::Label>, result: RunResult| {
+            let findings = lock().0.findings(&task.label, &result.attempt);
+            let record = Record::of(&result.attempt, task.work.plan(), findings, &self.policy);
+            inspect(&mut task.label, &result, &record)?;
+            let (campaign, ledger) = &mut *lock();
+            if let Some(record) = campaign.review(task.label, result, record)? {
+                ledger.append(record);
             }
             Ok(())
         };
-        let job = &|job| work(job).inspect_err(|_: &CampaignError| has_failed.store(true, Relaxed));
+        let work = |job| {
+            let mut held =
+                if self.fail_fast { HeldCluster::failing_fast() } else { HeldCluster::default() };
+            std::thread::scope(|scope| {
+                let mut finishing = None;
+                while !self.attempts.are_interrupted() && !has_failed.load(Relaxed) {
+                    let Some(task) = next(job)? else { break };
+                    task.work.plan().into_iter().for_each(run::interrupt::protect_cluster_of);
+                    let result = self.execute(&task, &mut held)?;
+                    finishing.take().map_or(Ok(()), joined)?;
+                    if C::overlaps_next(&task.label) {
+                        finishing = Some(scope.spawn(|| finish(task, result).inspect_err(fail)));
+                    } else {
+                        finish(task, result)?;
+                    }
+                }
+                finishing.map_or(Ok(()), joined)
+            })
+        };
+        let job = &|job| work(job).inspect_err(fail);
         std::thread::scope(|scope| {
             let others: Vec<_> = (1..self.jobs).map(|it| scope.spawn(move || job(it))).collect();
             let first = job(0);
-            let others =
-                others.into_iter().map(|it| it.join().unwrap_or_else(|it| resume_unwind(it)));
-            others.fold(first, Result::and)
+            others.into_iter().map(joined).fold(first, Result::and)
         })
     }
 
@@ -182,3 +210,10 @@ impl<'a> Executor<'a> {
         Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })
     }
 }
+
+fn joined<T>(thread: ScopedJoinHandle<'_, T>) -> T {
+    thread.join().unwrap_or_else(|it| resume_unwind(it))
+}
+
+#[cfg(test)]
+mod tests;

@@ -11,6 +11,8 @@ pub mod bug_report;
 mod command_end;
 mod compat;
 pub mod coverage;
+#[doc(hidden)]
+pub mod earlier_rounds;
 mod error;
 mod executor;
 pub mod fuzz;
@@ -29,6 +31,8 @@ pub mod replay;
 pub mod seed_shards;
 pub mod self_test;
 pub mod shrink;
+mod spare_jobs;
+mod warnings;
 pub mod when;
 
 pub use command_end::{CommandEnd, ExitCodes};

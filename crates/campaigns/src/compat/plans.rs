@@ -76,6 +76,7 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
         exit_codes,
         fixed: Vec::new(),
         dry_run: false,
+        jobs: 1,
     };
     nightly::run(&options, &planning(args.read_flags))
 }

@@ -11,6 +11,8 @@ use crate::{
     executor::{Campaign, Executor, Task, Work},
     ledger::{Ledger, Policy, Record, RunOutcome, Scope, Tally, Tolerated},
     seed_shards::SeedRecord,
+    spare_jobs,
+    warnings::{Warning, Warnings},
 };
 use checker::Validity;
 use judge::{Assessment, RunVerdict};
@@ -58,6 +60,9 @@ pub(super) enum Next {
 
 /// Yields the plans of a search.
 pub(super) trait Source: Send {
+    /// True if the user can choose the number of jobs.
+    const TAKES_JOBS: bool = false;
+
     /// Returns the next plan of a job. It should not last longer than `time_left`.
     fn next(&mut self, job: usize, time_left: Duration) -> Result<Next, CampaignError>;
 
@@ -84,6 +89,7 @@ struct Search<'a, S> {
     regressions: Regressions,
     coverage: RunsCounted,
     overheads: Overheads,
+    warnings: Warnings,
     not_carried_out_in_a_row: u64,
 }
 
@@ -99,6 +105,9 @@ pub(super) fn run<S: Source>(
     let Fuzzing { seed, runs_max, guided, space, shard, runs_dir, .. } = fuzzing;
     let regressions = Regressions::open(runs_dir)?;
     printing::beginning(fuzzing, &regressions);
+    if S::TAKES_JOBS && probes.len() != 1 {
+        spare_jobs::note(jobs as usize, true);
+    }
     crate::compat::note_unused_corpus(runs_dir);
     heal::before_a_run()?;
     fixes.iter().filter_map(Fix::warning).for_each(terminal::note);
@@ -127,6 +136,7 @@ pub(super) fn run<S: Source>(
         regressions,
         coverage: RunsCounted::new(runs_dir),
         overheads: Overheads::default(),
+        warnings: Warnings::default(),
         not_carried_out_in_a_row: 0,
     };
     let mut ledger = Ledger::default();
@@ -189,6 +199,8 @@ impl<S: Source> Campaign for Search<'_, S> {
         if !has_failed || matches!(label, Label::Probe(_) | Label::Fix(_)) {
             printing::note(&printing::line(&candidate, &attempt, &record));
         }
+        let warnings = attempt.judged.as_ref().map(Warning::all).unwrap_or_default();
+        let is_example = self.warnings.add(&warnings, &shown(&attempt.run));
         // A leak leaves a run valid, but the summary has the command that replays it.
         if has_failed || !record.bugs.is_empty() {
             attempt.keep(&self.fuzzing.runs_dir);
@@ -196,8 +208,8 @@ impl<S: Source> Campaign for Search<'_, S> {
             if has_failed {
                 self.report_failure(&candidate, &attempt, remark)?;
             }
-        } else if record.outcome == RunOutcome::Valid || self.fuzzing.keep_runs {
-            // An unknown run keeps its directory.
+        } else if (record.outcome == RunOutcome::Valid && !is_example) || self.fuzzing.keep_runs {
+            // An unknown run keeps its directory, as does an example of a warning.
             self.discard(attempt);
         }
         Ok(Some(record))
@@ -312,6 +324,7 @@ impl<S: Source> Search<'_, S> {
         let (tally, elapsed) = (ledger.tally(&self.scope), self.started.elapsed());
         let of_all_jobs = elapsed * self.executor.jobs as u32;
         self.source.conclude(ledger, &tally, of_all_jobs, &self.fuzzing.runs_dir);
+        self.warnings.lines(report::Form::of_stdout()).iter().for_each(|it| terminal::prepared(it));
         printing::totals(ledger, &tally, elapsed);
         if self.scope.is_incomplete {
             return tally

@@ -1,48 +1,102 @@
 //! `nightly --dry-run`: the steps that a nightly run would take if all of them passed.
 
 use super::{
-    agenda::{Agenda, OVERHEAD_MS},
-    goals,
+    agenda::Agenda,
+    goals, markdown,
     matrix::Matrix,
-    outcome::{NightRow, RunOutcome},
+    outcome::{NightRow, RunOutcome, StepReason},
     settings::NightSettings,
     steps::Step,
     swept::is_random,
+    usage::{Share, assumed_overhead_ms, clock_ms},
 };
-use crate::plural::counted;
+use crate::{CampaignError, plural::counted};
 use plan::{Plan, config::value_name};
 use std::collections::BTreeMap;
 
 const FAULTS_SHOWN: usize = 4;
 
-/// Adds a row for each step that is left, with its estimated time.
-pub fn rows(agenda: &mut Agenda, mut rows: Vec<NightRow>) -> Vec<NightRow> {
-    while let Some(step) = agenda.next(&rows) {
-        let ms = match &step {
-            Step::SelfTest { extent, .. } => extent.usual_ms(),
-            _ => step.plan().map_or(0, |plan| plan.config.time_ms + OVERHEAD_MS),
-        };
-        let mut row = NightRow::new(step.label(), step.kind(), String::new(), Vec::new());
-        (row.outcome, row.seconds) = (RunOutcome::Valid, ms as f64 / 1e3);
-        agenda.learn(&step, &row);
-        rows.push(row);
-    }
-    rows
+/// The expected course of a nightly run.
+pub struct Forecast {
+    /// A row for each step, with its estimated time, in the order of their ends.
+    pub rows: Vec<NightRow>,
+    /// The steps that were left, in the order of their starts.
+    pub turns: Vec<Turn>,
 }
 
-/// Prints the rows, and what is left out.
-pub fn print(rows: &[NightRow], not_run: &[String], matrix: &Matrix, settings: &NightSettings) {
-    terminal::result("   about  run");
-    let width = rows.iter().map(|it| settings.short_label(&it.label).len()).fold(22, usize::max);
-    for row in rows {
-        let reason = row.reasons.first().map(|it| format!(" ({it})")).unwrap_or_default();
-        let label = settings.short_label(&row.label);
-        let probe = matrix.cells.iter().find(|it| it.is_probe() && it.label == row.label);
-        let contents = probe.map(|it| contents(&it.plan)).unwrap_or_default();
-        let line =
-            format!("{:>6.0} s  {:<width$} {contents}", row.seconds, format!("{label}{reason}"));
-        terminal::result(line.trim_end());
+/// A step, and the job that takes it.
+pub struct Turn {
+    pub job: usize,
+    pub step: Step,
+}
+
+impl Forecast {
+    /// Follows the agenda to its end, after these rows.
+    pub fn of(agenda: &mut Agenda, mut rows: Vec<NightRow>) -> Result<Self, CampaignError> {
+        let mut turns = Vec::new();
+        while let Some(step) = agenda.next_self_test(&rows) {
+            rows.push(passed(&step));
+            turns.push(Turn { job: 0, step });
+        }
+        // The last turn of each job, by the time at which the job is free.
+        let mut jobs: BTreeMap<(u64, usize), Option<usize>> =
+            (0..agenda.jobs()).map(|job| ((clock_ms(&rows), job), None)).collect();
+        while let Some(((now_ms, job), last)) = jobs.pop_first() {
+            if let Some(Turn { step, .. }) = last.map(|at| &turns[at]) {
+                let row = NightRow { ended_after_s: Some(now_ms as f64 / 1e3), ..passed(step) };
+                agenda.learn(step, &row);
+                rows.push(row);
+            }
+            if let Some(step) = agenda.next(job, &rows, now_ms)? {
+                jobs.insert((now_ms + estimate_ms(&step), job), Some(turns.len()));
+                turns.push(Turn { job, step });
+            }
+        }
+        Ok(Self { rows, turns })
     }
+
+    /// Prints the steps, and what is left out.
+    pub fn print(&self, agenda: &Agenda, matrix: &Matrix, settings: &NightSettings) {
+        let labels = self.rows.iter().map(|it| settings.short_label(&it.label).len());
+        let width = labels.fold(22, usize::max);
+        let print = |time: &str, job: &str, label: &str, contents: &str| {
+            let job = if agenda.jobs() > 1 { format!("{job:>3}  ") } else { String::new() };
+            terminal::result(format!("{time:>8}  {job}{label:<width$} {contents}").trim_end());
+        };
+        print("about", "job", "run", "");
+        for row in &self.rows[..self.rows.len() - self.turns.len()] {
+            print("0 s", "", &format!("{} ({})", row.label, row.reason()), "");
+        }
+        for Turn { job, step } in &self.turns {
+            let contents = match step {
+                Step::Cell(cell, StepReason::Matrix) if cell.is_probe() => contents(&cell.plan),
+                _ => String::new(),
+            };
+            let time = format!("{} s", estimate_ms(step) / 1_000);
+            print(&time, &(job + 1).to_string(), &settings.short_label(&step.label()), &contents);
+        }
+        match markdown::rounds(&self.rows, "would take") {
+            Some(sentence) => terminal::result(sentence),
+            None if matrix.rounds.is_empty() => {}
+            None => terminal::result("no round would fit in the time limit"),
+        }
+        print_left_out(&agenda.not_run, matrix);
+    }
+}
+
+fn estimate_ms(step: &Step) -> u64 {
+    match step.share() {
+        Share::SelfTest => step.time_ms(),
+        share => step.time_ms() + assumed_overhead_ms(share),
+    }
+}
+
+fn passed(step: &Step) -> NightRow {
+    let row = NightRow::new(step.label(), step.kind(), String::new(), Vec::new());
+    NightRow { outcome: RunOutcome::Valid, seconds: estimate_ms(step) as f64 / 1e3, ..row }
+}
+
+fn print_left_out(not_run: &[String], matrix: &Matrix) {
     let left = not_run.iter().filter(|it| !is_random(it)).count();
     if left > 0 {
         terminal::result(format_args!("{} would not fit in the time limit", counted(left, "plan")));
@@ -83,7 +137,7 @@ mod tests {
     use super::*;
     use crate::nightly::{
         Span, earlier::Earlier, failing_plans::FailingPlans, journal::NightHeader,
-        known::KnownIssue, matrix::combine, outcome::StepReason, settings::SelfTestExtent,
+        known::KnownIssue, matrix::combine, settings::SelfTestExtent, usage::OVERHEAD_MS,
     };
     use plan::config::Config;
     use std::{collections::BTreeSet, path::Path};
@@ -103,7 +157,7 @@ mod tests {
         matrix.longest_waiting_first(|label| earlier.last_run(label));
         let (header, failing) = (NightHeader::now(1, settings), FailingPlans::of(out));
         let agenda = Agenda::new((&header, &[]), &matrix, (&earlier, &failing), &read);
-        rows(&mut agenda.expect("an agenda"), Vec::new())
+        Forecast::of(&mut agenda.expect("an agenda"), Vec::new()).expect("a forecast").rows
     }
 
     #[test]
@@ -133,7 +187,11 @@ mod tests {
             header.shard = shard.parse().expect("a shard");
             let past = (&Earlier::default(), &FailingPlans::of(Path::new("none")));
             let agenda = Agenda::new((&header, &[]), &Matrix::default(), past, &read);
-            assert_eq!(agenda.expect("an agenda").used_ms(&rows), used_ms, "{shard}");
+            assert_eq!(
+                agenda.expect("an agenda").used_ms(&rows, clock_ms(&rows)),
+                used_ms,
+                "{shard}"
+            );
         }
     }
 

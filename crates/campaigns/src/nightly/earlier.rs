@@ -69,7 +69,13 @@ impl Earlier {
             .take_while(|(row, _)| row.outcome == RunOutcome::Valid)
             .find(|(_, tested)| tested.extent >= wanted.extent)?;
         let reasons = vec!["this binary passed it in an earlier nightly run".into()];
-        Some(NightRow { label: "self-test-1".into(), seconds: 0.0, reasons, ..row.clone() })
+        Some(NightRow {
+            label: "self-test-1".into(),
+            seconds: 0.0,
+            ended_after_s: None,
+            reasons,
+            ..row.clone()
+        })
     }
 }
 

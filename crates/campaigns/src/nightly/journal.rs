@@ -126,7 +126,10 @@ impl NightJournal {
             }
             Line::Ended(row) => {
                 self.interrupted.remove(&row.label);
-                self.rows.push(NightRow { seconds: row.seconds.clamp(0.0, SECONDS_MAX), ..*row });
+                let clamped = |seconds: f64| seconds.clamp(0.0, SECONDS_MAX);
+                let (seconds, ended_after_s) =
+                    (clamped(row.seconds), row.ended_after_s.map(clamped));
+                self.rows.push(NightRow { seconds, ended_after_s, ..*row });
             }
             Line::Over(at) => self.over = Some(at),
         }

@@ -104,6 +104,11 @@ fn case(row: &NightRow) -> TestCase {
     case.set_classname(format!("jepsen-tikv.{}", row.kind.to_string().replace(' ', "-")));
     case.set_time(Duration::from_secs_f64(row.seconds.max(0.0)));
     case.set_system_out(escaped(&row.command));
+    if !row.warnings.is_empty() {
+        let lines: Vec<_> =
+            row.warnings.iter().map(|it| escaped(format!("warning: {it}"))).collect();
+        case.set_system_err(lines.join("\n"));
+    }
     case
 }
 

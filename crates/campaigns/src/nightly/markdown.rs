@@ -7,12 +7,14 @@ use super::{
     known::TimesShown,
     outcome::{NightRow, StepReason},
     summary::{Summary, Trend, distrust},
+    usage::{Share, of_share, sum_ms},
 };
 use crate::{
     markdown_text::{Place, literal},
     plural::counted,
+    warnings::Warned,
 };
-use std::fmt::Write as _;
+use std::{fmt::Write as _, path::Path};
 
 /// The length of the longest list that is not folded.
 const LISTED_MAX: usize = 20;
@@ -30,10 +32,12 @@ pub fn text(summary: &Summary) -> String {
         tally(summary),
         time_spent(summary)
     );
+    text.extend(rounds_ran(summary).map(|it| it + "\n\n"));
     if let Some(sentence) = distrust(summary) {
         let _ = writeln!(text, "**{}{}.**\n", sentence[..1].to_uppercase(), &sentence[1..]);
     }
     failures(summary, &mut text);
+    warnings(summary, &mut text);
     known_issues(&summary.known_issues, &mut text);
     runs(summary, &mut text);
     gaps(summary, &mut text);
@@ -76,9 +80,37 @@ pub fn time_spent(summary: &Summary) -> String {
         }
     }
     let share = 100.0 * new / all.max(1.0);
+    let jobs = if summary.has_overlaps() { " Times are summed over all jobs." } else { "" };
     format!(
-        "New plans took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {worked:.0} s."
+        "New plans took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {worked:.0} s.{jobs}"
     )
+}
+
+/// Returns the sentence about the rounds, if a target has any.
+pub fn rounds_ran(summary: &Summary) -> Option<String> {
+    let none = || summary.has_rounds.then(|| "No round ran".into());
+    Some(rounds(&summary.rows, "took").or_else(none)? + ".")
+}
+
+/// Says how many of the steps are rounds, and their share of the time of all steps.
+pub fn rounds(rows: &[NightRow], verb: &str) -> Option<String> {
+    let count = of_share(rows, Share::Rounds).count();
+    let own_ms = sum_ms(of_share(rows, Share::Rounds)) as f64;
+    let (seconds, share) = (own_ms / 1e3, 100.0 * own_ms / sum_ms(rows.iter()).max(1) as f64);
+    (count > 0).then(|| format!("{} {verb} {seconds:.0} s ({share:.0} %)", counted(count, "round")))
+}
+
+fn warnings(summary: &Summary, text: &mut String) {
+    let all = summary.warnings(Path::new("")).0;
+    if all.is_empty() {
+        return;
+    }
+    text.push_str("## Warnings\n\n");
+    for Warned { first, place, runs } in all {
+        let (first, runs) = (inline(&first.to_string()), counted(runs, "run"));
+        let _ = writeln!(text, "- {first}, in {runs}, first {}", inline(&place));
+    }
+    text.push('\n');
 }
 
 fn failures(summary: &Summary, text: &mut String) {

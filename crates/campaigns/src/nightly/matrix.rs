@@ -8,7 +8,7 @@
 //! still fail or reach something new. Pure: the same input gives the same order and the same seeds
 //! of runs.
 
-use super::{ignored_flags, settings::NightSettings};
+use super::{ignored_flags, rounds::Series, settings::NightSettings};
 use crate::{CampaignError, executor::Work};
 use histories::Shard;
 use plan::{Plan, config::Config};
@@ -72,6 +72,8 @@ pub struct Matrix {
     pub cells: Vec<Cell>,
     /// The impossible combinations: the label, and the sentence that refuses it.
     pub impossible: Vec<(String, String)>,
+    /// The rounds that follow the cells, for each target that has any.
+    pub(super) rounds: Vec<Series>,
     /// The cells that earlier nights tried.
     tried: Tried,
     /// True for a sweep, whose order is not drawn.
@@ -97,6 +99,11 @@ impl Matrix {
             matrix.cells.push(cell);
         }
         matrix
+    }
+
+    /// Returns the cells, and the rounds that are planned so far.
+    pub(super) fn cells_and_rounds(&self) -> impl Iterator<Item = &Cell> {
+        self.cells.iter().chain(self.rounds.iter().flat_map(Series::cells))
     }
 
     /// Returns for each cell the place that determines its shard.

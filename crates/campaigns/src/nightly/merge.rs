@@ -16,9 +16,11 @@ use super::{
     matrix::{self, Matrix, ReadPlan},
     night::publish,
     nights::{JOURNAL, Nights},
-    outcome::{NightRow, RunOutcome, StepReason},
+    outcome::{NightRow, StepReason},
+    retention::Retention,
     settings::NightSettings,
     summary::Summary,
+    swept::round_number,
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
@@ -117,7 +119,7 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
     let mut matrix = matrix::combine(&header.settings, header.seed, read)?;
     let nights = Nights::open(&args.out)?;
     let (night, mut journal) = nights.begin(header)?;
-    let failing = FailingPlans::of(nights.path());
+    let (failing, mut retention) = (FailingPlans::of(nights.path()), Retention::default());
     for shard in &mut shards {
         let of = &shard.journal.header;
         let identity = format!("{} {} {}", of.began, of.seed, of.shard);
@@ -130,7 +132,8 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
             }
         }
         for row in &mut shard.journal.rows {
-            adopt(row, &shard.folder, &night, &failing);
+            let failing = retention.add(row).is_repeated.then_some(&failing);
+            adopt(row, &shard.folder, &night, failing);
         }
     }
     let left_out = LeftOut::of(shards.iter().filter_map(ShardNight::summary).collect(), &matrix);
@@ -176,12 +179,12 @@ fn refuse_other_nights(shards: &[ShardNight]) -> Result<(), CampaignError> {
 }
 
 /// Copies the files of a shard's run that a night keeps outside of its run directories, and changes
-/// the row so that it names the copies.
-fn adopt(row: &mut NightRow, from: &Path, night: &Path, failing: &FailingPlans) {
+/// the row so that it names the copies. Its plan goes to `failing`.
+fn adopt(row: &mut NightRow, from: &Path, night: &Path, failing: Option<&FailingPlans>) {
     let run = row.run.take().and_then(|run| folders::inside(from, &run));
     if let Some(plan) = run.map(|run| run.join("plan.json")).filter(|plan| plan.is_file())
         && row.kind == StepReason::Matrix
-        && row.outcome >= RunOutcome::Invalid
+        && let Some(failing) = failing
     {
         complain(failing.keep(&plan, &row.plan_name(), row.outcome));
     }
@@ -221,7 +224,9 @@ pub(super) fn rows(shards: &[&NightJournal], matrix: &Matrix) -> Vec<NightRow> {
     }
     last_tries.sort_by_key(|row| row.outcome);
     let place = |row: &NightRow| matrix.cells.iter().position(|cell| cell.label == row.label);
-    runs.sort_by_cached_key(|row| (row.kind == StepReason::Matrix, place(row)));
+    runs.sort_by_cached_key(|row| {
+        (row.kind == StepReason::Matrix, round_number(&row.label), place(row))
+    });
     let lacking = lacking(shards);
     earlier_tries.into_iter().chain(last_tries).chain(runs).chain(lacking).collect()
 }
@@ -250,6 +255,7 @@ mod tests {
     use super::{
         super::{
             journal::NightHeader,
+            outcome::RunOutcome,
             summary::{
                 tests::{row, summary},
                 trusted,

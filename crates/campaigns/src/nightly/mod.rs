@@ -4,10 +4,12 @@
 //! In: flags, `nightly.toml`, and the results of earlier nights. Out: a table, one exit code, and
 //! in the night's folder `summary.json`, `summary.md`, `junit.xml` and an archive of every run that
 //! was not valid. The order: the self-test, because a tester that catches nothing tonight must call
-//! nothing valid; plans that failed in earlier nights; the matrix. A failure does not end the
-//! night. Every step is in the journal first, so that the same command continues after a reboot.
+//! nothing valid; plans that failed in earlier nights; the matrix; rounds. A failure does not end
+//! the night. Every step is in the journal first, so that the same command continues after a reboot.
 
 mod agenda;
+#[cfg(test)]
+mod agenda_tests;
 mod annotations;
 mod blame;
 mod classify;
@@ -31,16 +33,21 @@ mod merge;
 mod night;
 mod nights;
 mod outcome;
+mod retention;
+mod rounds;
 mod settings;
 mod situations;
 mod steps;
 mod summary;
 mod swept;
 mod table;
+mod usage;
 
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::{Merging, Nightly, command, known_crashes, merge};
 pub use merge::{MergeOptions, merge_shards};
+#[doc(hidden)]
+pub use settings::ChosenSettings;
 pub use settings::{NightSettings, Span};
 
 use crate::{
@@ -50,6 +57,7 @@ use crate::{
     fuzz::Fix,
     ledger::{Policy, Tolerated},
     plural::counted,
+    spare_jobs,
 };
 use agenda::Agenda;
 use earlier::Earlier;
@@ -93,6 +101,9 @@ pub struct NightlyOptions {
     pub fixed: Vec<String>,
     /// True to list the runs instead of running them.
     pub dry_run: bool,
+    /// The number of clusters that run at once.
+    #[doc(hidden)]
+    pub jobs: usize,
 }
 
 impl NightlyOptions {
@@ -116,6 +127,7 @@ impl NightlyOptions {
             exit_codes,
             fixed: Vec::new(),
             dry_run: false,
+            jobs: 1,
         }
     }
 }
@@ -143,6 +155,10 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     for warning in moot {
         terminal::note(format_args!("warning: in some runs, {warning}"));
     }
+    if matrix.rounds.iter().flat_map(rounds::Series::cells).any(|it| it.plan.execution.is_watched())
+    {
+        terminal::note("warning: with --live or --metrics, each round starts a new cluster");
+    }
     if args.dry_run {
         return list(args, seed, matrix, read);
     }
@@ -157,7 +173,8 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     let (earlier, failing) =
         (Earlier::read(&nights.before(&path)), FailingPlans::of(nights.path()));
     arrange(&mut matrix, header, &earlier);
-    let agenda = Agenda::new((header, &journal.rows), &matrix, (&earlier, &failing), read)?;
+    let mut agenda = Agenda::new((header, &journal.rows), &matrix, (&earlier, &failing), read)?;
+    set_jobs(&mut agenda, &matrix, args);
     let self_tested = SelfTested::of_this_binary(header.settings.self_test_extent());
     let reused = self_tested.as_ref().and_then(|it| earlier.reusable(it));
     let reused = reused.filter(|_| journal.rows.is_empty());
@@ -168,18 +185,19 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
         failing,
         self_tested,
         keep_all: header.settings.keep == Keep::All,
+        retention: retention::Retention::after(&journal.rows).into(),
         known: known::Issues::of(&header.settings, nights.path()),
         runs_dir: args.runs_dir.clone(),
     };
     let policy = Policy { tolerated: Tolerated::KnownBugs, fixed: header.fixed.clone() };
     let (mut ledger, _) = goals::ledger(&journal, &matrix, args.exit_codes);
     let progress = Progress::new();
-    let mut night = Night::new(steps, journal, matrix, agenda, &progress);
+    let mut night = Night::new(&steps, journal, matrix, agenda, &progress);
     if let Some(row) = reused {
         night.ended(row)?;
     }
     // Each plan says whether it fails fast.
-    let ended = Executor { policy, ..Executor::new(attempts) }.run(&mut night, &mut ledger);
+    let ended = night.run(Executor { policy, ..Executor::new(attempts) }, &mut ledger);
     progress.finish();
     ended?;
     night.conclude(&nights, args.github_annotations)
@@ -197,15 +215,27 @@ fn list(
     arrange(&mut matrix, &header, &earlier);
     let mut agenda = Agenda::new((&header, &[]), &matrix, (&earlier, &failing), read)?;
     let self_tested = SelfTested::of_this_binary(args.settings.self_test_extent());
-    let rows = dry_run::rows(
-        &mut agenda,
-        Vec::from_iter(self_tested.and_then(|it| earlier.reusable(&it))),
-    );
-    dry_run::print(&rows, &agenda.not_run, &matrix, &args.settings);
+    set_jobs(&mut agenda, &matrix, args);
+    let reused = Vec::from_iter(self_tested.and_then(|it| earlier.reusable(&it)));
+    let forecast = dry_run::Forecast::of(&mut agenda, reused)?;
+    forecast.print(&agenda, &matrix, &args.settings);
     if header.shard.is_whole() {
-        dry_run::warn_of_untested(&rows, &header.settings);
+        dry_run::warn_of_untested(&forecast.rows, &header.settings);
     }
     Ok(CommandEnd::Judged(judge::RunVerdict::Valid))
+}
+
+/// Gives the agenda its jobs, and tells the user if there must be fewer or could be more.
+fn set_jobs(agenda: &mut Agenda, matrix: &Matrix, args: &NightlyOptions) {
+    match agenda.set_jobs(args.jobs, matrix) {
+        Some(reason) if args.jobs > 1 => {
+            terminal::note(format_args!("warning: using 1 job, not {}: {reason}", args.jobs));
+        }
+        None if matrix.cells_and_rounds().count() > args.jobs => {
+            spare_jobs::note(args.jobs, args.settings.real_target().is_some());
+        }
+        _ => {}
+    }
 }
 
 /// Keeps this shard's cells, puts those first that earlier runs neglected, and prints their kind.
@@ -215,6 +245,9 @@ fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
     matrix.longest_waiting_first(|label| earlier.last_run(label));
     let count = matrix.cells.iter().filter(|it| !swept::is_random(&it.label)).count();
     let tests = match header.settings.sweep {
+        Some(true) if !matrix.rounds.is_empty() => {
+            format!("the sweep of {}, and rounds on a long-lived cluster", counted(count, "plan"))
+        }
         Some(true) => format!("the sweep of {}, then random combinations", counted(count, "plan")),
         _ => format!("a matrix of {}", counted(count, "plan")),
     };

@@ -15,11 +15,12 @@ use super::{
     steps::{Step, Steps},
     summary::{self, Summary, trusted},
     table,
+    usage::{Share, clock_ms},
 };
 use crate::{
     CampaignError, CommandEnd,
     attempts::{Attempt, RunResult},
-    executor::{Campaign, Task},
+    executor::{Campaign, Executor, Task},
     ledger::{Ledger, Record},
 };
 use findings::Finding;
@@ -32,20 +33,37 @@ use terminal::progress::Progress;
 
 /// A night in progress.
 pub struct Night<'a> {
-    steps: Steps<'a>,
+    steps: &'a Steps<'a>,
     journal: NightJournal,
     matrix: Matrix,
     agenda: Agenda,
-    step_began: Instant,
+    /// The time that had passed before an interruption, and when this process took over.
+    before: Duration,
+    resumed: Instant,
+    is_self_testing: bool,
     progress: &'a Progress,
 }
 
-impl Campaign for Night<'_> {
-    type Label = Step;
+/// A step that has begun.
+pub struct Begun {
+    step: Step,
+    at: Instant,
+    /// Its row, once its run has been checked again.
+    row: Option<NightRow>,
+}
 
-    fn next(&mut self, _job: usize, _: &Ledger) -> Result<Option<Task<Step>>, CampaignError> {
-        let Some(step) = self.agenda.next(&self.journal.rows) else { return Ok(None) };
-        let label = step.label();
+impl Campaign for Night<'_> {
+    type Label = Begun;
+
+    fn next(&mut self, job: usize, _: &Ledger) -> Result<Option<Task<Begun>>, CampaignError> {
+        let step = if self.is_self_testing {
+            self.agenda.next_self_test(&self.journal.rows)
+        } else {
+            let now_ms = self.now_ms();
+            self.agenda.next(job, &self.journal.rows, now_ms)?
+        };
+        let Some(step) = step else { return Ok(None) };
+        let (label, at) = (step.label(), Instant::now());
         if let Step::SelfTest { number: 2.., .. } = step {
             self.progress.line("retrying the self-test with another seed");
         }
@@ -53,23 +71,28 @@ impl Campaign for Night<'_> {
             self.progress.line(&format!("{label}: {risk}"));
         }
         self.begins(&label)?;
-        self.steps.task(step).map(Some)
+        let Task { label: step, work, folder, time_max } = self.steps.task(step)?;
+        Ok(Some(Task { label: Begun { step, at, row: None }, work, folder, time_max }))
     }
 
-    fn findings(&self, step: &Step, attempt: &Attempt) -> Vec<Finding> {
+    /// A long-lived cluster would idle otherwise.
+    fn overlaps_next(begun: &Begun) -> bool {
+        begun.step.share() == Share::Rounds
+    }
+
+    fn findings(&self, Begun { step, .. }: &Begun, attempt: &Attempt) -> Vec<Finding> {
         let (Some(plan), Ok(judged)) = (step.plan(), &attempt.judged) else { return Vec::new() };
         self.steps.known.marked((&step.label(), step.kind()), plan, judged)
     }
 
     fn review(
         &mut self,
-        step: Step,
-        result: RunResult,
-        record: Record,
+        Begun { step, row, .. }: Begun,
+        _: RunResult,
+        _: Record,
     ) -> Result<Option<Record>, CampaignError> {
-        let Some(mut row) = self.steps.row(&step, &result, record)? else { return Ok(None) };
-        // Judging again is part of the night, too.
-        row.seconds = self.step_began.elapsed().as_secs_f64();
+        let Some(mut row) = row else { return Ok(None) };
+        row.ended_after_s = Some(self.now_ms() as f64 / 1e3);
         self.agenda.learn(&step, &row);
         let row = believed(row, trusted(&self.journal.rows));
         let record = row.kind.is_run().then(|| row.record(self.steps.exit_codes));
@@ -79,13 +102,39 @@ impl Campaign for Night<'_> {
 
 impl<'a> Night<'a> {
     pub fn new(
-        steps: Steps<'a>,
+        steps: &'a Steps<'a>,
         journal: NightJournal,
         matrix: Matrix,
         agenda: Agenda,
         progress: &'a Progress,
     ) -> Self {
-        Self { steps, journal, matrix, agenda, step_began: Instant::now(), progress }
+        let (before, resumed) = (Duration::from_millis(clock_ms(&journal.rows)), Instant::now());
+        Self { steps, journal, matrix, agenda, before, resumed, is_self_testing: true, progress }
+    }
+
+    /// Runs the self-test alone, because every later row depends on it, and then the other steps.
+    pub fn run(
+        &mut self,
+        executor: Executor<'_>,
+        ledger: &mut Ledger,
+    ) -> Result<(), CampaignError> {
+        let steps = self.steps;
+        let inspect = |begun: &mut Begun, result: &RunResult, record: &Record| {
+            let ran = begun.at.elapsed();
+            let row = steps.row(&begun.step, result, record.clone())?;
+            // Checking again counts for as long as it occupies the job.
+            let took = if Self::overlaps_next(begun) { ran } else { begun.at.elapsed() };
+            begun.row = row.map(|row| NightRow { seconds: took.as_secs_f64(), ..row });
+            Ok(())
+        };
+        let alone = Executor { jobs: 1, ..executor };
+        alone.run_inspecting(self, ledger, inspect)?;
+        self.is_self_testing = false;
+        Executor { jobs: self.agenda.jobs(), ..alone }.run_inspecting(self, ledger, inspect)
+    }
+
+    fn now_ms(&self) -> u64 {
+        (self.before + self.resumed.elapsed()).as_millis() as u64
     }
 
     /// Records and shows the result of a step.
@@ -98,10 +147,9 @@ impl<'a> Night<'a> {
     /// Records and shows that a step begins.
     fn begins(&mut self, label: &str) -> Result<(), CampaignError> {
         let (settings, rows) = (&self.journal.header.settings, &self.journal.rows);
-        let [used, limit] =
-            [self.agenda.used_ms(rows), settings.budget.ms].map(Duration::from_millis);
+        let [used, limit] = [self.agenda.used_ms(rows, self.now_ms()), settings.budget.ms]
+            .map(Duration::from_millis);
         self.progress.step(&settings.short_label(label), used, limit);
-        self.step_began = Instant::now();
         self.journal.begun(label)
     }
 

@@ -8,6 +8,7 @@ pub use crate::ledger::{Found, RunOutcome};
 use crate::{
     CommandEnd, ExitCodes,
     ledger::{Gap, Record},
+    warnings::Warning,
 };
 use findings::Requested;
 use judge::{RunVerdict, coverage::Sometimes};
@@ -162,6 +163,9 @@ pub struct NightRow {
     pub reasons: Vec<String>,
     /// The duration, seconds.
     pub seconds: f64,
+    /// How long the nightly run had lasted when it ended. Earlier releases did not store it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ended_after_s: Option<f64>,
     /// The measurements, if there is a verdict.
     pub measured: Option<Measurements>,
     /// The situations that the run reached.
@@ -180,6 +184,8 @@ pub struct NightRow {
     /// The distinct bugs that it showed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<Found>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Warning>,
     /// What it was asked to test, with the results.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<Requested>,
@@ -199,6 +205,7 @@ impl NightRow {
             exit_code: None,
             reasons,
             seconds: 0.0,
+            ended_after_s: None,
             measured: None,
             reached: BTreeSet::new(),
             new: 0,
@@ -206,6 +213,7 @@ impl NightRow {
             archive: None,
             gap: None,
             findings: Vec::new(),
+            warnings: Vec::new(),
             requests: Vec::new(),
             self_tested: None,
         }
@@ -263,11 +271,15 @@ impl NightRow {
         self.reasons.first().map_or("", String::as_str)
     }
 
-    /// Returns the names of its new bugs, or else the first reason.
+    /// Returns the names of its new bugs, or else the first reason, or else its warnings.
     pub fn in_short(&self) -> String {
         let new =
             self.findings.iter().filter(|it| self.outcome == RunOutcome::Invalid && !it.known);
         let titles: Vec<&str> = new.map(|it| &*it.title).collect();
+        if self.outcome == RunOutcome::Valid && !self.warnings.is_empty() {
+            let names: Vec<&str> = self.warnings.iter().map(|it| &*it.name).collect();
+            return format!("warning: {}", names.join(", "));
+        }
         if titles.is_empty() { self.reason().into() } else { titles.join(", ") }
     }
 

@@ -6,7 +6,7 @@
 //! [`super::matrix`] does.
 
 use super::known::{KnownIssue, track_record};
-use crate::CampaignError;
+use crate::{CampaignError, spare_jobs::JOBS_MAX};
 use judge::coverage::Sometimes;
 use plan::{Plan, times::parse_ms};
 use run_directory::plain_file::SMALL_BYTES_MAX;
@@ -19,6 +19,8 @@ const QUICK_SELF_TEST_FROM_MS: u64 = 3_600_000;
 const WHOLE_SELF_TEST_FROM_MS: u64 = 3 * 3_600_000;
 /// The key of the bugs that were declared fixed. The released [`NightSettings`] has no field for it.
 const FIXED: &str = "fixed";
+/// The key of the number of jobs, which may differ between shards and after an interruption.
+const JOBS: &str = "jobs";
 
 /// Every cell, and every probe of every target, has its plan before the first one runs.
 const CELLS_MAX: usize = 5_000;
@@ -146,6 +148,16 @@ pub struct NightSettings {
     pub sweep: Option<bool>,
 }
 
+/// All that a user's file chooses.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct ChosenSettings {
+    pub settings: NightSettings,
+    /// The bugs that it declares fixed.
+    pub fixed: Vec<String>,
+    pub jobs: Option<usize>,
+}
+
 impl Default for NightSettings {
     fn default() -> Self {
         let owned = |values: &[&str]| values.iter().map(|value| (*value).to_owned()).collect();
@@ -196,6 +208,15 @@ impl NightSettings {
         path: Option<&Path>,
         target: Option<String>,
     ) -> Result<(Self, Vec<String>), CampaignError> {
+        Self::all_chosen(path, target).map(|it| (it.settings, it.fixed))
+    }
+
+    /// Like [`Self::chosen_on`], with the number of jobs.
+    #[doc(hidden)]
+    pub fn all_chosen(
+        path: Option<&Path>,
+        target: Option<String>,
+    ) -> Result<ChosenSettings, CampaignError> {
         let (mut settings, text) = path.map(Self::with_text).transpose()?.unwrap_or_default();
         if let Some(target) = target {
             settings.targets = vec![target];
@@ -217,7 +238,11 @@ impl NightSettings {
             }
             _ => {}
         }
-        Ok((settings, fixed))
+        Ok(ChosenSettings {
+            settings,
+            fixed,
+            jobs: file.remove(JOBS).and_then(|it| it.try_into().ok()),
+        })
     }
 
     /// Parses the settings; the error says where the text is wrong, and how.
@@ -226,6 +251,13 @@ impl NightSettings {
             let mut file = toml::de::DeTable::parse(text)?;
             if let Some(fixed) = file.get_mut().remove(FIXED) {
                 Vec::<String>::deserialize(toml::de::ValueDeserializer::from(fixed))?;
+            }
+            if let Some(jobs) = file.get_mut().remove(JOBS) {
+                let jobs = i64::deserialize(toml::de::ValueDeserializer::from(jobs))?;
+                if !usize::try_from(jobs).is_ok_and(|it| (1..=JOBS_MAX).contains(&it)) {
+                    let reason = format!("jobs is {jobs}: use 1 to {JOBS_MAX}");
+                    return Err(<toml::de::Error as serde::de::Error>::custom(reason));
+                }
             }
             Self::deserialize(toml::Deserializer::from(file))
         };
@@ -393,6 +425,8 @@ mod tests {
             ("budget = \"soon\"", "line 1: expected seconds"),
             ("self-test = \"none\"", "line 1"),
             ("\nfixed = 3", "line 2: invalid type"),
+            ("jobs = 0", "jobs is 0: use 1 to 64"),
+            ("jobs = 'all'", "line 1: invalid type"),
         ] {
             let refused = read(text).expect_err("refused");
             assert!(matches!(refused, CampaignError::Settings(..)));

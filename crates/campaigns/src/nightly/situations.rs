@@ -49,7 +49,8 @@ pub fn never_reached(rows: &[NightRow]) -> Vec<Sometimes> {
 
 /// Returns those of them that the faults of the night's cells can reach.
 pub fn missed_within_reach(rows: &[NightRow], matrix: &Matrix) -> Vec<Sometimes> {
-    let cells = matrix.cells.iter().filter(|cell| rows.iter().any(|it| it.label == cell.label));
+    let cells =
+        matrix.cells_and_rounds().filter(|cell| rows.iter().any(|it| it.label == cell.label));
     let reachable: BTreeSet<Sometimes> = cells.flat_map(|it| within_reach(&it.plan)).collect();
     never_reached(rows).into_iter().filter(|it| reachable.contains(it)).collect()
 }

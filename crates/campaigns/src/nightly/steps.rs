@@ -11,7 +11,9 @@ use super::{
     known::Issues,
     matrix::Cell,
     outcome::{NightRow, RunOutcome, SelfTested, StepReason},
+    retention::Retention,
     settings::SelfTestExtent,
+    usage::Share,
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
@@ -23,12 +25,14 @@ use crate::{
     executor::{Task, Work},
     ledger::Record,
     self_test,
+    warnings::Warning,
 };
 use judge::{Assessment, RunVerdict, coverage::Sometimes};
 use plan::Plan;
 use run_directory::{RunDirectory, run_archive};
 use std::{
     path::{Path, PathBuf},
+    sync::{Mutex, PoisonError},
     time::Duration,
 };
 use targets::heal;
@@ -57,6 +61,8 @@ pub struct Steps<'a> {
     pub failing: FailingPlans,
     /// True if files of valid runs stay.
     pub keep_all: bool,
+    /// What stays of the other runs.
+    pub retention: Mutex<Retention>,
     /// The violations that are expected.
     pub known: Issues,
     /// The folder whose coverage counts the night's runs.
@@ -97,6 +103,18 @@ impl Step {
             Self::SelfTest { .. } => None,
             Self::Earlier(_, plan, _) => Some(plan),
             Self::Cell(cell, _) => Some(&cell.plan),
+        }
+    }
+
+    pub fn share(&self) -> Share {
+        Share::of(self.kind(), &self.label())
+    }
+
+    /// Returns the length of its plan, or an estimate for the self-test.
+    pub fn time_ms(&self) -> u64 {
+        match self {
+            Self::SelfTest { extent, .. } => extent.usual_ms(),
+            _ => self.plan().map_or(0, |plan| plan.config.time_ms),
         }
     }
 
@@ -186,6 +204,7 @@ impl Steps<'_> {
                 row.measured = Some(measure(&plan, judgement, &checked));
             }
             row.store(record);
+            row.warnings = Warning::all(judgement);
             row.gap.take_if(|_| ended.took_too_long);
             row.requests.clone_from(&judgement.details.requests);
             // A run on a held cluster is counted by nobody else.
@@ -248,7 +267,7 @@ impl Steps<'_> {
         Ok(Some((checked, refuted)))
     }
 
-    /// Keeps the files of a run that was not valid, as an archive too, and its plan for the next
+    /// Keeps the files of a run that showed something, as an archive too, and its plan for the next
     /// nights.
     fn keep(
         &self,
@@ -256,7 +275,14 @@ impl Steps<'_> {
         row: &mut NightRow,
         plan_name: &str,
     ) -> Result<(), CampaignError> {
-        if row.outcome == RunOutcome::Valid {
+        let mut retention = self.retention.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = retention.add(row);
+        // Under the lock, two jobs cannot keep plans that differ only in their seeds.
+        if kept.is_repeated && run.plan().is_file() {
+            self.failing.keep(&run.plan(), plan_name, row.outcome)?;
+        }
+        drop(retention);
+        if !kept.files {
             if !self.keep_all {
                 keep_only_plan_and_verdict(run);
             }
@@ -268,11 +294,6 @@ impl Steps<'_> {
         let archive = folders::archive(&self.night, &row.label)?;
         run_archive::write(run, &row.command, &archive)?;
         row.archive = Some(self.below(&archive));
-        // The plan of a fix runs for as long as it is declared.
-        let is_repeated = row.kind != StepReason::DeclaredFix;
-        if is_repeated && row.outcome >= RunOutcome::Invalid && run.plan().is_file() {
-            self.failing.keep(&run.plan(), plan_name, row.outcome)?;
-        }
         Ok(())
     }
 

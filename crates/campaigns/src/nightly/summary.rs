@@ -7,7 +7,7 @@
 //! | `over` | when the night was over; null = it was interrupted, and the same command goes on with it |
 //! | `outcome`, `exit-code` | the worst outcome of all rows, and the exit code of the program |
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
-//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `findings`, `requests`, `self-tested` |
+//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `ended-after-s`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `findings`, `warnings`, `requests`, `self-tested` |
 //! | `findings` | the distinct bugs: `identity`, `title`, `reason`, `known`, `severity`, `runs`, `last-seen` |
 //! | `not-run` | runs that had no room in the budget |
 //! | `impossible` | combinations that no run can have: `label`, `reason` |
@@ -28,12 +28,13 @@ use super::{
     settings::NightSettings,
     situations,
     steps::is_again,
-    swept::is_random,
+    swept::{is_random, is_round},
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     ledger::{Scope, Tally},
     plural::counted,
+    warnings::Warnings,
 };
 use histories::Shard;
 use judge::{RunVerdict, coverage::Sometimes};
@@ -98,6 +99,9 @@ pub struct Summary {
     /// The number of times that each known issue was shown, over all nights.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub known_issues: Vec<TimesShown>,
+    /// True if a target has rounds, even if none ran.
+    #[serde(skip)]
+    pub has_rounds: bool,
     /// The result, of which `outcome`, `exit_code` and `findings` are views.
     #[serde(skip)]
     pub tally: Tally,
@@ -178,6 +182,7 @@ impl Summary {
             interrupted: journal.interrupted.iter().cloned().collect(),
             trend: Vec::new(),
             known_issues: Vec::new(),
+            has_rounds: !matrix.rounds.is_empty(),
             tally,
         };
         let earlier = nights.iter().rev().filter_map(|night| Self::read(night));
@@ -224,7 +229,26 @@ impl Summary {
         }];
         parts.extend((again > 0).then(|| format!("{again} seen before")));
         parts.extend((known > 0).then(|| counted(known, "known bug")));
+        let warnings = self.warnings(Path::new("")).0.len();
+        parts.extend((warnings > 0).then(|| counted(warnings, "warning")));
         parts.join(", ") + &self.cells_ran().map(|it| format!("; {it}")).unwrap_or_default()
+    }
+
+    /// Returns the distinct warnings, each with an archive in the folder `night`.
+    pub fn warnings(&self, night: &Path) -> Warnings {
+        let (mut all, mut rows) = (Warnings::default(), Vec::from_iter(&self.rows));
+        rows.sort_by_key(|row| row.archive.is_none());
+        for row in rows {
+            let archive = row.archive.as_ref().map(|it| night.join(it).display().to_string());
+            all.add(&row.warnings, archive.as_ref().unwrap_or(&row.label));
+        }
+        all
+    }
+
+    /// Returns true if the steps took longer than the nightly run, because some ran at once.
+    pub fn has_overlaps(&self) -> bool {
+        let lasted = self.rows.iter().filter_map(|row| row.ended_after_s).max_by(f64::total_cmp);
+        lasted.is_some_and(|it| self.rows.iter().map(|row| row.seconds).sum::<f64>() > it + 1.0)
     }
 
     /// Returns the runs that had no room, without the random combinations of a sweep.
@@ -234,10 +258,14 @@ impl Summary {
 
     /// Returns how much of the matrix was run, if the budget had no room for some of it.
     pub fn cells_ran(&self) -> Option<String> {
-        let ran = self.rows.iter().filter(|row| row.kind == StepReason::Matrix).count();
+        let new = || self.rows.iter().filter(|row| row.kind == StepReason::Matrix);
+        let rounds = new().filter(|row| is_round(&row.label)).count();
+        let ran = new().count() - rounds;
+        let rounds =
+            if rounds > 0 { format!("{} and ", counted(rounds, "round")) } else { String::new() };
         let is_cell = |label: &str| !is_again(label) && !label.starts_with(crate::known::LABEL);
         let left = self.left_out().iter().filter(|label| is_cell(label)).count();
-        (left > 0).then(|| format!("{ran} of {} plans ran", ran + left))
+        (left > 0).then(|| format!("{rounds}{ran} of {} plans ran", ran + left))
     }
 
     /// Returns the reason why some runs were not begun.

@@ -1,8 +1,9 @@
-//! The cells of a night that sweeps: the standard test and the probes of `fuzz`, on each target of
-//! the settings.
+//! The cells of a night that sweeps: the standard test, and the probes and rounds of `fuzz`, on
+//! each target of the settings.
 
 use super::{
     matrix::{Cell, Matrix, ReadPlan, label, words},
+    rounds::Series,
     settings::NightSettings,
 };
 use crate::{
@@ -15,8 +16,9 @@ use plan::{
     options::Given,
     stress::Stress,
 };
+use std::collections::VecDeque;
 
-/// The random rounds after the first pass. They last about five hours on one target.
+/// How much follows the probes: about five hours of rounds or random combinations on one target.
 const RANDOM_ROUNDS: u64 = 120;
 
 const STANDARD_TEST: &str = "standard-test";
@@ -76,13 +78,66 @@ pub fn overridden_settings(settings: &NightSettings, read: ReadPlan<'_>) -> Vec<
     targets.filter(|_| settings.sweep == Some(true)).filter_map(warning).collect()
 }
 
-/// Returns the cells in the order of their rounds, so that a round's probes share a cluster.
+/// What the plans of one target are made from.
+#[derive(Debug, Clone)]
+pub struct SweptTarget {
+    /// The last part of its labels.
+    pub name: String,
+    seed: u64,
+    space: Space,
+    execution: Execution,
+    settings: NightSettings,
+    /// How much of the sweep is planned, in the unit of [`RANDOM_ROUNDS`].
+    extent: u64,
+    /// The number of groups in that.
+    groups: usize,
+}
+
+/// The rounds of one long-lived cluster.
+#[derive(Debug, Clone)]
+pub struct Group {
+    /// Its place among the groups of its target, which decides its shard.
+    pub place: u64,
+    pub rounds: VecDeque<Cell>,
+}
+
+impl SweptTarget {
+    /// Plans as many rounds again as there were.
+    pub fn more_rounds(&mut self) -> Result<VecDeque<Group>, CampaignError> {
+        self.extent *= 2;
+        let mut all = planned(self.seed, &self.space, self.extent)?;
+        all.retain(|it| is_round(&it.name));
+        Ok(self.new_groups(&all))
+    }
+
+    /// Returns the possible rounds of the groups that it has not returned before.
+    fn new_groups(&mut self, rounds: &[Planned]) -> VecDeque<Group> {
+        let all = || (0..).zip(rounds.chunk_by(|a, b| a.round == b.round));
+        let new = all().skip(std::mem::replace(&mut self.groups, all().count()));
+        let cell = |it: &Planned| Some(self.cell(&it.name, it.plan.clone().ok()?));
+        new.map(|(place, rounds)| Group { place, rounds: rounds.iter().filter_map(cell).collect() })
+            .filter(|it| !it.rounds.is_empty())
+            .collect()
+    }
+
+    fn label(&self, probe: &str) -> String {
+        label(&[("probe", probe), ("target", &self.name)])
+    }
+
+    fn cell(&self, probe: &str, mut plan: Plan) -> Cell {
+        plan.execution = self.execution;
+        plan.execution.fail_fast |= self.settings.fails_fast(&plan);
+        cell(self.label(probe), plan)
+    }
+}
+
+/// Returns the rounds, and the cells in an order in which neighbours can share a cluster.
 pub fn of(
     settings: &NightSettings,
     seed: u64,
     read: ReadPlan<'_>,
 ) -> Result<Matrix, CampaignError> {
-    let (mut impossible, mut cells) = (Vec::new(), Vec::new());
+    let (mut impossible, mut cells, mut series) = (Vec::new(), Vec::new(), Vec::new());
     for (number, target) in settings.targets.iter().enumerate() {
         let (space, execution) = space(target, read)?;
         let name = target_name(settings, number);
@@ -95,25 +150,34 @@ pub fn of(
             name: STANDARD_TEST.into(),
             plan: standard_test(settings, seed, &space).map_err(|it| it.to_string()),
         };
-        for probe in planned(seed, &space, RANDOM_ROUNDS)?.into_iter().chain([standard]) {
-            let label = label(&[("probe", &probe.name), ("target", &name)]);
+        let (rounds, probes): (Vec<_>, Vec<_>) =
+            planned(seed, &space, RANDOM_ROUNDS)?.into_iter().partition(|it| is_round(&it.name));
+        let (settings, extent) = (settings.clone(), RANDOM_ROUNDS);
+        let mut target = SweptTarget { name, seed, space, execution, settings, extent, groups: 0 };
+        for probe in probes.into_iter().chain([standard]) {
             let cell = match probe.plan {
-                Ok(mut plan) => {
-                    plan.execution = execution;
-                    plan.execution.fail_fast |= settings.fails_fast(&plan);
-                    Some(cell(label, plan))
-                }
+                Ok(plan) => Some(target.cell(&probe.name, plan)),
                 Err(reason) if !probe.is_random => {
-                    impossible.push((label, reason));
+                    impossible.push((target.label(&probe.name), reason));
                     None
                 }
                 Err(_) => None,
             };
             cells.push((probe.round, cell));
         }
+        let waiting = target.new_groups(&rounds);
+        if !waiting.is_empty() {
+            series.push(Series { target, waiting });
+        } else if let Some(reason) = rounds.into_iter().find_map(|it| it.plan.err()) {
+            impossible.push((target.label("rounds"), reason));
+        }
     }
     cells.sort_by_key(|(round, _)| *round);
-    Ok(Matrix::of_probes(cells.into_iter().map(|(_, cell)| cell), impossible))
+    let mut matrix = Matrix::of_probes(cells.into_iter().map(|(_, cell)| cell), impossible);
+    // Rounds make better use of the time than the random combinations of another target.
+    matrix.cells.retain(|it| series.is_empty() || !is_random(&it.label));
+    matrix.rounds = series;
+    Ok(matrix)
 }
 
 fn standard_test(settings: &NightSettings, seed: u64, space: &Space) -> Result<Plan, PlanError> {
@@ -174,6 +238,15 @@ pub fn fix_labels<'a>(
 /// Returns true for the label of a random combination. They only fill the time after the probes.
 pub fn is_random(label: &str) -> bool {
     label.starts_with("random-")
+}
+
+/// Returns the number in the label of a round on a long-lived cluster, from 1.
+pub fn round_number(label: &str) -> Option<u64> {
+    label.strip_prefix("round-")?.split('.').next()?.parse().ok()
+}
+
+pub fn is_round(label: &str) -> bool {
+    round_number(label).is_some()
 }
 
 /// Names a target by its kind, and by its place in the settings if there are several.

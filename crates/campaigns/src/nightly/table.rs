@@ -25,6 +25,7 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     for row in summary.rows.iter().filter(|it| !it.outcome.is_verdict()) {
         page.undecided(row, summary);
     }
+    page.lines.extend(summary.warnings(night).lines(form));
     if let Some(sentence) = summary::distrust(summary) {
         page.text("note", sentence);
     }
@@ -36,6 +37,7 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     page.text("known", &known.iter().map(name).collect::<Vec<_>>().join(", "));
     page.text("runs", &markdown::tally(summary));
     page.text("time", &markdown::time_spent(summary));
+    page.text("rounds", &markdown::rounds_ran(summary).unwrap_or_default());
     if summary.settings.targets.iter().all(|it| it.starts_with("embedded")) {
         page.text("target", "the embedded cluster, which is not TiKV; use --target binaries");
     }

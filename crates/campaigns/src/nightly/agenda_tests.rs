@@ -1,0 +1,184 @@
+//! Whole nightly runs on binaries, with estimated times instead of clusters.
+
+use super::{
+    NightSettings, Span,
+    agenda::Agenda,
+    dry_run::Forecast,
+    earlier::Earlier,
+    failing_plans::FailingPlans,
+    journal::NightHeader,
+    junit, markdown,
+    matrix::{Matrix, combine},
+    outcome::{NightRow, RunOutcome, StepReason},
+    rounds::ROUND_MS_MIN,
+    summary::tests::{HOSTILE, assert_shows_everything, row, summary},
+    table,
+    usage::{ROUND_OVERHEAD_MS, Share, clock_ms, of_share, sum_ms},
+};
+use crate::{fuzz::fixtures, warnings::Warning};
+use plan::{
+    Plan,
+    config::{BinariesConfig, Config},
+};
+use std::{collections::BTreeSet, path::Path};
+
+fn read(_: &[String]) -> Result<Plan, String> {
+    Plan::draw(Config {
+        target: fixtures::real(BinariesConfig::default()).target,
+        ..Config::default()
+    })
+    .map_err(|it| it.to_string())
+}
+
+struct Nightly {
+    header: NightHeader,
+    matrix: Matrix,
+    before: Vec<Vec<NightRow>>,
+}
+
+impl Nightly {
+    fn new(minutes: u64, targets: usize) -> Self {
+        let (budget, targets) = (Span { ms: minutes * 60_000 }, vec!["binaries".into(); targets]);
+        let settings = NightSettings { budget, targets, sweep: Some(true), ..Default::default() };
+        let matrix = combine(&settings, 1, &read).expect("a sweep");
+        Self { header: NightHeader::now(1, settings), matrix, before: Vec::new() }
+    }
+
+    fn run(&mut self, jobs: usize, rows: &[NightRow]) -> Forecast {
+        let past = (&Earlier::of(self.before.clone()), &FailingPlans::of(Path::new("none")));
+        self.matrix.longest_waiting_first(|label| past.0.last_run(label));
+        let mut agenda =
+            Agenda::new((&self.header, rows), &self.matrix, past, &read).expect("valid");
+        agenda.set_jobs(jobs, &self.matrix);
+        let forecast = Forecast::of(&mut agenda, rows.to_vec()).expect("a forecast");
+        assert!(agenda.not_run.iter().all(|it| !it.starts_with("round")));
+        assert_eq!(labels(&forecast.rows).len(), forecast.rows.len(), "no step runs twice");
+        forecast
+    }
+
+    fn assert_fills_the_limit(&self, rows: &[NightRow]) {
+        let unused_ms = self.header.settings.budget.ms.checked_sub(clock_ms(rows));
+        assert!(unused_ms.is_some_and(|it| it < ROUND_MS_MIN + ROUND_OVERHEAD_MS), "{unused_ms:?}");
+    }
+}
+
+fn labels<'a>(rows: impl IntoIterator<Item = &'a NightRow>) -> BTreeSet<String> {
+    rows.into_iter().map(|row| row.label.clone()).collect()
+}
+
+fn share_of_rounds(rows: &[NightRow]) -> f64 {
+    let [probes, rounds] = [Share::Probes, Share::Rounds].map(|it| sum_ms(of_share(rows, it)));
+    rounds as f64 / (probes + rounds) as f64
+}
+
+#[test]
+fn every_job_ends_with_unbroken_rounds_that_get_most_of_the_time() {
+    let mut nightly = Nightly::new(15, 1);
+    // The last number needs more rounds than are planned at first.
+    for jobs in [1, 2, 12] {
+        let Forecast { rows, turns } = nightly.run(jobs, &[]);
+        assert_eq!(turns[1].step.label(), "standard-test.binaries");
+        assert!(of_share(&rows, Share::Probes).count() > 2 && share_of_rounds(&rows) > 0.64);
+        nightly.assert_fills_the_limit(&rows);
+        for job in 0..jobs {
+            let own = turns.iter().filter(|it| it.job == job).map(|it| &it.step);
+            let rounds: Vec<_> = own.skip_while(|it| it.share() != Share::Rounds).collect();
+            assert!(
+                rounds.len() > 2 && rounds.iter().all(|it| it.plan().is_some_and(Plan::is_round))
+            );
+            let cluster = |at: usize| rounds[at].plan().map(Plan::cluster_needed);
+            assert!((1..rounds.len()).all(|at| cluster(at) == cluster(0)), "job {job} of {jobs}");
+            assert!(rounds.iter().all(|it| it.time_ms() >= ROUND_MS_MIN));
+        }
+    }
+}
+
+#[test]
+fn probes_get_a_limit_that_is_too_short_for_a_round() {
+    let rows = Nightly::new(1, 1).run(1, &[]).rows;
+    assert_eq!(
+        [Share::Probes, Share::Rounds].map(|it| of_share(&rows, it).count() > 0),
+        [true, false]
+    );
+    assert!(share_of_rounds(&Nightly::new(2, 1).run(1, &[]).rows) >= 0.5);
+}
+
+#[test]
+fn successive_runs_reach_even_a_probe_that_exceeds_a_third() {
+    let mut nightly = Nightly::new(10, 1);
+    for _ in 0..nightly.matrix.cells.len() {
+        let rows = nightly.run(1, &[]).rows;
+        assert!(share_of_rounds(&rows) >= 0.5);
+        nightly.before.push(rows);
+    }
+    let ran = labels(nightly.before.iter().flatten());
+    assert_eq!(nightly.matrix.cells.iter().map(|it| &it.label).find(|it| !ran.contains(*it)), None);
+}
+
+#[test]
+fn targets_share_the_rounds_and_no_job_returns_to_one() {
+    let mut nightly = Nightly::new(50, 3);
+    for jobs in 1..=3 {
+        let Forecast { rows, turns } = nightly.run(jobs, &[]);
+        let rounds = || of_share(&rows, Share::Rounds);
+        for target in ['1', '2', '3'] {
+            let own_ms = sum_ms(rounds().filter(|it| it.label.ends_with(target)));
+            assert!((30..37).contains(&(100 * own_ms / sum_ms(rounds()))), "{jobs} jobs");
+        }
+        for job in 0..jobs {
+            let own = turns.iter().filter(|it| it.job == job && it.step.share() == Share::Rounds);
+            let mut targets: Vec<_> = own.map(|it| it.step.label().pop()).collect();
+            targets.dedup();
+            assert_eq!(targets.len(), 4 - jobs, "{targets:?}");
+        }
+    }
+}
+
+#[test]
+fn a_run_resumes_with_any_number_of_jobs_and_from_a_released_journal() {
+    let mut nightly = Nightly::new(15, 1);
+    for (before, after) in [(1, 1), (1, 3), (3, 1)] {
+        let mut rows = nightly.run(before, &[]).rows;
+        rows.iter_mut().filter(|_| before == 1).for_each(|row| row.ended_after_s = None);
+        for done in [2, rows.len() / 2, rows.len() - 2] {
+            let resumed = nightly.run(after, &rows[..done]).rows;
+            nightly.assert_fills_the_limit(&resumed);
+        }
+        assert!(nightly.run(after, &rows).turns.is_empty());
+    }
+}
+
+#[test]
+fn shards_have_rounds_of_their_own() {
+    let mut nightly = Nightly::new(15, 1);
+    let [one, two] = ["1/2", "2/2"].map(|shard| {
+        nightly.header.shard = shard.parse().expect("a shard");
+        labels(of_share(&nightly.run(1, &[]).rows, Share::Rounds))
+    });
+    assert!(one.len() > 2 && two.len() > 2 && one.is_disjoint(&two), "{one:?} {two:?}");
+}
+
+#[test]
+fn an_attached_cluster_has_one_job() {
+    let mut nightly = Nightly::new(15, 1);
+    nightly.matrix.cells[3].plan.config.target = fixtures::attached().target;
+    assert!(nightly.run(4, &[]).turns.iter().all(|it| it.job == 0));
+}
+
+#[test]
+fn summaries_count_rounds_apart_and_show_warnings() {
+    let valid = |label| row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));
+    let warnings = vec![Warning { name: "stray replica".into(), sentence: HOSTILE.into() }];
+    let warned = NightRow { warnings, archive: Some("a.zip".into()), ..valid("round-2.binaries") };
+    let night = summary(vec![valid("gc.binaries"), valid("round-1.binaries"), warned]);
+    assert_eq!(night.exit_code, 0);
+    assert_eq!(night.answer(), "no new bug, 1 warning; 2 rounds and 1 of 2 plans ran");
+    assert!(markdown::text(&night).contains("\n2 rounds took 25 s (67 %).\n"));
+    let table = table::lines(&night, Path::new("night"), report::Form::of_stdout()).join("\n");
+    assert!(table.contains("in 1 run, first night/a.zip"), "{table}");
+    assert!(table.contains("\nrounds   2 rounds took 25 s (67 %).\n"), "{table}");
+    for text in [table, markdown::text(&night), junit::xml(&night).expect("XML")] {
+        assert!(text.contains("stray replica:"), "{text}");
+        assert_shows_everything(&text);
+    }
+}

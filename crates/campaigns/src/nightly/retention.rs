@@ -1,0 +1,99 @@
+//! Decides which runs of a nightly run keep their files and their plans.
+//!
+//! There can be any number of rounds, and one bug can fail them all. So only the first rounds that
+//! show something are kept: disk use grows with the distinct findings, and not with the time limit.
+
+use super::{
+    outcome::{NightRow, RunOutcome, StepReason},
+    swept::is_round,
+};
+use crate::warnings::EXAMPLES_MAX;
+use std::collections::BTreeMap;
+
+/// So many rounds keep their files for one failure. Different bugs can look alike.
+const FAILURES_MAX: usize = 10;
+
+/// The number of rounds that showed each bug, warning, or lack of a verdict.
+#[derive(Debug, Default)]
+pub struct Retention(BTreeMap<String, usize>);
+
+/// What stays of a run besides its plan and verdict.
+#[derive(Debug, Clone, Copy)]
+pub struct Kept {
+    /// True for all of its files, and an archive of them.
+    pub files: bool,
+    /// True if later nightly runs repeat its plan.
+    pub is_repeated: bool,
+}
+
+impl Retention {
+    pub fn after(rows: &[NightRow]) -> Self {
+        let mut it = Self::default();
+        for row in rows {
+            it.add(row);
+        }
+        it
+    }
+
+    /// Counts a run, and returns what stays of it.
+    pub fn add(&mut self, row: &NightRow) -> Kept {
+        let has_failed = row.outcome >= RunOutcome::Invalid;
+        if !is_round(&row.label) {
+            let files = row.outcome != RunOutcome::Valid || !row.warnings.is_empty();
+            // The plan of a fix runs for as long as it is declared.
+            return Kept { files, is_repeated: has_failed && row.kind != StepReason::DeclaredFix };
+        }
+        let target = row.label.split('.').nth(1).unwrap_or_default();
+        let mut kept = Kept { files: false, is_repeated: false };
+        let mut count = |what: String, is_serious: bool| {
+            let rounds = self.0.entry(format!("{target} {is_serious} {what}")).or_default();
+            *rounds += 1;
+            kept.files |= *rounds <= if is_serious { FAILURES_MAX } else { EXAMPLES_MAX };
+            kept.is_repeated |= has_failed && is_serious && *rounds == 1;
+        };
+        for bug in &row.findings {
+            count(format!("{} {:?}", bug.identity, bug.severity), has_failed && !bug.known);
+        }
+        for warning in &row.warnings {
+            count(warning.name.clone(), false);
+        }
+        if row.outcome > RunOutcome::Known {
+            count(format!("{} {:?}", row.outcome, row.gap), !row.is_tolerated());
+        }
+        kept
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{ledger::Found, nightly::summary::tests::row, warnings::Warning};
+
+    fn round(outcome: RunOutcome, bug: Option<&str>) -> NightRow {
+        let known = outcome == RunOutcome::Known;
+        let found = bug.map(|it| Found { identity: it.into(), known, ..Found::default() });
+        let row = row("round-1.binaries", StepReason::Matrix, outcome, None);
+        NightRow { findings: Vec::from_iter(found), ..row }
+    }
+
+    #[test]
+    fn only_the_first_rounds_with_a_finding_are_kept() {
+        let warnings = vec![Warning { name: "w".into(), sentence: String::new() }];
+        let warned = NightRow { warnings, ..round(RunOutcome::Valid, None) };
+        let mut retention = Retention::default();
+        for (row, files, plans) in [
+            (round(RunOutcome::Valid, None), 0, 0),
+            (warned.clone(), 3, 0),
+            (NightRow { label: "gc.binaries".into(), ..warned }, 50, 0),
+            (round(RunOutcome::Known, Some("a")), 3, 0),
+            (round(RunOutcome::Invalid, Some("a")), 10, 1),
+            (round(RunOutcome::Invalid, Some("b")), 10, 1),
+            (round(RunOutcome::Unknown, None), 10, 0),
+            (round(RunOutcome::Crash, None), 10, 1),
+        ] {
+            let kept: Vec<Kept> = (0..50).map(|_| retention.add(&row)).collect();
+            assert_eq!(kept.iter().filter(|it| it.files).count(), files, "{row:?}");
+            assert_eq!(kept.iter().filter(|it| it.is_repeated).count(), plans, "{row:?}");
+        }
+    }
+}
