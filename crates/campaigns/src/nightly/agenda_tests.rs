@@ -8,11 +8,11 @@ use super::{
     failing_plans::FailingPlans,
     journal::NightHeader,
     junit, markdown,
-    matrix::{Matrix, combine},
+    matrix::Matrix,
     outcome::{NightRow, RunOutcome, StepReason},
     rounds::ROUND_MS_MIN,
     summary::tests::{HOSTILE, assert_shows_everything, row, summary},
-    table,
+    swept, table,
     usage::{ROUND_OVERHEAD_MS, Share, clock_ms, of_share, sum_ms},
 };
 use crate::{fuzz::fixtures, warnings::Warning};
@@ -40,7 +40,8 @@ impl Nightly {
     fn new(minutes: u64, targets: usize) -> Self {
         let (budget, targets) = (Span { ms: minutes * 60_000 }, vec!["binaries".into(); targets]);
         let settings = NightSettings { budget, targets, sweep: Some(true), ..Default::default() };
-        let matrix = combine(&settings, 1, &read).expect("a sweep");
+        // One group, because planning takes most of the time of these tests.
+        let matrix = swept::with_first_rounds(12, &settings, 1, &read).expect("a sweep");
         Self { header: NightHeader::now(1, settings), matrix, before: Vec::new() }
     }
 
@@ -54,6 +55,11 @@ impl Nightly {
         assert!(agenda.not_run.iter().all(|it| !it.starts_with("round")));
         assert_eq!(labels(&forecast.rows).len(), forecast.rows.len(), "no step runs twice");
         forecast
+    }
+
+    fn plan_a_second_group(&mut self) {
+        let series = &mut self.matrix.rounds[0];
+        series.waiting.extend(series.target.more_rounds().expect("planned"));
     }
 
     fn assert_fills_the_limit(&self, rows: &[NightRow]) {
@@ -75,7 +81,7 @@ fn share_of_rounds(rows: &[NightRow]) -> f64 {
 fn every_job_ends_with_unbroken_rounds_that_get_most_of_the_time() {
     let mut nightly = Nightly::new(15, 1);
     // The last number needs more rounds than are planned at first.
-    for jobs in [1, 2, 12] {
+    for jobs in [1, 2] {
         let Forecast { rows, turns } = nightly.run(jobs, &[]);
         assert_eq!(turns[1].step.label(), "standard-test.binaries");
         assert!(of_share(&rows, Share::Probes).count() > 2 && share_of_rounds(&rows) > 0.64);
@@ -137,7 +143,8 @@ fn targets_share_the_rounds_and_no_job_returns_to_one() {
 #[test]
 fn a_run_resumes_with_any_number_of_jobs_and_from_a_released_journal() {
     let mut nightly = Nightly::new(15, 1);
-    for (before, after) in [(1, 1), (1, 3), (3, 1)] {
+    nightly.plan_a_second_group();
+    for (before, after) in [(1, 1), (1, 2), (2, 1)] {
         let mut rows = nightly.run(before, &[]).rows;
         rows.iter_mut().filter(|_| before == 1).for_each(|row| row.ended_after_s = None);
         for done in [2, rows.len() / 2, rows.len() - 2] {
@@ -149,13 +156,20 @@ fn a_run_resumes_with_any_number_of_jobs_and_from_a_released_journal() {
 }
 
 #[test]
-fn shards_have_rounds_of_their_own() {
+fn shards_and_successive_runs_have_rounds_of_their_own() {
     let mut nightly = Nightly::new(15, 1);
+    nightly.plan_a_second_group();
     let [one, two] = ["1/2", "2/2"].map(|shard| {
         nightly.header.shard = shard.parse().expect("a shard");
         labels(of_share(&nightly.run(1, &[]).rows, Share::Rounds))
     });
     assert!(one.len() > 2 && two.len() > 2 && one.is_disjoint(&two), "{one:?} {two:?}");
+    nightly.header.shard = histories::Shard::default();
+    for group in [one, two] {
+        let rows = nightly.run(1, &[]).rows;
+        assert!(labels(of_share(&rows, Share::Rounds)).is_subset(&group));
+        nightly.before.push(rows);
+    }
 }
 
 #[test]

@@ -18,8 +18,10 @@ use plan::{
 };
 use std::collections::VecDeque;
 
-/// How much follows the probes: about five hours of rounds or random combinations on one target.
+/// How much follows the probes: about five hours of random combinations on one target.
 const RANDOM_ROUNDS: u64 = 120;
+/// In the same unit, the rounds of one cluster of each kind. More are planned when they are needed.
+const FIRST_ROUNDS: u64 = 48;
 
 const STANDARD_TEST: &str = "standard-test";
 /// The standard tests of all targets share a quarter of the limit, and each has a length in this range.
@@ -137,6 +139,16 @@ pub fn of(
     seed: u64,
     read: ReadPlan<'_>,
 ) -> Result<Matrix, CampaignError> {
+    with_first_rounds(FIRST_ROUNDS, settings, seed, read)
+}
+
+/// Like [`of`], and plans this much of the rounds at first. That must be whole groups.
+pub fn with_first_rounds(
+    first_rounds: u64,
+    settings: &NightSettings,
+    seed: u64,
+    read: ReadPlan<'_>,
+) -> Result<Matrix, CampaignError> {
     let (mut impossible, mut cells, mut series) = (Vec::new(), Vec::new(), Vec::new());
     for (number, target) in settings.targets.iter().enumerate() {
         let (space, execution) = space(target, read)?;
@@ -150,9 +162,11 @@ pub fn of(
             name: STANDARD_TEST.into(),
             plan: standard_test(settings, seed, &space).map_err(|it| it.to_string()),
         };
+        let extent =
+            if space.target.capabilities().controls_tikv() { first_rounds } else { RANDOM_ROUNDS };
         let (rounds, probes): (Vec<_>, Vec<_>) =
-            planned(seed, &space, RANDOM_ROUNDS)?.into_iter().partition(|it| is_round(&it.name));
-        let (settings, extent) = (settings.clone(), RANDOM_ROUNDS);
+            planned(seed, &space, extent)?.into_iter().partition(|it| is_round(&it.name));
+        let settings = settings.clone();
         let mut target = SweptTarget { name, seed, space, execution, settings, extent, groups: 0 };
         for probe in probes.into_iter().chain([standard]) {
             let cell = match probe.plan {
