@@ -1,6 +1,7 @@
 //! The issues that users declare in the settings of a nightly run. They join the registry of known
 //! bugs, and are matched in the same way.
 
+mod failure_names;
 mod reproducers;
 
 pub use reproducers::Reproducer;
@@ -20,7 +21,8 @@ use serde::{Deserialize, Serialize};
 pub struct KnownIssue {
     /// The name in the night's results.
     pub name: String,
-    /// The name, kind, identity or cause of a finding in `verdict.json`; absent = any of raw keys.
+    /// The name of a failure in a summary, or the name, kind, identity or cause of a finding in
+    /// `verdict.json`; absent = any of raw keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finding: Option<String>,
     /// A part of the signature or message of a server crash. An issue that has one explains
@@ -111,6 +113,7 @@ pub(crate) fn marked(
         issue.mark(&mut findings, &run);
     }
     known::mark(&mut findings, REGISTRY, &run);
+    failure_names::mark(&mut findings, judged, declared, &run);
     findings
 }
 
