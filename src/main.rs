@@ -5,7 +5,7 @@
 
 use std::process::ExitCode;
 
-/// musl's allocator has one lock for all threads. docs/benchmarks.md compares the alternatives.
+/// musl's allocator has one lock for all threads. src/README.md compares the alternatives.
 #[cfg(target_env = "musl")]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

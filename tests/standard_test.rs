@@ -72,6 +72,8 @@ fn with_replicas_only_followers_are_paused_and_the_summary_says_what_is_missing(
     let place = Place::new();
     let (code, output) = place.run("simulate --replicas 3 --keys 20 --rate 50 --time 15 --seed 1");
     assert_eq!(code, Some(0), "{output}");
+    let (before, _) = output.split_once("run directory").expect("the start of the run");
+    assert!(before.contains("with --replicas, this is not the standard test"), "{output}");
     assert!(place.judgement().faults().iter().all(|it| it.seen.name == "pause-two"));
     let missing =
         "could not show service with two stores paused, a paused leader and replica changes";

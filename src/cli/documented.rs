@@ -53,7 +53,7 @@ fn command(line: &str) -> Option<String> {
 }
 
 /// Returns the commands in a document: in indented and fenced blocks, and between backticks.
-fn in_markdown(text: &str) -> Vec<String> {
+pub(super) fn in_markdown(text: &str) -> Vec<String> {
     let mut commands = Vec::new();
     let mut fenced = false;
     for line in text.replace("\\\n", " ").lines() {

@@ -4,7 +4,7 @@
 //! In: the command line as derived from the flags' types. Out: the same with texts added; what it
 //! accepts stays as it was. clap has no groups of commands, so the program's help is a template.
 
-use super::{examples, simulate};
+use super::{applicable, examples};
 use clap::{Arg, ArgAction, Command};
 use std::fmt::Write;
 
@@ -20,16 +20,27 @@ const GROUPS: [(&str, &[&str]); 5] = [
     ("Tools", &["nemeses", "defects", "plan", "doctor", "completions", "man"]),
 ];
 
-/// The commands that `--help` shows.
-const COMMON: [&str; 11] = [
-    "test", "simulate", "replay", "report", "check", "cluster", "heal", "fuzz", "shrink",
-    "nightly", "doctor",
+/// The commands that `-h` and `--help` show. They include all that the guides use.
+const COMMON: [&str; 15] = [
+    "test",
+    "simulate",
+    "replay",
+    "report",
+    "check",
+    "minimize",
+    "export",
+    "cluster",
+    "target-check",
+    "heal",
+    "fuzz",
+    "shrink",
+    "bisect",
+    "nightly",
+    "doctor",
 ];
 
 /// The commands of the README. Their short help has the examples too, and every flag of those.
 const MAIN: [&str; 3] = ["test", "fuzz", "nightly"];
-/// The flags in the short help of `test` besides those of its examples.
-const ALSO_OF_TEST: [&str; 3] = ["pd", "workload", "seed"];
 /// The longest example that fits on one line.
 const EXAMPLE_MAX: usize = 98;
 
@@ -38,9 +49,7 @@ pub fn added_to(command: Command) -> Command {
     let more = "See `jepsen-tikv help --all` for the other commands.\n";
     let listed = groups(&command, |name| COMMON.contains(&name)) + "\n" + more;
     let template = template(&command, &listed);
-    with_examples(command, "")
-        .mut_subcommand("simulate", simulate::hide_flags_of_real_runs)
-        .mut_subcommand("test", on_one_screen)
+    with_flags(with_examples(command, "").mut_subcommand("test", compact), "")
         .help_template(template)
 }
 
@@ -58,16 +67,53 @@ fn template(command: &Command, commands: &str) -> String {
     )
 }
 
-/// Saves the lines that let the short help of `test` fit a terminal of 34 rows: a section of its
-/// own for `-h`, and a blank line.
-fn on_one_screen(command: Command) -> Command {
+/// The flags that the guides use with a command, and that its short help would otherwise lack.
+fn of_guides(command_path: &str) -> &'static [&'static str] {
+    match command_path {
+        "test" => &[
+            "version",
+            "pd",
+            "topology",
+            "kubernetes",
+            "ssh",
+            "allow-faults",
+            "stores",
+            "api-version",
+            "nemesis-interval",
+            "workload",
+            "keys",
+            "rate",
+            "failover-max",
+            "recovery-max",
+            "seed",
+        ],
+        "target-check" => &["pd", "tiup-cluster", "topology", "kubernetes", "ssh", "allow-faults"],
+        "simulate" => &["rate", "fail-fast"],
+        "nightly" => &["version"],
+        _ => &[],
+    }
+}
+
+/// Chooses the flags in the help of a command and all below it.
+fn with_flags(command: Command, command_path: &str) -> Command {
+    let command = command.mut_subcommands(|below| {
+        let command_path = format!("{command_path} {}", below.get_name());
+        with_flags(below, command_path.trim())
+    });
+    let command = command.mut_args(|arg| {
+        let is_used = arg.get_long().is_some_and(|it| of_guides(command_path).contains(&it));
+        if is_used { arg.hide_short_help(false) } else { arg }
+    });
+    applicable::hide_others(command, command_path)
+}
+
+/// Cuts the short help of `test` down to the flags of its examples, without a section of its own
+/// for `-h`.
+fn compact(command: Command) -> Command {
     let help = Arg::new("help").short('h').long("help").action(ArgAction::Help);
-    let is_shown = |arg: &Arg| {
-        is_in_examples(arg, "test") || arg.get_long().is_some_and(|it| ALSO_OF_TEST.contains(&it))
-    };
     command
         .mut_args(|arg| {
-            let is_hidden = !is_shown(&arg);
+            let is_hidden = !is_in_examples(&arg, "test");
             arg.hide_short_help(is_hidden)
         })
         .disable_help_flag(true)
@@ -144,7 +190,7 @@ fn continued(example: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::{
-        super::{Cli, parse_from},
+        super::{Cli, applicable::tests::listed, documented::in_markdown, parse_from},
         *,
     };
     use crate::failure::Exit;
@@ -225,8 +271,9 @@ mod tests {
             let text = short(&command_path.split_whitespace().collect::<Vec<_>>());
             let lines = text.lines().count();
             let most = match command_path.as_str() {
-                // The shell's next prompt takes a line of the 34.
-                "test" => 33,
+                // The guides use more of their flags.
+                "test" => 56,
+                "nightly" => 44,
                 _ => 40,
             };
             if lines > most {
@@ -263,6 +310,28 @@ mod tests {
                 assert!(rows.any(|it| it.contains(flag)), "{flag}: {help}");
             }
         }
+    }
+
+    #[test]
+    fn the_short_help_has_the_commands_of_the_guides_and_their_flags() {
+        let mut missing = Vec::new();
+        for guide in ["test-a-cluster", "debugging", "nightly"] {
+            let path = format!("{}/docs/{guide}.md", env!("CARGO_MANIFEST_DIR"));
+            let text = std::fs::read_to_string(path).expect(guide);
+            let lines =
+                in_markdown(&text.split("\\\n").map(str::trim).collect::<Vec<_>>().join(" "));
+            assert!(!lines.is_empty(), "{guide}");
+            for line in lines {
+                let words: Vec<&str> = line.split_whitespace().skip(1).collect();
+                assert!(COMMON.contains(&words[0]), "{line}");
+                let nested = words.get(..2).filter(|it| examples::of(&it.join(" ")).is_some());
+                let listed = listed(nested.unwrap_or(&words[..1]), false);
+                let flags = words.iter().filter(|it| it.starts_with("--"));
+                let flags = flags.filter(|flag| listed.iter().all(|it| it != **flag));
+                missing.extend(flags.map(|flag| format!("{flag} of {line}")));
+            }
+        }
+        assert!(missing.is_empty(), "{missing:#?}");
     }
 
     #[test]

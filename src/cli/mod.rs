@@ -3,6 +3,7 @@
 //! In: the arguments. Out: a [`Command`]. Wrong usage is one sentence and exit code 64, never a
 //! run.
 
+mod applicable;
 mod bisect;
 mod check;
 mod cluster;

@@ -3,7 +3,10 @@
 //!
 //! The flags come from clap, so [`SAMPLES`] needs a row only for one that has conditions.
 
-use super::{Cli, Command, nightly::read_test_flags, parse_from, repeated::spellings};
+use super::{
+    Cli, Command, applicable::tests::listed, nightly::read_test_flags, parse_from,
+    repeated::spellings,
+};
 use Kept::{InExecution, InFile, OnlyByTest, Untried};
 use campaigns::nightly::{NightSettings, Span, matrix};
 use clap::CommandFactory;
@@ -204,6 +207,48 @@ fn every_option_reaches_the_plan_its_file_the_printed_command_and_a_subprocess()
             it
         });
         assert_eq!(repeated, plan, "{flag} is not in the printed command");
+    }
+}
+
+#[test]
+fn the_help_of_simulate_has_the_flags_that_change_its_plan() {
+    // These leave a trace in the plan, but a simulation does not do what they ask for.
+    let unread = [
+        "--pd-port",
+        "--store-port",
+        "--disk-faults",
+        "--client-command",
+        "--client-retries",
+        "--keep-operators",
+        "--history-segment",
+        "--live",
+        "--metrics",
+    ];
+    let plan = |flags: &[String]| {
+        let words = ["jepsen-tikv", "simulate"].into_iter().chain(flags.iter().map(String::as_str));
+        let Command::Simulate(mut args) = parse_from(words).expect("accepted").command else {
+            panic!("{flags:?}")
+        };
+        args.test.seed.get_or_insert(1);
+        args.plan().ok()
+    };
+    let ((samples, _dir), listed) = (samples(), listed(&["simulate"], true));
+    let is_wrong = |it: &&Sample| {
+        let changes = plan(&it.with).is_some_and(|with| Some(with) != plan(&it.without));
+        listed.iter().any(|own| own == it.flag) != (changes && !unread.contains(&it.flag))
+    };
+    let wrong = samples.iter().filter(|it| it.kept != OnlyByTest).filter(is_wrong);
+    assert_eq!(wrong.map(|it| it.flag).collect::<Vec<_>>(), [""; 0]);
+}
+
+#[test]
+fn the_help_of_plan_draw_has_the_flags_that_change_its_output() {
+    // The first two decide what is rejected, and the last changes a default.
+    let indirect = ["--allow-faults", "--allow-mixed-apis", "--rotate-keys"];
+    let listed = listed(&["plan", "draw"], true);
+    for Sample { flag, kept, .. } in samples().0 {
+        let matters = kept == InFile || indirect.contains(&flag);
+        assert_eq!(listed.iter().any(|it| it == flag), matters, "{flag}");
     }
 }
 

@@ -36,6 +36,7 @@ impl PlanArgs {
         let printed = match &self.command {
             PlanCommand::Draw(test) => {
                 let plan = test.plan(surveyed(test.config()?)?)?;
+                test.warn_of_single_fault(&plan);
                 plan.warn_of_requests();
                 plan.to_json()?
             }

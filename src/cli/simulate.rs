@@ -2,7 +2,7 @@
 
 use super::TestArgs;
 use crate::failure::{Exit, Failure};
-use clap::{ArgMatches, Args, Command, parser::ValueSource};
+use clap::{Arg, ArgMatches, Args, Command, parser::ValueSource};
 use histories::Shard;
 use plan::{Plan, Request, config::TargetConfig};
 use std::path::PathBuf;
@@ -44,19 +44,45 @@ impl SimulateArgs {
         }
         (request.simulate, config.target) = (true, TargetConfig::Simulated);
         config.workload.check_transport(&config.target)?;
-        Ok(request.plan(config)?)
+        let plan = request.plan(config)?;
+        self.test.warn_of_single_fault(&plan);
+        Ok(plan)
     }
 }
 
 /// Flags of `test` that make sense only for runs in real time.
 const OF_REAL_RUNS: [&str; 5] = ["rotate_keys", "history_segment", "live", "metrics", "tui"];
 
-/// Hides flags that do not apply to a simulation from the short help.
-pub fn hide_flags_of_real_runs(command: Command) -> Command {
-    let is_refused = |id: &str| id == "target" || OF_REAL_RUNS.contains(&id);
-    command.mut_args(|arg| {
-        if is_refused(arg.get_id().as_str()) { arg.hide_short_help(true) } else { arg }
-    })
+/// Flags for what a simulation lacks: another target, other clients, sockets, mounts, real TiKV and
+/// real performance.
+const OF_REAL_CLUSTERS: [&str; 17] = [
+    "target",
+    "client",
+    "client_retries",
+    "client_command",
+    "lie",
+    "transport",
+    "pd_port",
+    "store_port",
+    "disk_faults",
+    "zones",
+    "keep_operators",
+    "change_feed",
+    "read_paths",
+    "gc",
+    "throughput_min",
+    "p99_max",
+    "recovery_max",
+];
+
+/// Returns true if a simulation ignores or rejects a flag that `test` takes for its embedded cluster
+/// or its workload.
+pub fn lacks(arg: &Arg) -> bool {
+    let id = arg.get_id().as_str();
+    let mut kinds = plan::kind::ALL.iter().filter_map(|it| it.flag);
+    OF_REAL_RUNS.contains(&id)
+        || OF_REAL_CLUSTERS.contains(&id)
+        || kinds.any(|it| arg.get_long() == Some(it))
 }
 
 /// Warns about flags that a simulation ignores. They are no error, because scripts pass the same
@@ -97,7 +123,7 @@ pub fn refuse_flags_with_a_plan(command: &Command, matches: &ArgMatches) -> Resu
         ];
         !own.contains(&id) && !is_about_saying && is_given(id)
     });
-    let Some(flag) = foreign.and_then(clap::Arg::get_long) else { return Ok(()) };
+    let Some(flag) = foreign.and_then(Arg::get_long) else { return Ok(()) };
     Err(Failure::usage(format!(
         "--{flag} cannot be used with a plan (only --seed, --fail-fast and --runs-dir can): edit \
          the plan, or omit it"

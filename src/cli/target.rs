@@ -240,32 +240,35 @@ impl TargetArgs {
     }
 
     fn refuse_foreign_flags(&self) -> Result<(), Failure> {
-        let (binaries, playground) = (TargetName::Binaries, TargetName::Playground);
-        let attach = TargetName::Attach;
         let settings = self.settings.first_given();
-        let given: [(&str, bool, &[TargetName]); _] = [
-            (settings.unwrap_or_default(), settings.is_some(), &[binaries]),
-            ("--failpoint", !self.failpoint.is_empty(), &[binaries]),
-            ("--upgrade-to", self.upgrade_to.is_some(), &[binaries]),
-            ("--tikv-server", self.tikv_server.is_some(), &[binaries]),
-            ("--pd-server", self.pd_server.is_some(), &[binaries]),
-            ("--region-split-size", self.region_split_size.is_some(), &[binaries, playground]),
-            ("--version", self.version.is_some(), &[binaries, playground]),
-            ("--pd", self.pds().is_err(), &[attach]),
-            (self.hosts.given().unwrap_or_default(), self.hosts.given().is_some(), &[attach]),
-            ("--ssh", !self.ssh.is_empty(), &[attach]),
-            ("--ssh-command", self.ssh_command != "ssh", &[attach]),
-            ("--kill-command", self.kill_command.is_some(), &[attach]),
-            ("--start-command", self.start_command.is_some(), &[attach]),
-            ("--ca", self.ca.is_some(), &[attach]),
-            ("--cert", self.cert.is_some(), &[attach]),
-            ("--key", self.key.is_some(), &[attach]),
-            ("--allow-faults", self.allow_faults, &[attach]),
-            ("--allow-mixed-apis", self.allow_mixed_apis, &[attach]),
-            ("--keep-keys", self.keep_keys, &[attach]),
+        let given = [
+            (settings.unwrap_or_default(), settings.is_some()),
+            ("--failpoint", !self.failpoint.is_empty()),
+            ("--upgrade-to", self.upgrade_to.is_some()),
+            ("--tikv-server", self.tikv_server.is_some()),
+            ("--pd-server", self.pd_server.is_some()),
+            ("--region-split-size", self.region_split_size.is_some()),
+            ("--version", self.version.is_some()),
+            ("--pd", self.pds().is_err()),
+            (self.hosts.given().unwrap_or_default(), self.hosts.given().is_some()),
+            ("--ssh", !self.ssh.is_empty()),
+            ("--ssh-command", self.ssh_command != "ssh"),
+            ("--kill-command", self.kill_command.is_some()),
+            ("--start-command", self.start_command.is_some()),
+            ("--ca", self.ca.is_some()),
+            ("--cert", self.cert.is_some()),
+            ("--key", self.key.is_some()),
+            ("--allow-faults", self.allow_faults),
+            ("--allow-mixed-apis", self.allow_mixed_apis),
+            ("--keep-keys", self.keep_keys),
         ];
-        let foreign = given.iter().find(|(_, given, of)| *given && !of.contains(&self.target));
-        let Some((flag, _, of)) = foreign else { return Ok(()) };
+        // A --pd that is no number has endpoints.
+        let targets =
+            |flag| if flag == "--pd" { &[TargetName::Attach][..] } else { targets_of(flag) };
+        let mut given = given.into_iter().filter(|it| it.1).map(|(flag, _)| (flag, targets(flag)));
+        let Some((flag, of)) = given.find(|(_, of)| !of.contains(&self.target)) else {
+            return Ok(());
+        };
         let name = |target: &TargetName| {
             target.to_possible_value().map_or_else(String::new, |it| it.get_name().to_owned())
         };
@@ -274,6 +277,19 @@ impl TargetArgs {
             of.iter().map(name).collect::<Vec<_>>().join(" or "),
             name(&self.target)
         )))
+    }
+}
+
+/// Returns the kinds of target that a flag applies to.
+pub(super) fn targets_of(flag: &str) -> &'static [TargetName] {
+    match flag {
+        "--tikv-server" | "--pd-server" | "--upgrade-to" | "--failpoint" | "--tikv-config"
+        | "--pd-config" | "--set" | "--stress" => &[TargetName::Binaries],
+        "--region-split-size" | "--version" => &[TargetName::Binaries, TargetName::Playground],
+        "--tiup-cluster" | "--topology" | "--kubernetes" | "--ssh" | "--ssh-command"
+        | "--kill-command" | "--start-command" | "--ca" | "--cert" | "--key" | "--allow-faults"
+        | "--allow-mixed-apis" | "--keep-keys" => &[TargetName::Attach],
+        _ => TargetName::value_variants(),
     }
 }
 

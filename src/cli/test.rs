@@ -310,11 +310,9 @@ impl TestArgs {
         let replicas = config.cluster.replicas;
         self.shape.apply_settings(&self.target, config, |it| Ok(drawn(it)?.config))?;
         if config.cluster.replicas != replicas && config.allows_standard_test() {
-            let (count, what) = (config.cluster.replicas, "pause-two is not the standard test");
+            let cause = format!("max-replicas={}", config.cluster.replicas);
             let is_other = drawn(config.clone()).is_ok_and(|it| !it.is_standard_test());
-            warn(
-                is_other.then(|| format!("with max-replicas={count}, as with --replicas, {what}")),
-            );
+            warn(is_other.then(|| single_fault_warning(&cause)));
         }
         if self.zones.is_some_and(|it| it > 0) {
             warn(of_run::remove_zones(config));
@@ -343,6 +341,28 @@ impl TestArgs {
     pub fn plan(&self, config: Config) -> Result<Plan, Failure> {
         Ok(self.request()?.plan(config)?)
     }
+
+    /// Warns if a flag has turned the standard test into a single fault.
+    pub fn warn_of_single_fault(&self, plan: &Plan) {
+        warn(self.flag_against_standard_test(plan).map(single_fault_warning));
+    }
+
+    fn flag_against_standard_test(&self, plan: &Plan) -> Option<&'static str> {
+        if plan.is_standard_test() || !plan.config.allows_standard_test() {
+            return None;
+        }
+        let flags = [
+            self.shape.replicas.and(Some("--replicas")),
+            plan.liveness.throughput_min_percent.and(Some("--throughput-min")),
+            plan.liveness.p99_max_ms.and(Some("--p99-max")),
+            plan.liveness.recovery_max_ms.and(Some("--recovery-max")),
+        ];
+        flags.into_iter().flatten().next()
+    }
+}
+
+fn single_fault_warning(cause: &str) -> String {
+    format!("with {cause}, this is not the standard test: pause-two only pauses two followers")
 }
 
 #[cfg(test)]
@@ -450,6 +470,24 @@ mod tests {
             assert_eq!(repeated.to_json().ok(), first.to_json().ok(), "{flags}");
             let meaning = (first.is_standard_test(), first.has_contended_keys());
             assert_eq!(meaning, (is_standard, is_contended), "{flags}");
+        }
+    }
+
+    #[test]
+    fn the_flag_that_turns_the_standard_test_off_is_named() {
+        for (flags, named) in [
+            ("--replicas 3", Some("--replicas")),
+            ("--nemesis pause-two --throughput-min 80%", Some("--throughput-min")),
+            ("--p99-max 1s", Some("--p99-max")),
+            ("--recovery-max 10s", Some("--recovery-max")),
+            ("--stores 3", None),
+            ("--replicas 3 --nemesis kill-one", None),
+            ("--replicas 3 --raft-faults", None),
+        ] {
+            let parsed = Cli::try_parse_from(format!("jepsen-tikv test {flags}").split(' '));
+            let Command::Test(args) = parsed.expect(flags).command else { panic!("{flags}") };
+            let plan = args.plan(args.config().expect(flags)).expect(flags);
+            assert_eq!(args.flag_against_standard_test(&plan), named, "{flags}");
         }
     }
 

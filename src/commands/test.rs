@@ -23,6 +23,7 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
     if let Some(part_ms) = args.rotate_keys {
         parts::prepare(&mut config, part_ms)?;
         let plan = pace::before_consent(&args.plan(surveyed(config)?)?)?;
+        args.warn_of_single_fault(&plan);
         let plan = consent::obtain_for_parts(&plan, &mut parts::plans(&plan, part_ms))?;
         reject_bad_settings(&plan.started())?;
         plan.warn_of_requests();
@@ -30,6 +31,7 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
         return ending(parts::test(&plan, part_ms, &args.runs_dir, free));
     }
     let plan = args.plan(surveyed(config)?)?;
+    args.warn_of_single_fault(&plan);
     carry_out(&plan, None, &args.runs_dir)
 }
 
