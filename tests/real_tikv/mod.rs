@@ -9,8 +9,10 @@
 //! the run directory. The tests that are not ignored need no TiKV: they keep the tables complete.
 
 mod aimed;
+mod audit;
 mod case;
 mod cases;
+mod churn;
 mod effects;
 mod execution;
 mod failpoints;

@@ -48,6 +48,10 @@ pub struct Details {
     /// The times to failover and recovery, and the bounds that were exceeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub liveness: Option<liveness::Liveness>,
+    /// What the audit saw after healing.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub audit: Option<crate::audit::Audit>,
     /// What the concurrent clients of read paths did and found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub read_paths: Option<ObserverReport>,

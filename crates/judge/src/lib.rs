@@ -11,6 +11,8 @@
 
 mod assessment;
 mod assumptions;
+#[doc(hidden)]
+pub mod audit;
 mod bounded_numbers;
 pub mod chances;
 mod change_feed;

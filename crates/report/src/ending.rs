@@ -201,6 +201,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     rows.extend(crate::pauses::key_counts(judged));
     rows.extend(transactions::promise(judged));
     rows.extend(internals::rows(judged, extent));
+    rows.extend(judged.details.audit.iter().flat_map(crate::audit::rows));
     let allowed = judged.checked().transactions.iter().flat_map(|it| &it.allowed);
     let allowed: Vec<String> = allowed.map(|anomaly| anomaly.kind.to_string()).collect();
     if !allowed.is_empty() {

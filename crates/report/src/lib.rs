@@ -3,6 +3,7 @@
 //! In: an [`Assessment`], and the paths of its run's files. Out: lines for stdout, and the page
 //! ([`html`]). It decides nothing.
 
+mod audit;
 mod clock_drift;
 mod compat;
 mod crashes;

@@ -72,6 +72,18 @@ pub(crate) async fn lease_ms(pd: &PdHttp, security: Option<&Security>) -> Option
     (is_complete && !timing.is_assumed).then_some(timing.lease_ms)
 }
 
+/// The longest time until a peer without a leader asks PD whether it was removed, unless a store
+/// does not show its configuration.
+pub(crate) async fn stale_peer_ms(pd: &PdHttp, security: Option<&Security>) -> Option<u64> {
+    let of_store = |config: &Value| {
+        let timer = |name| units::duration(config["raftstore"].get(name)?.as_str()?);
+        timer("max-leader-missing-duration")?.checked_add(timer("peer-stale-state-check-interval")?)
+    };
+    let all: Vec<_> = configurations(pd, security).await.iter().filter_map(of_store).collect();
+    let up = pd.tikv_stores().await.ok()?.iter().filter(|it| it.state == "Up").count();
+    all.iter().max().filter(|_| all.len() >= up).map(|it| it.as_millis() as u64)
+}
+
 async fn configurations(pd: &PdHttp, security: Option<&Security>) -> Vec<Value> {
     // Without `full`, TiKV leaves out its Raft ticks.
     let pages = read(pd, security, "config?full=true").await.into_values();

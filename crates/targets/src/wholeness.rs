@@ -48,7 +48,8 @@ pub fn missing_of_some(
 }
 
 /// The first gap or overlap between regions that are ordered by key.
-fn gap(regions: &[PdRegion]) -> Option<String> {
+#[doc(hidden)]
+pub fn gap(regions: &[PdRegion]) -> Option<String> {
     let mut bound = Some(Vec::new());
     for region in regions {
         if bound.as_ref() != Some(&region.start_key) {
@@ -59,7 +60,9 @@ fn gap(regions: &[PdRegion]) -> Option<String> {
     bound.map(|_| "the last region has an end key".into())
 }
 
-fn missing_of(region: &PdRegion, replicas: u64) -> Option<String> {
+/// The first missing part of one region.
+#[doc(hidden)]
+pub fn missing_of(region: &PdRegion, replicas: u64) -> Option<String> {
     let voters = region.voter_stores().len() as u64;
     if voters != replicas {
         return Some(format!("region {} has {voters} of {replicas} voters", region.id));

@@ -21,6 +21,8 @@ mod probe;
 mod regions;
 mod replicas;
 mod scan;
+mod split;
+mod store_state;
 mod transactions;
 pub mod unary;
 

@@ -4,8 +4,10 @@
 //! timeout, and its error is one line. It does not know the purpose of a call.
 
 mod answers;
+mod eviction;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
+mod scheduling;
 
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use crate::compat::{Member, Peer, Region, Store};

@@ -46,6 +46,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(observers::ReportFinder::of_raft_faults(header)),
         Box::new(observers::ReportFinder::of_read_paths(header)),
         Box::new(progress::LivenessCheck::default()),
+        Box::new(crate::audit::AuditCheck::default()),
         Box::new(client::ClientCheck::default()),
         Box::new(end::EndCheck::default()),
         // It needs to know whether the history is whole.

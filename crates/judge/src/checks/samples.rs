@@ -308,6 +308,7 @@ fn made() -> Vec<Sample> {
         ),
         Sample { complete: liveness(), ..sample("liveness", no_header(), &[], stall()) },
         change_feed(),
+        crate::audit::tests::sample(),
         sample(
             "end",
             json!({ "records-end": true }),

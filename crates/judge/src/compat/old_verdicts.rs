@@ -103,7 +103,14 @@ fn of_reason(reason: &str, judgement: &Judgement) -> Finding {
         progress::stall(Kind::Stall, name, sentence.into())
     } else if let Some((check, (name, sentence))) = labelled(
         reason,
-        &[RAFT_FAULTS, CHANGE_FEED, READ_PATHS, crate::checks::expiry::NAME, crate::majority::NAME],
+        &[
+            RAFT_FAULTS,
+            CHANGE_FEED,
+            READ_PATHS,
+            crate::checks::expiry::NAME,
+            crate::majority::NAME,
+            crate::audit::NAME,
+        ],
     ) {
         let mut finding = observers::violation(name, sentence.into());
         finding.check = check.into();

@@ -83,6 +83,7 @@ fn requirement(it: &Coverage) -> String {
         "raft-faults" => "The stores' messages keep Raft's invariants.",
         "read-paths" => "Each read path returns the data that was committed at its timestamp.",
         "liveness" => "Regions with a majority fail over and recover within their bounds.",
+        "audit" => "The healed cluster comes to rest, and keeps the data of earlier rounds.",
         "change-feed" => "The change feed delivers every committed change, and no other.",
         "requests" => "Each fault, operation and read path that was named takes effect.",
         "client" => "The client does not crash, and serves again after healing.",

@@ -3,7 +3,10 @@
 use super::{Monitor, locked, waits::from_pd};
 use crate::stage::{Stage, transactional_options};
 use ::liveness::{Check, Eviction, Observation, Timing, Unchecked};
-use client::{DirectTransactions, ScriptClient, direct::Probe};
+use client::{
+    DirectTransactions, ScriptClient,
+    direct::{Probe, ProbedRegion},
+};
 use script::Options;
 use std::{sync::Arc, time::Duration};
 use targets::{observe::Processes, under_test::UnderTest};
@@ -55,7 +58,7 @@ impl Monitor<'_, UnderTest> {
             return;
         }
         if required.contains(&Check::SafeTs) {
-            self.await_safe_ts().await;
+            self.await_safe_ts(stage.plan.is_round()).await;
         }
         if required.contains(&Check::Gc) {
             self.await_safe_point().await;
@@ -107,7 +110,13 @@ impl Monitor<'_, UnderTest> {
         self.wait(Check::Locks, resolve).await
     }
 
-    async fn await_safe_ts(&self) {
+    async fn tracks_locks(&self, region: &ProbedRegion) -> bool {
+        let Some(leader) = region.leader else { return false };
+        let progress = timeout(ATTEMPT_WITHIN, self.client.read_progress(leader, region.id()));
+        matches!(progress.await, Ok(Ok(it)) if it.num_locks > 0)
+    }
+
+    async fn await_safe_ts(&self, is_round: bool) {
         let is_shared = self.cluster.shared_range().is_some();
         let timestamp = || async { self.client.probe_timestamp().await.map_err(from_pd) };
         let Some(now) = self.ask(Check::SafeTs, timestamp).await else { return };
@@ -133,6 +142,10 @@ impl Monitor<'_, UnderTest> {
                         Ok(Err(it)) => it.safe_ts.map_or(it.message, |ts| format!("it is {ts}")),
                         Err(_) => "no response".into(),
                     };
+                    // The lock may be an earlier round's or a known bug's. The audit finds out.
+                    if is_round && self.tracks_locks(region).await {
+                        break;
+                    }
                     let region = region.id();
                     return Ok(Some(format!(
                         "the safe-ts of region {region} on store-{store} is behind, although no key is locked: {state}"

@@ -2,6 +2,7 @@
 //!
 //! Each implements the steps of [`Observer`] that it needs, and has a place in [`Observers::begin`].
 
+mod audit;
 mod change_feed;
 pub(crate) mod cluster_samples;
 pub(crate) mod inspection;
@@ -94,6 +95,7 @@ impl<'a> Observers<'a> {
         let feed = change_feed::Subscribers::begin(session).await?;
         let monitor = liveness.as_ref().map(|it| Arc::clone(&it.monitor));
         let paths = path_readers::ReadPaths::new(session, monitor.clone());
+        let audit = audit::Audit::begin(session, monitor.clone()).boxed().await;
         let memberships = if memberships::are_needed(session.stage.plan) {
             let timing = match &monitor {
                 Some(monitor) => monitor.timing(),
@@ -105,7 +107,7 @@ impl<'a> Observers<'a> {
             None
         };
         // Every later step has this order. Locks must expire by themselves before the feed resolves
-        // them, and replicas are compared after the last write.
+        // them, and replicas are compared after the last write and before the audit removes one.
         Ok(Self { all: Vec::new(), monitor, memberships: memberships.clone(), listeners }
             .with(memberships)
             .with(Some(samples))
@@ -113,6 +115,7 @@ impl<'a> Observers<'a> {
             .with(feed)
             .with(Some(paths))
             .with(inspection)
+            .with(audit)
             .with(Some(timestamps)))
     }
 

@@ -12,7 +12,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
     let faults = match &plan.scenario {
         Some(scenario) => serde_json::json!([scenario.name]),
         // An edited plan may have no faults left.
-        None if plan.schedule.is_empty() && !plan.loses_store() => serde_json::json!([]),
+        None if plan.fault_count() == 0 && !plan.loses_store() => serde_json::json!([]),
         None => serde_json::json!(config.nemesis.faults),
     };
     let value = serde_json::json!({
@@ -79,9 +79,14 @@ pub(crate) fn compares_replicas(plan: &Plan) -> bool {
         && shape.stores.min(shape.replicas) > 1
 }
 
+/// Returns true if a run of this plan ends with an audit. Only a round promises its results.
+pub(crate) fn is_audited(plan: &Plan) -> bool {
+    plan.config.target.capabilities().controls_tikv() && plan.kind().runs_workload()
+}
+
 impl<C: ClusterUnderTest> Stage<'_, C> {
     /// The header of the history; judging needs nothing else.
-    pub(super) fn header(&self, modes: usize) -> Header {
+    pub(crate) fn header(&self, modes: usize) -> Header {
         let shape = &self.plan.config.cluster;
         let counted =
             |number: u32, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
@@ -105,6 +110,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
                 && !self.workload.is_transactional();
         for (field, is_promised) in [
             (judge::FOLLOWER_READS, asks_followers && config.target.capabilities().real_tikv),
+            (judge::audit::NAME, is_audited(self.plan) && self.plan.is_round()),
             (promises::END_FIELD, true),
             (judge::client::FIELD, self.tests_client()),
             (

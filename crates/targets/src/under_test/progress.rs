@@ -34,6 +34,12 @@ impl UnderTest {
         status_pages::lease_ms(&self.pd, self.security()).await
     }
 
+    /// The longest time until a removed peer asks PD about itself, if all stores show theirs.
+    #[doc(hidden)]
+    pub async fn stale_peer_ms(&self) -> Option<u64> {
+        status_pages::stale_peer_ms(&self.pd, self.security()).await
+    }
+
     /// Stops PD from keeping leaders off a slow store, which it does for half an hour. Stores that
     /// share a busy machine are often taken for slow. An attached cluster stays as it is.
     pub async fn let_slow_stores_lead(&self) {

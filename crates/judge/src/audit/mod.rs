@@ -1,0 +1,198 @@
+//! The audit: a healed cluster must come to rest, and keep the data of earlier rounds.
+//!
+//! In: the events of `record`. Out: findings, and an [`Audit`] for the summary.
+//!
+//! - No discrepancy fails a run unless TiKV guarantees its end, and it outlasted its bound unchanged.
+//! - No run gets a finding unless its header requires the audit, as that of a round does.
+
+mod limits;
+mod record;
+mod summary;
+#[cfg(test)]
+pub(crate) mod tests;
+
+pub use limits::Limit;
+pub use record::{Change, Discrepancy, Flaw, Lasting, NAME, Part, Record, Report, Seen, Timers};
+pub use summary::Audit;
+
+use crate::{
+    Assessment, Details,
+    check::{Check, Facts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
+    observers::violation,
+    progress::{LIVENESS, stall},
+};
+use findings::{Finding, Kind, Subject, excuse::Ground};
+use histories::{EventRef, Header, WhatRef};
+use liveness::seconds;
+use serde::Deserialize;
+
+const NS_PER_MS: u64 = 1_000_000;
+
+impl Assessment {
+    /// Returns false if a round's audit ended with a discrepancy, even one that is only a warning.
+    #[doc(hidden)]
+    pub fn came_to_rest(&self) -> bool {
+        self.details.audit.as_ref().is_none_or(|it| !it.has_discrepancy)
+    }
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct AuditCheck {
+    timers: Option<Box<Timers>>,
+    began_ns: u64,
+    reports: Vec<Recorded>,
+    is_unsupported: bool,
+}
+
+#[derive(Debug)]
+struct Recorded {
+    report: Report,
+    at_ns: u64,
+}
+
+impl Check for AuditCheck {
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, NAME, "the results of the audit").filter(|_| !self.is_unsupported)
+    }
+
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        if let WhatRef::FaultComplete(it) = event.what
+            && it.step.name() == NAME
+        {
+            let (record, at_ns) = (Record::deserialize(it.value()), event.time_ns);
+            match record.map_err(|it| format!("event {}: {NAME}: {it}", event.index))? {
+                Record::Timers(timers) => (self.timers, self.began_ns) = (Some(timers), at_ns),
+                Record::Report(report) => self.reports.push(Recorded { report, at_ns }),
+                Record::Unsupported(_) => self.is_unsupported = true,
+            }
+        }
+        Ok(())
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+        let is_required = self.obliged(facts.header).is_some();
+        let Some(timers) = &self.timers else {
+            let lack = || gap("the history lacks the results of the audit".into());
+            return Outcome::claiming(is_required.then(lack));
+        };
+        let (mut audit, mut outcome) = (Audit::default(), Outcome::default());
+        for recorded in &self.reports {
+            audit.took_ms = recorded.at_ns.saturating_sub(self.began_ns) / NS_PER_MS;
+            let (Report { part, seen, .. }, name) = (&recorded.report, recorded.report.part.name());
+            match seen {
+                Seen::Polled { count, left } if left.is_empty() => {
+                    audit.passed.insert(*part, *count);
+                }
+                Seen::Compared { count, changes } if changes.iter().all(Change::is_expiry) => {
+                    audit.passed.insert(*part, *count);
+                }
+                Seen::Polled { left, .. } if is_required => {
+                    audit.has_discrepancy = true;
+                    for it in left {
+                        match recorded.claim(it, &timers.limit(it.discrepancy.flaw)) {
+                            Some(claim) => outcome.claims.push(claim),
+                            None => audit.warnings.push(recorded.warning(it)),
+                        }
+                    }
+                }
+                Seen::Polled { left, .. } => {
+                    let first = &left[0].discrepancy.sentence;
+                    audit.notes.push(format!("{name} not yet at rest: {first}"));
+                }
+                Seen::Compared { changes, .. } => {
+                    audit.has_discrepancy = true;
+                    let wrong = changes.iter().filter(|it| !it.is_expiry());
+                    outcome.findings.extend(wrong.map(|it| changed(it).at(Some(recorded.at_ns))));
+                }
+                Seen::Unchecked(why) if is_required => {
+                    let mut claim = gap(format!("the audit has no result for {name}: {why}"));
+                    claim.premises.extend(recorded.doubt());
+                    outcome.claims.push(claim);
+                }
+                Seen::Skipped(why) | Seen::Unchecked(why) => {
+                    audit.notes.push(format!("{name} not tested: {why}"));
+                }
+            }
+            if let Seen::Polled { count, .. } | Seen::Compared { count, .. } = seen {
+                outcome = outcome.covering(name, *count);
+            }
+        }
+        let is_absent = |part: &Part| self.reports.iter().all(|it| it.report.part != *part);
+        if let Some(part) = Part::ALL.into_iter().find(is_absent).filter(|_| is_required) {
+            outcome.claims.push(gap(format!("the history lacks the audit of {}", part.name())));
+        }
+        details.audit = Some(audit);
+        outcome
+    }
+}
+
+impl Recorded {
+    /// Returns `None` if TiKV does not guarantee that the discrepancy ends.
+    fn claim(&self, it: &Lasting, limit: &Limit) -> Option<Claim> {
+        let (name, bound) = (self.report.part.name(), &limit.bound);
+        if !limit.is_guaranteed {
+            return None;
+        }
+        if it.lasted_ms <= bound.ms {
+            let sentence = format!("the audit ended before the bound of {name}: {}", described(it));
+            return Some(vacuous(sentence).into());
+        }
+        let mut finding = stall(Kind::Stall, name, described(it))
+            .about(it.discrepancy.region.map(Subject::Region))
+            .at(Some(self.at_ns))
+            .shown_by(vec![format!("bound: {} = {}", seconds(bound.ms), bound.derivation)]);
+        finding.cause =
+            (it.discrepancy.flaw == Flaw::OverlappedRollback).then(|| "overlapped-rollback".into());
+        let premises = [
+            Premise::ServersUp { at_ns: self.at_ns },
+            Premise::waited(it.lasted_ms.saturating_mul(NS_PER_MS), self.at_ns),
+        ];
+        Some(Claim::new(finding, premises.into_iter().chain(self.doubt())))
+    }
+
+    fn warning(&self, it: &Lasting) -> String {
+        let doubt = self.report.doubt.as_ref().map(|why| format!(", but {why}"));
+        format!("{}: {}{}", self.report.part.name(), described(it), doubt.unwrap_or_default())
+    }
+
+    fn doubt(&self) -> Option<Premise> {
+        self.report.doubt.as_ref().map(|why| Premise::Refuted(Ground::Conditions.doubts(why)))
+    }
+}
+
+fn described(it: &Lasting) -> String {
+    format!("{} (unchanged for {})", it.discrepancy.sentence, seconds(it.lasted_ms))
+}
+
+/// Missing evidence. Only a cluster that serves with all its servers can be audited.
+fn gap(sentence: String) -> Claim {
+    let stalled = |it: &Finding| it.check == LIVENESS && it.kind != Kind::Vacuous;
+    let premises =
+        [Premise::Healthy, Premise::ServersUp { at_ns: u64::MAX }, Premise::NoFinding(stalled)];
+    Claim::new(missing(sentence), premises)
+}
+
+fn changed(Change { key, is_raw, before, after, .. }: &Change) -> Finding {
+    let name = match (before, after) {
+        (Some(_), None) => "lost key",
+        (None, _) => "resurrected key",
+        (Some(_), Some(_)) => "altered key",
+    };
+    let [before, after] =
+        [before, after].map(|it| it.as_ref().map_or("absent".into(), |it| format!("{it:?}")));
+    let sentence = format!(
+        "the {} key {key} of an earlier round was {before} before the faults and {after} after \
+         them, although no client wrote it",
+        if *is_raw { "raw" } else { "transactional" }
+    );
+    violation(name, sentence).about(Some(Subject::Key(key.clone())))
+}

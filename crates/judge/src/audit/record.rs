@@ -1,0 +1,166 @@
+//! The `audit` events of a history, which docs/audit.md specifies.
+
+use histories::{FaultEvent, What};
+use liveness::Timing;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// The name of the check, of its events, and of the header field that requires them.
+pub const NAME: &str = "audit";
+
+/// One piece of evidence.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Record {
+    /// It precedes the reports.
+    Timers(Box<Timers>),
+    Report(Report),
+    /// All these stores lack TiKV's debug service, so they are not TiKV.
+    Unsupported(Vec<u64>),
+}
+
+/// What the bounds follow from.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Timers {
+    pub timing: Timing,
+    /// The time until a peer without a leader asks PD whether it was removed, if it is known.
+    pub stale_peer_ms: Option<u64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Part {
+    Census,
+    Placement,
+    Watermark,
+    EarlierData,
+    Repair,
+    Eviction,
+}
+
+/// The end of one part.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Report {
+    pub part: Part,
+    pub seen: Seen,
+    /// Why a delay proves nothing, such as a starved machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Seen {
+    /// So many of [`Part::unit`] were polled, and these discrepancies were left.
+    Polled { count: u64, left: Vec<Lasting> },
+    /// So many keys were read twice, and these are the first that differed.
+    Compared { count: u64, changes: Vec<Change> },
+    /// The part does not apply, for this reason.
+    Skipped(String),
+    /// The tester could not look, for this reason.
+    Unchecked(String),
+}
+
+/// A way in which the cluster is not at rest. Any progress changes its sentence.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Discrepancy {
+    pub flaw: Flaw,
+    pub region: Option<u64>,
+    pub store: Option<u64>,
+    pub sentence: String,
+}
+
+/// A discrepancy, and the time for which every poll showed it unchanged.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Lasting {
+    #[serde(flatten)]
+    pub discrepancy: Discrepancy,
+    pub lasted_ms: u64,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Flaw {
+    /// A store runs a peer that PD does not list in its region.
+    StrayReplica,
+    /// A store runs a peer of a region that PD does not know, usually because it was merged.
+    OrphanReplica,
+    /// A store lacks a peer that PD lists, or has it at another epoch.
+    WrongReplica,
+    /// PD's regions do not cover the key space exactly once.
+    Hole,
+    /// A region's peers do not fit its rule.
+    Misplaced,
+    /// The safe-ts of a replica that PD lists is behind, although no key is locked.
+    StoppedReplica,
+    /// The same, with the signs of the known bug `overlapped-rollback`.
+    OverlappedRollback,
+    /// A store's safe-ts is behind, and a legitimate or known cause is not ruled out.
+    LaggingStore,
+    /// PD has not done what it was asked to.
+    IdlePd,
+}
+
+/// A key of an earlier round whose two reads differ. Keys and values are as summaries print them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Change {
+    pub key: String,
+    pub is_raw: bool,
+    pub before: Option<String>,
+    pub after: Option<String>,
+    pub has_ttl: bool,
+}
+
+impl Record {
+    /// Its pair of events.
+    pub fn events(&self) -> [What; 2] {
+        [
+            What::FaultInvoke(FaultEvent::read(NAME, json!({}))),
+            What::FaultComplete(FaultEvent::read(NAME, json!(self))),
+        ]
+    }
+}
+
+impl Part {
+    pub const ALL: [Self; 6] = [
+        Self::Census,
+        Self::Placement,
+        Self::Watermark,
+        Self::EarlierData,
+        Self::Repair,
+        Self::Eviction,
+    ];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Census => "census",
+            Self::Placement => "placement",
+            Self::Watermark => "watermark",
+            Self::EarlierData => "earlier data",
+            Self::Repair => "repair",
+            Self::Eviction => "eviction",
+        }
+    }
+
+    /// What it counts.
+    pub fn unit(self) -> &'static str {
+        match self {
+            Self::Census | Self::Repair => "replica",
+            Self::Placement => "region",
+            Self::Watermark => "store",
+            Self::EarlierData => "key",
+            Self::Eviction => "leader",
+        }
+    }
+}
+
+impl Change {
+    /// Returns true if a TTL explains it. Leaders' clocks differ, so a value can also reappear.
+    pub fn is_expiry(&self) -> bool {
+        self.has_ttl && self.before.is_some() != self.after.is_some()
+    }
+}

@@ -1,0 +1,121 @@
+//! The check on correct, violating and missing evidence.
+
+use super::Part;
+use crate::{
+    Assessment,
+    RunVerdict::{Invalid, Stuck, Unknown, Valid},
+    checks::samples::{Run, Sample, exit, liveness, nemesis, traffic},
+};
+use findings::{Kind, Subject};
+use serde_json::{Value, json};
+
+fn report(part: Part, seen: &Value, doubt: Option<&str>) -> Vec<Value> {
+    nemesis(700, "audit", json!({ "report": { "part": part, "seen": seen, "doubt": doubt } }))
+}
+
+fn at_rest(stale_peer_ms: u64) -> Run {
+    let timing = &liveness().events[1]["value"]["setup"]["timing"];
+    let timers = json!({ "timers": { "timing": timing, "stale-peer-ms": stale_peer_ms } });
+    let mut events = nemesis(600, "audit", timers);
+    for (part, at_s) in Part::ALL.into_iter().zip(601..) {
+        let seen = json!({ "polled": { "count": 3, "left": [] } });
+        events.extend(nemesis(at_s, "audit", json!({ "report": { "part": part, "seen": seen } })));
+    }
+    Run::new(json!({ "audit": true }), &[&events])
+}
+
+fn lasting(flaw: &str, seconds: u64) -> Value {
+    let it = json!({ "flaw": flaw, "region": 7, "sentence": "odd", "lasted-ms": seconds * 1000 });
+    json!({ "polled": { "count": 3, "left": [it] } })
+}
+
+fn change(before: Option<&str>, after: Option<&str>, has_ttl: bool) -> Vec<Value> {
+    let it =
+        json!({ "key": "k", "is-raw": true, "before": before, "after": after, "has-ttl": has_ttl });
+    report(Part::EarlierData, &json!({ "compared": { "count": 9, "changes": [it] } }), None)
+}
+
+fn round(events: &[Value]) -> Assessment {
+    at_rest(6_000).with(&traffic()).with(events).assess()
+}
+
+pub(crate) fn sample() -> Sample {
+    let violation = change(Some("v"), None, false);
+    Sample { check: "audit", complete: at_rest(6_000), others: traffic(), violation }
+}
+
+#[test]
+fn only_a_guaranteed_flaw_that_outlasts_its_bound_fails() {
+    assert!(round(&[]).came_to_rest());
+    for (flaw, seconds, verdict) in [
+        ("stray-replica", 94, Stuck),
+        ("stray-replica", 93, Unknown),
+        ("wrong-replica", 94, Stuck),
+        ("hole", 94, Stuck),
+        ("stopped-replica", 73, Stuck),
+        ("stopped-replica", 72, Unknown),
+        ("orphan-replica", 99, Valid),
+        ("misplaced", 99, Valid),
+        ("lagging-store", 99, Valid),
+        ("idle-pd", 99, Valid),
+    ] {
+        let assessed = round(&report(Part::Census, &lasting(flaw, seconds), None));
+        assert_eq!((assessed.verdict(), assessed.came_to_rest()), (verdict, false), "{flaw}");
+        let warnings = assessed.details.audit.expect("an audit").warnings;
+        assert_eq!(warnings.len(), usize::from(verdict == Valid), "{flaw}");
+    }
+}
+
+#[test]
+fn a_stray_replica_proves_nothing_under_long_timers_starvation_or_a_crash() {
+    let stray = |doubt| report(Part::Census, &lasting("stray-replica", 99), doubt);
+    let slow = at_rest(7_200_000).with(&traffic()).with(&stray(None)).assess();
+    assert_eq!((slow.verdict(), slow.came_to_rest()), (Valid, false));
+    let starved = round(&stray(Some("the tester stalled")));
+    assert!(starved.verdict() == Unknown && starved.has(Kind::DoubtfulStall));
+    assert!(!round(&[stray(None), exit(650, "crash", "boom")].concat()).has(Kind::Stall));
+}
+
+#[test]
+fn only_a_traced_watermark_is_the_known_bug() {
+    for (flaw, is_new) in [("overlapped-rollback", false), ("stopped-replica", true)] {
+        let assessed = round(&report(Part::Watermark, &lasting(flaw, 99), None));
+        assert_eq!(assessed.findings()[0].is_new_failure(), is_new, "{flaw}");
+    }
+}
+
+#[test]
+fn a_changed_key_is_named_unless_its_ttl_explains_the_change() {
+    for (before, after, name, with_ttl) in [
+        (Some("a"), None, "lost key", Valid),
+        (None, Some("a"), "resurrected key", Valid),
+        (Some("a"), Some("b"), "altered key", Invalid),
+    ] {
+        let assessed = round(&change(before, after, false));
+        assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Invalid, false));
+        let found = &assessed.findings()[0];
+        assert_eq!((&*found.name, &found.subject), (name, &Some(Subject::Key("k".into()))));
+        assert_eq!(round(&change(before, after, true)).verdict(), with_ttl, "{name}");
+    }
+}
+
+#[test]
+fn a_failed_look_makes_a_round_unknown_and_an_ordinary_run_only_reports() {
+    let blind = report(Part::Census, &json!({ "unchecked": "no response" }), None);
+    assert_eq!(round(&blind).verdict(), Unknown);
+    let hole = report(Part::Placement, &lasting("hole", 99), None);
+    let mut ordinary = at_rest(6_000).with(&[traffic(), blind, hole].concat());
+    ordinary.header.clear();
+    let assessed = ordinary.assess();
+    assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Valid, true));
+    assert_eq!(assessed.details.audit.expect("an audit").notes.len(), 2);
+}
+
+#[test]
+fn stand_ins_and_a_crashed_cluster_owe_no_audit() {
+    let unsupported = nemesis(2, "audit", json!({ "unsupported": [1] }));
+    for events in [unsupported, exit(5, "crash", "boom")] {
+        let assessed = Run::new(json!({ "audit": true }), &[&traffic(), &events]).assess();
+        assert!(assessed.came_to_rest() && !assessed.has(Kind::MissingEvidence));
+    }
+}

@@ -1,0 +1,41 @@
+//! The audit's row of the summary, and its warnings. Its failures have the rows of any finding.
+
+use crate::{
+    figures::counted,
+    frame::{EndingRow, labelled},
+};
+use judge::audit::Audit;
+use liveness::seconds;
+
+/// `verdict.json` has the other warnings.
+const WARNINGS_MAX: usize = 3;
+
+pub(crate) fn rows(audit: &Audit) -> Vec<EndingRow> {
+    let passed = audit.passed.iter().filter(|(_, count)| **count > 0);
+    let passed =
+        passed.map(|(it, count)| format!("{} of {}", it.name(), counted(*count, it.unit())));
+    let passed = passed.reduce(|all, next| format!("{all} · {next}"));
+    let passed = passed.map(|it| format!("took {}; passed: {it}", seconds(audit.took_ms)));
+    let lines = passed.into_iter().chain(audit.notes.iter().cloned()).collect();
+    let warnings = audit.warnings.iter().take(WARNINGS_MAX).cloned().collect();
+    labelled("audit", lines).chain(labelled("warning", warnings)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use judge::audit::Part;
+
+    #[test]
+    fn a_part_that_examined_nothing_is_not_listed_as_passed() {
+        let audit = Audit {
+            took_ms: 2_100,
+            passed: [(Part::Census, 9), (Part::EarlierData, 0)].into(),
+            warnings: vec!["repair: late".into()],
+            ..Audit::default()
+        };
+        let rows = rows(&audit);
+        assert_eq!(rows[0].text(), "took 2.1 s; passed: census of 9\u{a0}replicas");
+        assert_eq!(rows[1].text(), "repair: late");
+    }
+}

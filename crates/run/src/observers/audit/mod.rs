@@ -1,0 +1,230 @@
+//! Gathers the evidence of the audit (docs/audit.md) on real TiKV that the run started.
+//!
+//! In: a healed cluster. Out: the records of [`judge::audit`]. The parts that only read come first,
+//! because moving a leader or a replica can cure a stall. Only a round has the others.
+
+mod census;
+mod clients;
+mod earlier_data;
+#[cfg(test)]
+mod fixtures;
+mod placement;
+mod polling;
+mod scheduling;
+mod watermark;
+
+use super::Observer;
+use crate::{interrupt::Urgency, liveness::Monitor, session::Session, stage::header::is_audited};
+use census::{Census, live_stores};
+use client::direct::mvcc::is_unsupported;
+use clients::Clients;
+use earlier_data::EarlierData;
+use futures::{
+    FutureExt,
+    future::{BoxFuture, join_all},
+};
+use judge::audit::{Part, Record, Report, Seen, Timers};
+use placement::Placement;
+use polling::{Failure, Polled, poll};
+use rand::{SeedableRng, seq::SliceRandom};
+use scheduling::{Eviction, Exercise, Repair};
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+use targets::{locks::lock, observed_cluster::ObservedCluster, under_test::UnderTest};
+use tokio::time::{sleep, timeout};
+use watermark::Watermark;
+
+/// The time for the audit of an ordinary run, and for that of a round after a signal.
+const BRIEF: Duration = Duration::from_secs(3);
+/// Safe-ts is not awaited if it advances less often than this, in a round and in another run.
+const ROUND_ADVANCE_MS_MAX: u64 = 5_000;
+const BRIEF_ADVANCE_MS_MAX: u64 = 1_000;
+/// Merged regions accumulate without limit, so a census takes only this many from earlier runs.
+const RETIRED_SAMPLE: usize = 20;
+
+pub(super) struct Audit<'a> {
+    session: &'a Session<'a>,
+    monitor: Option<Arc<Monitor<'a, UnderTest>>>,
+    /// The regions that were gone before the run, and that its census leaves out.
+    retired: BTreeSet<u64>,
+    /// `None` unless the run is a round.
+    earlier: Option<Result<EarlierData, Failure>>,
+    left_behind: Mutex<Vec<String>>,
+}
+
+impl<'a> Audit<'a> {
+    /// Reads what is compared later. Returns `None` if the target cannot be audited.
+    pub async fn begin(
+        session: &'a Session<'a>,
+        monitor: Option<Arc<Monitor<'a, UnderTest>>>,
+    ) -> Option<Self> {
+        let (plan, pd) = (session.stage.plan, session.stage.cluster.pd());
+        if !is_audited(plan) {
+            return None;
+        }
+        let clients = Clients::new(session.stage);
+        let stores = live_stores(pd).await.unwrap_or_default();
+        let on_disk = join_all(stores.iter().map(|it| clients.direct.stored_regions(it.id)));
+        let on_disk = timeout(BRIEF, on_disk).await.unwrap_or_default();
+        if !on_disk.is_empty() && on_disk.iter().all(|it| it.as_ref().is_err_and(is_unsupported)) {
+            if plan.is_round() {
+                let stores = stores.iter().map(|it| it.id).collect();
+                session.recording.nemesis_all(Record::Unsupported(stores).events());
+            }
+            return None;
+        }
+        let on_disk: BTreeSet<u64> = on_disk.into_iter().flatten().flatten().collect();
+        let gone = pd.regions().await.map(|all| &on_disk - &all.iter().map(|it| it.id).collect());
+        let mut gone = Vec::from_iter(gone.unwrap_or_default());
+        gone.shuffle(&mut rand_chacha::ChaCha8Rng::seed_from_u64(plan.config.seed));
+        let retired = gone.into_iter().skip(RETIRED_SAMPLE).collect();
+        let mut audit =
+            Self { session, monitor, retired, earlier: None, left_behind: Mutex::default() };
+        if let Some(rounds) = plan.rounds_prefix() {
+            let read = EarlierData::read(&clients, rounds, &plan.config.workload.prefix);
+            audit.earlier = Some(audit.unless_cut(read.boxed()).await);
+        }
+        Some(audit)
+    }
+
+    async fn carry_out(&self) {
+        let Session { stage, progress, recording, .. } = *self.session;
+        let (pd, clients) = (stage.cluster.pd(), Clients::new(stage));
+        progress.phase("auditing the cluster", None);
+        let timing = match &self.monitor {
+            Some(monitor) => monitor.timing(),
+            None => stage.cluster.timing().await,
+        };
+        let timers = &Timers { timing, stale_peer_ms: stage.cluster.stale_peer_ms().await };
+        recording.nemesis_all(Record::Timers(timers.clone().into()).events());
+        let mut census = Census::new(pd, &clients.direct, &self.retired);
+        let mut placement = Placement(pd);
+        let (is_listed, is_placed, (), ()) = tokio::join!(
+            self.poll(Part::Census, &mut census, timers),
+            self.poll(Part::Placement, &mut placement, timers),
+            self.watermark(&clients, timers),
+            self.compare_earlier_data(&clients),
+        );
+        if stage.plan.is_round() {
+            let (mut repair, mut eviction) =
+                (Repair::new(pd, stage.plan.config.seed), Eviction::new(pd));
+            tokio::join!(
+                self.exercise(Part::Repair, &mut repair, timers, is_listed && is_placed),
+                self.exercise(Part::Eviction, &mut eviction, timers, is_listed && is_placed),
+            );
+        }
+    }
+
+    async fn watermark(&self, clients: &Clients, timers: &Timers) {
+        let is_round = self.session.stage.plan.is_round();
+        let advance_ms_max = if is_round { ROUND_ADVANCE_MS_MAX } else { BRIEF_ADVANCE_MS_MAX };
+        if (1..=advance_ms_max).contains(&timers.timing.advance_ts_ms) {
+            self.poll(Part::Watermark, &mut Watermark::new(self.session, clients), timers).await;
+        } else {
+            self.skip(Part::Watermark, "resolved-ts is off, or advances too rarely");
+        }
+    }
+
+    async fn compare_earlier_data(&self, clients: &Clients) {
+        let began_ns = self.session.recording.now_ns();
+        match &self.earlier {
+            None => {}
+            Some(Ok(data)) => {
+                let seen = self.unless_cut(data.compare(clients).boxed()).await;
+                let seen = seen.unwrap_or_else(|it| Seen::Unchecked(it.to_string()));
+                self.report(Part::EarlierData, seen, began_ns);
+            }
+            Some(Err(failure)) => {
+                let why = format!("the read before the faults failed: {failure}");
+                self.report(Part::EarlierData, Seen::Unchecked(why), 0);
+            }
+        }
+    }
+
+    async fn exercise(&self, part: Part, it: &mut dyn Exercise, timers: &Timers, is_calm: bool) {
+        let Session { stage, interrupt, .. } = *self.session;
+        let shape = &stage.plan.config.cluster;
+        if !is_calm {
+            return self.skip(part, "the replicas were not at rest");
+        } else if interrupt.urgency() >= Urgency::Early {
+            return self.skip(part, "the run was interrupted");
+        } else if shape.replicas.min(shape.stores) < 2 {
+            return self.skip(part, "regions have one replica");
+        }
+        let schedule = stage.cluster.pd().page("config/schedule").await.unwrap_or_default();
+        if schedule[it.limit()] == 0 {
+            return self.skip(part, &format!("PD's {} is 0", it.limit()));
+        }
+        self.poll(part, it, timers).await;
+        if let Err(error) = scheduling::undo(it).await {
+            lock(&self.left_behind)
+                .push(format!("the audit's {} was not undone: {error}", part.name()));
+        }
+    }
+
+    /// Returns true if the part came to rest.
+    async fn poll(&self, part: Part, it: &mut dyn Polled, timers: &Timers) -> bool {
+        let began_ns = self.session.recording.now_ns();
+        let seen = poll(it, timers, self.cut().boxed()).await;
+        let is_at_rest = matches!(&seen, Seen::Polled { left, .. } if left.is_empty());
+        let has_crashed = !is_at_rest && self.session.stage.cluster.lost().is_some();
+        let seen = if has_crashed { Seen::Unchecked("a server exited".into()) } else { seen };
+        self.report(part, seen, began_ns);
+        is_at_rest
+    }
+
+    /// Completes when the audit must not wait any longer.
+    async fn cut(&self) {
+        let time_is_up = async {
+            if self.session.stage.plan.is_round() {
+                self.session.interrupt.at_least(Urgency::Early).await;
+            }
+            sleep(BRIEF).await;
+        };
+        tokio::select! {
+            biased;
+            () = self.session.lost() => {}
+            () = time_is_up => {}
+        }
+    }
+
+    async fn unless_cut<T>(&self, read: BoxFuture<'_, Result<T, Failure>>) -> Result<T, Failure> {
+        tokio::select! {
+            biased;
+            result = read => result,
+            () = self.cut() => Err("the run ended first".into()),
+        }
+    }
+
+    fn skip(&self, part: Part, why: &str) {
+        self.report(part, Seen::Skipped(why.into()), self.session.recording.now_ns());
+    }
+
+    fn report(&self, part: Part, seen: Seen, began_ns: u64) {
+        let doubt = match &self.monitor {
+            _ if self.session.interrupt.urgency() >= Urgency::Early => {
+                Some("the run was interrupted".into())
+            }
+            Some(monitor) => monitor.doubt_since(began_ns),
+            None => Some("the liveness checks, which measure the machine's load, were off".into()),
+        };
+        self.session.recording.nemesis_all(Record::Report(Report { part, seen, doubt }).events());
+    }
+}
+
+impl Observer<'_> for Audit<'_> {
+    fn settled(&self, is_whole: bool) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            if is_whole && self.session.stage.cluster.lost().is_none() {
+                self.carry_out().await;
+            }
+        })
+    }
+
+    fn left_behind(&self) -> Vec<String> {
+        lock(&self.left_behind).clone()
+    }
+}

@@ -1,0 +1,155 @@
+//! The watermark: every store's safe-ts passes a timestamp that was taken after healing.
+//!
+//! That takes one request for each store. Only if a store stays behind does a round resolve all
+//! locks, and look for the replica that holds it back.
+
+use super::{
+    census::live_stores,
+    clients::Clients,
+    polling::{Failure, Look, Polled},
+};
+use crate::{session::Session, transaction_features};
+use client::{
+    ScriptClient,
+    direct::mvcc::{MvccInfo, Op, is_unsupported},
+    pd_http::PdRegion,
+};
+use futures::{
+    FutureExt,
+    future::{BoxFuture, try_join_all},
+};
+use judge::audit::{Discrepancy, Flaw};
+use nemesis::awake::Instant;
+use script::TransactionOption::{AsyncCommit, OnePc};
+use std::time::Duration;
+
+const DIAGNOSE_AFTER: Duration = Duration::from_secs(3);
+const MVCC_WITHIN: Duration = Duration::from_secs(5);
+const TRACED_KEYS_MAX: usize = 1_000;
+
+pub(super) struct Watermark<'a> {
+    session: &'a Session<'a>,
+    clients: &'a Clients,
+    began: Instant,
+    wanted: Option<u64>,
+}
+
+impl<'a> Watermark<'a> {
+    pub fn new(session: &'a Session<'a>, clients: &'a Clients) -> Self {
+        Self { session, clients, began: Instant::now(), wanted: None }
+    }
+
+    async fn read(&mut self) -> Result<Look, Failure> {
+        let (stage, client) = (self.session.stage, &self.clients.direct);
+        let wanted = match self.wanted {
+            Some(it) => it,
+            None => *self.wanted.insert(client.probe_timestamp().await?),
+        };
+        let diagnoses = stage.plan.is_round() && self.began.elapsed() > DIAGNOSE_AFTER;
+        if diagnoses && let Some(transactions) = &self.clients.transactions {
+            let all_keys = [(vec![0], vec![0xff])];
+            transactions.resolve_for_gc(&all_keys, &script::Options::new()).await?;
+        }
+        let (mut stores, mut found) = (live_stores(stage.cluster.pd()).await?, Vec::new());
+        stores.retain(|it| it.regions > 0);
+        for store in stores.iter().map(|it| it.id) {
+            let safe_ts = client.store_safe_ts(store).await?;
+            if safe_ts >= wanted {
+                continue;
+            }
+            let sentence = format!("the safe-ts of store-{store} is still {safe_ts}");
+            let mut it = Discrepancy {
+                flaw: Flaw::LaggingStore,
+                region: None,
+                store: Some(store),
+                sentence,
+            };
+            if diagnoses && let Some(region) = self.holder(store, safe_ts).await? {
+                let cause;
+                (it.flaw, cause) = self.cause(&region, safe_ts).await?;
+                it.sentence = format!("{} in region {}, {cause}", it.sentence, region.id);
+            }
+            found.push(it);
+        }
+        Ok(Look { count: stores.len(), found })
+    }
+
+    /// The listed replica that has the store's safe-ts. A stray replica is left to the census.
+    async fn holder(&self, store: u64, safe_ts: u64) -> Result<Option<PdRegion>, Failure> {
+        let mut regions = self.session.stage.cluster.pd().regions().await?;
+        regions.retain(|it| it.voter_stores().contains(&store));
+        let requests = regions.iter().map(|it| self.clients.direct.read_progress(store, it.id));
+        let all = match try_join_all(requests).await {
+            Err(error) if is_unsupported(&error) => return Ok(None),
+            all => all?,
+        };
+        Ok(all.iter().position(|it| it.safe_ts == safe_ts).map(|at| regions.swap_remove(at)))
+    }
+
+    /// Tells a new stall from `overlapped-rollback`, in which a leader tracks a lock that is gone.
+    async fn cause(
+        &self,
+        region: &PdRegion,
+        safe_ts: u64,
+    ) -> Result<(Flaw, &'static str), Failure> {
+        let client = &self.clients.direct;
+        let Some(leader) = region.leader_store() else {
+            return Ok((Flaw::LaggingStore, "which has no leader"));
+        };
+        if client.read_progress(leader, region.id).await?.num_locks == 0 {
+            return Ok((Flaw::StoppedReplica, "although no key is locked"));
+        }
+        let Session { stage, recording, .. } = *self.session;
+        let mut keys = recording.written_keys();
+        keys.retain(|key| {
+            let key = stage.workload.key_of_region(key);
+            stage.workload.is_transactional()
+                && region.start_key <= key
+                && region.end_key.as_ref().is_none_or(|end| key < *end)
+        });
+        for key in keys.iter().take(TRACED_KEYS_MAX) {
+            if hides_rollback(&client.mvcc(key, MVCC_WITHIN).await?.info, safe_ts) {
+                return Ok((
+                    Flaw::OverlappedRollback,
+                    "whose leader missed an overlapped rollback",
+                ));
+            }
+        }
+        // That bug leaves no sign if GC has removed the record, or safe-ts had already passed it.
+        let always = &stage.plan.config.workload.transactions;
+        let drawn = transaction_features::options(stage.plan, &stage.cluster.builds());
+        let is_two_phase = !(always.async_commit || always.one_pc)
+            && [AsyncCommit, OnePc].iter().all(|it| !drawn.contains(it));
+        let is_ruled_out = is_two_phase && !keys.is_empty();
+        let flaw = if is_ruled_out { Flaw::StoppedReplica } else { Flaw::LaggingStore };
+        Ok((flaw, "whose leader tracks a lock that is gone"))
+    }
+}
+
+impl Polled for Watermark<'_> {
+    fn look(&mut self) -> BoxFuture<'_, Result<Look, Failure>> {
+        self.read().boxed()
+    }
+}
+
+/// Returns true if a key was committed exactly at the start of the lock that stops safe-ts. TiKV
+/// does not show the record's flag for an overlapped rollback.
+fn hides_rollback(records: &MvccInfo, safe_ts: u64) -> bool {
+    records.writes.iter().any(|it| it.commit_ts == safe_ts && it.r#type() != Op::Rollback)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use client::direct::mvcc::MvccWrite;
+
+    #[test]
+    fn only_a_commit_at_the_stopped_timestamp_explains_it() {
+        let explains = |commit_ts, op: Op| {
+            let write = MvccWrite { commit_ts, r#type: op.into(), ..MvccWrite::default() };
+            hides_rollback(&MvccInfo { writes: vec![write], ..MvccInfo::default() }, 100)
+        };
+        assert_eq!([99, 100, 101].map(|it| explains(it, Op::Put)), [false, true, false]);
+        assert!(!explains(100, Op::Rollback));
+    }
+}
