@@ -1,5 +1,6 @@
 //! Every failure has one explanation, which is right and the same in all outputs.
 
+mod churn;
 mod defects;
 
 use crate::place::Place;

@@ -208,7 +208,7 @@ impl<'a> Circumstances<'a> {
             let until_ns = it.read.end_ns.min(end_ns + SECOND_NS);
             let from_ns = it.confirmed.as_ref().map_or(end_ns, |it| it.invoke_ns.max(end_ns));
             for kind in [Kind::Killed, Kind::Paused, Kind::Deposed] {
-                self.shown((Fact::Before(kind), side), events(kind, from_ns, until_ns).last());
+                self.shown((Fact::Before(kind), side), events(kind, from_ns, until_ns).next_back());
             }
         }
     }
@@ -254,9 +254,16 @@ impl<'a> Circumstances<'a> {
         if write.store().is_some_and(|it| it != store) {
             let deposed = (Fact::Role(Role::StaleLeader), Side::Read);
             let terms = [write, &it.read].map(|it| it.by.and_then(|it| it.term));
-            if self.has(deposed) && terms[0] > terms[1] {
-                self.0.push(((Fact::Superseded, Side::Read), self.event(deposed)));
+            // Each region counts its own terms.
+            let is_successor = if write.region() == it.read.region() {
+                terms[0] > terms[1]
             } else {
+                write.role() == Some(Role::Leader)
+                    && scene.case.timeline.region_of(it.key, it.read.invoke_ns) != it.read.region()
+            };
+            if self.has(deposed) && is_successor {
+                self.0.push(((Fact::Superseded, Side::Read), self.event(deposed)));
+            } else if !scene.had_no_replica(store, write) {
                 self.0.push(((Fact::Follower, Side::Read), events(Kind::Elected).next()));
             }
         }
@@ -266,7 +273,7 @@ impl<'a> Circumstances<'a> {
                 was_at(split.at_ns + SLACK_NS) && !was_at(write.invoke_ns)
             })
         };
-        self.shown((Fact::SplitAtKey, Side::Read), events(Kind::Split).filter(made_edge).last());
+        self.shown((Fact::SplitAtKey, Side::Read), events(Kind::Split).rfind(made_edge));
         if write.store() != Some(store) && scene.case.timeline.is_down(store, write.end_ns) {
             let last = |kind| scene.events((store, kind), 0..=write.end_ns, it).next();
             let stops = [Kind::Paused, Kind::Killed].into_iter().filter_map(last);

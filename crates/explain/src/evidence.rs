@@ -13,6 +13,8 @@ use timeline::{Event, Kind};
 /// The numbers of events and of differences that fit a screen.
 const EVENTS_MAX: usize = 6;
 const DIFFERENCES_MAX: usize = 3;
+/// The number of splits and merges that are stored.
+const REGION_CHANGES_MAX: usize = 100;
 const DISTURBED_READER: Circumstance = (Fact::Disturbed, Side::Read);
 
 /// Wrong reads beside correct ones.
@@ -52,9 +54,12 @@ pub(crate) fn add(
     let mut stores: BTreeSet<u64> = stores.chain(example.read.store()).collect();
     let from_ns =
         example.write.iter().map(|it| it.invoke_ns).fold(example.read.invoke_ns, u64::min);
-    let voters = to.region.map_or(&[][..], |it| scene.case.timeline.voters(it, from_ns));
+    follow_key(scene, to, example, from_ns);
+    let voters = lead
+        .and_then(|it| responder(it.1))
+        .and_then(|it| Some(scene.case.timeline.voters(it.region()?, it.end_ns)));
     let is_of_quorum = matches!(lead, Some((Fact::Alone | Fact::ElectedAlone, _)));
-    stores.extend(voters.iter().filter(|_| is_of_quorum));
+    stores.extend(voters.filter(|_| is_of_quorum).unwrap_or_default());
     let concerns = |it: &Event| {
         let is_own = it.store.is_none_or(|it| stores.is_empty() || stores.contains(&it));
         (is_own || it.kind == Kind::Elected) && scene.concerns(it, example)
@@ -86,7 +91,7 @@ pub(crate) fn add(
         (Some(lead), Some(store)) => {
             format!("the evidence is weak, but store-{store} {}", part(lead, &own))
         }
-        _ => nowhere(scene, example, comparison, events.is_empty()),
+        _ => nowhere(scene, example, comparison, events.is_empty() && to.region_changes.is_empty()),
     };
     let is_killed = matches!(lead, Some((Fact::Before(Kind::Killed), _)));
     if let Some(restart) =
@@ -105,6 +110,17 @@ pub(crate) fn add(
     if lead.is_none() && example.write.as_ref().is_none_or(|it| it.is_acknowledged) {
         to.faults.clear();
     }
+}
+
+/// Lists the splits and merges of the key's regions between the example's write and its read.
+fn follow_key(scene: &Scene<'_>, to: &mut Explanation, example: &Sighting<'_>, from_ns: u64) {
+    let Some(lineage) = scene.case.timeline.lineage(example.key) else { return };
+    // Of two conflicting transactions, either may end last.
+    let conflict = example.write.iter().filter(|_| to.is_of_transactions());
+    let to_ns = conflict.map(|it| it.end_ns).fold(example.read.end_ns, u64::max);
+    let mut changes = lineage.changes(&(from_ns..=to_ns));
+    let earlier = changes.len().saturating_sub(REGION_CHANGES_MAX);
+    (to.region_changes, to.earlier_region_changes) = (changes.split_off(earlier), earlier as u64);
 }
 
 /// Says why the stores of an example may be wrong.
@@ -307,5 +323,6 @@ pub(crate) fn list<'a>(
     // All are in the timeline's one list, whose order also settles equal times.
     all.sort_by_key(|it| std::ptr::from_ref(*it));
     to.faults = all.iter().filter_map(|it| it.fault).collect();
-    to.events = all.into_iter().map(|it| Happening::of(it, Some(it) == trigger)).collect();
+    to.events =
+        all.into_iter().map(|it| Happening::of(it, Some(it) == trigger, to.region)).collect();
 }

@@ -4,7 +4,7 @@ use findings::Severity;
 use histories::jsonl::Text;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
-use timeline::{Event, Kind, LogRef, Responder, Role};
+use timeline::{Event, Kind, LogRef, RegionChange, Responder, Role};
 
 /// One failure, with all its symptoms.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -38,6 +38,10 @@ pub struct Explanation {
     pub events: Vec<Happening>,
     /// The number of further events that `events` leaves out.
     pub more_events: u64,
+    /// The splits and merges of the key's regions between the example's write and its read.
+    pub region_changes: Vec<RegionChange>,
+    /// The number of earlier ones that `region_changes` leaves out.
+    pub earlier_region_changes: u64,
     /// What sets the wrong responses apart from correct ones.
     pub pattern: Vec<String>,
     /// Where the evidence points, or that it points nowhere. Empty if there was none to examine.
@@ -69,6 +73,8 @@ impl Default for Explanation {
             example: Vec::new(),
             events: Vec::new(),
             more_events: 0,
+            region_changes: Vec::new(),
+            earlier_region_changes: 0,
             pattern: Vec::new(),
             conclusion: String::new(),
             store: None,
@@ -203,9 +209,17 @@ pub struct Happening {
 }
 
 impl Happening {
-    pub(crate) fn of(event: &Event, is_trigger: bool) -> Self {
+    /// Its text names the event's region, if that is not the explanation's own.
+    pub(crate) fn of(event: &Event, is_trigger: bool, own_region: Option<u64>) -> Self {
         let Event { at_ns, kind, store, inferred, .. } = *event;
-        let (text, log) = (event.to_string(), event.log.clone());
+        let is_named = store.is_none() || matches!(kind, Kind::Split | Kind::Merged);
+        let text = match event.region.zip(own_region) {
+            Some((region, own)) if region != own && !is_named => {
+                format!("region {region}: {event}")
+            }
+            _ => event.to_string(),
+        };
+        let log = event.log.clone();
         Self { at_ns, kind, store, text, inferred, is_trigger, log }
     }
 }

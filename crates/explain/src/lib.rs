@@ -12,6 +12,7 @@ mod divergence;
 mod evidence;
 mod example;
 mod explanation;
+mod key_events;
 mod other_checks;
 mod responses;
 mod scene;

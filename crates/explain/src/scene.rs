@@ -1,6 +1,6 @@
 //! Places operations on the timeline, and finds the events of their replicas.
 
-use crate::Case;
+use crate::{Case, key_events::KeyEvents};
 use checker::{CallKind, trace::Access};
 use std::{collections::BTreeMap, ops::RangeInclusive};
 use timeline::{Event, Kind, Operation, Responder, Role};
@@ -8,13 +8,14 @@ use timeline::{Event, Kind, Operation, Responder, Role};
 /// Logs have whole milliseconds on another clock, so their times are off by up to this much.
 pub(crate) const SLACK_NS: u64 = 3_000_000;
 pub(crate) const SECOND_NS: u64 = 1_000_000_000;
-/// The number of a store's latest events of one kind that are searched for those of a region.
+/// The number of latest events of one kind that are searched.
 const SEARCHED_MAX: usize = 64;
 
 /// A case, with its events by store and kind.
 pub(crate) struct Scene<'a> {
     pub case: &'a Case<'a>,
     by_store: BTreeMap<(Option<u64>, Kind), Vec<&'a Event>>,
+    by_key: KeyEvents<'a>,
     /// The elections of each region and term.
     pub elections: BTreeMap<(u64, u64), Vec<&'a Event>>,
 }
@@ -58,7 +59,9 @@ impl Request<'_> {
 
 impl<'a> Scene<'a> {
     pub fn of(case: &'a Case<'a>) -> Self {
-        let mut scene = Self { case, by_store: BTreeMap::new(), elections: BTreeMap::new() };
+        let by_key = KeyEvents::of(case.timeline.events());
+        let mut scene =
+            Self { case, by_key, by_store: BTreeMap::new(), elections: BTreeMap::new() };
         for event in case.timeline.events() {
             // Whatever preceded the run has the time zero.
             let own = scene.by_store.entry((event.store, event.kind)).or_default();
@@ -118,21 +121,29 @@ impl<'a> Scene<'a> {
     }
 
     /// The events of one kind on a store's replica of the key, the latest first.
-    pub fn events<'s>(
-        &'s self,
+    pub fn events(
+        &self,
         (store, kind): (u64, Kind),
         during: RangeInclusive<u64>,
-        sighting: &'s Sighting<'_>,
-    ) -> impl Iterator<Item = &'a Event> + 's {
+        sighting: &Sighting<'_>,
+    ) -> std::vec::IntoIter<&'a Event> {
+        if let Some(lineage) = self.case.timeline.lineage(sighting.key) {
+            return self.by_key.latest(lineage, (store, kind), &during, SEARCHED_MAX).into_iter();
+        }
         let all = self.by_store.get(&(Some(store), kind)).map_or(&[][..], Vec::as_slice);
         let begun = &all[..all.partition_point(|it| it.at_ns <= *during.end())];
         let within = begun.iter().rev().take_while(move |it| it.at_ns >= *during.start());
-        within.take(SEARCHED_MAX).copied().filter(move |it| self.concerns(it, sighting))
+        let own = within.take(SEARCHED_MAX).copied().filter(|it| self.concerns(it, sighting));
+        own.collect::<Vec<_>>().into_iter()
     }
 
     /// Returns false for an event of a region that did not hold the key.
     pub fn concerns(&self, event: &Event, sighting: &Sighting<'_>) -> bool {
         let Some(region) = event.region else { return true };
+        if let Some(lineage) = self.case.timeline.lineage(sighting.key) {
+            return lineage.concerns(event);
+        }
+        // Without bounds, only the regions that served the key are known.
         let at = |ns| self.case.timeline.region_of(sighting.key, ns);
         // A lagging replica splits and merges later than the region as a whole.
         let written_in = sighting.write.as_ref().and_then(Request::region);
@@ -156,6 +167,17 @@ impl<'a> Scene<'a> {
         previous
             .and_then(|it| self.case.timeline.region_of(key, it.at_ns.saturating_add(SLACK_NS)))
             .is_some_and(|holder| Some(holder) != split.region)
+    }
+
+    /// Returns true if a store is known to have had no replica of the region that served a request.
+    pub fn had_no_replica(&self, store: u64, request: &Request<'_>) -> bool {
+        let (timeline, at_ns) = (self.case.timeline, request.end_ns);
+        request.region().is_some_and(|region| {
+            let voters = timeline.voters(region, at_ns);
+            !voters.is_empty()
+                && !voters.contains(&store)
+                && timeline.role(store, region, at_ns).is_none()
+        })
     }
 
     /// Returns true if at least half of a region's voters were paused or dead throughout a request,

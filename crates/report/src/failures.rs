@@ -15,6 +15,8 @@ use judge::{
 
 /// The number of further failures that are named, and of gaps in the evidence.
 const OTHERS_MAX: usize = 2;
+/// The number of splits and merges that are listed.
+const REGION_CHANGES_MAX: usize = 5;
 const SENTENCE_MAX: usize = 400;
 /// An operation is cut to no fewer characters than this.
 const LABEL_MIN: usize = 16;
@@ -109,12 +111,25 @@ pub(crate) fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec
             places(found, judged.places()).into_iter().chain(size_note(found).map(str::to_owned));
         rows.extend(notes.map(|note| EndingRow::prose("", note)));
     }
+    rows.extend(region_changes(judged, it));
     rows.extend(evidence(judged, it, room));
     if it.is_of_transactions() {
         rows.extend(transactions::records(judged));
     }
     rows.extend((!it.also.is_empty()).then(|| EndingRow::prose("also", it.also.join("; "))));
     rows
+}
+
+/// The latest splits and merges of the example's key.
+fn region_changes(judged: &Assessment, it: &Explanation) -> Vec<EndingRow> {
+    let skipped = it.region_changes.len().saturating_sub(REGION_CHANGES_MAX);
+    let latest = it.region_changes[skipped..].iter();
+    let mut lines: Vec<_> =
+        latest.map(|it| format!("{} s: {}", seconds(judged, it.at_ns), it.text)).collect();
+    if let earlier @ 1.. = it.earlier_region_changes.saturating_add(skipped as u64) {
+        lines.push(format!("and {}", counted(earlier, "earlier change")));
+    }
+    labelled("regions", lines).collect()
 }
 
 fn evidence(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow> {

@@ -1,5 +1,6 @@
 //! The events of a timeline.
 
+use crate::RegionBounds;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -28,13 +29,30 @@ pub struct Event {
     pub inferred: bool,
     /// The line that shows it.
     pub log: Option<LogRef>,
+    /// The keys of a snapshot, of a region before its split, or of a new part.
+    pub(crate) bounds: Option<Box<RegionBounds>>,
+    /// When the first replica applied the same merge.
+    pub(crate) first_applied_ns: Option<u64>,
 }
 
 impl Event {
     /// Creates a recorded event without details.
     pub fn new(at_ns: u64, store: Option<u64>, kind: Kind, text: String) -> Self {
         let (region, term, other, fault, log) = (None, None, None, None, None);
-        Self { at_ns, store, region, kind, term, other, fault, text, inferred: false, log }
+        Self {
+            at_ns,
+            store,
+            region,
+            kind,
+            term,
+            other,
+            fault,
+            text,
+            inferred: false,
+            log,
+            bounds: None,
+            first_applied_ns: None,
+        }
     }
 }
 

@@ -1,37 +1,25 @@
 //! Finds the region of a key at a time.
 //!
-//! The bounds that were ever reported divide the keys into intervals, each with its regions over
-//! time. A key's region gets a higher version with every split and merge, so the late report of a
-//! lagging replica changes nothing. Runs that recorded no versions rely on the client's attempts.
+//! It encodes a client's key as the regions' bounds have it, and looks up its interval. Runs that
+//! recorded no versions rely on the client's attempts.
 
-use crate::{fact::Fact, series::Series};
+use crate::{Lineage, fact::Fact, intervals::Intervals, series::Series};
 use proto::{
     keys::{KeyMode, decode_first},
     kvrpcpb::ApiVersion,
 };
 use run_directory::{RunDirectory, plain_file};
 use serde::Deserialize;
-use std::collections::BTreeSet;
-
-/// The limit on updates of intervals, whose number can be quadratic in the number of regions.
-const UPDATES_MAX: usize = 10_000_000;
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct KeySpace {
     /// None if no bounds are known.
     encoding: Option<(KeyMode, ApiVersion)>,
-    intervals: Vec<Interval>,
+    intervals: Intervals,
     /// The regions that served a client's keys, in order of the keys.
     served: Vec<(Vec<u8>, Series<u64>)>,
     /// The region that served all of them, if there is one.
     only_region: Option<u64>,
-}
-
-#[derive(Debug, Clone, Default, PartialEq)]
-struct Interval {
-    start: Vec<u8>,
-    version: u64,
-    regions: Series<u64>,
 }
 
 impl KeySpace {
@@ -49,48 +37,30 @@ impl KeySpace {
         mode: KeyMode,
         run: Option<&RunDirectory>,
     ) -> bool {
-        let reports = || facts.iter().filter_map(|it| Some((it.run_ns(), it.bounds()?)));
-        let keys: BTreeSet<_> = reports().flat_map(|(_, it)| [&it.start.0, &it.end.0]).collect();
-        let is_prefixed = |key: &&Vec<u8>| {
-            decode_first(key).is_some_and(|it| it.0.len() > 4 && it.0.starts_with(&mode.prefix()))
-        };
-        let is_v2 = run.and_then(plans_v2).unwrap_or_else(|| keys.iter().any(is_prefixed));
-        let interval = |key: &Vec<u8>| Interval { start: key.clone(), ..Interval::default() };
-        let mut intervals: Vec<_> = keys.into_iter().map(interval).collect();
-        let (mut updates, mut known) = (0, BTreeSet::new());
-        for (at_ns, bounds) in reports() {
-            let place = |key: &Vec<u8>| intervals.partition_point(|it| it.start < *key);
-            let from = place(&bounds.start.0);
-            let to = if bounds.end.0.is_empty() { intervals.len() } else { place(&bounds.end.0) };
-            if from >= to || bounds.version > 0 && !known.insert((bounds.version, from, to)) {
-                continue;
-            }
-            updates += to - from;
-            if updates > UPDATES_MAX {
-                return false;
-            }
-            for interval in &mut intervals[from..to] {
-                if bounds.version > interval.version || interval.version == 0 {
-                    interval.version = bounds.version;
-                    interval.regions.set(at_ns, bounds.id);
-                }
-            }
-        }
+        let Some(intervals) = Intervals::of(facts) else { return false };
+        let mut keys = intervals.all.iter().filter_map(|it| decode_first(&it.start));
+        let is_prefixed = |key: &[u8]| key.len() > 4 && key.starts_with(&mode.prefix());
+        let is_v2 = run.and_then(plans_v2).unwrap_or_else(|| keys.any(|it| is_prefixed(&it.0)));
         let api = if is_v2 { ApiVersion::V2 } else { ApiVersion::V1 };
-        (self.encoding, self.intervals) = ((updates > 0).then_some((mode, api)), intervals);
+        self.encoding = (!intervals.all.is_empty()).then_some((mode, api));
+        self.intervals = intervals;
         true
     }
 
+    pub fn lineage(&self, key: &[u8]) -> Option<Lineage<'_>> {
+        let ((mode, api), Intervals { all, reports }) = (self.encoding?, &self.intervals);
+        let key = mode.in_regions(api, key);
+        let number = all.partition_point(|it| it.start <= key).checked_sub(1)?;
+        Some(Lineage { number, interval: &all[number], reports })
+    }
+
     pub fn region_of(&self, key: &[u8], at_ns: u64) -> Option<u64> {
-        let interval = self.encoding.and_then(|(mode, api)| {
-            let key = mode.in_regions(api, key);
-            self.intervals[..self.intervals.partition_point(|it| it.start <= key)].last()
-        });
-        let exact = interval.filter(|it| it.version > 0).and_then(|it| it.regions.at(at_ns));
-        exact
-            .or_else(|| self.served_by(key, at_ns))
-            .or_else(|| interval?.regions.at_or_first(at_ns))
-            .copied()
+        let interval = self.lineage(key).map(|it| it.interval);
+        interval
+            .and_then(|it| it.reported(at_ns))
+            .or_else(|| self.served_by(key, at_ns).copied())
+            .or_else(|| interval?.initial())
+            .or_else(|| interval?.unversioned.at_or_first(at_ns).copied())
             .or(self.only_region)
     }
 

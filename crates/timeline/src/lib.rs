@@ -10,7 +10,9 @@ mod clock;
 mod event;
 mod fact;
 mod faults;
+mod intervals;
 mod key_space;
+mod lineage;
 mod logs;
 mod recording;
 mod replay;
@@ -26,6 +28,7 @@ mod tests;
 pub use changes::RoleChange;
 pub use clock::SIMULATED_EPOCH_MS;
 pub use event::{Event, Kind, LogRef};
+pub use lineage::{Lineage, RegionChange};
 pub use logs::{
     Line, LogEntry, format_line, visit_fatal_lines, visit_logged_events, visit_logs,
     visit_logs_during,
@@ -71,6 +74,11 @@ impl Timeline {
     /// The region that held a client's key.
     pub fn region_of(&self, key: &[u8], at_ns: u64) -> Option<u64> {
         self.keys.region_of(key, at_ns)
+    }
+
+    /// The regions that held a client's key, if the run recorded their bounds and versions.
+    pub fn lineage(&self, key: &[u8]) -> Option<Lineage<'_>> {
+        self.keys.lineage(key).filter(|it| !it.interval.stays.is_empty())
     }
 
     /// A replica's role and term. A paused store keeps its role, and a dead one has none.

@@ -112,7 +112,7 @@ impl Timeline {
         let begin_ns = operation.invoke_ns;
         let end_ns = operation.finish_ns.unwrap_or(begin_ns);
         let is_ok = operation.outcome == Outcome::Ok;
-        let in_region = |at_ns| {
+        let in_region = |at_ns, may_guess: bool| {
             let region = self.region_of(key, at_ns)?;
             let attempt =
                 |store| StoreAttempt { store, region: Some(region), begin_ns, end_ns, is_ok };
@@ -127,6 +127,9 @@ impl Timeline {
                 let next = ranked.filter(|it| it.1 != best).min_by_key(|it| it.0);
                 return Some((attempt(best), next.map(|it| it.1)));
             }
+            if !may_guess {
+                return None;
+            }
             // No known leader could serve, so a success came from one that was reported later.
             let next = winner.after(end_ns).first().filter(|it| it.0 - end_ns < REPORTED_NS);
             let last = leaders.last().filter(|it| {
@@ -136,7 +139,10 @@ impl Timeline {
             let store = next.or(last)?.1;
             Some((attempt(store), last.map(|it| it.1).filter(|it| *it != store)))
         };
-        in_region(end_ns).or_else(|| in_region(begin_ns))
+        // A region that was split off during the request may have had no leader yet.
+        let in_either =
+            |may_guess| in_region(end_ns, may_guess).or_else(|| in_region(begin_ns, may_guess));
+        in_either(false).or_else(|| in_either(true))
     }
 
     fn evidence(&self, operation: &Operation, attempt: StoreAttempt) -> Option<Evidence> {

@@ -92,12 +92,14 @@ pub(crate) struct Samples {
 impl Samples {
     pub fn read(run: &RunDirectory) -> Self {
         let (mut samples, mut previous, mut last_ns) = (Self::default(), String::new(), 0);
+        let mut lines = 0_u64;
         let (clock, is_whole) = visit(run, &mut |line| {
+            lines += 1;
             if line.pd_error.is_some() || samples.facts.len() >= FACTS_MAX {
                 return;
             }
-            // The first sample shows the state in which the run began.
-            last_ns = if previous.is_empty() { 0 } else { line.run_ns };
+            // The first sample shows the state in which the run began, unless PD was silent.
+            last_ns = if lines == 1 { 0 } else { line.run_ns };
             samples.facts.extend(line.bounds.into_iter().map(|it| Fact::of_bounds(last_ns, it)));
             if previous != line.regions.get() {
                 line.regions.get().clone_into(&mut previous);

@@ -42,6 +42,9 @@ pub(super) fn state(timeline: &Timeline, key: Option<&[u8]>, at_ns: u64) -> Vec<
 
 /// Returns true if an event may concern the key's region, or a store with a replica of it.
 pub(super) fn concerns(timeline: &Timeline, event: &Event, key: &[u8]) -> bool {
+    if let Some(lineage) = timeline.lineage(key).filter(|_| event.region.is_some()) {
+        return lineage.concerns(event);
+    }
     // A split changes the key's region, and a crash takes the store's role.
     [event.at_ns.saturating_sub(1), event.at_ns].into_iter().any(|at_ns| {
         match (timeline.region_of(key, at_ns), event.region, event.store) {

@@ -12,6 +12,8 @@ use maud::{Markup, html};
 
 /// The number of failures that are shown.
 const SHOWN_MAX: usize = 20;
+/// More splits and merges than this are folded.
+const UNFOLDED_MAX: usize = 5;
 
 /// Returns true if the first explanation says all that the summary would.
 pub fn replace_summary(judged: &Assessment) -> bool {
@@ -47,6 +49,7 @@ fn failure(judged: &Assessment, it: &Explanation) -> Markup {
                 p { "Key " code { (key) } @if let Some(id) = it.region { ", region " (id) } }
             }
             ol.example { @for step in &it.example { (linked.step(step)) } }
+            @if !it.region_changes.is_empty() { (region_changes(it)) }
             @if !it.also.is_empty() { p { b { "Also: " } (it.also.join("; ")) "." } }
             @if !it.pattern.is_empty() { p { b { "Pattern: " } (it.pattern.join("; ")) "." } }
         }
@@ -55,6 +58,22 @@ fn failure(judged: &Assessment, it: &Explanation) -> Markup {
             ol.happenings { @for event in &it.events { (linked.event(event)) } }
             @if it.more_events > 0 { p { "and " (counted(it.more_events as usize, "more event")) } }
             @if !it.gaps.is_empty() { p { b { "Missing: " } (it.gaps.join("; ")) "." } }
+        }
+    } }
+}
+
+fn region_changes(it: &Explanation) -> Markup {
+    html! { details open[it.region_changes.len() <= UNFOLDED_MAX] {
+        summary { "Splits and merges of the key's region" }
+        ol { @for change in &it.region_changes { li {
+            span { (moment(change.at_ns)) " " }
+            span {
+                (change.text) " "
+                @if let Some(log) = &change.log { code.dim { (log.file) ":" (log.line) } }
+            }
+        } } }
+        @if it.earlier_region_changes > 0 {
+            p { "and " (counted(it.earlier_region_changes as usize, "earlier change")) }
         }
     } }
 }

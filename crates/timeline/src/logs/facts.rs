@@ -81,6 +81,8 @@ fn missing(logs: &[LogFile], store: u64) -> Option<String> {
     let own = || logs.iter().filter(|it| it.store == Some(store));
     match own().find(|it| !it.name.ends_with(".output.log")) {
         _ if own().any(|it| it.first_ms.is_some()) => None,
+        // A store may log nothing during a quiet round.
+        Some(log) if log.length == 0 => Some(format!("{} is empty", log.name)),
         Some(log) => Some(format!("{} has no line in a known format", log.name)),
         None => Some(format!("logs/store-{store}.log is missing")),
     }

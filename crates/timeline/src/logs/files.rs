@@ -30,7 +30,7 @@ pub(super) struct LogFile {
     pub store: Option<u64>,
     /// The time of its first line.
     pub first_ms: Option<u64>,
-    length: u64,
+    pub length: u64,
     bytes_max: u64,
 }
 

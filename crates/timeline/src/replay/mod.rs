@@ -79,6 +79,8 @@ struct Logged<'a> {
     senders: BTreeMap<(u64, i64), u64>,
     /// The time and target of a merge, by the replica of its source.
     merges: BTreeMap<Replica, (i64, u64)>,
+    /// When the first replica applied a merge, by its source.
+    first_merges: BTreeMap<u64, u64>,
 }
 
 impl<'a> Logged<'a> {
@@ -99,6 +101,7 @@ impl<'a> Logged<'a> {
                 What::SnapshotSent => _ = logged.senders.insert((region, fact.at_ns), store),
                 What::Merged { source } => {
                     logged.merges.insert((store, source), (fact.at_ns, region));
+                    logged.first_merges.entry(source).or_insert(at_ns);
                 }
                 _ => {}
             }
@@ -124,6 +127,8 @@ struct Replay<'a> {
     memberships: BTreeMap<u64, (u64, u64)>,
     /// The regions that each store has split, as they were before.
     splits: BTreeMap<u64, Vec<&'a RegionBounds>>,
+    /// The event of each replica's last snapshot, until TiKV's next line gives its bounds.
+    snapshots: BTreeMap<Replica, usize>,
     /// The stores that the nemesis has restarted, and that have not logged their start yet.
     starting: BTreeSet<u64>,
     /// The first election that each log lacks.

@@ -50,7 +50,14 @@ impl<'a> Replay<'a> {
             What::SnapshotApplied { from } => {
                 self.believe_to_exist(fact, replica);
                 let (sender, text) = self.snapshot(fact, replica, *from);
+                self.snapshots.insert(replica, self.events.len());
                 (Kind::SnapshotApplied, sender, text)
+            }
+            What::Described => {
+                if let Some(snapshot) = self.snapshots.remove(&replica) {
+                    self.events[snapshot].bounds = fact.bounds().cloned().map(Box::new);
+                }
+                return;
             }
             What::Changed(changes) => {
                 return self.events.extend(changes.iter().map(|it| membership(fact, *it)));
@@ -62,8 +69,9 @@ impl<'a> Replay<'a> {
             What::SplitOff => {
                 let splits = self.splits.get(&store).into_iter().flatten();
                 let mut recent = splits.rev().take(RECENT_SPLITS_MAX);
-                let origin =
-                    fact.bounds().and_then(|new| recent.find(|it| it.contains(&new.start.0)));
+                let origin = fact.bounds().and_then(|new| {
+                    recent.find(|it| it.version < new.version && it.contains(&new.start.0))
+                });
                 let from = origin.map(|it| format!(" from region {}", it.id)).unwrap_or_default();
                 (Kind::Split, origin.map(|it| it.id), format!("split off region {region}{from}"))
             }
@@ -84,7 +92,14 @@ impl<'a> Replay<'a> {
             }
             _ => return,
         };
-        self.events.push(Event { other, ..fact.event(kind, text) });
+        let mut event = Event { other, ..fact.event(kind, text) };
+        if kind == Kind::Merged {
+            let source = if let What::Merged { source } = fact.what { source } else { region };
+            event.first_applied_ns = self.logged.first_merges.get(&source).copied();
+        } else if matches!(kind, Kind::Split | Kind::SnapshotApplied) {
+            event.bounds = fact.bounds().cloned().map(Box::new);
+        }
+        self.events.push(event);
     }
 
     /// The embedded stores of earlier releases did not log the creation of a replica.

@@ -3,7 +3,7 @@ use crate::{Role, visit_fatal_lines, visit_logs};
 use std::os::unix::fs::symlink;
 
 /// Returns a line with fields in either of TiKV's formats.
-fn line(is_json: bool, ms: u64, message: &str, fields: &Value) -> String {
+pub(super) fn line(is_json: bool, ms: u64, message: &str, fields: &Value) -> String {
     let text = format_line(START_MS + ms, message, None);
     if is_json {
         let mut all = fields.clone();
