@@ -1,6 +1,7 @@
 //! The way from a failure to its cause, by the commands that the tester prints.
 
 mod listing;
+mod rounds;
 
 use crate::place::{Place, history_lines, judgement};
 use plan::Plan;

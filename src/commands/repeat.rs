@@ -5,7 +5,7 @@ use crate::{
     cli::{ReplayArgs, SimulateArgs},
     failure::{Exit, Failure, ending},
 };
-use campaigns::shrink::Shrinking;
+use campaigns::{earlier_rounds::EarlierRounds, replay::after_rounds, shrink::Shrinking};
 use plan::kind::Reduction;
 use targets::survey::surveyed;
 
@@ -14,6 +14,13 @@ const SHRINK_MS: u64 = 600_000;
 
 pub fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
     let plan = args.plan()?;
+    let earlier = EarlierRounds::read(&args.run, &plan)?;
+    if !earlier.is_empty() {
+        if !plan.execution.is_watched() {
+            return ending(after_rounds(&plan, &earlier, &args.run, args.times, &args.runs_dir));
+        }
+        terminal::note("note: with --live, --metrics or --tui, no earlier round is replayed");
+    }
     let Some(times) = args.times else { return carry_out(&plan, Some(&args.run), &args.runs_dir) };
     plan.warn_of_requests();
     ending(campaigns::replay::many(&plan, &args.run, times, &args.runs_dir))

@@ -4,6 +4,7 @@
 
 use crate::{
     CampaignError,
+    earlier_rounds::{self, EarlierRounds},
     markdown_text::{Place, literal},
 };
 use cluster::profile::Profile;
@@ -26,7 +27,7 @@ use std::{
 
 const FILE: &str = "bug-report.md";
 /// The name of the file with the result of shrinking.
-pub const SMALLEST_PLAN: &str = "smallest-plan.json";
+pub const SMALLEST_PLAN: &str = earlier_rounds::SMALLEST_PLAN;
 const STEPS: &str = "Steps to reproduce";
 /// The number of lines quoted from each log, and the number of characters from each line.
 const LOG_LINES_MAX: usize = 3;
@@ -42,7 +43,19 @@ pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
     let plan = Plan::read(&run.plan())?;
     let has_failed = |it: &Assessment| it.failure().is_some();
     let Some(judged) = Assessment::read(run).filter(has_failed) else { return Ok(()) };
-    Ok(write_whole(&path(run), text(&plan, &judged, &log_lines(run)).as_bytes())?)
+    let text = with_rounds(text(&plan, &judged, &log_lines(run)), &run.plan());
+    Ok(write_whole(&path(run), text.as_bytes())?)
+}
+
+/// Ends the steps to reproduce with a paragraph about the earlier rounds of the plan in this file.
+fn with_rounds(mut text: String, file: &Path) -> String {
+    if let Some(sentence) = earlier_rounds::mention(file)
+        && let Some((_, rest)) = text.split_once(&format!("\n## {STEPS}"))
+    {
+        let after = rest.find("\n## ").map_or(0, |at| rest.len() - at);
+        text.insert_str(text.len() - after, &format!("\n{sentence}\n"));
+    }
+    text
 }
 
 /// Puts the rate of a run's own plan into its report, unless that has a smaller plan.
@@ -50,16 +63,21 @@ pub(crate) fn note_rate(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), 
     if run.join(SMALLEST_PLAN).exists() {
         return Ok(());
     }
-    replace_steps(run, &steps("plan.json", plan, rate))
+    replace_steps(run, &with_rounds(steps("plan.json", plan, rate), run))
 }
 
 /// Puts a shrunk plan and its rate into a run's report, and the plan beside it.
-pub(crate) fn note_smallest(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), CampaignError> {
+pub(crate) fn note_smallest(
+    run: &Path,
+    plan: &Plan,
+    earlier: &EarlierRounds,
+    rate: &[String],
+) -> Result<(), CampaignError> {
     if !run.join(FILE).is_file() {
         return Ok(());
     }
-    write_whole(&run.join(SMALLEST_PLAN), &plan.to_json()?)?;
-    replace_steps(run, &steps(SMALLEST_PLAN, plan, rate))
+    earlier.write_smallest(run, plan)?;
+    replace_steps(run, &with_rounds(steps(SMALLEST_PLAN, plan, rate), &run.join(SMALLEST_PLAN)))
 }
 
 /// Replaces one section, because the user may have edited the others.
@@ -247,7 +265,8 @@ mod tests {
         };
         assert_ne!(read(), edited);
         assert_eq!(read(), with("plan.json", "3 of 10"));
-        note_smallest(run.path(), &plan, &["9 of 10".into()]).expect("noted");
+        note_smallest(run.path(), &plan, &EarlierRounds::default(), &["9 of 10".into()])
+            .expect("noted");
         note_rate(run.path(), &plan, &["4 of 10".into()]).expect("ignored");
         assert_eq!(read(), with(SMALLEST_PLAN, "9 of 10"));
         assert_eq!(Plan::read(&run.path().join(SMALLEST_PLAN)).expect("a plan"), plan);

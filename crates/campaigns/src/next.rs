@@ -102,7 +102,9 @@ impl Next {
         } else if matches!(reduction, Reduction::WithinRun(_) | Reduction::Never(_)) {
             self.step("See how often it fails:", &format!("replay {words} --times 3"))
         } else {
-            let arguments = format!("shrink {words} --for 5m");
+            // An attempt with earlier rounds takes minutes.
+            let time = if files.rounds().is_dir() { "1h" } else { "5m" };
+            let arguments = format!("shrink {words} --for {time}");
             self.step("Find a small plan that fails in the same way:", &arguments)
         }
     }

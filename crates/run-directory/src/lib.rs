@@ -145,6 +145,13 @@ impl RunDirectory {
         self.path.join("logs").join("tester.txt")
     }
 
+    /// The folder of the rounds that ran on the same cluster before this one. Each is a run
+    /// directory, from `0001` for the oldest.
+    #[doc(hidden)]
+    pub fn rounds(&self) -> PathBuf {
+        self.path.join("rounds")
+    }
+
     /// The path of the report for a browser.
     pub fn html(&self) -> PathBuf {
         self.path.join("report.html")

@@ -2,8 +2,10 @@
 //!
 //! In: a run directory, and the command that repeats the run, for a file in it. Out: an archive
 //! with one folder, a run directory again: history, plan, verdict, report, samples,
-//! counterexamples, configuration and logs, and `versions.json`. `check`, `report` and `replay`
-//! take that folder. The stores' data is left out: it is large, and no stage reads it. The archive
+//! counterexamples, configuration, logs, earlier rounds and `versions.json`. `check`, `report` and
+//! `replay` take that folder.
+//!
+//! The stores' data is left out: it is large, and no stage reads it. The archive
 //! is not kept in memory. A file that grows meanwhile has the length that it had when its turn
 //! came.
 
@@ -73,7 +75,8 @@ pub fn pack(run: &RunDirectory, archive: &Path) -> Result<(), RunDirectoryError>
 /// Writes the archive to a stream while reading the files. Its entries lie in `folder`.
 pub fn stream<W: Write>(run: &Path, folder: &str, files: &[RunFile], to: W) -> io::Result<W> {
     let mut archive = ZipWriter::new_stream(to);
-    for file in files.iter().filter(|file| !LEFT_OUT.contains(&file.name.as_str())) {
+    let is_local = |file: &RunFile| LEFT_OUT.iter().any(|it| Path::new(&file.name).ends_with(it));
+    for file in files.iter().filter(|file| !is_local(file)) {
         // The file may be gone by now.
         let Ok(source) = plain_file::open(&run.join(&file.name)) else { continue };
         let metadata = source.metadata()?;

@@ -24,13 +24,19 @@ pub struct RunFile {
 /// All files of a run, ordered by name.
 pub fn of(run: &Path) -> Vec<RunFile> {
     let mut kept = Vec::new();
-    collect(run, "", 0, &mut kept);
+    // Level by level, so that the logs of earlier rounds displace no plan or history.
+    let mut folders = vec![String::new()];
+    for _ in 0..=DEPTH_MAX {
+        folders = folders.iter().flat_map(|prefix| collect(run, prefix, &mut kept)).collect();
+    }
     kept.sort_by(|a, b| (a.name.contains('/'), &a.name).cmp(&(b.name.contains('/'), &b.name)));
     kept
 }
 
-fn collect(folder: &Path, prefix: &str, depth: usize, kept: &mut Vec<RunFile>) {
-    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+/// Adds the files of one folder, and returns the prefixes of its folders.
+fn collect(run: &Path, prefix: &str, kept: &mut Vec<RunFile>) -> Vec<String> {
+    let mut folders = Vec::new();
+    for entry in fs::read_dir(run.join(prefix)).into_iter().flatten().flatten() {
         let Some(name) = entry.file_name().to_str().map(str::to_owned) else { continue };
         // Taken from the entry itself, not from a link's destination.
         let (Ok(kind), Ok(metadata)) = (entry.file_type(), entry.metadata()) else { continue };
@@ -40,10 +46,11 @@ fn collect(folder: &Path, prefix: &str, depth: usize, kept: &mut Vec<RunFile>) {
         }
         if kind.is_file() {
             kept.push(RunFile { name: path, bytes: metadata.len() });
-        } else if kind.is_dir() && depth < DEPTH_MAX {
-            collect(&entry.path(), &format!("{path}/"), depth + 1, kept);
+        } else if kind.is_dir() {
+            folders.push(format!("{path}/"));
         }
     }
+    folders
 }
 
 /// Returns true for a plain file name, without any special meaning in a path.
@@ -54,6 +61,21 @@ pub fn is_plain(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_logs_of_earlier_rounds_displace_no_plan() {
+        let run = tempfile::tempdir().expect("a directory");
+        for round in 1..=30 {
+            let round = run.path().join(format!("rounds/{round:04}"));
+            fs::create_dir_all(round.join("logs")).expect("made");
+            for name in (0..80).map(|it| format!("logs/{it}.log")).chain(["plan.json".into()]) {
+                fs::write(round.join(name), "").expect("written");
+            }
+        }
+        let files = of(run.path());
+        let plans = files.iter().filter(|it| it.name.ends_with("/plan.json"));
+        assert_eq!((plans.count(), files.len()), (30, FILES_MAX));
+    }
 
     #[test]
     fn data_links_and_hidden_files_are_left_out() {

@@ -5,6 +5,7 @@
 //! process of its own (`children`), so that a run that hangs or crashes is one bad attempt and not
 //! the end. The callers choose the plans and draw the conclusions.
 
+mod after_rounds;
 pub mod children;
 pub mod held;
 mod options;

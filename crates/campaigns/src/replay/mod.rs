@@ -6,12 +6,15 @@
 //! decides everything, and the histories are compared byte for byte.
 
 mod likeness;
+mod rounds;
 mod seeds;
 
 pub use crate::compat::Rate;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::shown_by;
 pub(crate) use likeness::Likeness;
+#[doc(hidden)]
+pub use rounds::after_rounds;
 pub use seeds::seeds;
 
 use crate::{

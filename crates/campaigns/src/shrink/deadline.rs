@@ -40,9 +40,10 @@ impl Deadline {
         self.overhead + Duration::from_millis(plan.config.time_ms)
     }
 
-    /// Returns true if there is time for this many attempts.
-    pub fn allows(self, attempts: u32, plan: &Plan) -> bool {
-        self.left().is_none_or(|left| left > self.cost(plan) * attempts)
+    /// Returns true if there is time for this many attempts, each of which runs these plans.
+    pub fn allows<'a>(self, attempts: u32, plans: impl IntoIterator<Item = &'a Plan>) -> bool {
+        let cost: Duration = plans.into_iter().map(|it| self.cost(it)).sum();
+        self.left().is_none_or(|left| left > cost * attempts)
     }
 
     /// Learns from an attempt whose clients worked for a part of the time that it took.
@@ -60,10 +61,10 @@ mod tests {
     fn only_attempts_that_can_finish_are_begun() {
         let plan = Plan::draw(Config { time_ms: 1_000_000, ..Config::default() }).expect("a plan");
         let mut deadline = Deadline::within(Some(Duration::from_hours(1)));
-        assert!(deadline.allows(3, &plan) && !deadline.allows(4, &plan));
+        assert!(deadline.allows(3, [&plan]) && !deadline.allows(4, [&plan]));
         deadline.measured(Duration::from_mins(20), Duration::from_mins(1));
-        assert!(deadline.allows(1, &plan) && !deadline.allows(2, &plan));
-        assert!(Deadline::within(None).allows(1_000, &plan));
+        assert!(deadline.allows(1, [&plan]) && !deadline.allows(2, [&plan]));
+        assert!(Deadline::within(None).allows(1_000, [&plan]));
         assert!(Deadline::within(Some(Duration::ZERO)).has_passed());
     }
 }

@@ -11,6 +11,7 @@
 //! which may have failed by luck. A plan in the journal is not tried again: equal answers lead to
 //! equal steps. Version 4 adds the purposes `probe` (one attempt at suspected faults, with the
 //! `clue` of its failure) and `reference` (the rate that smaller plans are compared with).
+//! If earlier rounds ran before a step's plan, its hash ends with `+` and a hash of theirs.
 //! [`crate::journal`] reads and writes the lines.
 
 use super::{clue::Clue, plan_hash::PlanText};

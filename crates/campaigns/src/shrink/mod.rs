@@ -9,6 +9,7 @@ mod clue;
 mod deadline;
 mod difference;
 pub(crate) mod journal;
+mod needed_rounds;
 mod plan_hash;
 mod search;
 mod suspects;
@@ -20,6 +21,7 @@ use crate::{
     CampaignError,
     attempts::Attempt,
     bug_report,
+    earlier_rounds::{self, EarlierRounds},
     next::Next,
     plural::counted,
     replay::{self, runs},
@@ -65,14 +67,16 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     }
     let mut plan = consent::obtain(&plan)?;
     let deadline = Deadline::within(args.time);
+    let earlier = EarlierRounds::read(&args.run, &plan)?;
     let folder = folder(&args.run)?;
     // The link `latest` may point to another run later.
     let run = std::fs::canonicalize(&args.run).map_err(CampaignError::Io)?;
-    let recorded = replay::recorded(&run);
+    let run = if earlier.is_empty() { &run } else { earlier_rounds::run_of(&run) };
+    let recorded = replay::recorded(run);
     plan.execution.fail_fast = !recorded.as_ref().is_some_and(has_earlier_failure);
     plan.execution.stops_at_known = recorded.as_ref().is_some_and(replay::has_only_known_bugs);
     heal::before_a_run()?;
-    let mut runner = Runner::new(&args.runs_dir, deadline)?;
+    let mut runner = Runner::new(&args.runs_dir, deadline, earlier)?;
     let (journal_file, file) = (folder.join("journal.jsonl"), folder.join(SMALLEST_PLAN));
     let journal = ShrinkJournal::of_plan(&journal_file, &plan, args.attempts_per_step, || {
         let wanted = recorded.and_then(|it| wanted_of(&plan, &it));
@@ -80,10 +84,10 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     })?;
     print_beginning(&plan, &journal, &journal_file, deadline);
     let (verdict, steps_before) = (journal.wanted().verdict(), journal.len());
-    let mut search = Search { trial: Trial::new(runner, journal), best: plan, file: &file };
+    let mut search = Search { trial: Trial::new(runner, journal), best: plan, folder: &folder };
     let stop = search.run(args.times).err();
     let end = end(stop, (steps_before, search.trial.journal.len()), &file)?;
-    print_result(search, &run, &end)?;
+    print_result(search, run, &end)?;
     Ok(verdict)
 }
 
@@ -209,7 +213,8 @@ fn first_failure(
 
 /// Prints a failed run of the smallest plan, the plan, its rate and the next steps.
 fn print_result(search: Search<'_>, original: &Path, end: &str) -> Result<(), CampaignError> {
-    let Search { mut trial, best, file } = search;
+    let Search { mut trial, best, folder } = search;
+    let file = &folder.join(SMALLEST_PLAN);
     let is_simulated = best.config.target.capabilities().virtual_time;
     let evidence = match trial.evidence(&best) {
         None if is_simulated => simulated_again(&mut trial, &best)?,
@@ -239,10 +244,20 @@ fn print_result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Ca
         (failed, all @ 1..) if !is_simulated => format!("failed in {failed} of {}", runs(all)),
         _ => "was not run within the time limit".to_owned(),
     };
-    terminal::complain(bug_report::note_smallest(original, &best, std::slice::from_ref(&rate)));
+    let earlier = trial.earlier();
+    terminal::complain(bug_report::note_smallest(
+        original,
+        &best,
+        earlier,
+        std::slice::from_ref(&rate),
+    ));
     print(end);
     terminal::result(format_args!("smallest plan: {}", shown_path(file)));
     print(&format!("it has {}", best.describe()));
+    if !earlier.is_empty() {
+        let folder = earlier_rounds::SMALLEST_ROUNDS;
+        print(&format!("it runs {}, from {folder}/ beside it", earlier.describe()));
+    }
     print(&format!("the smallest plan {rate}"));
     let times = if is_simulated { String::new() } else { format!(" --times {}", replays(counts)) };
     next.step("Run the smallest plan again:", &format!("{replay}{times}")).print();

@@ -1,19 +1,23 @@
 //! The order in which smaller plans are tried.
 //!
-//! First come the `suspects` of the recorded failure. Then each part of the plan has a value tree
-//! (`trees`), which is simplified while its plan still fails and complicated when it does not. Part
+//! A round of a long-lived cluster begins with the search for its `needed_rounds`.
+//!
+//! Otherwise, first come the `suspects` of the recorded failure. Then each part of the plan has a
+//! value tree (`trees`), which is simplified while its plan still fails and complicated when not. Part
 //! follows part until a whole round changes nothing. On real processes the smallest plan's rate is
 //! measured at the end. If the plan hardly fails, that result replaces its step, and the steps are
 //! repeated from the journal without it.
 
 use super::{
     clue::Clue,
+    needed_rounds,
     suspects::{FEW, Suspects},
     trees::PlanPart,
     trial::{Stop, Trial},
 };
+use crate::CampaignError;
 use plan::Plan;
-use run_directory::write_whole;
+use run_directory::shown_path;
 use std::path::Path;
 
 /// A search for the smallest plan.
@@ -22,24 +26,25 @@ pub struct Search<'a> {
     pub trial: Trial<'a>,
     /// The smallest plan so far.
     pub best: Plan,
-    /// The file that has it.
-    pub file: &'a Path,
+    /// The folder that has it.
+    pub folder: &'a Path,
 }
 
 impl Search<'_> {
     /// Searches until nothing more can be removed. `times` is the number of runs for the rate.
     pub fn run(&mut self, times: u32) -> Result<(), Stop> {
         self.keep(self.best.clone())?;
+        self.find_rounds()?;
         let mut clue = self.trial.journal.clue().cloned();
         while let Some(known) = clue {
-            let faults = self.best.schedule.len();
+            let faults = self.best.fault_count();
             clue = self.follow(&known)?;
-            clue = clue.filter(|_| (FEW + 1..faults).contains(&self.best.schedule.len()));
+            clue = clue.filter(|_| (FEW + 1..faults).contains(&self.best.fault_count()));
         }
         if self.is_simulated() {
             return self.simplify_all();
         }
-        if self.best.schedule.len() > FEW && !self.trial.has_reference() {
+        if self.best.fault_count() > FEW && !self.trial.has_reference() {
             self.simplify(PlanPart::Faults)?;
         }
         let reference = self.best.clone();
@@ -60,13 +65,31 @@ impl Search<'_> {
         }
     }
 
+    /// Keeps only the earlier rounds that the failure needs.
+    fn find_rounds(&mut self) -> Result<(), Stop> {
+        let all = self.trial.earlier().clone();
+        let recurs = all.is_empty()
+            || needed_rounds::search(&all, |rounds| {
+                let fails = self.trial.fails_after(&self.best, rounds)?;
+                self.keep(self.best.clone()).map(|()| fails)
+            })?;
+        if recurs {
+            return Ok(());
+        }
+        Err(Stop::Failure(CampaignError::NotReproduced(format!(
+            "the failure recurred neither alone nor {}: move {} away, and raise --attempts-per-step",
+            all.describe(),
+            shown_path(self.folder)
+        ))))
+    }
+
     fn is_simulated(&self) -> bool {
         self.best.config.target.capabilities().virtual_time
     }
 
     fn keep(&mut self, plan: Plan) -> Result<(), Stop> {
         self.best = plan;
-        Ok(write_whole(self.file, &self.best.to_json()?)?)
+        Ok(self.trial.earlier().write_smallest(self.folder, &self.best)?)
     }
 
     /// Tries the plans that a clue suggests until one fails, and returns the clue of that failure.
@@ -75,7 +98,7 @@ impl Search<'_> {
         let (cut, short, long) = (suspects.cut(), suspects.short(), suspects.long());
         // What follows a failure did not cause it. But a simulation must repeat exactly, which
         // takes an attempt to show.
-        if !self.is_simulated() && cut.check().is_ok() {
+        if !self.is_simulated() && self.trial.can_run(&cut) {
             self.keep(cut.clone())?;
         }
         // Every short plan gets one attempt before any gets a second.

@@ -16,6 +16,7 @@ use super::{
 use crate::{
     CampaignError,
     attempts::{Attempt, Attempts},
+    earlier_rounds::EarlierRounds,
     replay::runs,
 };
 use checker::Validity;
@@ -62,11 +63,17 @@ pub struct Runner<'a> {
     attempts: Attempts,
     runs_dir: &'a Path,
     deadline: Deadline,
+    /// The rounds that run before each plan.
+    earlier: EarlierRounds,
 }
 
 impl<'a> Runner<'a> {
-    pub fn new(runs_dir: &'a Path, deadline: Deadline) -> Result<Self, CampaignError> {
-        Ok(Self { attempts: Attempts::within(deadline.left())?, runs_dir, deadline })
+    pub fn new(
+        runs_dir: &'a Path,
+        deadline: Deadline,
+        earlier: EarlierRounds,
+    ) -> Result<Self, CampaignError> {
+        Ok(Self { attempts: Attempts::within(deadline.left())?, runs_dir, deadline, earlier })
     }
 
     fn stop(&self) -> Option<Stop> {
@@ -76,13 +83,22 @@ impl<'a> Runner<'a> {
 
     /// Runs a plan, if there is time for `needed` whole attempts.
     pub fn run(&mut self, plan: &Plan, needed: u32) -> Result<Attempt, Stop> {
-        let is_late = !self.deadline.allows(needed, plan);
+        let is_late = !self.deadline.allows(needed, self.earlier.plans().chain([plan]));
         if let Some(stop) = self.stop().or(is_late.then_some(Stop::TimeIsOver)) {
             return Err(stop);
         }
-        let began = Instant::now();
+        let mut began = Instant::now();
         let run = RunDirectory::create_apart(self.runs_dir, &plan.config.name)?;
-        let attempt = self.attempts.make_in(run.clone(), plan, None);
+        let attempt = self.attempts.make_after(
+            &self.earlier,
+            plan,
+            run.clone(),
+            self.runs_dir,
+            |_, earlier| {
+                earlier.discard();
+                began = Instant::now();
+            },
+        );
         // An attempt that ended early says nothing about the plan.
         if let Some(stop) = self.stop()
             && !attempt.as_ref().is_ok_and(|it| it.validity() == Validity::Invalid)
@@ -127,6 +143,39 @@ impl<'a> Trial<'a> {
         Self { journal, runner, reference, counts, failed: None, kept: None, not_carried_out: 0 }
     }
 
+    /// The rounds that run before each plan.
+    pub fn earlier(&self) -> &EarlierRounds {
+        &self.runner.earlier
+    }
+
+    /// Returns true if a plan makes sense, and the earlier rounds can share its cluster.
+    pub fn can_run(&self, plan: &Plan) -> bool {
+        plan.check().is_ok() && self.earlier().can_precede(plan)
+    }
+
+    /// Returns true if a plan fails after these rounds, which then precede every later plan.
+    pub fn fails_after(&mut self, plan: &Plan, earlier: &EarlierRounds) -> Result<bool, Stop> {
+        let most = self.journal.attempts_per_step();
+        let before = std::mem::replace(&mut self.runner.earlier, earlier.clone());
+        let goes_on = |step: &ShrinkStep| step.failed == 0 && step.attempts < most;
+        let step = self.step(plan, TrialPurpose::Probe, &earlier.describe(), goes_on);
+        let has_failed = step.map(|it| it.failed > 0);
+        if !matches!(has_failed, Ok(true)) {
+            self.runner.earlier = before;
+        }
+        has_failed
+    }
+
+    /// Returns the hash that identifies a plan after the current earlier rounds.
+    fn hash(&self, plan: &Plan) -> Result<String, CampaignError> {
+        let own = self.journal.hash(plan)?;
+        if self.earlier().is_empty() {
+            return Ok(own);
+        }
+        let earlier = self.earlier().plans().map(Plan::to_json).collect::<Result<Vec<_>, _>>()?;
+        Ok(format!("{own}+{}", plan::hash(&earlier.concat())))
+    }
+
     /// Tries a plan once, with the seed of this round. Returns it and its clue if it failed.
     /// `guess` numbers the plans of a clue.
     pub fn probe(
@@ -135,7 +184,7 @@ impl<'a> Trial<'a> {
         guess: usize,
         round: u32,
     ) -> Result<Option<(Plan, Option<Clue>)>, Stop> {
-        if plan.check().is_err() {
+        if !self.can_run(plan) {
             return Ok(None);
         }
         let plan = seeded(plan, plan.config.seed.wrapping_add(round.into()));
@@ -147,12 +196,12 @@ impl<'a> Trial<'a> {
     /// Returns the plan as it failed, with the failure of the original run; `None` if it
     /// did not fail so.
     pub fn failing(&mut self, best: &Plan, candidate: &Plan) -> Result<Option<Plan>, Stop> {
-        if candidate.check().is_err() {
+        if !self.can_run(candidate) {
             return Ok(None);
         }
         let (most, reference) = (self.journal.attempts_per_step(), self.reference);
         let detail = difference::between(best, candidate);
-        let step = match self.journal.answer(&self.journal.hash(candidate)?) {
+        let step = match self.journal.answer(&self.hash(candidate)?) {
             Some(step) => step.clone(),
             // Ends when the remaining attempts cannot change the answer.
             None => self.step(candidate, TrialPurpose::Step, &detail, |step| {
@@ -193,7 +242,7 @@ impl<'a> Trial<'a> {
 
     /// Returns the failures and attempts of a plan on real processes.
     pub fn counts(&self, plan: &Plan) -> Result<(u32, u32), CampaignError> {
-        Ok(self.counts.get(&self.journal.hash(plan)?).copied().unwrap_or_default())
+        Ok(self.counts.get(&self.hash(plan)?).copied().unwrap_or_default())
     }
 
     /// Takes the last failed attempt of a plan, if this process made one.
@@ -210,7 +259,7 @@ impl<'a> Trial<'a> {
         detail: &str,
         goes_on: impl Fn(&ShrinkStep) -> bool,
     ) -> Result<ShrinkStep, Stop> {
-        let plan_hash = self.journal.hash(candidate)?;
+        let plan_hash = self.hash(candidate)?;
         if let Some(step) = self.journal.tried(&plan_hash, purpose) {
             return Ok(step.clone());
         }

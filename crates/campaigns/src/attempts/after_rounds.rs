@@ -1,0 +1,55 @@
+//! An attempt at a round that follows earlier ones on the same cluster.
+
+use super::{Attempt, Attempts, held::HeldCluster};
+use crate::{
+    CampaignError,
+    earlier_rounds::{EarlierRound, EarlierRounds},
+};
+use plan::Plan;
+use run_directory::RunDirectory;
+use std::path::Path;
+use targets::local_cluster::ClusterFile;
+
+impl Attempts {
+    /// Runs earlier rounds on a new cluster, and then `last` in the directory `run`. `review` gets
+    /// the number and the attempt of each earlier round, and keeps or removes its files.
+    pub(crate) fn make_after(
+        &self,
+        earlier: &EarlierRounds,
+        last: &Plan,
+        run: RunDirectory,
+        runs_dir: &Path,
+        mut review: impl FnMut(u16, Attempt),
+    ) -> Result<Attempt, CampaignError> {
+        if earlier.is_empty() {
+            return self.make_in(run, last, None);
+        }
+        let (mut held, mut cluster) = (HeldCluster::default(), None);
+        let mut execute = |files, plan: &Plan| {
+            let attempt = self.make_in(files, plan, Some(&mut held))?;
+            if let Some(own) = ClusterFile::read(&attempt.run.cluster()).map(|it| it.pd.data_dir)
+                && cluster.replace(own.clone()).is_some_and(|it| it != own)
+            {
+                terminal::note(
+                    "warning: a round left its cluster broken, so the next one had a new one",
+                );
+            }
+            Ok::<_, CampaignError>(attempt)
+        };
+        for EarlierRound { number, plan } in earlier.before(last)? {
+            let files = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
+            let attempt = execute(files, &plan)?;
+            let obstacle = match &attempt.judged {
+                _ if self.are_interrupted() => Some("was interrupted".to_owned()),
+                Err(reason) => Some(format!("has no verdict: {reason}")),
+                Ok(_) => None,
+            };
+            review(number, attempt);
+            if let Some(obstacle) = obstacle {
+                let judged = Err(format!("earlier round {number} {obstacle}"));
+                return Ok(Attempt { run, judged, troubles: Vec::new() });
+            }
+        }
+        execute(run, last)
+    }
+}
