@@ -5,9 +5,10 @@
 //! order.
 
 use crate::{
-    Capabilities, Disturbance, Operation, Pds, Pending, Pool, Region, RegionId, Scope, SeenProcess,
-    Server, Store, StoreId, TargetError, Verb, gate::Guarded,
+    Capabilities, ChurnCounts, Disturbance, Operation, Pds, Pending, Pool, Region, RegionId, Scope,
+    SeenProcess, Server, Store, StoreId, TargetError, Verb, gate::Guarded,
 };
+use futures::future::BoxFuture;
 
 /// A cluster that can be observed.
 pub trait Cluster: Send + Sync {
@@ -65,6 +66,12 @@ pub trait Cluster: Send + Sync {
     #[doc(hidden)]
     fn change_steps(&self) -> Result<&dyn ChangeSteps, TargetError> {
         Err(TargetError::Unsupported("hold a replica change"))
+    }
+
+    /// Its [`Churn`], if it has that ability.
+    #[doc(hidden)]
+    fn churn(&self) -> Result<&dyn Churn, TargetError> {
+        Err(TargetError::Unsupported("run PD's random schedulers"))
     }
 }
 
@@ -191,4 +198,23 @@ pub trait ChangeSteps: Send + Sync {
     ) -> Pending<'_, ()> {
         Box::pin(async { Err(TargetError::Unsupported("use joint consensus")) })
     }
+}
+
+/// PD's random schedulers, with splits. Any call may be repeated, or dropped half-way.
+#[doc(hidden)]
+pub trait Churn: Send + Sync {
+    /// Notes what to restore, and begins to count. It changes nothing.
+    fn prepare(&self) -> Pending<'_, ()>;
+
+    /// Makes sure that the schedulers run, and requests a few splits.
+    fn advance(&self, seed: u64) -> Pending<'_, ()>;
+
+    /// Keeps the schedulers from making operators. Returns true once all changes have ended.
+    fn rest(&self) -> Pending<'_, bool>;
+
+    /// Updates the counts from the members of PD that respond.
+    fn count(&self) -> BoxFuture<'_, ChurnCounts>;
+
+    /// Removes the schedulers and restores the settings. It fails unless PD then shows that.
+    fn restore(&self) -> Pending<'_, ()>;
 }

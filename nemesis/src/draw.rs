@@ -31,6 +31,9 @@ pub(crate) struct Draw<'a> {
 
 impl Draw<'_> {
     pub(crate) fn fault(&mut self, spec: &FaultSpec) -> Fault {
+        if spec.fault.is_stored_by_name() {
+            return spec.fault.lasting(self.length_ms);
+        }
         let mut fault = spec.basis().fault.lasting(self.length_ms);
         self.fill(&mut fault);
         if spec.fault.action != spec.fault.action.stored_as() {

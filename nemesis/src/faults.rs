@@ -114,6 +114,7 @@ impl Deck {
             overlap
                 && !it.fault.is_stall()
                 && !it.fault.awaits_service()
+                && !it.fault.is_background()
                 && !names.contains(&&*Self::exclusion(it.name))
         };
         // Who leaves out `kill-one` does not want `kill-host` either.
@@ -126,7 +127,10 @@ impl Deck {
             .filter(|it| names.contains(&it.name) || is_kept(it) && has_basis(it));
         let mut specs: Vec<_> =
             rows.chain(given.iter().filter(|it| it.is_aimed())).copied().collect();
-        specs.sort_by_cached_key(|it| (it.fault.stored_kind(), it == it.basis()));
+        specs.sort_by_cached_key(|it| {
+            let own_name = it.fault.is_stored_by_name().then(|| it.basis().name);
+            (own_name, it.fault.stored_kind(), it == it.basis())
+        });
         Ok(Self { specs, overlap })
     }
 
@@ -151,7 +155,12 @@ impl Deck {
 
     /// In a combination, replicas are raised before the other faults and lowered after them.
     pub(crate) fn raised_first(&self) -> Option<&FaultSpec> {
-        self.replicas().filter(|_| !self.overlap && self.specs.len() > 1)
+        self.replicas().filter(|_| !self.overlap && self.taking_turns().count() > 1)
+    }
+
+    /// The faults that do not run in the background.
+    pub(crate) fn taking_turns(&self) -> impl Iterator<Item = &FaultSpec> {
+        self.specs.iter().filter(|it| !it.fault.is_background())
     }
 
     fn replicas_during_faults(&self, possible: &Possible) -> u32 {

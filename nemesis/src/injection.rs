@@ -116,8 +116,12 @@ impl Injection {
                 Ok(Pds { count: 1, leader: Some(1) })
             };
             let regions = self.shared.in_time(self.shared.target.regions()).await?;
+            // In a joint configuration, `voters` lacks those that come and go.
+            let settled = regions.iter().flatten().filter(|it| it.learners.is_empty()).cloned();
+            let settled = self.is_under_churn().then(|| settled.collect::<Vec<_>>());
             if let (Ok(regions), Ok(pds)) = (&regions, &pds)
-                && let Some(found) = pick(&self.shared, regions, *pds, &mut self.random)
+                && let Some(found) = (settled.iter().chain([regions]))
+                    .find_map(|among| pick(&self.shared, among, *pds, &mut self.random))
             {
                 self.before.clone_from(regions);
                 return Ok(found);
@@ -352,6 +356,18 @@ impl Injection {
         };
         let Ok(regions) = regions else { return };
         match regions {
+            Ok(after) if self.is_under_churn() => {
+                // Only the replacement of a leader that it took down is this fault's doing.
+                let is_hit = |it: &&Region| {
+                    self.record.hurt.iter().any(|hurt| it.leader == Some(hurt.store))
+                };
+                let deposed = self.before.iter().filter(is_hit).filter_map(|old| {
+                    let new = after.iter().find(|it| it.id == old.id)?;
+                    Some(Region { leader: new.leader, ..old.clone() })
+                });
+                let deposed: Vec<_> = deposed.collect();
+                self.record.compare(&self.before, &deposed);
+            }
             Ok(after) => self.record.compare(&self.before, &after),
             Err(_) if without_pd => {}
             Err(error) => {
@@ -370,7 +386,8 @@ impl Injection {
         }
         // A short fault in a race moves no leader, but the changes that it meets do.
         let is_short = (1..ELECTION_MS_MIN).contains(&self.fault.length_ms);
-        let is_bystander = self.shared.options.provokes_races && is_short;
+        let is_bystander =
+            self.shared.options.provokes_races && is_short || self.fault.is_background();
         if self.record.begun_ns.is_some() && self.record.regions.is_empty() && !is_bystander {
             self.compare().await;
         }

@@ -62,7 +62,7 @@ pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pa
 pub use failpoint::{Failpoint, Requests};
 pub use families::Operation;
 #[doc(hidden)]
-pub use families::{ChangeState, PATIENCE_FIELD, TAKES_MAJORITY_FIELD};
+pub use families::{ChangeState, ChurnCounts, PATIENCE_FIELD, TAKES_MAJORITY_FIELD};
 #[doc(hidden)]
 pub use fault::Pool;
 pub use fault::{Fault, Scheduled, Scope, Server, Verb, Who};

@@ -113,6 +113,8 @@ pub fn run_with(
         let mut faults = Faults::new(Arc::clone(&shared));
         let refused = faults.carry_out(schedule).await;
         faults.finish_all().await;
+        std::mem::swap(&mut faults.tasks, &mut faults.background);
+        faults.finish_all().await;
         let refused = Gate::of(&*shared.target).why_closed().unwrap_or(refused);
         let mut records = faults.records;
         for (fault, planned) in schedule.iter().enumerate() {
@@ -131,13 +133,16 @@ pub fn run_with(
 struct Faults {
     shared: Arc<SharedState>,
     tasks: JoinSet<FaultRecord>,
+    /// The faults that later ones do not wait for.
+    background: JoinSet<FaultRecord>,
     places: BTreeMap<Id, (usize, &'static str)>,
     records: BTreeMap<usize, FaultRecord>,
 }
 
 impl Faults {
     fn new(shared: Arc<SharedState>) -> Self {
-        Self { shared, tasks: JoinSet::new(), places: BTreeMap::new(), records: BTreeMap::new() }
+        let (tasks, background, places, records) = Default::default();
+        Self { shared, tasks, background, places, records }
     }
 
     /// Begins fault after fault. Returns the reason that the remaining faults were not begun.
@@ -176,9 +181,11 @@ impl Faults {
             if let Some(why) = Gate::of(&*self.shared.target).why_closed() {
                 return why;
             }
-            let task = self.tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned));
+            let is_background = planned.fault.is_background();
+            let tasks = if is_background { &mut self.background } else { &mut self.tasks };
+            let task = tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned));
             self.places.insert(task.id(), (fault, planned.fault.recorded_name()));
-            if planned.required {
+            if planned.required && !is_background {
                 self.finish_all().await;
                 let record = self.records.get(&fault);
                 if record.is_none_or(|record| record.error.is_some()) {

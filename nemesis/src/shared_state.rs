@@ -10,6 +10,7 @@ use crate::{
     abilities::Cluster,
     awake,
     disturbance::{Disturbance, NetworkPlace},
+    families::ChurnState,
     gate::{Gate, Harm},
     options::Options,
     process::ProcessState,
@@ -107,6 +108,7 @@ struct Records {
     repair_limit: Option<u64>,
     leaders_hurt: LeadersHurt,
     round: Round,
+    churn: ChurnState,
 }
 
 /// The leaders that choreographies have hurt so far, for the choice of the next one.
@@ -301,6 +303,11 @@ impl SharedState {
         access(&mut self.records().round)
     }
 
+    /// Reads or changes the state of churn.
+    pub(crate) fn churn<T>(&self, access: impl FnOnce(&mut ChurnState) -> T) -> T {
+        access(&mut self.records().churn)
+    }
+
     /// Each store's turns as leader. It is empty unless leaders rotate.
     pub(crate) fn turns(&self) -> BTreeMap<StoreId, u32> {
         if self.options.rotates_leaders { self.leaders_hurt().times } else { BTreeMap::new() }
@@ -386,6 +393,9 @@ impl SharedState {
                     }
                 }
             }
+        }
+        if let Err(error) = self.heal_churn().await {
+            unhealed.push(format!("churn could not be stopped: {error}"));
         }
         if let Err(error) = self.resume_repairs().await {
             unhealed.push(format!("PD's replica-schedule-limit could not be restored: {error}"));

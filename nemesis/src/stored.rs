@@ -1,8 +1,9 @@
 //! Converts faults to and from the form in which `plan.json` stores them.
 //!
-//! That form is released, and knows only the first rows of the table. Any other fault is stored as
-//! the nearest of those, its *basis*, which keeps its size and length. Its own name is listed in the
-//! plan's `aims`, and gives its victim.
+//! That form is released, and knows only the first rows of the table. Another fault with one of
+//! their actions is stored as the nearest row, its *basis*, which keeps its size and length. Its own
+//! name is listed in the plan's `aims`, and gives its victim. A newer action has no such form, and
+//! plans store it by its name.
 
 use crate::{
     Action as A, DiskErrors, Fault, FaultKind, FaultSpec, PlannedFault, Scheduled, Shape,
@@ -18,6 +19,10 @@ impl Scheduled {
     }
 
     /// Its entry in a stored schedule.
+    ///
+    /// # Panics
+    ///
+    /// If its action is newer than that form, as `churn` is. `Plan::set_faults` takes any fault.
     pub fn stored(&self) -> PlannedFault {
         let Self { begin_ms, fault, overlaps, required, draw } = *self;
         // The action may have been edited, and the kind must still be that of the name.
@@ -29,7 +34,9 @@ impl Scheduled {
 impl FaultSpec {
     /// The row that it is drawn from and stored as.
     pub fn basis(&self) -> &'static Self {
-        self.fault.stored_kind().spec()
+        let own = || Self::all().iter().find(|it| it.fault.has_action_of(&self.fault));
+        let own = self.fault.is_stored_by_name().then(own).flatten();
+        own.unwrap_or_else(|| self.fault.stored_kind().spec())
     }
 
     /// Gives a fault the size that this name has, if it has one.
@@ -52,6 +59,17 @@ impl FaultSpec {
 }
 
 impl Fault {
+    /// Returns true if no [`FaultKind`] has its action, so that plans store it by its name.
+    #[doc(hidden)]
+    pub fn is_stored_by_name(&self) -> bool {
+        !FaultKind::ALL.iter().any(|it| it.spec().fault.has_action_of(self))
+    }
+
+    fn has_action_of(&self, other: &Self) -> bool {
+        let action = |it: &Self| std::mem::discriminant(&it.action.stored_as());
+        action(self) == action(other)
+    }
+
     /// Returns true if a plan lists it in `aims`, and a history gives its `scope`.
     pub fn has_aim(&self) -> bool {
         self.stand_in.is_some()
@@ -67,14 +85,13 @@ impl Fault {
         }
     }
 
-    /// The kind of its basis.
+    /// The kind of its basis. It means nothing for a fault that plans store by its name.
     pub fn stored_kind(&self) -> FaultKind {
-        let action = |it: &Self| std::mem::discriminant(&it.action.stored_as());
         let is_plain = self.peer.is_none() && matches!(self.victim, Who::Leader | Who::All);
         let differences = |kind: &FaultKind| {
             let row = &kind.spec().fault;
             [
-                action(row) != action(self),
+                !row.has_action_of(self),
                 row.victim.is_pd() != self.victim.is_pd(),
                 is_plain && row.victim != self.victim,
             ]
@@ -233,7 +250,7 @@ impl Fault {
                 A::KillFollowers { alone_ms, election_wait_ms_max: election_ms, length_ms }
             }
             V::KillLeaderLast { alone_ms } => A::KillLeaderLast { alone_ms, length_ms },
-            newer => unreachable!("{newer:?} has no arm in Verb::stored_as"),
+            newer => unreachable!("{newer:?} is stored by its name"),
         }
     }
 }

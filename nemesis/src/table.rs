@@ -236,5 +236,9 @@ pub(crate) static TABLE: LazyLock<Vec<FaultSpec>> = LazyLock::new(|| {
         held("pause-after-removal", ChangeState::Removed)
             .about("Like pause-with-learner, after a paused replica was removed. That replica \
                     resumes as the majority is lost."),
+        row("churn", Churn, Cluster)
+            .about("Has PD move leaders and replicas and merge regions at random, while regions \
+                    keep splitting. It overlaps the other faults, and is not part of mix.")
+            .on(Topology { spare_stores: 1, ..Topology::replicas(2) }),
     ]
 });

@@ -60,6 +60,8 @@ impl Unproven {
         let read = finding.participant(FindingRole::Observer).filter(|_| is_loss)?;
         let finish_ns = read.finish_ns?;
         let begun = faults.iter().map(|it| &it.seen).filter(|it| it.begin_ns <= finish_ns);
+        // Churn cuts no store off, and by its end the key has long been overwritten.
+        let begun = begun.filter(|it| it.requested().is_none_or(|it| !it.is_background()));
         let it = Self {
             index,
             older: read.found.clone()?,

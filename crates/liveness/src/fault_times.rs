@@ -93,6 +93,8 @@ impl Timeline<'_> {
         }
         let is_alone = self.impairments.during((healed_ns, end_ns)).next().is_none();
         let is_watched = self.context.suspended_ms((healed_ns, end_ns)) == 0;
-        (is_alone && is_watched).then(|| (end_ns - healed_ns) / NS_PER_MS)
+        // Under churn, some replica is always catching up.
+        let is_steady = self.impairments.churn_ns.is_none_or(|it| it > end_ns);
+        (is_alone && is_watched && is_steady).then(|| (end_ns - healed_ns) / NS_PER_MS)
     }
 }

@@ -46,6 +46,8 @@ pub(crate) struct Impairments {
     pub(crate) all: Vec<Impairment>,
     /// The name of each fault.
     pub(crate) names: BTreeMap<u64, String>,
+    /// When churn first began. Its operators and stray replicas outlast it, so it has no end.
+    pub(crate) churn_ns: Option<u64>,
     /// The indexes of those that are not healed.
     open: BTreeSet<usize>,
     index: Intervals,
@@ -74,6 +76,10 @@ impl Impairments {
     pub(crate) fn invoked(&mut self, step: &FaultEvent, at_ns: u64, watches_pd: bool) {
         let fault = step.get(field::FAULT);
         self.names.extend(fault.zip(step.get(field::NAME)));
+        if step.step.name() == FaultStep::START_CHURN {
+            self.churn_ns.get_or_insert(at_ns);
+            return;
+        }
         let stores: BTreeSet<u64> = step.stores().iter().filter_map(|store| store.id).collect();
         let is_of_process = step.step.kind() == StepKind::Hurts;
         let is_link = step.value()["scope"]["link"].is_array();

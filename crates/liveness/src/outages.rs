@@ -2,6 +2,9 @@
 //!
 //! A stretch ends whenever a fault on one of the region's voters begins or ends, because that can
 //! start another election. In each stretch at most one check applies.
+//!
+//! Under churn, PD's view of a region is often late. Any store may then have become its voter or
+//! leader, and any voter may still need a snapshot.
 
 use crate::{
     impairments::{Effect, Impairment, Impairments},
@@ -14,8 +17,12 @@ use std::collections::BTreeSet;
 pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setup) -> Vec<Stretch> {
     let window = (outage.begin_ns, outage.end_ns);
     let voters: BTreeSet<u64> = outage.voters.iter().flatten().copied().collect();
+    let is_churned = impairments.churn_ns.is_some_and(|it| it <= outage.end_ns);
     let matters = |it: &&Impairment| {
-        outage.is_merging || !it.members.is_empty() || voters.iter().any(|id| it.affects(*id))
+        is_churned
+            || outage.is_merging
+            || !it.members.is_empty()
+            || voters.iter().any(|id| it.affects(*id))
     };
     let relevant = |window| impairments.during(window).filter(matters);
     let changes = relevant(window).flat_map(|it| [it.begin_ns, it.end_ns]);
@@ -32,7 +39,12 @@ pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setu
         let active: Vec<_> = relevant((from, from)).collect();
         let is_calm = first_end_ns.is_none_or(|it| it > from);
         let has_fault = impairments.during((from, from)).next().is_some();
-        let obliged = obligation(outage, &active, is_calm && has_fault, setup);
+        let setting = match () {
+            () if is_churned => Setting::Churned,
+            () if is_calm && has_fault => Setting::Isolated,
+            () => Setting::Ordinary,
+        };
+        let obliged = obligation(outage, &active, setting, setup);
         let Some((check, bound)) = obliged else { continue };
         let leaders = outage.leaders.iter().chain(&outage.leader_before);
         let hit = active.iter().rfind(|it| leaders.clone().any(|store| it.affects(*store)));
@@ -48,14 +60,36 @@ pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setu
     stretches
 }
 
-/// The check that applies while these impairments are active. `is_isolated` is true if the region
-/// was undisturbed before them, and a fault is active somewhere.
+/// What happens around a region, apart from its own impairments.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Setting {
+    Ordinary,
+    /// It was undisturbed before them, and a fault is active somewhere.
+    Isolated,
+    Churned,
+}
+
+/// Returns true if the region can elect a working leader on whichever stores its replicas are.
+fn survives_anywhere(outage: &Outage, active: &[&Impairment]) -> bool {
+    let mut down = BTreeSet::<u64>::new();
+    for it in active {
+        let Effect::Down(stores) = &it.effect else { return false };
+        down.extend(stores);
+    }
+    outage.voters.iter().all(|it| down.len() * 2 < it.len())
+}
+
+/// The check that applies while these impairments are active.
 fn obligation(
     outage: &Outage,
     active: &[&Impairment],
-    is_isolated: bool,
+    setting: Setting,
     setup: &Setup,
 ) -> Option<(Check, Bound)> {
+    let is_churned = setting == Setting::Churned;
+    if is_churned && !survives_anywhere(outage, active) {
+        return None;
+    }
     let is_impaired = |store: &u64| active.iter().any(|it| it.affects(*store));
     let has_majority = |counts: &dyn Fn(&u64) -> bool| {
         outage
@@ -78,7 +112,7 @@ fn obligation(
         return None;
     }
     let is_ready = |it: &u64| !is_impaired(it) && !outage.pending.contains(it);
-    let needs_snapshot = !has_majority(&is_ready) || !has_sites(&is_ready);
+    let needs_snapshot = is_churned || !has_majority(&is_ready) || !has_sites(&is_ready);
     let derived = |check| setup.timing.bound(check, needs_snapshot);
     let own = setup.own_failover_bound().map(|bound| (Check::Failover, bound));
     let mut leaders = outage.leaders.iter().chain(&outage.leader_before);
@@ -100,7 +134,7 @@ fn obligation(
         Some((Check::Service, bound))
     } else if leaders.any(is_down) {
         Some((Check::Failover, derived(Check::Failover)))
-    } else if is_isolated && !outage.is_merging && outage.leader_before.is_some() {
+    } else if setting == Setting::Isolated && !outage.is_merging && outage.leader_before.is_some() {
         Some((Check::Isolation, derived(Check::Isolation)))
     } else {
         Some((Check::Service, derived(Check::Service)))

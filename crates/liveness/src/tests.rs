@@ -1,5 +1,6 @@
 mod absences;
 mod bounds;
+mod churn;
 mod deployments;
 mod evidence;
 mod indexes;

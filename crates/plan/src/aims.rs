@@ -9,6 +9,7 @@ use crate::{
     Plan, PlanError,
     config::{ClusterShape, Config, DiskMode, NetworkMode},
     faults::parsed,
+    named_faults::NamedFault,
 };
 use nemesis::{Deck, Fault, FaultSpec, NetworkPlace, Scheduled, Server, Verb, Who};
 use schemars::JsonSchema;
@@ -26,8 +27,8 @@ pub(crate) struct ListedAim {
 }
 
 impl Plan {
-    /// The faults of the schedule.
-    pub fn faults(&self) -> Vec<Scheduled> {
+    /// The faults of the field `schedule`.
+    pub(crate) fn faults_of_schedule(&self) -> Vec<Scheduled> {
         // Copies of an entry have the same draw, and take its aims in order.
         let mut listed: BTreeMap<u32, VecDeque<&str>> = BTreeMap::new();
         for ListedAim { draw, fault } in &self.aims {
@@ -35,7 +36,8 @@ impl Plan {
         }
         let faults = self.schedule.iter().map(|stored| {
             let aim = listed.get_mut(&stored.draw).and_then(|names| {
-                let spec = FaultSpec::named(names.front()?)?;
+                let spec =
+                    FaultSpec::named(names.front()?).filter(|it| !it.fault.is_stored_by_name())?;
                 (spec.fault.stored_kind() == stored.kind).then(|| names.rotate_left(1))?;
                 Some(spec)
             });
@@ -50,6 +52,9 @@ impl Plan {
 
     /// Replaces the schedule.
     pub fn set_faults(&mut self, faults: &[Scheduled]) {
+        let (named, faults): (Vec<Scheduled>, Vec<_>) =
+            faults.iter().partition(|it| it.fault.is_stored_by_name());
+        self.named_faults = named.iter().map(NamedFault::of).collect();
         self.schedule = faults.iter().map(Scheduled::stored).collect();
         let both = || faults.iter().zip(&self.schedule);
         // A fault without an entry could be taken for another of its kind.
@@ -64,9 +69,16 @@ impl Plan {
 
     /// Changes the sizes or lengths of faults, each of which comes with its index.
     pub fn edit_faults(&mut self, mut edit: impl FnMut(usize, &mut Fault)) {
-        for (index, mut it) in self.faults().into_iter().enumerate() {
+        let faults = self.faults();
+        self.schedule.clear();
+        self.named_faults.clear();
+        for (index, mut it) in faults.into_iter().enumerate() {
             edit(index, &mut it.fault);
-            self.schedule[index] = it.stored();
+            if it.fault.is_stored_by_name() {
+                self.named_faults.push(NamedFault::of(&it));
+            } else {
+                self.schedule.push(it.stored());
+            }
         }
     }
 
@@ -129,12 +141,12 @@ impl Plan {
                 "{name} leaves the store {kept}% of its CPU time; ={rest}% takes that much"
             ))
         };
-        let aimed = self.named_faults().into_iter().filter(FaultSpec::is_aimed);
+        let aimed = self.configured_specs().into_iter().filter(FaultSpec::is_aimed);
         aimed.filter_map(|it| warning(it).or_else(|| mild(it))).collect()
     }
 
     /// What the configured names stand for.
-    pub(crate) fn named_faults(&self) -> Vec<FaultSpec> {
+    pub(crate) fn configured_specs(&self) -> Vec<FaultSpec> {
         parsed(&self.config.nemesis.faults, &self.config.target).unwrap_or_default().specs
     }
 
@@ -143,7 +155,7 @@ impl Plan {
         let own = FaultSpec::all()
             .iter()
             .filter(|it| it.fault.awaits_service() && self.is_standard_test());
-        own.copied().chain(self.named_faults()).collect()
+        own.copied().chain(self.configured_specs()).collect()
     }
 
     /// Gives the faults of a file without `aims` the configured names in turn.
@@ -151,12 +163,13 @@ impl Plan {
         if !self.aims.is_empty() {
             return;
         }
-        let named = self.named_faults();
+        let mut named = self.configured_specs();
+        named.retain(|it| !it.fault.is_stored_by_name());
         let groups =
             named.chunk_by(|a, b| a.basis() == b.basis()).filter(|it| it[0] != *it[0].basis());
         let mut turns: BTreeMap<_, _> =
             groups.map(|it| (it[0].fault.stored_kind(), it.iter().cycle())).collect();
-        for (mut it, stored) in self.faults().into_iter().zip(&mut self.schedule) {
+        for (mut it, stored) in self.faults_of_schedule().into_iter().zip(&mut self.schedule) {
             let Some(spec) = turns.get_mut(&stored.kind).and_then(Iterator::next) else { continue };
             it.fault = spec.sized(it.fault);
             *stored = it.stored();
@@ -176,7 +189,7 @@ impl Plan {
 
     /// Rejects zones and aimed faults that the cluster cannot have.
     pub(crate) fn check_aims(&self) -> Result<(), PlanError> {
-        let (Config { target, cluster, .. }, named) = (&self.config, self.named_faults());
+        let (Config { target, cluster, .. }, named) = (&self.config, self.configured_specs());
         let reject = |why: String| Err(PlanError::Config(why));
         if self.zones > 0 && !target.is_started_here() {
             return reject("--zones needs --target binaries or embedded".into());

@@ -78,6 +78,9 @@ impl Plan {
                 // It is the pause between two stores, whose restarts need time too.
                 it.fault.length_ms /= 2 * u64::from(self.config.cluster.stores.max(1));
             }
+            if it.fault.is_background() {
+                (it.fault.length_ms, it.overlaps) = (length_ms, false);
+            }
             faults.push(it);
         }
         self.set_drawn_faults(&faults)
@@ -87,7 +90,7 @@ impl Plan {
     pub fn measures_service(&self) -> bool {
         let target = &self.config.target;
         self.checks_liveness()
-            && !self.schedule.is_empty()
+            && self.fault_count() > 0
             && !target.capabilities().virtual_time
             && !target.needs_idle_regions()
     }

@@ -20,11 +20,19 @@ impl Plan {
         let is_standard = self.is_standard_test() && config.allows_standard_test();
         let names = config.nemesis.faults.clone();
         let config = if is_standard { without_faults(config) } else { config };
-        let Self { tool_version, config, schedule, aims, .. } =
+        let Self { tool_version, config, schedule, aims, named_faults, .. } =
             Self::draw_with(config, self.clock_drift_percent)?;
         let (scenario, branch) = (None, None);
-        let mut plan =
-            Self { tool_version, config, schedule, aims, scenario, branch, ..self.clone() };
+        let mut plan = Self {
+            tool_version,
+            config,
+            schedule,
+            aims,
+            named_faults,
+            scenario,
+            branch,
+            ..self.clone()
+        };
         if is_standard {
             plan.config.nemesis.faults = names;
             plan.deal_standard_faults()?;
@@ -36,10 +44,12 @@ impl Plan {
 
     /// Sets the configured faults to the kinds in the schedule, from which some were removed.
     pub fn name_its_faults(&mut self) {
-        let both = self.schedule.iter().zip(self.faults());
+        let both = self.schedule.iter().zip(self.faults_of_schedule());
         let names: BTreeSet<_> = both.map(|(stored, it)| (stored.kind, it.fault.name)).collect();
-        let names =
-            names.into_iter().map(|it| it.1).chain(self.loses_store().then_some(Deck::LOSE_STORE));
+        let all = self.faults().into_iter().map(|it| it.fault);
+        let own: BTreeSet<_> = all.filter(Fault::is_stored_by_name).map(|it| it.name).collect();
+        let names = own.into_iter().chain(names.into_iter().map(|it| it.1));
+        let names = names.chain(self.loses_store().then_some(Deck::LOSE_STORE));
         self.config.nemesis.faults = names.map(Into::into).collect();
         self.narrow_aims();
     }
@@ -332,6 +342,9 @@ fn require_places(
             && !target.capabilities().real_tikv =>
         {
             "use joint consensus, which needs real TiKV: use --target binaries"
+        }
+        _ if spec.fault.action == Verb::Churn && !target.capabilities().controls_tikv() => {
+            "run PD's random schedulers, which needs real TiKV that the tester starts: use --target binaries"
         }
         _ if spec.fault.action == Verb::DeletePod && !target.capabilities().pods => {
             "delete pods, which needs --kubernetes"

@@ -26,6 +26,7 @@ pub mod key_range;
 pub mod kind;
 mod limits;
 mod liveness;
+mod named_faults;
 pub mod numbered;
 #[doc(hidden)]
 pub mod options;
@@ -33,6 +34,7 @@ pub mod raft;
 pub mod read_paths;
 mod reading;
 mod request;
+mod round;
 pub mod scenario;
 mod standard;
 pub mod times;
@@ -88,6 +90,10 @@ pub struct Plan {
     /// of `config.nemesis.faults` in turn.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     aims: Vec<aims::ListedAim>,
+    /// The faults whose actions `schedule` does not have, ordered by start time. Each comes before
+    /// the entries of `schedule` that begin at the same time or later.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    named_faults: Vec<named_faults::NamedFault>,
     /// The additions of the standard test.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     standard_test: Option<standard::StandardTest>,
@@ -128,6 +134,9 @@ pub struct Plan {
     /// Flags give such plans. A search draws its own names, and does not need each in every run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub strict: bool,
+    /// Present if the plan is one round on a long-lived cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    round: Option<round::Round>,
     /// The choices for this execution, which are never in a file.
     #[serde(skip)]
     pub execution: Execution,
@@ -187,6 +196,7 @@ impl Plan {
             config,
             schedule: Vec::new(),
             aims: Vec::new(),
+            named_faults: Vec::new(),
             standard_test: None,
             zones: 0,
             scenario: None,
@@ -200,6 +210,7 @@ impl Plan {
             read_paths: BTreeSet::new(),
             liveness: LivenessConfig::default(),
             strict: false,
+            round: None,
             execution: Execution::default(),
             seen_bugs: BTreeSet::new(),
         }
@@ -207,6 +218,7 @@ impl Plan {
 
     /// Rejects options that do not fit the rest of the plan, whether flags or a file gave them.
     pub fn check_options(&self) -> Result<(), PlanError> {
+        self.check_round()?;
         self.check_change_feed_fits()?;
         self.check_clock_drift()?;
         self.check_read_paths()?;
@@ -246,6 +258,7 @@ impl Plan {
         if (kind.lists_episodes)(self)
             || self.searches_without_stalls()
             || self.branch.is_some()
+            || self.is_round()
             || self.scenario.is_none() && is_edited()?
         {
             return Ok(format!("jepsen-tikv replay {}", self.named_again(file)));
@@ -286,7 +299,7 @@ impl Plan {
     /// Returns true if the plan injects faults or changes the cluster beyond its own keys.
     pub fn is_destructive(&self) -> bool {
         self.kind().is_destructive
-            || !self.schedule.is_empty()
+            || self.fault_count() > 0
             || self.config.cluster.regions > 1
             || self.confines_change_feed()
     }
@@ -300,7 +313,10 @@ impl Plan {
         }
         self.equip(&mut config, self.kind().needs_proxy);
         if let TargetConfig::Binaries(binaries) = &mut config.target {
+            // The settings of a long-lived cluster must suit all of its rounds.
+            let hastens_feed = self.change_feed && !self.is_round();
             binaries.consistency_check = self.kind().runs_workload()
+                && !self.is_round()
                 && self.liveness.idle_regions == 0
                 && replicas_stay_identical(&config.workload);
             // The bounds of liveness follow from PD's timers, and the user's may conflict with these.
@@ -312,7 +328,7 @@ impl Plan {
                 .chain(PROMPT_PD.into_iter().filter(|_| hastens_pd))
                 .chain(self.read_path_settings())
                 .chain(self.liveness_settings())
-                .chain(self.change_feed.then_some(change_feed::SETTING))
+                .chain(hastens_feed.then_some(change_feed::SETTING))
                 .collect();
             binaries.settings.splice(0..0, own.iter().filter_map(|it| it.parse().ok()));
             binaries.settings.splice(0..0, self.standard_settings());

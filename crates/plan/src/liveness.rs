@@ -105,6 +105,9 @@ impl Plan {
             () if (it.idle_regions > 0 || it.keep_operators) && is_shared => {
                 "--idle-regions and --keep-operators need a cluster that the tester starts"
             }
+            () if it.idle_regions > 0 && self.has_fault(|it| it.action == Verb::Churn) => {
+                "nemesis churn would wake and merge the regions of --idle-regions: omit one of them"
+            }
             () if self.loses_store() && !is_local => {
                 "nemesis lose-store destroys a store: use --target binaries or embedded"
             }

@@ -161,6 +161,7 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
     plan.clocks_fit().map_err(|failure| format!("schedule: {failure}"))?;
     plan.check_options().map_err(|failure| failure.to_string())?;
     numbers_are_bounded(plan)?;
+    plan.check_named_faults()?;
     let mut begin_ms_before = 0;
     for (place, fault) in plan.schedule.iter().enumerate() {
         let refuse =
@@ -207,7 +208,7 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
 
 /// Refuses too many faults, and numbers in them that are beyond any time or rate.
 fn numbers_are_bounded(plan: &Plan) -> Result<(), String> {
-    if plan.schedule.len() > FAULTS_MAX {
+    if plan.fault_count() > FAULTS_MAX {
         return Err(format!("schedule: more than {FAULTS_MAX} faults"));
     }
     let is_beyond = |value: &Value| value.as_f64().is_some_and(|it| it.abs() > WEEK_MS as f64);

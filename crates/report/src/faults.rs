@@ -111,7 +111,13 @@ pub fn summary(judged: &Assessment) -> Vec<String> {
             each.collect::<Vec<_>>().join(", ")
         ));
     }
+    let churn = kinds.iter().filter(|(_, faults)| is_churn(faults));
+    lines.extend(churn.map(|(kind, faults)| format!("{kind}: {}", effect(faults))));
     lines
+}
+
+fn is_churn(faults: &[&FaultJudged]) -> bool {
+    faults.iter().all(|it| it.seen.requested().is_some_and(|it| it.action == plan::Verb::Churn))
 }
 
 /// Returns the planned faults that had no effect or did not happen, and the stores that never led.
@@ -217,7 +223,8 @@ fn effect(faults: &[&FaultJudged]) -> String {
         // Each fault did something else: the first is an example.
         let example = if seen.len() > 1 { "for example, " } else { "" };
         // The rest is in the report.
-        let brief = seen.first().and_then(|effect| effect.split([',', ':']).next());
+        let ends: &[char] = if is_churn(faults) { &[] } else { &[',', ':'] };
+        let brief = seen.first().and_then(|effect| effect.split(ends).next());
         parts.extend(brief.map(|effect| format!("{example}{effect}")));
     }
     parts.join(", ")

@@ -211,6 +211,10 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         | FaultStep::Split
         | FaultStep::Merge
         | FaultStep::MaxReplicas => change_by_pd(invoked, seen)?,
+        _ if invoked.step.name() == FaultStep::START_CHURN => {
+            "began churn: regions move, merge and split at random".to_owned()
+        }
+        _ if invoked.step.name() == FaultStep::STOP_CHURN => ended("ended churn", seen),
         // Observations say so themselves.
         FaultStep::Quiet
         | FaultStep::Timestamps

@@ -10,7 +10,7 @@ use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, RegionChange, StoreRole},
 };
-use nemesis::{Observer, abilities::Cluster};
+use nemesis::{Fault, Observer, Verb, abilities::Cluster};
 use std::{
     collections::BTreeMap,
     sync::{Mutex, PoisonError},
@@ -67,6 +67,10 @@ impl LeadersWatched {
 
     /// Notes which faults are over.
     pub fn in_force(&self, names: &[&str]) {
+        // Under churn, leaders move all the time.
+        if names.iter().filter_map(|it| Fault::named(it)).any(|it| it.action == Verb::Churn) {
+            return self.lock().clear();
+        }
         let mut left: BTreeMap<&str, usize> = BTreeMap::new();
         for name in names {
             *left.entry(name).or_default() += 1;

@@ -34,7 +34,7 @@ pub struct Free {
 
 /// Returns the plan as it will run on an attached cluster. Plans for other targets stay unchanged.
 pub fn before_consent(plan: &Plan) -> Result<Plan, RunError> {
-    if plan.schedule.is_empty() {
+    if plan.fault_count() == 0 {
         return Ok(plan.clone());
     }
     let Some(timing) = targets::survey::timing(&plan.config)? else { return Ok(plan.clone()) };
@@ -50,7 +50,7 @@ pub async fn paced(
     target: &UnderTest,
     progress: &Progress,
 ) -> Result<Option<Plan>, RunError> {
-    if plan.schedule.is_empty() || !plan.kind().has_schedule {
+    if plan.fault_count() == 0 || !plan.kind().has_schedule {
         return Ok(None);
     }
     progress.phase("reading the servers' timers", None);

@@ -7,6 +7,7 @@ mod api_mismatch;
 mod attached;
 mod attached_logs;
 mod binaries;
+mod churn;
 mod client_programs;
 pub mod clocks;
 mod compat;

@@ -30,7 +30,7 @@ macro_rules! steps {
             pub fn kind(&self) -> StepKind {
                 match self {
                     $(Self::$step => StepKind::$kind,)+
-                    Self::Other(_) => StepKind::Unknown,
+                    Self::Other(name) => Self::kind_of_later(name),
                 }
             }
         }
@@ -44,6 +44,22 @@ macro_rules! steps {
             }
         }
     };
+}
+
+/// The variants were released and cannot grow, so a later step is [`FaultStep::Other`] with its name.
+impl FaultStep {
+    #[doc(hidden)]
+    pub const START_CHURN: &str = "start-churn";
+    #[doc(hidden)]
+    pub const STOP_CHURN: &str = "stop-churn";
+
+    fn kind_of_later(name: &str) -> StepKind {
+        match name {
+            Self::START_CHURN => StepKind::Disturbs,
+            Self::STOP_CHURN => StepKind::Restores,
+            _ => StepKind::Unknown,
+        }
+    }
 }
 
 steps! {

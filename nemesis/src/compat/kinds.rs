@@ -6,7 +6,8 @@ use std::{collections::BTreeMap, str::FromStr};
 impl FaultKind {
     /// Returns the kind with this name, or the one that injects an aimed fault.
     pub fn named(name: &str) -> Option<Self> {
-        let spec = FaultSpec::named(name).filter(|it| it.name == name)?;
+        let spec =
+            FaultSpec::named(name).filter(|it| it.name == name && !it.fault.is_stored_by_name())?;
         (spec.is_aimed() || spec == *spec.basis()).then(|| spec.fault.stored_kind())
     }
 

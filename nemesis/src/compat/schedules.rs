@@ -71,10 +71,8 @@ impl Faults {
     }
 
     fn of(deck: &Deck) -> Self {
-        Self {
-            kinds: deck.specs.iter().map(|it| it.fault.stored_kind()).collect(),
-            overlap: deck.overlap,
-        }
+        let with_kinds = deck.specs.iter().filter(|it| !it.fault.is_stored_by_name());
+        Self { kinds: with_kinds.map(|it| it.fault.stored_kind()).collect(), overlap: deck.overlap }
     }
 
     fn deck(&self) -> Deck {

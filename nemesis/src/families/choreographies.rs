@@ -14,7 +14,7 @@ use crate::{
     injection::{Ended, Injection},
     select::choose_next_leader,
     shared_state::{Down, SharedState},
-    target::{Region, RegionId, StoreId},
+    target::{Region, StoreId},
 };
 use futures::future::BoxFuture;
 use histories::{FaultEvent, FaultStep, What, fault::field};
@@ -156,10 +156,10 @@ impl Injection {
     }
 
     async fn take_next_leader(&mut self, how: Down) -> Result<(Region, StoreId), Ended> {
-        let (id, _) = self.move_leadership().await?;
+        let chosen = self.move_leadership().await?;
         let pick = |shared: &SharedState, regions: &[Region], _: &mut _| {
             shared.take(how, |down| {
-                let (region, leader) = led(regions, id)?;
+                let (region, leader) = led(regions, &chosen)?;
                 (!down.contains(&leader)).then(|| (region, vec![leader]))
             })
         };
@@ -171,10 +171,11 @@ impl Injection {
     /// Takes the followers of the next leader's region to kill them. Returns the region, its leader
     /// and its followers.
     async fn take_followers(&mut self) -> Result<(Region, StoreId, Vec<StoreId>), Ended> {
-        let (id, _) = self.move_leadership().await?;
+        let chosen = self.move_leadership().await?;
         let pick = |shared: &SharedState, regions: &[Region], _: &mut _| {
             shared.take(Down::Killed, |down| {
-                let (region, leader) = led(regions, id).filter(|(_, it)| !down.contains(it))?;
+                let (region, leader) =
+                    led(regions, &chosen).filter(|(_, it)| !down.contains(it))?;
                 let mut followers = region.voters.clone();
                 followers.retain(|store| *store != leader && !down.contains(store));
                 (!followers.is_empty()).then_some(((region, leader), followers))
@@ -185,17 +186,17 @@ impl Injection {
         Ok((region, leader, followers))
     }
 
-    /// Moves leadership to a store that was hurt least often as a leader. Returns the region and
-    /// the intended leader; if the move is not done in time, the region's leader at that time.
-    async fn move_leadership(&mut self) -> Result<(RegionId, StoreId), Ended> {
+    /// Moves leadership to a store that was hurt least often as a leader. Returns the region.
+    async fn move_leadership(&mut self) -> Result<Chosen, Ended> {
         self.leaders_stay = !self.shared.target.capabilities().schedule;
-        let can_move = !self.leaders_stay;
+        // Churn gives every store its turn, and a request would replace one of its operators.
+        let can_move = !self.leaders_stay && !self.is_under_churn();
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
             choose_next_leader(regions, &shared.down(), &shared.leaders_hurt(), can_move, random)
         };
         let (region, to) = self.find(pick).await?;
         self.prepare_leader(&region, to).await?;
-        Ok((region.id, to))
+        Ok(Chosen { region, may_merge: self.is_under_churn() })
     }
 
     /// Asks for a transfer of leadership that a fault needs, and waits for it up to a limit.
@@ -226,8 +227,11 @@ impl Injection {
         old: &Region,
         patience: Duration,
     ) -> Result<Option<Region>, Ended> {
-        let elected =
-            || self.region_if(old.id, |it| it.leader.is_some() && it.leader != old.leader);
+        let chosen = &Chosen { region: old.clone(), may_merge: self.is_under_churn() };
+        let elected = || async move {
+            let (region, leader) = led(&self.shared.target.regions().await.ok()?, chosen)?;
+            (Some(leader) != old.leader).then_some(region)
+        };
         Ok(self.shared.until(patience, elected).await?)
     }
 
@@ -258,8 +262,22 @@ impl Injection {
     }
 }
 
-/// Finds the region of that id and its leader.
-fn led(regions: &[Region], id: RegionId) -> Option<(Region, StoreId)> {
-    let region = regions.iter().find(|region| region.id == id)?;
+/// The region of a choreography.
+struct Chosen {
+    region: Region,
+    /// True if it is to be followed into a region that takes it in.
+    may_merge: bool,
+}
+
+/// Finds the region as it is now, and its leader.
+fn led(
+    regions: &[Region],
+    Chosen { region: old, may_merge }: &Chosen,
+) -> Option<(Region, StoreId)> {
+    let holds_start = |it: &&Region| {
+        it.start_key <= old.start_key && (it.end_key.is_empty() || old.start_key < it.end_key)
+    };
+    let heir = || regions.iter().find(holds_start).filter(|_| *may_merge);
+    let region = regions.iter().find(|it| it.id == old.id).or_else(heir)?;
     Some((region.clone(), region.leader?))
 }

@@ -2,6 +2,7 @@
 //! [`Injection`], whatever the action returned.
 
 mod choreographies;
+mod churn;
 pub(crate) mod failpoints;
 mod held_changes;
 mod majorities;
@@ -11,6 +12,8 @@ mod pd;
 mod process;
 mod region;
 
+pub use churn::ChurnCounts;
+pub(crate) use churn::ChurnState;
 pub use held_changes::ChangeState;
 pub use majorities::{PATIENCE_FIELD, TAKES_MAJORITY_FIELD};
 pub use operations::Operation;
@@ -27,8 +30,10 @@ impl Injection {
     pub(crate) async fn act(&mut self) -> Result<(), Ended> {
         // Any long wait comes before the choice of victims, whose roles change meanwhile.
         self.admit_request().await?;
+        let _rest = self.steady_regions().await?;
         let (action, length_ms) = (self.fault.action, self.fault.length_ms);
         match action {
+            Verb::Churn => self.churn().boxed().await,
             Verb::PauseUntilFailover => self.pause_until_failover().boxed().await,
             Verb::PauseInChange(state) => self.pause_in_change(state).boxed().await,
             _ if let Some(how) = Down::by(action) => self.down(how).await,

@@ -18,7 +18,7 @@ pub use scope::Scope;
 pub use verb::Verb;
 pub use victims::{Server, Who};
 
-use crate::{Capability, ChangeState, Confirmation, Family, FaultSpec, VotersLost};
+use crate::{Capability, ChangeState, Confirmation, Family, FaultSpec, Operation, VotersLost};
 
 /// One fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -141,6 +141,23 @@ impl Fault {
     #[doc(hidden)]
     pub fn awaits_service(&self) -> bool {
         matches!(self.action, Verb::PauseUntilFailover | Verb::PauseInChange(_))
+    }
+
+    /// Returns true if it lasts for most of a run, so that later faults do not wait for it.
+    #[doc(hidden)]
+    pub fn is_background(&self) -> bool {
+        self.action == Verb::Churn
+    }
+
+    /// Returns true if it changes or follows particular regions, so that churn must rest.
+    pub(crate) fn needs_steady_regions(&self) -> bool {
+        match self.action {
+            Verb::Churn => false,
+            Verb::PauseUntilFailover
+            | Verb::Failpoint { .. }
+            | Verb::Operate(Operation::Add | Operation::Replace) => true,
+            _ => self.family() == Family::Region,
+        }
     }
 
     /// The expected length. The time spent waiting for the cluster is a guess.

@@ -117,6 +117,7 @@ fn every_fault_is_the_same_after_it_was_stored() {
             );
         }
     }
+    specs.retain(|it| !it.fault.is_stored_by_name());
     assert!(specs.len() > 150);
     for spec in specs {
         for it in dealt(spec.name) {

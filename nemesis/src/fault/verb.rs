@@ -6,7 +6,7 @@ use crate::{
     VotersLost,
 };
 
-/// An action with its size. The last five are sequences of steps, in which `election_ms` is the
+/// An action with its size. In a sequence of steps, `election_ms` is the
 /// longest wait for a new leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
@@ -93,6 +93,8 @@ pub enum Verb {
     KillLeaderLast {
         alone_ms: u64,
     },
+    #[doc(hidden)]
+    Churn,
 }
 
 pub(crate) struct Traits {
@@ -132,8 +134,8 @@ impl Verb {
         ("stall", Self::Stall(None), &Pool::NAMES),
     ];
 
-    /// The action under which plans and histories store it. Their lists of actions are released
-    /// and cannot grow, so a newer action is stored as the nearest of those, with its own name.
+    /// The action under which plans and histories store it. A few were released as forms of an
+    /// older one. Every other action, and any new one, is stored as itself.
     #[must_use]
     pub fn stored_as(self) -> Self {
         match self {
@@ -142,7 +144,7 @@ impl Verb {
             Self::Stall(_) => Self::CpuPressure { percent: 1 },
             Self::Isolate => Self::Partition(None),
             Self::DiskDelay { .. } => Self::SlowDisk { times: 1 },
-            released => released,
+            own => own,
         }
     }
 
@@ -264,6 +266,12 @@ impl Verb {
                 (Region, &[C::Operators], Zero, ChangeAtPd)
             }
             Self::MaxReplicas { .. } => (Region, &[C::MaxReplicas], Zero, ChangeAtPd),
+            Self::Churn => (
+                Region,
+                &[C::Binaries],
+                Zero,
+                Measured("replica moves and merges that PD finished"),
+            ),
             Self::Merge => (Region, &[C::Operators], Zero, Merge),
             Self::MergeLagging => (Region, &[C::Operators, C::Kill], One, Merge),
             Self::MergeRollback { .. } => (Region, &[C::Operators, C::Pause], One, Merge),

@@ -9,7 +9,8 @@
 //!   before and after;
 //! - faults follow one another with a gap; in `mix` every other one, by chance, begins while the
 //!   one before it is in force;
-//! - `replicas` in a combination is raised first, waited for, and lowered last.
+//! - `replicas` in a combination is raised first, waited for, and lowered last;
+//! - a fault of the background, such as `churn`, occurs once and spans all others.
 
 mod standard;
 
@@ -27,6 +28,8 @@ pub const FAULTS_MAX: usize = 200_000;
 const STEP_MS_MIN: u64 = 100;
 /// The shortest length of a choreography's step when lengths are cut: clients must notice the step.
 const STEP_OF_CHOREOGRAPHY_MS_MIN: u64 = 1_000;
+/// The time at the end of a run in which a fault of the background winds down.
+const BACKGROUND_TAIL_MS: u64 = 3_000;
 
 /// What determines a schedule, besides its faults.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -59,7 +62,7 @@ impl Deck {
         let mut random = ChaCha8Rng::seed_from_u64(config.seed);
         random.set_stream(1);
         let (deck, turns) = Default::default();
-        Dealer {
+        let others = Dealer {
             faults: self,
             cards: self.cards(),
             config,
@@ -68,7 +71,13 @@ impl Deck {
             replicas_raised: false,
             turns,
         }
-        .deal()
+        .deal();
+        let length_ms = config.duration_ms - BACKGROUND_TAIL_MS.min(config.duration_ms / 10);
+        let background = self.specs.iter().filter(|it| it.fault.is_background()).map(|it| {
+            let whole_run = Scheduled::new(0, it.fault.lasting(length_ms), config.seed as u32);
+            Scheduled { overlaps: true, ..whole_run }
+        });
+        background.chain(others).collect()
     }
 
     /// Faults with one basis share a card, and take its turns. Aimed faults add copies of it.
@@ -79,7 +88,7 @@ impl Deck {
                 cards.extend(vec![card; card.len() - 1]);
             }
         }
-        cards.retain(|it| Some(&it[0]) != self.raised_first());
+        cards.retain(|it| Some(&it[0]) != self.raised_first() && !it[0].fault.is_background());
         cards
     }
 }
@@ -138,7 +147,7 @@ impl Dealer<'_> {
     fn share_ms(&self, begin_ms: u64, end_ms_max: u64) -> Option<u64> {
         let faults = self.faults;
         let only =
-            !faults.overlap && faults.specs.iter().all(|it| it.fault.action.is_choreography());
+            !faults.overlap && faults.taking_turns().all(|it| it.fault.action.is_choreography());
         only.then(|| end_ms_max.saturating_sub(begin_ms) / u64::from(self.config.replicas.max(1)))
     }
 

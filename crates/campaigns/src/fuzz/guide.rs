@@ -191,7 +191,7 @@ impl Guide {
         let rounds = self.rounds.get_or_insert_with(|| Rounds::new(space, random));
         let mut plan = rounds.plan(seed, space, self.cluster.as_ref(), random)?;
         // The faults that are allowed may need a larger cluster, or not fit one plan together.
-        if plan.schedule.is_empty() || plan.check().is_err() {
+        if plan.fault_count() == 0 || plan.check().is_err() {
             return generate::plan(seed, space, None);
         }
         if space.target.is_ours() {

@@ -29,11 +29,11 @@ impl Clue {
         }
         let faults = || {
             let all = run.faults().iter().map(|it| &it.seen);
-            all.filter(|it| it.fault < plan.schedule.len() as u64)
+            all.filter(|it| it.fault < plan.fault_count() as u64)
         };
         // A history's clock starts before the keys are loaded, and the schedule's afterwards.
         let origin_ns = faults().next().map_or(0, |first| {
-            first.begin_ns.saturating_sub(plan.schedule[first.fault as usize].begin_ms * 1_000_000)
+            first.begin_ns.saturating_sub(plan.faults()[first.fault as usize].begin_ms * 1_000_000)
         });
         let stopped = run.ended_early().filter(|_| crate::replay::failed_fast(run));
         let stopped = stopped.map(|it| origin_ns + it.after_ms.min(WEEK_MS) * 1_000_000);
@@ -43,11 +43,13 @@ impl Clue {
         for it in begun() {
             lengths_ms[it.fault as usize] = ms_between(it.begin_ns, it.end_ns);
         }
-        let after_write = written_ns.and_then(|at_ns| begun().find(|it| it.end_ns >= at_ns));
+        // A fault that spans the run points at no part of it.
+        let brief = || begun().filter(|it| it.requested().is_none_or(|it| !it.is_background()));
+        let after_write = written_ns.and_then(|at_ns| brief().find(|it| it.end_ns >= at_ns));
         Some(Self {
             at_ms: ms_between(origin_ns, at_ns),
             lengths_ms,
-            quiet_ms: begun().map(|it| ms_between(it.end_ns, at_ns)).min().unwrap_or(0),
+            quiet_ms: brief().map(|it| ms_between(it.end_ns, at_ns)).min().unwrap_or(0),
             after_write: after_write.map(|it| it.fault as usize),
         })
     }

@@ -44,7 +44,7 @@ impl<'a> Suspects<'a> {
 
     /// Returns short plans, the most promising first. All but the last ones have few faults.
     pub fn short(&self) -> Vec<Plan> {
-        let Some(last) = self.begun.len().checked_sub(1) else {
+        let Some(last) = self.begun.iter().rposition(|it| !it.fault.is_background()) else {
             return self.smaller([self.cut()]);
         };
         let active = self.overlapping(last);
@@ -82,7 +82,7 @@ impl<'a> Suspects<'a> {
 
     /// Keeps the distinct plans that have fewer faults, or as many in less time.
     fn smaller(&self, plans: impl IntoIterator<Item = Plan>) -> Vec<Plan> {
-        let size = |it: &Plan| (it.schedule.len(), it.config.time_ms);
+        let size = |it: &Plan| (it.fault_count(), it.config.time_ms);
         let mut kept = Vec::new();
         for plan in plans {
             if size(&plan) < size(self.plan) && plan.check().is_ok() && !kept.contains(&plan) {
@@ -115,11 +115,15 @@ impl<'a> Suspects<'a> {
         faults
     }
 
-    /// Returns a plan of only these faults. Neighbours keep their overlaps and short gaps.
+    /// Returns a plan of only these faults, and of those in the background. Neighbours keep their
+    /// overlaps and short gaps.
     fn moved_to_start(&self, faults: &[usize]) -> Plan {
         let (mut schedule, mut end_ms) = (Vec::<Scheduled>::new(), 0);
         for (place, &index) in faults.iter().enumerate() {
             let mut fault = self.begun[index];
+            if fault.fault.is_background() {
+                continue;
+            }
             let previous = faults[place.saturating_sub(1)];
             let since_ms = self.begun[previous].begin_ms;
             let follows = previous < index && self.begun[index - 1].begin_ms == since_ms;
@@ -138,7 +142,12 @@ impl<'a> Suspects<'a> {
             end_ms = end_ms.max(fault.begin_ms.max(earliest_ms) + length_ms);
             schedule.push(fault);
         }
-        self.derived(&schedule, end_ms + QUIET_MS_MAX.min(self.clue.quiet_ms.into()) + TAIL_MS)
+        let time_ms = end_ms + QUIET_MS_MAX.min(self.clue.quiet_ms.into()) + TAIL_MS;
+        if let Some(mut it) = self.begun.iter().copied().rfind(|it| it.fault.is_background()) {
+            (it.begin_ms, it.fault.length_ms) = (0, time_ms);
+            schedule.insert(0, it);
+        }
+        self.derived(&schedule, time_ms)
     }
 
     fn derived(&self, schedule: &[Scheduled], time_ms: u64) -> Plan {

@@ -52,7 +52,7 @@ fn describe(plan: &Plan) -> String {
     let faults = match &plan.scenario {
         Some(scenario) => format!("scenario {}", scenario.name.name()),
         None if kinds.is_empty() => "no faults".into(),
-        None => format!("{} ({})", counted(plan.schedule.len() as u64, "fault"), kinds.join(", ")),
+        None => format!("{} ({})", counted(plan.fault_count() as u64, "fault"), kinds.join(", ")),
     };
     with_size(plan, &faults)
 }

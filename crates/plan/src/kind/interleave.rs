@@ -126,10 +126,7 @@ pub(super) fn has_workload_flags(workload: &WorkloadConfig) -> bool {
 pub(super) fn check_cluster(plan: &Plan) -> Result<(), String> {
     let Config { cluster, nemesis, .. } = &plan.config;
     let unfit = match () {
-        () if !nemesis.faults.is_empty()
-            || !plan.schedule.is_empty()
-            || plan.scenario.is_some() =>
-        {
+        () if !nemesis.faults.is_empty() || plan.fault_count() > 0 || plan.scenario.is_some() => {
             "chooses its own faults: omit --nemesis"
         }
         () if cluster.replicas != cluster.stores => {

@@ -159,7 +159,7 @@ fn check(plan: &Plan) -> Result<(), String> {
     let Some(faults) = &plan.raft_faults else { return Ok(()) };
     let episodes: Vec<_> = faults.episodes.iter().chain(&faults.corpus).collect();
     let Config { target, cluster, workload, nemesis, .. } = &plan.config;
-    let has_faults = !nemesis.faults.is_empty() || !plan.schedule.is_empty();
+    let has_faults = !nemesis.faults.is_empty() || plan.fault_count() > 0;
     let why = match () {
         () if !target.capabilities().own_processes => {
             "needs a proxy between the stores: use --target binaries or embedded"

@@ -56,14 +56,14 @@ fn usual(plan: &Plan) -> FaultTimes {
 }
 
 fn without_schedule(plan: &Plan) -> Option<String> {
-    let is_calm = plan.config.nemesis.faults.is_empty() && plan.schedule.is_empty();
+    let is_calm = plan.config.nemesis.faults.is_empty() && plan.fault_count() == 0;
     because(is_calm && plan.scenario.is_none(), NO_FAULT)
 }
 
 /// Without its flag, a time follows the run's length under service bounds, and the servers' timers
 /// on real TiKV. A plan from a file does not say whether it had the flag.
 fn if_pinned(plan: &Plan, is_free: bool) -> Printed {
-    let is_paced = plan.config.target.capabilities().real_tikv && !plan.schedule.is_empty();
+    let is_paced = plan.config.target.capabilities().real_tikv && plan.fault_count() > 0;
     let is_pinned = !is_free && plan.execution != Execution::default();
     Printed::always_if(plan.liveness.has_service_bounds() || is_paced && is_pinned)
 }

@@ -53,7 +53,7 @@ fn bound(option: &Declaration, plan: &Plan) -> Vec<Goal> {
 }
 
 fn without_faults(plan: &Plan) -> Option<String> {
-    because(plan.kind().has_schedule && plan.schedule.is_empty() && !plan.loses_store(), NO_FAULT)
+    because(plan.kind().has_schedule && plan.fault_count() == 0 && !plan.loses_store(), NO_FAULT)
 }
 
 fn spares_leaders(plan: &Plan) -> bool {

@@ -167,7 +167,9 @@ fn use_client_retries(workload: &mut WorkloadConfig) -> Result<(), PlanError> {
 fn simulated(mut plan: Plan) -> Result<Plan, PlanError> {
     let paths =
         plan.read_paths.first().and(Some("read paths need real TiKV and cannot be simulated"));
-    if let Some(why) = plan.kind().not_simulated.or(paths) {
+    let churn = plan.has_fault(|it| it.action == nemesis::Verb::Churn);
+    let churn = churn.then_some("churn needs real TiKV and cannot be simulated");
+    if let Some(why) = plan.kind().not_simulated.or(paths).or(churn) {
         return Err(PlanError::Config(why.into()));
     }
     let Config { target, workload, .. } = &mut plan.config;

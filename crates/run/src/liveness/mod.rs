@@ -51,6 +51,8 @@ pub(crate) struct Monitor<'a, C> {
     mode: KeyMode,
     /// Replica reads can crash some releases, so an attached cluster gets them only on request.
     reads_followers: bool,
+    /// Under churn, any voter may need a snapshot before PD knows that.
+    has_churn: bool,
     /// The workload's keys, and those of the idle regions.
     range: (Key, Key),
     idle_range: Option<(Key, Key)>,
@@ -87,6 +89,7 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
             mode: if is_transactional { KeyMode::Transactional } else { KeyMode::Raw },
             reads_followers: config.target.is_ours()
                 || config.workload.replica_read != plan::config::ReplicaRead::Leader,
+            has_churn: stage.plan.has_fault(|it| it.action == nemesis::Verb::Churn),
             range: (range.start.into_bytes(), range.end.into_bytes()),
             idle_range: stage.plan.idle_range(),
             regions: Mutex::default(),

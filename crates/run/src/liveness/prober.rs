@@ -175,7 +175,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             self.recording.previews.set(&source, || self.outage(&attempts, None).events());
             let (stores, needs_snapshot) = {
                 let attempts = locked(&attempts);
-                (attempts.region.stores(), !attempts.outage.pending.is_empty())
+                (attempts.region.stores(), self.has_churn || !attempts.outage.pending.is_empty())
             };
             let timing = self.timing();
             let patience = Duration::from_millis(timing.bound(Check::Service, needs_snapshot).ms);

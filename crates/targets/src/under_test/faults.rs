@@ -15,7 +15,7 @@ use histories::Key;
 use nemesis::{
     Capabilities, Disturbance, NetworkPlace, Operation, Pds, Pending, ProcessIdentity, Region,
     RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
-    abilities::{ChangeSteps, Cluster, Disturbances, Kills, Maintenance, Operators, Pauses},
+    abilities::{ChangeSteps, Churn, Cluster, Disturbances, Kills, Maintenance, Operators, Pauses},
     gate::Guarded,
 };
 use std::{
@@ -150,6 +150,13 @@ impl Cluster for UnderTest {
             Some(_) => Err(TargetError::Unsupported("hold a replica change")),
             None => Ok(self),
         }
+    }
+
+    fn churn(&self) -> Result<&dyn Churn, TargetError> {
+        if self.attachment.is_some() || self.offers.defects {
+            return Err(TargetError::Unsupported("run PD's random schedulers"));
+        }
+        Ok(self)
     }
 
     fn maintenance(&self) -> Result<&dyn Maintenance, TargetError> {

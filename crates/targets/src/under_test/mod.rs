@@ -8,6 +8,7 @@
 mod aims;
 mod attachment;
 mod change_steps;
+mod churn;
 mod disturbances;
 mod diverged;
 mod failpoints;
@@ -21,6 +22,7 @@ mod operations;
 pub(crate) mod own_processes;
 mod panics;
 mod progress;
+mod revival;
 mod stalls;
 
 use super::{
@@ -34,6 +36,7 @@ use super::{
 use crate::{
     UnderTestError,
     attached::SshMachines,
+    churn::Churner,
     client_programs,
     clocks::{Clocks, refuse_without_library},
     disks::Disks,
@@ -105,6 +108,7 @@ pub struct UnderTest {
     groups: Arc<Groups>,
     processor: Arc<ProcessorPressure>,
     stalls: stalls::Stalls,
+    churner: Churner,
     abandoning: Arc<Abandoning>,
     keeps_operators: AtomicBool,
     batch_counts: Arc<BatchCounts>,
@@ -386,6 +390,7 @@ impl UnderTest {
         };
         Ok(Self {
             offers,
+            churner: Churner::new(pd.clone(), pd_endpoints.clone()),
             pd,
             pd_endpoints,
             places: Arc::clone(&own.places),

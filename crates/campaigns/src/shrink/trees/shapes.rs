@@ -21,12 +21,12 @@ pub struct WithoutFaults {
 
 impl WithoutFaults {
     pub fn of(plan: &Plan) -> Self {
-        Self { plan: plan.clone(), length: plan.schedule.len(), at: 0, without: false }
+        Self { plan: plan.clone(), length: plan.fault_count(), at: 0, without: false }
     }
 
     /// Moves to the next existing run of faults; false if every single fault was tried.
     fn next(&mut self) -> bool {
-        let count = self.plan.schedule.len();
+        let count = self.plan.fault_count();
         if self.at >= count {
             self.at = 0;
             self.length = self.length.min(count) / 2;

@@ -31,6 +31,22 @@ fn shrunk(plan: &Plan, fails: impl Fn(&Plan) -> bool) -> Plan {
     }
 }
 
+#[test]
+fn churn_stays_only_if_the_failure_needs_it() {
+    let mut config = plan(1).config;
+    config.target = plan::config::TargetConfig::Binaries(plan::config::BinariesConfig {
+        tikv_server: "tikv".into(),
+        pd_server: "pd".into(),
+        ..Default::default()
+    });
+    config.nemesis.faults = vec!["churn".into(), "kill-one".into()];
+    let plan = Plan::draw(config).expect("can be drawn");
+    for name in ["churn", "kill-one"] {
+        let smallest = shrunk(&plan, |it| it.check().is_ok() && it.has_fault(|it| it.name == name));
+        assert_eq!(smallest.planned(), [(name, 1)].into());
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 

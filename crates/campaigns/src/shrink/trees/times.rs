@@ -14,14 +14,13 @@ const RATES: [u64; 4] = [10, 25, 50, 100];
 
 /// Shortens the gap before the fault at a place; all later faults begin earlier by as much.
 pub fn gap_before(plan: &Plan, place: usize) -> Option<PlanTree> {
-    let begin_ms = plan.schedule.get(place)?.begin_ms;
-    let before_ms = place.checked_sub(1).map_or(0, |before| plan.schedule[before].begin_ms);
+    let faults = plan.faults();
+    let begin_ms = faults.get(place)?.begin_ms;
+    let before_ms = place.checked_sub(1).map_or(0, |before| faults[before].begin_ms);
     let gap_ms = begin_ms.saturating_sub(before_ms);
     let with = |most_ms: u64| {
         let mut simpler = plan.clone();
-        for fault in &mut simpler.schedule[place..] {
-            fault.begin_ms -= gap_ms - most_ms;
-        }
+        simpler.retime_faults(|ms| if ms < begin_ms { ms } else { ms - (gap_ms - most_ms) });
         simpler
     };
     let smaller = MOST_MS.into_iter().filter(|most_ms| *most_ms < gap_ms);
@@ -47,15 +46,13 @@ pub fn length_of(plan: &Plan, place: usize) -> Option<PlanTree> {
 /// Fits the same faults into less time, each begun earlier in proportion.
 pub fn shortened(plan: &mut Plan, time_ms: u64) {
     let before_ms = plan.config.time_ms.max(1);
-    for fault in &mut plan.schedule {
-        fault.begin_ms = fault.begin_ms * time_ms / before_ms;
-    }
+    plan.retime_faults(|ms| ms * time_ms / before_ms);
     plan.config.time_ms = time_ms;
 }
 
 /// Ends the run earlier, but not before the last fault begins; the faults stay in their places.
 pub fn cut(plan: &mut Plan, time_ms: u64) {
-    let last_begins_ms = plan.schedule.last().map_or(0, |fault| fault.begin_ms);
+    let last_begins_ms = plan.faults().last().map_or(0, |fault| fault.begin_ms);
     let floor_ms = (last_begins_ms + 1).next_multiple_of(TIME_STEP_MS);
     plan.config.time_ms = time_ms.max(floor_ms).min(plan.config.time_ms);
 }

@@ -121,7 +121,7 @@ impl<'a> ReadPaths<'a> {
             return Some("the liveness checks are off".into());
         };
         let pauses_log = |it: &nemesis::Fault| {
-            it.length_ms > LOG_RETRIES_MS
+            it.length_ms > LOG_RETRIES_MS && it.action != Verb::Churn
                 || matches!(it.action, Verb::DiskFull { .. } | Verb::DiskError(_) | Verb::FlipBit)
         };
         let mut faults = self.session.stage.plan.faults().into_iter().map(|it| it.fault);

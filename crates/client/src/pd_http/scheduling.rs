@@ -1,0 +1,33 @@
+//! The requests that switch PD's schedulers on, and show what they have done.
+
+use super::{PdHttp, PdHttpError, text};
+use futures::future::join_all;
+use serde_json::{Value, json};
+use std::time::Duration;
+
+impl PdHttp {
+    /// Adds a scheduler that takes no arguments, unless PD runs it.
+    #[doc(hidden)]
+    pub async fn add_scheduler(&self, name: &str) -> Result<(), PdHttpError> {
+        match self.post("schedulers", &json!({ "name": name })).await {
+            Err(PdHttpError::Refused { message, .. }) if message.contains("existed") => Ok(()),
+            response => response,
+        }
+    }
+
+    /// Changes several settings of the section `schedule` at once.
+    #[doc(hidden)]
+    pub async fn set_schedule(&self, settings: &Value) -> Result<(), PdHttpError> {
+        self.post("config/schedule", settings).await
+    }
+
+    /// The page of metrics of each member that responds in time, in the order of the addresses.
+    #[doc(hidden)]
+    pub async fn metrics_of_members(&self, timeout: Duration) -> Vec<Option<String>> {
+        let urls = self.bases.iter().map(|it| it.replace("/pd/api/v1", "/metrics"));
+        let read = |url: String| async move {
+            text(&url, self.http.get(&url).timeout(timeout)).await.ok()
+        };
+        join_all(urls.map(read).collect::<Vec<_>>()).await
+    }
+}
