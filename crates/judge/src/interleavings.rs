@@ -72,7 +72,7 @@ fn events(name: &str, value: &impl Serialize) -> [What; 2] {
 }
 
 /// Collects the events of interleavings.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct InterleavingFinder {
     is_expected: bool,
     is_raw: bool,
@@ -107,6 +107,10 @@ impl Check for InterleavingFinder {
 
     fn restarts_stores(&self) -> bool {
         self.is_expected
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        self.is_expected.then(|| Box::new(self.clone()) as _)
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {

@@ -96,7 +96,8 @@ impl Prefix {
             let since_ns = before.get(&it.identity).copied().unwrap_or(now_ns);
             // The timestamp of an open commit can still show that a get was merged.
             let may_be_known = it.kind == Kind::Isolation && self.events.is_some();
-            let is_final = [OPERATIONS, checks::exits::NAME].contains(&&*it.check) && !may_be_known;
+            let is_final = [OPERATIONS, checks::exits::NAME].contains(&&*it.check) && !may_be_known
+                || it.kind == Kind::Episode;
             if is_final || now_ns.saturating_sub(since_ns) >= CONFIRMED_AFTER_NS {
                 return Some(it.clone());
             }

@@ -57,6 +57,16 @@ fn an_outage_stops_the_run_before_it_has_ended() {
 }
 
 #[test]
+fn an_episode_stops_the_run_unless_its_bug_is_known_in_that_version() {
+    for (version, stops) in [("8.5.7", false), ("5.0.0", true)] {
+        let versions = json!([{ "component": "tikv", "version": version }]);
+        let header = json!({ "interleave": true, "versions": versions });
+        let run = Run::new(header, &[&samples::episode("foreign-rollback")]);
+        assert_eq!(stop(&run, 2, false).is_some(), stops, "{version}");
+    }
+}
+
+#[test]
 fn a_stop_without_a_failure_is_unknown() {
     let run = Run::new(json!({}), &[&traffic(), &nemesis(2, EVENT, json!({ "reason": "slow" }))]);
     assert_eq!(run.assess().verdict(), RunVerdict::Unknown);

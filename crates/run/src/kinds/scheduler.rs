@@ -8,10 +8,13 @@ use crate::{
     recording::Recording,
     session::{Session, save_finding},
 };
+use checker::Verdict;
 use episodes::{Finding, FindingReport, Observer, SequenceRow, Totals, raw::RawFinding};
+use histories::What;
 use judge::{
     ended_early::{EndedEarly, Why},
     interleavings::{finding_events, raw_finding_events, totals_events},
+    prefix::Prefix,
 };
 use plan::{Interleave, Plan};
 use run_directory::RunDirectory;
@@ -34,7 +37,7 @@ struct Findings {
     recording: Arc<Recording>,
     progress: Progress,
     stop: Arc<AtomicBool>,
-    stops_at_first: bool,
+    early_checks: Option<Prefix>,
     shrinks: bool,
     /// The steps that each finding had when it was last saved.
     steps: BTreeMap<u32, usize>,
@@ -71,7 +74,10 @@ impl Session<'_> {
             recording: Arc::clone(recording),
             progress: self.progress.clone(),
             stop: Arc::clone(&stop.0),
-            stops_at_first: self.options.fail_fast,
+            early_checks: self
+                .options
+                .fail_fast
+                .then(|| Prefix::new(self.stage.header(0), &self.run.history(), false)),
             shrinks: listed.shrink,
             steps: BTreeMap::new(),
         };
@@ -125,9 +131,13 @@ impl Findings {
             report.severity.name(),
             report.symptom
         ));
-        if self.stops_at_first
-            && report.known.is_none()
-            && report.severity != episodes::Severity::Leak
+    }
+
+    /// Records a finding. Under `--fail-fast`, one that nothing excuses ends the run.
+    fn record(&mut self, events: [What; 2]) {
+        self.recording.nemesis_all(events.clone());
+        if let Some(checks) = &mut self.early_checks
+            && checks.failure(Verdict::default(), events.into(), self.recording.now_ns()).is_some()
         {
             self.stop.store(true, Ordering::Relaxed);
         }
@@ -136,7 +146,7 @@ impl Findings {
 
 impl Observer for Findings {
     fn found(&mut self, finding: &Finding, is_new: bool) {
-        self.recording.nemesis_all(finding_events(finding));
+        self.record(finding_events(finding));
         let plan = self.plan.with_episodes(vec![finding.episode().clone()]);
         self.save(finding.number(), &plan, finding.episode().steps.len());
         let Some(report) = finding.report().ok().flatten().filter(|_| is_new) else { return };
@@ -144,7 +154,7 @@ impl Observer for Findings {
     }
 
     fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
-        self.recording.nemesis_all(raw_finding_events(finding));
+        self.record(raw_finding_events(finding));
         let plan = self.plan.with_sequences(vec![finding.sequence().clone()]);
         self.save(finding.number(), &plan, finding.sequence().steps.len());
         if is_new && let Some(report) = finding.reports().unwrap_or_default().first() {
