@@ -105,8 +105,15 @@ impl Fault {
             Who::Follower => "follower",
             _ => "store",
         };
-        let fault = Self::named(&format!("stall@{victim}={}", pool.name())).expect("a valid name");
-        Self { length_ms, stand_in: Some(Who::One), ..fault }
+        let name = format!("stall@{victim}={}", pool.name());
+        Self::of_one_store(&name, length_ms).expect("a valid name")
+    }
+
+    /// A fault that hits one store and has no drawn size, as a schedule has it.
+    #[doc(hidden)]
+    pub fn of_one_store(name: &str, length_ms: u64) -> Option<Self> {
+        let stand_in = name.contains('@').then_some(Who::One);
+        Some(Self { length_ms, stand_in, ..Self::named(name)? })
     }
 
     /// Returns true if it stops a thread pool.

@@ -3,12 +3,13 @@
 //!
 //! In: run directories with their plans, one request a line. Out: each run's history, verdict and
 //! output in its directory, and a file with its exit code. Starting a cluster takes longer than
-//! many a run, so the next run takes the last one's if it needs the same and nothing happened that
-//! might outlast a run: only a valid run with every fault healed leaves its cluster to the next,
-//! or on real binaries a vacuous one.
-//! The next one has keys of its own, and PD's number of replicas is set back. Everything else is a
-//! new cluster, and so is every tenth run, because regions that were split stay.
+//! many a run, so the next run takes the last one's if `cluster` allows it.
 
+mod cluster;
+mod logs;
+mod trees;
+
+use self::cluster::Held;
 use super::{
     RunOptions,
     children::{ChildEnd, Children, last_output_line, output_text},
@@ -16,11 +17,7 @@ use super::{
 use crate::{CampaignError, parts::delete_keys};
 use checker::Validity;
 use judge::RunVerdict;
-use nemesis::Verb;
-use plan::{
-    Plan, Unstored,
-    config::{ApiVersion, ClusterShape, DiskMode, TargetConfig},
-};
+use plan::{Plan, Unstored};
 use report::conclude_with;
 use run::{
     Purpose, Run,
@@ -34,10 +31,8 @@ use std::{
     io::{BufRead, ErrorKind, Write},
     path::{Path, PathBuf},
     process::{Child, ChildStdin, Stdio},
-    sync::Arc,
     time::Duration,
 };
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tempfile::TempDir;
 use terminal::progress::Progress;
 use tokio::runtime::Runtime;
@@ -45,11 +40,6 @@ use workload::Workload;
 
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::Order;
-
-/// The number of runs on one cluster.
-const RUNS_MAX: u64 = 10;
-/// The time in which a cluster must be whole again; a new one is whole sooner than that.
-const WHOLE_AGAIN_WITHIN: Duration = Duration::from_secs(5);
 
 /// A run to carry out.
 #[derive(Debug, Serialize, Deserialize)]
@@ -112,7 +102,8 @@ impl HeldCluster {
         run: &RunDirectory,
         output: PathBuf,
     ) -> Result<Request, CampaignError> {
-        let mut plan = self.with_own_keys(plan);
+        // A round has its own already, and a replay must put them in the same place.
+        let mut plan = if plan.is_round() { plan.clone() } else { self.with_own_keys(plan) };
         plan.execution.fail_fast |= self.fail_fast && !plan.kind().continues_after_failure;
         write_whole(&run.plan(), &plan.to_json()?)?;
         Ok(Request { run: run.path().to_owned(), output, unstored: plan.unstored() })
@@ -181,16 +172,6 @@ impl Drop for HeldCluster {
     }
 }
 
-/// A cluster that no run uses now.
-struct Held {
-    target: Arc<UnderTest>,
-    needed: (TargetConfig, ClusterShape),
-    /// True if its keys are transactional. Real TiKV cannot hold both kinds under API v1.
-    is_transactional: bool,
-    home: RunDirectory,
-    runs: u64,
-}
-
 /// Carries out the runs that standard input names, one after the other. `exit_code` reports how a
 /// run ended, and returns the code that a process of its own would have ended with.
 pub fn serve(
@@ -217,7 +198,9 @@ pub fn serve(
             break;
         }
     }
-    runtime.block_on(end(held.take(), None));
+    if let Some(cluster) = held {
+        runtime.block_on(cluster.end(None));
+    }
     runtime.shutdown_timeout(Duration::from_secs(5));
     Ok(())
 }
@@ -236,9 +219,13 @@ async fn one(
     let options = chosen.settings;
     let run =
         Run { plan: &plan, directory: files, options, progress: &progress, audience: &Nobody };
-    let cluster = match again(held.take(), &plan).await {
-        Some(held) => held,
-        None => start(&run, clusters, interrupt).await?,
+    let inherited = match held.take() {
+        Some(cluster) => cluster.again(&run).await?,
+        None => None,
+    };
+    let mut cluster = match inherited {
+        Some(cluster) => cluster,
+        None => Held::start(&run, clusters, interrupt).await?,
     };
     cluster.target.set_range(Workload::of_plan(&plan).range());
     let recorded = run.carry_out_on(&cluster.target, Purpose::Test, interrupt).await;
@@ -246,103 +233,34 @@ async fn one(
     let troubles = match recorded {
         Ok(troubles) => troubles,
         Err(failure) => {
-            end(Some(cluster), Some(files)).await;
+            cluster.give_earlier_rounds(files);
+            cluster.end(Some(files)).await;
             return Err(failure.into());
         }
     };
     // The judge reads the events of the servers there.
-    keep_logs(&cluster.home, files);
+    cluster.give_logs(files);
     let history = files.clone();
     let judge = move || judge::assess_run(&history, &chosen.judging());
     let judged = tokio::task::spawn_blocking(judge).await?;
     let is_valid = judged.as_ref().is_ok_and(|it| it.validity() == Validity::Valid);
-    // A short run on real TiKV often tests too little for a verdict, and a new cluster is dear.
-    let is_only_vacuous = is_real(&plan)
-        && judged.as_ref().is_ok_and(|it| {
-            it.validity() == Validity::Unknown && it.is_vacuous() && !it.is_unhealthy()
-        });
-    let is_whole = (is_valid || is_only_vacuous)
-        && troubles.is_empty()
-        && cluster.target.lost_processes().is_empty();
-    // A disk that lost power, or that hung, may show it later.
-    let hurts_disks = matches!(cluster.needed.1.disk_faults, DiskMode::Fuse | DiskMode::System);
-    let alters_cluster = plan.has_fault(
-        |fault| matches!(fault.action, Verb::Operate(operation) if operation.is_lasting()),
-    );
-    if is_whole
-        && !hurts_disks
-        && !alters_cluster
-        && plan.kind().leaves_cluster_reusable
-        && !plan.loses_store()
-        && plan.liveness.idle_regions == 0
-    {
-        delete_keys(&plan.config, &cluster.target, &progress).await;
+    let survives =
+        troubles.is_empty() && judged.as_ref().is_ok_and(|it| cluster.survives(&plan, it));
+    if !survives || judged.as_ref().is_ok_and(|it| it.validity() == Validity::Invalid) {
+        cluster.give_earlier_rounds(files);
+    }
+    if survives {
+        if !plan.is_round() {
+            delete_keys(&plan.config, &cluster.target, &progress).await;
+        }
         *held = Some(cluster);
     } else {
-        end(Some(cluster), Some(files).filter(|_| !is_valid)).await;
+        cluster.end(Some(files).filter(|_| !is_valid)).await;
     }
     let repeat = plan.repeated_by(&files.plan())?;
-    Ok(conclude_with(files, judged, &troubles, &repeat, chosen.output)?)
-}
-
-/// Returns the cluster if the plan can run on it, and ends it otherwise.
-async fn again(held: Option<Held>, plan: &Plan) -> Option<Held> {
-    let mut held = held?;
-    held.runs += 1;
-    let holds_both = !is_real(plan) || plan.config.cluster.api_version == ApiVersion::V2;
-    if held.needed == plan.cluster_needed()
-        && (held.is_transactional == plan.config.workload.name.is_transactional() || holds_both)
-        && held.runs <= RUNS_MAX
-        && held.target.pd().set_max_replicas(plan.config.cluster.replicas.into()).await.is_ok()
-        && held.target.await_whole(WHOLE_AGAIN_WITHIN).await.is_ok()
-    {
-        return Some(held);
+    let verdict = conclude_with(files, judged, &troubles, &repeat, chosen.output);
+    if let Some(cluster) = held.as_ref().filter(|_| plan.is_round()) {
+        cluster.remember(files);
     }
-    end(Some(held), None).await;
-    None
-}
-
-async fn start(
-    run: &Run<'_>,
-    clusters: &Path,
-    interrupt: &Interrupt,
-) -> Result<Held, CampaignError> {
-    let home = RunDirectory::create_apart(clusters, "cluster")?;
-    let target = run.start(&home, interrupt).await?;
-    let is_transactional = run.plan.config.workload.name.is_transactional();
-    Ok(Held { target, needed: run.plan.cluster_needed(), is_transactional, home, runs: 1 })
-}
-
-fn is_real(plan: &Plan) -> bool {
-    plan.config.target.capabilities().real_tikv
-}
-
-/// Ends a cluster and removes its data. Its logs go to the run that needs them, if there is one.
-async fn end(held: Option<Held>, logs_to: Option<&RunDirectory>) {
-    let Some(held) = held else { return };
-    if logs_to.is_some() {
-        held.target.await_panics().await;
-    }
-    held.target.discard().await;
-    if let Some(run) = logs_to {
-        keep_logs(&held.home, run);
-    }
-    // It writes `cluster.json` once more when it is dropped.
-    drop(held.target);
-    let _ = std::fs::remove_dir_all(held.home.path());
-}
-
-/// Copies into a run directory the files that a cluster of its own would have left there.
-fn keep_logs(from: &RunDirectory, to: &RunDirectory) {
-    let _ = std::fs::copy(from.cluster(), to.cluster());
-    let (from, to) = (from.path().join("logs"), to.path().join("logs"));
-    let _ = std::fs::create_dir_all(&to);
-    for log in std::fs::read_dir(from).into_iter().flatten().flatten() {
-        let copy = to.join(log.file_name());
-        // A link is the second name of a store's log, whose lines must not be counted twice.
-        let _ = match std::fs::read_link(log.path()) {
-            Ok(name) => std::os::unix::fs::symlink(name, copy),
-            Err(_) => std::fs::copy(log.path(), copy).map(drop),
-        };
-    }
+    Ok(verdict?)
 }

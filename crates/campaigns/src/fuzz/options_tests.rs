@@ -83,7 +83,7 @@ fn every_option_of_the_plan_itself_is_swept_or_excluded_with_a_reason() {
     let schema: Value =
         serde_json::from_str(&Plan::json_schema().expect("a schema")).expect("JSON");
     let space = fixtures::real(BinariesConfig::default());
-    let probes = planned(1, &space, 0).expect("a sweep").into_iter();
+    let probes = planned(1, &space, 2).expect("a sweep").into_iter();
     let plans: Vec<Value> = probes.filter_map(|it| Some(json!(it.plan.ok()?))).collect();
     let mut constant = BTreeSet::new();
     for (name, field) in schema["properties"].as_object().expect("fields") {

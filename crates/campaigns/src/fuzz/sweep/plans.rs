@@ -1,10 +1,12 @@
-//! Turns the probes into plans: first the fixed pass, then random combinations without end.
+//! Turns the probes into plans: first the fixed pass, then rounds without end. A target
+//! without rounds gets random combinations of the probes instead.
 //!
 //! In: a seed and the user's target. Out: [`Step`]s in a fixed order, and the plan of each. Pure.
 
 use super::{
     loads::Load,
-    probes::{FIRST_PASS, Probe, Round, Setup, is_default},
+    probes::{Batch, FIRST_PASS, Probe, Setup, has_rounds, is_default},
+    rounds::{self, Keys},
 };
 use crate::{CampaignError, fuzz::Space};
 use cluster::profile::Profile;
@@ -14,7 +16,7 @@ use plan::{
     config::{
         ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
         OperationName, OperationWeights, ReplicaRead, TransactionConfig, TransactionMode,
-        Transport, WorkloadConfig,
+        Transport, WorkloadConfig, WorkloadName,
     },
     fits_clients, fits_cluster,
     options::Given,
@@ -27,7 +29,7 @@ use script::{Support, TransactionOption};
 use targets::survey::{surveyed, tikv_version};
 
 /// The number of random probes on one cluster, and the length of each.
-const PROBES_PER_ROUND: usize = 4;
+const PROBES_PER_BATCH: usize = 4;
 /// With this weight, generated searches get about two thirds of the time after the first pass.
 const GENERATED_WEIGHT: usize = 20;
 const RANDOM_SECONDS: u64 = 30;
@@ -41,6 +43,8 @@ const TRANSFER_INTERVAL_MS: u64 = 100;
 const PAUSE_MS: (u64, u64) = (1_200, 3_200);
 
 const IDLE_REGIONS: u32 = 200;
+/// What follows the user's prefix in the keys of all rounds.
+const ROUND_KEYS: &str = "kept/";
 
 /// The options that a load chooses itself, or that only interleavings may have.
 const OWN_CHOICES: [TransactionOption; 4] = {
@@ -51,25 +55,30 @@ const OWN_CHOICES: [TransactionOption; 4] = {
 /// One probe in its place in the sweep.
 #[derive(Debug, Clone)]
 pub struct Step {
-    /// The number of its round. Shards divide the rounds, so that each starts its own clusters.
-    pub round: u64,
+    /// The number of its cluster. Shards divide the clusters, so that each starts its own.
+    pub cluster: u64,
+    /// Its number among the search's rounds, from 1, if its cluster is a long-lived one.
+    pub round: Option<u64>,
     pub seed: u64,
     pub probe: Probe,
     setup: Setup,
     /// The only API that the user wants tested.
     api_version: Option<ApiVersion>,
-    /// The seed of the round's stress settings; `None` for the setup's own.
+    /// The seed of the cluster's stress settings; `None` for the setup's own.
     stress_seed: Option<u64>,
 }
 
 /// Returns the steps of a sweep, without end.
 pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
-    (0..).flat_map(move |round: u64| {
+    (0..).flat_map(move |cluster: u64| {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
-        random.set_stream(round);
-        let fixed = FIRST_PASS.get(round as usize);
+        random.set_stream(cluster);
+        let fixed = FIRST_PASS.get(cluster as usize);
+        if fixed.is_none() && has_rounds(space) {
+            return long_lived(cluster, space, &mut random);
+        }
         // A cluster with more probes has more workloads to combine.
-        let weight = |it: &Round| {
+        let weight = |it: &Batch| {
             if it.probes[0].load.is_generated() { GENERATED_WEIGHT } else { it.probes.len() }
         };
         let weighted = || FIRST_PASS.choose_weighted(&mut random, weight).ok();
@@ -78,7 +87,7 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
             && (fixed.is_none() || space.target.stress().is_some_and(|it| it.groups.is_none()));
         let stress_seed = is_stressed.then(|| u64::from(random.random::<u32>()));
         let is_whole = fixed.is_some() || like.probes[0].load.is_generated();
-        let count = if is_whole { like.probes.len() } else { PROBES_PER_ROUND };
+        let count = if is_whole { like.probes.len() } else { PROBES_PER_BATCH };
         let step = |at: usize| {
             let probe = match fixed {
                 Some(fixed) => fixed.probes[at].clone(),
@@ -86,18 +95,52 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
             };
             let seed = u64::from(random.random::<u32>());
             let setup = Setup { fault_ms: fixed.and(like.setup.fault_ms), ..like.setup };
-            Step { round, seed, probe, setup, api_version: space.api_version, stress_seed }
+            Step {
+                cluster,
+                round: None,
+                seed,
+                probe,
+                setup,
+                api_version: space.api_version,
+                stress_seed,
+            }
         };
         (0..count).map(step).collect::<Vec<_>>()
     })
 }
 
+/// Draws the rounds of one cluster.
+fn long_lived(cluster: u64, space: &Space, random: &mut ChaCha8Rng) -> Vec<Step> {
+    let (earlier, api_version) = (cluster - FIRST_PASS.len() as u64, space.api_version);
+    let keys = Keys::of_cluster(earlier, api_version);
+    let (setup, stress_seed) = (keys.setup(), Some(random.random::<u32>().into()));
+    let step = |number| {
+        let load = keys.load(number, random);
+        let probe = rounds::probe(number, load, &fitting_faults(setup, &load, space), random);
+        let (round, seed) =
+            (Some(earlier * rounds::PER_CLUSTER + number), random.random::<u32>().into());
+        Step { cluster, round, seed, probe, setup, api_version, stress_seed }
+    };
+    (1..=rounds::PER_CLUSTER).map(step).collect()
+}
+
+fn fitting_faults(setup: Setup, load: &Load, space: &Space) -> Vec<&'static FaultSpec> {
+    let (shape, workload) = (shape(setup, load, space), workload(load, space));
+    let fits = |kind: &&FaultSpec| {
+        fits_cluster(&space.target, &shape, &[kind.name]).is_ok()
+            && fits_clients(kind.name, &workload, &space.target)
+    };
+    FaultSpec::searchable().filter(fits).collect()
+}
+
 /// Returns the steps of these probes, or the default ones if none is named.
 pub fn chosen_steps(seed: u64, space: &Space, names: &[String]) -> impl Iterator<Item = Step> {
+    let is_endless =
+        names.is_empty() || has_rounds(space) && names.iter().any(|it| it == rounds::NAME);
     steps(seed, space)
-        .take_while(|step| names.is_empty() || step.round < FIRST_PASS.len() as u64)
+        .take_while(move |step| is_endless || step.cluster < FIRST_PASS.len() as u64)
         .filter(move |step| match names {
-            [] => is_default(step.probe.name),
+            [] => is_default(step.probe.name, space),
             _ => names.iter().any(|name| name == step.probe.name),
         })
 }
@@ -108,12 +151,7 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
     if like.load.is_generated() {
         return Probe { name: "random", ..like.clone() };
     }
-    let (shape, workload) = (shape(setup, &like.load, space), workload(&like.load, space));
-    let fits = |kind: &&FaultSpec| {
-        fits_cluster(&space.target, &shape, &[kind.name]).is_ok()
-            && fits_clients(kind.name, &workload, &space.target)
-    };
-    let kinds: Vec<_> = FaultSpec::searchable().filter(fits).collect();
+    let kinds = fitting_faults(setup, &like.load, space);
     let mut names: Vec<&str> = (0..random.random_range(1..=3))
         .filter_map(|_| kinds.choose_weighted(random, |it| it.search.weight.max(1)).ok())
         .map(|kind| kind.name)
@@ -146,9 +184,13 @@ impl Step {
         space: &Space,
         time_ms_max: u64,
     ) -> Result<Result<Plan, String>, CampaignError> {
-        let config = self.config(space, time_ms_max)?;
+        // A round is drawn whole and then cut, so that its faults do not depend on the time left.
+        let config =
+            self.config(space, if self.round.is_some() { u64::MAX } else { time_ms_max })?;
         let possible = surveyed(config.clone()).map_err(|error| error.to_string());
-        Ok(possible.and_then(|_| self.plan(config).map_err(|error| error.to_string())))
+        let mut plan = possible.and_then(|_| self.plan(config).map_err(|error| error.to_string()));
+        plan.iter_mut().filter(|it| it.is_round()).for_each(|it| it.shorten_round(time_ms_max));
+        Ok(plan)
     }
 
     /// Returns the configuration, which lasts `time_ms_max` at most.
@@ -188,7 +230,12 @@ impl Step {
             time_ms: (seconds * 1_000).min(time_ms_max),
         };
         // TiKV encodes keys in groups of eight bytes, so their length decides where a group ends.
-        config.workload.prefix += &"_".repeat((self.seed % 8) as usize);
+        let padding = "_".repeat((self.seed % 8) as usize);
+        let own = match self.round {
+            Some(number) => format!("{ROUND_KEYS}{padding}{number:04}/"),
+            None => padding,
+        };
+        config.workload.prefix += &own;
         let malformed = |why: String| CampaignError::Unexpected(format!("a probe is wrong: {why}"));
         if let Some(all) = config.target.settings_mut() {
             // They come first, so that the user's settings win.
@@ -216,24 +263,30 @@ impl Step {
         Ok(config)
     }
 
-    /// Returns the stress settings, which all steps of a round share so that they share a cluster.
+    /// Returns the stress settings, which all steps on a cluster share.
     fn stress_groups(&self, config: &Config) -> Result<Vec<DrawnGroup>, PlanError> {
         let mut config = config.clone();
-        // Some groups depend on the amount of data, which differs within a round.
+        // Some groups depend on the amount of data, which differs among them.
         (config.workload.keys, config.workload.value_bytes) = (100, 100);
-        let Some(seed) = self.stress_seed else {
-            let groups = GROUPS.iter().filter(|group| self.setup.stress.contains(&group.name));
-            return groups
-                .filter(|group| group.suits(&config))
-                .map(Group::with_last_variant)
-                .collect();
-        };
+        if self.round.is_some() {
+            (config.workload.name, config.workload.transactions.gc) = (WorkloadName::Table, true);
+        }
+        let own =
+            GROUPS.iter().filter(|it| self.setup.stress.contains(&it.name) && it.suits(&config));
+        let own = own.map(Group::with_last_variant).collect::<Result<Vec<_>, _>>()?;
+        let Some(seed) = self.stress_seed else { return Ok(own) };
         config.seed = seed;
         config.nemesis.faults.clear();
         if let Some(stress) = config.target.stress_mut() {
             stress.groups = None;
         }
-        Ok(Plan::draw(config)?.config.target.stress_groups().to_vec())
+        let mut drawn = Plan::draw(config)?.config.target.stress_groups().to_vec();
+        if self.round.is_some() {
+            let not_drawn = [self.setup.stress, &rounds::UNFIT_STRESS].concat();
+            drawn.retain(|it| !not_drawn.contains(&it.name.as_str()));
+            drawn.extend(own);
+        }
+        Ok(drawn)
     }
 
     /// Returns the step's options. Its configuration leaves no value to a default.
@@ -278,6 +331,8 @@ impl Step {
             let stores = Support::of(version.as_deref().map(|it| ("tikv", it)));
             let is_there = |path: &ReadPath| read_paths::lacking(*path, &stores).is_none();
             plan.read_paths = plan.all_read_paths().filter(is_there).collect();
+            // That engine would have to be switched on for all rounds.
+            plan.read_paths.retain(|it| self.round.is_none() || *it != ReadPath::MemoryEngine);
             // Elsewhere the probe still runs with ordinary reads.
             if plan.check_read_paths().is_err() {
                 plan.read_paths.clear();
@@ -296,6 +351,12 @@ impl Step {
         plan.set_faults(&faults);
         if self.probe.isolates {
             isolate_leaders(&mut plan);
+        }
+        if self.round.is_some() {
+            let own = &plan.config.workload.prefix;
+            let users = own.rsplit_once(ROUND_KEYS).map_or("", |it| it.0);
+            plan.make_round(format!("{users}{ROUND_KEYS}"));
+            super::overlaps::arrange(&mut plan);
         }
         super::stalls::add(&mut plan, &self.probe);
         Ok(plan)

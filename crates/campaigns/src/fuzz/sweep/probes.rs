@@ -4,7 +4,11 @@
 //! them, and with them the headline faults. Each later probe pairs faults with a workload that they
 //! can break.
 
-use super::loads::{self, Load};
+use super::{
+    loads::{self, Load},
+    rounds,
+};
+use crate::fuzz::Space;
 use cluster::profile::Profile;
 use plan::config::{ApiVersion, DiskMode};
 use std::borrow::Cow;
@@ -47,7 +51,7 @@ pub struct Setup {
 /// Probes that run one after the other on one cluster. Under API v1 they are all raw or all
 /// transactional.
 #[derive(Debug)]
-pub struct Round {
+pub struct Batch {
     pub setup: Setup,
     pub probes: &'static [Probe],
 }
@@ -106,7 +110,7 @@ const fn stalling(name: &'static str, seconds: u64, load: Load, faults: &'static
 }
 
 /// Three stores whose followers soon need snapshots.
-const SMALL: Setup = Setup {
+pub const SMALL: Setup = Setup {
     stores: 3,
     pds: 1,
     api_version: ApiVersion::V1,
@@ -186,39 +190,39 @@ const FAULTY_DISKS: Setup = Setup {
     ..SMALL
 };
 
-pub const FIRST_PASS: &[Round] = &[
-    Round {
+pub const FIRST_PASS: &[Batch] = &[
+    Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("interleavings", 120, loads::INTERLEAVED, "")],
     },
-    Round {
+    Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("read-paths", 180, loads::INTERLEAVED_TABLES, "")],
     },
-    Round {
+    Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("raw-sequences", 120, loads::RAW_SEQUENCES, "")],
     },
-    Round {
+    Batch {
         setup: Setup { stores: 5, ..SMALL },
         probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
     },
     // A known bug ends this cluster.
-    Round {
+    Batch {
         setup: ONE_STORE,
         probes: &[probe("batched-async-reads", 15, loads::QUEUED_ASYNC_READS, "")],
     },
-    Round {
+    Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("interleaved-feed", 45, loads::INTERLEAVED_FEED, "")],
     },
-    Round {
+    Batch {
         setup: Setup { stores: 2, stress: &[], ..SMALL },
         probes: &[probe("interleaved-leaders", 90, loads::INTERLEAVED, "")],
     },
-    Round { setup: RAFT, probes: &[probe("raft-faults", 60, loads::RAFT_ATOMIC, "")] },
-    Round { setup: RAFT, probes: &[probe("raft-transactions", 40, loads::RAFT_TRANSACTIONS, "")] },
-    Round {
+    Batch { setup: RAFT, probes: &[probe("raft-faults", 60, loads::RAFT_ATOMIC, "")] },
+    Batch { setup: RAFT, probes: &[probe("raft-transactions", 40, loads::RAFT_TRANSACTIONS, "")] },
+    Batch {
         setup: Setup { pds: 3, ..SMALL },
         probes: &[probe(
             "pd-leaders",
@@ -227,7 +231,7 @@ pub const FIRST_PASS: &[Round] = &[
             "transfer-pd-leader,kill-pd-leader,pause-pd-leader,partition-pd-leader",
         )],
     },
-    Round {
+    Batch {
         setup: FAULTY_DISKS,
         probes: &[probe(
             "disk-errors",
@@ -236,11 +240,11 @@ pub const FIRST_PASS: &[Round] = &[
             "hung-disk,slow-disk,disk-error,disk-full",
         )],
     },
-    Round {
+    Batch {
         setup: SMALL,
         probes: &[probe("clocks", 20, loads::RAW_CONTENDED, "clock-jump,clock-skew,cpu-pressure")],
     },
-    Round {
+    Batch {
         setup: ONE_STORE,
         probes: &[
             probe("raw-contention", 3, loads::RAW_CONTENDED, ""),
@@ -254,11 +258,11 @@ pub const FIRST_PASS: &[Round] = &[
             probe("batched-reads", 8, loads::QUEUED_READS, ""),
         ],
     },
-    Round {
+    Batch {
         setup: Setup { stores: 2, stress: &[], ..SMALL },
         probes: &[probe("read-paths-leaders", 120, loads::INTERLEAVED_TABLES, "")],
     },
-    Round {
+    Batch {
         setup: SMALL,
         probes: &[probe(
             "read-paths-faults",
@@ -268,15 +272,15 @@ pub const FIRST_PASS: &[Round] = &[
         )],
     },
     // TTL and range deletes need clusters without TiKV's consistency check.
-    Round {
+    Batch {
         setup: ONE_STORE,
         probes: &[probe("ttl", 6, loads::RAW_TTL, ""), probe("ttl-cas", 5, loads::RAW_TTL_CAS, "")],
     },
-    Round {
+    Batch {
         setup: Setup { api_version: ApiVersion::V2, stress: &["merge-retries"], ..RAFT },
         probes: &[probe("raft-api-v2", 45, loads::RAFT_RAW_V2, "")],
     },
-    Round {
+    Batch {
         setup: SMALL,
         probes: &[
             probe("raw-leases", 15, loads::RAW_OLD_ROUTES, "partition-leader,pause-leader"),
@@ -290,7 +294,7 @@ pub const FIRST_PASS: &[Round] = &[
             ),
         ],
     },
-    Round {
+    Batch {
         setup: Setup { settings: &[RARE_RESOLVED_TS], ..SMALL },
         probes: &[
             stalling("txn-follower-reads", 15, loads::ASYNC_FOLLOWERS, ""),
@@ -300,7 +304,7 @@ pub const FIRST_PASS: &[Round] = &[
             probe("new-read-indexes", 20, loads::FOLLOWERS_OF_NEW_LEADERS, "pause-leader"),
         ],
     },
-    Round {
+    Batch {
         setup: STALLS,
         probes: &[probe(
             "stalls",
@@ -309,16 +313,16 @@ pub const FIRST_PASS: &[Round] = &[
             "pause-leader,partition-one,kill-one,move-replica,merge",
         )],
     },
-    Round { setup: LONG_LOG, probes: &[probe("range-deletes", 6, loads::RAW_RANGE_DELETES, "")] },
-    Round {
+    Batch { setup: LONG_LOG, probes: &[probe("range-deletes", 6, loads::RAW_RANGE_DELETES, "")] },
+    Batch {
         setup: BOTH_KINDS_OF_GC,
         probes: &[probe("gc", 50, loads::COLLECTED, "compact,transfer-leader")],
     },
-    Round {
+    Batch {
         setup: FAULTY_DISKS,
         probes: &[probe("power-failures", 30, loads::RAW_DURABLE, "power-failure")],
     },
-    Round {
+    Batch {
         setup: LONG_LOG,
         probes: &[
             probe("late-responses", 12, loads::RAW_PATIENT, "partition-leader"),
@@ -342,7 +346,7 @@ pub const FIRST_PASS: &[Round] = &[
             probe("raw-follower-reads", 12, loads::RAW_FOLLOWERS, "transfer-leader,delay-messages"),
         ],
     },
-    Round {
+    Batch {
         setup: Setup { api_version: ApiVersion::V2, ..LONG_LOG },
         probes: &[probe(
             "causal-timestamps",
@@ -351,7 +355,7 @@ pub const FIRST_PASS: &[Round] = &[
             "transfer-leader,merge,split",
         )],
     },
-    Round {
+    Batch {
         setup: SMALL,
         probes: &[
             probe("stale-reads", 25, loads::STALE_READS, "partition-one,partition-one-way,split"),
@@ -365,7 +369,7 @@ pub const FIRST_PASS: &[Round] = &[
             probe("txn-failpoints", 40, loads::LISTS, "failpoint"),
         ],
     },
-    Round {
+    Batch {
         setup: Setup { stores: 4, ..SMALL },
         probes: &[
             stalling(
@@ -378,20 +382,20 @@ pub const FIRST_PASS: &[Round] = &[
                 "maintenance",
                 45,
                 loads::INSERTS,
-                "rolling-restart,replace-store,add-store,decommission-store",
+                "rolling-restart,replace-store,add-store,decommission-store,rolling-upgrade",
             ),
         ],
     },
-    Round {
+    Batch {
         setup: Setup { disks: DiskMode::Fuse, ..RAFT },
         probes: &[probe("raft-power-failures", 90, loads::RAFT_RAW, "")],
     },
-    Round {
+    Batch {
         setup: Setup { stress: &["log-compaction", "merge-retries", "hibernation"], ..RAFT },
         probes: &[probe("raft-hibernation", 90, loads::RAFT_RAW, "")],
     },
-    Round { setup: STALLS, probes: &[probe("self-repair", 20, loads::RAW_SLOW, "lose-store")] },
-    Round {
+    Batch { setup: STALLS, probes: &[probe("self-repair", 20, loads::RAW_SLOW, "lose-store")] },
+    Batch {
         setup: Setup { profile: Profile::Tikv, ..STALLS },
         probes: &[probe(
             "default-timing",
@@ -400,23 +404,36 @@ pub const FIRST_PASS: &[Round] = &[
             "pause-leader,kill-one,partition-leader",
         )],
     },
-    Round {
+    Batch {
         setup: Setup { ttl: true, ..SMALL },
         probes: &[probe("ttl-in-api-v1", 12, loads::RAW_TTL, "compact,kill-all")],
     },
     // A missing election shows only if the old leader stays away for longer than the bound.
-    Round {
+    Batch {
         setup: Setup { pds: 3, fault_ms: Some(42_000), ..SMALL },
         probes: &[probe("pd-failover", 46, loads::RAW_SLOW, "pause-pd-leader")],
     },
-    Round {
+    Batch {
         setup: Setup { stores: 4, api_version: ApiVersion::V2, ..LONG_LOG },
         probes: &[probe("raw-gc", 40, loads::RAW_COLLECTED, "pause-one,move-replica")],
+    },
+    Batch {
+        setup: FAULTY_DISKS,
+        probes: &[probe(
+            "rare-disk-faults",
+            30,
+            loads::RAW_DURABLE,
+            "slow-pd-disk,hung-pd-disk,flip-bit",
+        )],
+    },
+    Batch {
+        setup: SMALL,
+        probes: &[probe("control-groups", 20, loads::RAW_DURABLE, "freeze,memory-pressure")],
     },
 ];
 
 /// The probes that run only if they are named, each with one that sends the same operations under
-/// faults or delays. Random combinations still use their workloads.
+/// faults or delays.
 pub const RETIRED: [(&str, &str); 4] = [
     ("raw-contention", "slow-apply"),
     ("late-async-commit", "txn-network"),
@@ -424,12 +441,38 @@ pub const RETIRED: [(&str, &str); 4] = [
     ("ttl-cas", "raw-gc"),
 ];
 
+/// The probes whose workloads and faults the rounds have too. None needs delays or special servers.
+pub const COVERED_BY_ROUNDS: [&str; 13] = [
+    "pd-leaders",
+    "raw-regions",
+    "two-phase-commit",
+    "async-recovery",
+    "raw-snapshots",
+    "txn-snapshots",
+    "txn-leaders",
+    "gc",
+    "causal-timestamps",
+    "inserts",
+    "txn-network",
+    "txn-membership",
+    "raw-gc",
+];
+
+/// The probes of the faults that no round can have, and that random combinations draw elsewhere.
+const BESIDE_ROUNDS: [&str; 2] = ["rare-disk-faults", "control-groups"];
+
+/// Returns true if a sweep of this target ends in rounds, and not in random combinations of probes.
+pub fn has_rounds(space: &Space) -> bool {
+    space.target.capabilities().controls_tikv()
+}
+
 /// Returns true if a sweep runs a probe without being asked for it.
-pub fn is_default(probe: &str) -> bool {
-    RETIRED.iter().all(|it| it.0 != probe)
+pub fn is_default(probe: &str, space: &Space) -> bool {
+    let covered: &[&str] = if has_rounds(space) { &COVERED_BY_ROUNDS } else { &BESIDE_ROUNDS };
+    RETIRED.iter().all(|it| it.0 != probe) && !covered.contains(&probe)
 }
 
 /// Returns the names that `--probe` takes, in the order of the first pass.
 pub fn probe_names() -> impl Iterator<Item = &'static str> {
-    FIRST_PASS.iter().flat_map(|round| round.probes).map(|probe| probe.name)
+    FIRST_PASS.iter().flat_map(|round| round.probes).map(|probe| probe.name).chain([rounds::NAME])
 }

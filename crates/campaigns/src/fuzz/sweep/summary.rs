@@ -1,9 +1,12 @@
 //! The last screen of a sweep: the bugs that it found, then what was tested and what was not.
 
-use super::probes::{FIRST_PASS, is_default, probe_names};
+use super::{
+    probes::{FIRST_PASS, is_default, probe_names},
+    rounds,
+};
 use crate::{
     fuzz::Space,
-    ledger::{Ledger, Objection, Tally},
+    ledger::{Ledger, Objection, Record, Tally},
 };
 use nemesis::FaultSpec;
 use plan::can_suffer;
@@ -48,7 +51,7 @@ impl Summary<'_> {
             ));
         }
         self.tally.bug_lines(form).iter().for_each(|it| terminal::prepared(it));
-        let (mut rows, untested) = (self.tested(elapsed), self.untested(space));
+        let (mut rows, untested) = (self.tested(space, elapsed), self.untested(space));
         let counts = untested.iter().map(|(what, names)| format!("{what}: {}", names.len()));
         if !untested.is_empty() {
             rows.push(("untested", counts.collect::<Vec<_>>().join("; ")));
@@ -71,18 +74,21 @@ impl Summary<'_> {
     }
 
     /// Returns the default probes, and the retired ones that have run.
-    fn probes(&self) -> impl Iterator<Item = &'static str> {
-        probe_names().filter(move |it| is_default(it) || self.has_run(it))
+    fn probes(&self, space: &Space) -> impl Iterator<Item = &'static str> {
+        probe_names().filter(move |it| is_default(it, space) || self.has_run(it))
     }
 
     /// Returns the rows of what was tested, each with its label.
-    fn tested(&self, elapsed: Duration) -> Vec<(&'static str, String)> {
-        let probes = || self.probes();
+    fn tested(&self, space: &Space, elapsed: Duration) -> Vec<(&'static str, String)> {
+        let probes = || self.probes(space).filter(|it| *it != rounds::NAME);
+        let is_round = |it: &&Record| it.label == rounds::NAME && it.outcome.is_verdict();
+        let rounds = self.ledger.records().iter().filter(is_round).count();
         let share = 100.0 * self.tally.effort.worked.as_secs_f64() / elapsed.as_secs_f64().max(1.0);
         let tested = format!(
-            "{} of {} probes, {share:.0} % of the time under test; workloads: {}",
+            "{} of {} probes and {}, {share:.0} % of the time under test; workloads: {}",
             probes().filter(|name| self.has_verdict(name)).count(),
             probes().count(),
+            crate::plural::counted(rounds, "round"),
             listed(self.tally.effort.workloads.iter().copied()),
         );
         let mut rows = vec![("tested", tested), ("faults", self.faults_by_family())];
@@ -94,7 +100,7 @@ impl Summary<'_> {
 
     /// Returns the probes and faults that were not tested, by the reason.
     pub(super) fn untested(&self, space: &Space) -> Vec<(String, Vec<&'static str>)> {
-        let (probes, mut untested) = (|| self.probes(), Vec::new());
+        let (probes, mut untested) = (|| self.probes(space), Vec::new());
         let mut add = |what: &str, names: Vec<&'static str>| {
             untested.extend((!names.is_empty()).then(|| (what.to_owned(), names)));
         };

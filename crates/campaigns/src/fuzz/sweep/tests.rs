@@ -13,25 +13,25 @@ use plan::{
 };
 use std::collections::BTreeSet;
 
-fn space(binaries: BinariesConfig) -> Space {
+pub(super) fn space(binaries: BinariesConfig) -> Space {
     let stress = Some(Stress { tikv_version: None, groups: Some(Vec::new()) });
     crate::fuzz::fixtures::real(BinariesConfig { stress, ..binaries })
 }
 
-fn plan_of(step: &Step, space: &Space) -> Plan {
+pub(super) fn plan_of(step: &Step, space: &Space) -> Plan {
     let plan = step.config(space, u64::MAX).and_then(|config| step.plan(config));
     plan.unwrap_or_else(|error| panic!("{step:?}: {error}"))
 }
 
 fn first_pass(space: &Space) -> Vec<(Step, Plan)> {
-    let steps = steps(1, space).take_while(|step| step.round < FIRST_PASS.len() as u64);
+    let steps = steps(1, space).take_while(|step| step.cluster < FIRST_PASS.len() as u64);
     steps.map(|step| (step.clone(), plan_of(&step, space))).collect()
 }
 
 #[test]
 fn the_first_pass_has_every_workload_and_fault_family() {
     let mut plans = first_pass(&space(BinariesConfig::default()));
-    plans.retain(|(step, _)| is_default(step.probe.name));
+    plans.retain(|(step, _)| RETIRED.iter().all(|it| it.0 != step.probe.name));
     for workload in WorkloadName::all() {
         assert!(plans.iter().any(|(_, it)| it.config.workload.name == *workload), "{workload:?}");
     }
@@ -52,7 +52,8 @@ fn a_retired_probe_runs_only_by_name_and_another_sends_its_operations() {
     };
     for (name, successor) in RETIRED {
         assert!(load(&[], name).is_none(), "{name}");
-        let (old, new) = load(&[name.into()], name).zip(load(&[], successor)).expect(name);
+        let (old, new) =
+            load(&[name.into()], name).zip(load(&[successor.into()], successor)).expect(name);
         assert_eq!((old.workload, old.async_commit), (new.workload, new.async_commit), "{name}");
         assert!(old.operations.iter().all(|old| new.operations.iter().any(|it| it.0 == old.0)));
     }
@@ -71,7 +72,7 @@ fn every_fault_of_a_probe_exists() {
 fn the_probes_of_a_round_share_a_cluster_and_get_their_failpoints() {
     let plans = first_pass(&space(BinariesConfig::default()));
     for ((step, plan), (next_step, next)) in plans.iter().zip(&plans[1..]) {
-        if step.round == next_step.round {
+        if step.cluster == next_step.cluster {
             assert_eq!(plan.cluster_needed(), next.cluster_needed(), "{}", next_step.probe.name);
         }
     }
@@ -86,10 +87,10 @@ fn later_rounds_reach_every_fault_and_every_plan_can_be_read_again() {
     for api_version in [None, Some(ApiVersion::V1), Some(ApiVersion::V2)] {
         let space = Space { api_version, ..space(BinariesConfig::default()) };
         let mut kinds = BTreeSet::new();
-        for step in steps(1, &space).take(if api_version.is_none() { 1_500 } else { 60 }) {
+        for step in steps(1, &space).take(if api_version.is_none() { 400 } else { 60 }) {
             let plan = plan_of(&step, &space);
             kinds.extend(plan.schedule.iter().map(|fault| fault.kind));
-            if step.round < 20 {
+            if step.cluster < 20 {
                 assert_eq!(Plan::parse(&plan.to_json().expect("JSON")).as_ref(), Ok(&plan));
                 assert!(api_version.is_none_or(|it| it == plan.config.cluster.api_version));
             }
@@ -139,10 +140,16 @@ fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
     let (ledger, tally) = &Default::default();
     let skipped = &[("no library".into(), ["clocks"].into())].into();
     let summary = Summary { ledger, tally, skipped };
-    let not_run = &summary.untested(&space(BinariesConfig::default()))[0].1;
+    let space = space(BinariesConfig::default());
+    let not_run = &summary.untested(&space)[0].1;
     for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
         let is_listed = not_run.contains(&probe.name);
-        assert_eq!(is_listed, probe.name != "clocks" && is_default(probe.name), "{}", probe.name);
+        assert_eq!(
+            is_listed,
+            probe.name != "clocks" && is_default(probe.name, &space),
+            "{}",
+            probe.name
+        );
     }
 }
 

@@ -1,0 +1,179 @@
+//! A cluster between two runs: whether it may serve the next one, and what it keeps of earlier ones.
+//!
+//! An ordinary run must not depend on those before it. So it inherits only a cluster on which
+//! nothing went wrong, without the earlier keys. Rounds are meant to meet what earlier rounds left:
+//! their keys stay, and crashed servers are restarted.
+
+use super::{logs::Logs, trees};
+use crate::CampaignError;
+use checker::Validity;
+use findings::{Kind, Severity};
+use judge::Assessment;
+use nemesis::Verb;
+use plan::{
+    Plan,
+    config::{ApiVersion, ClusterShape, DiskMode, TargetConfig},
+};
+use run::{Run, interrupt::Interrupt};
+use run_directory::RunDirectory;
+use std::{collections::BTreeSet, path::Path, sync::Arc, time::Duration};
+use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+
+/// The number of ordinary runs on one cluster, because regions that were split stay.
+const RUNS_MAX: usize = 10;
+/// A cluster whose data, logs and earlier rounds take more than this gets no further round.
+const BYTES_MAX: u64 = 4 << 30;
+/// The time in which a cluster must be whole again; a new one is whole sooner than that.
+const WHOLE_AGAIN_WITHIN: Duration = Duration::from_secs(5);
+/// The same for a long-lived cluster, whose state is worth waiting for.
+const REPAIRED_WITHIN: Duration = Duration::from_secs(30);
+
+/// A running cluster.
+pub(super) struct Held {
+    pub target: Arc<UnderTest>,
+    needed: (TargetConfig, ClusterShape),
+    /// True if its keys are transactional. Real TiKV cannot hold both kinds under API v1.
+    is_transactional: bool,
+    is_long_lived: bool,
+    home: RunDirectory,
+    logs: Logs,
+    /// The key prefix of each run so far. A run expects to find no keys under its own.
+    prefixes: BTreeSet<String>,
+}
+
+impl Held {
+    pub async fn start(
+        run: &Run<'_>,
+        clusters: &Path,
+        interrupt: &Interrupt,
+    ) -> Result<Self, CampaignError> {
+        let (home, plan) = (RunDirectory::create_apart(clusters, "cluster")?, run.plan);
+        Ok(Self {
+            target: run.start(&home, interrupt).await?,
+            needed: plan.cluster_needed(),
+            is_transactional: plan.config.workload.name.is_transactional(),
+            is_long_lived: plan.is_round(),
+            home,
+            logs: Logs::default(),
+            prefixes: [plan.config.workload.prefix.clone()].into(),
+        })
+    }
+
+    /// Returns the cluster if it can be made ready for a run, and ends it otherwise.
+    pub async fn again(mut self, run: &Run<'_>) -> Result<Option<Self>, CampaignError> {
+        let exit = self.is_long_lived.then(|| self.target.unreported_exit()).flatten();
+        if self.is_long_lived {
+            self.logs.skip_copied();
+        }
+        if self.suits(run.plan) && self.recovers(run.plan).await {
+            self.prefixes.insert(run.plan.config.workload.prefix.clone());
+            return Ok(Some(self));
+        }
+        let Some(exit) = exit else {
+            self.end(None).await;
+            return Ok(None);
+        };
+        // No history will have this exit, and the search must not pass.
+        self.give_earlier_rounds(run.directory);
+        self.end(Some(run.directory)).await;
+        Err(CampaignError::NotCarriedOut(format!("after the previous round, {exit}")))
+    }
+
+    fn suits(&self, plan: &Plan) -> bool {
+        let workload = &plan.config.workload;
+        let holds_both = !is_real(plan) || plan.config.cluster.api_version == ApiVersion::V2;
+        let overlaps =
+            |it: &String| it.starts_with(&workload.prefix) || workload.prefix.starts_with(it);
+        self.needed == plan.cluster_needed()
+            && self.is_long_lived == plan.is_round()
+            && (self.is_transactional == workload.name.is_transactional() || holds_both)
+            && if self.is_long_lived {
+                !self.prefixes.iter().any(overlaps) && trees::bytes(self.home.path()) <= BYTES_MAX
+            } else {
+                self.prefixes.len() < RUNS_MAX
+            }
+    }
+
+    async fn recovers(&self, plan: &Plan) -> bool {
+        let (target, replicas) = (&self.target, plan.config.cluster.replicas.into());
+        if self.is_long_lived {
+            let is_back = target.restart_crashed().await.is_ok();
+            if !is_back || target.await_whole(REPAIRED_WITHIN).await.is_err() {
+                return false;
+            }
+        }
+        target.pd().set_max_replicas(replicas).await.is_ok()
+            && target.await_whole(WHOLE_AGAIN_WITHIN).await.is_ok()
+    }
+
+    /// Returns true if a run whose faults were healed has left nothing that could fail the next one.
+    pub fn survives(&self, plan: &Plan, judged: &Assessment) -> bool {
+        let is_sound = if self.is_long_lived {
+            let is_damage = |it: &findings::Finding| {
+                matches!(it.severity, Severity::WrongData | Severity::Stall)
+                    || it.kind == Kind::Unhealthy && self.target.lost_processes().is_empty()
+            };
+            judged.came_to_rest() && !judged.findings().iter().any(is_damage)
+        } else {
+            // A short run on real TiKV often tests too little for a verdict, and a new cluster is dear.
+            let is_only_vacuous = is_real(plan)
+                && judged.validity() == Validity::Unknown
+                && judged.is_vacuous()
+                && !judged.is_unhealthy();
+            (judged.validity() == Validity::Valid || is_only_vacuous)
+                && self.target.lost_processes().is_empty()
+        };
+        // A disk that lost power, or that hung, may show it later.
+        let hurts_disks = matches!(self.needed.1.disk_faults, DiskMode::Fuse | DiskMode::System);
+        let alters_cluster = plan.has_fault(
+            |fault| matches!(fault.action, Verb::Operate(operation) if operation.is_lasting()),
+        );
+        is_sound
+            && !hurts_disks
+            && !alters_cluster
+            && plan.kind().leaves_cluster_reusable
+            && !plan.loses_store()
+            && plan.liveness.idle_regions == 0
+    }
+
+    /// Copies the logs into a run's directory. A round gets only the lines since the previous one.
+    pub fn give_logs(&mut self, run: &RunDirectory) {
+        self.logs.copy(&self.home, run);
+    }
+
+    /// Copies the cluster's earlier rounds into the directory of one that needs investigating.
+    pub fn give_earlier_rounds(&self, run: &RunDirectory) {
+        if self.home.rounds().is_dir()
+            && let Err(error) = trees::link(&self.home.rounds(), &run.rounds())
+        {
+            terminal::note(format_args!("warning: cannot keep the earlier rounds: {error}"));
+        }
+    }
+
+    /// Keeps the files of a finished round for later failures, even if its search deletes them.
+    pub fn remember(&self, run: &RunDirectory) {
+        let kept = RunDirectory::at(self.home.rounds().join(format!("{:04}", self.prefixes.len())));
+        if let Err(error) = trees::link(run.path(), kept.path()) {
+            terminal::note(format_args!("warning: cannot keep this round's files: {error}"));
+        }
+        let _ = std::fs::remove_dir_all(kept.rounds());
+    }
+
+    /// Ends the cluster and removes its data. Its logs go to the run that needs them, if any.
+    pub async fn end(mut self, logs_to: Option<&RunDirectory>) {
+        if logs_to.is_some() {
+            self.target.await_panics().await;
+        }
+        self.target.discard().await;
+        if let Some(run) = logs_to {
+            self.give_logs(run);
+        }
+        // It writes `cluster.json` once more when it is dropped.
+        drop(self.target);
+        let _ = std::fs::remove_dir_all(self.home.path());
+    }
+}
+
+fn is_real(plan: &Plan) -> bool {
+    plan.config.target.capabilities().real_tikv
+}

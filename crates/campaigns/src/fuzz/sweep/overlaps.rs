@@ -1,0 +1,81 @@
+//! Arranges the faults of a round in groups that overlap. Pure.
+//!
+//! Besides the drawn faults, every round kills stores while one of their stages lags. A plain kill
+//! nearly always finds a store whose log, applied state and snapshots agree.
+
+use super::rounds::{CHURN, LONG_SECONDS, pick};
+use nemesis::{Fault, Pool, Scheduled};
+use plan::Plan;
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+use std::ops::RangeInclusive;
+
+/// The time before each group, in which churn makes progress.
+const GAP_MS: RangeInclusive<u64> = 2_000..=4_000;
+const LAG_MS: RangeInclusive<u64> = 300..=2_000;
+/// PD takes a store for disconnected after 20 s, and the cluster's settings for down soon after.
+pub const LONG_OUTAGE_MS: u64 = 30_000;
+/// The stages whose lag shows on the disk.
+const STAGES: [Pool; 5] =
+    [Pool::Apply, Pool::Apply, Pool::StoreWriter, Pool::Snapshot, Pool::Raftstore];
+
+/// A fault that begins this long after its group.
+struct Member {
+    after_ms: u64,
+    fault: Fault,
+}
+
+/// Replaces the plan's schedule, from which it takes the faults with their sizes.
+pub fn arrange(plan: &mut Plan) {
+    let random = &mut ChaCha8Rng::seed_from_u64(plan.config.seed);
+    random.set_stream(3);
+    let (mut all, drawn): (Vec<_>, Vec<_>) =
+        plan.faults().into_iter().partition(|it| it.fault.name == CHURN);
+    let mut drawn = drawn.iter().map(|it| it.fault).cycle();
+    let (time_ms, mut at_ms) = (plan.config.time_ms, 0);
+    for number in 0.. {
+        let group = if number == 2 && time_ms >= LONG_SECONDS * 1_000 {
+            let name = pick(&["kill-one", "pause-one", "partition-one"], random);
+            vec![Member { after_ms: 0, fault: named(name, LONG_OUTAGE_MS) }]
+        } else if number % 2 == 1 {
+            lagging_kill(random.random_range(1..=plan.config.cluster.stores), random)
+        } else {
+            let begins = [0, random.random_range(50..=1_000)].into_iter();
+            begins.zip(&mut drawn).map(|(after_ms, fault)| Member { after_ms, fault }).collect()
+        };
+        let begin_ms = at_ms + random.random_range(GAP_MS);
+        let ends = group.iter().map(|it| it.after_ms + it.fault.expected_ms());
+        at_ms = begin_ms + ends.max().unwrap_or(0);
+        if at_ms + GAP_MS.start() > time_ms {
+            break;
+        }
+        for Member { after_ms, fault } in group {
+            let mut it = Scheduled::new(begin_ms + after_ms, fault, random.random());
+            it.overlaps = after_ms > 0;
+            all.push(it);
+        }
+    }
+    all.sort_by_key(|it| it.begin_ms);
+    let names = &mut plan.config.nemesis.faults;
+    *names = all.iter().filter(|it| !it.fault.is_stall()).map(|it| it.fault.name.into()).collect();
+    names.sort_unstable();
+    names.dedup();
+    plan.set_faults(&all);
+}
+
+fn lagging_kill(store: u32, random: &mut ChaCha8Rng) -> Vec<Member> {
+    let (stage, lag_ms) = (pick(&STAGES, random).name(), random.random_range(LAG_MS));
+    let down_ms = pick(&[100, 100, 2_500], random);
+    vec![
+        // The kill has a second to choose its victim.
+        Member {
+            after_ms: 0,
+            fault: named(&format!("stall@store-{store}={stage}"), lag_ms + 1_000),
+        },
+        Member { after_ms: lag_ms, fault: named(&format!("kill@store-{store}"), down_ms) },
+    ]
+}
+
+fn named(name: &str, length_ms: u64) -> Fault {
+    Fault::of_one_store(name, length_ms).expect("a valid name")
+}

@@ -1,0 +1,80 @@
+use super::{
+    overlaps::LONG_OUTAGE_MS,
+    plans::{chosen_steps, steps},
+    probes::COVERED_BY_ROUNDS,
+    rounds::{CHURN, PER_CLUSTER},
+    tests::{plan_of, space},
+};
+use crate::fuzz::Space;
+use nemesis::Verb;
+use plan::{
+    Plan,
+    config::{ApiVersion, BinariesConfig},
+};
+use std::collections::BTreeSet;
+
+fn rounds(space: &Space, clusters: u64) -> Vec<Plan> {
+    let rounds = steps(1, space).filter(|it| it.round.is_some());
+    rounds.take((clusters * PER_CLUSTER) as usize).map(|it| plan_of(&it, space)).collect()
+}
+
+#[test]
+fn the_rounds_of_a_cluster_can_share_it_and_be_read_again() {
+    for api_version in [None, Some(ApiVersion::V1), Some(ApiVersion::V2)] {
+        let plans = rounds(&Space { api_version, ..space(BinariesConfig::default()) }, 2);
+        let prefixes: BTreeSet<_> = plans.iter().map(|it| &it.config.workload.prefix).collect();
+        assert_eq!(prefixes.len(), plans.len());
+        for cluster in plans.chunks(PER_CLUSTER as usize) {
+            let is_transactional = |it: &Plan| it.config.workload.name.is_transactional();
+            let kinds: BTreeSet<_> = cluster.iter().map(is_transactional).collect();
+            assert_eq!(kinds.len() == 2, cluster[0].config.cluster.api_version == ApiVersion::V2);
+            for plan in cluster {
+                let mut short = plan.clone();
+                short.shorten_round(20_000);
+                for plan in [plan, &short] {
+                    assert_eq!(plan.cluster_needed(), cluster[0].cluster_needed());
+                    assert_eq!(Plan::parse(&plan.to_json().expect("JSON")).as_ref(), Ok(plan));
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_few_rounds_have_churn_a_long_outage_and_kills_of_lagging_stores() {
+    let plans = &rounds(&space(BinariesConfig::default()), 1)[..5];
+    let count =
+        |is_it: fn(&nemesis::Fault) -> bool| plans.iter().filter(|it| it.has_fault(is_it)).count();
+    assert_eq!(count(|it| it.name == CHURN), 4);
+    assert_eq!(count(|it| it.length_ms == LONG_OUTAGE_MS), 1);
+    assert!(plans.iter().all(Plan::affects_pd));
+    for faults in plans.iter().map(Plan::faults) {
+        let mut kills = faults.iter().filter(|it| it.fault.action == Verb::Kill && it.overlaps);
+        assert!(kills.any(|kill| faults.iter().any(|it| {
+            it.fault.is_stall()
+                && it.fault.victim == kill.fault.victim
+                && (it.begin_ms..it.begin_ms + it.fault.length_ms).contains(&kill.begin_ms)
+        })));
+    }
+}
+
+#[test]
+fn a_covered_probe_runs_only_by_name_and_the_rounds_have_its_workload_and_faults() {
+    let space = space(BinariesConfig::default());
+    let plans = rounds(&space, 12);
+    let faults: BTreeSet<_> = plans.iter().flat_map(|it| it.planned().into_keys()).collect();
+    for name in COVERED_BY_ROUNDS {
+        assert!(chosen_steps(1, &space, &[]).take(70).all(|it| it.probe.name != name), "{name}");
+        let probe = chosen_steps(1, &space, &[name.into()]).next().expect(name).probe;
+        let mut workloads = plans.iter().map(|it| &it.config.workload);
+        assert!(
+            workloads
+                .any(|it| (it.name, it.transactions.gc) == (probe.load.workload, probe.load.gc)),
+            "{name}"
+        );
+        assert!(probe.load.delays.is_empty(), "{name}");
+        for fault in probe.faults.split_terminator(',') {
+            assert!(faults.contains(fault), "{name}: {fault}");
+        }
+    }
+}

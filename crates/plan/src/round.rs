@@ -1,0 +1,76 @@
+//! Marks a plan as one round on a long-lived cluster.
+
+use crate::{Plan, PlanError};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Clients get this long after the last fault of a shortened round.
+const CALM_MS: u64 = 1_000;
+
+/// What a round shares with the other rounds on its cluster.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub(crate) struct Round {
+    /// The beginning of the keys of all rounds.
+    prefix: String,
+}
+
+impl Plan {
+    /// Makes the plan one of the rounds whose keys begin with this prefix.
+    #[doc(hidden)]
+    pub fn make_round(&mut self, prefix: String) {
+        self.round = Some(Round { prefix });
+    }
+
+    /// Returns true if its cluster keeps the data of earlier rounds, and is audited afterwards.
+    #[doc(hidden)]
+    pub fn is_round(&self) -> bool {
+        self.round.is_some()
+    }
+
+    /// The beginning of the keys of all rounds on its cluster.
+    #[doc(hidden)]
+    pub fn rounds_prefix(&self) -> Option<&str> {
+        self.round.as_ref().map(|it| &*it.prefix)
+    }
+
+    /// Ends a round after this time, and cuts or drops the faults that no longer fit.
+    #[doc(hidden)]
+    pub fn shorten_round(&mut self, time_ms: u64) {
+        if time_ms >= self.config.time_ms {
+            return;
+        }
+        let (mut faults, end_ms) = (self.faults(), time_ms.saturating_sub(CALM_MS));
+        faults.retain(|it| it.begin_ms < end_ms);
+        for it in &mut faults {
+            it.fault = it.fault.no_longer_than(end_ms - it.begin_ms);
+        }
+        self.config.time_ms = time_ms;
+        self.set_faults(&faults);
+    }
+
+    /// The audit of a round removes a replica and evicts a store, which no user has consented to.
+    pub(crate) fn check_round(&self) -> Result<(), PlanError> {
+        if self.is_round() && !self.config.target.is_started_here() {
+            return Err(PlanError::Config(
+                "round: only a cluster that the tester starts can have rounds".into(),
+            ));
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{config::Config, fixtures::attached};
+
+    #[test]
+    fn a_file_cannot_make_a_round_of_an_attached_run() {
+        let mut plan = Plan::draw(Config::default()).expect("a plan");
+        plan.make_round("keys/".into());
+        assert_eq!(Plan::parse(&plan.to_json().expect("JSON")).as_ref(), Ok(&plan));
+        plan.config.target = attached();
+        assert!(plan.check_options().expect_err("attached").to_string().starts_with("round: "));
+    }
+}
