@@ -15,7 +15,7 @@ use rand_chacha::ChaCha8Rng;
 /// The name under which `--probe` and the summaries know all rounds.
 pub const NAME: &str = "rounds";
 pub const CHURN: &str = "churn";
-/// A cluster lives for about half an hour, which also bounds the replay of a failure.
+/// A cluster lives for about 40 minutes, which also bounds the replay of a failure.
 pub const PER_CLUSTER: u64 = 24;
 const SECONDS: u64 = 60;
 /// The length of a round in which one outage outlasts PD's patience.

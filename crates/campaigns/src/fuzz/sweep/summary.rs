@@ -82,7 +82,7 @@ impl Summary<'_> {
     fn tested(&self, space: &Space, elapsed: Duration) -> Vec<(&'static str, String)> {
         let probes = || self.probes(space).filter(|it| *it != rounds::NAME);
         let is_round = |it: &&Record| it.label == rounds::NAME && it.outcome.is_verdict();
-        let rounds = self.ledger.records().iter().filter(is_round).count();
+        let rounds: u64 = self.ledger.records().iter().filter(is_round).map(|it| it.runs).sum();
         let share = 100.0 * self.tally.effort.worked.as_secs_f64() / elapsed.as_secs_f64().max(1.0);
         let tested = format!(
             "{} of {} probes and {}, {share:.0} % of the time under test; workloads: {}",
