@@ -194,5 +194,5 @@ fn changed(Change { key, is_raw, before, after, .. }: &Change) -> Finding {
          them, although no client wrote it",
         if *is_raw { "raw" } else { "transactional" }
     );
-    violation(name, sentence).about(Some(Subject::Key(key.clone())))
+    violation(name, sentence)
 }

@@ -6,7 +6,7 @@ use crate::{
     RunVerdict::{Invalid, Stuck, Unknown, Valid},
     checks::samples::{Run, Sample, exit, liveness, nemesis, traffic},
 };
-use findings::{Kind, Subject};
+use findings::Kind;
 use serde_json::{Value, json};
 
 fn report(part: Part, seen: &Value, doubt: Option<&str>) -> Vec<Value> {
@@ -94,7 +94,8 @@ fn a_changed_key_is_named_unless_its_ttl_explains_the_change() {
         let assessed = round(&change(before, after, false));
         assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Invalid, false));
         let found = &assessed.findings()[0];
-        assert_eq!((&*found.name, &found.subject), (name, &Some(Subject::Key("k".into()))));
+        assert_eq!(found.name, name);
+        assert!(found.sentence.contains(" key k of an earlier round"), "{}", found.sentence);
         assert_eq!(round(&change(before, after, true)).verdict(), with_ttl, "{name}");
     }
 }
