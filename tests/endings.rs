@@ -103,3 +103,14 @@ fn a_run_whose_faults_stop_all_service_is_valid_and_charted_without_its_load() {
     let points: usize = series.iter().map(|it| list(&it["values"]).len()).sum();
     assert!((1..500).contains(&points), "{points}");
 }
+
+#[test]
+fn the_outage_of_a_region_shows_while_others_serve() {
+    let place = crate::place::Place::new();
+    let flags = "--time 30 --keys 100 --rate 100 --seed 4123";
+    let said = place.expect(&format!("-q simulate {flags}"), 0);
+    let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
+    for words in [" s in region ", "served for 100 % of 30 s (", "% in the worst region)"] {
+        assert!(said.contains(words), "{words}: {said}");
+    }
+}

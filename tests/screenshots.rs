@@ -1,5 +1,5 @@
 //! Pictures of the pages for the book: a run that fails and one that does not, watched, reported,
-//! listed and compared, each page at 1280 or 400 pixels.
+//! listed and compared, each page at the width of a laptop or a phone.
 //!
 //! `cargo test --features screenshots --test screenshots -- docs/images` takes them anew. Look at
 //! them before they are kept. This is no test; it is a test target because only those know the path
@@ -22,9 +22,8 @@ use browser::Browser;
 use processes::{Run, Server};
 use std::path::{Path, PathBuf};
 
-/// The flags of a run of a cluster that is wrong on purpose.
-const DEFECTIVE: &str =
-    "test --defect stale-read --nemesis pause-overlap --time 40 --keys 2000 --seed 7";
+/// The flags of the failed run that the README and the guide to debugging follow.
+const DEFECTIVE: &str = "simulate --nemesis pause-one,pause-leader,transfer-leader --defect stale-read --keys 50 --rate 100 --time 300 --seed 2 --fail-fast";
 /// The flags of a run in virtual time of a cluster that is wrong on purpose; then those of one of a
 /// correct cluster under the same faults.
 const SIMULATED_DEFECTIVE: &str =
@@ -47,9 +46,9 @@ fn report(browser: &mut Browser, runs: &Path, folder: &Path) {
     let page = std::fs::canonicalize(runs.join("latest/report.html")).expect("a report");
     let url = format!("file://{}", page.display());
     let ready = "!document.getElementById('explorer').hidden";
-    browser.open(&url, 1280, false);
+    browser.open(&url, 1400, false);
     browser.wait_for(ready);
-    browser.clip("main", 1280, 1520, &folder.join("report.png"));
+    browser.capture(serde_json::json!({ "format": "png" }), &folder.join("report.png"));
     browser.evaluate("document.querySelector('[data-tab=charts]').click()");
     browser.wait_for("!!window.panels.chart");
     browser.clip("#tabs", 1280, 1100, &folder.join("over-time.png"));

@@ -203,6 +203,12 @@ fn all(keys: &Keys, folder: &Path) -> Result<(), Failure> {
         written += 1;
     }
     terminal::result(format_args!("wrote {} to {}", quantity(written, "key"), folder.display()));
+    let is_packed = |end: &OsStr| {
+        ["gz", "tar", "tgz", "xz", "zip", "zst"].iter().any(|it| end.eq_ignore_ascii_case(it))
+    };
+    if folder.extension().is_some_and(|end| end != "zip" && is_packed(end)) {
+        terminal::note("this is a directory of EDN files; for an archive, end the name with .zip");
+    }
     if !keys.with_ttl.is_empty() {
         terminal::note(format_args!(
             "left out: {} written with a TTL",

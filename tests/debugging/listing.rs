@@ -17,8 +17,8 @@ fn a_key_is_selected_by_its_name_or_by_a_unique_part() {
     let history = fs::read_to_string(place.at("h.jsonl")).expect("a history");
     fs::write(place.at("h.jsonl"), history.replace("k00", "k031")).expect("written");
     for (part, marks) in [
-        ("k03", &["23.000000 WRONG expected 2"][..]),
-        ("31", &["5.000000 WRONG expected 2"]),
+        ("k03", &["23.000000 client 3 ok get k03 → 1 WRONG expected 2"][..]),
+        ("31", &["5.000000 client 0 ok get k031 → 1 WRONG expected 2"]),
         ("03", &[]),
         ("absent", &[]),
     ] {
@@ -59,14 +59,11 @@ fn the_example_of_the_summary_is_listed_with_its_store_and_the_cluster() {
     for text in [
         format!("state store-{store} has been paused since"),
         "leads region".to_owned(),
-        format!("store-{store} deposed"),
-        format!("{at_s:.6} WRONG expected"),
+        format!("store-{store} deposed WRONG expected"),
         format!("logs/store-{store}.log:"),
     ] {
         assert!(!lines_with(&listing, &text).is_empty(), "{text}: {listing}");
     }
-    let too_long = |it: &&str| it.chars().count() > 100 && !it.contains(" scan ");
-    assert_eq!(listing.lines().find(too_long), None);
 
     let listing = place.expect(&format!("report --key {key} --store store-{store}"), 0);
     for rows in [lines_with(&listing, " get "), lines_with(&listing, " event ")] {
@@ -84,7 +81,7 @@ fn the_example_of_the_summary_is_listed_with_its_store_and_the_cluster() {
 fn scans_and_transactions_are_marked_and_correct_responses_are_not() {
     for (flags, code, mark) in [
         ("--defect scan-skips-boundary --regions 3", 1, " = nothing, expected "),
-        ("--defect conflict-unchecked --workload counter", 1, "WRONG T2 of anomaly 1: "),
+        ("--defect conflict-unchecked --workload counter", 1, "WRONG two conflicting"),
         ("--regions 3", 0, "WRONG"),
     ] {
         let place = Place::new();
@@ -92,5 +89,8 @@ fn scans_and_transactions_are_marked_and_correct_responses_are_not() {
         place.expect(&format!("simulate --nemesis none {small} {flags}"), code);
         let listing = place.expect("report --list", 0);
         assert_eq!(lines_with(&listing, mark).is_empty(), code == 0, "{flags}: {listing}");
+        let rows = listing.lines().skip(1).filter(|it| it.starts_with(' '));
+        let times: Vec<f64> = rows.map(|it| it[..11].trim().parse().expect(it)).collect();
+        assert!(times.len() > 100 && times.is_sorted(), "{flags}: {listing}");
     }
 }

@@ -268,7 +268,8 @@ impl Browser {
         self.wait_for("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))");
     }
 
-    fn capture(&mut self, how: Value, path: &Path) {
+    /// Saves a picture of the window.
+    pub fn capture(&mut self, how: Value, path: &Path) {
         let picture = self.call("Page.captureScreenshot", how);
         let picture = picture["data"].as_str().expect("a picture");
         let bytes = STANDARD.decode(picture).expect("base64");

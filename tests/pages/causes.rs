@@ -12,6 +12,7 @@ pub fn with_defect(defect: &str) -> Reader {
 
 /// Checks that the page opens at the example's wrong response. Returns the store that gave it.
 fn opening(reader: &mut Reader) -> String {
+    reader.unfold();
     let example = reader.text(".example .marked a");
     reader.sees("#step.wrong h3", example.trim_start_matches("✗ "));
     reader.assert_step_is_listed();
@@ -30,7 +31,7 @@ fn a_stale_read_leads_to_the_paused_leader() {
     reader.assert_step_is_listed();
     reader.press("V");
     reader.press("w");
-    assert_eq!(stale.split(" (").next(), Some(&*reader.fact("State after")));
+    assert_eq!(stale.split(' ').next(), Some(&*reader.fact("State after")));
     reader.assert_step_is_listed();
     reader.click(".example .marked a");
     reader.press("E");
@@ -76,7 +77,7 @@ fn the_edges_of_a_cycle_lead_back_to_its_first_transaction() {
     }
     let read = reader.text("#step table .current td:nth-child(2)");
     reader.click("#step table .current td:last-child a");
-    reader.sees("#step table .current", &read.replace("r → ", "w "));
+    reader.sees("#step table .current", &read.replace("read → ", "write "));
     reader.finish("cycle");
 }
 

@@ -8,6 +8,7 @@ mod browser;
 mod causes;
 mod processes;
 mod reader;
+mod screen;
 mod served;
 mod sharing;
 mod transactions;

@@ -100,11 +100,10 @@ impl Reader {
         self.press("Enter");
     }
 
-    /// The rows of `report --list` with these flags, each on one line with single spaces.
+    /// The rows of `report --list` with these flags, with single spaces.
     pub fn listed(&self, flags: &str) -> Vec<String> {
         let said = self.place.expect(format!("report {} --list {flags}", self.run).trim(), 0);
-        let joined = said.replace(&format!("\n{:20}", ""), " ");
-        joined.lines().map(|it| it.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+        said.lines().map(|it| it.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
     }
 
     /// Asserts that the listing has the step's times, client, store and mark, and a get's values.
@@ -122,10 +121,10 @@ impl Reader {
             rows.iter().position(is_it).unwrap_or_else(|| panic!("{step}\n{rows:#?}"))
         };
         let (begun, ended) = (row(times[0], true), row(times[3], false));
-        let mark = rows.get(ended + 1).filter(|it| it.contains(" WRONG "));
+        let mark = rows[ended].split_once(" WRONG").map(|it| it.1);
         let both = format!("{step}\n{}\n{mark:?}", rows[ended]);
         assert!(rows[begun].contains(request.split(' ').next().expect("a name")), "{both}");
-        assert_eq!(mark.is_some(), step.starts_with('✗'), "{both}");
+        assert_eq!(mark.is_some(), step.starts_with(['✗', '?']), "{both}");
         if rows[ended].contains(" ok ") {
             assert!(rows[ended].contains(store.split([',', ' ']).next().unwrap_or("")), "{both}");
             assert!(request != "get" || rows[ended].contains(&format!("→ {response}")), "{both}");
@@ -144,5 +143,8 @@ impl Reader {
         axe::assert_accessible(&mut self.browser, name);
         look(&mut self.browser, &self.page.canonicalize().expect("a page"), name);
         axe::assert_accessible(&mut self.browser, name);
+        self.labels();
+        self.open(&url);
+        self.assert_one_screen();
     }
 }

@@ -12,6 +12,8 @@ fn valid_run() -> Reader {
 #[ignore = "needs Chromium and npm"]
 fn any_part_of_a_valid_run_can_be_selected() {
     let mut reader = valid_run();
+    assert!(!reader.fact("Faults").is_empty(), "it opens at the first fault");
+    reader.open(&reader.url("#from=0"));
     let (key, value) = (reader.fact("Key"), reader.fact("State after"));
     let all = reader.listed("");
     let invoked = |rows: &[String]| {
@@ -19,7 +21,7 @@ fn any_part_of_a_valid_run_can_be_selected() {
     };
     let selected = |reader: &mut Reader| {
         let title = reader.text("#operations h3").replace(',', "");
-        title.rsplit(' ').nth(2).and_then(|it| it.parse::<usize>().ok()).expect("a count")
+        title.split(' ').next().and_then(|it| it.parse::<usize>().ok()).expect("a count")
     };
     assert_eq!(selected(&mut reader), invoked(&all));
     reader.enter("client", "1,2");
@@ -93,6 +95,8 @@ fn the_other_sections_are_one_click_away_and_the_example_needs_no_script() {
     reader.browser.wait_for("window.panels.extent()[0] > 1");
     assert_eq!(reader.browser.evaluate("document.querySelectorAll('#panels canvas').length"), 1);
 
+    reader.click("[data-tab=explorer]");
+    reader.unfold();
     let (url, verdict) = (reader.url(""), reader.text(".verdict"));
     reader.browser.call("Emulation.setScriptExecutionDisabled", json!({ "value": true }));
     reader.browser.open(&url, 1400, false);

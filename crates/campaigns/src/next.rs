@@ -4,11 +4,13 @@ use judge::{Assessment, counterexamples};
 use plan::{Plan, kind::Reduction};
 use report::Form;
 use run_directory::{RunDirectory, shown_path};
-use std::path::Path;
+use std::{collections::BTreeSet, path::Path};
 use terminal::shell::shell_word;
 
 /// The faults are listed for this many seconds before a failure that has no counterexample.
 const BEFORE_S: u64 = 30;
+/// The number of clients that a command selects.
+const CLIENTS_MAX: usize = 8;
 
 /// Commands, each with its purpose.
 #[derive(Debug, Default)]
@@ -43,7 +45,7 @@ impl Next {
         let explanations = assessment.explanations();
         if let Some(it) = explanations
             .first()
-            .filter(|it| it.findings.contains(&first.identity) && !it.is_of_transactions())
+            .filter(|it| it.findings.contains(&first.identity) && (!it.is_of_transactions() || it.protocol.rule.is_some()))
             && let Some((key, to_ns)) = it.key.as_ref().zip(it.at_ns)
         {
             // The older value may have been written long before the rest of the example.
@@ -54,9 +56,11 @@ impl Next {
                 [from_ms, to_ns / 1_000_000].map(|ms| format!("{}.{:03}", ms / 1_000, ms % 1_000));
             let (run, key) = (path_word(run.path()), shell_word(&key.to_string()));
             let joint = if key.trim_start_matches('\'').starts_with('-') { '=' } else { ' ' };
-            let arguments = format!("report {run} --key{joint}{key} --during {from}..{to}");
+            let clients = clients_flag(&it.example.iter().filter_map(|it| it.client).collect());
+            let arguments =
+                format!("report {run} --key{joint}{key}{clients} --during {from}..{to}");
             return self.step(
-                "List the key's operations and events, or add --open to step through them:",
+                "List the example and the events around it, or add --open to step through them:",
                 &arguments,
             );
         }
@@ -125,6 +129,14 @@ impl Next {
             }
         }
     }
+}
+
+/// Selects the clients of an example, if it is a conflict between a few.
+fn clients_flag(clients: &BTreeSet<i64>) -> String {
+    if !(2..=CLIENTS_MAX).contains(&clients.len()) || clients.iter().any(|it| *it < 0) {
+        return String::new();
+    }
+    format!(" --client {}", clients.iter().map(i64::to_string).collect::<Vec<_>>().join(","))
 }
 
 /// Returns the number of the finding that the summary shows first. New ones precede known bugs.

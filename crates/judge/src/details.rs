@@ -42,6 +42,10 @@ pub struct Details {
     /// The share of the workload's time in which clients were served.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub served_percent: Option<u64>,
+    /// The outages of single regions, if there were any.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub region_service: Option<crate::region_service::RegionService>,
     /// The findings of scheduled interleavings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interleavings: Option<Interleavings>,
@@ -64,6 +68,9 @@ pub struct Details {
     /// What the subscribers of the change feed received, and its violations.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_feed: Option<ObserverReport>,
+    /// The evidence for those violations, which their explanations store.
+    #[serde(skip)]
+    pub(crate) feed_evidence: Vec<explain::FeedEvidence>,
     /// The drift of clocks, if it exceeded what leases tolerate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub excessive_drift: Option<crate::clock_drift::ExcessiveDrift>,

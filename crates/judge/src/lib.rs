@@ -9,6 +9,8 @@
 //! --per-key`). The head that `test --json` prints is the same without `checked.keys`. New fields
 //! may be added; existing ones keep their name and meaning.
 
+#[doc(hidden)]
+pub mod admin;
 mod assessment;
 mod assumptions;
 #[doc(hidden)]
@@ -32,6 +34,7 @@ mod excuses;
 pub mod experiment;
 #[doc(hidden)]
 pub mod explaining;
+mod feed_evidence;
 mod extent;
 mod failed_transactions;
 mod fault_effect;
@@ -63,6 +66,8 @@ pub mod progress;
 pub mod raft_episodes;
 mod reading;
 pub mod recovery;
+#[doc(hidden)]
+pub mod region_service;
 pub mod requests;
 pub mod servers;
 pub mod shards;
@@ -92,6 +97,8 @@ pub use judgement::{KeysJudged, KeysListed, Places};
 pub use known::FOLLOWER_READS;
 pub use known::workarounds_field;
 pub use opening::unreadable;
+#[doc(hidden)]
+pub use reading::assess_unexplained;
 pub use reading::{
     Judging, assess, assess_assuming, assess_file, assess_run, prove, prove_assuming,
 };

@@ -13,6 +13,7 @@ use crate::{
     measuring::Finders,
     opening::{Refusal, can_reread, opened, prepared, refused, reopened},
     raft_episodes::EpisodeFinder,
+    region_service::OutageFinder,
     servers, stale_or_lost,
     transaction_evidence::{self, Evidence},
 };
@@ -55,7 +56,8 @@ pub fn assess_run(
         return Err(JudgeError::HistoryLost(run.history()));
     }
     let input = (&*run.history(), judging, Assumptions::default());
-    let (mut assessment, timeline) = assess_with_timeline(input, &OnceLock::new())?;
+    let (mut assessment, timeline) =
+        assess_with_timeline(input, &OnceLock::new(), Some(Gathered::of(input.0)))?;
     assessment.set_servers(servers::of_timeline(run, &assessment, &timeline));
     Ok(assessment)
 }
@@ -81,13 +83,20 @@ pub fn assess_assuming(
     assumptions: Assumptions,
     watch: &OnceLock<Position>,
 ) -> Result<Assessment, JudgeError> {
-    Ok(assess_with_timeline((path, judging, assumptions), watch)?.0)
+    Ok(assess_with_timeline((path, judging, assumptions), watch, Some(Gathered::of(path)))?.0)
+}
+
+/// Like [`assess_file`], without explanations. It is the baseline of their benchmark.
+#[doc(hidden)]
+pub fn assess_unexplained(path: &Path, judging: &Judging) -> Result<Assessment, JudgeError> {
+    Ok(assess_with_timeline((path, judging, Assumptions::default()), &OnceLock::new(), None)?.0)
 }
 
 /// The timeline is empty unless the run failed.
 fn assess_with_timeline(
     (path, judging, assumptions): crate::opening::Input<'_>,
     watch: &OnceLock<Position>,
+    mut gathered: Option<Gathered>,
 ) -> Result<(Assessment, timeline::Timeline), JudgeError> {
     let mut source = opened(path, judging, assumptions)?;
     let judging = &fitted(judging, &source);
@@ -103,7 +112,7 @@ fn assess_with_timeline(
         Box::new(EpisodeFinder::default()),
         Box::new(DriftFinder::of(&header)),
     ];
-    let mut gathered = Gathered::of(path);
+    let mut outages = OutageFinder::default();
     let (mut of_operations, mut others): (Vec<_>, Vec<_>) =
         checks.iter_mut().partition(|it| it.reads_operations());
     let observe = |event: EventRef<'_>, attempts: &[Attempt]| {
@@ -113,7 +122,10 @@ fn assess_with_timeline(
             return Err(Refusal::Model { event: event.index, operation: operation.name() });
         }
         finders.observe(event);
-        gathered.observe(event, attempts);
+        outages.observe(event, attempts);
+        if let Some(gathered) = &mut gathered {
+            gathered.observe(event, attempts);
+        }
         of_operations
             .iter_mut()
             .try_for_each(|it| it.observe(event))
@@ -133,7 +145,7 @@ fn assess_with_timeline(
         source.visit_both(observe, |event, _| collector.observe(event).map_err(Refusal::Event));
     let (positions, assumed) = visited.map_err(|refusal| refused(path, &refusal))?;
     let (mut measured, traffic) = finders.finish(&header);
-    let (mut checked, whole) = checked(path, judging, assumptions, collector)?;
+    let (mut checked, whole) = checked(path, judging, assumptions, collector, gathered.as_mut())?;
     stale_or_lost::rename(&mut checked, measured.faults(), || reopened(path, judging, assumptions));
     measured.set_checked(judging.shard, checked);
     measured.set_transaction_evidence(evidence(path, judging, measured.checked()));
@@ -141,13 +153,16 @@ fn assess_with_timeline(
     let operations = Operations { events: &events, options: &judging.options, is_growing: false };
     let assessment = check::conclude(checks, &header, &traffic, measured, &operations);
     let mut assessment = explained((path, judging, assumptions), assessment, (&header, assumed))?;
+    outages.finish(&mut assessment);
     for explanation in explanations {
         explanation.finish(&mut assessment);
     }
-    let timeline = explaining::add(&mut assessment, (path, judging, assumptions), gathered, whole);
+    let timeline = gathered.map(|it| {
+        explaining::add(&mut assessment, (path, judging, assumptions), &header, it, whole)
+    });
     crate::requests::blame(&mut assessment, &header);
     assessment.set_places(places_of(&assessment, &positions));
-    Ok((assessment.concluded(), timeline))
+    Ok((assessment.concluded(), timeline.unwrap_or_default()))
 }
 
 /// Completes an assessment with what its file adds to it, or rejects it if the file is ambiguous.
@@ -243,43 +258,55 @@ fn collector(path: &Path, judging: &Judging, initial: Option<Value>) -> Collecto
     collector.of_shard(judging.shard)
 }
 
-/// The checker's verdict, and the history unless calls were forgotten. If the verdict needs those,
-/// the history is read a second time.
+/// The checker's verdict, and the history of the keys to explain unless their calls were forgotten.
+/// If the verdict needs those, the history is read a second time, for both.
 fn checked(
     path: &Path,
     judging: &Judging,
     assumptions: Assumptions,
     collector: Collector,
+    gathered: Option<&mut Gathered>,
 ) -> Result<(Verdict, Option<History>), JudgeError> {
     let history = collector.finish();
     let verdict = checker::check(&history, &judging.options);
     let again = history.read_again(&verdict, &judging.options);
     let whole = Some(history).filter(|it| again.is_none() && it.is_whole());
-    let collect = |collector| checked_again(path, judging, assumptions, collector);
+    let collect = |collector| read_again(path, judging, assumptions, collector);
     match again {
         None => Ok((verdict, whole)),
         Some(ReadAgain::Keys(keys)) => {
-            let again = collect(Collector::of_keys(keys))?;
-            Ok((verdict.with_keys_of(again, &judging.options), None))
+            let keys = BTreeSet::from_iter(keys);
+            let history = match gathered {
+                Some(it) => it.read_with((path, judging, assumptions), &verdict, keys.clone())?,
+                None => collect(Collector::of_keys(keys.clone()))?,
+            };
+            let mut again = checker::check(&history, &judging.options);
+            again.keys.retain(|it| keys.contains(&it.key.0));
+            again.findings.retain(|it| keys.contains(&it.key.0));
+            Ok((verdict.with_keys_of(again, &judging.options), Some(history)))
         }
         Some(ReadAgain::Everything) => {
-            Ok((collect(Collector::new().of_shard(judging.shard))?, None))
+            let history = collect(Collector::new().of_shard(judging.shard))?;
+            Ok((
+                checker::check(&history, &judging.options),
+                Some(history).filter(|it| it.key_count() > 0),
+            ))
         }
     }
 }
 
-fn checked_again(
+fn read_again(
     path: &Path,
     judging: &Judging,
     assumptions: Assumptions,
     collector: Collector,
-) -> Result<Verdict, JudgeError> {
+) -> Result<History, JudgeError> {
     let source = opened(path, judging, assumptions)?;
     let mut collector = prepared(collector, &source, assumptions);
     let visited = source
         .visit(|event| collector.observe(event).map_err(Refusal::Event))
         .map_err(|refusal| refused(path, &refusal));
-    visited.map(|()| checker::check(&collector.finish(), &judging.options))
+    visited.map(|()| collector.finish())
 }
 
 /// Returns the proof of each key's verdict, and of that on transactions. The history is read and
@@ -312,7 +339,7 @@ mod tests {
 
     #[test]
     fn a_failed_history_that_is_read_twice_has_all_operations_in_its_timeline() {
-        let others = (0..explaining::OPERATIONS_KEPT).map(|it| ("put", it % 100 + 1, it));
+        let others = (0..20_000).map(|it| ("put", it % 100 + 1, it));
         let stale = [("put", 0, 1), ("put", 0, 2), ("get", 0, 1)];
         let mut text = "{\"format\":\"jepsen-tikv history\",\"version\":2}\n".to_owned();
         for (at, (f, key, value)) in others.chain(stale).enumerate() {
@@ -327,8 +354,10 @@ mod tests {
         let file = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(&file, text).expect("written");
         let input = (file.path(), &Judging::default(), Assumptions::default());
-        let (run, timeline) = assess_with_timeline(input, &OnceLock::new()).expect("well formed");
-        assert_eq!(timeline.operations().len(), explaining::OPERATIONS_KEPT + stale.len());
+        let (run, timeline) =
+            assess_with_timeline(input, &OnceLock::new(), Some(Gathered::default()))
+                .expect("well formed");
+        assert_eq!(timeline.operations().len(), 20_000 + stale.len());
         assert_eq!(run.details.explanations[0].example.len(), stale.len());
     }
 }

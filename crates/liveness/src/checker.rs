@@ -141,8 +141,14 @@ impl Checker {
             && stalls.abandoned.is_empty()
             && self.waits.iter().all(|it| it.0.missing.is_none());
 
-        let mut faults =
-            fault_times(impairments, &self.outages, &self.degraded, &self.waits, context);
+        let mut faults = fault_times(
+            impairments,
+            &self.outages,
+            &self.degraded,
+            &self.waits,
+            context,
+            &setup.timing,
+        );
         trials.note_bounds(&mut faults);
         let unrecovered = self.faults_of_evicted_stores();
         for it in faults.iter_mut().filter(|it| unrecovered.contains(&it.fault)) {
@@ -207,8 +213,12 @@ impl Checker {
         let longest_ms =
             of_leaders.map(|it| it.end_ns.saturating_sub(it.begin_ns)).max()? / NS_PER_MS;
         let was_elected = |it: &Outage| {
-            it.leader_after
-                .is_some_and(|after| it.leader_before.is_some_and(|before| before != after))
+            let Some((before, after)) = it.leader_before.zip(it.leader_after) else { return false };
+            // The probe may have begun long after the fault.
+            let active = self.impairments.during((it.begin_ns, it.end_ns));
+            let hits = active.filter(|it| it.affects(before)).map(|it| it.begin_ns);
+            before != after
+                && setup.timing.allows_election(hits.fold(it.begin_ns, u64::min), it.end_ns)
         };
         // With fewer than three voters no leader can be replaced.
         let can_elect = self.outages.iter().flat_map(|it| &it.voters).all(|it| it.len() > 2);

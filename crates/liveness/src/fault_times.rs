@@ -6,7 +6,7 @@ use crate::{
     impairments::{Effect, Impairment, Impairments},
     observation::{Degraded, Outage, Wait},
     result::FaultTimes,
-    timing::Check,
+    timing::{Check, Timing},
 };
 use std::collections::BTreeMap;
 
@@ -17,6 +17,7 @@ const LOOK_MS: u64 = 200;
 struct Timeline<'a> {
     impairments: &'a Impairments,
     context: &'a Context,
+    timing: &'a Timing,
     /// In the order of their ends.
     outages: Vec<&'a Outage>,
     /// The beginning of each outage or degraded time in order, with the latest end so far.
@@ -32,6 +33,7 @@ pub(crate) fn fault_times(
     degraded: &[Degraded],
     waits: &[(Wait, u64)],
     context: &Context,
+    timing: &Timing,
 ) -> Vec<FaultTimes> {
     let mut unhealthy: Vec<_> = outages.iter().map(|it| (it.begin_ns, it.end_ns)).collect();
     unhealthy.extend(degraded.iter().map(|it| (it.begin_ns, it.end_ns)));
@@ -46,7 +48,7 @@ pub(crate) fn fault_times(
         .filter(|(it, _)| it.check == Check::Replicas && it.waited_ms >= LOOK_MS)
         .map(|(it, at_ns)| (at_ns.saturating_sub(it.waited_ms.saturating_mul(NS_PER_MS)), *at_ns));
     let timeline =
-        Timeline { impairments, context, outages, unhealthy, repairs: repairs.collect() };
+        Timeline { impairments, context, timing, outages, unhealthy, repairs: repairs.collect() };
 
     let mut by_fault = BTreeMap::<u64, Vec<&Impairment>>::new();
     for it in &impairments.all {
@@ -73,6 +75,7 @@ impl Timeline<'_> {
         let failed_over = ended.filter(|it| {
             it.leader_before.is_some_and(is_affected)
                 && it.leader_after.is_some_and(|store| !is_affected(store))
+                && self.timing.allows_election(it.begin_ns.max(impairment.begin_ns), it.end_ns)
                 && self.context.suspended_ms((impairment.begin_ns, it.end_ns)) == 0
         });
         failed_over

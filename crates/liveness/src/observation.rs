@@ -5,7 +5,7 @@ use crate::{
     service::{Sample, ServiceBounds},
     timing::{Bound, Check, Timing},
 };
-use histories::{FaultEvent, What};
+use histories::{FaultEvent, What, jsonl::Text};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,6 +85,10 @@ pub struct Unchecked {
 pub struct Outage {
     /// The region.
     pub region: u64,
+    /// Its start and end keys. An empty end is no limit.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub range: Option<[Text; 2]>,
     /// When the first probe was sent.
     pub begin_ns: u64,
     /// When a probe succeeded, or the run gave up.
@@ -164,7 +168,8 @@ impl Observation {
     }
 
     /// Reads the completion of such an event. Returns `None` for other events.
-    pub(crate) fn read(event: &FaultEvent) -> Option<Result<Self, serde_json::Error>> {
+    #[doc(hidden)]
+    pub fn read(event: &FaultEvent) -> Option<Result<Self, serde_json::Error>> {
         (event.step.name() == STEP).then(|| Self::deserialize(event.value()))
     }
 }

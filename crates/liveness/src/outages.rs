@@ -48,6 +48,12 @@ pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setu
         let Some((check, bound)) = obliged else { continue };
         let leaders = outage.leaders.iter().chain(&outage.leader_before);
         let hit = active.iter().rfind(|it| leaders.clone().any(|store| it.affects(*store)));
+        // The user's bound also limits a handover.
+        let hit = hit.filter(|it| {
+            setup.failover_max_ms.is_some()
+                || outage.leader_after.is_none_or(|store| it.affects(store))
+                || setup.timing.allows_election(it.begin_ns, outage.end_ns)
+        });
         let failover = hit.map(|it| {
             let is_complete = outage.leader_after.is_some_and(|store| !it.affects(store));
             let was_awaited = is_complete && outage.end_ns <= it.end_ns;

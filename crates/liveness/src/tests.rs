@@ -119,6 +119,18 @@ fn a_failover_is_timed_and_a_missing_one_is_stuck() {
 }
 
 #[test]
+fn a_probe_that_only_found_another_leader_times_no_failover() {
+    for (probed_s, was_tested) in [(10, false), (15, true)] {
+        let history = plain().pause("pause-leader", 1, [10, 40]).outage([probed_s, 16], |it| {
+            (it.end_ns, it.leader_after) = (it.begin_ns + SECOND / 5, Some(2));
+        });
+        let (it, results) = history.checker().finish_in(&crate::Context::default()).unwrap();
+        assert_eq!((it.failover(), it.no_failover.is_none()), (None, was_tested));
+        assert_eq!(results[0].result == findings::Status::Passed, was_tested, "{results:?}");
+    }
+}
+
+#[test]
 fn a_region_need_not_serve_without_a_majority_of_each_configuration() {
     let both = || plain().pause("pause-two", 2, [10, 40]).pause("pause-two", 3, [10, 40]);
     assert_eq!(both().outage([10, 45], |_| {}).stuck(), []);

@@ -143,6 +143,12 @@ impl Check {
 }
 
 impl Timing {
+    /// Returns false if no election fits between two times. A new leader that serves so soon has
+    /// led before, or got the region by a transfer. The limit is low, as timers may be assumed.
+    pub(crate) fn allows_election(&self, from_ns: u64, to_ns: u64) -> bool {
+        to_ns.saturating_sub(from_ns) / 1_000_000 >= (self.election_min_ms / 2).min(1_000)
+    }
+
     /// Reads the pages `/config` of the stores and of PD. Absent settings have TiKV's defaults.
     pub fn read(stores: &[Value], pd: &Value) -> Self {
         let defaults = [Value::Null];

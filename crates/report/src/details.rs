@@ -5,12 +5,12 @@
 
 use super::{
     experiment,
-    faults::{effects, never_led},
-    figures::{counted, length},
+    faults::{effects, gap_length, never_led},
+    figures::counted,
     frame::{Form, JOINT, wrapped},
     verdict_lines,
 };
-use judge::{Assessment, FaultJudged, counterexamples};
+use judge::{Assessment, FaultJudged, counterexamples, region_service::worst_gap};
 
 /// The maximal number of faults listed: those of a run of an hour.
 const FAULTS_LISTED_MAX: usize = 1_000;
@@ -19,7 +19,7 @@ const FAULTS_LISTED_MAX: usize = 1_000;
 pub fn lines(judged: &Assessment, form: Form) -> Vec<String> {
     let mut lines = vec![String::new()];
     lines.push(operations(judged));
-    lines.extend(judged.faults().iter().take(FAULTS_LISTED_MAX).map(fault));
+    lines.extend(judged.faults().iter().take(FAULTS_LISTED_MAX).map(|it| fault(judged, it)));
     if let Some(more @ 1..) = judged.faults().len().checked_sub(FAULTS_LISTED_MAX) {
         lines.push(format!("and {more} more faults, in verdict.json"));
     }
@@ -40,6 +40,7 @@ pub fn lines(judged: &Assessment, form: Form) -> Vec<String> {
     if judged.checked().transactions.is_some() {
         lines.extend(counterexamples::drawn(judged));
     }
+    lines.extend(super::protocol::timestamp_lines(judged));
     lines.push(String::new());
     lines.iter().flat_map(|line| fitted(line, form)).collect()
 }
@@ -63,13 +64,13 @@ fn operations(judged: &Assessment) -> String {
     format!("operations: {}", kinds.collect::<Vec<_>>().join("; "))
 }
 
-fn fault(fault: &FaultJudged) -> String {
+fn fault(judged: &Assessment, fault: &FaultJudged) -> String {
     let seen = &fault.seen;
     let stores = match seen.store_names().join(", ") {
         none if none.is_empty() => String::new(),
         stores => format!(" of {stores}"),
     };
-    let effect = effects(fault).join(", ");
+    let effect = effects(judged, fault).join(", ");
     format!(
         "fault {}: {}{stores} from {:.1} s to {:.1} s: {effect}; longest gap in service {}, \
          {} succeeded during it",
@@ -77,7 +78,7 @@ fn fault(fault: &FaultJudged) -> String {
         seen.name,
         seen.begin_ns as f64 / 1e9,
         seen.end_ns as f64 / 1e9,
-        length(fault.longest_gap_ns).replace(JOINT, " "),
+        gap_length(worst_gap(judged, fault)).replace(JOINT, " "),
         counted(fault.ok_during, "operation").replace(JOINT, " "),
     )
 }

@@ -3,6 +3,7 @@
 use crate::{
     figures::counted,
     frame::{EndingRow, Form, MARK, cut, labelled, lines},
+    times::Times,
     transactions,
 };
 use checker::Counterexample;
@@ -38,7 +39,15 @@ pub(crate) fn headline(judged: &Assessment) -> String {
 fn is_about_data(it: &Explanation) -> bool {
     let kinds = [Kind::Isolation, Kind::Contradiction, Kind::ReplicaDivergence];
     let is_one = |identity: &String| kinds.iter().any(|kind| identity.starts_with(&kind.id()));
-    it.key.is_some() || it.findings.iter().any(is_one)
+    let is_of_feed = !it.protocol.feed.is_empty() && it.severity == Severity::WrongData;
+    it.key.is_some() || is_of_feed || it.findings.iter().any(is_one)
+}
+
+/// Returns true if [`rows`] shows the explanation of a feed's finding.
+pub(crate) fn shows_feed(judged: &Assessment, identity: &str) -> bool {
+    let all = judged.explanations();
+    let mut shown = all.iter().filter(|it| is_about_data(it)).take(1 + OTHERS_MAX);
+    shown.any(|it| !it.protocol.feed.is_empty() && it.findings.contains(identity))
 }
 
 /// The first failure with wrong data in full, and the others in a row each.
@@ -60,7 +69,8 @@ pub(crate) fn rows(judged: &Assessment, room: usize) -> Vec<EndingRow> {
 pub(crate) fn evidence_of_others(judged: &Assessment, room: usize) -> Vec<EndingRow> {
     let all = judged.explanations();
     let first = all.first().filter(|_| !all.iter().any(is_about_data));
-    first.map(|it| evidence(judged, it, room)).unwrap_or_default()
+    let rows = first.map(|it| [crate::protocol::rows(&it.protocol), evidence(judged, it, room)]);
+    rows.unwrap_or_default().concat()
 }
 
 /// The summary's lines for the failure that a counterexample shows, if it is the example of one.
@@ -85,7 +95,10 @@ pub fn example(judged: &Assessment) -> Option<&Counterexample> {
 fn counterexample<'a>(judged: &'a Assessment, it: &Explanation) -> Option<&'a Counterexample> {
     let checked = judged.checked();
     if it.is_of_transactions() {
-        return Some(&checked.transactions.as_ref()?.ranked().first()?.counterexample);
+        return Some(&transactions::example(judged, &it.protocol)?.counterexample);
+    }
+    if !it.protocol.feed.is_empty() {
+        return None;
     }
     checked.keys.iter().find(|key| Some(&key.key) == it.key.as_ref())?.counterexample.as_ref()
 }
@@ -94,14 +107,14 @@ pub(crate) fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec
     let mut rows = vec![EndingRow::prose("what", cut(&it.sentence, SENTENCE_MAX))];
     let found = counterexample(judged, it);
     if it.is_of_transactions() {
-        rows.extend(transactions::drawing(judged, room));
+        rows.extend(transactions::drawing(judged, &it.protocol, room));
     }
     let region = it.region.map(|id| format!(", region {id}")).unwrap_or_default();
     rows.extend(it.key.iter().map(|key| EndingRow::prose("example", format!("key {key}{region}"))));
-    rows.extend(steps(judged, &it.example, room));
+    rows.extend(steps(judged, it, room));
     if let Some(found) = found {
         // Without a simple contradiction, it takes the whole counterexample to show the violation.
-        let is_undrawn = it.name == "not-linearizable";
+        let is_undrawn = it.name == "not-linearizable" && it.example.len() <= 1;
         let operations =
             it.example.iter().filter_map(|it| it.client.and(Some(it.operation))).collect();
         let own = Counterexample { operations, ..Counterexample::default() };
@@ -111,10 +124,11 @@ pub(crate) fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec
             places(found, judged.places()).into_iter().chain(size_note(found).map(str::to_owned));
         rows.extend(notes.map(|note| EndingRow::prose("", note)));
     }
+    rows.extend(crate::protocol::rows(&it.protocol));
     rows.extend(region_changes(judged, it));
     rows.extend(evidence(judged, it, room));
     if it.is_of_transactions() {
-        rows.extend(transactions::records(judged));
+        rows.extend(transactions::records(judged, &it.protocol));
     }
     rows.extend((!it.also.is_empty()).then(|| EndingRow::prose("also", it.also.join("; "))));
     rows
@@ -122,10 +136,11 @@ pub(crate) fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec
 
 /// The latest splits and merges of the example's key.
 fn region_changes(judged: &Assessment, it: &Explanation) -> Vec<EndingRow> {
+    let times = Times::of(judged, it);
     let skipped = it.region_changes.len().saturating_sub(REGION_CHANGES_MAX);
     let latest = it.region_changes[skipped..].iter();
     let mut lines: Vec<_> =
-        latest.map(|it| format!("{} s: {}", seconds(judged, it.at_ns), it.text)).collect();
+        latest.map(|it| format!("{} s: {}", times.seconds(it.at_ns), it.text)).collect();
     if let earlier @ 1.. = it.earlier_region_changes.saturating_add(skipped as u64) {
         lines.push(format!("and {}", counted(earlier, "earlier change")));
     }
@@ -133,9 +148,11 @@ fn region_changes(judged: &Assessment, it: &Explanation) -> Vec<EndingRow> {
 }
 
 fn evidence(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow> {
-    let times = it.events.iter().map(|it| seconds(judged, it.at_ns).len());
-    let width = times.max().unwrap_or(0);
-    let mut rows: Vec<_> = it.events.iter().flat_map(|it| event(judged, it, width, room)).collect();
+    let times = Times::of(judged, it);
+    let width = it.events.iter().map(|it| times.seconds(it.at_ns).len()).max().unwrap_or(0);
+    let time = |it: &Happening| format!("{:>width$} s  ", times.seconds(it.at_ns));
+    let mut rows: Vec<_> =
+        it.events.iter().flat_map(|it| event(judged, it, &time(it), room)).collect();
     if it.more_events > 0 {
         rows.push(EndingRow::drawn(format!("  and {}", counted(it.more_events, "more event"))));
     }
@@ -152,18 +169,12 @@ fn evidence(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow
     rows
 }
 
-fn seconds(judged: &Assessment, ns: u64) -> String {
-    let digits = if judged.ended_ns().is_some_and(|ns| ns < 1_000_000_000) { 6 } else { 3 };
-    format!("{:.digits$}", ns as f64 / 1e9)
-}
-
 /// An event with the place of its log line. The trigger is marked, and its line is quoted.
-fn event(judged: &Assessment, it: &Happening, width: usize, room: usize) -> Vec<EndingRow> {
-    let time = format!("{:>width$} s  ", seconds(judged, it.at_ns));
+fn event(judged: &Assessment, it: &Happening, time: &str, room: usize) -> Vec<EndingRow> {
     let head = format!(
         "{} {}",
         if it.is_trigger { '▸' } else { ' ' },
-        if judged.has_clock() { &time } else { "" }
+        if judged.has_clock() { time } else { "" }
     );
     let (indent, mut text, mut quote) = (" ".repeat(head.chars().count()), it.text.clone(), None);
     match &it.log {
@@ -179,14 +190,21 @@ fn event(judged: &Assessment, it: &Happening, width: usize, room: usize) -> Vec<
     heads.zip(texts).map(|(head, text)| EndingRow::drawn(head + &text)).collect()
 }
 
+/// The mark of a wrong response, or of both sides of a conflict if either may be the wrong one.
+pub(crate) fn mark(failure: &Explanation, step: &Step) -> Option<char> {
+    let has_sides = failure.example.iter().any(|it| it.part == Part::OtherSide);
+    matches!(step.part, Part::FirstWrong | Part::OtherSide).then_some(if has_sides {
+        '?'
+    } else {
+        MARK
+    })
+}
+
 /// The operations of an example as a table. A narrow terminal has each store on a line of its own.
-fn steps(judged: &Assessment, steps: &[Step], room: usize) -> Vec<EndingRow> {
+fn steps(judged: &Assessment, failure: &Explanation, room: usize) -> Vec<EndingRow> {
+    let (steps, times) = (&failure.example, Times::of(judged, failure));
     let cells = |it: &Step| {
-        let end = it.finish_ns.map_or_else(|| "?".into(), |ns| seconds(judged, ns));
-        let time = it
-            .client
-            .filter(|_| judged.has_clock())
-            .map(|_| format!("{}–{end} s  ", seconds(judged, it.invoke_ns)));
+        let time = it.client.filter(|_| judged.has_clock()).map(|_| times.span(it) + "  ");
         let client = it.client.map_or_else(|| "initially".into(), |it| format!("client {it}"));
         [
             time.unwrap_or_default(),
@@ -202,7 +220,7 @@ fn steps(judged: &Assessment, steps: &[Step], room: usize) -> Vec<EndingRow> {
     let fits = indent + texts + 2 + servers <= room;
     let mut rows = Vec::new();
     for (step, [time, client, text, server]) in steps.iter().zip(table) {
-        let mark = if step.part == Part::FirstWrong { MARK } else { ' ' };
+        let mark = mark(failure, step).unwrap_or(' ');
         let text = cut(&text, room.saturating_sub(indent).max(LABEL_MIN));
         let head = format!("{mark} {time:>times$}{client:clients$}  ");
         if fits {

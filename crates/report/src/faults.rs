@@ -12,7 +12,10 @@ use super::{
 };
 use checker::Validity;
 use findings::Status;
-use judge::{Assessment, FaultJudged};
+use judge::{
+    Assessment, FaultJudged,
+    region_service::{Gap, worst_gap},
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximal number of kinds that are named.
@@ -42,8 +45,9 @@ fn kinds(judged: &Assessment) -> Vec<(&str, Vec<&FaultJudged>)> {
         kinds[place].1.push(fault);
     }
     // The kind with the longest gap comes first.
-    let longest = |faults: &[&FaultJudged]| faults.iter().map(|it| it.longest_gap_ns).max();
-    kinds.sort_by_key(|(_, faults)| std::cmp::Reverse(longest(faults)));
+    kinds.sort_by_cached_key(|(_, faults)| {
+        std::cmp::Reverse(faults.iter().map(|it| worst_gap(judged, it).length_ns).max())
+    });
     kinds
 }
 
@@ -63,7 +67,7 @@ pub fn table(judged: &Assessment, room: usize) -> Vec<String> {
         .iter()
         .take(ROWS_MAX)
         .map(|(kind, faults)| {
-            [format!("{kind} ×{}", count(faults.len() as u64)), effect(faults), gap(faults)]
+            [format!("{kind} ×{}", count(faults.len() as u64)), effect(faults), gap(judged, faults)]
         })
         .collect();
     let longest = |column: usize| {
@@ -104,8 +108,8 @@ pub fn summary(judged: &Assessment) -> Vec<String> {
         let each = kinds.iter().take(ROWS_MAX);
         let each = each.map(|(kind, faults)| format!("{kind}{JOINT}×{}", faults.len()));
         let each = each.chain(others(&kinds));
-        let longest = kinds.iter().flat_map(|(_, faults)| faults).map(|it| it.longest_gap_ns).max();
-        let longest = length(longest.unwrap_or(0));
+        let gaps = kinds.iter().flat_map(|(_, faults)| faults).map(|it| worst_gap(judged, it));
+        let longest = gaps.max_by_key(|it| it.length_ns).map(gap_length).unwrap_or_default();
         lines.push(format!(
             "{} · longest{JOINT}gap{JOINT}in{JOINT}service{JOINT}{longest}",
             each.collect::<Vec<_>>().join(", ")
@@ -160,7 +164,7 @@ pub fn never_led(judged: &Assessment) -> Option<String> {
 }
 
 /// Returns the effects of one fault and its errors. The absence of an effect is explained.
-pub fn effects(fault: &FaultJudged) -> Vec<String> {
+pub fn effects(judged: &Assessment, fault: &FaultJudged) -> Vec<String> {
     let seen = &fault.seen;
     let mut effects = seen.effects_shown();
     if !seen.confirmed {
@@ -173,6 +177,7 @@ pub fn effects(fault: &FaultJudged) -> Vec<String> {
             (_, Some(false)) => "a majority was down",
             _ if fault.unavailable() => "unavailable for most of the fault",
             (true, _) => "leader unchanged",
+            _ if worst_gap(judged, fault).region.is_some() => "a region was unavailable meanwhile",
             (false, Some(true)) => "no outage, as expected with a majority running",
             (false, _) => "none observed",
         };
@@ -231,13 +236,21 @@ fn effect(faults: &[&FaultJudged]) -> String {
 }
 
 /// Returns the longest gap of a kind, and words that say if it was expected.
-fn gap(faults: &[&FaultJudged]) -> String {
-    let longest_ns = faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or(0);
-    let expected = faults.iter().any(|fault| {
-        fault.longest_gap_ns == longest_ns
-            && fault.unavailable()
-            && fault.seen.leaves_majority() == Some(false)
+fn gap(judged: &Assessment, faults: &[&FaultJudged]) -> String {
+    let gaps = faults.iter().map(|fault| {
+        let gap = worst_gap(judged, fault);
+        let is_long = gap.length_ns > fault.seen.end_ns.saturating_sub(fault.seen.begin_ns) / 2;
+        (gap, is_long && fault.seen.leaves_majority() == Some(false))
     });
-    let expected = if expected { ", as expected" } else { "" };
-    format!("longest gap in service {}{expected}", length(longest_ns))
+    let Some((gap, is_expected)) = gaps.max_by_key(|it| (it.0.length_ns, it.1)) else {
+        return String::new();
+    };
+    let expected = if is_expected { ", as expected" } else { "" };
+    format!("longest gap in service {}{expected}", gap_length(gap))
+}
+
+/// Returns the length of a gap, with its region if others served meanwhile.
+pub(crate) fn gap_length(gap: Gap) -> String {
+    let region = gap.region.map(|id| format!("{JOINT}in{JOINT}region{JOINT}{id}"));
+    length(gap.length_ns) + &region.unwrap_or_default()
 }

@@ -24,10 +24,12 @@ mod larger_budget;
 mod observers;
 mod pauses;
 mod progress;
+mod protocol;
 mod requests;
 mod service;
 mod stored_text;
 mod tested;
+mod times;
 mod transactions;
 
 #[expect(deprecated, reason = "their released paths")]

@@ -55,7 +55,9 @@ pub(crate) fn clients(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
     };
     let seconds = count(served.demanded_ms.saturating_add(500) / 1_000);
     let all = outcomes(kinds.values().copied().sum());
-    let text = format!("served for {} % of {seconds} s · {all}", served.percent());
+    let worst = judge::region_service::worst_percent(judged);
+    let worst = worst.map(|it| format!(" ({it}{JOINT}% in the worst region)")).unwrap_or_default();
+    let text = format!("served for {} % of {seconds} s{worst} · {all}", served.percent());
     let mut rows = vec![EndingRow::prose("clients", text)];
     if extent == Extent::Everything {
         rows.push(EndingRow::prose("", by_kind(kinds)));

@@ -1,6 +1,10 @@
 //! The cluster in a listing: its state at the start, its events, and the stores that responded.
 
-use super::{row::Row, seconds, words::items};
+use super::{
+    row::{Row, Rows},
+    seconds,
+    words::items,
+};
 use std::collections::BTreeMap;
 use timeline::{Event, Kind, Responder, Role, Timeline};
 
@@ -70,16 +74,16 @@ pub(super) fn is_step_of_nemesis(event: &Event) -> bool {
     }
 }
 
-/// Prints an event with the place of its log line.
-pub(super) fn print(event: &Event) {
+/// Lists an event with the place of its log line.
+pub(super) fn list(event: &Event, rows: &mut Rows) {
     let process = &event.store.map_or_else(|| "cluster".into(), |it| format!("store-{it}"));
     let kind = if event.inferred { "event?" } else { "event" };
     let place = event.log.as_ref().map(|it| format!("{}:{}", it.file, it.line));
     let region =
         event.region.map(|it| format!("region {it}")).filter(|it| !event.text.contains(it));
     let text = &region.map_or_else(|| event.text.clone(), |it| format!("{it}: {}", event.text));
-    Row { time: &seconds(event.at_ns), process, kind, text }
-        .print_prose(&place.unwrap_or_default());
+    let (time, remark) = (&seconds(event.at_ns), &place.unwrap_or_default());
+    rows.add(event.at_ns, Row { time, process, kind, text, remark, notes: &[] });
 }
 
 /// Names a store and its role, in one word each.

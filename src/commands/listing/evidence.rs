@@ -2,9 +2,12 @@
 //!
 //! Nothing here fails a listing. Whatever cannot be found out becomes a gap.
 
-use super::{is_during, words::items};
+use super::{is_during, objections, row::Note};
 use crate::{cli::ReportArgs, commands::check};
-use checker::{Collector, History, KeyVerdict, Validity, trace::KeyTrace};
+use checker::{
+    Collector, History, KeyVerdict, Validity,
+    trace::{Blame, KeyTrace},
+};
 use histories::{Format, Key, Process, ReadError, jsonl::Text};
 use judge::{Assessment, Judging, explaining::run_of};
 use std::{collections::BTreeMap, sync::OnceLock};
@@ -21,25 +24,33 @@ pub(super) type Marks = BTreeMap<u64, Vec<Mark>>;
 /// Why a response is wrong.
 pub(super) enum Mark {
     /// It has a state that the key cannot have had.
-    State { key: Key, found: Option<String>, expected: String },
-    /// Its transaction is part of an anomaly.
-    Anomaly(String),
+    State { key: Key, found: Option<String>, expected: String, is_certain: bool },
+    /// Its transaction broke a rule, or may be the wrong one of an anomaly.
+    Anomaly { text: String, is_certain: bool },
 }
 
 impl Mark {
     pub fn key(&self) -> Option<&[u8]> {
         match self {
             Self::State { key, .. } => Some(key),
-            Self::Anomaly(_) => None,
+            Self::Anomaly { .. } => None,
         }
     }
 
-    pub fn describe(&self, names_key: bool) -> String {
+    pub fn note(&self, names_key: bool) -> Note {
+        let is_doubtful = matches!(
+            self,
+            Self::State { is_certain: false, .. } | Self::Anomaly { is_certain: false, .. }
+        );
+        Note { kind: if is_doubtful { "WRONG?" } else { "WRONG" }, text: self.describe(names_key) }
+    }
+
+    fn describe(&self, names_key: bool) -> String {
         match self {
-            Self::State { key, found: Some(found), expected } if names_key => {
+            Self::State { key, found: Some(found), expected, .. } if names_key => {
                 format!("{} = {found}, {expected}", Text(key.clone()))
             }
-            Self::State { expected: text, .. } | Self::Anomaly(text) => text.clone(),
+            Self::State { expected: text, .. } | Self::Anomaly { text, .. } => text.clone(),
         }
     }
 }
@@ -91,10 +102,23 @@ impl Evidence {
 
     fn mark_transactions(&mut self, judged: &Assessment) {
         let Some(verdict) = &judged.checked().transactions else { return };
+        let failures = judged.explanations();
+        let wrong = || failures.iter().flat_map(|it| &it.protocol.wrong_transactions);
+        let own = wrong().map(|it| (it.operation, it));
+        for (event, it) in own.chain(wrong().filter_map(|it| Some((it.or?, it)))) {
+            let mark = Mark::Anomaly { text: it.statement.clone(), is_certain: it.or.is_none() };
+            self.marks.entry(event).or_insert(vec![mark]);
+        }
+        if !self.marks.is_empty() {
+            let gap = "transactions are marked only where a broken rule is proven, up to 1,000";
+            return self.gaps.push(gap.into());
+        }
         for (anomaly, number) in verdict.ranked().into_iter().zip(1..) {
-            for (event, place) in anomaly.counterexample.operations.iter().zip(1..) {
+            let events = &anomaly.counterexample.operations;
+            for (event, place) in events.iter().zip(1..) {
                 let text = format!("T{place} of anomaly {number}: {}", verdict.title(anomaly.kind));
-                self.marks.entry(*event).or_default().push(Mark::Anomaly(text));
+                let mark = Mark::Anomaly { text, is_certain: events.len() == 1 };
+                self.marks.entry(*event).or_default().push(mark);
             }
         }
         if !self.marks.is_empty() {
@@ -123,7 +147,7 @@ impl Evidence {
             let history = read(args, &traced)?;
             for trace in history.traces(&traced) {
                 incomplete += usize::from(!trace.is_complete);
-                self.mark(&trace, |ns| !has_clock || is_during(args, ns));
+                self.mark(&trace, has_clock, |ns| !has_clock || is_during(args, ns));
             }
         }
         if incomplete > 0 {
@@ -134,21 +158,13 @@ impl Evidence {
         Some(())
     }
 
-    fn mark(&mut self, trace: &KeyTrace<'_>, is_listed: impl Fn(u64) -> bool) {
-        for (_, access, wrong) in trace.wrong().filter(|it| it.1.finish_ns.is_none_or(&is_listed)) {
-            let mut allowed = wrong.allowed.iter().map(|it| trace.name(*it));
-            let expected = match (allowed.next(), items(allowed)) {
-                _ if wrong.rival.is_some() => "another CAS from this value succeeded".into(),
-                (Some(last), Some(others)) => format!("expected {last} (or {others})"),
-                (Some(last), None) => format!("expected {last}"),
-                (None, _) => "no order of the operations allows this".into(),
-            };
+    fn mark(&mut self, trace: &KeyTrace<'_>, has_clock: bool, is_listed: impl Fn(u64) -> bool) {
+        for access in trace.accesses.iter().filter(|it| it.finish_ns.is_none_or(&is_listed)) {
+            let Some(expected) = objections::against(trace, access, has_clock) else { continue };
             let (key, found) = (trace.key.to_vec(), access.found.map(|it| trace.name(it)));
-            self.marks.entry(access.operation).or_default().push(Mark::State {
-                key,
-                found,
-                expected,
-            });
+            let is_certain = access.wrong.as_ref().is_some_and(|it| it.blame == Blame::Certain);
+            let mark = Mark::State { key, found, expected, is_certain };
+            self.marks.entry(access.operation).or_default().push(mark);
         }
     }
 }

@@ -6,6 +6,7 @@
 mod cluster;
 mod evidence;
 pub(super) mod keys;
+mod objections;
 mod row;
 mod words;
 
@@ -16,7 +17,7 @@ use crate::{
 };
 use evidence::{Evidence, Mark, Marks};
 use histories::{Attempt, EventRef, Process, ReadError, WhatRef, import::number_in_file};
-use row::Row;
+use row::{Note, Row, Rows};
 use timeline::{Recording, Responder, Timeline};
 use words::{ITEMS_MAX, Words};
 
@@ -27,7 +28,12 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     let source = check::open(&args.run, args.reading)?;
     let has_times = !source.lacks_times();
     let time = if has_times { "time (s)" } else { "event" };
-    Row { time, process: "process", kind: "type", text: "operation" }.print("");
+    let mut rows = Rows::new();
+    rows.add(
+        0,
+        Row { time, process: "process", kind: "type", text: "operation", ..Row::default() },
+    );
+    rows.flush();
     let key = match args.key.as_deref().map(|it| keys::resolve(args, it)).transpose() {
         Ok(key) => key,
         Err(candidates) => {
@@ -41,8 +47,8 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     let from_ns = args.during.as_ref().map_or(0, |it| it.start().saturating_mul(NS_PER_MS));
     if has_times {
         for text in &cluster::state(&timeline, key.as_deref(), from_ns) {
-            Row { time: &seconds(from_ns), process: "cluster", kind: "state", text }
-                .print_prose("");
+            let time = &seconds(from_ns);
+            rows.add(0, Row { time, process: "cluster", kind: "state", text, ..Row::default() });
         }
     }
     let mut listing = Listing {
@@ -50,6 +56,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
         has_times,
         words: Words { key },
         marks,
+        rows,
         // The state at the start sums up the cluster's setup.
         next_event: timeline.events().partition_point(|it| it.at_ns == 0),
         timeline: timeline.without_operations(),
@@ -65,6 +72,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     if visited.is_ok() {
         listing.cluster_until(u64::MAX);
     }
+    listing.rows.flush();
     if listing.has_inferred {
         terminal::note("a ? marks a store or an event that was inferred, not recorded");
     }
@@ -81,6 +89,7 @@ struct Listing<'a> {
     has_times: bool,
     words: Words,
     marks: Marks,
+    rows: Rows,
     timeline: Timeline,
     /// The operations that have not completed.
     open: Recording,
@@ -102,7 +111,7 @@ impl Listing<'_> {
                 && self.words.key.as_ref().is_none_or(|key| cluster::concerns(timeline, it, key));
             if is_selected && !cluster::is_step_of_nemesis(it) {
                 self.has_inferred |= it.inferred;
-                cluster::print(it);
+                cluster::list(it, &mut self.rows);
             }
         }
     }
@@ -113,11 +122,13 @@ impl Listing<'_> {
             return;
         }
         let Some((kind, text)) = self.words.event(event) else { return };
-        let time = &if self.has_times { seconds(event.time_ns) } else { event.index.to_string() };
+        let at = if self.has_times { event.time_ns } else { event.index };
+        let time = &if self.has_times { seconds(at) } else { at.to_string() };
+        let row = Row { time, process: "nemesis", kind, text: &text, ..Row::default() };
         let Process::Client(client) = event.process else {
             let names_client = args.client.iter().any(|it| it.number.is_some());
             self.has_match |= args.key.is_none() && args.store.is_none() && !names_client;
-            return Row { time, process: "nemesis", kind, text: &text }.print("");
+            return self.rows.add(at, row);
         };
         let marks = completed.as_ref().and_then(|it| self.marks.remove(&it.event));
         let marks = marks.unwrap_or_default();
@@ -129,15 +140,13 @@ impl Listing<'_> {
         self.has_match = true;
         self.has_inferred |= stores.iter().any(|it| it.inferred);
         let process = &format!("client {}", number_in_file(client));
-        let stores = words::items(stores.iter().map(cluster::responder)).unwrap_or_default();
-        Row { time, process, kind, text: &text }.print(&stores);
-
+        let remark = &words::items(stores.iter().map(cluster::responder)).unwrap_or_default();
         let names_keys = self.words.key.is_none() && keys::has_several(event);
-        let shown = marks.iter().take(ITEMS_MAX).map(|it| it.describe(names_keys));
-        let more = marks.len().saturating_sub(ITEMS_MAX);
-        for text in shown.chain((more > 0).then(|| format!("and {more} more"))) {
-            Row { time, process: "", kind: "WRONG", text: &text }.print_prose("");
-        }
+        let mut notes: Vec<_> =
+            marks.iter().take(ITEMS_MAX).map(|it| it.note(names_keys)).collect();
+        let more = || format!("and {} more", marks.len() - ITEMS_MAX);
+        notes.extend((marks.len() > ITEMS_MAX).then(|| Note { kind: "note", text: more() }));
+        self.rows.add(at, Row { process, remark, notes: &notes, ..row });
     }
 
     /// The stores that responded to an operation, those with a wrong response first.

@@ -50,7 +50,7 @@ pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
     report.to_string().map_err(|error| CampaignError::Unexpected(error.to_string()))
 }
 
-/// A request that only a known bug failed is skipped, so that the file agrees with the exit code.
+/// A failed request is skipped, because its run's own case reports the failure.
 fn requests(row: &NightRow) -> TestSuite {
     let mut suite = TestSuite::new(format!("requests of {}", escaped(&row.label)));
     for it in &row.requests {
@@ -60,7 +60,7 @@ fn requests(row: &NightRow) -> TestSuite {
             Status::Failed if row.outcome < RunOutcome::Invalid => {
                 (TestCaseStatus::skipped(), "failed by a known bug")
             }
-            Status::Failed => (TestCaseStatus::non_success(NonSuccessKind::Failure), "failed"),
+            Status::Failed => (TestCaseStatus::skipped(), "the run failed"),
         };
         // How often something took effect is not the reason why it failed.
         let has_own_reason = it.result != Status::Failed || it.topic == findings::Topic::Bound;
@@ -150,8 +150,8 @@ mod tests {
     }
 
     #[test]
-    fn each_request_is_a_case_and_fails_only_with_its_run() {
-        for (outcome, failures) in [(RunOutcome::Invalid, 2), (RunOutcome::Known, 0)] {
+    fn each_request_is_a_case_and_a_run_fails_only_once() {
+        for (outcome, failures) in [(RunOutcome::Invalid, 1), (RunOutcome::Known, 0)] {
             let mut run = row("a", StepReason::Matrix, outcome, Some(1));
             let request =
                 |it| findings::Requested::new(findings::Topic::Fault, "f\u{1b}", it, "d\u{7}");

@@ -15,7 +15,7 @@ use crate::{
     Assessment, Details, FaultJudged, Judgement, crashes,
     ended_early::{EndedEarly, Why},
     ended_processes::EndedByItself,
-    modes,
+    modes, region_service,
     requests::{self, Ask},
 };
 use checker::Validity;
@@ -114,6 +114,7 @@ impl Merged {
             details::Shift { part: number, ns: began_ns, faults: merged.faults.len() as u64 };
         details::add(&mut self.details, &part.details, shift);
         let room = FAULTS_MAX.saturating_sub(merged.faults.len());
+        region_service::add_part(&mut self.details.region_service, part, shift.faults, room);
         for fault in part.faults().iter().take(room) {
             let fault = moved(fault, merged.faults.len() as u64, began_ns);
             merged.faults.push(fault);

@@ -8,6 +8,7 @@ pub(crate) mod awake;
 mod served;
 mod successes;
 
+pub(crate) use served::OUTAGE_NS;
 pub use served::Served;
 
 use awake::Suspensions;

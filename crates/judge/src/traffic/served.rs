@@ -8,7 +8,7 @@
 use serde::{Deserialize, Serialize};
 
 /// The cluster does not serve in a gap without a success that is longer than this.
-const OUTAGE_NS: u64 = 1_000_000_000;
+pub(crate) const OUTAGE_NS: u64 = 1_000_000_000;
 
 /// The times in which clients asked, and were served.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

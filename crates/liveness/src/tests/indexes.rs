@@ -56,7 +56,7 @@ fn the_times_of_faults_are_those_of_a_plain_scan() {
         for (times, (store, [from, to])) in times.iter().zip(&faults) {
             let ended =
                 outages.iter().filter(|it| it.0 == *store && (*from..*to).contains(&it.1[1]));
-            let failover = ended.map(|it| it.1[1] - it.1[0].max(*from)).max();
+            let failover = ended.map(|it| it.1[1] - it.1[0].max(*from)).max().filter(|it| *it > 0);
             let next = faults.iter().map(|it| it.1[0]).filter(|it| it > to).fold(to + 3, u64::min);
             let end =
                 outages.iter().filter(|it| it.1[0] < next).map(|it| it.1[1]).fold(*to, u64::max);

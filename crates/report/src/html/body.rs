@@ -11,7 +11,8 @@ use super::{
     failures, transactions,
 };
 use crate::{RunContext, faults::effects, figures::count};
-use judge::{Assessment, FaultJudged, traffic::OutcomeCounts};
+use checker::Validity;
+use judge::{Assessment, FaultJudged, region_service::worst_gap, traffic::OutcomeCounts};
 use maud::{Markup, PreEscaped, html};
 use pages::parts::{
     self,
@@ -65,12 +66,12 @@ pub fn body(page: &PageContent<'_>) -> Markup {
         main.report {
             (parts::header(page.title, &html! {
                 "jepsen-tikv report"
-                @if failures::replace_summary(judged) { " · " (judged.target()) }
+                @if !judged.target().is_empty() { " · " (judged.target()) }
             }))
-            (verdict(page))
             nav id="tabs" aria-label="Sections" {
                 @for (id, name, _) in &tabs { a href={ "#tab-" (id) } data-tab=(id) { (name) } }
             }
+            (verdict(page))
             @for (id, _, content) in &tabs { div id={ "tab-" (id) } { (content) } }
         }
     }
@@ -113,7 +114,7 @@ fn charts(page: &PageContent<'_>) -> Markup {
 fn faults_and_errors(page: &PageContent<'_>) -> Markup {
     let experiment = page.judged.scenario();
     html! {
-        (faults(page.judged.faults()))
+        (faults(page.judged))
         @if let Some(it) = &page.judged.details.liveness {
             (super::progress::html(it, page.judged.ended_ns().unwrap_or_default()))
         }
@@ -149,8 +150,15 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                 strong { (crate::ending::word(judged)) } " " (reason)
                 (failures::first(judged))
                 @let is_folded = failures::replace_summary(judged);
-                @if !is_folded { (ending) }
                 div.folds {
+                    details.yielding[!needs_summary(judged)] open {
+                        @if is_folded {
+                            summary { "Example and events" }
+                            (failures::failure(judged, &judged.explanations()[0]))
+                        } @else {
+                            summary { "Summary of the run" } (ending)
+                        }
+                    }
                     (failures::others(judged))
                     @if is_folded { details { summary { "Summary of the run" } (ending) } }
                     @let reasons = crate::listed_reasons(judged);
@@ -166,6 +174,16 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                 p { "The history is truncated: " (torn) ". The charts show the events up to that point." }
             }
         }
+    }
+}
+
+/// Returns true if the summary has reasons or warnings that must not give way to the explorer.
+fn needs_summary(judged: &Assessment) -> bool {
+    let mut warnings = judged.details.liveness.iter().flat_map(crate::progress::warnings);
+    match judged.validity() {
+        Validity::Valid => warnings.next().is_some(),
+        Validity::Unknown => true,
+        Validity::Invalid => false,
     }
 }
 
@@ -239,7 +257,8 @@ fn tried(page: &PageContent<'_>) -> Markup {
 /// The maximal number of kinds of errors shown.
 const ERRORS_MAX: usize = 40;
 
-fn faults(faults: &[FaultJudged]) -> Markup {
+fn faults(judged: &Assessment) -> Markup {
+    let faults = judged.faults();
     if faults.is_empty() {
         return html! { h2 { "Faults" } p { "None." } };
     }
@@ -256,12 +275,12 @@ fn faults(faults: &[FaultJudged]) -> Markup {
     ];
     html! {
         h2 { "Faults" }
-        (parts::cards("Faults", &columns, faults.iter().take(ROWS_MAX).map(fault_row)))
+        (parts::cards("Faults", &columns, faults.iter().take(ROWS_MAX).map(|it| fault_row(judged, it))))
         @if faults.len() > ROWS_MAX { p { (faults.len() - ROWS_MAX) " more are in verdict.json." } }
     }
 }
 
-fn fault_row(fault: &FaultJudged) -> Vec<String> {
+fn fault_row(judged: &Assessment, fault: &FaultJudged) -> Vec<String> {
     let seen = &fault.seen;
     let stores = seen.store_names().join(", ");
     let first = fault
@@ -273,9 +292,9 @@ fn fault_row(fault: &FaultJudged) -> Vec<String> {
         stores,
         format!("{:.2}", seen.begin_ns as f64 / 1e9),
         format!("{:.2}", seen.end_ns.saturating_sub(seen.begin_ns) as f64 / 1e9),
-        effects(fault).join("; "),
+        effects(judged, fault).join("; "),
         first,
-        format!("{:.0}", fault.longest_gap_ns as f64 / 1e6),
+        format!("{:.0}", worst_gap(judged, fault).length_ns as f64 / 1e6),
         fault.ok_during.to_string(),
     ]
 }

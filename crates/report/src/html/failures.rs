@@ -3,8 +3,9 @@
 //! All that it says comes from [`Explanation`], and is readable without scripts.
 
 use super::link;
+use crate::{failures::mark, times::Times};
 use explain::{
-    Explanation, Happening, Part, Step,
+    Explanation, Happening, Step,
     words::{counted, moment},
 };
 use judge::Assessment;
@@ -21,12 +22,12 @@ pub fn replace_summary(judged: &Assessment) -> bool {
         && judged.explanations().first().is_some_and(|it| !it.example.is_empty())
 }
 
-/// The first failure, unless the summary has it.
+/// What went wrong first, and why.
 pub fn first(judged: &Assessment) -> Markup {
     let episode = judged.details.interleavings.as_ref().and_then(|it| it.findings.first());
     html! {
-        @if replace_summary(judged) { (failure(judged, &judged.explanations()[0])) }
         @if let Some(it) = episode { p { b { "Finding " (it.number) ": " } (it.sentence) "." } }
+        @else if let Some(it) = judged.explanations().first() { (gist(it)) }
     }
 }
 
@@ -35,26 +36,39 @@ pub fn others(judged: &Assessment) -> Markup {
     let all = judged.explanations();
     let others = all.iter().skip(replace_summary(judged).into()).take(SHOWN_MAX);
     html! { @for it in others.filter(|it| !it.example.is_empty() || !it.events.is_empty()) {
-        details { summary { "Evidence: " (it.headline) } (failure(judged, it)) }
+        details { summary { "Evidence: " (it.headline) } (gist(it)) (failure(judged, it)) }
     } }
 }
 
-fn failure(judged: &Assessment, it: &Explanation) -> Markup {
+fn gist(it: &Explanation) -> Markup {
+    html! { div.failure {
+        @if !it.headline.contains(&it.sentence) { p { b { "What went wrong: " } (it.sentence) "." } }
+        @if !it.conclusion.is_empty() { p {
+            b { "Why: " } @if let Some(rule) = &it.protocol.rule { (rule.statement) "; " } (it.conclusion) "."
+        } }
+    } }
+}
+
+/// The example and the events of a failure.
+pub fn failure(judged: &Assessment, it: &Explanation) -> Markup {
     let key = it.key.as_ref().map(|key| super::explorer::key_name(&key.0));
-    let linked = Linked { key: key.as_deref().filter(|_| !it.is_of_transactions()), judged };
+    let linked = Linked {
+        key: key.as_deref().filter(|_| !it.is_of_transactions()),
+        judged,
+        times: Times::of(judged, it),
+    };
     html! { div.failure {
         div {
-            p { b { "What went wrong: " } (it.sentence) "." }
             @if let Some(key) = &key {
                 p { "Key " code { (key) } @if let Some(id) = it.region { ", region " (id) } }
             }
-            ol.example { @for step in &it.example { (linked.step(step)) } }
+            ol.example { @for step in &it.example { (linked.step(step, mark(it, step))) } }
+            (super::protocol::html(&it.protocol))
             @if !it.region_changes.is_empty() { (region_changes(it)) }
             @if !it.also.is_empty() { p { b { "Also: " } (it.also.join("; ")) "." } }
             @if !it.pattern.is_empty() { p { b { "Pattern: " } (it.pattern.join("; ")) "." } }
         }
         div {
-            @if !it.conclusion.is_empty() { p { b { "Why: " } (it.conclusion) "." } }
             ol.happenings { @for event in &it.events { (linked.event(event)) } }
             @if it.more_events > 0 { p { "and " (counted(it.more_events as usize, "more event")) } }
             @if !it.gaps.is_empty() { p { b { "Missing: " } (it.gaps.join("; ")) "." } }
@@ -82,6 +96,7 @@ fn region_changes(it: &Explanation) -> Markup {
 struct Linked<'a> {
     judged: &'a Assessment,
     key: Option<&'a str>,
+    times: Times,
 }
 
 impl Linked<'_> {
@@ -90,14 +105,13 @@ impl Linked<'_> {
         link::in_run(self.judged, &[key.as_slice(), fields].concat())
     }
 
-    fn step(&self, it: &Step) -> Markup {
-        let is_wrong = it.part == Part::FirstWrong;
-        html! { li.marked[is_wrong] {
-            @if self.judged.has_clock() && it.client.is_some() { span { (moment(it.invoke_ns)) " " } }
+    fn step(&self, it: &Step, mark: Option<char>) -> Markup {
+        html! { li.marked[mark.is_some()] {
+            @if self.judged.has_clock() && it.client.is_some() { span { (self.times.span(it)) " " } }
             span { @if let Some(client) = it.client { "client " (client) " " } @else { "initially " } }
             span {
                 a.jump href=(self.url(&[("op", it.operation.to_string())])) {
-                    @if is_wrong { "✗ " } (it.text)
+                    @if let Some(mark) = mark { (mark) " " } (it.text)
                 }
                 @if let Some(server) = it.server { span.dim { " " (server) } }
             }
@@ -108,10 +122,9 @@ impl Linked<'_> {
         let line = it.log.as_ref().map(|log| format!("{}:{}", log.file, log.line));
         let at =
             if self.judged.has_clock() { link::seconds(it.at_ns) } else { it.at_ns.to_string() };
-        let url =
-            self.url(&[("event", line.clone().unwrap_or_else(|| it.text.clone())), ("at", at)]);
+        let url = self.url(&[("event", link::event(it)), ("at", at)]);
         html! { li.marked[it.is_trigger] {
-            span { @if self.judged.has_clock() { (moment(it.at_ns)) " " } }
+            span { @if self.judged.has_clock() { (self.times.seconds(it.at_ns)) " s " } }
             span {
                 a.jump href=(url) { @if it.is_trigger { "▸ " } (it.text) } " "
                 @if let Some((line, log)) = line.zip(it.log.as_ref()) {

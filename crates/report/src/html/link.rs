@@ -18,6 +18,11 @@ pub fn in_run(judged: &Assessment, fields: &[(&str, String)]) -> String {
     format!("#{}", run.into_iter().chain(fields).collect::<Vec<_>>().join("&"))
 }
 
+/// Names an event among those of its time.
+pub(super) fn event(it: &explain::Happening) -> String {
+    it.log.as_ref().map_or_else(|| it.text.clone(), |log| format!("{}:{}", log.file, log.line))
+}
+
 /// A time in seconds, without loss.
 pub fn seconds(ns: u64) -> String {
     let text = format!("{}.{:09}", ns / 1_000_000_000, ns % 1_000_000_000);

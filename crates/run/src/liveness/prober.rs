@@ -12,7 +12,7 @@ use futures::{
     future::{BoxFuture, join_all},
     stream::FuturesUnordered,
 };
-use histories::Key;
+use histories::{Key, jsonl::Text};
 use nemesis::awake;
 use std::{
     collections::BTreeSet,
@@ -209,6 +209,8 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         let attempts = locked(attempts);
         let mut outage = attempts.outage.clone();
         (outage.region, outage.leader_after) = (attempts.region.id(), served_by);
+        let region = attempts.region.description();
+        outage.range = Some([&region.start_key, &region.end_key].map(|it| Text(it.clone())));
         outage.end_ns = self.recording.now_ns();
         outage.conditions = self.machine.since(outage.begin_ns);
         Observation::Outage(Box::new(outage))

@@ -8,7 +8,7 @@ use super::{
 };
 use checker::{
     CallKind,
-    trace::{KeyTrace, State, Transition},
+    trace::{Access, Blame, KeyTrace, State, Transition},
 };
 use histories::import::INITIAL_CLIENT;
 use judge::Assessment;
@@ -86,9 +86,8 @@ impl<'a> Filling<'a> {
 
     fn add_trace(&mut self, trace: &KeyTrace<'_>, order: &[Transition]) {
         let operations = self.timeline.operations();
-        let place = |it: &checker::trace::Access| {
-            operations.binary_search_by_key(&it.operation, |it| it.event).ok()
-        };
+        let place =
+            |it: &Access| operations.binary_search_by_key(&it.operation, |it| it.event).ok();
         let places: Vec<Option<usize>> = trace.accesses.iter().map(place).collect();
         let mut is_added = vec![false; places.len()];
         let sources = sources(trace, order);
@@ -103,17 +102,14 @@ impl<'a> Filling<'a> {
                 continue;
             }
             let rank = |at: Option<usize>| Some(self.ranks[places[at?]?]);
-            if let Some(it) = &access.wrong {
-                let allowed: Vec<i64> = it.allowed.iter().copied().map(code).collect();
-                self.tables.wrongs.push(
-                    json!({ "access": self.tables.accesses, "allowed": allowed,
-                    "lastWrite": rank(it.last_write), "lastCorrect": rank(it.last_correct),
-                    "rival": rank(it.rival) }),
-                );
+            if let Some(mut it) = objection(access, &rank) {
+                it["access"] = self.tables.accesses.into();
+                self.tables.wrongs.push(it);
             }
             let flags = tables::TRACED
                 + i64::from(access.wrong.is_some()) * tables::WRONG
                 + i64::from(access.is_negated) * tables::NEGATED
+                + i64::from(!access.is_source_certain) * tables::POSSIBLE_SOURCE
                 + i64::from(is_expiry) * tables::EXPIRY;
             let (found, wrote) = (access.found.map_or(0, code), access.wrote.map_or(0, code));
             let row = AccessRow { flags, found, wrote, before, after, ..AccessRow::default() };
@@ -171,6 +167,28 @@ impl<'a> Filling<'a> {
     }
 }
 
+/// What contradicts a response. `rank` finds the operation of another access.
+fn objection(access: &Access, rank: &dyn Fn(Option<usize>) -> Option<usize>) -> Option<Value> {
+    let Some(it) = &access.wrong else {
+        return Some(json!({ "allowed": [], "otherSide": [rank(access.contested_by)?] }));
+    };
+    let (reads, assumed) = match &it.blame {
+        Blame::Either { reads, assumed } => (&reads[..], *assumed),
+        Blame::Certain | Blame::Undecided => (&[][..], None),
+    };
+    Some(json!({
+        "allowed": it.allowed.iter().copied().map(code).collect::<Vec<_>>(),
+        "mayAllowMore": !it.is_allowed_exact,
+        "lastWrite": rank(it.last_write),
+        "isLastWriteCertain": it.is_last_write_certain,
+        "lastCorrect": rank(it.last_correct),
+        "rival": rank(it.rival),
+        "otherSide": reads.iter().filter_map(|at| rank(Some(*at))).collect::<Vec<_>>(),
+        "assumed": rank(assumed),
+        "isUndecided": it.blame == Blame::Undecided,
+    }))
+}
+
 /// The write that each access saw. Where values repeat, the order decides.
 fn sources(trace: &KeyTrace<'_>, order: &[Transition]) -> Vec<Option<usize>> {
     let mut sources: Vec<_> = trace.accesses.iter().map(|it| it.source).collect();
@@ -188,7 +206,10 @@ fn sources(trace: &KeyTrace<'_>, order: &[Transition]) -> Vec<Option<usize>> {
 fn blamed(judged: &Assessment) -> BTreeMap<u64, Option<Vec<u8>>> {
     let (checked, failures) = (judged.checked(), judged.explanations());
     let anomalies = checked.transactions.iter().flat_map(|it| &it.anomalies);
-    let observers = anomalies.filter_map(|it| it.counterexample.about);
+    let proven = || failures.iter().flat_map(|it| &it.protocol.wrong_transactions);
+    let guessed = anomalies.filter_map(|it| it.counterexample.about);
+    let observers =
+        proven().map(|it| it.operation).chain(guessed.filter(|_| proven().next().is_none()));
     let whole = observers.chain(checked.contradictions.iter().map(|it| it.event));
     let examples = failures.iter().filter_map(|it| {
         let key = it.key.as_ref().filter(|_| !it.is_of_transactions());

@@ -4,7 +4,7 @@ use judge::Assessment;
 use maud::{Markup, html};
 
 /// The modules, each after those whose constants it needs at once.
-const MODULES: [&str; 19] = [
+const MODULES: [&str; 22] = [
     include_str!("scripts/dom.js"),
     include_str!("scripts/search.js"),
     include_str!("scripts/unpack.js"),
@@ -15,7 +15,10 @@ const MODULES: [&str; 19] = [
     include_str!("scripts/selection.js"),
     include_str!("scripts/scene.js"),
     include_str!("scripts/moves.js"),
+    include_str!("scripts/layout.js"),
+    include_str!("scripts/labels.js"),
     include_str!("scripts/plot.js"),
+    include_str!("scripts/stores.js"),
     include_str!("scripts/overview.js"),
     include_str!("scripts/lanes.js"),
     include_str!("scripts/step.js"),
@@ -77,20 +80,20 @@ pub fn html(judged: &Assessment) -> Markup {
 }
 
 fn panes() -> Markup {
-    html! { div.panes {
+    html! { div id="panes" {
         div.column {
             div.lanes {
                 canvas id="lanes" role="img"
                     aria-label="Clients and stores over time. The tables have the same as text." {}
                 p id="hover" .dim {}
             }
-            section id="operations" aria-label="Selected operations" {}
+            section id="log" aria-label="Log lines" {}
         }
-        div.column {
-            section id="step" tabindex="-1" aria-label="This step" aria-live="polite" {}
-            section id="replicas" aria-label="Replicas" {}
-        }
-        section id="log" aria-label="Log lines" {}
+        section id="step" tabindex="0" aria-label="This step" aria-live="polite" {}
+    }
+    div.tables {
+        section id="operations" aria-label="Selected operations" {}
+        section id="replicas" aria-label="Replicas" {}
     } }
 }
 

@@ -42,6 +42,7 @@ impl Explored {
         let mut read = reading.finish(run);
         let mut about = cluster::describe(&read.timeline, judged, run, read.excerpt.centre_ns());
         about["end"] = read.end_ns.into();
+        about["loaded"] = read.loaded_ns.into();
         about["hasClock"] = judged.has_clock().into();
         about["failures"] = failures(judged).into();
         about["anomalies"] = anomalies(judged).into();
@@ -57,7 +58,18 @@ impl Explored {
 fn failures(judged: &Assessment) -> Vec<Value> {
     let failure = |it: &explain::Explanation| {
         let example: Vec<u64> = it.example.iter().map(|step| step.operation).collect();
+        let events = it.events.iter().map(|it| {
+            json!({ "at": it.at_ns, "id": super::link::event(it), "text": it.text,
+                "isCause": it.is_trigger })
+        });
+        let rules = it.protocol.wrong_transactions.iter();
+        let rules =
+            rules.map(|it| json!({ "event": it.operation, "or": it.or, "text": it.statement }));
+        let timestamps = it.protocol.timestamps.named().map(|it| json!([it.value, it.name]));
         json!({ "headline": it.headline, "at": it.at_ns, "example": example,
+            "feed": it.protocol.feed, "rules": rules.collect::<Vec<_>>(),
+            "timestamps": timestamps.collect::<Vec<_>>(),
+            "events": events.collect::<Vec<_>>(),
             "key": it.key.as_ref().map(|key| words::key(&key.0)),
             "wrong": it.wrong().map(|step| step.operation) })
     };

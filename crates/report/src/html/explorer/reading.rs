@@ -6,8 +6,8 @@ use super::{
 };
 use checker::{Collector, History};
 use histories::{
-    Answer, AnswerRef, Attempt, EventRef, Key, Operation, OperationRef, OutcomeRef, Process,
-    WhatRef,
+    Answer, AnswerRef, Attempt, EventRef, FaultStep, Key, Operation, OperationRef, OutcomeRef,
+    Process, WhatRef,
 };
 use run_directory::RunDirectory;
 use std::collections::BTreeMap;
@@ -39,6 +39,8 @@ pub(super) struct Read {
     /// The number of operations, kept or not.
     pub operations: u64,
     pub end_ns: u64,
+    /// When the workload began.
+    pub loaded_ns: Option<u64>,
     /// True if the checker got only the beginning of the excerpt's keys.
     pub is_cut: bool,
 }
@@ -55,6 +57,7 @@ impl Reading {
             notes: Vec::new(),
             operations: 0,
             end_ns: 0,
+            loaded_ns: None,
             is_cut: false,
         };
         Self { read, collector, recording: Recording::default(), open: BTreeMap::new(), bytes: 0 }
@@ -78,6 +81,9 @@ impl Reading {
                 let answer = if let OutcomeRef::Ok(it) = outcome { Some(it) } else { None };
                 let is_checked = self.check(event, request);
                 self.describe(place, &owned, answer, is_checked && answer.is_some());
+            }
+            WhatRef::FaultInvoke(it) if it.step == FaultStep::ClientsWork => {
+                self.read.loaded_ns.get_or_insert(event.time_ns);
             }
             WhatRef::FaultInvoke(_) | WhatRef::FaultComplete(_) => {}
         }

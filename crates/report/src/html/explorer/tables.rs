@@ -17,6 +17,8 @@ pub const NEGATED: i64 = 2;
 pub const EXPIRY: i64 = 4;
 /// The checker's trace of the key has it.
 pub const TRACED: i64 = 8;
+/// Another write of the same value may be its source.
+pub const POSSIBLE_SOURCE: i64 = 16;
 
 pub struct OperationRow {
     pub event: u64,

@@ -2,7 +2,7 @@
 
 use super::units::{DRAWN_MAX, LANES_MAX, seconds};
 use crate::{figures::length, frame::JOINT};
-use judge::Assessment;
+use judge::{Assessment, region_service::worst_gap};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,14 +21,14 @@ pub fn faults(judged: &Assessment) -> Option<Value> {
         .take(DRAWN_MAX)
         .map(|(fault, lane)| {
             json!({ "lane": lane, "from": seconds(fault.seen.begin_ns),
-                "to": seconds(fault.seen.end_ns), "tone": 3, "label": gap_first(fault),
-                "short": gap(fault), "faint": !fault.seen.confirmed })
+                "to": seconds(fault.seen.end_ns), "tone": 3, "label": gap_first(judged, fault),
+                "short": gap(judged, fault), "faint": !fault.seen.confirmed })
         })
         .collect();
     (!segments.is_empty()).then(|| {
         let all = judged.faults().len();
         let more = if segments.len() < all { format!(" ({} of {all})", segments.len()) } else { String::new() };
-        let title = format!("Faults, with the longest time without a success{more}");
+        let title = format!("Faults, with the longest gap in service{more}");
         json!({ "id": "faults", "title": title, "lanes": lanes.keys().collect::<Vec<_>>(), "segments": segments, "legend": [] })
     })
 }
@@ -40,26 +40,30 @@ pub fn bands(judged: &Assessment) -> Vec<Value> {
         .iter()
         .take(DRAWN_MAX)
         .map(|fault| {
-            json!({ "from": seconds(fault.seen.begin_ns), "to": seconds(fault.seen.end_ns), "label": label(fault) })
+            json!({ "from": seconds(fault.seen.begin_ns), "to": seconds(fault.seen.end_ns), "label": label(judged, fault) })
         })
         .collect()
 }
 
-fn label(fault: &judge::FaultJudged) -> String {
+fn label(judged: &Assessment, fault: &judge::FaultJudged) -> String {
     let stores = fault.seen.store_names();
     let of = if stores.is_empty() { String::new() } else { format!(" of {}", stores.join(", ")) };
-    format!("{}{of}, gap {:.0} ms", fault.seen.name, fault.longest_gap_ns as f64 / 1e6)
+    format!(
+        "{}{of}, gap {:.0} ms",
+        fault.seen.name,
+        worst_gap(judged, fault).length_ns as f64 / 1e6
+    )
 }
 
 /// Returns the gap, then the stores. The fault's name is left out, because its lane has it.
-fn gap_first(fault: &judge::FaultJudged) -> String {
+fn gap_first(judged: &Assessment, fault: &judge::FaultJudged) -> String {
     let stores = fault.seen.store_names();
     let of = if stores.is_empty() { String::new() } else { format!(", {}", stores.join(" ")) };
-    format!("{} gap{of}", gap(fault))
+    format!("{} gap{of}", gap(judged, fault))
 }
 
-fn gap(fault: &judge::FaultJudged) -> String {
-    length(fault.longest_gap_ns).replace(JOINT, " ")
+fn gap(judged: &Assessment, fault: &judge::FaultJudged) -> String {
+    length(worst_gap(judged, fault).length_ns).replace(JOINT, " ")
 }
 
 #[cfg(test)]

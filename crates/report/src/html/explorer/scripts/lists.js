@@ -4,7 +4,7 @@ import { byId, fill, link, table, tableRow, tag } from "./dom.js";
 import { around, partition } from "./search.js";
 import { idOf } from "./selection.js";
 import { urlOf } from "./view.js";
-import { counted, digits, label, moment, roleName } from "./words.js";
+import { counted, digits, keyEnd, label, moment, roleName } from "./words.js";
 /** @import { Scene } from "./scene.js" */
 
 const OPERATION_ROWS = 9;
@@ -20,24 +20,24 @@ export function showOperations(scene) {
   const all = [
     ["Invoked", true, it => link(urlOf(scene.toAccess(it)), moment(run, run.invoke[run.op[it]]))],
     ["Client", true, it => run.head.clients[run.client[run.op[it]]]],
-    ["Key", hasKeys, it => keyCell(run.keyOf(it) ?? "")],
-    ["Operation", true, it => (run.isWrong(it) ? "✗ " : "") + label(run, it)],
+    ["Key", hasKeys, it => keyEnd(run.keyOf(it) ?? "", innerWidth < 600 ? 7 : 40)],
+    ["Operation", true, it => run.markOf(it) + label(run, it, scene.anomaly)],
     ["State after", shown.some(it => run.before[it]), it => run.states(it).after],
     ["Store", run.cluster.stores.length, it => String(run.serverOf(it).store ?? "")],
   ];
   const columns = all.filter(it => it[1]);
   const rows = shown.map(it => {
     const access = run.op[it] === scene.op ? scene.access : it;
-    const classes = [access === scene.access && "current", run.isWrong(access) && "wrong"];
+    const classes = [access === scene.access && "current", run.markOf(access) && "wrong"];
     return tableRow(
       classes.filter(Boolean).join("."),
       columns.map(column => column[2](access)),
     );
   });
-  const place = scene.op < 0 ? "" : `${digits(position + 1)} of `;
+  const place = scene.op < 0 ? "" : `; this is number ${digits(position + 1)}`;
   fill(
     byId("operations"),
-    tag("h3", place + counted(accesses.length, "selected operation")),
+    tag("h3", counted(accesses.length, "selected operation") + place),
     rows.length > 0 &&
       table(
         columns.map(it => it[0]),
@@ -46,16 +46,9 @@ export function showOperations(scene) {
   );
 }
 
-/** Keys tend to differ at their ends. @param {string} key */
-function keyCell(key) {
-  const room = innerWidth < 600 ? 7 : 40;
-  return key.length > room ? `…${key.slice(1 - room)}` : key;
-}
-
 /** @param {Scene} scene */
-export function showReplicas({ run, region, op, at, access, event }) {
+export function showReplicas({ run, region, op, at, store: own }) {
   const times = op < 0 ? [at - 1, at] : [run.invoke[op], run.finish(op)];
-  const own = (op < 0 ? event : run.serverOf(access))?.store;
   const rows = run.cluster.storesFor(region).flatMap(store => {
     const states = times.map(time => run.cluster.stateAt(store, region, time));
     if (region !== null && states.every(it => !it.role && it.process === "running")) return [];
@@ -103,7 +96,7 @@ export function showLog(scene) {
   );
   const index = next < lines.length ? shown.indexOf(lines[next]) : shown.length;
   if (cited < 0) {
-    const text = op < 0 ? (event?.text ?? "the cursor") : label(run, scene.access);
+    const text = op < 0 ? (event?.text ?? "the cursor") : label(run, scene.access, scene.anomaly);
     const cells = [moment(run, until, 3), op < 0 ? "this step" : "this response", text];
     rows.splice(index, 0, tag("li.current", ...cells.map(it => tag("b", it))));
   }

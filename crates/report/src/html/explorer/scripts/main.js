@@ -3,6 +3,7 @@
 import { bindControls, showControls } from "./controls.js";
 import { byId, fill, tag } from "./dom.js";
 import { drawLanes } from "./lanes.js";
+import { fitPanes, foldVerdict, revealPanes } from "./layout.js";
 import { showLog, showOperations, showReplicas } from "./lists.js";
 import { drawOverview } from "./overview.js";
 import { bindPointer } from "./pointer.js";
@@ -44,20 +45,24 @@ export class Explorer {
     const scene = (this.scene = this.sceneOf(view));
     if (showTab(view) !== "explorer") return;
     const hadFocus = byId("explorer").contains(document.activeElement);
-    const { plot, remark } = drawLanes(scene);
-    this.plots = { lanes: plot, overview: drawOverview(scene) };
+    fill(byId("notice"), noticeOf(scene));
+    showControls(scene);
+    const overview = drawOverview(scene);
+    // Only now is the height of everything above the panes known.
+    if (!this.plots.lanes && scene.run.event.length > 0) foldVerdict();
+    const { plot, remark } = drawLanes(scene, fitPanes(scene.run.head.logs.length > 0));
+    this.plots = { lanes: plot, overview };
     const kinds = ["read", "write", "wrong", "failed", "unknown"].map(it =>
       tag(`span.is-${it}`, it),
     );
     this.legend = [
       ...kinds,
-      `◆\u00a0event · ${remark || "Click to select, drag or Ctrl+wheel to zoom."}`,
+      `▾\u00a0event · ${remark || "Click to select, drag or Ctrl+wheel to zoom."}`,
     ];
     fill(byId("hover"), ...this.legend);
-    fill(byId("notice"), noticeOf(scene));
     const { gaps } = scene.run.head;
     fill(byId("gaps"), gaps.length > 0 && `Limits: ${gaps.join("; ")}.`);
-    for (const pane of [showControls, showStep, showOperations, showReplicas, showLog]) pane(scene);
+    for (const pane of [showStep, showOperations, showReplicas, showLog]) pane(scene);
     // The link that was followed no longer exists.
     if (hadFocus && document.activeElement === document.body) {
       byId("step").focus({ preventScroll: true });
@@ -92,15 +97,19 @@ async function start() {
   // A phone's keyboard changes the height while the reader types.
   addEventListener(
     "resize",
-    () => byId("lanes").clientWidth === explorer.plots.lanes?.right || redraw(),
+    () =>
+      (byId("lanes").clientWidth === explorer.plots.lanes?.right &&
+        document.activeElement?.matches("input")) ||
+      redraw(),
   );
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", redraw);
   themeButton(byId("theme"), redraw);
   for (const it of document.querySelectorAll("a.jump")) {
-    it.addEventListener("click", () => byId("tabs").scrollIntoView());
+    it.addEventListener("click", () => requestAnimationFrame(revealPanes));
   }
+  document.querySelector(".verdict")?.addEventListener("toggle", redraw, true);
   redraw();
-  if (location.hash) byId("tabs").scrollIntoView();
+  if (location.hash) revealPanes();
 }
 
 start().catch(error => {

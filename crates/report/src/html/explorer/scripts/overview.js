@@ -31,7 +31,7 @@ export function drawOverview(scene) {
   });
   for (const edge of [scene.from, scene.to]) plot.band(edge, edge, "link");
   plot.band(scene.at, scene.at, "ink");
-  return plot;
+  return plot.finish();
 }
 
 /** @param {Plot} plot @param {Scene} scene @param {number} y */
@@ -49,7 +49,7 @@ export function drawFaults(plot, scene, y) {
     const isOwn = FAULT_KINDS.has(event.kind) && (event.store === null || faults.length === 0);
     const box = isOwn && plot.box(event.at, event.at, y);
     if (!box) continue;
-    plot.bar(box, "c3", 0.7);
+    plot.notch(box, "c3");
     plot.targets.push({ ...box, text: () => event.text, view: () => scene.toEvent(event) });
   }
 }
@@ -106,7 +106,7 @@ function drawViolations(plot, scene, y) {
     const at = run.finish(run.op[access]);
     mark(
       at,
-      () => `✗ ${label(run, access)} at ${moment(run, at)}`,
+      () => `${run.markOf(access)}${label(run, access)} at ${moment(run, at)}`,
       () => scene.toAccess(access),
     );
   }

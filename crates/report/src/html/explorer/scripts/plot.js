@@ -1,6 +1,7 @@
 /* A canvas with a time axis and named lanes. It is cleared and drawn whole for every view. */
 
 import { byId } from "./dom.js";
+import { FONT, RANK, drawLabels } from "./labels.js";
 import { clamp } from "./search.js";
 import { moment } from "./words.js";
 /** @import { Run } from "./run.js" */
@@ -29,12 +30,14 @@ export class Plot {
     this.colours = {};
     /** @type {Target[]} */
     this.targets = [];
+    /** @type {import("./labels.js").Label[]} */
+    this.labels = [];
     canvas.style.height = `${height}px`;
     canvas.width = this.right * devicePixelRatio;
     canvas.height = height * devicePixelRatio;
     this.pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
     this.pen.scale(devicePixelRatio, devicePixelRatio);
-    this.pen.font = "11.5px system-ui, sans-serif";
+    this.pen.font = FONT;
     this.pen.textBaseline = "middle";
   }
 
@@ -83,11 +86,34 @@ export class Plot {
     return this.pen.measureText(visible("", text)).width + 8;
   }
 
-  /** Writes the first text that fits. @param {Box} box @param {string[]} texts */
-  write({ left, right, y }, texts, tone = "ink") {
-    const text = right - left > 10 && texts.find(it => this.width(it) <= right - left);
-    if (text) this.use(tone).fillText(visible("", text), left + 4, y + 0.5);
-    return !!text;
+  /** @param {string} text @param {number} room */
+  shortened(text, room) {
+    let shown = text;
+    for (
+      let length = Math.min(text.length, room);
+      length > 0 && this.width(shown) > room;
+      length -= 2
+    ) {
+      shown = `${text.slice(0, length)}…`;
+    }
+    return shown;
+  }
+
+  /** Asks for a label, which `finish` draws if it finds room. @param {Box} box @param {string[]} texts */
+  write(box, texts, tone = "ink", rank = RANK.other, until = box.right) {
+    if (rank <= RANK.edge || until - box.left > 10)
+      this.labels.push({ box, texts, tone, rank, until });
+  }
+
+  /** Draws the labels on top of all shapes. */
+  finish() {
+    drawLabels(this, this.labels);
+    return this;
+  }
+
+  /** Marks a moment at the upper edge of a lane, clear of its text. @param {Box} box @param {string} tone */
+  notch({ left, y }, tone) {
+    this.use(tone).fill(new Path2D(`M${left} ${y - 5}l-4 -5h8z`));
   }
 
   /** @param {string} text @param {number} y @param {() => View} [view] */
@@ -124,27 +150,25 @@ export class Plot {
       pen.lineTo(x1, y1);
     }
     pen.stroke();
-    const left = x - (dx + this.width(text)) / 2;
-    if (text) this.callout({ left, right: left + this.width(text) + 1, y: y - dy / 2 }, text, tone);
-  }
-
-  /** Text on top of other shapes. @param {Box} box @param {string} text @param {string} tone */
-  callout(box, text, tone) {
-    this.bar(box, "paper", 0.9);
-    this.write(box, [text], tone);
+    const left = x - dx / 2;
+    if (text) this.write({ left, right: left, y: y - dy / 2 }, [text], tone, RANK.edge);
   }
 
   /** @param {Run} run */
   axis(run) {
-    const least = Math.max(1, ((this.to - this.from) * 80) / Math.max(80, this.right - this.left));
+    const perPixel = (this.to - this.from) / Math.max(80, this.right - this.left);
+    /** @param {number} step */
+    const placesFor = step => clamp(9 - Math.floor(Math.log10(step)), 0, 9);
+    const widest = this.width(moment(run, this.to, placesFor(80 * perPixel)));
+    const least = Math.max(1, Math.max(80, widest + 4) * perPixel);
     const power = 10 ** Math.floor(Math.log10(least));
     const step = power * ([1, 2, 5].find(it => it * power >= least) ?? 10);
-    const places = clamp(9 - Math.floor(Math.log10(step)), 0, 9);
+    const places = placesFor(step);
     for (let count = 0; count * step <= this.to - this.from; count++) {
       const at = (Math.ceil(this.from / step) + count) * step;
       const left = this.x(at);
       this.use("line", 0.7).fillRect(left, 4, 1, this.height);
-      this.write({ left, right: this.right, y: AXIS / 2 }, [moment(run, at, places)], "dim");
+      this.write({ left, right: this.x(at + step), y: AXIS / 2 }, [moment(run, at, places)], "dim");
     }
   }
 

@@ -6,7 +6,7 @@ import { partition } from "./search.js";
 /** @import { Head } from "./types.js" */
 /** @import { Columns } from "./unpack.js" */
 
-export const FLAG = { wrong: 1, negated: 2, expiry: 4, traced: 8 };
+export const FLAG = { wrong: 1, negated: 2, expiry: 4, traced: 8, possibleSource: 16 };
 const FIXED_STATES = ["", "nothing", "a value"];
 
 export class Run {
@@ -36,6 +36,12 @@ export class Run {
     this.end = Math.max(head.end, this.start + 1, head.events.at(-1)?.at ?? 0);
     this.notes = new Map(head.notes.map(it => [it[0], it]));
     this.wrongs = new Map(head.wrongs.map(it => [it.access, it]));
+    const rules = head.failures.flatMap(it => it.rules);
+    const mirrored = rules.flatMap(it =>
+      it.or === null ? [] : { ...it, event: it.or, or: it.event },
+    );
+    /** The rule that each transaction broke, or may have, by its event. */
+    this.rules = new Map([...mirrored, ...rules].map(it => [it.event, it]));
     this.key = new Int32Array(this.op.length);
     let first = 0;
     this.firstOfKey = head.keys.map(([, , count], key) => {
@@ -62,6 +68,9 @@ export class Run {
     }
     this.violations = this.violations.map(it => this.citedStep(this.op[it]) ?? it);
     this.violations.sort((a, b) => this.byResponse(a, b));
+    // Times since 1970 are rounded, which can put a response after the end.
+    const last = this.violations.at(-1);
+    if (last !== undefined) this.end = Math.max(this.end, this.finish(this.op[last]));
   }
 
   /** Compares accesses; those of a transaction are equal. @param {number} a @param {number} b */
@@ -139,6 +148,14 @@ export class Run {
   /** @param {number} access */
   isWrong(access) {
     return (this.flags[access] & FLAG.wrong) !== 0;
+  }
+
+  /** The prefix of a response that is wrong, or that may be. @param {number} access */
+  markOf(access) {
+    const wrong = this.wrongs.get(access);
+    if (wrong?.otherSide?.length || wrong?.isUndecided) return "? ";
+    if (typeof this.rules.get(this.event[this.op[access]])?.or === "number") return "? ";
+    return this.isWrong(access) ? "✗ " : "";
   }
 
   /** @param {number} access */

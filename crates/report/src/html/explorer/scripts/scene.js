@@ -8,6 +8,8 @@ import { FILTERS, NO_CURSOR, NO_FILTER, timeField, timeOf } from "./view.js";
 
 /** The number of operations that a window shows unless the reader has chosen one. */
 const NEIGHBOURS = 15;
+/** A window grows by up to this factor to include the cause of its failure. */
+const CAUSE_REACH = 3;
 
 export class Scene {
   /** @param {Run} run @param {View} asked @param {Scene} [previous] */
@@ -36,6 +38,14 @@ export class Scene {
     const served = near === undefined ? null : run.serverOf(near).region;
     this.region = this.event?.region ?? idOf(view.region) ?? served;
     this.anomaly = run.head.anomalies.find(it => it.operations.includes(run.event[this.op]));
+    this.store = (this.op < 0 ? this.event : run.serverOf(this.access))?.store;
+    /** The failure whose example or events have the step. */
+    this.failure = run.head.failures.find(it =>
+      this.op < 0
+        ? it.at === this.at || it.events.some(event => event.at === this.at)
+        : it.example.includes(run.event[this.op]) &&
+          (this.anomaly || it.key === run.keyOf(this.access)),
+    );
     /** The accesses that explain the one under the cursor. */
     this.related = this.op < 0 ? [] : this.findRelated();
     const [from, to] = this.findWindow();
@@ -47,9 +57,17 @@ export class Scene {
   findRelated() {
     const { run, access } = this;
     const wrong = run.wrongs.get(access);
-    const others = this.anomaly?.operations.slice(0, NEIGHBOURS).map(it => run.opOf(it)) ?? [];
+    const cited = [...(this.failure?.example ?? []), ...(this.anomaly?.operations ?? [])];
+    const others = [...new Set(cited)].slice(0, NEIGHBOURS).map(it => run.opOf(it));
     const confirming = Math.max(wrong?.lastWrite ?? -1, wrong?.lastCorrect ?? -1);
-    const ops = [wrong?.lastWrite, confirming, wrong?.rival, ...others];
+    const ops = [
+      ...others,
+      wrong?.lastWrite,
+      confirming,
+      wrong?.rival,
+      wrong?.otherSide?.[0],
+      wrong?.assumed,
+    ];
     const accesses = ops.map(op => run.accessOn(op ?? -1, run.keyOf(access)));
     return [run.sourceOf(access), ...accesses].filter(it => it >= 0 && run.op[it] !== this.op);
   }
@@ -59,14 +77,16 @@ export class Scene {
     const { run, view } = this;
     const [from, to] = [timeOf(run, view.from), timeOf(run, view.to)];
     if (from !== null || to !== null) return this.fitted(from ?? run.start, to ?? run.end);
-    const isExplained = this.related.length > 0 && (run.isWrong(this.access) || this.anomaly);
+    const isExplained = this.related.length > 0 && (run.markOf(this.access) || this.anomaly);
     const shown = isExplained
       ? this.related
       : around(this.selected.accesses, this.position, NEIGHBOURS);
     if (shown.length === 0) return this.fitted(run.start, run.end);
     const ops = [...shown.map(it => run.op[it]), this.op].filter(op => op >= 0);
     const times = ops.flatMap(op => [run.invoke[op], run.invoke[op] + Math.max(0, run.length[op])]);
-    const [first, last] = [Math.min(this.at, ...times), Math.max(this.at, ...times)];
+    const [begin, last] = [Math.min(this.at, ...times), Math.max(this.at, ...times)];
+    const cause = this.failure?.events.find(it => it.isCause)?.at ?? begin;
+    const first = begin - cause < (last - begin) * CAUSE_REACH ? Math.min(begin, cause) : begin;
     return this.fitted(first - (last - first) * 0.06, last + (last - first) * 0.14);
   }
 
@@ -82,6 +102,11 @@ export class Scene {
   showing(from, to) {
     const [first, last] = this.fitted(from, to).map(it => timeField(this.run, it));
     return { ...this.pinned(), from: first, to: last };
+  }
+
+  /** The same window with another selection. @param {View} filter @returns {View} */
+  only(filter) {
+    return { ...this.showing(this.from, this.to), ...NO_FILTER, ...NO_CURSOR, ...filter };
   }
 
   /** The view with an explicit cursor. @returns {View} */
@@ -120,17 +145,36 @@ export class Scene {
   }
 }
 
-/** A view that asks for nothing opens at the first failure. @param {Run} run @param {View} view */
+/**
+ * A view that asks for nothing opens at the first failure, fault or operation after the load.
+ * @param {Run} run @param {View} view
+ */
 function withOpening(run, view) {
   const asks = FILTERS.some(it => view[it]) || view.op || view.at || view.from || view.to;
   const failure = run.head.failures.find(it => it.wrong !== null || it.at !== null);
-  if (asks || !failure) return view;
+  if (asks) return view;
+  if (!failure) return run.violations.length > 0 ? view : { ...view, ...afterLoad(run) };
   const isOfKey = !run.head.anomalies.some(it => it.operations.includes(failure.wrong ?? -1));
   const key = (isOfKey && failure.key) || "";
+  if (failure.wrong === null && failure.example.length > 0) {
+    return { ...view, key, op: String(failure.example.at(-1)) };
+  }
   if (failure.wrong === null) return { ...view, key, at: timeField(run, failure.at ?? 0) };
   const op = run.opOf(failure.wrong);
   const part = isOfKey ? "" : String(run.accessesOf(op).indexOf(run.accessOn(op, failure.key)));
   return { ...view, key, op: String(failure.wrong), part };
+}
+
+/** @param {Run} run @returns {View} */
+function afterLoad(run) {
+  const [fault] = run.head.faults;
+  const op = partition(run.invoke, it => it < (fault?.from ?? run.head.loaded ?? 0));
+  if (op === 0 || op === run.event.length) return {};
+  const cursor = { op: String(run.event[op]) };
+  if (!fault) return cursor;
+  const margin = Math.max(fault.to - fault.from, run.invoke[op] - fault.from, 1e8) / 4;
+  const [from, to] = [fault.from - margin, fault.from + 5 * margin].map(it => timeField(run, it));
+  return { ...cursor, from, to };
 }
 
 /**

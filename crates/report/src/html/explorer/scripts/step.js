@@ -5,16 +5,18 @@ import { FLAG } from "./run.js";
 import { around, partition } from "./search.js";
 import { NO_FILTER, NO_WINDOW, urlOf } from "./view.js";
 import { clientName, digits, duration, effect, exchange, label, moment } from "./words.js";
-import { serverName } from "./words.js";
+import { keyEnd, serverName, span } from "./words.js";
 /** @import { Child } from "./dom.js" */
 /** @import { Scene } from "./scene.js" */
 
 const PARTS_MAX = 12;
+const OTHER_SIDE_MAX = 3;
+const OUT_OF_BUDGET = "the search ran out of its budget";
 
 /** @param {Scene} scene */
 export function showStep(scene) {
   const pane = fill(byId("step"), ...(scene.op < 0 ? ofMoment(scene) : ofOperation(scene)));
-  pane.classList.toggle("wrong", scene.run.isWrong(scene.access));
+  pane.classList.toggle("wrong", !!scene.run.markOf(scene.access));
 }
 
 /** A row of a description list, unless it is empty. @param {string} name @param {Child[]} content */
@@ -29,18 +31,21 @@ function accessLink(scene, access, text) {
   const { run } = scene;
   if (access < 0) return null;
   const op = run.op[access];
-  const made = link(urlOf(scene.toAccess(access)), text ?? label(run, access));
-  const by = ` ${clientName(run, op)}, ${moment(run, run.invoke[op], 3)}`;
+  const made = link(urlOf(scene.toAccess(access)), text ?? label(run, access, scene.anomaly));
+  const by = ` ${clientName(run, op)}, ${span(run, op)}`;
   return text ? made : tag("span", made, tag("span.dim", by));
 }
 
 /** @param {Scene} scene */
-function circumstances({ run, at, op }) {
+function circumstances({ run, at, op, failure }) {
   const until = op < 0 ? at : run.finish(op);
   const active = run.head.faults.filter(it => it.from <= until && at <= it.to).slice(0, PARTS_MAX);
-  const failures = run.head.failures.filter(it => it.wrong === null && it.at === at);
+  const failures = run.head.failures.filter(
+    it => it.wrong === null && (it.at === at || (op >= 0 && it === failure)),
+  );
   return [
-    fact("Faults", active.map(it => [it.name, ...it.stores].join(" ")).join("; ")),
+    fact("Faults", [...new Set(active.map(it => [it.name, ...it.stores].join(" ")))].join("; ")),
+    fact("Feed", ...(failure?.feed ?? []).map(it => tag("div", it))),
     fact("Failure", failures.map(it => it.headline).join("; ")),
   ];
 }
@@ -68,37 +73,88 @@ function ofOperation(scene) {
   const { run, access, op } = scene;
   const { request, response } = exchange(run, access);
   const [key, server, wrong] = [run.keyOf(access), run.serverOf(access), run.wrongs.get(access)];
-  /** @param {?number} [other] */
-  const opLink = other => accessLink(scene, run.accessOn(other ?? -1, key));
   const onlyKey = { ...scene.toAccess(access), ...NO_FILTER, ...NO_WINDOW, key: key ?? "" };
   const took = run.head.hasClock ? ` (${duration(run.length[op])})` : "";
   const end =
     run.length[op] < 0 ? ", never completed" : ` to ${moment(run, run.finish(op))}${took}`;
   const allowed = wrong?.allowed.map(it => run.stateName(access, it)) ?? [];
   if (allowed.length > PARTS_MAX) allowed.push(`${allowed.splice(PARTS_MAX).length} more`);
-  const number = partition(run.violations, it => run.byResponse(it, access) <= 0);
   const facts = tag(
     "dl",
     fact("Key", key && link(urlOf(onlyKey), key)),
     fact("Request", response && tag("code", request)),
-    fact("Response", response && tag("code", response)),
-    fact("Allowed", allowed.length > 0 && tag("code.word-valid", allowed.join(" or "))),
+    fact("Response", response && tag("code", ...withTimestampNames(scene, response))),
+    fact("Broken rule", run.rules.get(run.event[op])?.text),
+    fact(
+      "Allowed",
+      allowed.length > 0 && tag("code.word-valid", allowed.join(" or ")),
+      !!wrong?.otherSide?.length && allowed.length > 0 && " if the other side is right",
+      wrong?.mayAllowMore &&
+        ` ${allowed.length > 0 ? "and perhaps others" : "unknown"}: ${OUT_OF_BUDGET}`,
+    ),
     ...stateFacts(scene),
-    fact("Written by", accessLink(scene, run.sourceOf(access))),
-    fact("Last write", opLink(wrong?.lastWrite)),
-    fact("Last correct", opLink(wrong?.lastCorrect)),
-    fact("Rival", opLink(wrong?.rival)),
+    ...relationFacts(scene),
     fact("Time", moment(run, run.invoke[op]), run.kindOf(op).name !== "step" && end),
     fact("Store", serverName(server)),
     ...circumstances(scene),
   );
-  const count = `${digits(number)} of ${digits(run.violations.length)}`;
   return [
-    run.isWrong(access) && tag("p.word-invalid", `✗ Wrong response ${count}`),
-    tag("h3", `${clientName(run, op)}: ${label(run, access)}`),
+    run.markOf(access) && tag("p.word-invalid", run.markOf(access), objection(scene)),
+    tag("h3", `${clientName(run, op)}: ${label(run, access, scene.anomaly)}`),
     ...anomalyOf(scene),
     facts,
     ...partsOf(scene),
+  ];
+}
+
+/** Names timestamps as the example does. @param {Scene} scene @param {string} text */
+function withTimestampNames({ failure }, text) {
+  const names = new Map(failure?.timestamps);
+  return text
+    .split(/(\d+)/)
+    .map(it => (names.has(it) ? Object.assign(tag("abbr", names.get(it)), { title: it }) : it));
+}
+
+/** @param {Scene} scene */
+function objection({ run, access }) {
+  const wrong = run.wrongs.get(access);
+  const number = partition(run.violations, it => run.byResponse(it, access) <= 0);
+  const count = `${digits(number)} of ${digits(run.violations.length)}`;
+  const conflict = run.isWrong(access) ? `Conflict ${count}` : "Conflict";
+  if (wrong?.isUndecided) return `${conflict}: this or an earlier read is wrong; ${OUT_OF_BUDGET}`;
+  if (run.markOf(access) === "? ") return `${conflict}: this or the other side is wrong`;
+  return `Wrong response ${count}`;
+}
+
+/** The operations that explain or contradict the step. @param {Scene} scene */
+function relationFacts(scene) {
+  const { run, access } = scene;
+  const wrong = run.wrongs.get(access);
+  /** @param {?number} [op] */
+  const opLink = op => accessLink(scene, run.accessOn(op ?? -1, run.keyOf(access)));
+  const [source, lastWrite] = [accessLink(scene, run.sourceOf(access)), opLink(wrong?.lastWrite)];
+  const or = run.rules.get(run.event[scene.op])?.or ?? null;
+  const others = wrong?.otherSide ?? (or === null ? [] : [run.opOf(or)]);
+  const more = others.length - OTHER_SIDE_MAX;
+  return [
+    fact(
+      "Written by",
+      source,
+      source && !!(run.flags[access] & FLAG.possibleSource) && ", or another write of this value",
+    ),
+    fact(
+      "Other side",
+      ...others.slice(0, OTHER_SIDE_MAX).map(it => tag("div", opLink(it))),
+      more > 0 && `and ${digits(more)} more`,
+    ),
+    fact("Depends on", opLink(wrong?.assumed)),
+    fact(
+      "Last write",
+      lastWrite,
+      lastWrite && !wrong?.isLastWriteCertain && ", in one possible order",
+    ),
+    fact("Last correct", !others.includes(wrong?.lastCorrect ?? -1) && opLink(wrong?.lastCorrect)),
+    fact("Rival", opLink(wrong?.rival)),
   ];
 }
 
@@ -124,7 +180,7 @@ function whyUnplaced({ run, access, op }) {
   const [key, status] = run.head.keys[run.key[access]];
   const { outcome } = run.kindOf(op);
   if (key === null || run.isStep(access)) return "";
-  if (run.isWrong(access)) return "no order explains this response";
+  if (run.isWrong(access)) return "";
   if (outcome === "fail") return "left out, because a failed operation must have no effect";
   if (status === "unordered") return "the checker found no order of this key within its budget";
   if (outcome === "ok" && !(run.flags[access] & FLAG.traced)) {
@@ -145,7 +201,7 @@ function anomalyOf(scene) {
   });
   const title = run.isStep(scene.access) ? `T${own} of ${anomaly.title}` : anomaly.title;
   return [
-    tag("p", tag("b", title), `: ${anomaly.sentence}`),
+    tag("p", tag("b", title), !scene.failure && `: ${anomaly.sentence}`),
     edges.length > 0 && tag("ul.edges", ...edges),
   ];
 }
@@ -157,9 +213,9 @@ function partsOf(scene) {
   if (all.length < 2) return [];
   const rows = around(all, all.indexOf(access), PARTS_MAX).map(it => {
     const source = run.sourceOf(it);
-    const mark = run.isWrong(it) && !run.isStep(it) ? "✗ " : "";
+    const mark = run.isStep(it) ? "" : run.markOf(it);
     return tableRow(it === access ? "current" : "", [
-      accessLink(scene, it, run.keyOf(it) || '""'),
+      accessLink(scene, it, keyEnd(run.keyOf(it) || '""', 16)),
       mark + effect(run, it),
       source >= 0 && accessLink(scene, source, clientName(run, run.op[source])),
     ]);

@@ -16,6 +16,7 @@ export function showTab(view) {
     it.ariaCurrent = tab === open ? "page" : null;
     byId(`tab-${tab}`).hidden = tab !== open;
   }
+  document.querySelector(".verdict")?.classList.toggle("brief", open !== "explorer");
   if (open === "charts") {
     // While they were hidden, the charts could not measure their legends.
     drawnCharts?.redraw();

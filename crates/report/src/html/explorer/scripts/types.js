@@ -4,8 +4,9 @@
  * @typedef {{name: string, outcome: "ok" | "fail" | "info", error: ?string, reads: boolean}} Kind
  * @typedef {{region: ?number, store: ?number, role: ?string, term: ?number, inferred: boolean,
  *   alternative: ?number}} Server
- * @typedef {{access: number, allowed: number[], lastWrite: ?number, lastCorrect: ?number,
- *   rival: ?number}} Wrong
+ * @typedef {{access: number, allowed: number[], mayAllowMore?: boolean, lastWrite?: ?number,
+ *   isLastWriteCertain?: boolean, lastCorrect?: ?number, rival?: ?number, otherSide?: number[],
+ *   assumed?: ?number, isUndecided?: boolean}} Wrong
  * @typedef {[name: ?string, status: "ordered" | "unordered" | "untraced", accesses: number,
  *   values: string[]]} Key
  * @typedef {{from: number, to: number, name: string, stores: string[]}} Fault
@@ -21,7 +22,9 @@
 /**
  * These name an operation by its event in the history. An edge's ends count from 1.
  * @typedef {{headline: string, at: ?number, key: ?string, wrong: ?number,
- *   example: number[]}} Failure
+ *   example: number[], events: {at: number, id: string, text: string, isCause: boolean}[],
+ *   feed: string[], rules: {event: number, or: ?number, text: string}[],
+ *   timestamps: [value: string, name: string][]}} Failure
  * @typedef {{title: string, sentence: string, operations: number[],
  *   edges: {from: number, to: number, label: string, key: ?string}[]}} Anomaly
  */
@@ -29,6 +32,7 @@
 /**
  * @typedef {object} Head
  * @property {number} end
+ * @property {?number} [loaded] When the keys were loaded.
  * @property {boolean} hasClock False if times are only positions in the history.
  * @property {string[]} clients
  * @property {Kind[]} kinds

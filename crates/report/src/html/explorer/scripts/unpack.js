@@ -45,8 +45,9 @@ export class Columns {
   /** The next column. @param {{delta?: boolean, wide?: boolean}} form */
   next({ delta = false, wide = false } = {}) {
     const column = new (wide ? Float64Array : Int32Array)(this.number());
-    for (let at = 0, last = 0; at < column.length; at++) {
-      column[at] = last = this.number() + (delta ? last : 0);
+    // Differences are summed apart from the first number, which may be too large to be exact.
+    for (let at = 0, sum = 0; at < column.length; at++) {
+      column[at] = delta && at > 0 ? column[0] + (sum += this.number()) : this.number();
     }
     return column;
   }

@@ -5,6 +5,10 @@ import { FLAG } from "./run.js";
 /** @import { Server } from "./types.js" */
 
 const LABEL_STEPS_MAX = 6;
+/** The steps of transactions. @type {Record<string, string>} */
+const VERBS = { r: "read", "r-locked": "lock", w: "write", "w-unlocked": "write unlocked" };
+/** Workloads follow a number with the tag of its write. */
+const TAGGED = /^(-?\d+) (\d+-\d+)$/;
 const OUTCOMES = { ok: "", fail: " (failed)", info: " (unknown)" };
 
 /** @param {number} number */
@@ -18,6 +22,14 @@ export function moment(run, ns, places = 6) {
   return run.head.hasClock ? `${(ns / 1e9).toFixed(places)} s` : `#${Math.round(ns)}`;
 }
 
+/** From the request to the response. @param {Run} run @param {number} op */
+export function span(run, op) {
+  const isOpen = run.length[op] < 0 || run.kindOf(op).outcome === "info";
+  const places = run.finish(op) - run.invoke[op] < 1e6 ? 6 : 3;
+  const end = moment(run, run.finish(op), places);
+  return `${moment(run, run.invoke[op], places).replace(" s", "")}–${isOpen ? end.replace(/\S+/, "?") : end}`;
+}
+
 /** @param {number} ns */
 export function duration(ns) {
   const [size, unit] = ns < 1e6 ? [ns / 1e3, "µs"] : ns < 1e9 ? [ns / 1e6, "ms"] : [ns / 1e9, "s"];
@@ -29,6 +41,9 @@ export function clientName(run, op) {
   const name = run.head.clients[run.client[op]];
   return /^-?\d/.test(name) ? `client ${name}` : name;
 }
+
+/** Keys tend to differ at their ends. @param {string} key @param {number} room */
+export const keyEnd = (key, room) => (key.length > room ? `…${key.slice(1 - room)}` : key);
 
 /** @param {{role: ?string, term: ?number}} replica */
 export function roleName({ role, term }) {
@@ -44,9 +59,16 @@ export function serverName(server) {
 }
 
 /** What an operation did to one key. @param {Run} run @param {number} access */
-export function effect(run, access) {
+export function effect(run, access, hasTag = true) {
   const { found, wrote } = run.states(access);
   const name = run.stepOf(access)[1] || run.kindOf(run.op[access]).name;
+  if (run.isStep(access)) {
+    const value = (found || (name === "delete" ? "" : wrote)).replace(
+      TAGGED,
+      hasTag ? "$1 (tag $2)" : "$1",
+    );
+    return [VERBS[name] ?? name, found && "→", value].filter(Boolean).join(" ");
+  }
   if (run.flags[access] & FLAG.expiry) return `${found} expires`;
   if (run.flags[access] & FLAG.negated) return `${name} → not ${found}`;
   if (found && wrote) return `${name} ${found} → ${wrote}`;
@@ -54,8 +76,11 @@ export function effect(run, access) {
   return wrote && !name.includes("delete") ? `${name} ${wrote}` : name;
 }
 
-/** An operation in a few words. @param {Run} run @param {number} access */
-export function label(run, access) {
+/**
+ * An operation in a few words. A transaction has its number in the anomaly.
+ * @param {Run} run @param {number} access @param {import("./types.js").Anomaly} [anomaly]
+ */
+export function label(run, access, anomaly) {
   const op = run.op[access];
   const outcome = OUTCOMES[run.kindOf(op).outcome];
   const note = run.keyOf(access) === null && run.notes.get(op);
@@ -63,8 +88,10 @@ export function label(run, access) {
   if (!run.isStep(access)) return effect(run, access) + outcome;
   const all = run.accessesOf(op);
   const onKey = all.filter(it => run.key[it] === run.key[access]).slice(0, LABEL_STEPS_MAX);
-  const steps = onKey.map(it => effect(run, it)).join(", ");
-  return `txn ${steps}${onKey.length < all.length ? ", …" : ""}${outcome}`;
+  const steps = onKey.map(it => effect(run, it, false)).join(" · ");
+  const number = (anomaly?.operations.indexOf(run.event[op]) ?? -1) + 1;
+  const name = number ? `T${number}` : "txn";
+  return `${name}: ${steps}${onKey.length < all.length ? " …" : ""}${outcome}`;
 }
 
 /** The whole request and response. @param {Run} run @param {number} access */
@@ -72,7 +99,7 @@ export function exchange(run, access) {
   const { name, outcome, error } = run.kindOf(run.op[access]);
   const note = run.notes.get(run.op[access]);
   const { found } = run.states(access);
-  const whole = name === "batch-get" && found ? `${found} (${note?.[2]} in all)` : note?.[2];
+  const whole = name === "batch-get" && found ? `${found} for this key` : note?.[2];
   const response = {
     ok: (note ? whole : found) || (name === "step" ? "" : "ok"),
     fail: "reported as failed",

@@ -1,0 +1,46 @@
+//! Puts into words what contradicts a response, and how certain that is.
+
+use super::{seconds, words::items};
+use checker::trace::{Access, Blame, KeyTrace, Wrong};
+
+/// Returns `None` for a response that nothing contradicts.
+pub(super) fn against(trace: &KeyTrace<'_>, access: &Access, has_clock: bool) -> Option<String> {
+    let origin = |at: usize| {
+        let it = &trace.accesses[at];
+        let client = it.client.map(|it| format!(" by client {it}")).unwrap_or_default();
+        if has_clock {
+            format!("invoked{client} at {} s", seconds(it.invoke_ns))
+        } else {
+            format!("invoked{client} at event {}", it.operation)
+        }
+    };
+    let Some(wrong) = &access.wrong else {
+        return Some(format!("conflicts with the operation {}", origin(access.contested_by?)));
+    };
+    let doubt = match &wrong.blame {
+        Blame::Certain => String::new(),
+        Blame::Undecided => {
+            ", unless an earlier read is wrong; the search ran out of its budget".into()
+        }
+        Blame::Either { reads, assumed } => {
+            let write = assumed.map(|at| format!("; see the unknown write {}", origin(at)));
+            let reads = match reads.len() {
+                1 => "an earlier read is".into(),
+                count => format!("{count} earlier reads are"),
+            };
+            format!(", unless {reads} wrong{}", write.unwrap_or_default())
+        }
+    };
+    Some(expected(trace, wrong) + &doubt)
+}
+
+fn expected(trace: &KeyTrace<'_>, wrong: &Wrong) -> String {
+    let mut allowed = wrong.allowed.iter().map(|it| trace.name(*it));
+    let more = if wrong.is_allowed_exact { "" } else { " or perhaps another value" };
+    match (allowed.next(), items(allowed)) {
+        _ if wrong.rival.is_some() => "another CAS from this value succeeded".into(),
+        (Some(last), Some(others)) => format!("expected {last} (or {others}){more}"),
+        (Some(last), None) => format!("expected {last}{more}"),
+        (None, _) => "no order of the operations allows this".into(),
+    }
+}
