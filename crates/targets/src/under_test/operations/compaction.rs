@@ -15,6 +15,7 @@ use proto::debugpb::{
     debug_client::DebugClient,
 };
 use std::{collections::BTreeSet, time::Duration};
+use tokio::time::timeout;
 use tonic::{Response, Status};
 
 const COLUMN_FAMILIES: [&str; 4] = ["default", "write", "lock", "raft"];
@@ -36,12 +37,12 @@ impl UnderTest {
     pub(super) async fn compact(&self, store: StoreId) -> Result<Option<String>, TargetError> {
         let mut debug = self.debug_client(store)?;
         let regions = self.regions().await?.into_iter().filter(|it| it.voters.contains(&store));
-        let regions: Vec<RegionId> = regions.map(|it| it.id).take(REGIONS_MAX).collect();
-        let before = sst_files(&mut debug, &regions).await?;
+        let mut regions: Vec<RegionId> = regions.map(|it| it.id).take(REGIONS_MAX).collect();
+        let before = sst_files(&mut debug, &mut regions).await?;
         for cf in COLUMN_FAMILIES {
             compact_family(&mut debug, cf).await?;
         }
-        let after = sst_files(&mut debug, &regions).await?;
+        let after = sst_files(&mut debug, &mut regions).await?;
         let (removed, new) = (before.difference(&after).count(), after.difference(&before).count());
         Ok((new > 0).then(|| {
             format!("store-{store} was compacted, SST files: {removed} removed, {new} new")
@@ -66,25 +67,33 @@ async fn compact_family(debug: &mut DebugClient<Connection>, cf: &str) -> Result
     in_time(debug.compact(request)).await.map(drop)
 }
 
-/// Returns the names of the files with data of these regions.
+/// Returns the names of the files with data of these regions. Leaves out the regions that the store
+/// cannot describe, because they are empty or have moved away, and fails if none is left.
 async fn sst_files(
     debug: &mut DebugClient<Connection>,
-    regions: &[RegionId],
+    regions: &mut Vec<RegionId>,
 ) -> Result<BTreeSet<String>, TargetError> {
-    let mut files = BTreeSet::new();
-    for &region_id in regions {
+    let (mut files, mut failure) = (BTreeSet::new(), None);
+    for region_id in std::mem::take(regions) {
         let response = debug.get_region_properties(GetRegionPropertiesRequest { region_id });
-        let properties = in_time(response).await?.props;
+        let properties = match timeout(COMPACTS_WITHIN, response).await.map_err(failed)? {
+            Ok(response) => response.into_inner().props,
+            Err(status) => {
+                failure = Some(failed(status.message()));
+                continue;
+            }
+        };
+        regions.push(region_id);
         for list in properties.iter().filter(|it| it.name.ends_with("cf.sst_files")) {
             files.extend(list.value.split(", ").filter(|it| !it.is_empty()).map(str::to_owned));
         }
     }
-    Ok(files)
+    failure.filter(|_| regions.is_empty()).map_or(Ok(files), Err)
 }
 
 async fn in_time<T>(
     call: impl Future<Output = Result<Response<T>, Status>>,
 ) -> Result<T, TargetError> {
-    let response = tokio::time::timeout(COMPACTS_WITHIN, call).await.map_err(failed)?;
+    let response = timeout(COMPACTS_WITHIN, call).await.map_err(failed)?;
     response.map(Response::into_inner).map_err(|status| failed(status.message()))
 }
