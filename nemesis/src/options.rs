@@ -2,7 +2,7 @@
 
 use crate::{Membership, Region, RegionId, StoreId, TargetError, limits::Limits};
 use futures::future::BoxFuture;
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// The options of [`run_with`](crate::run_with).
 #[derive(Default)]
@@ -17,6 +17,9 @@ pub struct Options {
     /// True if overlapping faults hit the same stores, and faults follow each other closely.
     #[doc(hidden)]
     pub provokes_races: bool,
+    /// A shorter limit than usual on the wait for service between two faults.
+    #[doc(hidden)]
+    pub served_within: Option<Duration>,
     /// Clients that act in step with pauses.
     pub hooks: Option<Arc<dyn PauseHooks>>,
     /// What faults need that wait for a region.

@@ -205,7 +205,7 @@ impl Faults {
         let is_dense = self.shared.options.provokes_races;
         // The beginning of the current successes, and the time of the last one seen.
         let (mut since, mut seen) = (None, begun);
-        while begun.elapsed() < SERVED_WITHIN {
+        while begun.elapsed() < self.shared.options.served_within.unwrap_or(SERVED_WITHIN) {
             if self.shared.hold(POLL).await {
                 return Err(CutShort);
             }

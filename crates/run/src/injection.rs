@@ -52,6 +52,8 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
         options.rotates_leaders = plan.is_standard_test();
         options.catches_up = plan.is_standard_test();
         options.provokes_races = plan.provokes_races();
+        // Under churn, some region is always away, so a light load seldom runs without a gap.
+        options.served_within = plan.is_round().then_some(std::time::Duration::from_secs(3));
         options.hooks = clients.clone().map(|it| it as _);
         options.regions = memberships.map(|it| it as _);
         let target = self.cluster.clone();

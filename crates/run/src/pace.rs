@@ -180,7 +180,8 @@ fn longest_on_leader(plan: &Plan) -> Option<u64> {
 
 fn warning(plan: &Plan, timing: &Timing) -> Option<String> {
     let long_ms = timing.outlasts_election_ms();
-    longest_on_leader(plan).filter(|ms| *ms < long_ms)?;
+    // No flag changes the faults of a round.
+    longest_on_leader(plan).filter(|ms| *ms < long_ms && !plan.is_round())?;
     let NemesisConfig { interval_ms: given_ms, pause_ms_max, .. } = plan.config.nemesis;
     let needed_s = (2 * given_ms.max(interval_ms(timing)) + long_ms).div_ceil(1_000);
     let advice = if pause_ms_max < long_ms {

@@ -54,6 +54,7 @@ pub fn note(line: &str) {
 /// Announces a probe that will be silent for a minute or more.
 pub fn start(Candidate { label, plan, .. }: &Candidate, after: Duration) {
     if let (Label::Probe(name), seconds @ 60..) = (label, plan.config.time_ms / 1_000) {
+        let name = if plan.is_round() { "a round" } else { name };
         note(&format!("{:>4} s  {name} starts, and runs for about {seconds} s", after.as_secs()));
     }
 }

@@ -109,7 +109,8 @@ impl Phase<'_> {
         {
             progress.line(&format!("lose-store: {failure}"));
         }
-        if plan.is_standard_test() && plan.config.target.capabilities().has_dedicated_tikv() {
+        let moves_leaders = plan.is_standard_test() || plan.is_round();
+        if moves_leaders && plan.config.target.capabilities().has_dedicated_tikv() {
             stage.cluster.let_slow_stores_lead().await;
         }
         if plan.provokes_races() {

@@ -35,6 +35,8 @@ const CLUSTER: Setup = Setup {
         "raftstore.max-peer-down-duration=15s",
         // Each advance raises `max_ts`, which would hide a new leader that fails to.
         "resolved-ts.advance-ts-interval=1s",
+        // An unoptimised store spends seconds of each restart on the default half million latches.
+        "storage.scheduler-concurrency=64",
         // One store collects garbage through Raft, and the others in their compaction filters.
         "2:gc.enable-compaction-filter=false",
     ],
@@ -72,7 +74,7 @@ impl Keys {
         let load = if is_raw { self.raw(random) } else { self.transactional(random) };
         Load {
             regions: 4,
-            busy_clients: 8,
+            busy_clients: 12,
             idle_clients: 2,
             // Values of over 255 bytes are stored apart from their commit records.
             value_bytes: pick(&[40, 300], random),
@@ -103,14 +105,17 @@ impl Keys {
         // Most rounds take the workloads whose histories show every anomaly.
         let workloads =
             [Append, Append, Table, Table, TxnRegister, TxnRegister, Bank, Counter, Set];
+        let gc = random.random_ratio(1, 5);
         Load {
             workload: pick(&workloads, random),
             keys: pick(&[12, 24, 48], random),
             rate: Some(pick(&[20, 35], random)),
             async_commit: random.random_ratio(2, 3),
             one_phase: random.random_bool(0.5),
-            features: random.random_ratio(1, 3),
-            gc: random.random_ratio(1, 5),
+            features: random.random_bool(0.5),
+            // With a long deadline, a transaction outlives a failover, but holds back GC.
+            op_timeout_ms: if gc || random.random_ratio(1, 5) { 2_000 } else { 6_000 },
+            gc,
             read_staleness_ms: pick(&[0, 0, 2_000], random),
             replica_read: pick(&[ReplicaRead::Leader, ReplicaRead::Any], random),
             ..loads::TWO_PHASE
