@@ -15,16 +15,17 @@ fn a_lost_update_shows_its_cycle_timestamps_and_stores() {
     let read = |name| fs::read_to_string(place.latest().join(name)).expect(name);
     let verdict: Value = serde_json::from_str(&read("verdict.json")).expect("JSON");
     let page = read("report.html");
+    let details = place.expect("check runs/latest --details", 1);
     let cycle = &verdict["checked"]["transactions"]["anomalies"][0]["cycle"];
     assert!(cycle[0]["kind"] == "rw" && cycle[1]["kind"] == "ww", "{cycle}");
     assert!(page.contains("Dependency cycle"));
     for txn in verdict["transaction-evidence"][0]["transactions"].as_array().expect("evidence") {
         assert!(txn["served-by"][0]["store"].is_u64(), "{txn}");
         for ts in ["start-ts", "commit-ts"].map(|name| txn[name].as_str().expect(name)) {
-            assert!(said.contains(ts) && page.contains(ts), "{ts}: {said}");
+            assert!(details.contains(ts) && page.contains(ts), "{ts}: {details}");
         }
     }
-    for label in ["example", "why?", "cycle", "txns"] {
+    for label in ["example", "why?", "cycle", "rule"] {
         assert!(said.lines().any(|line| line.starts_with(label)), "{label}: {said}");
     }
 }

@@ -43,10 +43,10 @@ impl Next {
             return self;
         };
         let explanations = assessment.explanations();
-        if let Some(it) = explanations
-            .first()
-            .filter(|it| it.findings.contains(&first.identity) && (!it.is_of_transactions() || it.protocol.rule.is_some()))
-            && let Some((key, to_ns)) = it.key.as_ref().zip(it.at_ns)
+        if let Some(it) = explanations.first().filter(|it| {
+            it.findings.contains(&first.identity)
+                && (!it.is_of_transactions() || it.protocol.rule.is_some())
+        }) && let Some((key, to_ns)) = it.key.as_ref().zip(it.at_ns)
         {
             // The older value may have been written long before the rest of the example.
             let recent = it.example.iter().rev().take(2).map(|it| it.invoke_ns);

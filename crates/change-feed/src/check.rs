@@ -6,7 +6,7 @@ mod ending;
 use crate::{
     coverage::Coverage,
     record::{Record, Row},
-    result::{Checked, MISSED, PHANTOM},
+    result::{Checked, MISSED, PHANTOM, Subject},
     subscription::Subscription,
     writes::{Content, Fate, Writes},
 };
@@ -54,6 +54,7 @@ struct WrongOldValue {
     ts: u64,
     /// The timestamp of the delivered version before it, or of the run's beginning.
     previous_ts: u64,
+    subscription: u64,
     sentence: String,
 }
 
@@ -127,7 +128,7 @@ impl Checker {
                         "subscription {id} says that the write of {name} at {ts} replaced {old}, but it replaced {previous}"
                     );
                     let previous_ts = last.as_ref().map_or(self.attached.unwrap_or(0), |it| it.0);
-                    let wrong = WrongOldValue { ts, previous_ts, sentence };
+                    let wrong = WrongOldValue { ts, previous_ts, subscription: *id, sentence };
                     self.wrong_old_values.entry(key.clone()).or_insert(wrong);
                 }
                 last = Some((ts, Version { value, old_values: Vec::new() }));
@@ -163,14 +164,15 @@ impl Checker {
                 Some(format!("subscription {id} has events, but is not open"));
             return;
         };
+        subscription.records += 1;
         match record {
             Record::Row(_, row) if row.key.0.ends_with(PROBE) => {}
             Record::Row(_, row) if !self.has_ranges && !subscription.range.contains(&row.key.0) => {}
             Record::Row(_, row) => match subscription.assemble(row) {
                 Ok(version) => version.into_iter().for_each(|it| self.deliver(&mut subscription, it)),
-                Err(Row { key, start_ts, .. }) => self.checked.violated(
+                Err(Row { key, start_ts, commit_ts, .. }) => self.checked.violated(
                     "commit without prewrite",
-                    Some(&key.0),
+                    Subject { start_ts: Some(start_ts), ..subscription.subject().version(&key.0, commit_ts) },
                     format!("{subscription} sent the commit of {key} by transaction {start_ts}, but not its prewrite"),
                 ),
             },
@@ -207,12 +209,16 @@ impl Checker {
             *newest = commit_ts.max(*newest);
         }
         self.checked.count("versions");
+        let subject = || Subject {
+            value: value.clone().map(|it| it.0),
+            ..subscription.subject().version(&key.0, commit_ts)
+        };
         let what = || {
             format!("{subscription} delivered {} of {key} at {commit_ts}", shown(value.as_ref()))
         };
         if !subscription.range.contains(&key.0) {
             let sentence = format!("{}, outside its range", what());
-            return self.checked.violated("key out of range", Some(&key.0), sentence);
+            return self.checked.violated("key out of range", subject(), sentence);
         }
         if commit_ts <= self.horizon {
             let why = format!("{}, too long after its resolved timestamp to compare it", what());
@@ -221,7 +227,7 @@ impl Checker {
         }
         if let Err((name, why)) = self.is_written(&key.0, commit_ts, value.as_ref().map(|it| &it.0))
         {
-            self.checked.violated(name, Some(&key.0), format!("{}, but {why}", what()));
+            self.checked.violated(name, subject(), format!("{}, but {why}", what()));
         }
         let of_key = self.versions.entry(key.0.clone()).or_default();
         // A late prewrite can repeat a version, below the resolved timestamp and with another old value.
@@ -229,7 +235,8 @@ impl Checker {
         if is_late && !of_key.contains_key(&commit_ts) {
             let sentence =
                 format!("{}, after its resolved timestamp {}", what(), subscription.resolved);
-            return self.checked.violated("late change", Some(&key.0), sentence);
+            let subject = Subject { resolved_ts: Some(subscription.resolved), ..subject() };
+            return self.checked.violated("late change", subject, sentence);
         }
         if let Some(value) = value.as_ref().filter(|_| !self.writes.untimed.is_empty()) {
             self.writes.untimed.remove(&(key.0.clone(), value.0.clone()));
@@ -279,7 +286,7 @@ impl Checker {
         if ts < before && self.has_own_resolved_ts {
             self.checked.violated(
                 "resolved-ts went back",
-                None,
+                subscription.subject(),
                 format!("{subscription} went from {before} to {ts}"),
             );
         }
@@ -295,11 +302,13 @@ impl Checker {
                 && **content != Content::DeletedOrNothing
                 && !delivered.contains(version)
         });
-        if let Some(((commit_ts, key), _)) = missing {
+        if let Some(((commit_ts, key), content)) = missing {
+            let value = if let Content::Put(value) = content { Some(value.clone()) } else { None };
+            let subject = Subject { value, ..subscription.subject().version(key, *commit_ts) };
             let key = Text(key.clone());
             let sentence =
                 format!("{subscription} resolved {ts} without the write of {key} at {commit_ts}");
-            self.checked.violated(MISSED, Some(&key.0), sentence);
+            self.checked.violated(MISSED, subject, sentence);
         }
         subscription.resolved = ts;
     }

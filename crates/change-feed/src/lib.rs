@@ -18,6 +18,8 @@ mod writes;
 
 pub use check::Checker;
 pub use record::{HEADER, Record, Row, RowKind, read};
+#[doc(hidden)]
+pub use result::Subject;
 pub use result::{Checked, Violation};
 pub use script::Support;
 #[doc(hidden)]

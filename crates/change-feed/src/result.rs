@@ -1,6 +1,6 @@
 //! The result of a check: the broken guarantees, and what the record left undecided.
 
-use histories::{Key, jsonl::Text};
+use histories::{Key, Value, jsonl::Text};
 use std::collections::BTreeMap;
 
 pub(crate) const MISSED: &str = "missed change";
@@ -16,8 +16,32 @@ pub struct Violation {
     pub sentence: String,
     /// True if the feed stopped, and delivered nothing wrong.
     pub is_stall: bool,
+    /// Where its evidence is.
+    #[doc(hidden)]
+    pub subject: Subject,
     key: Option<String>,
     begin_ns: Option<u64>,
+}
+
+/// What is known of the write and the subscription of a violation.
+#[doc(hidden)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Subject {
+    pub key: Option<Key>,
+    pub value: Option<Value>,
+    pub start_ts: Option<u64>,
+    pub commit_ts: Option<u64>,
+    pub subscription: Option<u64>,
+    /// The resolved timestamp that a late change had passed.
+    pub resolved_ts: Option<u64>,
+    /// The number of the subscription's record that shows it, from 1.
+    pub record: Option<u64>,
+}
+
+impl Subject {
+    pub(crate) fn version(self, key: &Key, commit_ts: u64) -> Self {
+        Self { key: Some(key.clone()), commit_ts: Some(commit_ts), ..self }
+    }
 }
 
 /// The result of a check.
@@ -53,9 +77,9 @@ impl Violation {
         self.name == PHANTOM
     }
 
-    fn new(name: &'static str, key: Option<&Key>, sentence: String) -> Self {
-        let key = key.map(|it| Text(it.clone()).to_string());
-        Self { name, sentence, is_stall: false, key, begin_ns: None }
+    fn new(name: &'static str, subject: Subject, sentence: String) -> Self {
+        let key = subject.key.as_ref().map(|it| Text(it.clone()).to_string());
+        Self { name, sentence, is_stall: false, subject, key, begin_ns: None }
     }
 }
 
@@ -68,14 +92,14 @@ impl Checked {
         self.violations.iter().any(|it| it.name == name)
     }
 
-    pub(crate) fn violated(&mut self, name: &'static str, key: Option<&Key>, sentence: String) {
+    pub(crate) fn violated(&mut self, name: &'static str, subject: Subject, sentence: String) {
         if !self.has(name) {
-            self.violations.push(Violation::new(name, key, sentence));
+            self.violations.push(Violation::new(name, subject, sentence));
         }
     }
 
-    pub(crate) fn stalled(&mut self, key: Option<&Key>, sentence: String, begin_ns: Option<u64>) {
-        let violation = Violation::new("resolved-ts stops", key, sentence);
+    pub(crate) fn stalled(&mut self, subject: Subject, sentence: String, begin_ns: Option<u64>) {
+        let violation = Violation::new("resolved-ts stops", subject, sentence);
         self.violations.push(Violation { is_stall: true, begin_ns, ..violation });
     }
 

@@ -1,6 +1,9 @@
 //! One subscription: assembles its rows into versions, by the rules of TiCDC's client.
 
-use crate::record::{Row, RowKind};
+use crate::{
+    record::{Row, RowKind},
+    result::Subject,
+};
 use histories::{Key, jsonl::Text};
 use std::{
     collections::{BTreeSet, HashMap},
@@ -13,6 +16,8 @@ pub(crate) struct Subscription {
     pub region: u64,
     pub range: std::ops::Range<Key>,
     pub checkpoint: u64,
+    /// The number of records that it has received.
+    pub records: u64,
     pub is_initialized: bool,
     /// The highest resolved timestamp, or the checkpoint.
     pub resolved: u64,
@@ -31,6 +36,11 @@ pub(crate) struct Subscription {
 impl Subscription {
     pub fn new(id: u64, region: u64, range: std::ops::Range<Key>, checkpoint: u64) -> Self {
         Self { id, region, range, checkpoint, resolved: checkpoint, ..Self::default() }
+    }
+
+    /// The subject of a violation that its last record shows.
+    pub fn subject(&self) -> Subject {
+        Subject { subscription: Some(self.id), record: Some(self.records), ..Subject::default() }
     }
 
     /// Returns the version that a row completes. The error is a commit without a prewrite.

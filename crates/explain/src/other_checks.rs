@@ -1,13 +1,14 @@
 //! Explains the failures that have no wrong read to compare: crashes, stalls and other violations.
 
 use crate::{
-    Exit, Explanation, evidence,
+    Exit, Explanation,
     scene::{SECOND_NS, Scene},
+    spans::{before, blame_pd},
     words::counted,
 };
 use checker::Validity;
 use findings::{Finding, Kind, Subject};
-use std::{collections::BTreeSet, ops::RangeInclusive};
+use std::collections::BTreeSet;
 
 /// The events of this much time before a finding are listed.
 const BEFORE_NS: u64 = 30 * SECOND_NS;
@@ -97,14 +98,8 @@ fn of_finding(scene: &Scene<'_>, finding: &Finding) -> Explanation {
     };
     if let (Kind::Timestamps, Some((correct_ns, wrong_ns))) = (kind, scene.case.wrong_timestamp_ns)
     {
-        let events =
-            evidence::during(scene, correct_ns..=wrong_ns, |it| it.kind == timeline::Kind::Pd);
-        (explanation.name, explanation.at_ns) = ("timestamps-went-back".into(), Some(wrong_ns));
-        explanation.conclusion = match events.last() {
-            Some(it) => format!("the evidence points to PD: between the two timestamps, {it}"),
-            None => "the evidence points to PD, but to no event".into(),
-        };
-        evidence::list(&mut explanation, events.last().copied(), Vec::new(), events);
+        explanation.name = "timestamps-went-back".into();
+        blame_pd(scene, &mut explanation, correct_ns..=wrong_ns);
     } else if let Some(at_ns) = finding.at_ns.filter(|_| *kind != Kind::Episode) {
         before(
             scene,
@@ -113,28 +108,14 @@ fn of_finding(scene: &Scene<'_>, finding: &Finding) -> Explanation {
             at_ns.saturating_sub(BEFORE_NS)..=at_ns,
         );
     }
+    if finding.check == "majority" {
+        crate::blame::without_majority(scene, &mut explanation);
+    }
+    let mut feeds = scene.case.feeds.iter().filter(|_| finding.check == "change-feed");
+    if let Some(it) = feeds.find(|it| it.name == *name) {
+        crate::feed::add(scene, &mut explanation, it);
+    }
     explanation
-}
-
-/// Lists the faults of a span of time, and what a store or the explanation's region went through.
-pub(crate) fn before(
-    scene: &Scene<'_>,
-    to: &mut Explanation,
-    store: Option<u64>,
-    span: RangeInclusive<u64>,
-) {
-    (to.at_ns, to.store) = (Some(*span.end()), store);
-    let active = evidence::during(scene, *span.end()..=*span.end(), |_| true);
-    let events = evidence::during(scene, span, |it| match it.region {
-        None => it.kind != timeline::Kind::Crashed || it.store != store,
-        Some(_) if to.region.is_some() && it.region != to.region => false,
-        Some(_) => {
-            it.store.is_none() || it.store == store || store.is_none() && to.region.is_some()
-        }
-    });
-    let last = events.iter().rev().find_map(|it| it.fault);
-    evidence::list(to, None, Vec::new(), events);
-    to.faults = active.iter().filter_map(|it| it.fault).chain(last).collect();
 }
 
 impl Exit<'_> {

@@ -49,7 +49,13 @@ impl FeedCheck {
         change_feed::violations_so_far(&self.stores, events, open).ok()
     }
 
-    fn checked(self) -> Result<Checked, String> {
+    fn evidence(&self, violation: &Violation) -> Option<explain::FeedEvidence> {
+        let events = histories::jsonl::open(&self.history).ok()?.map_while(Result::ok);
+        let feed = BufReader::new(plain_file::open(&self.file).ok()?);
+        Some(crate::feed_evidence::collect(violation, events, feed))
+    }
+
+    fn checked(&self) -> Result<Checked, String> {
         if !self.history.is_file() {
             return Err(
                 "its history cannot be read twice: pass the run directory, not a pipe".into()
@@ -86,7 +92,11 @@ impl Check for FeedCheck {
             return Outcome::default();
         }
         let (mut report, gap) = match self.checked() {
-            Ok(checked) => reported(checked, may_be_cut(facts.header, details)),
+            Ok(checked) => {
+                details.feed_evidence =
+                    checked.violations.iter().filter_map(|it| self.evidence(it)).collect();
+                reported(checked, may_be_cut(facts.header, details))
+            }
             Err(why) => {
                 let sentence = format!("change-feed.jsonl was not checked: {why}");
                 let gap = Finding::new(Kind::MissingEvidence, UNREADABLE_FEED, sentence);

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;
 /// The checks whose coverage other rows show.
-const SHOWN_ELSEWHERE: [&str; 23] = [
+const SHOWN_ELSEWHERE: [&str; 24] = [
     judge::audit::NAME,
     judge::majority::NAME,
     "operations",
@@ -33,6 +33,7 @@ const SHOWN_ELSEWHERE: [&str; 23] = [
     "replicas",
     "interleavings",
     "raw-sequences",
+    "workload-admin",
     "client",
     "expiry",
     "requests",
@@ -49,7 +50,9 @@ pub(crate) fn findings(judged: &Assessment) -> Vec<EndingRow> {
         .details
         .of_kind(Kind::Stall)
         .filter(|it| it.check != LIVENESS || judged.details.liveness.is_none());
-    let found = judged.details.of_kind(Kind::Violation).map(|it| ("what", it));
+    let found = judged.details.of_kind(Kind::Violation);
+    let found = found.filter(|it| !crate::failures::shows_feed(judged, &it.identity));
+    let found = found.map(|it| ("what", it));
     let found = found.chain(stalls.map(|it| ("stuck", it)));
     let found = found.map(|(label, it)| (label, &it.name, &it.sentence, &it.evidence));
     let context =

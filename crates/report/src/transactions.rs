@@ -10,6 +10,7 @@ use super::{
     frame::{EndingRow, JOINT, MARK, cut},
 };
 use checker::{Anomalous, TransactionsVerdict};
+use explain::Protocol;
 use judge::{Assessment, counterexamples::cycle_line_with};
 
 /// The maximal number of characters shown of a sentence.
@@ -46,15 +47,16 @@ pub fn promise(judged: &Assessment) -> Option<EndingRow> {
     (promise.broken == 0 && promise.looks > 0).then(|| EndingRow::prose(label, &promise.said))
 }
 
-fn first(judged: &Assessment) -> Option<&Anomalous> {
-    judged.checked().transactions.as_ref()?.ranked().first().copied()
+/// The anomaly that is a failure's example.
+pub fn example<'a>(judged: &'a Assessment, of: &Protocol) -> Option<&'a Anomalous> {
+    judged.checked().transactions.as_ref()?.ranked().get(of.anomaly.unwrap_or(0)).copied()
 }
 
-/// Draws the transactions of the first anomaly, and their cycle.
-pub fn drawing(judged: &Assessment, room: usize) -> Vec<EndingRow> {
-    let Some(anomaly) = first(judged) else { return Vec::new() };
-    let lines = anomaly.counterexample.drawing.iter();
-    let mut rows: Vec<_> = lines.map(|line| EndingRow::drawn(narrowed(line, room))).collect();
+/// Draws the transactions of the example, and their cycle.
+pub fn drawing(judged: &Assessment, of: &Protocol, room: usize) -> Vec<EndingRow> {
+    let Some(anomaly) = example(judged, of) else { return Vec::new() };
+    let lines = anomaly.counterexample.drawing.iter().map(|it| with_names(it, of));
+    let mut rows: Vec<_> = lines.map(|line| EndingRow::drawn(narrowed(&line, room))).collect();
     if !anomaly.cycle.is_empty() {
         // Lines break only between edges.
         let involved = judged.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
@@ -65,9 +67,19 @@ pub fn drawing(judged: &Assessment, room: usize) -> Vec<EndingRow> {
     rows
 }
 
-/// Returns the timestamps and MVCC records of the first anomaly.
-pub fn records(judged: &Assessment) -> Vec<EndingRow> {
-    first(judged).and_then(|it| judged.evidence_for(it)).map(evidence::tables).unwrap_or_default()
+/// Returns a line of a drawing with the names of its timestamps. The lanes keep their lengths.
+fn with_names(line: &str, of: &Protocol) -> String {
+    let lanes = line.split_inclusive('┤').map(|lane| {
+        let short = of.timestamps.shorten(lane);
+        short.replace('┤', &format!("{}┤", "─".repeat(lane.len().saturating_sub(short.len()))))
+    });
+    lanes.collect()
+}
+
+/// Returns the MVCC records of the example.
+pub fn records(judged: &Assessment, of: &Protocol) -> Vec<EndingRow> {
+    let known = example(judged, of).and_then(|it| judged.evidence_for(it));
+    known.map(|it| evidence::tables(it, &of.timestamps)).unwrap_or_default()
 }
 
 /// Returns the note on an anomaly that breaks no promise.

@@ -6,7 +6,7 @@ use crate::{
     REPEATS_OF_A_STALL,
     coverage::Keys,
     raw::Neighbours,
-    result::{Checked, MISSED},
+    result::{Checked, MISSED, Subject},
     subscription::Subscription,
 };
 use histories::{Key, Value, jsonl::Text};
@@ -80,7 +80,13 @@ impl Checker {
             cause.unwrap_or_default()
         );
         let begin_ns = self.writes.end_if_committed_after(it.resolved);
-        self.checked.stalled(prewrite.map(|it| &it.1.0), sentence, begin_ns);
+        let subject = Subject {
+            key: prewrite.map(|it| it.1.0.clone()),
+            start_ts: prewrite.map(|it| it.0),
+            record: None,
+            ..it.subject()
+        };
+        self.checked.stalled(subject, sentence, begin_ns);
         true
     }
 
@@ -99,7 +105,11 @@ impl Checker {
             let write = format!("the write of {} at {ts}", Text(key.clone()));
             if self.coverage.subscribed(&key).includes(ts.saturating_sub(1), ts) {
                 let sentence = format!("no subscription delivered {write}");
-                return self.checked.violated(MISSED, Some(&key), sentence);
+                return self.checked.violated(
+                    MISSED,
+                    Subject::default().version(&key, ts),
+                    sentence,
+                );
             }
             self.checked.lacks(|| format!("no subscription covered {write}"));
         }
@@ -110,7 +120,11 @@ impl Checker {
         let Some((key, wrong)) = wrong.min_by_key(|it| (it.1.ts, &it.1.sentence)) else { return };
         // A version that no subscription covered may be the one that was replaced.
         if self.coverage.subscribed(key).includes(wrong.previous_ts, wrong.ts.min(resolved)) {
-            self.checked.violated("wrong old value", Some(key), wrong.sentence.clone());
+            let subject = Subject {
+                subscription: Some(wrong.subscription),
+                ..Subject::default().version(key, wrong.ts)
+            };
+            self.checked.violated("wrong old value", subject, wrong.sentence.clone());
         } else {
             let (key, ts) = (Text(key.clone()), wrong.ts);
             self.checked
@@ -141,7 +155,9 @@ impl Checker {
                         Some(how) => format!("{} arrived with too old a timestamp: {how}", write()),
                         None => format!("no subscription delivered {}", write()),
                     };
-                    return checked.violated(MISSED, Some(key), sentence);
+                    let (key, value) = (Some(key.clone()), Some(put.1.clone()));
+                    let subject = Subject { key, value, ..Subject::default() };
+                    return checked.violated(MISSED, subject, sentence);
                 }
                 if !subscribed.includes(after, until) {
                     checked.lacks(|| format!("no subscription covered the write {}", write()));

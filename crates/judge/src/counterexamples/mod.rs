@@ -10,6 +10,7 @@
 //! give the places of the operations in its file.
 
 pub(crate) mod aligned;
+pub(crate) mod marks;
 mod faults;
 
 #[expect(deprecated, reason = "their released paths")]

@@ -2,6 +2,7 @@
 
 use super::tables;
 use crate::frame::{EndingRow, cut};
+use explain::Timestamps;
 use judge::transaction_evidence::{Evidence, Excerpt};
 
 /// The most transactions in the table.
@@ -12,28 +13,29 @@ const RECORDS_MAX: usize = 10;
 /// The most characters of a value.
 const VALUE_MAX: usize = 20;
 
-/// Returns the tables of timestamps and MVCC records.
-pub fn tables(evidence: &Evidence) -> Vec<EndingRow> {
+/// Returns the MVCC records, and the timestamps if the example lacks them, as in an old verdict.
+pub fn tables(evidence: &Evidence, names: &Timestamps) -> Vec<EndingRow> {
     let mut rows = Vec::new();
-    if evidence.transactions.iter().any(|it| it.start_ts.is_some()) {
+    if names.0.is_empty() && evidence.transactions.iter().any(|it| it.start_ts.is_some()) {
         let numbered = (1..).zip(&evidence.transactions).take(TRANSACTIONS_MAX);
         let cells = numbered.map(|(number, it)| tables::transaction(number, it));
         let mut lines = aligned(tables::TRANSACTION_COLUMNS, cells).into_iter();
         rows.extend(lines.next().map(|header| EndingRow::drawn(header).labelled("txns")));
         rows.extend(lines.map(EndingRow::drawn));
     }
-    rows.extend(evidence.mvcc.iter().take(MVCC_KEYS_MAX).flat_map(records));
+    rows.extend(evidence.mvcc.iter().take(MVCC_KEYS_MAX).flat_map(|it| records(it, names)));
     rows
 }
 
 /// Returns an excerpt as a table. A note has a line of its own, so that no terminal cuts it.
-fn records(excerpt: &Excerpt) -> Vec<EndingRow> {
+fn records(excerpt: &Excerpt, names: &Timestamps) -> Vec<EndingRow> {
     let shown = || tables::with_gaps(excerpt).take(RECORDS_MAX);
     let [commit, start, kind, value, tag, _] = tables::RECORD_COLUMNS;
     let has_tags = shown().any(|(_, row)| !tables::record(row)[4].is_empty());
     let cells = shown().map(|(_, row)| {
-        let [commit, start, kind, value, tag, _] = tables::record(row);
-        [commit, start, kind, end_of(&value), tag]
+        let [commit, _, kind, value, tag, _] = tables::record(row);
+        let commit = row.record.commit_ts.map_or(commit, |it| names.name(it.0));
+        [commit, names.name(row.record.start_ts.0), kind, end_of(&value), tag]
     });
     let header = [commit, start, kind, value, if has_tags { tag } else { "" }];
     let mut lines = aligned(header, cells).into_iter();

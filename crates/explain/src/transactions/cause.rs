@@ -1,0 +1,209 @@
+//! Looks for the server behind a breach: PD for a timestamp, and otherwise a store.
+
+use super::{
+    log::Txn,
+    rules::{Breach, Rule},
+    versions::Versions,
+};
+use crate::{
+    Explanation, blame,
+    contrast::Tally,
+    evidence,
+    scene::{Request, Scene, Sighting, spread},
+    spans,
+};
+use std::collections::BTreeSet;
+use timeline::{Responder, Role};
+
+/// The numbers of breaches and of correct transactions that are compared.
+const WRONG_MAX: usize = 1_000;
+const CORRECT_MAX: usize = 400;
+
+pub(super) fn add(
+    scene: &Scene<'_>,
+    versions: &Versions<'_>,
+    to: &mut Explanation,
+    example: Option<&Breach>,
+    all: &[Breach],
+) {
+    let Some(example) = example else {
+        let has_timestamps = versions.log.all.iter().any(|it| it.start_ts.is_some());
+        let why = if has_timestamps {
+            "the timestamps do not show which rule was broken"
+        } else {
+            "the history has no timestamps to show which rule was broken"
+        };
+        return nowhere(scene, to, why);
+    };
+    let [own, other] = [example.wrong, example.other].map(|it| &versions.log.all[it]);
+    let end_ns = own.acknowledged_ns.unwrap_or(own.invoke_ns);
+    let is_earlier = |it: &Breach| {
+        it.rule == Rule::TimestampsWentBack && versions.log.all[it.wrong].invoke_ns < end_ns
+    };
+    let doubts_pd =
+        all.iter().any(is_earlier) || scene.case.wrong_timestamp_ns.is_some_and(|it| it.0 < end_ns);
+    let is_of_pd = match example.rule {
+        Rule::CommitBeforeStart | Rule::CommitBelowRead => versions.log.is_two_phase,
+        rule => rule == Rule::TimestampsWentBack,
+    };
+    if is_of_pd {
+        spans::blame_pd(scene, to, other.invoke_ns.min(own.invoke_ns)..=end_ns);
+    } else if example.rule.is_of_timestamps() {
+        nowhere(scene, to, "PD or a store may have chosen the wrong timestamp");
+    } else if doubts_pd {
+        nowhere(
+            scene,
+            to,
+            "PD's timestamps also went back, which can cause this on correct stores",
+        );
+    } else {
+        of_stores(scene, versions, to, example, all);
+    }
+}
+
+/// Lists the events during the example, and blames nothing.
+fn nowhere(scene: &Scene<'_>, to: &mut Explanation, why: &str) {
+    let times = || to.example.iter().flat_map(|it| [Some(it.invoke_ns), it.finish_ns]).flatten();
+    if let Some((from_ns, to_ns)) = times().min().zip(times().max()) {
+        to.region = to.key.as_ref().and_then(|it| scene.case.timeline.region_of(&it.0, to_ns));
+        spans::before(scene, to, None, from_ns..=to_ns);
+    }
+    to.conclusion = format!("the evidence points to no store or event: {why}");
+}
+
+fn of_stores(
+    scene: &Scene<'_>,
+    versions: &Versions<'_>,
+    to: &mut Explanation,
+    example: &Breach,
+    all: &[Breach],
+) {
+    let Some(own) = sighting(scene, versions, example) else { return };
+    let mut alike: Vec<&Breach> = all.iter().filter(|it| it.rule == example.rule).collect();
+    alike.dedup_by_key(|it| it.wrong);
+    let wrong = spread(&alike, WRONG_MAX).filter_map(|it| sighting(scene, versions, it));
+    let wrong = Tally::of(scene, wrong).among(alike.len());
+    let correct = correct(versions, example.rule, all);
+    let correct = Tally::of(scene, correct.iter().filter_map(|it| sighting(scene, versions, it)));
+    let comparison = evidence::Comparison {
+        differences: &wrong.against(&correct),
+        wrong: &wrong,
+        correct: &correct,
+        nouns: match example.rule {
+            rule if rule.is_of_commit() => ["wrong commit", "conflicting write"],
+            _ => ["wrong read", "conflicting write"],
+        },
+        is_loss: false,
+    };
+    evidence::add(scene, to, &own, &comparison);
+
+    // A store is at fault if it has broken the rule even once with no other store involved.
+    let is_alone = |it: &&Breach| parties(scene, versions, it).into_iter().eq(to.store);
+    let is_decided = to.trigger().is_some()
+        && !matches!(example.rule, Rule::ReadOrCommit | Rule::CommitBelowRead);
+    if to.store.is_none() || !is_decided && !spread(&alike, WRONG_MAX).any(is_alone) {
+        let mut stores: BTreeSet<u64> = to.suspects.iter().copied().chain(to.store).collect();
+        let named = stores.len();
+        stores.extend(parties(scene, versions, example));
+        if named > 0 && stores.len() > named {
+            (to.store, to.suspects) = (None, stores.iter().copied().collect());
+            to.conclusion = format!(
+                "the evidence points to {}: each served a part of these transactions that can cause this",
+                blame::either(stores)
+            );
+            to.events.iter_mut().for_each(|it| it.is_trigger = false);
+        }
+    }
+}
+
+/// The stores that can cause a breach. Whoever meets a lock trusts the store of the writer's
+/// primary key, which may be any of its keys.
+fn parties(scene: &Scene<'_>, versions: &Versions<'_>, it: &Breach) -> BTreeSet<u64> {
+    let by = |txn, key: usize| request(scene, versions.keys[key].name, txn, Some(it))?.by;
+    let (own, other) = (&versions.log.all[it.wrong], &versions.log.all[it.other]);
+    let mut all = vec![it.key.and_then(|key| by(it.wrong, key))];
+    if it.rule == Rule::CommitBelowRead {
+        // A follower must tell the leader of its reads, and a deposed leader must serve none.
+        all.push(
+            it.key.and_then(|key| by(it.other, key)).filter(|it| it.role != Some(Role::Leader)),
+        );
+    } else if !own.is_historical() {
+        for key in other.writes.iter().map(|it| it.state.key).chain(other.locks.iter().copied()) {
+            all.extend([by(it.other, key), it.witness.and_then(|txn| by(txn, key))]);
+        }
+    }
+    all.into_iter().flatten().flat_map(|it| [Some(it.store), it.alternative]).flatten().collect()
+}
+
+fn sighting<'a>(scene: &Scene<'a>, versions: &Versions<'a>, it: &Breach) -> Option<Sighting<'a>> {
+    let key = versions.keys[it.key?].name;
+    let [read, write] = [it.wrong, it.other].map(|txn| request(scene, key, txn, Some(it)));
+    let write = match it.rule {
+        Rule::CommitBelowRead => None,
+        // It can have committed only if all its prewrites were acknowledged.
+        Rule::PartialCommit => write.map(|it| Request { is_acknowledged: true, ..it }),
+        _ => write,
+    };
+    Some(Sighting { key, read: read?, write, confirmed: None })
+}
+
+/// A transaction's part on a key. It may have read on one store, and committed on another.
+pub(super) fn request<'a>(
+    scene: &Scene<'a>,
+    key: &[u8],
+    txn: usize,
+    breach: Option<&Breach>,
+) -> Option<Request<'a>> {
+    let (timeline, log) = (scene.case.timeline, scene.case.transactions);
+    let (own, number) = (&log.all[txn], *log.keys.get(key)?);
+    let is_party = breach.is_some_and(|it| it.key.is_some() && [it.wrong, it.other].contains(&txn));
+    if !is_party
+        && own.written(number).is_none()
+        && own.reads.iter().all(|it| it.state.key != number)
+    {
+        return None;
+    }
+    let mut request = scene.request(key, timeline.operation(own.event)?);
+    let is_reader = breach.is_some_and(|it| match it.rule {
+        Rule::CommitBelowRead => it.other == txn,
+        rule => !rule.is_of_commit() && it.wrong == txn,
+    });
+    if let Some((by, store)) = request.by.zip(own.reading_store)
+        && by.alternative == Some(store)
+        && is_reader
+    {
+        let belief = by.region.and_then(|it| timeline.role(store, it, own.invoke_ns));
+        let (role, term) = (belief.map(|it| it.0), belief.and_then(|it| it.1));
+        request.by = Some(Responder { store, role, term, alternative: None, ..by });
+        request.end_ns = own.read_by_ns;
+    }
+    // A store chose this commit-ts, so the prewrite was the last request to the key's region.
+    if breach.is_some_and(|it| it.rule == Rule::CommitBelowRead && it.wrong == txn)
+        && let Some(by) = request.by.as_mut().filter(|it| !it.inferred)
+    {
+        by.alternative = None;
+    }
+    Some(request)
+}
+
+/// An even sample of the transactions without a breach, each paired like one of this rule: with the
+/// writer that it read from, or the one before its commit.
+fn correct(versions: &Versions<'_>, rule: Rule, breaches: &[Breach]) -> Vec<Breach> {
+    let wrong: BTreeSet<usize> = breaches.iter().map(|it| it.wrong).collect();
+    let fits =
+        |it: &Txn| if rule.is_of_commit() { it.commit_ts.is_some() } else { !it.reads.is_empty() };
+    let all = versions.log.all.iter().enumerate();
+    let all: Vec<_> = all.filter(|(own, txn)| fits(txn) && !wrong.contains(own)).collect();
+    let paired = spread(&all, CORRECT_MAX).filter_map(|&(own, txn)| {
+        let (key, other) = if rule.is_of_commit() {
+            let key = txn.writes.get(own % txn.writes.len().max(1))?.state.key;
+            let all = &versions.keys[key].committed;
+            (key, all[..all.partition_point(|it| it.commit_ts < txn.commit_ts)].last()?.txn)
+        } else {
+            let state = txn.reads[own % txn.reads.len()].state;
+            (state.key, versions.source(state)?.txn()?)
+        };
+        Some(Breach { key: Some(key), ..Breach::new(rule, own, other) })
+    });
+    paired.collect()
+}
