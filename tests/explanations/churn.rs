@@ -56,7 +56,7 @@ fn a_lost_key_is_followed_through_a_split_and_a_merge() {
     let it = &explanations(&place.expect("-q check run --json", 1))[0];
     let store = |part| step(it, part).expect(part)["server"]["store"].clone();
     assert_eq!([store("last-write"), store("first-wrong"), it["region"].clone()], [1, 2, 7]);
-    assert!(text(&it["conclusion"]).contains("store-2 applied a snapshot"), "{it}");
+    assert!(text(&it["conclusion"]).contains("store-2, which applied a snapshot"), "{it}");
     assert_eq!(it["more-events"], 0, "{it}");
     let summary = place.expect("check run", 1);
     for row in [

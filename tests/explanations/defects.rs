@@ -11,7 +11,7 @@ enum Store {
     Writer,
     /// Both have the defect, and went through the same event.
     Either,
-    /// Any leader shows the defect without a fault, so the evidence must not single one out.
+    /// PD is at fault, or an episode shows the requests themselves.
     Nobody,
 }
 
@@ -72,19 +72,19 @@ fn expected(defect: Defect) -> ((&'static str, Store, &'static str), &'static st
             "--workload register --keys 100 --nemesis kill-all --pause-ms-max 1000 --stores 3 --concurrency 8 --rate 100",
         ),
         Defect::ScanSkipsBoundary => (
-            ("incomplete-scan", Nobody, ""),
+            ("incomplete-scan", Either, ""),
             "--nemesis none --regions 4 --stores 3 --keys 50 --rate 100 --time 5",
         ),
         Defect::FailedCasWrites => (
-            ("failed-cas-applied", Nobody, ""),
+            ("failed-cas-applied", Either, ""),
             "--workload register --nemesis none --stores 3 --concurrency 8 --rate 100",
         ),
         Defect::CasRace => (
-            ("double-cas", Nobody, ""),
+            ("double-cas", Either, ""),
             "--workload register --operations get=1,cas=4 --keys 2 --nemesis none --stores 3 --concurrency 8",
         ),
         Defect::PutReportsFailureButApplies => (
-            ("failed-write-applied", Nobody, ""),
+            ("failed-write-applied", Either, ""),
             "--nemesis none --regions 4 --stores 3 --keys 100 --rate 100",
         ),
         Defect::TimestampsGoBack => (
@@ -92,23 +92,23 @@ fn expected(defect: Defect) -> ((&'static str, Store, &'static str), &'static st
             "--nemesis kill-pd --nemesis-interval 2 --stores 3 --keys 50 --rate 50 --time 12",
         ),
         Defect::ReadSkipsLock => (
-            ("lost-update read-skew", Nobody, ""),
+            ("lost-update read-skew", Either, ""),
             "--workload bank --nemesis none --stores 3 --concurrency 8 --time 4",
         ),
         Defect::GarbageTooEarly => (
-            ("read-skew stale-read long-fork", Nobody, ""),
+            ("read-skew stale-read long-fork", Either, ""),
             "--workload bank --nemesis none --stores 3 --concurrency 8 --time 8",
         ),
         Defect::CommitInThePast => (
-            ("timestamps lost-update read-skew", Nobody, ""),
+            ("timestamps lost-update read-skew", Either, ""),
             "--workload txn-register --async-commit --1pc --nemesis none --stores 3 --concurrency 8 --time 8",
         ),
         Defect::ConflictUnchecked => (
-            ("lost-update", Nobody, ""),
+            ("lost-update", Either, ""),
             "--workload counter --txn-mode optimistic --nemesis none --stores 3 --concurrency 8 --time 4",
         ),
         Defect::RollbackCommits => (
-            ("read-skew lost-update aborted-read", Nobody, ""),
+            ("read-skew lost-update aborted-read", Either, ""),
             "--workload bank --txn-mode optimistic --nemesis abandon-transaction --nemesis-interval 1 --stores 3 --concurrency 8 --time 10",
         ),
         Defect::LockLostInSplit => (
@@ -189,7 +189,8 @@ fn the_split_that_moved_the_key_is_blamed_and_no_later_one() {
 #[ignore = "long: a run with many clients"]
 fn both_winners_of_a_term_are_listed() {
     let it = explained(&Place::new(), Defect::VoteTwice, 7731);
-    let (_, won) = text(&trigger(&it).expect("an election")["text"]).split_once(' ').expect("text");
+    let words = text(&trigger(&it).expect("an election")["text"]).split(' ');
+    let won = &words.skip(1).take(5).collect::<Vec<_>>().join(" ");
     let events = it["events"].as_array().expect("events");
-    assert_eq!(events.iter().filter(|it| text(&it["text"]).ends_with(won)).count(), 2, "{it:#}");
+    assert_eq!(events.iter().filter(|it| text(&it["text"]).contains(won)).count(), 2, "{it:#}");
 }

@@ -2,6 +2,10 @@
 
 mod churn;
 mod defects;
+mod protocol;
+mod facts;
+mod score;
+mod scored_runs;
 
 use crate::place::Place;
 use serde_json::Value;
@@ -58,7 +62,9 @@ fn assert_one_example(place: &Place, summary: String) {
     let minimal = std::fs::read_to_string(place.at("minimal.jsonl")).expect("a history");
     let header: Value =
         serde_json::from_str(minimal.lines().next().expect("a line")).expect("JSON");
-    assert!(header["original-events"].as_array().expect("events").contains(&wrong["operation"]));
+    let events = header["original-events"].as_array().expect("events");
+    let other_side = &it["wrong-transactions"][0]["or"];
+    assert!(events.contains(&wrong["operation"]) || events.contains(other_side));
     place.expect("check minimal.jsonl", 1);
 }
 

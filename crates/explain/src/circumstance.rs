@@ -24,7 +24,7 @@ pub(crate) enum Side {
 pub(crate) enum Fact {
     /// Another store won the same term.
     SharedTerm,
-    /// It won its election while no majority was running.
+    /// It won its election without a majority.
     ElectedAlone,
     /// It was not the current leader.
     Role(Role),
@@ -83,6 +83,19 @@ impl Fact {
         matches!(self, Self::SharedTerm | Self::ElectedAlone)
     }
 
+    /// Returns true if all later reads of the same write have it too.
+    pub fn lasts(self) -> bool {
+        self.weight() == Weight::Succession
+            || matches!(
+                self,
+                Self::Since(_)
+                    | Self::MissedWrite
+                    | Self::SplitAtKey
+                    | Self::LastKey
+                    | Self::FirstKey
+            )
+    }
+
     pub fn weight(self) -> Weight {
         use Fact::{Across, After, Alone, Before, Disturbed, ElectedAlone, Since};
         match self {
@@ -102,7 +115,7 @@ pub(crate) fn predicate((fact, side): Circumstance) -> String {
     let by = if side == Side::Read { "came from" } else { "went to" };
     match fact {
         Fact::SharedTerm => format!("{by} a leader whose term another store also won"),
-        Fact::ElectedAlone => format!("{by} a leader elected while a majority was down"),
+        Fact::ElectedAlone => format!("{by} a leader elected without a majority"),
         Fact::Role(role) => format!("{by} a {}", words::role(role)),
         Fact::Alone => "succeeded while a majority of the replicas was down".into(),
         Fact::Disturbed => format!("{by} a store under a fault"),
@@ -157,7 +170,10 @@ impl<'a> Circumstances<'a> {
             all.between(scene, it, write);
             let gap_ns = read.invoke_ns.checked_sub(write.end_ns);
             let is_prompt = scene.case.has_clock && gap_ns.is_some_and(|ns| ns < PROMPT_NS);
-            all.note((Fact::Concurrent, Side::Read), gap_ns.is_none());
+            all.note(
+                (Fact::Concurrent, Side::Read),
+                gap_ns.is_none() && write.invoke_ns <= read.end_ns,
+            );
             all.note((Fact::Prompt, Side::Read), is_prompt);
             let name = if write.name.contains("delete") { "delete" } else { write.name };
             all.note((Fact::Named(name), Side::Write), true);
@@ -185,15 +201,13 @@ impl<'a> Circumstances<'a> {
         let Some(by) = &of.by else { return };
         let (timeline, end_ns) = (scene.case.timeline, of.end_ns);
         let events = |kind, from_ns, to_ns| scene.events((by.store, kind), from_ns..=to_ns, it);
-        let last = |kind| events(kind, 0, end_ns).next();
         self.note((Fact::Store(by.store), side), true);
         if of.is_acknowledged {
             self.of_authority(scene, it, of, side);
         }
         // A read may take its snapshot during a short fault, and respond after it.
         let served_ns = if side == Side::Read { of.invoke_ns } else { end_ns };
-        let restored_ns = events(Kind::Restored, 0, served_ns).next().map(|it| it.at_ns);
-        let fault = last(Kind::Disturbed).filter(|it| Some(it.at_ns) > restored_ns);
+        let fault = scene.disturbance(by.store, served_ns..=end_ns, it);
         self.shown((Fact::Disturbed, side), fault);
         let role = |it: &Event| Some(timeline.role(by.store, it.region?, it.at_ns)?.0);
         let mut changes = events(Kind::MembershipChanged, 0, end_ns);
@@ -221,10 +235,7 @@ impl<'a> Circumstances<'a> {
         let own = winners.iter().copied().find(|it| it.store == Some(by.store));
         let is_shared = own.is_some() && winners.iter().any(|it| it.store != Some(by.store));
         self.shown((Fact::SharedTerm, side), winners.last().copied().filter(|_| is_shared));
-        let is_alone = |it: &&Event| {
-            scene.lacks_majority(by, it.at_ns.saturating_sub(PROMPT_NS), it.at_ns + SLACK_NS)
-        };
-        self.shown((Fact::ElectedAlone, side), own.filter(is_alone));
+        self.shown((Fact::ElectedAlone, side), own.filter(|it| scene.is_won_alone(it)));
         let successor = term.and_then(|(region, term)| {
             let mut later =
                 scene.elections.range((region, term.checked_add(1)?)..=(region, u64::MAX));
@@ -236,8 +247,11 @@ impl<'a> Circumstances<'a> {
             let event = resumed.or(successor).filter(|_| role == Role::StaleLeader);
             self.0.push(((Fact::Role(role), side), event));
         }
-        let running_ns = last(Kind::Resumed).map_or(0, |it| it.at_ns).max(of.invoke_ns);
-        if scene.lacks_majority(by, running_ns, of.end_ns) {
+        // A store that was paused when the request came could handle it only after its resume.
+        let resumed =
+            last(Kind::Resumed).filter(|_| scene.case.timeline.is_down(by.store, of.invoke_ns));
+        let running_ns = resumed.map_or(0, |it| it.at_ns).max(of.invoke_ns);
+        if scene.lacks_majority(by.store, by.region, running_ns..=of.end_ns) {
             self.0.push(((Fact::Alone, side), successor));
         }
     }

@@ -2,7 +2,7 @@
 
 use crate::{
     circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight, predicate},
-    scene::{Scene, Sighting},
+    scene::{SECOND_NS, Scene, Sighting},
     words::count,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,9 +18,19 @@ const CORRECT_MIN: usize = 10;
 #[derive(Debug, Default)]
 pub(crate) struct Tally {
     pub reads: usize,
-    with: BTreeMap<Circumstance, usize>,
+    /// The number of cases from which the reads were taken.
+    total: usize,
+    with: BTreeMap<Circumstance, Occurrences>,
+}
+
+/// The reads that have one circumstance.
+#[derive(Debug, Default)]
+struct Occurrences {
+    reads: usize,
     /// One scan reads many keys, and many reads follow one write. Neither is many coincidences.
-    operations: BTreeSet<(Side, u64)>,
+    operations: BTreeSet<u64>,
+    /// Nor are the reads that share an event or a leader's term: its store, and its second or term.
+    occasions: BTreeSet<(Option<u64>, u64)>,
 }
 
 /// A circumstance that sets wrong reads apart.
@@ -29,6 +39,8 @@ pub(crate) struct Difference {
     pub circumstance: Circumstance,
     wrong: (usize, usize),
     correct: (usize, usize),
+    total: usize,
+    is_one_event: bool,
 }
 
 impl Tally {
@@ -36,13 +48,27 @@ impl Tally {
         let mut tally = Self::default();
         for it in sightings {
             tally.reads += 1;
-            tally.operations.insert((Side::Read, it.read.operation));
-            tally.operations.extend(it.write.as_ref().map(|it| (Side::Write, it.operation)));
-            for (circumstance, _) in Circumstances::of(scene, &it).0 {
-                *tally.with.entry(circumstance).or_default() += 1;
+            for (circumstance @ (fact, side), event) in Circumstances::of(scene, &it).0 {
+                let write = it.write.as_ref().unwrap_or(&it.read);
+                let request = if side == Side::Read { &it.read } else { write };
+                let operation = if fact.lasts() { write.operation } else { request.operation };
+                let occasion = match (event, fact.weight()) {
+                    (Some(event), _) => (event.store, event.at_ns / SECOND_NS),
+                    (None, Weight::Detail) => (None, operation),
+                    (None, _) => (request.store(), request.by.and_then(|it| it.term).unwrap_or(0)),
+                };
+                let own = tally.with.entry(circumstance).or_default();
+                own.reads += 1;
+                own.operations.insert(operation);
+                own.occasions.insert(occasion);
             }
         }
         tally
+    }
+
+    /// Notes that the reads are a sample of this many cases.
+    pub fn among(self, total: usize) -> Self {
+        Self { total, ..self }
     }
 
     pub fn share(&self, circumstance: Circumstance) -> f64 {
@@ -50,7 +76,7 @@ impl Tally {
     }
 
     fn with(&self, circumstance: Circumstance) -> usize {
-        self.with.get(&circumstance).copied().unwrap_or(0)
+        self.with.get(&circumstance).map_or(0, |it| it.reads)
     }
 
     /// The kinds of event that rewrote the replica of nearly all these reads, since their writes.
@@ -64,29 +90,18 @@ impl Tally {
     }
 
     /// The number of independent chances that these reads had of a circumstance.
-    fn chances(&self, (fact, side): Circumstance) -> usize {
-        let distinct = |side| self.operations.range((side, 0)..=(side, u64::MAX)).count();
-        match (fact, side) {
-            (
-                Fact::Since(_)
-                | Fact::Follower
-                | Fact::Superseded
-                | Fact::MissedWrite
-                | Fact::SplitAtKey
-                | Fact::LastKey
-                | Fact::FirstKey,
-                _,
-            )
-            | (_, Side::Write) => distinct(Side::Write),
-            _ => distinct(Side::Read),
-        }
+    fn chances(&self, circumstance: Circumstance) -> f64 {
+        let own = &self.with[&circumstance];
+        own.operations.len().min(own.occasions.len()) as f64 / self.share(circumstance)
     }
 
     /// What sets these reads apart, the most telling first.
     pub fn against(&self, correct: &Self) -> Vec<Difference> {
-        let all = self.with.iter().map(|(&circumstance, &wrong)| Difference {
+        let all = self.with.iter().map(|(&circumstance, own)| Difference {
             circumstance,
-            wrong: (wrong, self.reads),
+            wrong: (own.reads, self.reads),
+            total: self.total,
+            is_one_event: circumstance.0.weight() == Weight::Event && own.occasions.len() == 1,
             correct: (correct.with(circumstance), correct.reads),
         });
         let mut all: Vec<Difference> = all
@@ -96,7 +111,7 @@ impl Tally {
             .filter(|it| {
                 // A replica without authority is worth naming even if it responded only once.
                 it.circumstance.0.weight() == Weight::Authority && it.is_rare()
-                    || it.surprise() * self.chances(it.circumstance) as f64 >= -CHANCE_MAX.ln()
+                    || it.surprise() * self.chances(it.circumstance) >= -CHANCE_MAX.ln()
             })
             .collect();
         // Among the facts about authority, each earlier one would explain the later ones.
@@ -137,17 +152,21 @@ impl Difference {
             Side::Read => (read, "correct ones"),
             Side::Write => (write, "other writes"),
         };
-        let subject = match self.wrong {
-            (_, 1) => format!("the {noun}"),
-            (some, all) if some == all => format!("all {noun}s"),
-            (some, all) => format!("{} % of the {noun}s", some * 100 / all),
+        let [some, all, total] =
+            [self.wrong.0, self.wrong.1, self.total].map(|it| count(it as u64));
+        let part = if some == all { format!("all {all}") } else { format!("{some} of {all}") };
+        let cases = match self.wrong.1 {
+            sampled if sampled < self.total => format!("in {part} cases sampled from {total}, "),
+            1 => String::new(),
+            _ if self.is_one_event => format!("in {part} cases, which share one event, "),
+            _ => format!("in {part} cases, "),
         };
         let share = match self.correct {
-            (0, all) => format!("none of {}", count(all as u64)),
-            (some, all) if some * 100 < all => "under 1 % of".to_owned(),
-            (some, all) => format!("{} % of", some * 100 / all),
+            (0, _) => "none".to_owned(),
+            (some, _) => count(some as u64),
         };
-        format!("{subject} {} ({share} {others})", predicate(self.circumstance))
+        let (predicate, compared) = (predicate(self.circumstance), count(self.correct.1 as u64));
+        format!("{cases}the {noun} {predicate} ({share} of {compared} {others})")
     }
 }
 
@@ -157,9 +176,10 @@ mod tests {
 
     const FROM_STORE: Circumstance = (Fact::Store(4), Side::Read);
 
-    fn tally(with: usize, reads: usize, operations: u64) -> Tally {
-        let operations = (0..operations).map(|it| (Side::Read, it)).collect();
-        Tally { reads, with: [(FROM_STORE, with)].into(), operations }
+    fn tally(with: usize, reads: usize, occasions: u64) -> Tally {
+        let occasions = (0..occasions).map(|it| (None, it)).collect();
+        let with = Occurrences { reads: with, operations: (0..with as u64).collect(), occasions };
+        Tally { reads, total: 0, with: [(FROM_STORE, with)].into() }
     }
 
     #[test]
@@ -170,11 +190,13 @@ mod tests {
         let a_third = || tally(100, 300, 300);
         assert_eq!(
             sentences(tally(20, 20, 20), a_third()),
-            ["all wrong reads came from store-4 (33 % of correct ones)"]
+            ["in all 20 cases, the wrong read came from store-4 (100 of 300 correct ones)"]
         );
+        let sampled = sentences(tally(18, 20, 18).among(32), a_third());
+        assert!(sampled[0].starts_with("in 18 of 20 cases sampled from 32, "), "{sampled:?}");
         for (why, wrong, correct) in [
             ("one read", tally(1, 1, 1), a_third()),
-            ("one scan", tally(20, 20, 1), a_third()),
+            ("one event", tally(20, 20, 1), a_third()),
             ("only half", tally(100, 200, 200), a_third()),
             ("the only store", tally(200, 200, 200), tally(20, 20, 20)),
             ("no basis", tally(20, 20, 20), tally(0, 3, 3)),

@@ -6,8 +6,8 @@ use crate::{
     circumstance::{Fact, Side},
     contrast::Tally,
     evidence, label,
-    other_checks::before,
     scene::{Request, Scene, Sighting, spread},
+    spans::before,
     words::{counted, listed},
 };
 use checker::trace::{Access, KeyTrace};
@@ -140,7 +140,8 @@ fn of_keys(
     let wrong = Tally::of(
         scene,
         all.iter().filter_map(|it| Some(sighting(&it.key.0, odd(it)?, it.region))),
-    );
+    )
+    .among(case.comparison.map_or(0, |it| it.differing_keys as usize));
     let differing: BTreeSet<&[u8]> = all.iter().map(|it| &it.key.0[..]).collect();
     // Only the first differences are listed, so later keys are not known to agree.
     let is_cut = case.comparison.is_some_and(|it| it.differing_keys > all.len() as u64);
@@ -178,8 +179,7 @@ fn of_keys(
         is_loss: true,
     };
     evidence::add(scene, to, &example, &comparison);
-    if to.store.is_none() {
-        to.store = Some(store);
+    if to.trigger().is_none() && to.suspects.is_empty() && to.store == Some(store) {
         to.conclusion = format!("the evidence points to store-{store}'s copy, but to no event");
     }
 }

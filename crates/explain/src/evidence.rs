@@ -2,20 +2,21 @@
 
 use crate::{
     Explanation, Happening,
+    blame::{Blame, Ground, either},
     circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight},
+    conclusion::Conclusion,
     contrast::{Difference, Tally},
     scene::{Request, SECOND_NS, Scene, Sighting},
-    words::{self, moment},
+    words::moment,
 };
 use std::{collections::BTreeSet, ops::RangeInclusive};
-use timeline::{Event, Kind};
+use timeline::{Event, Kind, Role};
 
 /// The numbers of events and of differences that fit a screen.
 const EVENTS_MAX: usize = 6;
 const DIFFERENCES_MAX: usize = 3;
 /// The number of splits and merges that are stored.
 const REGION_CHANGES_MAX: usize = 100;
-const DISTURBED_READER: Circumstance = (Fact::Disturbed, Side::Read);
 
 /// Wrong reads beside correct ones.
 pub(crate) struct Comparison<'a> {
@@ -35,81 +36,113 @@ pub(crate) fn add(
     comparison: &Comparison<'_>,
 ) {
     let own = Circumstances::of(scene, example);
-    let lead = comparison.lead(&own);
+    let blame = Blame::of(scene, example, &own, comparison.is_loss);
+    let lead = blame.as_ref().and_then(|it| comparison.lead(example, &own, it));
     let shown = comparison.shown(&own, lead);
-    let trigger = lead.and_then(|it| own.event(it).or(own.event((Fact::Disturbed, it.1))));
+    let trigger = match blame.as_ref().map(|it| it.ground) {
+        Some(Ground::SharedTerm(it) | Ground::ElectedAlone(it)) => Some(it),
+        _ => lead.and_then(|it| own.event(it).or(own.event((Fact::Disturbed, it.1)))),
+    };
     let mut cited: Vec<&Event> = shown.iter().filter_map(|it| own.event(it.circumstance)).collect();
+    // Both winners of one term are the cause itself, even if one won before the run.
+    let term = trigger.filter(|it| it.kind == Kind::Elected).and_then(|it| it.region.zip(it.term));
+    cited.extend(term.and_then(|it| scene.elections.get(&it)).into_iter().flatten().take(2));
     // A leader without a majority may have another idea of who the members are.
-    if let Some((Fact::Alone | Fact::ElectedAlone, side)) = lead {
-        cited.extend(own.event((Fact::ChangedMembers, side)));
+    for side in [Side::Write, Side::Read] {
+        let is_alone = own.has((Fact::ElectedAlone, side)) || lead == Some((Fact::Alone, side));
+        cited.extend(own.event((Fact::ChangedMembers, side)).filter(|_| is_alone));
     }
-    let responder =
-        |side| if side == Side::Read { Some(&example.read) } else { example.write.as_ref() };
-    to.store = lead.and_then(|it| responder(it.1)?.store());
     to.at_ns = Some(example.read.end_ns);
     to.region = example.read.region();
     to.pattern = shown.iter().map(|it| it.sentence(comparison.nouns)).collect();
-
-    let stores = to.example.iter().filter_map(|it| Some(it.server?.store));
-    let mut stores: BTreeSet<u64> = stores.chain(example.read.store()).collect();
     let from_ns =
         example.write.iter().map(|it| it.invoke_ns).fold(example.read.invoke_ns, u64::min);
     follow_key(scene, to, example, from_ns);
-    let voters = lead
-        .and_then(|it| responder(it.1))
-        .and_then(|it| Some(scene.case.timeline.voters(it.region()?, it.end_ns)));
-    let is_of_quorum = matches!(lead, Some((Fact::Alone | Fact::ElectedAlone, _)));
-    stores.extend(voters.filter(|_| is_of_quorum).unwrap_or_default());
-    let concerns = |it: &Event| {
-        let is_own = it.store.is_none_or(|it| stores.is_empty() || stores.contains(&it));
-        (is_own || it.kind == Kind::Elected) && scene.concerns(it, example)
+
+    let stores =
+        to.example.iter().filter_map(|it| Some(it.server?.store)).chain(example.read.store());
+    let stores: BTreeSet<u64> =
+        stores.chain(blame.iter().flat_map(|it| it.stores.clone())).collect();
+    let events = events_of(scene, example, &stores, from_ns);
+    let is_commit = comparison.nouns[0].ends_with("commit");
+    let served = if is_commit {
+        "allowed the commit"
+    } else if example.read.name == "cas" {
+        "served the CAS"
+    } else {
+        "served the read"
     };
-    let mut events = during(scene, from_ns..=example.read.end_ns, concerns);
-    // The election that deposed a leader precedes the write that it missed.
-    if let Some((Fact::Role(_) | Fact::Superseded | Fact::SharedTerm, _)) = lead {
-        let terms = example
-            .write
-            .iter()
-            .chain([&example.read])
-            .filter_map(|it| it.region().zip(it.by.as_ref()?.term));
-        for winners in terms.filter_map(|it| scene.elections.get(&it)) {
-            // Two winners of one term are the cause itself, even if one won before the run.
-            if winners.len() > 1 {
-                cited.extend(winners);
-            } else {
-                events.extend(winners.iter().filter(|it| it.at_ns > 0));
-            }
+    let conclusion = Conclusion { scene, example, own: &own, lead, served };
+    match &blame {
+        None => {
+            to.conclusion =
+                conclusion.without_stores(events.is_empty() && to.region_changes.is_empty());
         }
-    }
-    // The checker describes only the first few anomalies of transactions, which share their time.
-    let is_burst =
-        to.is_of_transactions() && matches!(lead, Some((Fact::After(_) | Fact::Before(_), _)));
-    to.conclusion = match (lead, to.store) {
-        (Some(lead), Some(store)) if comparison.supports(lead, &shown) && !is_burst => {
-            format!("the evidence points to store-{store}, which {}", part(lead, &own))
+        // A client that hides its attempts may also repeat or reorder them.
+        Some(it)
+            if example.read.by.is_some_and(|it| it.inferred)
+                && lead.is_none()
+                && trigger.is_none() =>
+        {
+            to.suspects = it.stores.iter().copied().collect();
+            to.conclusion = format!(
+                "the evidence is weak: the fault may lie with {}, or with the client",
+                either(it.stores.clone())
+            );
         }
-        (Some(lead), Some(store)) => {
-            format!("the evidence is weak, but store-{store} {}", part(lead, &own))
+        Some(it) => {
+            (to.store, to.conclusion) = (it.store(), conclusion.of(it));
+            to.suspects = it.stores.iter().copied().filter(|_| it.store().is_none()).collect();
         }
-        _ => nowhere(scene, example, comparison, events.is_empty() && to.region_changes.is_empty()),
-    };
-    let is_killed = matches!(lead, Some((Fact::Before(Kind::Killed), _)));
-    if let Some(restart) =
-        own.event((Fact::Since(Kind::Restarted), Side::Read)).filter(|_| is_killed)
-    {
-        to.conclusion = format!(
-            "{}, or to the recovery when {restart} at {}",
-            to.conclusion,
-            moment(restart.at_ns)
-        );
-        cited.push(restart);
     }
     to.gaps.extend(doubt(example));
+    // Other stores' faults are listed as context, and are involved only if they took the majority.
+    let is_of_quorum =
+        matches!(lead, Some((Fact::Alone, _))) || lead.is_none() && trigger.is_some();
+    let is_own = |it: &&&Event| {
+        is_of_quorum || stores.is_empty() || it.store.is_none_or(|it| stores.contains(&it))
+    };
+    let involved: BTreeSet<u64> = events
+        .iter()
+        .filter(is_own)
+        .chain(&trigger)
+        .chain(&cited)
+        .filter_map(|it| it.fault)
+        .collect();
     list(to, trigger, cited, events);
     // Without a lead, a fault is involved only if it may have left the write unfinished.
-    if lead.is_none() && example.write.as_ref().is_none_or(|it| it.is_acknowledged) {
-        to.faults.clear();
+    let is_unfinished =
+        to.suspects.len() > 1 || example.write.as_ref().is_some_and(|it| !it.is_acknowledged);
+    to.faults.retain(|it| {
+        involved.contains(it) && (lead.is_some() || trigger.is_some() || is_unfinished)
+    });
+}
+
+/// What some stores' replicas of the key went through, and every fault during the write or the read.
+fn events_of<'a>(
+    scene: &Scene<'a>,
+    example: &Sighting<'_>,
+    stores: &BTreeSet<u64>,
+    from_ns: u64,
+) -> Vec<&'a Event> {
+    let requests = || example.write.iter().chain([&example.read]);
+    let active = requests()
+        .flat_map(|it| during(scene, it.end_ns..=it.end_ns, |it| fault_edge(it).is_some()));
+    let active: Vec<&Event> = active.collect();
+    let mut events = during(scene, from_ns..=example.read.end_ns, |it| {
+        let is_own = it.store.is_none_or(|it| stores.is_empty() || stores.contains(&it));
+        let is_active = it.region.is_none()
+            && active.iter().any(|own| (own.store, own.fault) == (it.store, it.fault));
+        (is_own || is_active || it.kind == Kind::Elected) && scene.concerns(it, example)
+    });
+    // The election that deposed a leader precedes the write that it missed.
+    if requests().any(|it| it.role().is_some_and(|it| it != Role::Leader)) {
+        let terms = requests().filter_map(|it| it.region().zip(it.by?.term));
+        events.extend(
+            terms.filter_map(|it| scene.elections.get(&it)).flatten().filter(|it| it.at_ns > 0),
+        );
     }
+    events
 }
 
 /// Lists the splits and merges of the key's regions between the example's write and its read.
@@ -137,40 +170,44 @@ fn doubt(example: &Sighting<'_>) -> Option<String> {
 }
 
 impl Comparison<'_> {
-    /// The circumstance that points to a store.
-    fn lead(&self, example: &Circumstances<'_>) -> Option<Circumstance> {
-        let telling = || self.differences.iter().filter(|it| example.has(it.circumstance));
-        let of = |weight| {
-            telling()
-                .find(|it| it.circumstance.0.weight() == weight && (self.is_loss || it.is_rare()))
+    /// The circumstance that best explains what the blamed store did.
+    fn lead(
+        &self,
+        example: &Sighting<'_>,
+        own: &Circumstances<'_>,
+        blame: &Blame<'_>,
+    ) -> Option<Circumstance> {
+        let store = blame.store()?;
+        match blame.ground {
+            Ground::Authority(it) => return Some(it),
+            Ground::SharedTerm(_) | Ground::ElectedAlone(_) | Ground::Rejected => return None,
+            _ => {}
+        }
+        let fits = |it: &Circumstance| {
+            let request =
+                if it.1 == Side::Read { Some(&example.read) } else { example.write.as_ref() };
+            own.has(*it) && request.and_then(Request::store) == Some(store)
         };
-        let best = |weight| of(weight).map(|it| it.circumstance);
+        let telling = self.differences.iter().filter(|it| self.is_loss || it.is_rare());
+        let event =
+            telling.map(|it| it.circumstance).find(|it| it.0.weight() == Weight::Event && fits(it));
         // The first that is about as rare as any: a restart often comes with a snapshot or a merge.
-        let rewrites = || self.wrong.rewrites().filter(|it| example.has(*it));
+        let rewrites = || self.wrong.rewrites().filter(fits);
         let rarest = rewrites().map(|it| self.correct.share(it)).fold(1.0, f64::min);
         let rewrite = rewrites().find(|it| self.correct.share(*it) <= 2.0 * rarest);
-        let event = match best(Weight::Event) {
-            it @ Some((Fact::Since(_), _)) => rewrite.or(it),
-            it @ Some((Fact::After(_), _)) if self.is_loss => rewrite.or(it),
-            // The write has survived, so its store's events say less than a fault of the reader.
-            Some((_, Side::Write))
-                if !self.is_loss
-                    && example.has((Fact::Follower, Side::Read))
-                    && telling().any(|it| it.circumstance == DISTURBED_READER && it.is_rare()) =>
-            {
-                Some(DISTURBED_READER)
-            }
-            it => it,
-        };
-        best(Weight::Authority).or(event).or(rewrite).or(best(Weight::Succession))
-    }
-
-    /// Returns false for a lead that merely fits. Some event is often near one or two operations.
-    fn supports(&self, lead: Circumstance, shown: &[Difference]) -> bool {
-        let may_be_chance =
-            self.wrong.reads < 3 && matches!(lead.0, Fact::After(_) | Fact::Before(_));
-        let mut shown = shown.iter().map(|it| it.circumstance);
-        !may_be_chance && shown.any(|it| it == lead || it.0 == Fact::MissedWrite)
+        // One event seldom sets reads apart, but it is worth naming if nearly all of them share it.
+        let shared = [Fact::Disturbed, Fact::After(Kind::Elected)].map(|it| (it, Side::Read));
+        let shared = shared.into_iter().find(|it| {
+            !self.is_loss
+                && fits(it)
+                && self.wrong.share(*it) > 0.9
+                && self.correct.share(*it) < 0.5
+        });
+        match event {
+            Some((Fact::Since(_), _)) => rewrite.or(event),
+            Some((Fact::After(_), _)) if self.is_loss => rewrite.or(event),
+            _ => event.or(rewrite).or(shared),
+        }
     }
 
     /// The lead, and the best difference of each other weight that adds something to it.
@@ -203,67 +240,31 @@ impl Comparison<'_> {
     }
 }
 
-/// What the store of a lead did.
-fn part((fact, side): Circumstance, example: &Circumstances<'_>) -> String {
-    let did = if side == Side::Read { "served the read" } else { "responded to the write" };
-    let dated =
-        |fact| example.event((fact, side)).map(|it| format!("{} at {}", it.text, moment(it.at_ns)));
-    let event = dated(fact).unwrap_or_default();
-    match fact {
-        Fact::SharedTerm => format!("{did} in a term that had two leaders"),
-        Fact::ElectedAlone => {
-            let change = dated(Fact::ChangedMembers).map(|it| format!(", after it {it}"));
-            format!("{event} without a running majority{}", change.unwrap_or_default())
-        }
-        Fact::Role(timeline::Role::StaleLeader) | Fact::Superseded => {
-            format!("{did} after another store had been elected")
-        }
-        Fact::Role(role) => format!("{did} as a {}", words::role(role)),
-        Fact::Alone if side == Side::Write => {
-            "acknowledged the write without a running majority".into()
-        }
-        Fact::Alone => format!("{did} without a running majority"),
-        Fact::Follower => "followed the leader that acknowledged the write, but lacked it".into(),
-        Fact::Across(_) => format!("{event}, while the write was in progress"),
-        Fact::Before(_) => format!("{event}, just after it {did}"),
-        Fact::After(_) => format!("{event}, just before it {did}"),
-        Fact::Disturbed => format!("{event}, and {did} during that fault"),
-        _ => format!("{event}, after the last write"),
-    }
+/// The beginning or the end of a fault.
+struct FaultEdge {
+    /// The store, and the index of a fault that can overlap others.
+    fault: (Option<u64>, Option<u64>),
+    is_begin: bool,
 }
 
-fn nowhere(
-    scene: &Scene<'_>,
-    example: &Sighting<'_>,
-    comparison: &Comparison<'_>,
-    is_quiet: bool,
-) -> String {
-    let witness = example.confirmed.as_ref().and_then(Request::store);
-    let is_pending = example
-        .write
-        .as_ref()
-        .is_some_and(|it| !it.is_acknowledged || it.end_ns > example.read.invoke_ns);
-    if let Some((ahead, behind)) =
-        witness.zip(example.read.store()).filter(|it| is_pending && it.0 != it.1)
-    {
-        return format!(
-            "store-{ahead} showed the pending write, and store-{behind} then served a read without it"
-        );
-    }
-    let reason = if scene.case.timeline.operations().is_empty() {
-        "only the verdict was read, not the history"
-    } else if example.read.store().is_none() && is_quiet {
-        "the history records no store, and no fault at that time"
-    } else if example.read.store().is_none() {
-        "the history does not say which store responded"
-    } else if is_quiet && example.write.as_ref().and_then(Request::store) == example.read.store() {
-        "one replica served the whole example, with no fault or change in between"
-    } else if comparison.correct.is_basis() {
-        "no role or event sets the wrong responses apart"
-    } else {
-        "there are too few correct responses to compare with"
+fn fault_edge(event: &Event) -> Option<FaultEdge> {
+    let (index, is_begin) = match event.kind {
+        Kind::Paused | Kind::Killed | Kind::Crashed => (None, true),
+        Kind::Resumed | Kind::Restarted => (None, false),
+        Kind::Disturbed => (event.fault, true),
+        Kind::Restored => (event.fault, false),
+        Kind::Pd => (Some(event.fault?), !event.is_healing),
+        _ => return None,
     };
-    format!("the evidence points to no store or event: {reason}")
+    Some(FaultEdge { fault: (event.store, index), is_begin })
+}
+
+/// The beginnings of the faults that have no end among some events, which are in order of time.
+fn unended<'a>(events: impl DoubleEndedIterator<Item = &'a Event>) -> Vec<&'a Event> {
+    let mut seen = BTreeSet::new();
+    let is_open =
+        |it: &&Event| fault_edge(it).is_some_and(|it| seen.insert(it.fault) && it.is_begin);
+    events.rev().filter(is_open).collect()
 }
 
 /// The events of a span of time, and the faults that had begun before it and were still active.
@@ -272,20 +273,9 @@ pub(crate) fn during<'a>(
     span: RangeInclusive<u64>,
     concerns: impl Fn(&Event) -> bool,
 ) -> Vec<&'a Event> {
-    let mut all: Vec<&Event> = Vec::new();
     let events = scene.case.timeline.events();
     let (before, rest) = events.split_at(events.partition_point(|it| it.at_ns < *span.start()));
-    let mut ended = BTreeSet::new();
-    for it in before.iter().rev() {
-        let (fault, is_begin) = match it.kind {
-            Kind::Paused | Kind::Killed | Kind::Crashed => ((it.store, None), true),
-            Kind::Resumed | Kind::Restarted => ((it.store, None), false),
-            Kind::Disturbed => ((it.store, it.fault), true),
-            Kind::Restored => ((it.store, it.fault), false),
-            _ => continue,
-        };
-        all.extend((ended.insert(fault) && is_begin).then_some(it));
-    }
+    let mut all = unended(before.iter());
     // Another tool does not say which of its operations ends a fault.
     all.extend(before.iter().rev().filter(|it| it.kind == Kind::Foreign).take(2));
     all.extend(rest.iter().take_while(|it| it.at_ns <= *span.end()));
@@ -295,7 +285,8 @@ pub(crate) fn during<'a>(
     all
 }
 
-/// Lists the trigger, the cited events, and as many others as fit: the weightiest, then the nearest.
+/// Lists the trigger, the cited events, the faults that are still active, and as many others as fit:
+/// the weightiest, then the nearest.
 pub(crate) fn list<'a>(
     to: &mut Explanation,
     trigger: Option<&'a Event>,
@@ -303,6 +294,8 @@ pub(crate) fn list<'a>(
     mut others: Vec<&'a Event>,
 ) {
     let focus_ns = trigger.map(|it| it.at_ns).or(to.at_ns).unwrap_or(u64::MAX);
+    others.sort_by_key(|it| std::ptr::from_ref(*it));
+    let active = unended(others.iter().copied());
     others.sort_by_key(|it| {
         let is_routine =
             matches!(it.kind, Kind::Requested | Kind::MembershipChanged | Kind::Deposed);
@@ -316,13 +309,22 @@ pub(crate) fn list<'a>(
         )
     });
     let mut seen = BTreeSet::new();
-    let all = trigger.into_iter().chain(cited).chain(others);
+    let all = trigger.into_iter().chain(cited).chain(active.iter().copied()).chain(others);
     let mut all: Vec<&Event> = all.filter(|it| seen.insert(std::ptr::from_ref(*it))).collect();
-    to.more_events = all.len().saturating_sub(EVENTS_MAX) as u64;
-    all.truncate(EVENTS_MAX);
+    let most = (active.len() + EVENTS_MAX / 2).clamp(EVENTS_MAX, 2 * EVENTS_MAX);
+    to.more_events = all.len().saturating_sub(most) as u64;
+    all.truncate(most);
     // All are in the timeline's one list, whose order also settles equal times.
     all.sort_by_key(|it| std::ptr::from_ref(*it));
     to.faults = all.iter().filter_map(|it| it.fault).collect();
-    to.events =
-        all.into_iter().map(|it| Happening::of(it, Some(it) == trigger, to.region)).collect();
+    to.events = all
+        .into_iter()
+        .map(|it| {
+            let mut shown = Happening::of(it, Some(it) == trigger, to.region);
+            if it.fault.is_some() && active.contains(&it) {
+                shown.text += "; still active";
+            }
+            shown
+        })
+        .collect();
 }

@@ -48,12 +48,18 @@ pub struct Explanation {
     pub conclusion: String,
     /// The store that the evidence points to.
     pub store: Option<u64>,
+    /// The stores that may be at fault, if the evidence does not single one out.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub suspects: Vec<u64>,
     /// The indexes of the faults that the evidence involves.
     pub faults: BTreeSet<u64>,
     /// The kinds of operation that it involves.
     pub operations: BTreeSet<String>,
     /// The evidence that was missing.
     pub gaps: Vec<String>,
+    /// The broken rule of a transaction, or the steps of a feed.
+    #[serde(flatten)]
+    pub protocol: crate::Protocol,
 }
 
 impl Default for Explanation {
@@ -78,9 +84,11 @@ impl Default for Explanation {
             pattern: Vec::new(),
             conclusion: String::new(),
             store: None,
+            suspects: Vec::new(),
             faults: BTreeSet::new(),
             operations: BTreeSet::new(),
             gaps: Vec::new(),
+            protocol: crate::Protocol::default(),
         }
     }
 }
@@ -112,13 +120,16 @@ impl Explanation {
     pub fn in_one_line(&self) -> String {
         let key = self.key.as_ref().filter(|_| !self.example.is_empty());
         let key = key.map(|key| format!("key {key}: ")).unwrap_or_default();
-        let is_pointed = self.store.is_some() && !self.conclusion.is_empty();
+        let is_pointed =
+            (self.store.is_some() || !self.suspects.is_empty()) && !self.conclusion.is_empty();
         let conclusion = if is_pointed { format!("; {}", self.conclusion) } else { String::new() };
         let served =
             self.example.iter().filter_map(|it| Some(format!("{} on {}", it.text, it.server?)));
         let served = served.collect::<Vec<_>>().join("; ");
         let served = if served.is_empty() { served } else { format!(" ({served})") };
-        format!("{key}{}{served}{conclusion}", self.sentence)
+        let rule = self.protocol.rule.as_ref().map(|it| format!("; {}", it.statement));
+        let rule = rule.unwrap_or_default();
+        format!("{key}{}{served}{rule}{conclusion}", self.sentence)
     }
 }
 
@@ -156,6 +167,12 @@ pub enum Part {
     Conflict,
     /// The first wrong response.
     FirstWrong,
+    /// An earlier read that may be the wrong one instead.
+    OtherSide,
+    /// The write of unknown outcome that would explain the other side.
+    Assumed,
+    /// Any other operation of the minimized counterexample.
+    Context,
 }
 
 /// A store, and its role in the key's region at the time.
@@ -212,9 +229,9 @@ impl Happening {
     /// Its text names the event's region, if that is not the explanation's own.
     pub(crate) fn of(event: &Event, is_trigger: bool, own_region: Option<u64>) -> Self {
         let Event { at_ns, kind, store, inferred, .. } = *event;
-        let is_named = store.is_none() || matches!(kind, Kind::Split | Kind::Merged);
-        let text = match event.region.zip(own_region) {
-            Some((region, own)) if region != own && !is_named => {
+        let is_named = matches!(kind, Kind::Split | Kind::Merged);
+        let text = match event.region {
+            Some(region) if Some(region) != own_region && !is_named => {
                 format!("region {region}: {event}")
             }
             _ => event.to_string(),

@@ -6,23 +6,32 @@
 
 #![doc(hidden)]
 
+mod blame;
 mod circumstance;
+mod conclusion;
 mod contrast;
 mod divergence;
 mod evidence;
 mod example;
 mod explanation;
+mod feed;
 mod key_events;
+mod naming;
 mod other_checks;
+mod protocol;
+mod replication;
 mod responses;
 mod scene;
+mod spans;
 mod symptom;
 mod transactions;
 pub mod words;
 
 pub use example::label;
 pub use explanation::{Explanation, Happening, Part, Server, Step};
-pub use transactions::TransactionReads;
+pub use feed::FeedEvidence;
+pub use protocol::{BrokenRule, Protocol, Timestamp, Timestamps, WrongTransaction};
+pub use transactions::TransactionLog;
 
 use checker::{Verdict, trace::KeyTrace};
 use findings::Finding;
@@ -40,8 +49,10 @@ pub struct Case<'a> {
     pub checked: &'a Verdict,
     /// The invalid keys, and valid ones to compare them with. Empty without the history.
     pub traces: &'a [KeyTrace<'a>],
-    /// Reads of transactions to compare with.
-    pub transaction_reads: &'a TransactionReads,
+    /// The transactions. Empty without the history.
+    pub transactions: &'a TransactionLog,
+    /// The evidence for the violations of the change feed.
+    pub feeds: &'a [FeedEvidence],
     /// What the cluster went through.
     pub timeline: &'a Timeline,
     /// False if the history's times are only the order of its lines.
@@ -73,6 +84,9 @@ pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
     let mut all = responses::explain(scene);
     all.extend(transactions::explain(scene));
     all.extend(other_checks::unnamed_anomalies(scene, &all));
+    if let Some(first) = all.first_mut() {
+        first.gaps.extend(responses::open_questions(scene));
+    }
     if let Some(diverged) = divergence::explain(scene) {
         // A store with a wrong copy gives wrong responses too.
         let differs =

@@ -1,8 +1,8 @@
 //! Places operations on the timeline, and finds the events of their replicas.
 
-use crate::{Case, key_events::KeyEvents};
+use crate::{Case, key_events::KeyEvents, replication::Progress};
 use checker::{CallKind, trace::Access};
-use std::{collections::BTreeMap, ops::RangeInclusive};
+use std::{cell::OnceCell, collections::BTreeMap, ops::RangeInclusive};
 use timeline::{Event, Kind, Operation, Responder, Role};
 
 /// Logs have whole milliseconds on another clock, so their times are off by up to this much.
@@ -10,12 +10,17 @@ pub(crate) const SLACK_NS: u64 = 3_000_000;
 pub(crate) const SECOND_NS: u64 = 1_000_000_000;
 /// The number of latest events of one kind that are searched.
 const SEARCHED_MAX: usize = 64;
+/// The number of latest faults of a store among which an active one is sought.
+const OVERLAPPING_MAX: usize = 8;
+/// Votes arrive within this time.
+const VOTE_NS: u64 = 100_000_000;
 
 /// A case, with its events by store and kind.
 pub(crate) struct Scene<'a> {
     pub case: &'a Case<'a>,
     by_store: BTreeMap<(Option<u64>, Kind), Vec<&'a Event>>,
     by_key: KeyEvents<'a>,
+    pub progress: OnceCell<Progress>,
     /// The elections of each region and term.
     pub elections: BTreeMap<(u64, u64), Vec<&'a Event>>,
 }
@@ -48,6 +53,11 @@ impl Request<'_> {
         self.by.as_ref().map(|it| it.store)
     }
 
+    /// The store, unless another may have responded.
+    pub fn certain_store(&self) -> Option<u64> {
+        self.by.filter(|it| it.alternative.is_none()).map(|it| it.store)
+    }
+
     pub fn role(&self) -> Option<Role> {
         self.by.as_ref()?.role
     }
@@ -60,8 +70,13 @@ impl Request<'_> {
 impl<'a> Scene<'a> {
     pub fn of(case: &'a Case<'a>) -> Self {
         let by_key = KeyEvents::of(case.timeline.events());
-        let mut scene =
-            Self { case, by_key, by_store: BTreeMap::new(), elections: BTreeMap::new() };
+        let mut scene = Self {
+            case,
+            by_key,
+            progress: OnceCell::new(),
+            by_store: BTreeMap::new(),
+            elections: BTreeMap::new(),
+        };
         for event in case.timeline.events() {
             // Whatever preceded the run has the time zero.
             let own = scene.by_store.entry((event.store, event.kind)).or_default();
@@ -120,8 +135,40 @@ impl<'a> Scene<'a> {
         (role == Role::StaleLeader).then_some(other)
     }
 
-    /// The events of one kind on a store's replica of the key, the latest first.
+    /// How far the time of an event may be off. The history dates faults, and logs all else.
+    fn uncertainty_ns(&self, kind: Kind) -> u64 {
+        use Kind::{Disturbed, Killed, Paused, Restarted, Restored, Resumed};
+        let is_recorded =
+            matches!(kind, Paused | Resumed | Killed | Restarted | Disturbed | Restored);
+        if is_recorded { 0 } else { self.case.timeline.uncertainty_ns() }
+    }
+
+    /// The events of one kind on a store's replica of the key that are certain to lie in a span of
+    /// time, the latest first.
     pub fn events(
+        &self,
+        (store, kind): (u64, Kind),
+        during: RangeInclusive<u64>,
+        sighting: &Sighting<'_>,
+    ) -> std::vec::IntoIter<&'a Event> {
+        let off_ns = self.uncertainty_ns(kind);
+        let during = during.start().saturating_add(off_ns)..=during.end().saturating_sub(off_ns);
+        self.dated_events((store, kind), during, sighting)
+    }
+
+    /// Like [`Self::events`], with all that may lie in the span.
+    pub fn possible_events(
+        &self,
+        (store, kind): (u64, Kind),
+        during: RangeInclusive<u64>,
+        sighting: &Sighting<'_>,
+    ) -> std::vec::IntoIter<&'a Event> {
+        let off_ns = self.uncertainty_ns(kind);
+        let during = during.start().saturating_sub(off_ns)..=during.end().saturating_add(off_ns);
+        self.dated_events((store, kind), during, sighting)
+    }
+
+    fn dated_events(
         &self,
         (store, kind): (u64, Kind),
         during: RangeInclusive<u64>,
@@ -135,6 +182,21 @@ impl<'a> Scene<'a> {
         let within = begun.iter().rev().take_while(move |it| it.at_ns >= *during.start());
         let own = within.take(SEARCHED_MAX).copied().filter(|it| self.concerns(it, sighting));
         own.collect::<Vec<_>>().into_iter()
+    }
+
+    /// A store's latest fault other than a pause or a kill that was active in a span of time.
+    pub fn disturbance(
+        &self,
+        store: u64,
+        during: RangeInclusive<u64>,
+        sighting: &Sighting<'_>,
+    ) -> Option<&'a Event> {
+        let ends = self.events((store, Kind::Restored), 0..=*during.start(), sighting);
+        let is_over = |it: &Event| {
+            ends.as_slice().iter().any(|end| end.fault == it.fault && end.at_ns >= it.at_ns)
+        };
+        let begun = self.events((store, Kind::Disturbed), 0..=*during.end(), sighting);
+        begun.take(OVERLAPPING_MAX).find(|it| !is_over(it))
     }
 
     /// Returns false for an event of a region that did not hold the key.
@@ -180,15 +242,34 @@ impl<'a> Scene<'a> {
         })
     }
 
-    /// Returns true if at least half of a region's voters were paused or dead throughout a request,
-    /// or since its store resumed.
-    pub fn lacks_majority(&self, by: &Responder, from_ns: u64, to_ns: u64) -> bool {
-        let timeline = self.case.timeline;
-        let voters = by.region.map_or(&[][..], |region| timeline.voters(region, to_ns));
-        let is_down = |store: &&u64| {
-            **store != by.store && [from_ns, to_ns].iter().all(|ns| timeline.is_down(**store, *ns))
+    /// Returns true if at least half of a region's voters, apart from one store, were paused or dead
+    /// throughout a span of time.
+    pub fn lacks_majority(
+        &self,
+        store: u64,
+        region: Option<u64>,
+        during: RangeInclusive<u64>,
+    ) -> bool {
+        let (timeline, (from_ns, to_ns)) = (self.case.timeline, during.into_inner());
+        let is_down = |other: &&u64| {
+            **other != store && [from_ns, to_ns].iter().all(|ns| timeline.is_down(**other, *ns))
         };
-        !voters.is_empty() && voters.iter().filter(is_down).count() * 2 >= voters.len()
+        let off_ns = timeline.uncertainty_ns();
+        [from_ns.saturating_sub(off_ns), to_ns.saturating_add(off_ns)].into_iter().all(|ns| {
+            let voters = region.map_or(&[][..], |region| timeline.voters(region, ns));
+            !voters.is_empty() && voters.iter().filter(is_down).count() * 2 >= voters.len()
+        })
+    }
+
+    /// Returns true if no majority can have voted in an election.
+    pub fn is_won_alone(&self, election: &Event) -> bool {
+        let (Event { at_ns, region, .. }, timeline) = (election, self.case.timeline);
+        let from_ns = at_ns.saturating_sub(VOTE_NS).saturating_sub(timeline.uncertainty_ns());
+        let to_ns = at_ns.saturating_add(SLACK_NS).saturating_add(timeline.uncertainty_ns());
+        election.is_unsupported
+            || election.store.is_some_and(|it| {
+                !timeline.is_down(it, from_ns) && self.lacks_majority(it, *region, from_ns..=to_ns)
+            })
     }
 
     /// Returns true if the previous (`-1`) or next (`1`) key of the history lay in another region.

@@ -115,6 +115,12 @@ impl RunDirectory {
         self.path.join("cluster-samples.jsonl")
     }
 
+    /// The path of the measured offsets of the hosts' clocks.
+    #[doc(hidden)]
+    pub fn clock_offsets(&self) -> PathBuf {
+        self.path.join("clock-offsets.jsonl")
+    }
+
     /// The path of the MVCC records that a transactional run on real TiKV saves at its end.
     pub fn mvcc(&self) -> PathBuf {
         self.path.join("mvcc.jsonl")

@@ -46,6 +46,10 @@ impl Interrupt {
         Ok(Self { urgency })
     }
 
+    pub(crate) fn never() -> Self {
+        Self { urgency: watch::channel(Urgency::None).1 }
+    }
+
     /// The current urgency.
     pub fn urgency(&self) -> Urgency {
         *self.urgency.borrow()

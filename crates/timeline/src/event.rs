@@ -17,11 +17,17 @@ pub struct Event {
     pub kind: Kind,
     /// The term that a leader won, or in which it stepped down.
     pub term: Option<u64>,
+    /// What began an election, if the log tells.
+    pub campaign: Option<Campaign>,
+    /// True if the logs show that no other replica voted in an election.
+    pub is_unsupported: bool,
     /// A snapshot's sender; the store that was added, promoted or removed; the other region of a
     /// merge; or the region that this one was split from.
     pub other: Option<u64>,
     /// The index of the fault that did or requested it.
     pub fault: Option<u64>,
+    /// True if it ends a disturbance, such as a pause of PD.
+    pub is_healing: bool,
     /// A predicate whose subject is the store, or a whole clause if there is no store. It may quote
     /// the run's files, so it must be escaped.
     pub text: String,
@@ -45,6 +51,9 @@ impl Event {
             region,
             kind,
             term,
+            campaign: None,
+            is_healing: false,
+            is_unsupported: false,
             other,
             fault,
             text,
@@ -63,6 +72,15 @@ impl fmt::Display for Event {
             None => f.write_str(&self.text),
         }
     }
+}
+
+/// Why a replica stood for election.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Campaign {
+    /// The leader told it to, after sending it the whole log.
+    Transfer,
+    /// It had not heard from a leader.
+    Timeout,
 }
 
 /// A line of a log.

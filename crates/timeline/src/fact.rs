@@ -1,6 +1,6 @@
 //! What one source states, before it is related to the others.
 
-use crate::{Event, Kind, LogRef, RegionBounds, Role, state::Members};
+use crate::{Campaign, Event, Kind, LogRef, RegionBounds, Role, state::Members};
 
 /// A statement of a log, a sample or the nemesis.
 #[derive(Debug, Clone, PartialEq)]
@@ -13,6 +13,7 @@ pub(crate) struct Fact {
     /// The region as the source describes it.
     pub described: Option<Box<Description>>,
     pub fault: Option<u64>,
+    pub is_healing: bool,
     pub inferred: bool,
     pub log: Option<LogRef>,
 }
@@ -24,6 +25,15 @@ pub(crate) enum What {
     /// A store began to work, for the first time or again.
     Started,
     Became(Role, u64),
+    /// A replica in this term began to seek the next.
+    Campaigned(Campaign, u64),
+    /// A replica voted for another peer.
+    Voted {
+        peer: u64,
+        term: u64,
+    },
+    /// A candidate got a vote in this term. The voter may have been killed before logging it.
+    Supported(u64),
     Created,
     SnapshotSent,
     SnapshotApplied {
@@ -75,6 +85,7 @@ impl Fact {
             what,
             described: None,
             fault: None,
+            is_healing: false,
             inferred: false,
             log: None,
         }
@@ -110,8 +121,8 @@ impl Fact {
 
     /// Creates an event for which this is the evidence.
     pub fn event(&self, kind: Kind, text: impl Into<String>) -> Event {
-        let Self { store, region, fault, inferred, .. } = *self;
+        let Self { store, region, fault, is_healing, inferred, .. } = *self;
         let event = Event::new(self.run_ns(), store, kind, text.into());
-        Event { region, fault, inferred, log: self.log.clone(), ..event }
+        Event { region, fault, is_healing, inferred, log: self.log.clone(), ..event }
     }
 }

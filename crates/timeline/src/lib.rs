@@ -5,6 +5,7 @@
 //! and it does not know which defect was switched on. The whole crate is internal.
 #![doc(hidden)]
 
+mod alignment;
 mod changes;
 mod clock;
 mod event;
@@ -14,6 +15,7 @@ mod intervals;
 mod key_space;
 mod lineage;
 mod logs;
+mod offsets;
 mod recording;
 mod replay;
 mod requests;
@@ -27,7 +29,7 @@ mod tests;
 
 pub use changes::RoleChange;
 pub use clock::SIMULATED_EPOCH_MS;
-pub use event::{Event, Kind, LogRef};
+pub use event::{Campaign, Event, Kind, LogRef};
 pub use lineage::{Lineage, RegionChange};
 pub use logs::{
     Line, LogEntry, format_line, visit_fatal_lines, visit_logged_events, visit_logs,
@@ -52,6 +54,7 @@ pub struct Timeline {
     state: state::ClusterState,
     routes: routes::Routes,
     gaps: Vec<String>,
+    uncertainty_ns: u64,
 }
 
 impl Timeline {
@@ -95,6 +98,17 @@ impl Timeline {
     /// Returns true if the store was paused or dead.
     pub fn is_down(&self, store: u64, at_ns: u64) -> bool {
         self.state.process(store, at_ns) != state::Process::Running
+    }
+
+    /// The stores that logged two votes in a term. One that was killed in between may not have sent
+    /// the first.
+    pub fn double_voters(&self, region: u64, term: u64) -> impl Iterator<Item = u64> {
+        self.state.double_votes.range([region, term, 0]..=[region, term, u64::MAX]).map(|it| it[2])
+    }
+
+    /// How far the time of a logged event may be off, apart from rounding. It is 0 with one clock.
+    pub fn uncertainty_ns(&self) -> u64 {
+        self.uncertainty_ns
     }
 
     /// What the run's files lack, in short sentences.

@@ -1,8 +1,8 @@
 //! Collects the operations of a history, and joins them with the run's other files.
 
 use crate::{
-    Timeline, cut, faults::Faults, key_space::KeySpace, logs, replay, requests, routes::Routes,
-    samples::Samples, series::Series,
+    MS, Timeline, alignment, cut, faults::Faults, key_space::KeySpace, logs, offsets::Offsets,
+    replay, requests, routes::Routes, samples::Samples, series::Series,
 };
 use histories::{Attempt, EventRef, OperationRef, OutcomeRef, Process, WhatRef};
 use proto::keys::KeyMode;
@@ -139,11 +139,30 @@ impl Recording {
     /// Reads the logs and samples of the run, if the history has one.
     pub fn finish(self, run: Option<&RunDirectory>) -> Timeline {
         let Self { operations, attempts, served, faults, .. } = self;
-        let Faults { mut facts, requests, skews, gap, .. } = faults.finish();
+        let Faults { mut facts, requests, skews, silences, gap, .. } = faults.finish();
         let mut gaps = Vec::from_iter(gap);
+        let mut uncertainty_ns = 0;
         if let Some(run) = run {
             let samples = Samples::read(run);
-            facts.extend(logs::facts(run, &samples, &skews, &mut gaps));
+            let (mut logged, offsets) =
+                (logs::facts(run, &samples, &skews, &mut gaps), Offsets::read(run));
+            gaps.extend(offsets.gap());
+            let writes = operations.iter().filter(|it| it.outcome == Outcome::Ok && !it.is_read);
+            let writes =
+                writes.filter_map(|it| attempts.get(it.attempts.clone().next_back()? as usize));
+            uncertainty_ns = alignment::align(
+                &mut logged.facts,
+                (&silences, writes.filter(|it| it.is_ok)),
+                |store| logged.whole.contains(&store),
+                offsets.uncertainty_ns(),
+                &mut gaps,
+            );
+            if let ms @ 1.. = uncertainty_ns / MS {
+                gaps.push(format!(
+                    "the logs' clocks are uncertain by {ms} ms, as is the order of closer events"
+                ));
+            }
+            facts.append(&mut logged.facts);
             facts.extend(samples.facts);
             gaps.extend(samples.gap);
         }
@@ -161,7 +180,7 @@ impl Recording {
             gaps.push(format!("the run's files have {others} more gaps"));
         }
         let routes = Routes::of(&operations, &events);
-        Timeline { events, operations, attempts, keys, state, routes, gaps }
+        Timeline { events, operations, attempts, keys, state, routes, gaps, uncertainty_ns }
     }
 
     fn keep(&mut self, request: OperationRef<'_>, attempts: &[Attempt]) -> Range<u32> {

@@ -25,7 +25,7 @@ pub struct Responder {
     pub store: u64,
     /// The region of the request.
     pub region: Option<u64>,
-    /// Its role when it could first handle the request.
+    /// Its role when it could first handle the request, unless the clocks leave that open.
     pub role: Option<Role>,
     /// Its term at that time.
     pub term: Option<u64>,
@@ -53,13 +53,15 @@ impl Timeline {
     pub fn responder(&self, operation: &Operation, key: &[u8]) -> Option<Responder> {
         let recorded = self.recorded(operation, key);
         let (attempt, alternative) = recorded.or_else(|| self.inferred(operation, key))?;
-        let belief = match self.role_during(attempt) {
+        let belief = match self.certain_role(attempt) {
             // Without a term, the role is only PD's report, which may not show an election yet.
             Some((Role::Follower, None)) if attempt.is_ok => {
                 (!operation.is_read).then_some((Role::Leader, None))
             }
             belief => belief,
         };
+        let alternative =
+            alternative.or_else(|| self.other_leader(attempt).filter(|_| recorded.is_none()));
         Some(Responder {
             store: attempt.store,
             region: attempt.region,
@@ -202,9 +204,34 @@ impl Timeline {
         }
     }
 
-    fn role_during(&self, attempt: StoreAttempt) -> Belief {
+    /// Another store that led if the logs are off by their uncertainty.
+    fn other_leader(&self, attempt: StoreAttempt) -> Option<u64> {
+        let (winner, off_ns) =
+            (&self.state.regions.get(&attempt.region?)?.winner, self.uncertainty_ns);
+        let times =
+            [attempt.begin_ns.saturating_sub(off_ns), attempt.end_ns.saturating_add(off_ns)];
+        let mut leaders = times.into_iter().filter_map(|ns| winner.at(ns).copied());
+        leaders.find(|it| off_ns > 0 && *it != attempt.store && !self.is_down(*it, attempt.end_ns))
+    }
+
+    /// The role, if it is the same wherever in their uncertainty the logs' times are.
+    fn certain_role(&self, attempt: StoreAttempt) -> Belief {
+        let belief = self.role_during(attempt, 0);
+        let off_ns = i64::try_from(self.uncertainty_ns).unwrap_or(i64::MAX);
+        // A store cannot have stepped down during the pause that the request waited for.
+        let has_waited = self.pause_during(attempt).is_some_and(|it| it.0 <= attempt.begin_ns);
+        let later_ns =
+            if has_waited && matches!(belief, Some((Role::StaleLeader, _))) { 0 } else { off_ns };
+        belief.filter(|_| {
+            [-off_ns, later_ns]
+                .into_iter()
+                .all(|ns| ns == 0 || self.role_during(attempt, ns) == belief)
+        })
+    }
+
+    fn role_during(&self, attempt: StoreAttempt, shift_ns: i64) -> Belief {
         let StoreAttempt { store, region, begin_ns, end_ns, is_ok } = attempt;
-        let role = |at_ns| self.role(store, region?, at_ns);
+        let role = |at_ns: u64| self.role(store, region?, at_ns.saturating_add_signed(shift_ns));
         let first_ns = match self.pause_during(attempt) {
             Some((from_ns, to_ns)) if from_ns <= begin_ns.saturating_add(IN_FLIGHT_NS) => to_ns - 1,
             _ => begin_ns,

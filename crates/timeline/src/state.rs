@@ -2,7 +2,7 @@
 
 use crate::series::Series;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The role of a replica.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -50,6 +50,8 @@ pub(crate) struct RegionState {
 pub(crate) struct ClusterState {
     pub regions: BTreeMap<u64, RegionState>,
     pub processes: BTreeMap<u64, Series<Process>>,
+    /// The region, term and store of each second vote.
+    pub double_votes: BTreeSet<[u64; 3]>,
 }
 
 impl crate::Timeline {

@@ -25,6 +25,8 @@ mod queue;
 mod routing;
 mod starvation;
 mod store;
+#[doc(hidden)]
+pub mod truth;
 mod wire;
 mod world;
 

@@ -133,6 +133,11 @@ impl SimulatedStore {
         epochs
     }
 
+    /// The index that it has applied in a region, unless it is dead.
+    pub fn applied_index(&self, region: u64) -> Option<u64> {
+        self.node.as_ref()?.applied_index(region)
+    }
+
     /// The number of regions that it holds, for its heartbeats.
     pub fn region_count(&self) -> u64 {
         self.node.as_ref().map_or(0, |node| node.counts().regions)

@@ -44,8 +44,13 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     let breaches = rules::breaches(versions);
     let behind: Vec<_> = ranked.iter().map(|it| behind(versions, it, &breaches)).collect();
     let alike = (0..ranked.len().min(EXAMPLES_MAX)).filter(|at| ranked[*at].kind == ranked[0].kind);
-    let place =
-        alike.min_by_key(|at| behind[*at].map_or(2, |it| u8::from(it.alternative().is_some())))?;
+    let doubts = |it: &Breach| {
+        let key = it.key.map(|it| versions.keys[it].name);
+        let store = key.and_then(|key| cause::request(scene, key, it.wrong, Some(it))?.by);
+        2 * u8::from(it.alternative().is_some())
+            + u8::from(store.is_some_and(|it| it.alternative.is_some()))
+    };
+    let place = alike.min_by_key(|at| behind[*at].map_or(u8::MAX, doubts))?;
     let (anomaly, breach) = (ranked[place], behind[place]);
     let found = &anomaly.counterexample;
     let shown: Option<Vec<usize>> = found.operations.iter().map(|it| log.find(*it)).collect();

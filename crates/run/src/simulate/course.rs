@@ -61,6 +61,7 @@ impl SimulatedCourse<'_> {
                 let after = Duration::from_micros(at_us);
                 simulation.branch(after.saturating_sub(Duration::from_nanos(clock.now_ns())), seed);
             }
+            simulation.date_truth(clock.now_ns());
             let _watch = cluster_samples::watch_simulated(files.clone(), simulation.clone(), clock);
             self.record(workers).await
         };

@@ -17,7 +17,7 @@ use crate::{
     interrupt::{Interrupt, Urgency},
     stage::Stage,
 };
-use cluster::simulation::{Simulation, SimulationConfig};
+use cluster::simulation::{Simulation, SimulationConfig, truth::Misbehaviour};
 use course::SimulatedCourse;
 use plan::Plan;
 use run_directory::RunDirectory;
@@ -35,6 +35,25 @@ pub fn record(
     files: &RunDirectory,
     interrupt: &Interrupt,
 ) -> Result<Vec<String>, RunError> {
+    record_prepared(plan, files, interrupt, &mut |_| {})
+}
+
+/// Like [`record`], for tests. Returns what the stores did wrong, which no file of the run states.
+#[doc(hidden)]
+pub fn record_with_truth(plan: &Plan, files: &RunDirectory) -> Result<Vec<Misbehaviour>, RunError> {
+    let mut kept = None;
+    record_prepared(plan, files, &Interrupt::never(), &mut |it| {
+        kept.insert(it.clone()).keep_truth();
+    })?;
+    Ok(kept.map(|it| it.take_truth()).unwrap_or_default())
+}
+
+fn record_prepared(
+    plan: &Plan,
+    files: &RunDirectory,
+    interrupt: &Interrupt,
+    prepare: &mut dyn FnMut(&Simulation),
+) -> Result<Vec<String>, RunError> {
     let plan_hash = plan::hash(&plan.to_json()?);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
@@ -44,6 +63,7 @@ pub fn record(
     runtime.block_on(async {
         let stage = stage(plan, &plan_hash);
         let simulation = stage.cluster.simulation().clone();
+        prepare(&simulation);
         let course = SimulatedCourse { stage, interrupt };
         tokio::select! {
             // Always in this order: a random choice would make two runs differ.

@@ -1,10 +1,10 @@
 //! A cluster on hosts during a run: its servers are watched, and their logs copied.
 
-use super::{Hosts, server::Server};
+use super::{Hosts, clock_offsets, server::Server};
 use crate::{
     UnderTestError,
     deployment::{Deployment, EndedProcess, StorePlace},
-    host_shell::Shell,
+    host_shell::{Shell, in_parallel},
     leases::{Leased, Leases},
     state::OwnRecord,
 };
@@ -23,6 +23,7 @@ impl HostCluster {
     pub fn begin(hosts: Arc<Hosts>, record: Arc<OwnRecord>) -> Result<Self, UnderTestError> {
         let logs = record.directory().join("logs");
         hosts.servers.iter().for_each(|server| server.keep_logs_in(&logs));
+        in_parallel(&hosts.hosts(), |(host, _)| hosts.measure_clock(host, Server::has_moved));
         Ok(Self { leases: Some(Leases::begin(hosts.clone(), record)?), hosts })
     }
 }
@@ -30,6 +31,14 @@ impl HostCluster {
 impl Hosts {
     fn on(&self, host: &Shell) -> impl Iterator<Item = &Server> {
         self.servers.iter().filter(|it| it.inspected().shell.login == host.login)
+    }
+
+    fn measure_clock(&self, host: &Shell, is_due: fn(&Server) -> bool) {
+        let due: Vec<&Server> = self.on(host).filter(|it| is_due(it)).collect();
+        if let Some(run) = due.first().and_then(|it| it.run()) {
+            let names: Vec<&str> = due.iter().map(|it| it.name.as_str()).collect();
+            clock_offsets::record(&run.clock_offsets(), host, &names);
+        }
     }
 }
 
@@ -59,11 +68,14 @@ impl Leased for Hosts {
             }
         }
         self.on(host).for_each(Server::find_successor);
+        self.measure_clock(host, Server::has_moved);
         Ok(())
     }
 
     fn copy_logs(&self, host: &Shell) {
         self.on(host).for_each(Server::copy_logs);
+        // The clock may have drifted since the start.
+        self.measure_clock(host, |_| true);
     }
 }
 

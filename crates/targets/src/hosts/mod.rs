@@ -7,6 +7,7 @@
 //! - the undo record names a host before anything is changed there;
 //! - text from a topology, PD or a host reaches a shell only as a quoted argument.
 
+mod clock_offsets;
 mod cluster;
 mod describe;
 mod discovery;

@@ -36,6 +36,8 @@ pub struct Server {
     pub zone: Option<String>,
     life: Life,
     logs: Mutex<Logs>,
+    /// The host whose clock was last measured for it.
+    measured_on: Mutex<String>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -48,7 +50,15 @@ struct Logs {
 impl Server {
     pub fn new((place, known_as): (NetworkPlace, String), inspected: Inspected) -> Self {
         let life = Life::new(inspected);
-        Self { name: place.to_string(), place, known_as, zone: None, life, logs: Mutex::default() }
+        Self {
+            name: place.to_string(),
+            place,
+            known_as,
+            zone: None,
+            life,
+            logs: Mutex::default(),
+            measured_on: Mutex::default(),
+        }
     }
 
     pub fn inspected(&self) -> Arc<Inspected> {
@@ -268,6 +278,17 @@ impl Server {
         let at = self.inspected();
         at.life_cycle.follow_logs(&at, &path);
         *lock(&self.logs) = Logs { incarnation: IncarnationLog::from_now(&path), path };
+    }
+
+    /// Returns true if it is on another host than at the previous call.
+    pub fn has_moved(&self) -> bool {
+        let host = self.host();
+        std::mem::replace(&mut *lock(&self.measured_on), host.clone()) != host
+    }
+
+    /// The run that keeps its logs.
+    pub fn run(&self) -> Option<run_directory::RunDirectory> {
+        Some(run_directory::RunDirectory::at(self.logs().path.parent()?.parent()?.into()))
     }
 
     /// Brings the copies up to date. A run goes on without them.

@@ -4,6 +4,7 @@ mod wording;
 
 use crate::{
     Kind, MS, RegionBounds,
+    alignment::Silence,
     clock::Skew,
     cut,
     fact::{Fact, What},
@@ -23,6 +24,9 @@ pub(crate) struct Faults {
     pub facts: Vec<Fact>,
     pub requests: Vec<Request>,
     pub skews: Vec<Skew>,
+    pub silences: Vec<Silence>,
+    /// Since when each paused store has certainly been so.
+    paused: BTreeMap<u64, u64>,
     pub gap: Option<String>,
     /// The steps that have begun, with their times, by fault.
     open: BTreeMap<(Option<u64>, FaultStep), (u64, FaultEvent)>,
@@ -74,7 +78,8 @@ impl Faults {
         let fault = fault_of(begun);
         let event = |at_ns, store: Option<u64>| {
             let (kind, text) = wording::of_step(begun, store.is_some());
-            Fact { fault, ..Fact::new(at_ns, store, None, What::Event(kind, text)) }
+            let is_healing = begun.step.kind() == StepKind::Restores;
+            Fact { fault, is_healing, ..Fact::new(at_ns, store, None, What::Event(kind, text)) }
         };
         let has_failed = ended.get(field::ERROR).is_some();
         match begun.step.kind() {
@@ -89,6 +94,14 @@ impl Faults {
                     let id = store.id.or(store.older_id);
                     if id.is_some() && runs != Some(kind == StepKind::Hurts) {
                         self.facts.push(event(at_ns, id));
+                    }
+                    if let Some(id) = id {
+                        let since_ns = self.paused.remove(&id).filter(|_| !has_failed);
+                        self.silences
+                            .extend(since_ns.map(|ns| Silence { store: id, during: ns..at_ns }));
+                        if begun.step == FaultStep::Pause && !has_failed && runs != Some(true) {
+                            self.paused.insert(id, end_ns.max(at_ns));
+                        }
                     }
                 }
             }

@@ -13,6 +13,7 @@ use crate::{
     seconds,
 };
 use run_directory::RunDirectory;
+use std::collections::BTreeSet;
 
 /// The total length of the lines whose facts are kept. This bounds the memory.
 const KEPT_BYTES_MAX: usize = 100_000_000;
@@ -37,12 +38,20 @@ pub fn visit_logged_events(run: &RunDirectory, visitor: &mut dyn FnMut(u64, Kind
     }
 }
 
+/// What the logs state.
+pub(crate) struct Logged {
+    pub facts: Vec<Fact>,
+    /// The stores whose logs were read to their end, and had no clock fault.
+    pub whole: BTreeSet<u64>,
+}
+
 pub(crate) fn facts(
     run: &RunDirectory,
     samples: &Samples,
     skews: &[Skew],
     gaps: &mut Vec<String>,
-) -> Vec<Fact> {
+) -> Logged {
+    let mut whole = BTreeSet::new();
     let (mut logs, clock, mut facts) = (files::list(run), &samples.clock, Vec::new());
     if logs.len() == FILES_MAX {
         gaps.push(format!("only {FILES_MAX} logs were read"));
@@ -61,6 +70,7 @@ pub(crate) fn facts(
         let LogFile { server, store, .. } = &files[0];
         let is_skewed = |it: &&Skew| it.store == *store && !clock.is_simulated();
         let skews: Vec<&Skew> = skews.iter().filter(is_skewed).collect();
+        let earlier_gaps = gaps.len();
         if !skews.is_empty() {
             gaps.push(format!("the clock of {server} was skewed, so some times are estimates"));
         }
@@ -72,9 +82,10 @@ pub(crate) fn facts(
                 kept < share
             }));
         }
+        whole.extend(store.filter(|_| gaps.len() == earlier_gaps));
         gaps.extend(late_beginning(files, clock, facts.get(first)));
     }
-    facts
+    Logged { facts, whole }
 }
 
 fn missing(logs: &[LogFile], store: u64) -> Option<String> {
@@ -92,7 +103,7 @@ fn missing(logs: &[LogFile], store: u64) -> Option<String> {
 /// has a replica.
 fn late_beginning(files: &[LogFile], clock: &WallClock, first: Option<&Fact>) -> Option<String> {
     let log = files.iter().find(|it| it.first_ms.is_some() && it.store.is_some())?;
-    let at_ns = u64::try_from(clock.run_ns(log.first_ms?)?).ok()?;
+    let at_ns = u64::try_from(log.run_ns(clock, log.first_ms?)?).ok()?;
     let is_new = clock.is_simulated() || first.is_some_and(|it| it.what == What::Started);
     (at_ns > SECOND && !is_new).then(|| format!("{} begins at {}", log.name, seconds(at_ns)))
 }
@@ -106,7 +117,9 @@ fn read(
 ) -> Option<String> {
     let (mut times, mut at_ns) = (Times::default(), i64::MIN);
     let end = log.read(|number, head, text| {
-        let Some(logged_ns) = times.of(head).and_then(|it| clock.run_ns(it)) else { return true };
+        let Some(logged_ns) = times.of(head).and_then(|it| log.run_ns(clock, it)) else {
+            return true;
+        };
         let corrected_ns = unskewed(skews, logged_ns, at_ns);
         at_ns = corrected_ns.unwrap_or(logged_ns);
         let Some(reader) = messages::reader(head, log.store.is_some()) else { return true };

@@ -6,6 +6,7 @@ use super::{
     line::{Head, Line, Times},
     messages::STARTED,
 };
+use crate::{clock::WallClock, offsets::Offsets};
 use run_directory::{RunDirectory, plain_file};
 use std::{
     collections::BTreeMap,
@@ -31,6 +32,8 @@ pub(super) struct LogFile {
     /// The time of its first line.
     pub first_ms: Option<u64>,
     pub length: u64,
+    /// How far its server's clock was ahead of the tester's.
+    ahead_ns: i64,
     bytes_max: u64,
 }
 
@@ -61,18 +64,28 @@ pub(super) fn list(run: &RunDirectory) -> Vec<LogFile> {
             let (server, name, length) =
                 (server.to_owned(), format!("logs/{name}"), metadata.len());
             let bytes_max = STARTUP_BYTES_MAX;
-            let mut log =
-                LogFile { path, name, server, store: None, first_ms: None, length, bytes_max };
+            let mut log = LogFile {
+                path,
+                name,
+                server,
+                store: None,
+                first_ms: None,
+                length,
+                ahead_ns: 0,
+                bytes_max,
+            };
             (log.first_ms, log.store) = log.startup();
             stores.extend(log.store.map(|it| (log.server.clone(), it)));
             logs.push(log);
         }
     }
+    let offsets = Offsets::read(run);
     for log in &mut logs {
         log.store = log.store.or(stores.get(&log.server).copied()).or(store_named(&log.server));
         if let Some(store) = log.store {
             log.server = format!("store-{store}");
         }
+        log.ahead_ns = offsets.ahead_ns(&log.server);
     }
     logs.sort_by(|a, b| (&a.server, a.first_ms, &a.name).cmp(&(&b.server, b.first_ms, &b.name)));
     // A copy of the run directory may have turned a link into a second file.
@@ -107,6 +120,11 @@ fn store_named(server: &str) -> Option<u64> {
 }
 
 impl LogFile {
+    /// Converts a time in this log to the run's clock.
+    pub fn run_ns(&self, clock: &WallClock, at_ms: u64) -> Option<i64> {
+        clock.run_ns(at_ms.saturating_add_signed(-(self.ahead_ns / 1_000_000)))
+    }
+
     /// Visits each line in a known format with its number, while the visitor returns true.
     pub fn read(&self, mut visitor: impl FnMut(u64, &Head<'_>, &[u8]) -> bool) -> io::Result<End> {
         let file = plain_file::open(&self.path)?.take(self.bytes_max);

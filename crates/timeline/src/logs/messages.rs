@@ -5,7 +5,7 @@ use super::{
     region_text::{changes, description, number_after},
 };
 use crate::{
-    Kind, Role, cut,
+    Campaign, Kind, Role, cut,
     fact::{Change, Fact, What},
 };
 
@@ -16,7 +16,20 @@ type Reader = fn(&Line<'_>) -> Option<Fact>;
 
 /// The beginnings of a store's messages.
 const OF_STORES: &[(&str, Reader)] = &[
+    ("became pre-candidate", |it| campaign(it, Campaign::Timeout)),
     ("became ", role),
+    ("[term ", |it| {
+        it.message()
+            .contains("] received MsgTimeoutNow")
+            .then(|| campaign(it, Campaign::Transfer))?
+    }),
+    ("[logterm: ", |it| {
+        vote(it).filter(|_| it.field("msg type").as_deref() == Some("MsgRequestVote"))
+    }),
+    ("received votes response", |it| {
+        let is_vote = it.field("vote")? == "true" && it.field("type")? == "MsgRequestVoteResponse";
+        fact(it, What::Supported(it.number("term").filter(|_| is_vote)?))
+    }),
     (STARTED, |it| fact(it, What::Started)),
     ("stop raft store thread", |it| event(it, Kind::Killed, "shut down")),
     ("replicate peer", |it| fact(it, What::Created)),
@@ -44,6 +57,7 @@ const OF_STORES: &[(&str, Reader)] = &[
     }),
     ("peer destroy itself", |it| fact(it, What::Destroyed)),
     // Only the embedded stores write the rest.
+    ("cast vote for ", vote),
     ("execute AddNode", |it| embedded_change(it, Change::Promoted)),
     ("execute AddLearnerNode", |it| embedded_change(it, Change::AddedLearner)),
     ("execute RemoveNode", |it| embedded_change(it, Change::Removed)),
@@ -97,10 +111,20 @@ fn role(line: &Line<'_>) -> Option<Fact> {
     let role = match role {
         "leader" => Role::Leader,
         "follower" => Role::Follower,
-        "candidate" | "pre-candidate" => Role::Candidate,
+        "candidate" => Role::Candidate,
         _ => return None,
     };
     Some(Fact::new(0, None, line.region(), What::Became(role, term.parse().ok()?)))
+}
+
+fn campaign(line: &Line<'_>, campaign: Campaign) -> Option<Fact> {
+    let what = What::Campaigned(campaign, number_after(line.message(), "term ")?);
+    Some(Fact::new(0, None, line.region(), what))
+}
+
+fn vote(line: &Line<'_>) -> Option<Fact> {
+    let [peer, term] = ["cast vote for ", "at term "].map(|it| number_after(line.message(), it));
+    Some(Fact::new(0, None, line.region(), What::Voted { peer: peer?, term: term? }))
 }
 
 fn embedded_change(line: &Line<'_>, change: Change) -> Option<Fact> {

@@ -56,7 +56,8 @@ pub fn visit_logs_during(
     for log in files::list(run) {
         // A timeline's gaps name the logs that cannot be read.
         let _ = log.read(|number, head, text| {
-            let at_ns = times.of(head).and_then(|it| clock.run_ns(it)).map(|it| it.max(0) as u64);
+            let at_ns =
+                times.of(head).and_then(|it| log.run_ns(&clock, it)).map(|it| it.max(0) as u64);
             if let Some(at_ns) = at_ns.filter(|it| during.contains(it))
                 && let raw = String::from_utf8_lossy(text)
                 && let Some(line) = Line::parse(&raw)

@@ -2,7 +2,7 @@
 
 use super::{Replay, Replica};
 use crate::{
-    Event, Kind, Role, SECOND,
+    Campaign, Event, Kind, Role, SECOND,
     fact::{Fact, What},
     state::Process,
 };
@@ -10,7 +10,24 @@ use crate::{
 /// A report of PD may show a state that is this much older or newer than the report's time.
 const REPORT_LAG_NS: u64 = 3 * SECOND;
 
+/// A new region's replica stands for this term without waiting for a timeout.
+const FIRST_TERM: u64 = 6;
+
 impl Replay<'_> {
+    pub(super) fn campaign(&mut self, fact: &Fact, replica: Replica, why: Campaign, term: u64) {
+        self.campaigns.insert(replica, (why, term.saturating_add(1)));
+        if why == Campaign::Timeout {
+            self.take_role(fact, replica, Role::Candidate, Some(term));
+        }
+    }
+
+    /// A vote for another peer is repeated whenever that asks again, but a candidacy never is.
+    pub(super) fn vote(&mut self, replica: Replica, term: u64, peer: Option<u64>) {
+        if self.votes.insert((replica, term), peer).is_some_and(|it| it != peer || it.is_none()) {
+            self.state.double_votes.insert([replica.1, term, replica.0]);
+        }
+    }
+
     pub(super) fn take_role(
         &mut self,
         fact: &Fact,
@@ -28,7 +45,23 @@ impl Replay<'_> {
             self.events.extend(has_led.then(|| event(Kind::Deposed, "stepped down")));
             return;
         }
-        self.events.push(event(Kind::Elected, "was elected"));
+        let mut election = event(Kind::Elected, "was elected");
+        // A sole voter stands as soon as it starts.
+        let is_sole = self.region(region).members.last().is_some_and(|it| it.voters.len() == 1);
+        let begun = self.campaigns.remove(&replica).filter(|it| Some(it.1) == term);
+        election.campaign = begun.filter(|it| it.1 > FIRST_TERM && !is_sole).map(|it| it.0);
+        let has_vote = term.is_some_and(|it| self.logged.voted.contains(&(region, it)));
+        let is_shown = self.has_all_votes
+            && at_ns > 0
+            && election.campaign.is_some()
+            && self.are_voters_logged(region, at_ns);
+        election.is_unsupported = is_shown && !has_vote;
+        election.text += match election.campaign {
+            Some(Campaign::Transfer) => " by transfer",
+            Some(Campaign::Timeout) => " after a timeout",
+            None => "",
+        };
+        self.events.push(election);
         // A candidate that was paused can count its votes after a later term has been won.
         let highest = self.terms.entry(region).or_default();
         if term.is_some_and(|it| it < *highest) {
@@ -41,6 +74,17 @@ impl Replay<'_> {
         if let Some(previous) = previous {
             self.depose_if_unlogged(at_ns, (previous, region));
         }
+    }
+
+    /// Returns true if each voter of a region was down, or has a log that goes on after this time.
+    fn are_voters_logged(&self, region: u64, at_ns: u64) -> bool {
+        let members = self.state.regions.get(&region).and_then(|it| it.members.last());
+        members.is_some_and(|it| {
+            it.voters.iter().all(|store| {
+                self.state.process(*store, at_ns) != Process::Running
+                    || self.logged.last.get(store).is_some_and(|it| it.0 >= at_ns)
+            })
+        })
     }
 
     /// Infers an election from a report of PD, unless the store's log accounts for the report.

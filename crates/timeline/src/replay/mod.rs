@@ -6,7 +6,7 @@ mod leaders;
 mod replicas;
 
 use crate::{
-    Event, Kind, MS, RegionBounds, Role,
+    Campaign, Event, Kind, MS, RegionBounds, Role,
     fact::{Fact, What},
     state::{Belief, ClusterState, Process, RegionState},
 };
@@ -41,6 +41,7 @@ pub(crate) fn order(facts: &mut [Fact]) {
 /// Returns the events and states that follow from ordered facts.
 pub(crate) fn replay(facts: &[Fact], gaps: &mut Vec<String>) -> (Vec<Event>, ClusterState) {
     let mut replay = Replay { logged: Logged::of(facts), ..Replay::default() };
+    replay.has_all_votes = gaps.is_empty() && !replay.logged.voted.is_empty();
     for fact in facts {
         replay.describe(fact);
         match (&fact.what, fact.store, fact.region) {
@@ -53,7 +54,16 @@ pub(crate) fn replay(facts: &[Fact], gaps: &mut Vec<String>) -> (Vec<Event>, Clu
                 replay.see_leader(fact, (store, region));
             }
             (What::Became(role, term), Some(store), Some(region)) => {
+                if *role == Role::Candidate {
+                    replay.vote((store, region), *term, None);
+                }
                 replay.take_role(fact, (store, region), *role, Some(*term));
+            }
+            (What::Campaigned(campaign, term), Some(store), Some(region)) => {
+                replay.campaign(fact, (store, region), *campaign, *term);
+            }
+            (What::Voted { peer, term }, Some(store), Some(region)) => {
+                replay.vote((store, region), *term, Some(*peer));
             }
             (_, Some(store), Some(region)) => replay.change_replica(fact, (store, region)),
             _ => {}
@@ -75,6 +85,8 @@ struct Logged<'a> {
     /// The time at which each replica first stated its role.
     roles: BTreeMap<Replica, u64>,
     elections: BTreeSet<(Replica, u64)>,
+    /// The regions and terms in which a replica voted for another.
+    voted: BTreeSet<(u64, u64)>,
     /// The senders of snapshots, by region and time.
     senders: BTreeMap<(u64, i64), u64>,
     /// The time and target of a merge, by the replica of its source.
@@ -91,12 +103,15 @@ impl<'a> Logged<'a> {
             let at_ns = fact.run_ns();
             logged.last.insert(store, (at_ns, &log.file));
             let Some(region) = fact.region else { continue };
-            if matches!(fact.what, What::Became(..)) {
+            if matches!(fact.what, What::Became(..) | What::Campaigned(..)) {
                 logged.roles.entry((store, region)).or_insert(at_ns);
             }
             match fact.what {
                 What::Became(Role::Leader, _) => {
                     _ = logged.elections.insert(((store, region), at_ns));
+                }
+                What::Voted { term, .. } | What::Supported(term) => {
+                    logged.voted.insert((region, term));
                 }
                 What::SnapshotSent => _ = logged.senders.insert((region, fact.at_ns), store),
                 What::Merged { source } => {
@@ -115,8 +130,14 @@ struct Replay<'a> {
     events: Vec<Event>,
     state: ClusterState,
     logged: Logged<'a>,
+    /// True if the logs are complete, and of a release that logs votes.
+    has_all_votes: bool,
     /// The replicas that believe that they lead.
     leading: BTreeSet<Replica>,
+    /// Each replica's last campaign, and the term that it was for.
+    campaigns: BTreeMap<Replica, (Campaign, u64)>,
+    /// The peer that a replica voted for in a term; `None` for itself.
+    votes: BTreeMap<(Replica, u64), Option<u64>>,
     /// The highest term that was won in each region.
     terms: BTreeMap<u64, u64>,
     /// The leader that PD last reported for each region.

@@ -154,3 +154,36 @@ fn a_crash_in_both_the_log_and_the_history_is_one_event() {
         assert_eq!(quoted, [format!("store-1.log {fatal}")]);
     }
 }
+
+#[test]
+fn an_election_says_what_began_it_if_the_log_does() {
+    let run = Run::new();
+    for message in [
+        "became pre-candidate at term 5",
+        "became leader at term 6",
+        "[term 6] received MsgTimeoutNow from 135 and starts an election to get leadership.",
+        "became leader at term 7",
+        "[term 7] received MsgTimeoutNow from 135 and starts an election to get leadership.",
+        "became pre-candidate at term 8",
+        "became leader at term 9",
+        "became leader at term 10",
+    ] {
+        run.log("store-1", 10, message);
+    }
+    let expected = ["6", "7 by transfer", "9 after a timeout", "10"];
+    let expected = expected.map(|it| format!("10 store-1 was elected in term {it}"));
+    assert_eq!(told(&run.timeline()), expected);
+}
+
+#[test]
+fn a_second_vote_in_a_term_is_noticed_but_no_pre_vote_or_repetition() {
+    let run = Run::new();
+    for (store, peer, kind) in
+        [(1, 21, "Vote"), (1, 22, "Vote"), (2, 21, "Vote"), (2, 21, "Vote"), (2, 22, "PreVote")]
+    {
+        let text = format!("[logterm: 6, index: 9, vote: 0] cast vote for {peer} [] at term 7");
+        let fields = json!({ "msg type": format!("MsgRequest{kind}"), "region_id": REGION });
+        run.append(&format!("logs/store-{store}.log"), &line(false, 10, &text, &fields));
+    }
+    assert_eq!(run.timeline().double_voters(REGION, 7).collect::<Vec<_>>(), [1]);
+}

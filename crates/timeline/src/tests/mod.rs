@@ -1,5 +1,6 @@
 //! Timelines of small, made-up run directories. All times are milliseconds of the run.
 
+mod clocks;
 mod lineages;
 mod logs;
 mod responders;

@@ -16,6 +16,7 @@ use super::{
     queue::Queue,
     starvation::Starvation,
     store::{SimulatedProcessState, SimulatedStore},
+    truth::Truth,
     wire::{Broken, CallResult, SimulatedCall},
 };
 use crate::{
@@ -82,6 +83,7 @@ pub struct World {
     pub config: SimulationConfig,
     /// Notes for a log, with the world's time, the store and the region.
     pub notes: Vec<(u64, u64, Option<u64>, String)>,
+    pub(super) truth: Option<Truth>,
     random: ChaCha8Rng,
     /// The time from which on all randomness comes from another seed, and that seed.
     pub branch: Option<(u64, u64)>,
@@ -119,6 +121,7 @@ impl World {
             starvation: Starvation::default(),
             config,
             notes: Vec::new(),
+            truth: None,
             random,
             branch: None,
             queue: Queue::new(),
@@ -310,6 +313,11 @@ impl World {
     }
 
     fn carry_out(&mut self, id: u64, outputs: Outputs) {
+        if let Some(truth) = &mut self.truth {
+            for deviation in outputs.deviations {
+                truth.note(self.now_us, id, deviation, &self.stores);
+            }
+        }
         if let Some(persist) = outputs.persist {
             let usual_us =
                 if persist.batch.must_sync { self.random.random_range(SYNC_US) } else { WRITE_US };

@@ -8,6 +8,7 @@
 use super::{
     command::{Action, ColumnFamily, Command, CompareAndSwap, Mutation, Split},
     data::Record,
+    deviations::Act,
     effects::{Effect, Shared},
     merge::AwaitedMerge,
     peer::Peer,
@@ -147,7 +148,9 @@ impl Peer {
             shared.batch.put_data(region_id, family, &key, &record);
             storage.data.put(family, key, record);
         } else {
-            if !shared.config.defects.has(Defect::DeleteResurrects) {
+            if shared.config.defects.has(Defect::DeleteResurrects) {
+                shared.out.deviate_on_key(Act::Data, &key);
+            } else {
                 shared.batch.delete_data(region_id, family, &key);
             }
             storage.data.delete(family, &key);
@@ -166,6 +169,9 @@ impl Peer {
         };
         let succeeded = previous == swap.expected;
         if succeeded || shared.config.defects.has(Defect::FailedCasWrites) {
+            if !succeeded {
+                shared.out.deviate_on_key(Act::Data, &swap.key);
+            }
             let (key, value) = (swap.key, Some(swap.value));
             let expires_unix_s = swap.expires_unix_s;
             let swapped = Mutation { key, value, expires_unix_s, ..Mutation::default() };
@@ -207,9 +213,13 @@ impl Peer {
             if shared.config.defects.has(Defect::KeyLostInSplit)
                 && let Some(last) = data.keys_in(b"", b"").pop()
             {
+                shared.out.deviate_on_key(Act::Data, &last);
                 data.delete(ColumnFamily::Default, &last);
             }
             if shared.config.defects.has(Defect::LockLostInSplit) {
+                for key in data.family(ColumnFamily::Lock).keys() {
+                    shared.out.deviate_on_key(Act::Data, key);
+                }
                 data.clear(ColumnFamily::Lock);
             }
             parts.push((region, data));
@@ -238,6 +248,7 @@ impl Peer {
         assert!(torn || changed.is_ok(), "the leader checked the change: {changed:?}");
         if torn && leads && change.get_change_type() == ConfChangeType::RemoveNode {
             self.tear_membership();
+            shared.out.deviate(Act::Raft, self.region());
         }
         let storage = self.raw.mut_store();
         let region = &mut storage.region;
@@ -317,6 +328,7 @@ impl Peer {
             };
             if version == self.region().region_epoch.unwrap_or_default().version {
                 for mutation in write.mutations {
+                    shared.out.deviate_on_key(Act::Data, &mutation.key);
                     self.apply_mutation(mutation, shared);
                 }
             }
@@ -333,12 +345,15 @@ impl Peer {
     /// The defect cas-race: a swap whose expected value is there now is not compared again when it
     /// is applied. If committed entries are still to be applied here, the comparison is not
     /// possible yet, so then it is an ordinary swap.
-    pub(super) fn compare_early(&self, action: Action, shared: &Shared) -> Action {
+    pub(super) fn compare_early(&self, action: Action, shared: &mut Shared) -> Action {
         let Action::CompareAndSwap(mut swap) = action else { return action };
         let (log, data) = (&self.raw.raft.raft_log, &self.raw.store().data);
         let is_current = self.raw.raft.commit_to_current_term() && log.applied == log.committed;
         let found = data.get(&swap.key, shared.now.unix_s()).map(|record| &record.value);
         swap.compared = is_current && found == swap.expected.as_ref();
+        if swap.compared {
+            shared.out.deviate_on_key(Act::Response, &swap.key);
+        }
         Action::CompareAndSwap(swap)
     }
 }

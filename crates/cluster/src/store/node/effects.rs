@@ -6,6 +6,7 @@
 use super::{
     command::SplitPart,
     data::RegionData,
+    deviations::Deviation,
     disk::Batch,
     requests::{StoreRequest, StoreResponse},
 };
@@ -163,6 +164,8 @@ pub struct Outputs {
     pub ask_timestamp: Option<u64>,
     /// Lines for the log.
     pub notes: Vec<Note>,
+    /// What defects did.
+    pub deviations: Vec<Deviation>,
 }
 
 /// A line for the log. Events that TiKV also logs use TiKV's wording, so one parser reads both

@@ -12,6 +12,7 @@ mod api_version;
 mod apply;
 pub mod command;
 pub mod data;
+pub mod deviations;
 pub mod disk;
 pub mod effects;
 pub mod epochs;
@@ -35,6 +36,7 @@ pub mod transactions;
 
 use crate::{api_version::ApiVersion, defects::Defect};
 use command::RegionRecord;
+use deviations::Act;
 use disk::{Batch, StoredRegion};
 use effects::{Input, NodeConfig, Now, Outputs, Persist, Shared};
 use epochs::NewestEpochs;
@@ -133,6 +135,9 @@ impl Node {
                 if node.shared.config.defects.has(Defect::VoteTwice) {
                     storage.forget_vote();
                 }
+                if node.shared.config.defects.has(Defect::AckBeforeFsync) {
+                    node.shared.out.deviate(Act::Raft, &storage.region);
+                }
                 let mute_until_ms = lease::mute_until_ms(&node.shared);
                 node.insert_peer(storage).mute_until_ms = mute_until_ms;
                 if node.shared.config.defects.has(Defect::ApplyTwice) {
@@ -172,6 +177,7 @@ impl Node {
             && before.monotonic_ms / 1_000 != now.monotonic_ms / 1_000
         {
             self.collect_garbage(u64::MAX);
+            self.shared.out.deviate(Act::Data, &Region::default());
         }
         self.settle();
         self.ask_for_timestamp();
@@ -191,6 +197,11 @@ impl Node {
     /// The time at which the next step is due even without an input.
     pub fn wakes_at_ms(&self) -> u64 {
         self.next_tick_ms
+    }
+
+    /// The index that its peer of a region has applied.
+    pub fn applied_index(&self, region: u64) -> Option<u64> {
+        Some(self.peers.get(&region)?.raw.store().applied_index())
     }
 
     /// The store's counts, for heartbeats and the status page.

@@ -12,6 +12,7 @@
 //! `apply`, PD's requests in `operators`.
 
 use super::{
+    deviations::Act,
     disk,
     effects::{Effect, Outgoing, Shared, Waiter},
     lease::{self, Lease},
@@ -244,6 +245,10 @@ impl Peer {
         }
         self.confirm_with_half(&message, shared);
         self.notice_resignation(&message, shared);
+        if message.get_msg_type() == MessageType::MsgTimeoutNow && message.term >= self.term() {
+            let text = format!("[term {}] received MsgTimeoutNow from {}", message.term, from.id);
+            shared.out.note(self.region().id, text);
+        }
         if let Err(error) = self.raw.step(message) {
             shared.out.note(self.region().id, format!("raft: {error}"));
         }
@@ -298,10 +303,10 @@ impl Peer {
             let text = format!("begin to apply snapshot at index {snapshot_index}{from}");
             shared.out.note_with_region(self.region(), &text);
             if shared.config.defects.has(Defect::ForgetfulSnapshot) {
-                self.raw.mut_store().forget_every_third_key(&mut shared.batch);
+                self.raw.mut_store().forget_every_third_key(shared);
             }
             if shared.config.defects.has(Defect::LockLostInSnapshot) {
-                self.raw.mut_store().forget_locks(&mut shared.batch);
+                self.raw.mut_store().forget_locks(shared);
             }
             self.fail_proposals_before(snapshot_index + 1, shared);
             self.committed.clear();
@@ -313,6 +318,7 @@ impl Peer {
             let old = self.raw.store().hard_state();
             if (old.term, old.vote) != (state.term, state.vote) {
                 self.unsynced_term_seq = shared.seq;
+                self.log_vote(state.term, state.vote, shared);
             }
             self.raw.mut_store().set_hard_state(state.clone(), &mut shared.batch);
         }
@@ -416,6 +422,19 @@ impl Peer {
             self.acknowledge_puts(shared);
         }
         self.role = role;
+    }
+
+    fn log_vote(&self, term: u64, candidate: u64, shared: &mut Shared) {
+        if candidate == raft::INVALID_ID {
+            return;
+        }
+        let (region, is_own) = (self.region().id, candidate == self.peer_id());
+        if !is_own {
+            shared.out.note(region, format!("cast vote for {candidate} at term {term}"));
+        }
+        if shared.config.defects.has(Defect::VoteTwice) {
+            shared.out.deviate(Act::Vote { region, term, candidate, is_own }, self.region());
+        }
     }
 
     fn log_role(&mut self, shared: &mut Shared) {

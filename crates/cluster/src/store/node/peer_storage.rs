@@ -9,7 +9,9 @@
 use super::{
     command::{AppliedRecord, ColumnFamily, Merging, RegionRecord},
     data::RegionData,
+    deviations::Act,
     disk::{Batch, StoredRegion},
+    effects::Shared,
     snapshot,
 };
 use proto::metapb::{PeerRole, Region};
@@ -220,17 +222,19 @@ impl PeerStorage {
     }
 
     /// The defects forgetful-snapshot and forgetful-rollback.
-    pub fn forget_every_third_key(&mut self, batch: &mut Batch) {
+    pub fn forget_every_third_key(&mut self, shared: &mut Shared) {
         for key in self.data.keys_in(b"", b"").into_iter().step_by(3) {
-            batch.delete_data(self.region.id, ColumnFamily::Default, &key);
+            shared.out.deviate_on_key(Act::Data, &key);
+            shared.batch.delete_data(self.region.id, ColumnFamily::Default, &key);
             self.data.delete(ColumnFamily::Default, &key);
         }
     }
 
     /// The defect lock-lost-in-snapshot.
-    pub fn forget_locks(&mut self, batch: &mut Batch) {
+    pub fn forget_locks(&mut self, shared: &mut Shared) {
         for key in self.data.family(ColumnFamily::Lock).keys() {
-            batch.delete_data(self.region.id, ColumnFamily::Lock, key);
+            shared.out.deviate_on_key(Act::Data, key);
+            shared.batch.delete_data(self.region.id, ColumnFamily::Lock, key);
         }
         self.data.clear(ColumnFamily::Lock);
     }

@@ -6,6 +6,7 @@
 
 use super::{
     command::{Action, Command},
+    deviations::Act,
     effects::Shared,
     peer::Peer,
     region_errors::{self, Refusal},
@@ -133,11 +134,13 @@ impl Peer {
         let Proposal { index, request_id, kind, .. } = proposal;
         let defects = &shared.config.defects;
         if defects.has(Defect::AckBeforeCommit) && kind == RequestKind::Put {
+            shared.out.deviate(Act::Response, self.region());
             shared.reply(request_id, StoreResponse::Put(RawPutResponse::default()));
         } else if defects.has(Defect::PutReportsFailureButApplies)
             && kind == RequestKind::Put
             && index.is_multiple_of(20)
         {
+            shared.out.deviate(Act::Response, self.region());
             let error = region_errors::not_leader(self.region().id, None);
             shared.reply(request_id, kind.refuse(error));
         } else {
@@ -166,6 +169,7 @@ impl Peer {
         let (puts, others) = waiting.into_iter().partition(|it| it.kind == RequestKind::Put);
         self.proposals = others;
         for put in puts {
+            shared.out.deviate(Act::Response, self.region());
             shared.reply(put.request_id, StoreResponse::Put(RawPutResponse::default()));
         }
     }

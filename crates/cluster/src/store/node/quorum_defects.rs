@@ -4,7 +4,7 @@
 //! number of voters intersect every majority of them, and elections still need a majority. So no
 //! leader can be elected without an entry that half have, or unnoticed by all of that half.
 
-use super::{effects::Shared, peer::Peer};
+use super::{deviations::Act, effects::Shared, peer::Peer};
 use crate::later_defects::LaterDefect;
 use raft::{
     INVALID_ID, StateRole,
@@ -13,7 +13,7 @@ use raft::{
 
 impl Peer {
     /// The defect commit-without-majority: commits the entries that half of the voters have.
-    pub(super) fn commit_with_half(&mut self, shared: &Shared) {
+    pub(super) fn commit_with_half(&mut self, shared: &mut Shared) {
         let Some(voters) = self.voters_if_half_suffice(shared) else { return };
         let raft = &mut self.raw.raft;
         let mut matched: Vec<u64> =
@@ -25,6 +25,7 @@ impl Peer {
                 own.update_committed(index);
             }
             raft.bcast_append();
+            shared.out.deviate(Act::Response, self.region());
         }
     }
 

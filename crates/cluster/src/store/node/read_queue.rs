@@ -12,6 +12,7 @@
 
 use super::{
     api_version,
+    deviations::Act,
     effects::Shared,
     peer::Peer,
     reads, region_errors,
@@ -59,6 +60,10 @@ const ASK_AGAIN_TICKS: u64 = 4;
 
 /// The length of a round's name without the timestamps of transactional reads.
 const PLAIN_NAME_BYTES: usize = 24;
+
+/// The defects that serve reads without a quorum's confirmation.
+const UNCONFIRMED: [Defect; 4] =
+    [Defect::StaleRead, Defect::LongLease, Defect::FollowerRead, Defect::SafeTsIgnored];
 
 /// The reads of one region.
 #[derive(Debug, Default)]
@@ -244,6 +249,10 @@ impl Peer {
     pub(super) fn serve(&mut self, read: Read, shared: &mut Shared) {
         let (region, kind) = (self.region(), read.request.kind());
         let context = read.request.context().cloned().unwrap_or_default();
+        if UNCONFIRMED.iter().any(|it| shared.config.defects.has(*it)) {
+            let applied = self.raw.store().applied_index();
+            shared.out.deviate(Act::UnconfirmedRead { region: region.id, applied }, region);
+        }
         // A split may have been applied since the request was checked.
         let response: StoreResponse = if !region_errors::version_matches(&context, region) {
             kind.refuse(region_errors::epoch_not_match(vec![region.clone()]))
@@ -258,7 +267,7 @@ impl Peer {
                 .expect("only reads and commands come into the read queue")
         };
         let mut response = if shared.config.defects.has(Defect::ScanSkipsBoundary) {
-            without_boundary(&read.request, region, response)
+            without_boundary(&read.request, region, response, shared)
         } else {
             response
         };
@@ -274,13 +283,19 @@ fn without_boundary(
     request: &StoreRequest,
     region: &Region,
     response: StoreResponse,
+    shared: &mut Shared,
 ) -> StoreResponse {
     match (request, response) {
         (StoreRequest::Scan(scan), StoreResponse::Scan(mut found)) => {
             let to_the_end = scan.end_key.is_empty() || scan.end_key >= region.end_key;
             let unlimited = found.kvs.len() < scan.limit as usize;
-            if !scan.reverse && !region.end_key.is_empty() && to_the_end && unlimited {
-                found.kvs.pop();
+            if !scan.reverse
+                && !region.end_key.is_empty()
+                && to_the_end
+                && unlimited
+                && let Some(last) = found.kvs.pop()
+            {
+                shared.out.deviate_on_key(Act::Response, &last.key);
             }
             StoreResponse::Scan(found)
         }

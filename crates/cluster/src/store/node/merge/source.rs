@@ -176,7 +176,7 @@ impl Peer {
         }
         storage.merging = None;
         if shared.config.defects.has(Defect::ForgetfulRollback) {
-            storage.forget_every_third_key(&mut shared.batch);
+            storage.forget_every_third_key(shared);
         }
         storage.region.region_epoch.get_or_insert_default().version += 1;
         storage.note_region(&mut shared.batch);

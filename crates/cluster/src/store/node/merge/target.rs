@@ -8,7 +8,7 @@ use super::super::{
     effects::Shared,
     peer::Peer,
 };
-use crate::defects::Defect;
+use crate::{defects::Defect, store::node::deviations::Act};
 use proto::metapb::Region;
 use protobuf::Message as _;
 use raft::eraftpb::Entry;
@@ -109,9 +109,15 @@ impl Node {
         // Without the source the target waits: a split that is still to be applied here brings it.
         let is_complete = self.peers.get_mut(&source.id).is_some_and(|peer| {
             self.touched.insert(source.id);
-            peer.catch_up(&awaited.merge, &mut self.shared)
-                || peer.is_initialized()
-                    && self.shared.config.defects.has(Defect::MergeBeforeCatchUp)
+            if peer.catch_up(&awaited.merge, &mut self.shared) {
+                return true;
+            }
+            let is_early =
+                peer.is_initialized() && self.shared.config.defects.has(Defect::MergeBeforeCatchUp);
+            if is_early {
+                self.shared.out.deviate(Act::Data, &source);
+            }
+            is_early
         });
         let data = if is_complete { self.take_out(&source, &before) } else { None };
         let Some(target) = self.peers.get_mut(&target_id) else { return };

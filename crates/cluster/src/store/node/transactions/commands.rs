@@ -7,7 +7,7 @@
 
 use super::{
     super::{
-        command::{Action, Write},
+        command::{Action, Mutation, Write},
         effects::Shared,
         peer::Peer,
         region_errors,
@@ -21,7 +21,10 @@ use super::{
     snapshots::{MemoryLocks, SnapshotReader},
     waits::LockWait,
 };
-use crate::defects::Defect;
+use crate::{
+    defects::{Defect, Defects},
+    store::node::deviations::Act,
+};
 use proto::kvrpcpb as kv;
 
 /// The transactional state of a leader. It is in memory only: a new leader begins without.
@@ -98,6 +101,11 @@ impl Peer {
             skips_locks: shared.config.defects.has(Defect::ReadSkipsLock),
         };
         let region = self.region();
+        if reader.skips_locks
+            && (reader.records.locks().next().is_some() || !reader.memory_locks.is_empty())
+        {
+            shared.out.deviate(Act::Response, region);
+        }
         let bounds = (region.start_key.as_slice(), region.end_key.as_slice());
         Some(match request {
             StoreRequest::KvGet(request) => {
@@ -137,12 +145,14 @@ impl Peer {
         let is_quick = matches!(&request, StoreRequest::Prewrite(prewrite)
             if prewrite.use_async_commit || prewrite.try_one_pc);
         let forgets = shared.config.defects.has(Defect::ReadsForgotten);
-        if is_quick && !forgets && self.transactions.awaits_timestamp.is_some() {
+        let is_early = is_quick && self.transactions.awaits_timestamp.is_some();
+        if is_early && !forgets {
             self.want_timestamp(shared);
             let error = region_errors::max_timestamp_not_synced(self.region().id);
             self.answer(id, request.kind().refuse(error), shared);
             return;
         }
+        let correct = self.mutations_without_defects(&request, shared);
         let mut evaluation = Evaluation {
             records: Records(&self.raw.store().data),
             defects: &shared.config.defects,
@@ -152,6 +162,11 @@ impl Peer {
         };
         let response = evaluate(&mut evaluation, &request);
         let Evaluation { mutations, memory_locks, .. } = evaluation;
+        if is_early || correct.is_some_and(|it| it != mutations) {
+            for key in request.keys() {
+                shared.out.deviate_on_key(Act::Data, &key);
+            }
+        }
         if mutations.is_empty() {
             match self.wait_for_lock(id, &request, response, shared) {
                 Some(response) => self.answer(id, response, shared),
@@ -167,6 +182,25 @@ impl Peer {
             }
             Err(error) => self.answer(id, request.kind().refuse(error), shared),
         }
+    }
+
+    /// What a command would change on a correct store, if this one has defects.
+    fn mutations_without_defects(
+        &self,
+        request: &StoreRequest,
+        shared: &Shared,
+    ) -> Option<Vec<Mutation>> {
+        shared.config.defects.iter().next()?;
+        let (defects, mut max_ts) = (Defects::default(), shared.max_ts);
+        let mut evaluation = Evaluation {
+            records: Records(&self.raw.store().data),
+            defects: &defects,
+            max_ts: &mut max_ts,
+            mutations: Vec::new(),
+            memory_locks: Vec::new(),
+        };
+        evaluate(&mut evaluation, request);
+        Some(evaluation.mutations)
     }
 
     /// The keys in this region that transactions with a known end have locked.
