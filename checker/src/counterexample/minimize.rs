@@ -20,7 +20,7 @@ use crate::engine::Decision;
 /// Removes the calls that are not needed: halves first, single calls in the end, until none can go.
 /// The given calls are [`supported`] by each other. Returns the calls that are left, and true if
 /// each of them is certainly needed.
-pub(super) fn minimize(
+pub(crate) fn minimize(
     calls: &[Call],
     whole: &[Call],
     judge: &impl Fn(&[Call]) -> Decision,

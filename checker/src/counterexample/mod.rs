@@ -21,6 +21,9 @@ mod support;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use minimize::minimize as minimized;
+pub(crate) use support::supported;
+
 use std::cell::Cell;
 
 use histories::jsonl::Text;

@@ -22,7 +22,7 @@ use crate::presence::Latest;
 
 /// Returns the calls of the part that have the writes they need. Both lists are in the order of
 /// invocation.
-pub(super) fn supported(mut part: Vec<Call>, whole: &[Call]) -> Vec<Call> {
+pub(crate) fn supported(mut part: Vec<Call>, whole: &[Call]) -> Vec<Call> {
     loop {
         let lacking = Lacking::of(&part, whole);
         let between = Latest::of(

@@ -4,13 +4,18 @@
 //! has no linearization, once the earlier wrong ones are set aside. So a key has a wrong response
 //! if and only if it is invalid. A trace explains a verdict, and never changes one.
 
+mod conflict;
+mod facts;
 mod of_findings;
+mod oracle;
 mod order;
 mod refute;
 mod sweep;
 #[cfg(test)]
 mod tests;
+mod witness;
 
+pub use conflict::Conflict;
 pub use order::Transition;
 
 use crate::{
@@ -19,8 +24,25 @@ use crate::{
     counterexample, findings,
     key_history::KeyHistory,
 };
+use oracle::Work;
 use rayon::prelude::*;
+use std::collections::{BTreeMap, BTreeSet};
 use sweep::Sweep;
+
+/// The work for one kind of question. Each key has enough for one bisection of its calls, and a share
+/// of a fixed amount, so the total is linear in the history.
+const WORK_PER_CALL: u64 = 16;
+const WORK_SHARED: u64 = 400_000;
+/// Listings and pages, which show every response, have this many times the work.
+const DETAIL_FACTOR: u64 = 8;
+
+/// How much is found out about a key. Each includes the previous one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Depth {
+    Blame,
+    Allowed,
+    Order,
+}
 
 /// The operations on one key. They refer to each other by their index in `accesses`.
 #[derive(Debug, Clone)]
@@ -32,6 +54,7 @@ pub struct KeyTrace<'a> {
     /// False if there may be more wrong responses than are marked.
     pub is_complete: bool,
     values: Vec<&'a [u8]>,
+    calls: &'a [Call],
 }
 
 /// What a key holds.
@@ -66,8 +89,12 @@ pub struct Access {
     pub wrote: Option<State>,
     /// True for a write that was reported to have no effect.
     pub has_failed: bool,
-    /// The write of the state that it found. Where values repeat, this is the latest that fits.
+    /// A write of the state that it found.
     pub source: Option<usize>,
+    /// True if no other write can be the source.
+    pub is_source_certain: bool,
+    /// The first later response that is wrong only if this read, or another on its side, is correct.
+    pub contested_by: Option<usize>,
     /// What contradicts its response, if that is wrong.
     pub wrong: Option<Box<Wrong>>,
 }
@@ -75,14 +102,39 @@ pub struct Access {
 /// The operations that contradict a response.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Wrong {
-    /// The last write that had taken effect before the request.
+    /// A write that took effect after the response's source, and before its request.
     pub last_write: Option<usize>,
-    /// The last correct read before the request, or a concurrent one that the contradiction needs.
+    /// True if that holds in every order, and false if it is known only of one.
+    pub is_last_write_certain: bool,
+    /// True if no write of the value had begun, except failed ones.
+    pub is_unwritten: bool,
+    /// Whether earlier reads may be wrong instead.
+    pub blame: Blame,
+    /// The last correct read before the request.
     pub last_correct: Option<usize>,
     /// Another successful CAS from the same value.
     pub rival: Option<usize>,
-    /// The states that no earlier response rules out, that of the last write first.
+    /// The states with which the response would have been correct, that of the last write first.
     pub allowed: Vec<State>,
+    /// False if there may be further ones.
+    pub is_allowed_exact: bool,
+}
+
+/// Which side of a conflict is wrong.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub enum Blame {
+    /// The response is wrong even if earlier reads were stale.
+    Certain,
+    /// The response is correct if some earlier reads were stale.
+    Either {
+        /// Those reads, in the order of invocation.
+        reads: Vec<usize>,
+        /// A write of unknown outcome that would explain the first of them.
+        assumed: Option<usize>,
+    },
+    /// The search did not tell within its budget.
+    #[default]
+    Undecided,
 }
 
 impl KeyTrace<'_> {
@@ -116,7 +168,12 @@ impl History {
 
     /// Traces those of these keys that the history has.
     pub fn traces(&self, keys: &[&KeyVerdict]) -> Vec<KeyTrace<'_>> {
-        keys.par_iter().filter_map(|it| Some(self.trace(self.key(&it.key.0)?, it))).collect()
+        self.traces_to(keys, Depth::Allowed)
+    }
+
+    /// Like [`Self::traces`], but without the search for allowed states.
+    pub fn brief_traces(&self, keys: &[&KeyVerdict]) -> Vec<KeyTrace<'_>> {
+        self.traces_to(keys, Depth::Blame)
     }
 
     /// Returns a minimal counterexample that shows one wrong response of a trace.
@@ -126,10 +183,10 @@ impl History {
         at: usize,
         options: &Options,
     ) -> Option<Counterexample> {
-        let (key, wrong) = (self.key(trace.key)?, trace.accesses.get(at)?.wrong.as_ref()?);
-        let named = [Some(at), wrong.last_write, wrong.last_correct, wrong.rival];
-        let mut open: Vec<usize> = named.into_iter().flatten().collect();
-        let mut part = std::collections::BTreeSet::new();
+        let key = self.key(trace.key)?;
+        let mut open = trace.conflict(at).map(|it| it.accesses).unwrap_or_default();
+        open.push(at);
+        let mut part = BTreeSet::new();
         while let Some(index) = open.pop() {
             if index < key.calls.len() && part.insert(index) {
                 open.extend(trace.accesses[index].source);
@@ -143,24 +200,67 @@ impl History {
         self.keys.get(self.keys.binary_search_by(|it| it.key[..].cmp(key)).ok()?)
     }
 
-    fn trace<'a>(&'a self, key: &'a KeyHistory, verdict: &KeyVerdict) -> KeyTrace<'a> {
-        self.trace_of(key, swept(key, verdict))
+    fn traces_to(&self, keys: &[&KeyVerdict], depth: Depth) -> Vec<KeyTrace<'_>> {
+        let invalid = keys.iter().filter(|it| it.validity == Validity::Invalid).count();
+        let trace =
+            |it: &&KeyVerdict| Some(self.trace(self.key(&it.key.0)?, Some(it), depth, invalid).0);
+        keys.par_iter().filter_map(trace).collect()
     }
 
-    fn trace_of<'a>(&'a self, key: &'a KeyHistory, swept: (Sweep<'_>, bool)) -> KeyTrace<'a> {
-        let (mut sweep, is_complete) = swept;
-        let failed =
-            key.failed.iter().enumerate().map(|(at, it)| (it.writes, key.calls.len() + at));
-        let failed: std::collections::BTreeMap<ValueId, usize> = failed.collect();
-        let done = key.calls.iter().enumerate().map(|(at, call)| {
-            let wrong = sweep.wrong[at].take();
-            let unwritten = || failed.get(&call.expects).copied().or(sweep.first_writer(call));
-            let source = sweep.sources[at].or_else(|| wrong.as_ref().and_then(|_| unwritten()));
-            Access { source, wrong, ..self.access(call) }
-        });
+    /// Traces one of so many keys that share the work. One without a verdict is valid.
+    fn trace<'a>(
+        &'a self,
+        key: &'a KeyHistory,
+        verdict: Option<&KeyVerdict>,
+        depth: Depth,
+        sharing: usize,
+    ) -> (KeyTrace<'a>, Option<Vec<Transition>>) {
+        let own = WORK_PER_CALL * key.calls.len() as u64 + 2 * verdict.map_or(0, |it| it.explored);
+        let factor = if depth == Depth::Blame { 1 } else { DETAIL_FACTOR };
+        let work = || Work::of(factor * (own + WORK_SHARED / sharing.max(1) as u64));
+        let (mut sweep, is_complete) = match verdict.map_or(Validity::Valid, |it| it.validity) {
+            Validity::Invalid => refute::all(&key.calls, &work()),
+            validity => (Sweep::accepting(&key.calls), validity == Validity::Valid),
+        };
+        let is_open =
+            sweep.marked().any(|it| depth != Depth::Blame || it.1.blame == Blame::Undecided);
+        let needs_order = is_open || depth == Depth::Order;
+        let order = needs_order.then(|| order::find(&key.calls, &sweep)).flatten();
+        if is_open {
+            let for_allowed = (depth != Depth::Blame).then(work);
+            facts::complete(&mut sweep, order.as_deref(), &work(), for_allowed.as_ref());
+        }
+        let order = order.filter(|_| sweep.settled == sweep.arrivals.len());
+        let (accesses, values) = (self.accesses(key, sweep), self.values_of(key));
+        (KeyTrace { key: &key.key, accesses, is_complete, values, calls: &key.calls }, order)
+    }
+
+    fn accesses(&self, key: &KeyHistory, mut sweep: Sweep<'_>) -> Vec<Access> {
         let rejected = key.failed.iter().map(|it| Access { has_failed: true, ..self.access(it) });
-        let accesses = done.chain(rejected).collect();
-        KeyTrace { key: &key.key, accesses, is_complete, values: self.values_of(key) }
+        let mut all: Vec<Access> =
+            key.calls.iter().map(|it| self.access(it)).chain(rejected).collect();
+        let failed = key.failed.iter().zip(key.calls.len()..);
+        let failed: BTreeMap<_, _> = failed.map(|(it, at)| ((it.writes, it.invoke), at)).collect();
+        for at in std::mem::take(&mut sweep.arrivals) {
+            let (call, wrong, source) = (&key.calls[at], sweep.wrong[at].take(), sweep.sources[at]);
+            if let Some(Blame::Either { reads, .. }) = wrong.as_ref().map(|it| &it.blame) {
+                for read in reads {
+                    all[*read].contested_by.get_or_insert(at);
+                }
+            }
+            (all[at].source, all[at].is_source_certain) =
+                if wrong.as_ref().is_some_and(|it| it.is_unwritten) {
+                    let mut begun = failed.range((call.expects, 0)..=(call.expects, call.finish));
+                    match begun.next_back() {
+                        Some((_, write)) => (Some(*write), begun.next().is_none()),
+                        None => (sweep.first_writer(call), false),
+                    }
+                } else {
+                    (source, source.is_some() && sweep.has_one_source(call, wrong.is_some()))
+                };
+            all[at].wrong = wrong;
+        }
+        all
     }
 
     fn access(&self, call: &Call) -> Access {
@@ -175,16 +275,10 @@ impl History {
             wrote: (!call.is_read()).then(|| state(call.writes)),
             has_failed: false,
             source: None,
+            is_source_certain: false,
+            contested_by: None,
             wrong: None,
         }
-    }
-}
-
-/// Marks a key's wrong responses. Returns true with them if there are no others.
-fn swept<'a>(key: &'a KeyHistory, verdict: &KeyVerdict) -> (Sweep<'a>, bool) {
-    match verdict.validity {
-        Validity::Invalid => refute::all(&key.calls, verdict.explored),
-        validity => (Sweep::accepting(&key.calls), validity == Validity::Valid),
     }
 }
 

@@ -1,6 +1,6 @@
 //! The fragment of a trace that a stored finding holds, for a verdict whose history is not at hand.
 
-use super::{Access, KeyTrace, State, Wrong};
+use super::{Access, Blame, KeyTrace, State, Wrong};
 use crate::{Content, Finding, FindingKind, FindingRole as Role};
 
 impl<'a> KeyTrace<'a> {
@@ -27,6 +27,8 @@ impl<'a> KeyTrace<'a> {
             wrote: it.wrote.as_ref().map(&mut state),
             has_failed: it.role == Role::FailedWrite,
             source: None,
+            is_source_certain: false,
+            contested_by: None,
             wrong: None,
         };
         let mut accesses: Vec<Access> = finding.participants.iter().map(access).collect();
@@ -37,11 +39,23 @@ impl<'a> KeyTrace<'a> {
         };
         if let Some(observer) = with(Role::Observer) {
             let (last_correct, rival) = (with(Role::SawNewerBefore), with(Role::OtherCas));
-            let allowed = Vec::from_iter(last_write.and_then(|at| accesses[at].wrote));
+            let is_unwritten = finding.kind == FindingKind::Phantom;
             accesses[observer].source = source;
-            accesses[observer].wrong =
-                Some(Box::new(Wrong { last_write, last_correct, rival, allowed }));
+            accesses[observer].wrong = Some(Box::new(Wrong {
+                last_write,
+                last_correct,
+                rival,
+                is_unwritten,
+                is_last_write_certain: last_write.is_some(),
+                blame: Blame::Certain,
+                ..Wrong::default()
+            }));
         }
-        Self { key: &finding.key.0, accesses, is_complete: false, values }
+        Self { key: &finding.key.0, accesses, is_complete: false, values, calls: &[] }
+    }
+
+    /// Returns true if it has only the operations of a finding.
+    pub fn is_fragment(&self) -> bool {
+        self.calls.is_empty()
     }
 }

@@ -3,7 +3,7 @@
 //! The order leaves out wrong reads, and takes a wrong CAS and its rival as puts. Keys with unique
 //! values get the near-linear order of a proof, and the others a depth-first search with a budget.
 
-use super::{KeyTrace, State, refute, state, sweep::Sweep};
+use super::{Depth, KeyTrace, State, refute, state, sweep::Sweep};
 use crate::{
     History, KeyVerdict, Validity,
     call::{ABSENT, Call, NEVER, ValueId},
@@ -42,12 +42,7 @@ impl History {
         let remarkable: std::collections::BTreeMap<_, _> =
             remarkable.map(|it| (&it.key.0, it)).collect();
         Box::new(self.keys.iter().map(move |key| {
-            let (sweep, is_complete) = match remarkable.get(&key.key) {
-                Some(verdict) => super::swept(key, verdict),
-                None => (Sweep::accepting(&key.calls), true),
-            };
-            let order = find(&key.calls, &sweep);
-            (self.trace_of(key, (sweep, is_complete)), order)
+            self.trace(key, remarkable.get(&key.key).copied(), Depth::Order, remarkable.len())
         }))
     }
 }
@@ -69,9 +64,10 @@ impl KeyTrace<'_> {
     }
 }
 
-fn find(calls: &[Call], sweep: &Sweep<'_>) -> Option<Vec<Transition>> {
+/// Orders the responses that are settled.
+pub(super) fn find(calls: &[Call], sweep: &Sweep<'_>) -> Option<Vec<Transition>> {
     let numbered: Vec<Call> = (0..).zip(calls).map(|(event, it)| Call { event, ..*it }).collect();
-    let kept = refute::repaired(&numbered, sweep, sweep.arrivals.len());
+    let kept = refute::repaired(&numbered, sweep, sweep.settled);
     let mut now = ABSENT;
     let transition = |number: u32| {
         let (call, before) = (kept[kept.partition_point(|it| it.event < number)], state(now));
@@ -149,6 +145,7 @@ fn fingerprint(at: usize) -> u64 {
 mod tests {
     use super::{ABSENT, BTreeSet, find, refute, search, state};
     use crate::engine::tests::{calls, has_an_order};
+    use crate::trace::oracle::Work;
     use proptest::prelude::*;
 
     proptest! {
@@ -161,7 +158,7 @@ mod tests {
 
         #[test]
         fn an_order_explains_every_correct_response(calls in calls(1..=9, 16, 5)) {
-            let sweep = refute::all(&calls, 0).0;
+            let sweep = refute::all(&calls, &Work::of(1_000_000)).0;
             let (mut now, mut time, mut placed) = (ABSENT, 0, BTreeSet::new());
             for it in find(&calls, &sweep).expect("an order") {
                 let call = calls[it.access];

@@ -1,44 +1,33 @@
 //! Finds the wrong responses that a sweep misses, by bisection with the engines.
 
-use super::sweep::Sweep;
-use crate::{
-    Budget, Engine,
-    call::{ANYTHING, Call, NEVER},
-    engine::{self, Decision},
-};
+use super::{oracle::Work, sweep::Sweep};
+use crate::call::{ANYTHING, Call, NEVER};
 
-/// The work allowed for one key: this much, and enough for one bisection of all its calls.
-const WORK_MIN: u64 = 200_000;
-const WORK_PER_CALL: u64 = 16;
-
-/// Marks the wrong responses of a key whose verdict took `explored` steps. Returns true with them
-/// if the rest is known to be linearizable.
-pub(super) fn all(calls: &[Call], explored: u64) -> (Sweep<'_>, bool) {
-    let mut left = WORK_MIN + WORK_PER_CALL * calls.len() as u64 + 2 * explored;
-    let mut is_valid = |calls: Vec<Call>| {
-        left = left.checked_sub(calls.len() as u64)?;
-        let budget = Budget { configurations: left, ..Budget::default() };
-        let result = engine::judge(&calls, Engine::Auto, &budget);
-        left = left.saturating_sub(result.explored.saturating_sub(calls.len() as u64));
-        match result.decision {
-            Decision::Unknown(_) => None,
-            decision => Some(decision == Decision::Linearizable),
-        }
-    };
+/// Marks a key's wrong responses. Returns true with them if the rest is known to be linearizable.
+pub(super) fn all<'a>(calls: &'a [Call], work: &Work) -> (Sweep<'a>, bool) {
+    let is_valid = |calls: Vec<Call>| work.is_valid(&calls);
     let (mut refuted, mut valid) = (Vec::new(), 0);
     loop {
-        let sweep = Sweep::of(calls, &refuted);
+        let mut sweep = Sweep::of(calls, &refuted);
         let mut invalid = sweep.arrivals.len();
         match is_valid(repaired(calls, &sweep, invalid)) {
             Some(false) if valid < invalid => {}
-            result => return (sweep, result == Some(true)),
+            Some(true) => return (sweep, true),
+            _ => {
+                sweep.settled = valid;
+                return (sweep, false);
+            }
         }
         while valid + 1 < invalid {
-            let middle = usize::midpoint(valid, invalid);
+            // Short beginnings cost less.
+            let middle = usize::midpoint(valid, invalid).min(2 * valid + 64);
             match is_valid(repaired(calls, &sweep, middle)) {
                 Some(true) => valid = middle,
                 Some(false) => invalid = middle,
-                None => return (sweep, false),
+                None => {
+                    sweep.settled = valid;
+                    return (sweep, false);
+                }
             }
         }
         refuted.push(sweep.arrivals[valid]);

@@ -6,23 +6,25 @@
 //!   been written and before the request; or
 //! - `v` was written once, and an accepted CAS had replaced it.
 
-use super::{Wrong, state};
-use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, PRESENT, UNLIKE, ValueId};
+use super::{Blame, Wrong, oracle::Work};
+use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE, ValueId};
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
-
-/// The number of latest writes that are tried as allowed states.
-const CANDIDATES_MAX: usize = 256;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 pub(super) struct Sweep<'a> {
-    calls: &'a [Call],
+    pub calls: &'a [Call],
     /// The completed calls, in the order of their responses.
     pub arrivals: Vec<usize>,
+    /// The number of first arrivals among which every wrong response is marked.
+    pub settled: usize,
     pub wrong: Vec<Option<Box<Wrong>>>,
     pub sources: Vec<Option<usize>>,
     /// The writes that leave each state, in the order of invocation, each with the latest response
-    /// so far. [`PRESENT`] has the writes of all values, and [`ANYTHING`] the deletes as well.
+    /// so far. [`PRESENT`] has the writes of all values, and [`ANYTHING`] all completed writes.
     writers: HashMap<ValueId, Vec<(usize, u64)>, FxBuildHasher>,
+    /// The writes of unknown outcome.
+    unknown: Vec<usize>,
     /// For each write, the time by which it had certainly taken effect.
     there_by: Vec<u64>,
     /// The first accepted CAS that replaced each value.
@@ -41,6 +43,11 @@ struct Known {
     present: Option<u64>,
     absent: Option<u64>,
     last_read: Option<usize>,
+    /// The write that returned last.
+    returned: Option<usize>,
+    /// The write that was invoked last, of those that had returned and of those that were read.
+    invoked: Option<usize>,
+    seen: Option<usize>,
 }
 
 impl Known {
@@ -79,16 +86,20 @@ impl<'a> Sweep<'a> {
         let mut sweep = Self {
             calls,
             arrivals: Vec::new(),
+            settled: 0,
             wrong: vec![None; calls.len()],
             sources: vec![None; calls.len()],
             writers: HashMap::default(),
+            unknown: Vec::new(),
             there_by: calls.iter().map(|it| it.finish).collect(),
             replaced: HashMap::default(),
             known: Vec::new(),
         };
         for (at, call) in calls.iter().enumerate().filter(|(_, it)| !it.is_read()) {
             let present = (call.writes != ABSENT).then_some(PRESENT);
-            for state in [call.writes, ANYTHING].into_iter().chain(present) {
+            sweep.unknown.extend(call.is_unknown().then_some(at));
+            let completed = (!call.is_unknown()).then_some(ANYTHING);
+            for state in [Some(call.writes), completed, present].into_iter().flatten() {
                 let writers = sweep.writers.entry(state).or_default();
                 writers.push((at, call.finish.max(writers.last().map_or(0, |it| it.1))));
             }
@@ -102,7 +113,64 @@ impl<'a> Sweep<'a> {
             }
             sweep.learn(at);
         }
-        Self { arrivals, ..sweep }
+        Self { settled: arrivals.len(), arrivals, ..sweep }
+    }
+
+    /// The wrong responses, in the order of arrival.
+    pub fn marked(&self) -> impl Iterator<Item = (usize, &Wrong)> {
+        self.arrivals.iter().filter_map(|at| Some((*at, self.wrong[*at].as_deref()?)))
+    }
+
+    /// Returns true if only one write can have left the state that a call found.
+    pub fn has_one_source(&self, call: &Call, is_wrong: bool) -> bool {
+        let others_by = match self.begun(call.expects, call) {
+            [_] if call.expects != ABSENT => return true,
+            [.., (_, by), _] => Some(*by),
+            _ => None,
+        };
+        !is_wrong && self.known_before(call).invoked.map(|it| self.calls[it].invoke) > others_by
+    }
+
+    /// Returns true if the key certainly had the state of a read at some time before its request.
+    /// Any other read tells of a new write.
+    pub fn may_be_stale(&self, read: &Call) -> bool {
+        let mut writers = self.begun(read.expects, read).iter();
+        read.expects == ABSENT
+            || read.writes == UNLIKE
+            || writers.any(|it| self.calls[it.0].finish < read.invoke)
+    }
+
+    /// A superset of the other states that a response may have had, each with the writes that can
+    /// have left it. The latest come first.
+    pub fn candidates(&self, at: usize, work: &Work) -> Option<Vec<(ValueId, Vec<usize>)>> {
+        let (calls, call) = (self.calls, &self.calls[at]);
+        let since = self.known_before(call).invoked.map(|it| calls[it].invoke);
+        let completed = self.begun(ANYTHING, call);
+        let completed = &completed[completed.partition_point(|it| Some(it.1) < since)..];
+        let unknown = self.unknown.partition_point(|it| calls[*it].invoke <= call.finish);
+        work.spend((completed.len() + unknown) / 16)?;
+        let mut open: Vec<usize> = completed.iter().map(|it| it.0).collect();
+        open.extend(&self.unknown[..unknown]);
+        open.retain(|it| *it != at && Some(self.there_by[*it]) >= since);
+        let mut states = BTreeMap::from_iter(since.is_none().then_some((ABSENT, Vec::new())));
+        let mut before = usize::MAX;
+        while open.len() < std::mem::replace(&mut before, open.len()) {
+            work.spend(open.len() / 4)?;
+            open.retain(|index| {
+                let it = &calls[*index];
+                let waits =
+                    it.is_unknown() && it.expects < IMPOSSIBLE && !states.contains_key(&it.expects);
+                if !waits {
+                    states.entry(it.writes).or_default().insert(0, *index);
+                }
+                waits
+            });
+        }
+        let read = Call { writes: NOTHING, ..*call };
+        states.retain(|it, _| call.step(*it).is_none() && !self.rules_out(*it, &read));
+        let mut states = Vec::from_iter(states);
+        states.sort_by_key(|it| Reverse(it.1.first().copied()));
+        Some(states)
     }
 
     /// The first write of the value that a call found, even if it began later.
@@ -136,58 +204,51 @@ impl<'a> Sweep<'a> {
         }
     }
 
-    fn rules_out(&self, state: ValueId, call: &Call) -> bool {
-        let written_by = match self.begun(state, call) {
-            [] if state == ABSENT => None,
-            [] => return true,
+    /// The last moment at which a state can have been written for a call.
+    fn written_by(&self, state: ValueId, call: &Call) -> Option<u64> {
+        match self.begun(state, call) {
+            [] => None,
             [(only, _)] => Some(self.there_by[*only]),
             [.., (_, latest)] => Some(*latest),
-        };
+        }
+    }
+
+    fn rules_out(&self, state: ValueId, call: &Call) -> bool {
+        let written_by = self.written_by(state, call);
+        if written_by.is_none() && state != ABSENT {
+            return true;
+        }
         let swaps = !call.is_read() && call.expects == state && call.writes != state;
         let is_replaced = |by: usize| swaps || self.calls[by].finish < call.invoke;
         self.known_before(call).latest_unlike(state) > written_by
             || self.replacement(state, call).is_some_and(is_replaced)
     }
 
+    /// What follows without a search, and from no read that may be stale itself.
     fn contradiction(&self, at: usize) -> Wrong {
-        let call = &self.calls[at];
-        let writes = self.begun(ANYTHING, call).iter().rev().take(CANDIDATES_MAX).map(|it| it.0);
-        let is_allowed = |state| call.step(state).is_none() && !self.rules_out(state, call);
-        let may_apply = |it: &Call| {
-            !it.is_unknown() || it.expects >= IMPOSSIBLE || !self.rules_out(it.expects, it)
-        };
-        let writes =
-            writes.filter(|it| self.there_by[*it] < call.finish || may_apply(&self.calls[*it]));
-        let writes: Vec<usize> =
-            writes.filter(|it| *it != at && is_allowed(self.calls[*it].writes)).collect();
-        let settled = writes.iter().copied().filter(|it| self.there_by[*it] < call.invoke);
+        let (calls, call) = (self.calls, &self.calls[at]);
         let known = self.known_before(call);
-        // Where values repeat, a state may be allowed because of another write than this one.
-        let settled = settled
-            .filter(|it| known.latest_unlike(self.calls[*it].writes) <= Some(self.there_by[*it]));
-        let last_write = settled.max_by_key(|it| self.there_by[*it]);
-        let states = last_write.into_iter().chain(writes).map(|it| self.calls[it].writes);
-        let mut allowed = Vec::new();
-        for it in states.chain(is_allowed(ABSENT).then_some(ABSENT)).map(state) {
-            allowed.extend((!allowed.contains(&it)).then_some(it));
+        let open = Wrong { last_correct: known.last_read, ..Wrong::default() };
+        if call.writes == UNLIKE {
+            return open;
         }
-        let rival = self.replacement(call.expects, call).filter(|_| !call.is_read());
-        // If the two writes overlap, a concurrent read may be all that orders them.
-        let source = self.begun(call.expects, call).last().map(|it| it.1);
-        let orders = |read: &usize| {
-            let (read, write) = (&self.calls[*read], last_write.map(|it| &self.calls[it]));
-            write.is_some_and(|it| {
-                it.writes == read.expects && source >= Some(it.invoke) && source < Some(read.invoke)
-            })
-        };
-        let reads = [known.last_read, self.known.last().and_then(|it| it.last_read)];
-        let last_correct = reads.into_iter().flatten().find(orders).or(known.last_read);
-        let seen = || {
-            last_correct
-                .and_then(|it| self.sources[it])
-                .filter(|it| is_allowed(self.calls[*it].writes))
-        };
-        Wrong { last_write: last_write.or_else(seen), last_correct, rival, allowed }
+        let written_by = self.written_by(call.expects, call);
+        let is_unwritten = written_by.is_none() && call.expects != ABSENT;
+        let since = known.invoked.map(|it| calls[it].invoke);
+        let read = known.last_read.and_then(|it| self.sources[it]);
+        let read =
+            read.filter(|it| calls[*it].finish < call.invoke && Some(calls[*it].finish) >= since);
+        let replacement = self.replacement(call.expects, call);
+        let writes = [read, known.returned, known.invoked, replacement, known.seen];
+        let last_write = writes.into_iter().flatten().find(|it| {
+            let follows = Some(calls[*it].invoke) > written_by || Some(*it) == replacement;
+            follows && self.there_by[*it] < call.invoke
+        });
+        let rival = replacement.filter(|_| !call.is_read() && call.writes != call.expects);
+        let is_certain = is_unwritten || last_write.or(rival).is_some();
+        let blame = if is_certain { Blame::Certain } else { Blame::Undecided };
+        let is_last_write_certain = last_write.is_some();
+        Wrong { last_write, is_last_write_certain, is_unwritten, blame, rival, ..open }
     }
 
     /// Of a wrong response, only its write counts from here on.
@@ -201,6 +262,7 @@ impl<'a> Sweep<'a> {
             if self.wrong[at].is_none() {
                 if let Some(source) = self.sources[at].filter(|_| is_only) {
                     self.there_by[source] = self.there_by[source].min(call.finish);
+                    known.seen = known.seen.max(Some(source));
                 }
                 if call.is_read() {
                     known.add(call.invoke, call.expects);
@@ -212,6 +274,7 @@ impl<'a> Sweep<'a> {
         }
         if !call.is_read() {
             known.add(call.invoke, call.writes);
+            (known.returned, known.invoked) = (Some(at), known.invoked.max(Some(at)));
         }
         self.known.push(Known { finish: call.finish, ..known });
     }

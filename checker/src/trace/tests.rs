@@ -1,4 +1,6 @@
-use super::{State, refute, sweep::Sweep};
+mod exhaustive;
+
+use super::{oracle::Work, refute, sweep::Sweep};
 use crate::{
     call::{ABSENT, ANYTHING, Call, NEVER, NOTHING},
     engine::tests::{calls, has_an_order},
@@ -24,17 +26,16 @@ fn every_read_of_a_lost_key_is_wrong_and_names_the_last_write() {
         call(10, 11, ABSENT, NOTHING),
         call(21, 22, 3, NOTHING),
     ];
-    let (sweep, is_complete) = refute::all(&calls, 0);
+    let (sweep, is_complete) = refute::all(&calls, &Work::of(1_000_000));
     assert_eq!((marked(&sweep), is_complete), (vec![4, 5], true));
     let wrong = sweep.wrong[5].as_ref().expect("marked");
     assert_eq!((wrong.last_write, wrong.last_correct), (Some(1), Some(2)));
-    assert_eq!(wrong.allowed, [State::Value(2), State::Value(3)]);
 }
 
 #[test]
 fn a_pending_write_that_was_read_is_the_last_write() {
     let calls = [call(1, NEVER, ANYTHING, 1), call(2, 3, 1, NOTHING), call(4, 5, ABSENT, NOTHING)];
-    let wrong = refute::all(&calls, 0).0.wrong.remove(2).expect("marked");
+    let wrong = refute::all(&calls, &Work::of(1_000_000)).0.wrong.remove(2).expect("marked");
     assert_eq!((wrong.last_write, wrong.last_correct), (Some(0), Some(1)));
 }
 
@@ -42,7 +43,7 @@ fn a_pending_write_that_was_read_is_the_last_write() {
 fn either_of_two_successful_swaps_may_be_read_afterwards() {
     for seen in [1, 2] {
         let calls = [call(1, 3, ABSENT, 1), call(2, 4, ABSENT, 2), call(5, 6, seen, NOTHING)];
-        assert_eq!(marked(&refute::all(&calls, 0).0), [1]);
+        assert_eq!(marked(&refute::all(&calls, &Work::of(1_000_000)).0), [1]);
     }
 }
 
@@ -51,7 +52,7 @@ proptest! {
 
     #[test]
     fn the_marks_agree_with_a_search_of_all_orders(calls in calls(1..=9, 16, 5)) {
-        let (sweep, is_complete) = refute::all(&calls, 0);
+        let (sweep, is_complete) = refute::all(&calls, &Work::of(1_000_000));
         prop_assert!(is_complete);
         prop_assert_eq!(marked(&sweep).is_empty(), has_an_order(&calls));
         prop_assert!(has_an_order(&refute::repaired(&calls, &sweep, sweep.arrivals.len())));

@@ -1,18 +1,30 @@
-//! The example of a failure: its first wrong response, and the operations that contradict it.
+//! The example of a failure: a wrong response, with its minimized counterexample.
+//!
+//! The source, the last write and the last correct read are added, which keeps it invalid.
 
 use crate::{
     Part, Server, Step,
     scene::Scene,
     symptom::{Incident, Symptom},
-    words::length,
+    words::{counted, length},
 };
 use checker::{
     CallKind,
-    trace::{Access, KeyTrace, State},
+    trace::{Access, Blame, Conflict, KeyTrace, State},
 };
 
 /// The number of characters quoted of an error.
 const ERROR_MAX: usize = 120;
+/// The most operations of a counterexample that are shown.
+const STEPS_MAX: usize = 40;
+/// The number of incidents that are tried, until one has a counterexample of a few operations.
+const TRIES_MAX: usize = 4;
+const FEW: usize = 6;
+
+pub(crate) struct Example<'i, 'a> {
+    pub incident: &'i Incident<'a>,
+    conflict: Option<Conflict>,
+}
 
 /// An operation and its response in a few words. `name` is the operation's name in the history.
 pub fn label(trace: &KeyTrace<'_>, access: &Access, name: &str) -> String {
@@ -37,16 +49,77 @@ pub fn label(trace: &KeyTrace<'_>, access: &Access, name: &str) -> String {
     }
 }
 
-pub(crate) fn steps(scene: &Scene<'_>, incident: &Incident<'_>) -> Vec<Step> {
-    let Incident { trace, wrong, .. } = incident;
+impl<'i, 'a> Example<'i, 'a> {
+    /// The first simple one of these incidents, or else the simplest.
+    pub fn among(incidents: impl Iterator<Item = &'i Incident<'a>>) -> Option<Self> {
+        let mut tried = Vec::new();
+        for incident in incidents.take(TRIES_MAX) {
+            let it = Self { incident, conflict: incident.trace.conflict(incident.responses[0]) };
+            let size = it.conflict.as_ref().map_or(usize::MAX, |it| it.accesses.len());
+            let is_vague = incident.shape() == Symptom::Old && !it.is_overwritten();
+            if size <= FEW && !is_vague {
+                return Some(it);
+            }
+            tried.push(((size > STEPS_MAX, is_vague, size), it));
+        }
+        tried.into_iter().min_by_key(|it| it.0).map(|it| it.1)
+    }
+
+    /// Why the steps may not be invalid by themselves.
+    pub fn gap(&self) -> Option<String> {
+        let (it, end) = (self.incident, |it: &Access| it.finish_ns.unwrap_or(u64::MAX));
+        let is_in_sequence = |write: &Access| {
+            it.source().is_none_or(|it| end(it) < write.invoke_ns)
+                && end(write) < it.first().invoke_ns
+        };
+        let why = match self.conflict.as_ref().map(|it| it.accesses.len()) {
+            Some(..=STEPS_MAX) => return None,
+            Some(size) => format!("the counterexample has {}", counted(size, "operation")),
+            None if !it.trace.is_fragment() => {
+                "the search found no counterexample within its budget".into()
+            }
+            None if it.shape() != Symptom::Old || it.write().is_some_and(is_in_sequence) => {
+                return None;
+            }
+            None => "the key's history was not examined".into(),
+        };
+        Some(format!("the example is incomplete: {why}"))
+    }
+
+    fn shown(&self) -> &[usize] {
+        self.conflict
+            .as_ref()
+            .map(|it| &it.accesses[..])
+            .filter(|it| it.len() <= STEPS_MAX)
+            .unwrap_or_default()
+    }
+
+    fn is_overwritten(&self) -> bool {
+        self.incident.wrong.is_last_write_certain
+            || self.conflict.as_ref().is_some_and(|it| it.is_overwritten)
+    }
+}
+
+pub(crate) fn steps(scene: &Scene<'_>, example: &Example<'_, '_>) -> Vec<Step> {
+    let incident @ Incident { trace, wrong, .. } = example.incident;
     let at = |index: Option<usize>| index.map(|at| &trace.accesses[at]);
-    let parts = [
-        (Part::FirstWrong, Some(incident.first())),
+    let mut parts = vec![(Part::FirstWrong, Some(incident.first()))];
+    if let Blame::Either { reads, assumed } = &wrong.blame {
+        let shown = example.shown().iter().filter(|it| reads.contains(it)).chain(reads.first());
+        parts.extend(shown.map(|it| (Part::OtherSide, at(Some(*it)))));
+        parts.push((Part::Assumed, at(*assumed)));
+    }
+    let is_overwritten = incident.is_certain() && example.is_overwritten();
+    parts.extend([
         (Part::Source, incident.source()),
-        (Part::LastWrite, at(wrong.last_write)),
+        (Part::LastWrite, at(wrong.last_write).filter(|_| is_overwritten)),
         (Part::Conflict, at(wrong.rival)),
-        (Part::LastCorrect, incident.last_correct()),
-    ];
+        (
+            Part::LastCorrect,
+            incident.last_correct().filter(|it| is_overwritten && it.contested_by.is_none()),
+        ),
+    ]);
+    parts.extend(example.shown().iter().map(|it| (Part::Context, at(Some(*it)))));
     let mut steps: Vec<Step> = Vec::new();
     for (part, access) in parts.into_iter().filter_map(|(part, it)| Some((part, it?))) {
         let Access { operation, client, invoke_ns, finish_ns, .. } = *access;
@@ -61,13 +134,11 @@ pub(crate) fn steps(scene: &Scene<'_>, incident: &Incident<'_>) -> Vec<Step> {
     steps
 }
 
-/// Says what the response was, and why it cannot be right.
-pub(crate) fn sentence(scene: &Scene<'_>, incident: &Incident<'_>) -> String {
-    let (trace, read) = (incident.trace, incident.first());
+/// Says what a response was.
+fn response(scene: &Scene<'_>, trace: &KeyTrace<'_>, read: &Access) -> String {
     let name = |state: Option<State>| state.map(|it| trace.name(it)).unwrap_or_default();
     let (who, found) = (client(read), name(read.found));
-    let saw = match (scene.access(trace.key, read).name, read.found) {
-        (_, None) => return format!("the response to {who} contradicts itself"),
+    match (scene.access(trace.key, read).name, read.found) {
         _ if read.is_negated => format!("{who}'s CAS from {found} failed"),
         _ if read.wrote.is_some() => {
             format!("{who}'s CAS from {found} to {} succeeded", name(read.wrote))
@@ -75,7 +146,29 @@ pub(crate) fn sentence(scene: &Scene<'_>, incident: &Incident<'_>) -> String {
         ("scan", Some(State::Absent)) => format!("{who}'s scan did not find the key"),
         (_, Some(State::Present)) => format!("{who}'s scan found the key"),
         _ => format!("{who} read {found}"),
-    };
+    }
+}
+
+/// Says what the response was, and why it cannot be right.
+pub(crate) fn sentence(scene: &Scene<'_>, example: &Example<'_, '_>, symptom: Symptom) -> String {
+    let incident = example.incident;
+    let (trace, read) = (incident.trace, incident.first());
+    let name = |state: Option<State>| state.map(|it| trace.name(it)).unwrap_or_default();
+    let (saw, found) = (response(scene, trace, read), name(read.found));
+    if let Blame::Either { reads, assumed } = &incident.wrong.blame {
+        let other = response(scene, trace, &trace.accesses[reads[0]]);
+        let more = (reads.len() > 1)
+            .then(|| format!(" (one of {} on its side)", counted(reads.len(), "response")));
+        let assumed = assumed.map(|at| {
+            let it = &trace.accesses[at];
+            let write = label(trace, it, scene.access(trace.key, it).name);
+            format!("; the first is right if {}'s {write} took effect just before it", client(it))
+        });
+        let [more, assumed] = [more, assumed].map(Option::unwrap_or_default);
+        return format!(
+            "{other}{more}, and then {saw}; no order allows both, and either may be the wrong one{assumed}"
+        );
+    }
     let but = match (incident.shape(), incident.write(), incident.source()) {
         (Symptom::Garbage, ..) => garbage(incident, &found),
         (Symptom::Future, _, Some(it)) => format!("{} began to write that only later", client(it)),
@@ -90,13 +183,22 @@ pub(crate) fn sentence(scene: &Scene<'_>, incident: &Incident<'_>) -> String {
         (Symptom::DoubleCas, Some(it), _) => {
             format!("so did {}'s concurrent CAS from {found} to {}", client(it), name(it.wrote))
         }
-        (Symptom::LostUpdate, Some(write), Some(cas)) => format!(
-            "the CAS that wrote that had found {}, so it should have preceded {}'s concurrent write of {}",
-            name(cas.found),
-            client(write),
-            name(write.wrote)
-        ),
-        (Symptom::Old, Some(write), _) => replaced(scene, incident, write),
+        (Symptom::Old, Some(write), source) if example.is_overwritten() => {
+            match (symptom, source) {
+                (Symptom::LostUpdate, Some(cas)) => format!(
+                    "the CAS that wrote that had found {}, so it should have preceded {}'s concurrent write of {}",
+                    name(cas.found),
+                    client(write),
+                    name(write.wrote)
+                ),
+                (Symptom::Repeated, Some(it)) => format!(
+                    "{}; {}'s write of {found} was still running then, and may have been applied again",
+                    replaced(scene, incident, write),
+                    client(it)
+                ),
+                _ => replaced(scene, incident, write),
+            }
+        }
         _ => "no order of the earlier operations allows that".into(),
     };
     format!("{saw}, but {but}")
@@ -134,7 +236,7 @@ fn replaced(scene: &Scene<'_>, incident: &Incident<'_>, write: &Access) -> Strin
         _ => format!("{who} had overwritten it with {value}"),
     };
     match write.finish_ns.and_then(|ns| read.invoke_ns.checked_sub(ns)) {
-        None => format!("{did}, which had already been read"),
+        None => format!("{did}, as an earlier response shows"),
         Some(_) if !scene.case.has_clock => format!("{did} earlier"),
         Some(..500) => format!("{did}, acknowledged just before"),
         Some(ns) => format!("{did}, acknowledged {} earlier", length(ns)),

@@ -1,17 +1,19 @@
 //! Groups the wrong responses to non-transactional operations into failures, and explains each.
 
 use crate::{
-    Explanation,
+    Explanation, blame,
     circumstance::{Circumstance, Circumstances, Fact, Side, Weight},
     contrast::{Difference, Tally},
-    evidence, example,
+    evidence,
+    example::{self, Example},
+    naming::Names,
     scene::{Scene, Sighting, spread},
     symptom::{Incident, Symptom},
     words::counted,
 };
 use checker::{
     Validity,
-    trace::{Access, KeyTrace},
+    trace::{Access, Blame, KeyTrace},
 };
 use histories::jsonl::Text;
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,9 +51,19 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Vec<Explanation> {
         return Vec::new();
     }
     let correct = correct_reads(scene);
+    // A response that may be correct is no evidence of a cause, unless there is no other.
+    let is_certain = by_symptom.values().flatten().any(|it| it.1.is_certain());
+    let mut doubtful = Vec::new();
+    by_symptom.retain(|_, all| {
+        doubtful.extend(all.extract_if(.., |it| is_certain && !it.1.is_certain()));
+        !all.is_empty()
+    });
     let groups = by_symptom.into_values().map(|it| Group::of(scene, it, &correct)).collect();
     let groups = merged(scene, groups, &correct);
     let mut all: Vec<_> = groups.iter().map(|it| it.explained(scene, &correct)).collect();
+    let doubtful = Names::of(&doubtful, Symptom::Old);
+    all[0].also.extend(doubtful.symptoms().map(|it| doubtful.headline(it)));
+    all[0].findings.extend(doubtful.findings(case));
     let examined = traced.len() + stored.iter().map(|it| it.key).collect::<BTreeSet<_>>().len();
     let invalid = case.checked.keys.iter().filter(|it| it.validity == Validity::Invalid).count();
     if let more @ 1.. = invalid.saturating_sub(examined) {
@@ -60,13 +72,30 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Vec<Explanation> {
     all
 }
 
+/// What the searches left undecided.
+pub(crate) fn open_questions(scene: &Scene<'_>) -> Option<String> {
+    let is_open = |it: &&KeyTrace<'_>| {
+        let keys = &scene.case.checked.keys;
+        let place = keys.binary_search_by(|own| own.key.0[..].cmp(it.key));
+        !it.is_complete && place.is_ok_and(|at| keys[at].validity == Validity::Invalid)
+            || it.wrong().any(|it| it.2.blame == Blame::Undecided)
+    };
+    let keys = scene.case.traces.iter().filter(is_open).count();
+    (keys > 0).then(|| {
+        format!(
+            "on {}, the search did not settle within its budget which responses are wrong",
+            counted(keys, "key")
+        )
+    })
+}
+
 fn incidents<'a>(trace: &'a KeyTrace<'a>) -> Vec<Incident<'a>> {
     let mut wrong: Vec<_> = trace.wrong().filter(|(_, it, _)| it.found.is_some()).collect();
     wrong.sort_by_key(|(_, it, _)| it.finish_ns);
     let mut all = BTreeMap::new();
     for (at, access, wrong) in wrong {
         let new = || Incident { trace, responses: Vec::new(), wrong };
-        all.entry((access.found, wrong.last_write, wrong.rival))
+        all.entry((access.found, wrong.last_write, wrong.rival, wrong.blame == Blame::Certain))
             .or_insert_with(new)
             .responses
             .push(at);
@@ -78,7 +107,11 @@ fn incidents<'a>(trace: &'a KeyTrace<'a>) -> Vec<Incident<'a>> {
 fn correct_reads(scene: &Scene<'_>) -> Tally {
     let (mut scanned, mut others) = (Vec::new(), Vec::new());
     for trace in scene.case.traces.iter().filter(|it| it.is_complete) {
-        for it in trace.accesses.iter().filter(|it| it.wrong.is_none() && it.source.is_some()) {
+        for it in trace
+            .accesses
+            .iter()
+            .filter(|it| it.wrong.is_none() && it.contested_by.is_none() && it.is_source_certain)
+        {
             let is_scan = it.call == checker::CallKind::ScanKeys;
             if is_scan { &mut scanned } else { &mut others }.push((trace, it));
         }
@@ -114,6 +147,7 @@ impl<'a> Group<'a> {
     fn of(scene: &Scene<'a>, mut incidents: Vec<(Symptom, Incident<'a>)>, correct: &Tally) -> Self {
         incidents.sort_by_key(|(_, it)| it.first().finish_ns);
         let tally = Tally::of(scene, spread(&incidents, WRONG_MAX).map(|it| it.1.sighting(scene)));
+        let tally = tally.among(incidents.len());
         let reads = spread(&incidents, WRONG_MAX).flat_map(|(_, it)| {
             spread(&it.responses, 4)
                 .map(|at| scene.access(it.trace.key, &it.trace.accesses[*at]).name)
@@ -179,11 +213,16 @@ impl<'a> Group<'a> {
         shares(self, other) || shares(other, self) || !stands_alone && is_alike()
     }
 
-    /// The commonest symptom among those that the evidence decides.
     fn symptom(&self) -> Symptom {
+        Names::of(&self.incidents, self.older_states()).main()
+    }
+
+    /// Whether older states are losses or stale reads, going by those that the evidence decides.
+    fn older_states(&self) -> Symptom {
         let times = |symptom| self.incidents.iter().filter(|it| it.0 == symptom).count();
         let all: BTreeSet<Symptom> = self.incidents.iter().map(|it| it.0).collect();
-        let rank = |it: &Symptom| (*it != Symptom::Unordered, *it != Symptom::Old, times(*it));
+        let decided =
+            all.into_iter().filter(|it| (Symptom::ScanMiss..=Symptom::Stale).contains(it));
         // Either of two leaders may have taken the writes, so their role proves no loss.
         let is_guess = |fact| matches!(fact, Fact::Role(_)) && self.has_uncertain_writers;
         // A write that no majority can have had was lost, even if it was read only once.
@@ -196,7 +235,7 @@ impl<'a> Group<'a> {
         let is_rewritten = self.tally.rewrites().next().is_some();
         let has_cause = is_rewritten || self.lead().is_some();
         let is_of_scans = self.reads.iter().eq(&["scan"]) && self.loss() == Symptom::LostKey;
-        match all.into_iter().rev().max_by_key(rank).unwrap_or(Symptom::Unordered) {
+        match decided.rev().max_by_key(|it| times(*it)).unwrap_or(Symptom::Old) {
             Symptom::Old if is_unreplicated => Symptom::LostWrite,
             Symptom::Old if is_rewritten => self.loss(),
             Symptom::Old | Symptom::LostKey if is_of_scans && !has_cause => Symptom::ScanMiss,
@@ -217,62 +256,51 @@ impl<'a> Group<'a> {
             .unwrap_or(Symptom::LostWrite)
     }
 
-    /// The incidents by symptom. Older states are all losses, or all stale reads, as most are.
-    fn by_symptom(&self, main: Symptom) -> BTreeMap<Symptom, Vec<&Incident<'a>>> {
-        let mut all: BTreeMap<Symptom, Vec<_>> = BTreeMap::new();
-        for (own, incident) in &self.incidents {
-            let symptom = match (incident.shape(), main) {
-                (Symptom::Old, Symptom::LostWrite) if *own == Symptom::Stale => *own,
-                (Symptom::Old, Symptom::LostKey | Symptom::Undeleted) => incident.loss(),
-                (Symptom::Old, _) if (Symptom::ScanMiss..=Symptom::Old).contains(&main) => main,
-                (Symptom::Old, _) if !own.is_loss() => Symptom::Stale,
-                _ => *own,
-            };
-            all.entry(symptom).or_default().push(incident);
-        }
-        all
-    }
-
     fn explained(&self, scene: &Scene<'a>, correct: &Tally) -> Explanation {
-        let symptom = self.symptom();
-        let by_symptom = self.by_symptom(symptom);
-        let keys = |all: &[&Incident<'_>]| {
-            all.iter().map(|it| it.trace.key).collect::<BTreeSet<_>>().len()
-        };
-        let headline =
-            |(it, all): (&Symptom, &Vec<&Incident<'_>>)| it.headline(keys(all), all.len());
-        let (main, others): (Vec<_>, Vec<_>) = by_symptom.iter().partition(|it| *it.0 == symptom);
-        // The example is the first response that shows both the symptom and its circumstance.
-        let is_typical = |it: &&&Incident<'a>| {
+        let named = Names::of(&self.incidents, self.older_states());
+        let symptom = named.main();
+        let main = named.incidents(symptom).iter().copied();
+        // The example is an early response that shows both the symptom and its circumstance.
+        let is_typical = |it: &&Incident<'a>| {
             self.lead().is_none_or(|lead| Circumstances::of(scene, &it.sighting(scene)).has(lead))
         };
-        let first = main[0].1.iter().find(is_typical).unwrap_or(&main[0].1[0]);
-        let findings = scene.case.anomalies.iter();
-        let findings =
-            findings.filter(|it| by_symptom.keys().any(|own| own.kinds().contains(&it.kind)));
+        let is_conclusive = |it: &&Incident<'a>| {
+            blame::is_conclusive(scene, &it.sighting(scene), symptom.is_loss())
+        };
+        let early = || main.clone().take(WRONG_MAX);
+        let example = Example::among(early().filter(is_typical).filter(is_conclusive))
+            .or_else(|| Example::among(early().filter(is_conclusive)))
+            .or_else(|| Example::among(main.clone().filter(is_typical)))
+            .or_else(|| Example::among(main));
+        let example = example.expect("a group has an incident");
+        let (first, others) = (example.incident, named.symptoms().filter(|it| *it != symptom));
         let sighting = first.sighting(scene);
-        let names = self.reads.iter().copied().chain(sighting.write.as_ref().map(|it| it.name));
+        let kinds = self.reads.iter().copied().chain(sighting.write.as_ref().map(|it| it.name));
         let mut explanation = Explanation {
             name: symptom.name().into(),
-            headline: headline(main[0]),
-            keys: keys(main[0].1),
-            times: main[0].1.len(),
-            also: others.into_iter().map(headline).collect(),
-            findings: findings.map(|it| it.identity.clone()).collect(),
-            sentence: example::sentence(scene, first),
+            headline: named.headline(symptom),
+            keys: named.keys(symptom),
+            times: named.incidents(symptom).len(),
+            also: named.caveat().into_iter().chain(others.map(|it| named.headline(it))).collect(),
+            findings: named.findings(scene.case),
+            sentence: example::sentence(scene, &example, symptom),
+            gaps: Vec::from_iter(example.gap()),
             key: Some(Text(first.trace.key.into())),
-            example: example::steps(scene, first),
-            operations: names.map(str::to_owned).collect(),
+            example: example::steps(scene, &example),
+            operations: kinds.map(str::to_owned).collect(),
             ..Explanation::default()
         };
         let comparison = evidence::Comparison {
             differences: &self.differences,
             wrong: &self.tally,
             correct,
-            nouns: ["wrong response", symptom.write_noun()],
+            nouns: ["first wrong response", symptom.write_noun()],
             is_loss: symptom.is_loss(),
         };
         evidence::add(scene, &mut explanation, &sighting, &comparison);
+        if let Some(other) = first.other_side(scene).and_then(|it| it.read.store()) {
+            blame::widen(&mut explanation, other);
+        }
         let earliest_ns = self.incidents[0]
             .1
             .first()

@@ -6,16 +6,13 @@ use crate::{
 };
 use checker::{
     FindingKind,
-    trace::{Access, KeyTrace, State, Wrong},
+    trace::{Access, Blame, KeyTrace, State, Wrong},
 };
 use findings::Kind;
 use timeline::{
     Kind::{Elected, SnapshotApplied},
     Role,
 };
-
-/// The number of later operations in which the missed write is looked for.
-const LATER_MAX: usize = 200;
 
 /// What went wrong, the most specific first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,8 +22,10 @@ pub(crate) enum Symptom {
     FailedWrite,
     FailedCas,
     DoubleCas,
-    /// A CAS took effect after a concurrent write that it did not see.
+    /// A CAS took effect after a concurrent write that it did not see, unless the read was stale.
     LostUpdate,
+    /// A write took effect again after a concurrent one, unless the read was stale.
+    Repeated,
     ScanMiss,
     LostKey,
     Undeleted,
@@ -37,6 +36,8 @@ pub(crate) enum Symptom {
     /// An older state was read, and nothing tells whether the newer one was lost.
     Old,
     Unordered,
+    /// Either the response or an earlier read is wrong.
+    Conflict,
 }
 
 /// The wrong responses on one key that have the same state in place of the same write.
@@ -54,6 +55,22 @@ impl<'a> Incident<'a> {
 
     pub fn source(&self) -> Option<&'a Access> {
         self.first().source.map(|at| &self.trace.accesses[at])
+    }
+
+    /// Returns false if an earlier read may be the wrong one instead.
+    pub fn is_certain(&self) -> bool {
+        self.wrong.blame == Blame::Certain
+    }
+
+    /// The first read that may be wrong instead, with the write that it would have missed.
+    pub fn other_side(&self, scene: &Scene<'a>) -> Option<Sighting<'a>> {
+        let Blame::Either { reads, .. } = &self.wrong.blame else { return None };
+        let (key, read) = (self.trace.key, &self.trace.accesses[*reads.first()?]);
+        let missed = self.source().filter(|it| {
+            it.wrote != read.found && it.finish_ns.is_some_and(|ns| ns < read.invoke_ns)
+        });
+        let write = missed.map(|it| scene.access(key, it));
+        Some(Sighting { key, read: scene.access(key, read), write, confirmed: None })
     }
 
     /// The other CAS, if the two overlap.
@@ -74,7 +91,7 @@ impl<'a> Incident<'a> {
             (self.first().found, read.found) == (Some(State::Absent), Some(State::Present));
         read.wrong.is_none()
             && !read.has_failed
-            && read.source.is_none_or(|it| Some(it) == self.wrong.last_write)
+            && (!read.is_source_certain || read.source == self.wrong.last_write)
             && read.finish_ns.is_some()
             && !read.is_negated
             && (is_presence || self.write().is_some_and(|it| it.wrote == read.found))
@@ -100,27 +117,16 @@ impl<'a> Incident<'a> {
     pub fn shape(&self) -> Symptom {
         let read = self.first();
         match (self.source(), read.found) {
-            _ if read.is_negated || read.found.is_none() => Symptom::Unordered,
-            (Some(it), _) if it.has_failed && it.found.is_some() => Symptom::FailedCas,
-            (Some(it), _) if it.has_failed => Symptom::FailedWrite,
-            (Some(it), _) if Some(it.invoke_ns) > read.finish_ns => Symptom::Future,
-            _ if self.rival().is_some() => Symptom::DoubleCas,
-            (None, Some(State::Value(_) | State::Present)) if self.wrong.rival.is_none() => {
-                Symptom::Garbage
-            }
-            (Some(it), _) if self.write().is_some_and(|write| overlooked(it, write)) => {
-                Symptom::LostUpdate
-            }
-            // Where values repeat, the last write may not be what contradicts the response.
-            (Some(it), _)
-                if self.last_correct().is_none()
-                    && self.write().is_some_and(|write| {
-                        write.finish_ns.is_some_and(|ns| ns < it.invoke_ns)
-                    }) =>
-            {
+            _ if matches!(self.wrong.blame, Blame::Either { .. }) => Symptom::Conflict,
+            _ if read.is_negated || read.found.is_none() || !self.is_certain() => {
                 Symptom::Unordered
             }
-            _ if self.write().is_some() => Symptom::Old,
+            (Some(it), _) if it.has_failed && it.found.is_some() => Symptom::FailedCas,
+            (Some(it), _) if it.has_failed => Symptom::FailedWrite,
+            (Some(_), _) if self.wrong.is_unwritten => Symptom::Future,
+            (None, _) if self.wrong.is_unwritten => Symptom::Garbage,
+            _ if self.rival().is_some() => Symptom::DoubleCas,
+            (Some(_), _) | (_, Some(State::Absent)) if self.write().is_some() => Symptom::Old,
             _ => Symptom::Unordered,
         }
     }
@@ -144,8 +150,7 @@ impl<'a> Incident<'a> {
             _ => Symptom::Backwards,
         };
         // Another replica may have what this one lost, so only its own later reads count.
-        let later = (self.responses[0]..self.trace.accesses.len()).take(LATER_MAX);
-        let saw_write = later.filter(|at| self.shows_write(&self.trace.accesses[*at]));
+        let saw_write = self.reads_of_missed_states();
         let is_again =
             |it: &Request<'_>| it.invoke_ns > first.end_ns && it.store() == first.store();
         let again = saw_write.map(request).find(is_again);
@@ -169,12 +174,61 @@ impl<'a> Incident<'a> {
             {
                 Symptom::ScanMiss
             }
+            (Some(Role::Leader) | None, None) if let Some(late) = self.late_source(write) => late,
+            _ if write.finish_ns.is_none() => stale,
             (Some(Role::Leader), None) if last.invoke_ns > first.end_ns + SECOND_NS => self.loss(),
             (Some(Role::Leader), None) if has_caught_up() => self.loss(),
             (Some(Role::Leader), None) if is_prompt() && self.last_correct().is_none() => stale,
-            (None, None) if self.is_loss_to_checker(scene) => self.loss(),
+            (None, None) if self.is_loss_to_checker(scene) && self.is_final(scene) => self.loss(),
             (Some(Role::Leader) | None, None) if stale == Symptom::Stale => Symptom::Old,
             _ => stale,
+        }
+    }
+
+    /// The later correct reads of what the response missed, until that is certainly overwritten.
+    fn reads_of_missed_states(&self) -> impl Iterator<Item = usize> {
+        let (all, first, mut until_ns) = (&self.trace.accesses, self.first(), u64::MAX);
+        let later = (self.responses[0]..all.len()).take_while(move |at| {
+            let it = &all[*at];
+            if it.wrote.is_some() && Some(it.invoke_ns) > first.finish_ns {
+                until_ns = until_ns.min(it.finish_ns.unwrap_or(u64::MAX));
+            }
+            it.invoke_ns <= until_ns && !it.has_failed
+        });
+        later.filter(move |at| {
+            let it = &all[*at];
+            let source = it.source.filter(|_| it.wrong.is_none() && it.is_source_certain);
+            let written_ns = source.and_then(|at| all[at].finish_ns);
+            self.shows_write(it) || written_ns.is_some_and(|ns| ns < first.invoke_ns)
+        })
+    }
+
+    /// Returns true if the older state was read again and outlasted the history, or if a CAS built on
+    /// it. A write that was merely overwritten before anybody read it need not have been lost.
+    fn is_final(&self, scene: &Scene<'_>) -> bool {
+        if self.trace.is_fragment() {
+            // Its later reads are not at hand, and among stale reads it may be just another.
+            return scene.case.checked.findings.iter().all(|it| it.kind != FindingKind::StaleRead);
+        }
+        let (all, first) = (&self.trace.accesses, self.first());
+        let later = all.iter().rev().filter(|it| !it.has_failed && it.finish_ns.is_some());
+        let mut later = later.filter(|it| Some(it.invoke_ns) > first.finish_ns).peekable();
+        let stays = |it: &Access| {
+            it.wrote.is_none()
+                && (it.found == first.found || it.is_negated || it.found == Some(State::Present))
+        };
+        self.responses.iter().any(|at| all[*at].wrote.is_some())
+            || later.peek().is_some() && later.all(stays)
+    }
+
+    /// What else explains the response, if its source was still running when the write returned.
+    fn late_source(&self, write: &Access) -> Option<Symptom> {
+        let source = self
+            .source()
+            .filter(|it| Some(it.invoke_ns) < write.finish_ns && write.finish_ns <= it.finish_ns)?;
+        match source.found {
+            None => Some(Symptom::Repeated),
+            found => (write.found.is_none() && found != write.wrote).then_some(Symptom::LostUpdate),
         }
     }
 
@@ -200,15 +254,6 @@ impl<'a> Incident<'a> {
     }
 }
 
-/// Returns true for a CAS that ended after a concurrent write, and expected another value.
-fn overlooked(cas: &Access, write: &Access) -> bool {
-    let ended_during = Some(cas.invoke_ns) < write.finish_ns && write.finish_ns <= cas.finish_ns;
-    cas.call == checker::CallKind::Cas
-        && write.found.is_none()
-        && cas.found != write.wrote
-        && ended_during
-}
-
 impl Symptom {
     pub fn named(name: &str) -> Option<Self> {
         use Symptom::{Backwards, DoubleCas, FailedCas, FailedWrite, Future, Garbage, LostKey};
@@ -216,7 +261,11 @@ impl Symptom {
         let writes =
             [FailedWrite, FailedCas, DoubleCas, Self::LostUpdate, LostKey, Undeleted, LostWrite];
         let reads = [Garbage, Future, ScanMiss, Stale, Backwards, Unordered];
-        writes.into_iter().chain(reads).find(|it| it.name() == name)
+        writes
+            .into_iter()
+            .chain(reads)
+            .chain([Self::Repeated, Self::Conflict])
+            .find(|it| it.name() == name)
     }
 
     pub fn is_loss(self) -> bool {
@@ -231,6 +280,8 @@ impl Symptom {
             Self::FailedCas => "failed-cas-applied",
             Self::DoubleCas => "double-cas",
             Self::LostUpdate => "lost-update",
+            Self::Repeated => "repeated-write",
+            Self::Conflict => "conflicting-reads",
             Self::ScanMiss => "incomplete-scan",
             Self::LostKey => "lost-keys",
             Self::Undeleted => "resurrected-keys",
@@ -250,7 +301,6 @@ impl Symptom {
                 &[Kind::FailedWriteObserved, UnexpectedKey, NoOrder]
             }
             Self::DoubleCas => &[LostUpdate, NoOrder],
-            Self::Unordered => &[NoOrder],
             _ => &[OldValue, LostUpdate, MissingKey, UnexpectedKey, NoOrder],
         }
     }
@@ -272,7 +322,9 @@ impl Symptom {
             ],
             Self::FailedWrite => ["a failed write took effect", "failed writes took effect"],
             Self::FailedCas => ["a CAS wrote its value although its comparison failed"; 2],
-            Self::LostUpdate => ["a CAS overwrote a concurrent write that it did not see"; 2],
+            Self::LostUpdate => ["a CAS overwrote a concurrent write, or a read was stale"; 2],
+            Self::Repeated => ["a write took effect twice, or a read was stale"; 2],
+            Self::Conflict => return format!("responses contradict each other on {keys}"),
             Self::DoubleCas => ["two CAS from one value both succeeded"; 2],
             Self::LostWrite => ["an acknowledged write was lost", "acknowledged writes were lost"],
             Self::Stale | Self::Old => ["stale read", "stale reads"],

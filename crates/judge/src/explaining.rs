@@ -5,18 +5,20 @@
 
 pub use crate::opening::Input;
 use crate::{Assessment, JudgeError, OPERATIONS, opening};
-use checker::{Collector, History, KeyVerdict, Validity, trace::KeyTrace};
-use explain::{Case, Exit, Explanation, TransactionReads};
+use checker::{Collector, History, KeyVerdict, Validity, Verdict, trace::KeyTrace};
+use explain::{Case, Exit, Explanation, TransactionLog};
 use findings::{Finding, Severity};
-use histories::{Attempt, EventRef, Key, OperationRef, Process, WhatRef};
+use histories::{Attempt, EventRef, Header, Key, OperationRef, Process, WhatRef};
 use run_directory::RunDirectory;
 use std::{borrow::Cow, collections::BTreeSet, path::Path};
 use timeline::{Recording, Timeline};
 
 /// A timeline has all operations of a history of up to this many.
 const OPERATIONS_MAX: usize = Collector::HELD_CALLS;
-/// The number of operations that are kept to save a second reading.
-pub(crate) const OPERATIONS_KEPT: usize = 60_000;
+/// The number of operations that are kept to save a second reading, if the file is so large that
+/// they are unlikely to be all.
+const OPERATIONS_KEPT: usize = 60_000;
+const LARGE_BYTES: u64 = 128 << 20;
 /// The number of calls that are traced on invalid keys, and on valid ones.
 const INVALID_CALLS_MAX: u64 = 4_000_000;
 const VALID_CALLS_MAX: u64 = 10_000;
@@ -27,16 +29,19 @@ const LINE_NS_MAX: u64 = 2;
 #[derive(Default)]
 pub(crate) struct Gathered {
     recording: Recording,
-    reads: TransactionReads,
+    transactions: TransactionLog,
     operations_max: usize,
     is_cut: bool,
+    /// True if the history was read again for the keys that the checker alone selects.
+    is_of_checked_keys: bool,
 }
 
 impl Gathered {
     /// Begins the first reading of a history.
     pub fn of(history: &Path) -> Self {
-        let can_reread = opening::can_reread(history);
-        let operations_max = if can_reread { OPERATIONS_KEPT } else { OPERATIONS_MAX };
+        let is_large = opening::can_reread(history)
+            && history.metadata().is_ok_and(|it| it.is_dir() || it.len() > LARGE_BYTES);
+        let operations_max = if is_large { OPERATIONS_KEPT } else { OPERATIONS_MAX };
         Self { operations_max, ..Self::default() }
     }
 
@@ -48,9 +53,33 @@ impl Gathered {
         }
     }
 
+    /// Reads the keys that the checker needs again, together with all that explaining will need.
+    pub fn read_with(
+        &mut self,
+        input: Input<'_>,
+        checked: &Verdict,
+        mut keys: BTreeSet<Key>,
+    ) -> Result<History, JudgeError> {
+        keys.extend(traced_keys(checked, &BTreeSet::new()).iter().map(|it| it.key.0.clone()));
+        let history;
+        if self.is_cut {
+            let counts = checked.operations;
+            *self = Self::default();
+            (history, *self) = Self::again(
+                input,
+                &keys,
+                counts.ok + counts.fail + counts.info <= OPERATIONS_MAX as u64,
+            )?;
+        } else {
+            history = opening::read_keys(input, &keys, |_, _| {})?;
+        }
+        self.is_of_checked_keys = true;
+        Ok(history)
+    }
+
     fn keep(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
         self.recording.observe(event, attempts);
-        self.reads.observe(event);
+        self.transactions.observe(event, attempts);
     }
 
     fn again(
@@ -93,13 +122,17 @@ pub fn run_of(history: &Path) -> Option<RunDirectory> {
 pub(crate) fn add(
     run: &mut Assessment,
     input: Input<'_>,
+    header: &Header,
     mut gathered: Gathered,
     mut whole: Option<History>,
 ) -> Timeline {
     if run.failure().is_none() {
         return Timeline::default();
     }
-    let keys = traced_keys(run);
+    let differences = run.replica_comparison().into_iter().flat_map(|it| &it.differences);
+    let differing: BTreeSet<_> = differences.map(|it| &it.key.0).collect();
+    let keys = traced_keys(run.checked(), &differing);
+    whole.take_if(|_| gathered.is_of_checked_keys && !differing.is_empty());
     let needs_operations = !keys.is_empty() || run.checked().validity == Validity::Invalid;
     let fits = run.operation_count() <= OPERATIONS_MAX as u64;
     if (needs_operations || fits)
@@ -112,21 +145,35 @@ pub(crate) fn add(
             (whole, gathered) = (Some(again.0), again.1);
         }
     }
+    gathered.transactions.is_cut = gathered.is_cut;
+    gathered.transactions.is_two_phase = is_two_phase(header);
+    gathered.transactions.has_initial_value = input.1.initial.is_some();
     let history = whole.unwrap_or_default();
     let (traces, timeline) =
-        (history.traces(&keys), gathered.recording.finish(run_of(input.0).as_ref()));
-    run.details.explanations = explain::explain(&run.case(&traces, &gathered.reads, &timeline));
+        (history.brief_traces(&keys), gathered.recording.finish(run_of(input.0).as_ref()));
+    run.details.explanations =
+        explain::explain(&run.case(&traces, &gathered.transactions, &timeline));
     crate::counterexamples::aligned::align(run, &history, &traces, &input.1.options);
+    crate::counterexamples::marks::move_to_wrong_transactions(run);
     timeline
 }
 
+/// Returns true if a header shows that no transaction used async commit or 1PC.
+fn is_two_phase(header: &Header) -> bool {
+    let field = |name| header.fields.get(name).unwrap_or(&serde_json::Value::Null);
+    let options = [script::TransactionOption::AsyncCommit, script::TransactionOption::OnePc];
+    let is_drawn =
+        |it: &serde_json::Value| options.iter().any(|own| it["shown-by"]["option"] == own.name());
+    ["direct", "tikv-client"].iter().any(|it| field("client") == it)
+        && ["async-commit", "one-pc"].iter().all(|it| field("transactions")[it] == false)
+        && field(crate::requests::REQUESTS).as_array().is_some_and(|it| !it.iter().any(is_drawn))
+}
+
 /// The keys with wrong data, and an even sample of the others. None if no data is wrong.
-fn traced_keys(run: &Assessment) -> Vec<&KeyVerdict> {
-    let differences = run.replica_comparison().into_iter().flat_map(|it| &it.differences);
-    let differing: BTreeSet<_> = differences.map(|it| &it.key).collect();
+fn traced_keys<'a>(checked: &'a Verdict, differing: &BTreeSet<&Key>) -> Vec<&'a KeyVerdict> {
     let is_wrong =
-        |it: &&KeyVerdict| it.validity == Validity::Invalid || differing.contains(&it.key);
-    let (mut keys, mut others): (Vec<_>, Vec<_>) = run.checked().keys.iter().partition(is_wrong);
+        |it: &&KeyVerdict| it.validity == Validity::Invalid || differing.contains(&it.key.0);
+    let (mut keys, mut others): (Vec<_>, Vec<_>) = checked.keys.iter().partition(is_wrong);
     let mut calls = 0;
     keys.retain(|it| {
         calls += it.calls;
@@ -145,7 +192,7 @@ impl Assessment {
         if !self.details.explanations.is_empty() || self.failure().is_none() {
             return Cow::Borrowed(&self.details.explanations);
         }
-        explain::explain(&self.case(&[], &TransactionReads::default(), &Timeline::default())).into()
+        explain::explain(&self.case(&[], &TransactionLog::default(), &Timeline::default())).into()
     }
 
     /// The names of the failures, such as `lost keys`. They are the same for runs that fail alike.
@@ -192,7 +239,7 @@ impl Assessment {
     fn case<'a>(
         &'a self,
         traces: &'a [KeyTrace<'a>],
-        reads: &'a TransactionReads,
+        transactions: &'a TransactionLog,
         timeline: &'a Timeline,
     ) -> Case<'a> {
         let failures = self.findings().iter().filter(|it| it.severity.is_failure());
@@ -212,7 +259,8 @@ impl Assessment {
             others,
             checked: self.checked(),
             traces,
-            transaction_reads: reads,
+            transactions,
+            feeds: &self.details.feed_evidence,
             timeline,
             has_clock: self.has_clock(),
             exits: exits.collect(),
