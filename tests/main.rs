@@ -5,6 +5,7 @@
 //! tests that wait for clusters then run beside all others. `cargo test --test program -- NAME`
 //! runs a module, or any tests whose names contain `NAME`.
 
+mod admin;
 mod api_version;
 mod architecture;
 mod attach;

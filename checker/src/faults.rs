@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 use histories::{EventRef, StepKind, WhatRef, fault::field};
 
 /// Observations that have no variant in the released `FaultStep`.
-const OBSERVATIONS: [&str; 6] =
-    ["audit", "liveness", "membership", "raft-faults", "episode-failed", "episodes-run"];
+const OBSERVATIONS: [&str; 7] =
+    ["admin", "audit", "liveness", "membership", "raft-faults", "episode-failed", "episodes-run"];
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Faults {

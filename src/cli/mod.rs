@@ -58,6 +58,7 @@ mod transactions;
 mod verify;
 pub mod watching;
 mod when;
+mod workload;
 mod ycsb;
 
 pub use ::plan::times::parse_ms;

@@ -8,9 +8,10 @@ use super::{
     server_settings::{of_run, warn},
     shape::ShapeArgs,
     suggested::fault_parser,
-    target::TargetArgs,
+    target::{TargetArgs, TargetName},
     transactions::TransactionArgs,
     watching::WatchingArgs,
+    workload::Workload,
 };
 use crate::failure::{Exit, Failure};
 use clap::{Args, ValueEnum};
@@ -105,7 +106,7 @@ pub struct TestArgs {
     /// Without this flag, the standard test adds CAS, deletes, scans and batches on a few more keys.
     #[arg(long, value_enum, help_heading = "Workload")]
     #[arg(value_name = "NAME")]
-    pub workload: Option<WorkloadName>,
+    pub workload: Option<Workload>,
     /// Run short episodes of a few transactions, with every request scheduled from the seed
     ///
     /// They replace the workload and the faults, and failures are shrunk to a few requests. The
@@ -273,20 +274,36 @@ impl TestArgs {
         Ok(given)
     }
 
+    /// Rejects what `--workload admin` cannot have, before any target is looked at.
+    pub fn check_admin(&self) -> Result<(), Failure> {
+        Err(Failure::usage(match () {
+            () if self.workload != Some(Workload::Admin) => return Ok(()),
+            () if self.target.target != TargetName::Binaries => kind::ADMIN_NEEDS_BINARIES,
+            () if self.raft_faults || self.keys.or(self.rate).or(self.rotate_keys).is_some() => {
+                "--workload admin has no keys: omit --keys, --rate, --rotate-keys and --raft-faults"
+            }
+            () => return Ok(()),
+        }))
+    }
+
     /// Returns what the flags ask for, apart from the target.
     pub fn request(&self) -> Result<Request, Failure> {
+        self.check_admin()?;
         let mut it = Request::of(self.given()?);
         it.kind = match (self.interleave, self.raft_faults) {
             (true, true) => return Err(Failure::usage("omit --interleave or --raft-faults")),
             (true, _) => match self.workload {
-                Some(WorkloadName::Register) => Some(&kind::RAW_SEQUENCES),
-                Some(WorkloadName::TxnRegister) | None => Some(&kind::INTERLEAVINGS),
+                Some(Workload::Data(WorkloadName::Register)) => Some(&kind::RAW_SEQUENCES),
+                Some(Workload::Data(WorkloadName::TxnRegister)) | None => {
+                    Some(&kind::INTERLEAVINGS)
+                }
                 Some(_) => {
                     return Err(Failure::usage(
                         "--interleave takes --workload register or txn-register",
                     ));
                 }
             },
+            _ if self.workload == Some(Workload::Admin) => Some(&kind::ADMIN),
             (_, true) => Some(&kind::RAFT_FAULTS),
             _ => None,
         };

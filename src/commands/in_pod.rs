@@ -31,7 +31,10 @@ struct Flags<'a> {
 
 fn flags(command: &mut Command) -> Result<Option<Flags<'_>>, Failure> {
     let (target, runs_dir, source) = match command {
-        Command::Test(it) => (it.target.kubernetes()?, &mut it.runs_dir, None),
+        Command::Test(it) => {
+            it.check_admin()?;
+            (it.target.kubernetes()?, &mut it.runs_dir, None)
+        }
         Command::Scenario(it) => (it.target.kubernetes()?, &mut it.runs_dir, None),
         Command::TargetCheck(it) => (it.target.kubernetes()?, &mut it.runs_dir, None),
         Command::Replay(it) => (it.named.kubernetes(), &mut it.runs_dir, Some(&mut it.run)),

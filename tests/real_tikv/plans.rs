@@ -40,11 +40,17 @@ plans! {
     key_ttl_panic
     leader_read_behind_follower
     lookup_lock_panic
+    memory_engine_blocks_restart
     memory_lock_after_gc
+    online_duration_truncated
     overlapped_rollback
+    pd_drops_unmatched_rule
     pd_power_failure
+    pd_stale_default_rule
+    pd_zero_interval_panic
     prewrite_after_commit
     prewrite_after_rollback
+    profiling_sample_panic
     range_delete_drops_files
     range_delete_old_versions
     raw_cf_panic
@@ -55,9 +61,12 @@ plans! {
     scan_mvcc_panic
     shared_lock_on_primary
     shared_locks_panic
+    titan_section_defaults
+    ttl_interval_panic
     unchecked_async_commit
     value_after_rollback
     write_after_import
+    zero_blocks_restart
 }
 
 fn bug_of(plan: &str) -> &'static known::KnownBug<'static> {

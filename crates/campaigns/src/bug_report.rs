@@ -29,6 +29,8 @@ const FILE: &str = "bug-report.md";
 /// The name of the file with the result of shrinking.
 pub const SMALLEST_PLAN: &str = earlier_rounds::SMALLEST_PLAN;
 const STEPS: &str = "Steps to reproduce";
+const COMMANDS: &str = "Run these on a new cluster. `$PD` is PD's current leader, `$TIKV` the first \
+    store's status address, and `$STORE1` its id. That store needs a `--config` file of its own.";
 /// The number of lines quoted from each log, and the number of characters from each line.
 const LOG_LINES_MAX: usize = 3;
 const LINE_CHARS_MAX: usize = 400;
@@ -204,6 +206,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
             it.severity.name()
         );
         let numbers = match it.setup {
+            _ if !it.commands.is_empty() => "Stores are numbered in the order of their start.",
             Some(_) => "Keys are numbered in their order, and values by the write that made them.",
             None => "Timestamps are small numbers in the order of the real ones.",
         };
@@ -211,6 +214,13 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
             "Each request returned before the next was sent, unless its line says otherwise. {numbers}"
         );
         parts.push(section(&heading, &introduction, &report::finding_lines(it, form)));
+        if !it.commands.is_empty() {
+            parts.push(section(
+                &format!("Commands for finding {}", it.number),
+                COMMANDS,
+                &it.commands,
+            ));
+        }
     }
     let meaning = |name| known::named(name).map(|bug| format!("{name}: {}", bug.meaning));
     let known: Vec<String> =

@@ -3,6 +3,8 @@
 //! The crate `episodes` generates and executes them. The hidden items are for that crate alone.
 
 #[doc(hidden)]
+pub mod admin;
+#[doc(hidden)]
 pub mod episode;
 #[doc(hidden)]
 pub mod method;

@@ -72,6 +72,10 @@ pub struct FindingReport {
     pub sequence: Vec<SequenceRow>,
     /// The MVCC records of each key at the end.
     pub records: BTreeMap<String, String>,
+    /// For administration, the episode as the lines of a shell script.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub commands: Vec<String>,
 }
 
 /// The work of a search.
@@ -217,6 +221,7 @@ impl Finding {
             first_after_ms: self.first_after_ms,
             regions: keys.zip(self.episode.regions.iter().copied()).collect(),
             setup: None,
+            commands: Vec::new(),
             records: records.map(|(key, it)| (key.to_string(), sequence::records(it))).collect(),
         }
     }

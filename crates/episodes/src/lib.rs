@@ -5,10 +5,12 @@
 //! [`Testbed`] and records a trace. `check` compares the trace with the keys' MVCC records, `known`
 //! names the cause of a violation, and `search` generates episodes and shrinks those that fail.
 //!
-//! The module `raw` does the same for sequences of raw calls.
+//! The module `raw` does the same for sequences of raw calls, and `admin` for an operator's changes.
 //!
 //! All effects go through the testbed. This crate has no socket, clock or file.
 
+#[doc(hidden)]
+pub mod admin;
 mod check;
 mod finding;
 mod known;

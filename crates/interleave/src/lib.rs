@@ -9,8 +9,9 @@
 //! clock it stands still and counts up by one, so equal timestamps are as repeatable as any step.
 //! All timestamps come from PD, and no store ever sees one from the future.
 //!
-//! `raw` is the testbed of raw sequences, which needs no gate.
+//! `raw` and `admin` are the testbeds of raw sequences and of administration, which need no gate.
 
+mod admin;
 mod clients;
 mod cluster;
 mod compat;
@@ -20,6 +21,8 @@ mod raw;
 mod stores;
 mod testbed;
 
+#[doc(hidden)]
+pub use admin::{Ports, run as run_admin};
 pub use compat::run;
 #[doc(hidden)]
 pub use raw::run as run_raw_sequences;

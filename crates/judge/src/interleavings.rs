@@ -13,7 +13,7 @@ use crate::{
     excuses::{Claim, Premise},
     traffic::Window,
 };
-use episodes::{Finding, FindingReport, Severity, Totals, raw::RawFinding};
+use episodes::{Finding, FindingReport, Severity, Totals, admin::AdminFinding, raw::RawFinding};
 use findings::{Kind, Requested, Status, Subject, Topic};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 use serde::{Deserialize, Serialize};
@@ -23,6 +23,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const HEADER_FIELD: &str = "interleave";
 const FAILED: &str = "episode-failed";
 const RAW_FAILED: &str = "sequence-failed";
+pub(crate) const ADMIN_FAILED: &str = "admin-failed";
 const RUN: &str = "episodes-run";
 /// Earlier releases counted an episode whose region change never happened as abandoned, with this
 /// reason.
@@ -31,6 +32,9 @@ const NO_REGION_CHANGE: &str = "PD did not change the region";
 pub const INTERLEAVINGS: &str = "interleavings";
 /// Its name for raw sequences, and the header field that marks their history.
 pub const RAW_SEQUENCES: &str = "raw-sequences";
+/// The same for administration.
+#[doc(hidden)]
+pub const ADMIN_SEARCH: &str = "workload-admin";
 
 /// What interleavings tested and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,8 +59,12 @@ pub fn raw_finding_events(finding: &RawFinding) -> [What; 2] {
     events(RAW_FAILED, finding)
 }
 
-/// Returns true for a history of raw sequences, which has their totals instead of operations.
-pub(crate) fn is_raw(header: &Header) -> bool {
+/// Returns true for a history that has the totals of its episodes instead of operations.
+pub(crate) fn lacks_operations(header: &Header) -> bool {
+    is_raw(header) || header.fields.contains_key(ADMIN_SEARCH)
+}
+
+fn is_raw(header: &Header) -> bool {
     header.fields.contains_key(HEADER_FIELD) && header.fields.contains_key(RAW_SEQUENCES)
 }
 
@@ -65,7 +73,7 @@ pub fn totals_events(totals: &Totals) -> [What; 2] {
     events(RUN, totals)
 }
 
-fn events(name: &str, value: &impl Serialize) -> [What; 2] {
+pub(crate) fn events(name: &str, value: &impl Serialize) -> [What; 2] {
     let event = |value| FaultEvent::read(name.to_owned(), value);
     let value = serde_json::to_value(value).unwrap_or_default();
     [What::FaultInvoke(event(serde_json::json!({}))), What::FaultComplete(event(value))]
@@ -75,7 +83,7 @@ fn events(name: &str, value: &impl Serialize) -> [What; 2] {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct InterleavingFinder {
     is_expected: bool,
-    is_raw: bool,
+    name: &'static str,
     totals: Option<Totals>,
     findings: BTreeMap<u32, Vec<FindingReport>>,
     /// When each of them was last recorded.
@@ -84,9 +92,11 @@ pub(crate) struct InterleavingFinder {
 
 impl InterleavingFinder {
     pub(crate) fn of(header: &Header) -> Self {
+        let is_admin = header.fields.contains_key(ADMIN_SEARCH);
+        let of_keys = if is_raw(header) { RAW_SEQUENCES } else { INTERLEAVINGS };
         Self {
-            is_expected: header.fields.contains_key(HEADER_FIELD),
-            is_raw: is_raw(header),
+            is_expected: is_admin || header.fields.contains_key(HEADER_FIELD),
+            name: if is_admin { ADMIN_SEARCH } else { of_keys },
             ..Self::default()
         }
     }
@@ -94,11 +104,13 @@ impl InterleavingFinder {
 
 impl Check for InterleavingFinder {
     fn name(&self) -> &'static str {
-        if self.is_raw { RAW_SEQUENCES } else { INTERLEAVINGS }
+        self.name
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, HEADER_FIELD, "the end of every episode")
+        [HEADER_FIELD, ADMIN_SEARCH]
+            .iter()
+            .find_map(|it| announced(header, it, "the end of every episode"))
     }
 
     fn reads_operations(&self) -> bool {
@@ -134,6 +146,13 @@ impl Check for InterleavingFinder {
                     RawFinding::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?;
                 self.findings.insert(finding.number(), finding.reports().map_err(malformed)?);
                 self.recorded_ns.insert(finding.number(), event.time_ns);
+            }
+            ADMIN_FAILED => {
+                let finding = AdminFinding::deserialize(it.value())
+                    .map_err(|it| malformed(it.to_string()))?;
+                self.findings
+                    .insert(finding.number, Vec::from_iter(finding.report().map_err(malformed)?));
+                self.recorded_ns.insert(finding.number, event.time_ns);
             }
             _ => {}
         }
@@ -179,7 +198,7 @@ fn distinct(recorded: impl Iterator<Item = Vec<FindingReport>>) -> Vec<FindingRe
 }
 
 /// The registry decides later whether its cause excuses it on this version.
-fn finding(report: &FindingReport) -> findings::Finding {
+pub(crate) fn finding(report: &FindingReport) -> findings::Finding {
     let crash = report.crash.as_deref().map(crate::crashes::signature::of_quote);
     let mut finding = findings::Finding::new(Kind::Episode, &report.symptom, &report.sentence)
         .distinguished_by(report.known.as_ref().or(crash.as_ref()).unwrap_or(&report.symptom))

@@ -5,7 +5,7 @@
 use crate::{
     check::{Facts, OfFacts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
-    interleavings::is_raw,
+    interleavings::lacks_operations,
     traffic::OutcomeCounts,
 };
 use histories::Header;
@@ -20,7 +20,7 @@ pub const MODES_FIELD: &str = "modes";
 
 pub(crate) const TRAFFIC: OfFacts = OfFacts {
     name: "traffic",
-    obliged: |header| (!is_raw(header)).then_some("successful operations"),
+    obliged: |header| (!lacks_operations(header)).then_some("successful operations"),
     outcome: traffic,
 };
 
@@ -43,7 +43,7 @@ pub(crate) const MODES: OfFacts = OfFacts {
 };
 
 fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
-    if is_raw(header) {
+    if lacks_operations(header) {
         return Outcome::default();
     }
     let (mut reasons, ok) = (Vec::new(), traffic.ok_before_probe());

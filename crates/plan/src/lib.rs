@@ -326,6 +326,7 @@ impl Plan {
             let own: Vec<&str> = (self.kind().settings)(&self.config)
                 .into_iter()
                 .chain(PROMPT_PD.into_iter().filter(|_| hastens_pd))
+                .chain(self.is_round().then_some(kind::admin::OWN_FILE))
                 .chain(self.read_path_settings())
                 .chain(self.liveness_settings())
                 .chain(hastens_feed.then_some(change_feed::SETTING))

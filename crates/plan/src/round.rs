@@ -13,19 +13,33 @@ const CALM_MS: u64 = 1_000;
 pub(crate) struct Round {
     /// The beginning of the keys of all rounds.
     prefix: String,
+    /// True if an operator makes harmless changes to the cluster during this round.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    admin: bool,
 }
 
 impl Plan {
     /// Makes the plan one of the rounds whose keys begin with this prefix.
     #[doc(hidden)]
     pub fn make_round(&mut self, prefix: String) {
-        self.round = Some(Round { prefix });
+        self.round = Some(Round { prefix, admin: false });
     }
 
     /// Returns true if its cluster keeps the data of earlier rounds, and is audited afterwards.
     #[doc(hidden)]
     pub fn is_round(&self) -> bool {
         self.round.is_some()
+    }
+
+    /// Adds an operator to a round.
+    #[doc(hidden)]
+    pub fn administer_round(&mut self) {
+        self.round.iter_mut().for_each(|it| it.admin = true);
+    }
+
+    #[doc(hidden)]
+    pub fn is_administered_round(&self) -> bool {
+        self.round.as_ref().is_some_and(|it| it.admin)
     }
 
     /// The beginning of the keys of all rounds on its cluster.
@@ -55,6 +69,10 @@ impl Plan {
             return Err(PlanError::Config(
                 "round: only a cluster that the tester starts can have rounds".into(),
             ));
+        }
+        if self.is_administered_round() {
+            crate::kind::admin::check_administered(&self.config.target)
+                .map_err(PlanError::Config)?;
         }
         Ok(())
     }

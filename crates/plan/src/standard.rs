@@ -21,7 +21,7 @@ const RESIZED_REGIONS_MAX: u64 = 16;
 
 /// Settings that leave the CPU to the races. They slow down statistics and the detection of slow
 /// stores, which the test switches off in PD. A release that lacks one ignores it.
-const FRUGAL: [&str; 5] = [
+pub(crate) const FRUGAL: [&str; 5] = [
     "server.inspect-network-interval=0s",
     "raftstore.inspect-interval=1s",
     "raftstore.inspect-kvdb-interval=2s",

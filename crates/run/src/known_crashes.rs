@@ -179,7 +179,7 @@ mod tests {
 
     #[test]
     fn every_known_crash_has_a_trigger() {
-        // They need a debug build, or a fault, read path or raw call that no attached cluster gets.
+        // They need a debug build, or a fault or request that no attached cluster gets.
         let exempt = [
             "entry-cache-warm-up-panic",
             "pd-leveldb-manifest",
@@ -188,6 +188,12 @@ mod tests {
             "flashback-lock-panic",
             "key-ttl-panic",
             "raw-cf-panic",
+            "ttl-interval-panic",
+            "titan-section-defaults",
+            "profiling-sample-panic",
+            "memory-engine-blocks-restart",
+            "zero-blocks-restart",
+            "pd-zero-interval-panic",
         ];
         let crashes = known::REGISTRY.iter().filter(|it| it.severity == findings::Severity::Crash);
         assert_eq!(

@@ -54,10 +54,12 @@ fn with_environment(command: clap::Command) -> clap::Command {
 
 /// Gives a flag of `test` the values that the kinds of run imply for it.
 pub fn with_implied(arg: Arg) -> Arg {
-    plan::kind::ALL.iter().fold(arg, |arg, kind| {
-        let implied = kind.implies.iter().find(|(flag, _)| arg.get_long() == Some(flag));
+    plan::kind::all().fold(arg, |arg, kind| {
+        let names = arg.get_long_and_visible_aliases().unwrap_or_default();
+        let implied = kind.implies.iter().find(|(flag, _)| names.contains(flag));
         let Some((flag, (_, value))) = kind.flag.zip(implied) else { return arg };
-        arg.default_value_if(leaked(flag.replace('-', "_")), "true", *value)
+        let (flag, given) = flag.split_once(' ').unwrap_or((flag, "true"));
+        arg.default_value_if(leaked(flag.replace('-', "_")), given, *value)
     })
 }
 

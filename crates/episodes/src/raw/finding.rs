@@ -73,6 +73,7 @@ impl RawFinding {
     fn report_of(&self, model: &Model<'_>, violation: &Violation) -> FindingReport {
         let (symptom, guarantee) = violation.symptom.words();
         FindingReport {
+            commands: Vec::new(),
             number: self.number,
             severity: violation.symptom.severity(),
             symptom: symptom.into(),

@@ -51,6 +51,14 @@ pub trait Observer {
     #[doc(hidden)]
     fn found_raw(&mut self, _finding: &crate::raw::RawFinding, _is_new: bool) {}
 
+    /// The same for a finding of administration.
+    #[doc(hidden)]
+    fn found_admin(&mut self, _finding: &crate::admin::AdminFinding, _is_new: bool) {}
+
+    /// An episode of administration has run.
+    #[doc(hidden)]
+    fn administered(&mut self, _trace: &crate::admin::Trace) {}
+
     /// A given episode has run, with these requests and responses.
     fn replayed(&mut self, _sequence: &[SequenceRow]) {}
 

@@ -96,4 +96,17 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("api-switch-hides-keys", Reading, MISUSE),
     ("api-switch-skips-keys", Search, Special("a mistaken switch to API V2")),
     ("ingest-tears-batch", Search, Defaults("an import concurrent with a batch")),
+    ("pd-stale-default-rule", Reading, Special("a change while placement rules are off")),
+    ("pd-drops-unmatched-rule", Reading, Defaults("a rule whose label no store has any more")),
+    ("online-duration-truncated", Experiment, Defaults("an online change of a short duration")),
+    ("ttl-interval-panic", Experiment, Defaults("one online change")),
+    (
+        "titan-section-defaults",
+        Experiment,
+        Special("a Titan setting outside the default column family"),
+    ),
+    ("profiling-sample-panic", Experiment, NotCounted("Only in builds without heap profiling")),
+    ("memory-engine-blocks-restart", Experiment, NotCounted("Needs contradictory values")),
+    ("zero-blocks-restart", Experiment, NotCounted("Needs an absurd value")),
+    ("pd-zero-interval-panic", Experiment, NotCounted("Needs an absurd value")),
 ];

@@ -3,7 +3,7 @@
 //!
 //! A first version is the first release whose source has the faulty code. A bug without a matcher
 //! cannot be told from others by its findings, so it excuses nothing. The causes of traced bugs are
-//! recognised in `episodes::known`, `episodes::raw` and `judge::known`.
+//! recognised in `episodes::known`, `episodes::raw`, `episodes::admin` and `judge::known`.
 
 use super::{Affected, KnownBug, Matcher};
 use crate::{
@@ -596,6 +596,99 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
             ..tikv_from("7.5.7")
         },
         upstream: Some("https://github.com/tikv/tikv/issues/19891"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-stale-default-rule",
+        meaning: "PD can show one number of replicas, while its default rule has another",
+        cause: "Switching placement rules on keeps the stored default rule, whatever the \
+                replication settings have become",
+        severity: WrongData,
+        affected: PD,
+        workaround: Some("Change the replication settings only while placement rules are on"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-drops-unmatched-rule",
+        meaning: "A new leader of PD deletes a placement rule that no store matches at that moment",
+        cause: "Loading a rule validates it like a new one, and deletes it if that fails",
+        severity: WrongData,
+        affected: PD,
+        upstream: Some("https://github.com/tikv/pd/issues/9602"),
+        workaround: Some("Check the rules after relabelling or removing stores"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "online-duration-truncated",
+        meaning: "Setting raft-write-wait-duration to 40us online sets it to zero until the next restart",
+        cause: "An online change carries its duration in whole milliseconds",
+        severity: WrongData,
+        affected: TIKV,
+        upstream: Some("https://github.com/tikv/tikv/pull/19983"),
+        workaround: Some("Change durations below a millisecond in the file, and restart"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "ttl-interval-panic",
+        meaning: "Changing ttl-check-poll-interval online crashes a store that has TTL off",
+        cause: "The change is sent to a worker that is started only with TTL, and the error is \
+                unwrapped",
+        severity: Crash,
+        affected: TIKV,
+        workaround: Some("Change it only on stores with storage.enable-ttl"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "titan-section-defaults",
+        meaning: "After an online change of a Titan setting of writecf, the store cannot start again",
+        cause: "Once the file has a titan section for a column family, its blob-run-mode \
+                defaults to normal instead of read-only",
+        severity: Crash,
+        affected: TIKV,
+        workaround: Some("Add blob-run-mode = \"read-only\" to that section of the file"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "profiling-sample-panic",
+        meaning: "Changing the heap profiler's sample rate online crashes a store that has no profiler",
+        cause: "The allocator's error is unwrapped",
+        severity: Crash,
+        affected: TIKV,
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "memory-engine-blocks-restart",
+        meaning: "A store accepts thresholds of the in-memory engine with which it cannot start again",
+        cause: "The store keeps the engine off and skips its validation, but writes to its file \
+                that it is on",
+        severity: Crash,
+        affected: TIKV,
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "zero-blocks-restart",
+        meaning: "A store accepts zero for a size or a number of threads, and then cannot start again",
+        cause: "Neither backup.io-thread-size nor coprocessor.region-split-size is checked for \
+                zero",
+        severity: Crash,
+        affected: TIKV,
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-zero-interval-panic",
+        meaning: "PD accepts zero for an interval, and then crashes",
+        cause: "The interval reaches a ticker unchecked",
+        severity: Crash,
+        affected: PD,
         matcher: TRACED,
         ..BLANK
     },

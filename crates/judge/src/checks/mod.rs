@@ -43,6 +43,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(vacuity::MODES),
         Box::new(internals::CHECK),
         Box::new(InterleavingFinder::of(header)),
+        Box::new(crate::admin::AdminCheck::of(header)),
         Box::new(observers::ReportFinder::of_raft_faults(header)),
         Box::new(observers::ReportFinder::of_read_paths(header)),
         Box::new(progress::LivenessCheck::default()),

@@ -171,6 +171,18 @@ pub(crate) fn transaction(at_s: u64, step: &str, value: &str) -> Vec<Value> {
     pair(at_s, &0.into(), "txn", &Value::Null, [of(invoked), of(value.into())])
 }
 
+fn admin() -> Sample {
+    let trace = |at_s, seen: u32| {
+        let entry = json!({
+            "step": { "changes": [{ "item": "tikv.a", "value": 2 }] },
+            "replies": [{ "status": 200 }], "read": ["tikv"], "changed": { "tikv.a": seen }
+        });
+        nemesis(at_s, "admin", json!({ "first": { "tikv.a": 1 }, "entries": [entry] }))
+    };
+    let complete = Run::new(json!({ "admin": true }), &[&trace(490, 2)]);
+    Sample { check: "admin", complete, others: traffic(), violation: trace(491, 3) }
+}
+
 fn client() -> Sample {
     let report =
         |at_s, it| nemesis(at_s, "client-recovery", json!({ "client": "c", "recovery": it }));
@@ -200,7 +212,7 @@ fn scenario() -> Sample {
 /// Returns one sample for each check.
 pub(crate) fn all() -> &'static [Sample] {
     static ALL: LazyLock<Vec<Sample>> =
-        LazyLock::new(|| made().into_iter().chain([client(), expiry()]).collect());
+        LazyLock::new(|| made().into_iter().chain([admin(), client(), expiry()]).collect());
     &ALL
 }
 

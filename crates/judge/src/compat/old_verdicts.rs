@@ -110,6 +110,7 @@ fn of_reason(reason: &str, judgement: &Judgement) -> Finding {
             crate::checks::expiry::NAME,
             crate::majority::NAME,
             crate::audit::NAME,
+            crate::admin::NAME,
         ],
     ) {
         let mut finding = observers::violation(name, sentence.into());

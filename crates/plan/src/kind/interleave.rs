@@ -60,6 +60,10 @@ pub struct Interleave {
     /// The raw sequences to run, instead of those that the seed generates.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sequences: Vec<Sequence>,
+    /// Present for `--workload admin`: its episodes, or none if the seed generates them.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub admin: Option<Vec<Vec<episode_format::admin::Step>>>,
     /// True if a search of raw sequences keeps to API V1, instead of taking each format in turn.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_api_v1: bool,

@@ -1,6 +1,7 @@
 //! The kinds of run, and what each needs and allows. Other code reads a [`Kind`]'s fields, and never
 //! asks which one it is. The crate `run` has the driver of each.
 
+pub(crate) mod admin;
 mod compat;
 mod concurrent;
 mod interleave;
@@ -9,6 +10,8 @@ mod raw;
 #[cfg(test)]
 mod tests;
 
+#[doc(hidden)]
+pub use admin::{ADMIN, NEEDS_BINARIES as ADMIN_NEEDS_BINARIES};
 pub use concurrent::{SCENARIO, SCHEDULE};
 pub use interleave::{INTERLEAVINGS, Interleave};
 pub use raft::RAFT_FAULTS;
@@ -26,14 +29,20 @@ use run_directory::RunDirectory;
 /// The most episodes in a plan.
 const EPISODES_MAX: usize = 1_000;
 
-/// All kinds.
+/// The kinds that were released with this list, whose length is a part of its type.
 pub const ALL: [&Kind; 5] = [&SCHEDULE, &SCENARIO, &INTERLEAVINGS, &RAW_SEQUENCES, &RAFT_FAULTS];
+
+/// All kinds.
+#[doc(hidden)]
+pub fn all() -> impl Iterator<Item = &'static Kind> {
+    ALL.into_iter().chain([&ADMIN])
+}
 
 /// A kind of run.
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Kind {
-    /// Its flag of `test`. This also names the header field that promises its evidence.
+    /// Its flag of `test`, with any value. This also names the header field that promises its evidence.
     pub flag: Option<&'static str>,
     /// The values that its flag gives to other flags.
     pub implies: &'static [(&'static str, &'static str)],
@@ -92,6 +101,7 @@ pub enum Contents<'a> {
     Interleavings(&'a Interleave),
     RawSequences(&'a Interleave),
     RaftFaults(&'a RaftFaults),
+    Admin(&'a Interleave),
 }
 
 /// How a failing plan becomes smaller.
@@ -124,6 +134,7 @@ impl Plan {
             Contents::Interleavings(_) => &INTERLEAVINGS,
             Contents::RawSequences(_) => &RAW_SEQUENCES,
             Contents::RaftFaults(_) => &RAFT_FAULTS,
+            Contents::Admin(_) => &ADMIN,
         }
     }
 
@@ -133,6 +144,7 @@ impl Plan {
     pub fn with_one_episode(&self) -> Self {
         match self.contents() {
             Contents::RawSequences(_) => self.with_sequences(vec![Sequence::default()]),
+            Contents::Admin(_) => self.with_admin_episodes(vec![Vec::new()]),
             _ => self.with_episodes(vec![Episode::default()]),
         }
     }
@@ -141,6 +153,7 @@ impl Plan {
     pub fn contents(&self) -> Contents<'_> {
         match (&self.raft_faults, &self.interleave, &self.scenario) {
             (Some(it), ..) => Contents::RaftFaults(it),
+            (_, Some(it), _) if it.admin.is_some() => Contents::Admin(it),
             (_, Some(it), _) if self.config.workload.name == WorkloadName::Register => {
                 Contents::RawSequences(it)
             }

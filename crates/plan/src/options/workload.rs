@@ -22,6 +22,10 @@ const RATE_PER_REGION: u64 = 8;
 
 pub(super) const OPTIONS: &[Declaration] = &[
     Declaration {
+        get: |plan| match plan.kind().flag.and_then(|it| it.strip_prefix("workload ")) {
+            Some(kind) => json!(kind),
+            None => json!(plan.config.workload.name),
+        },
         // The flag turns the standard test's contended keys off.
         printed: |plan| Printed::always_if(plan.standard().is_some_and(|it| !it.contended_keys)),
         ..field!("--workload", config.workload.name, |it, plan| {

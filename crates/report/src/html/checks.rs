@@ -80,6 +80,8 @@ fn requirement(it: &Coverage) -> String {
         "replicas" => "All replicas of a region hold the same data.",
         "interleavings" => "Transactions stay atomic and isolated in each order of requests tried.",
         "raw-sequences" => "Every raw call agrees with a model, through all background work.",
+        "admin" => "An operator's change reads back, stays, and changes nothing unrelated.",
+        "workload-admin" => "Changes and servers survive restarts and elections in each episode.",
         "raft-faults" => "The stores' messages keep Raft's invariants.",
         "read-paths" => "Each read path returns the data that was committed at its timestamp.",
         "liveness" => "Regions with a majority fail over and recover within their bounds.",

@@ -18,7 +18,9 @@ pub fn html(interleavings: &Interleavings) -> Markup {
                 }
             }
         } }
-        @if let Some(setup) = &finding.setup {
+        @if !finding.commands.is_empty() {
+            p.dim { "bug-report.md has these steps as curl commands." }
+        } @else if let Some(setup) = &finding.setup {
             p.dim { (setup) ". Keys are numbered in their order, and values by their writes." }
         } @else {
             p.dim {

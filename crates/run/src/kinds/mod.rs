@@ -5,6 +5,7 @@
 //! final reads from `concurrent`.
 
 mod activity;
+mod admin;
 mod client;
 mod concurrent;
 mod interleavings;
@@ -32,6 +33,7 @@ pub(crate) fn driver(plan: &Plan) -> Box<dyn Driver + Send> {
         Contents::Scenario(it) => Box::new(it.clone()),
         Contents::Interleavings(it) => Box::new(interleavings::Interleavings(it.clone())),
         Contents::RawSequences(it) => Box::new(raw_sequences::RawSequences(it.clone())),
+        Contents::Admin(it) => Box::new(admin::Admin(it.clone())),
         Contents::RaftFaults(it) => Box::new(it.clone()),
     }
 }

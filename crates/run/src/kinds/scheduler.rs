@@ -1,4 +1,4 @@
-//! What the drivers of interleavings and of raw sequences share.
+//! What the drivers of interleavings, raw sequences and administration share.
 //!
 //! The scheduler blocks, so it has a thread of its own. Meanwhile this watches for interrupts and
 //! for servers that exit. Each finding goes into the history, and gets a plan that repeats it.
@@ -9,7 +9,11 @@ use crate::{
     session::{Session, save_finding},
 };
 use checker::Verdict;
-use episodes::{Finding, FindingReport, Observer, SequenceRow, Totals, raw::RawFinding};
+use episodes::{
+    Finding, FindingReport, Observer, SequenceRow, Totals,
+    admin::{AdminFinding, Trace},
+    raw::RawFinding,
+};
 use histories::What;
 use judge::{
     ended_early::{EndedEarly, Why},
@@ -160,6 +164,19 @@ impl Observer for Findings {
         if is_new && let Some(report) = finding.reports().unwrap_or_default().first() {
             self.announce(report);
         }
+    }
+
+    fn found_admin(&mut self, finding: &AdminFinding, is_new: bool) {
+        self.record(judge::admin::finding_events(finding));
+        let steps = finding.trace.steps();
+        self.save(finding.number, &self.plan.with_admin_episodes(vec![steps.clone()]), steps.len());
+        if is_new && let Ok(Some(report)) = finding.report() {
+            self.announce(&report);
+        }
+    }
+
+    fn administered(&mut self, trace: &Trace) {
+        self.recording.nemesis_all(judge::admin::trace_events(trace));
     }
 
     fn replayed(&mut self, sequence: &[SequenceRow]) {

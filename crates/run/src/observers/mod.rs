@@ -2,6 +2,7 @@
 //!
 //! Each implements the steps of [`Observer`] that it needs, and has a place in [`Observers::begin`].
 
+mod admin;
 mod audit;
 mod change_feed;
 pub(crate) mod cluster_samples;
@@ -96,6 +97,7 @@ impl<'a> Observers<'a> {
         let monitor = liveness.as_ref().map(|it| Arc::clone(&it.monitor));
         let paths = path_readers::ReadPaths::new(session, monitor.clone());
         let audit = audit::Audit::begin(session, monitor.clone()).boxed().await;
+        let operator = admin::Operator::begin(session).boxed().await;
         let memberships = if memberships::are_needed(session.stage.plan) {
             let timing = match &monitor {
                 Some(monitor) => monitor.timing(),
@@ -115,6 +117,7 @@ impl<'a> Observers<'a> {
             .with(feed)
             .with(Some(paths))
             .with(inspection)
+            .with(operator)
             .with(audit)
             .with(Some(timestamps)))
     }

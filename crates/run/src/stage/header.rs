@@ -57,7 +57,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
         plan.checks_liveness().then_some("liveness"),
         compares_replicas(plan).then_some("replica-comparison"),
     ];
-    fields.extend(promised.into_iter().flatten().map(|name| (name.to_owned(), true.into())));
+    fields.extend(promised.into_iter().flatten().map(|name| (name.replace(' ', "-"), true.into())));
     if let Some(tolerated_ppm) = plan.exceeded_drift_ppm() {
         fields.insert(judge::clock_drift::HEADER_FIELD.into(), tolerated_ppm.into());
     }
@@ -111,6 +111,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         for (field, is_promised) in [
             (judge::FOLLOWER_READS, asks_followers && config.target.capabilities().real_tikv),
             (judge::audit::NAME, is_audited(self.plan) && self.plan.is_round()),
+            (judge::admin::NAME, self.plan.is_administered_round()),
             (promises::END_FIELD, true),
             (judge::client::FIELD, self.tests_client()),
             (
@@ -150,6 +151,11 @@ mod tests {
         assert_eq!(
             plan::kind::RAW_SEQUENCES.own_workload,
             Some(judge::interleavings::RAW_SEQUENCES)
+        );
+        assert_eq!(plan::kind::ADMIN.own_workload, Some(judge::admin::NAME));
+        assert_eq!(
+            plan::kind::ADMIN.flag,
+            Some(&*judge::interleavings::ADMIN_SEARCH.replace('-', " "))
         );
         assert_eq!(plan::kind::RAFT_FAULTS.flag, Some(judge::observers::RAFT_FAULTS));
     }

@@ -94,6 +94,7 @@ pub const INTERLEAVED: Load = Load {
 
 pub const RAW_SEQUENCES: Load =
     Load { workload: WorkloadName::Register, kind: &kind::RAW_SEQUENCES, ..INTERLEAVED };
+pub const ADMIN: Load = Load { kind: &kind::ADMIN, ..RAW_SEQUENCES };
 pub const INTERLEAVED_TABLES: Load = Load { read_paths: true, ..INTERLEAVED };
 pub const INTERLEAVED_FEED: Load = Load { change_feed: true, ..INTERLEAVED };
 

@@ -5,7 +5,7 @@
 
 use super::{
     loads::Load,
-    probes::{Batch, FIRST_PASS, Probe, Setup, has_rounds, is_default},
+    probes::{ADMIN, Batch, FIRST_PASS, Probe, Setup, has_rounds, is_default},
     rounds::{self, Keys},
 };
 use crate::{CampaignError, fuzz::Space};
@@ -78,8 +78,10 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
             return long_lived(cluster, space, &mut random);
         }
         // A cluster with more probes has more workloads to combine.
-        let weight = |it: &Batch| {
-            if it.probes[0].load.is_generated() { GENERATED_WEIGHT } else { it.probes.len() }
+        let weight = |it: &Batch| match &it.probes[0] {
+            first if first.name == ADMIN => 0,
+            first if first.load.is_generated() => GENERATED_WEIGHT,
+            _ => it.probes.len(),
         };
         let weighted = || FIRST_PASS.choose_weighted(&mut random, weight).ok();
         let like = fixed.or_else(weighted).unwrap_or(&FIRST_PASS[0]);
@@ -356,6 +358,9 @@ impl Step {
             let own = &plan.config.workload.prefix;
             let users = own.rsplit_once(ROUND_KEYS).map_or("", |it| it.0);
             plan.make_round(format!("{users}{ROUND_KEYS}"));
+            if self.round.is_some_and(|number| number.is_multiple_of(2)) {
+                plan.administer_round();
+            }
             super::overlaps::arrange(&mut plan);
         }
         super::stalls::add(&mut plan, &self.probe);

@@ -430,6 +430,10 @@ pub const FIRST_PASS: &[Batch] = &[
         setup: SMALL,
         probes: &[probe("control-groups", 20, loads::RAW_DURABLE, "freeze,memory-pressure")],
     },
+    Batch {
+        setup: Setup { stores: 2, pds: 3, stress: &[], ..SMALL },
+        probes: &[probe(ADMIN, 150, loads::ADMIN, "")],
+    },
 ];
 
 /// The probes that run only if they are named, each with one that sends the same operations under
@@ -459,7 +463,9 @@ pub const COVERED_BY_ROUNDS: [&str; 13] = [
 ];
 
 /// The probes of the faults that no round can have, and that random combinations draw elsewhere.
-const BESIDE_ROUNDS: [&str; 2] = ["rare-disk-faults", "control-groups"];
+const BESIDE_ROUNDS: [&str; 3] = ["rare-disk-faults", "control-groups", ADMIN];
+/// Only a target with rounds can run this probe.
+pub const ADMIN: &str = "admin";
 
 /// Returns true if a sweep of this target ends in rounds, and not in random combinations of probes.
 pub fn has_rounds(space: &Space) -> bool {

@@ -102,6 +102,10 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
         name if episodes::KNOWN_BUGS.iter().any(|it| it.name == name) => {
             search().with(&samples::episode(name))
         }
+        name if episodes::admin::known_bugs().any(|it| it == name) => {
+            let text = samples::recorded(&format!("episodes/recorded-admin/{name}.json"));
+            search().with(&nemesis(400, "admin-failed", serde_json::from_str(&text).expect(name)))
+        }
         name if bug.matcher.traced => {
             let text = samples::recorded(&format!("episodes/recorded-raw/{name}.json"));
             let finding = serde_json::from_str(&text).expect(name);

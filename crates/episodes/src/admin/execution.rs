@@ -1,0 +1,164 @@
+//! Executes the steps of one episode, and reads the servers' pages after each.
+
+use super::{
+    Bed, Change, Family, Reply, Server, Step, View,
+    listing::{Listing, NotReady},
+    model::Model,
+    trace::{End, Entry, Trace},
+    values::is_moderate,
+};
+use crate::Trouble;
+use serde_json::Value;
+use std::{collections::BTreeSet, time::Duration};
+
+pub(super) const BOTH: &[Server] = &[Server::Pd, Server::Store];
+const READY_WITHIN: Duration = Duration::from_secs(40);
+/// A new leader of PD loads its state piece by piece. So after a fault, and before a violation
+/// counts, the pages must stay the same for this long.
+const STABLE_FOR: Duration = Duration::from_millis(400);
+
+pub(super) struct Execution<'a> {
+    bed: &'a mut dyn Bed,
+    pub first: Listing,
+    pub model: Model,
+    pub trace: Trace,
+    pub untested: BTreeSet<String>,
+}
+
+impl From<Trouble> for End {
+    fn from(trouble: Trouble) -> Self {
+        match trouble {
+            Trouble::Crash(message) => Self::Crash(message),
+            other => Self::Abandoned(other.to_string()),
+        }
+    }
+}
+
+impl<'a> Execution<'a> {
+    pub fn begin(bed: &'a mut dyn Bed) -> Result<Self, Trouble> {
+        bed.renew()?;
+        let first = settled(bed, BOTH, |_| false).map_err(
+            |(End::Crash(why) | End::Silence(why) | End::Abandoned(why))| {
+                Trouble::Other(format!("a new cluster cannot be read: {why}"))
+            },
+        )?;
+        let trace = Trace { first: first.items.clone(), ..Trace::default() };
+        Ok(Self { bed, model: Model::of(&trace), trace, untested: first.untested.clone(), first })
+    }
+
+    pub fn elapsed(&self) -> Duration {
+        self.bed.now()
+    }
+
+    /// Returns false once the episode cannot go on.
+    pub fn take(&mut self, step: Step) -> bool {
+        if self.trace.end.is_none() {
+            self.trace.end = self.perform(step).err();
+        }
+        self.trace.end.is_none()
+    }
+
+    pub fn finish(mut self) -> Trace {
+        if self.trace.entries.last().is_some_and(|it| it.read.is_empty()) {
+            self.take(Step::default());
+        }
+        if !matches!(self.trace.end, Some(End::Crash(_)))
+            && let Err(exit) = self.bed.check_exits(true)
+        {
+            self.trace.end = Some(exit.into());
+        }
+        self.trace.pruned()
+    }
+
+    fn perform(&mut self, step: Step) -> Result<(), End> {
+        let request = |it: &Change| {
+            let why = format!("this cluster lacks {}, or {} does not suit it", it.item, it.value);
+            self.first.request(it).filter(|_| self.is_safe(it)).ok_or(End::Abandoned(why))
+        };
+        let requests = step.changes.iter().map(request).collect::<Result<Vec<_>, _>>()?;
+        self.bed.check_exits(step.fault == Some(super::Fault::RestartStore))?;
+        let at_ms = self.bed.now().as_millis() as u64;
+        let (replies, injected) = self.bed.perform(&requests, step.fault);
+        for (request, reply) in requests.iter().zip(&replies) {
+            let is_unknown = reply.status == 405 || reply.text.starts_with("404 page not found");
+            self.untested
+                .extend(is_unknown.then(|| format!("{} /{}", request.method, request.path)));
+        }
+        let servers: &[Server] = match &requests[..] {
+            // A store rejects most settings. Its next listing shows any effect of these too.
+            [only]
+                if step.fault.is_none()
+                    && only.server == Server::Store
+                    && replies[0].status >= 400 =>
+            {
+                &[]
+            }
+            [only] if step.fault.is_none() => &[only.server],
+            _ => BOTH,
+        };
+        let replies = replies.into_iter().map(Reply::shortened).collect();
+        let mut entry = Entry { at_ms, step, replies, ..Entry::default() };
+        let is_expected = |listing: &Listing| {
+            if listing.read.is_empty() {
+                return true;
+            }
+            entry.note(listing, &self.model.shown);
+            let mut model = self.model.clone();
+            model.observe(&entry);
+            entry.step.fault.is_none() && model.violations.len() == self.model.violations.len()
+        };
+        let listing =
+            injected.map_err(End::from).and_then(|()| settled(self.bed, servers, is_expected));
+        if listing.is_err() {
+            entry.note(&Listing::default(), &View::new());
+        }
+        self.model.observe(&entry);
+        self.trace.entries.push(entry);
+        self.untested.extend(listing?.untested);
+        Ok(())
+    }
+
+    fn is_safe(&self, Change { item, value }: &Change) -> bool {
+        !matches!(Family::of(item), Some(Family::Pd | Family::Tikv))
+            || self.first.items.get(item).is_some_and(|listed| is_moderate(value, listed))
+    }
+}
+
+impl Entry {
+    /// Records how a listing differs from the earlier ones.
+    pub fn note(&mut self, Listing { items, read, .. }: &Listing, shown: &View) {
+        let has_store = read.contains(&Family::Tikv);
+        // Most items are the store's, and telling the family of each would take too long.
+        let may_be_read = |it: &&String| has_store || Server::of(it) == Server::Pd;
+        let value = |view: &View, item: &str| view.get(item).cloned().unwrap_or(Value::Null);
+        let gone = shown.keys().filter(may_be_read).filter(|it| !items.contains_key(*it));
+        let differing = items.iter().filter(|it| shown.get(it.0) != Some(it.1)).map(|it| it.0);
+        self.changed = (differing.chain(gone))
+            .filter(|it| Family::of(it).is_some_and(|family| read.contains(&family)))
+            .filter(|it| value(items, it) != value(shown, it))
+            .map(|it| (it.clone(), value(items, it)))
+            .collect();
+        self.read.clone_from(read);
+    }
+}
+
+/// Reads the pages until they are as expected, or stay the same.
+fn settled(
+    bed: &mut dyn Bed,
+    servers: &[Server],
+    mut is_expected: impl FnMut(&Listing) -> bool,
+) -> Result<Listing, End> {
+    let (deadline, mut last) = (bed.now() + READY_WITHIN, None);
+    loop {
+        let is_late = bed.now() > deadline;
+        last = match Listing::read(bed.servers(), servers) {
+            Ok(it) if is_expected(&it) || last.as_ref() == Some(&it) => return Ok(it),
+            Err(NotReady { why, is_silent: true }) if is_late => return Err(End::Silence(why)),
+            Err(NotReady { why, .. }) if is_late => return Err(End::Abandoned(why)),
+            Ok(_) if is_late => return Err(End::Abandoned("the pages keep changing".into())),
+            listing => listing.ok(),
+        };
+        bed.check_exits(false)?;
+        bed.servers().sleep(STABLE_FOR);
+    }
+}

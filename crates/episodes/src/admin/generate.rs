@@ -1,0 +1,231 @@
+//! Draws the steps of an episode from what the servers list at that moment.
+//!
+//! A request takes milliseconds and a restart seconds, so an episode is a few *bursts* of many
+//! changes, each followed by faults. Settings come in turn, so that all are tried. Objects come from
+//! a few names, so that their changes meet.
+
+use super::{
+    Change, Family, Fault, Server, Step, View,
+    exceptions::{self, Allowance},
+    execution::Execution,
+    trace::Trace,
+    values,
+};
+use episode_format::admin::is_reserved;
+use rand::{
+    RngExt, SeedableRng,
+    seq::{IndexedRandom, SliceRandom},
+};
+use rand_chacha::ChaCha8Rng;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+const BURSTS: usize = 4;
+/// The draws of each kind in a burst.
+const BURST: [(Draw, usize); 6] = [
+    (Draw::Setting("tikv."), 120),
+    (Draw::Setting("pd."), 18),
+    (Draw::Setting("option."), 6),
+    (Draw::Placement, 20),
+    (Draw::Scheduler, 6),
+    (Draw::Store, 4),
+];
+/// PD has no page of the schedulers that it could run.
+const SCHEDULERS: [&str; 4] = ["shuffle-leader", "shuffle-region", "random-merge", "label"];
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Draw {
+    /// One whose name begins like this.
+    Setting(&'static str),
+    Placement,
+    Scheduler,
+    Store,
+    /// Changes of several clients at once, during a fault or none.
+    Race(Option<Fault>),
+    Fault(Fault),
+}
+
+pub(super) struct Generator {
+    random: ChaCha8Rng,
+    has_boundaries: bool,
+    /// How often each setting was sent, and those that a server has acknowledged.
+    pub tried: BTreeMap<String, u32>,
+    pub accepted: BTreeSet<String>,
+    /// The settings that may be written, with the first value that each had.
+    pub listed: View,
+    /// The items whose change may have ended a server.
+    avoided: BTreeSet<String>,
+}
+
+impl Generator {
+    pub fn new(seed: u64) -> Self {
+        let (tried, accepted, listed, avoided) = Default::default();
+        let random = ChaCha8Rng::seed_from_u64(seed);
+        Self { random, has_boundaries: false, tried, accepted, listed, avoided }
+    }
+
+    /// Returns the outline of the next episode.
+    pub fn episode(&mut self, has_elections: bool) -> Vec<Draw> {
+        // Boundaries often end an episode, so they wait until most settings had an ordinary value.
+        self.has_boundaries =
+            self.tried.len() * 10 > self.listed.len() * 9 && self.random.random_ratio(1, 3);
+        let mut all = Vec::new();
+        for left in (0..BURSTS).rev() {
+            let mut burst: Vec<_> = BURST.iter().flat_map(|&(it, count)| vec![it; count]).collect();
+            burst.shuffle(&mut self.random);
+            let elects = has_elections && self.random.random_bool(0.5);
+            let faults =
+                [Fault::RestartStore, if elects { Fault::Election } else { Fault::RestartPd }];
+            all.append(&mut burst);
+            // A race leaves its items in doubt, so races come last.
+            if left == 0 {
+                all.extend([None, None, Some(faults[0]), Some(faults[1])].map(Draw::Race));
+            } else {
+                all.extend(faults.map(Draw::Fault));
+            }
+        }
+        all
+    }
+
+    pub fn step(&mut self, draw: Draw, run: &Execution<'_>) -> Option<Step> {
+        match draw {
+            Draw::Fault(fault) => Some(fault.into()),
+            Draw::Race(fault) => {
+                let draws = [(); 4].map(|()| self.pick(&BURST).0);
+                let mut changes: Vec<_> =
+                    draws.iter().filter_map(|it| self.change(*it, run)).collect();
+                changes.sort_by(|a, b| a.item.cmp(&b.item));
+                changes.dedup_by(|a, b| a.item == b.item);
+                Some(Step { changes, fault })
+            }
+            _ => self.change(draw, run).map(Step::from),
+        }
+    }
+
+    pub fn learn(&mut self, trace: &Trace) {
+        let acknowledged = trace.entries.iter().flat_map(|it| it.acknowledged().map(|it| &it.item));
+        self.accepted.extend(acknowledged.filter(|it| self.listed.contains_key(*it)).cloned());
+    }
+
+    /// Leaves the items that fit these patterns alone from now on.
+    pub fn avoid(&mut self, patterns: impl IntoIterator<Item = String>) {
+        for pattern in patterns {
+            self.avoided.extend(self.listed.keys().filter(|it| super::fits(&pattern, it)).cloned());
+            self.avoided.insert(pattern);
+        }
+    }
+
+    /// Adds the settings of a view to those that are tried.
+    pub fn list(&mut self, view: &View) {
+        for (item, value) in view {
+            if !self.listed.contains_key(item)
+                && Family::of(item).is_some_and(Family::is_setting)
+                && !is_reserved(item)
+                && !exceptions::has(item, Allowance::Unpromised)
+            {
+                self.listed.insert(item.clone(), value.clone());
+            }
+        }
+    }
+
+    fn change(&mut self, draw: Draw, run: &Execution<'_>) -> Option<Change> {
+        let stores = run.first.ids.len().max(1);
+        let (store, now) = (self.random.random_range(1..=stores), &run.model.shown);
+        let toggled = |item: String, on: Value| {
+            let value = if run.model.value(&item).is_null() { on } else { Value::Null };
+            Change { item, value }
+        };
+        let change = match (draw, self.random.random_range(0..10)) {
+            (Draw::Setting(start), _) => self.setting(start, now, true)?,
+            (Draw::Placement, 0..3) => self.setting("pd.replication.", now, false)?,
+            (Draw::Placement, 3..6) => {
+                let item = format!("label.{store}.{}", self.pick(&["zone", "zone", "host"]));
+                Change::new(item, self.pick(&[Some("a"), Some("b"), Some("c"), None]))
+            }
+            (Draw::Placement, 6..9) => self.rule(now),
+            (Draw::Placement, _) => {
+                toggled("group.own".into(), json!({ "index": store, "override": store == 2 }))
+            }
+            (Draw::Scheduler, 0..5) => toggled(format!("eviction.{store}"), true.into()),
+            (Draw::Scheduler, _) => {
+                let listed = run.first.items.keys().filter(|it| it.starts_with("scheduler."));
+                let others = SCHEDULERS.map(|it| format!("scheduler.{it}-scheduler"));
+                toggled(self.pick(&listed.cloned().chain(others).collect::<Vec<_>>()), true.into())
+            }
+            // A removed store cannot start again, and only the first one is restarted.
+            (_, 0..2) if stores > 1 => toggled(format!("state.{stores}"), "removed".into()),
+            (_, 0..6) => {
+                let [leader, region] = [(); 2].map(|()| self.pick(&[0.5, 1.0, 2.0, 10.0]));
+                Change::new(
+                    format!("weight.{store}"),
+                    json!({ "leader": leader, "region": region }),
+                )
+            }
+            _ => {
+                let item = format!("limit.{store}.{}", self.pick(&["add-peer", "remove-peer"]));
+                Change::new(item, self.pick(&[5, 30, 200]))
+            }
+        };
+        let is_possible = change.check().is_ok() && run.first.request(&change).is_some();
+        (is_possible && !self.avoided.contains(&change.item)).then_some(change)
+    }
+
+    fn setting(&mut self, start: &str, now: &View, is_in_turn: bool) -> Option<Change> {
+        let all = self.listed.keys().filter(|it| it.starts_with(start));
+        // Most settings cannot change online, so one that was always rejected waits longer.
+        let turn = |item: &String| {
+            let wait = if self.accepted.contains(item) { 1 } else { 4 };
+            self.tried.get(item).filter(|_| is_in_turn).map_or(0, |times| times * wait)
+        };
+        let is_open = |it: &&String| {
+            let exists = || now.get(*it).is_some_and(|it| !it.is_null());
+            !self.avoided.contains(*it) && (start != "option." || exists())
+        };
+        let turns: Vec<_> = all.filter(is_open).map(|it| (turn(it), it)).collect();
+        let next = turns.iter().map(|it| it.0).min()?;
+        let due: Vec<_> = turns.iter().filter(|it| it.0 == next).collect();
+        let item = due.choose(&mut self.random)?.1.clone();
+        *self.tried.entry(item.clone()).or_default() += 1;
+        let first = &self.listed[&item];
+        let mut values = values::nearby(&item, &self.listed);
+        values.extend((!first.is_null()).then(|| first.clone()));
+        values.retain(|it| now.get(&item).is_none_or(|now| !values::same(it, now)));
+        let odds = if Server::of(&item) == Server::Pd { 10 } else { 40 };
+        let zero = values::zero(first)
+            .filter(|_| self.has_boundaries && self.random.random_ratio(1, odds));
+        let value =
+            zero.unwrap_or_else(|| values.choose(&mut self.random).unwrap_or(first).clone());
+        Some(Change { item, value })
+    }
+
+    fn rule(&mut self, now: &View) -> Change {
+        let mut rule = json!({ "role": "voter", "count": self.random.random_range(1..=3) });
+        if self.random.random_ratio(1, 3) {
+            rule["location_labels"] = json!(["zone", "host"]);
+            rule["isolation_level"] = self.pick(&["", "zone"]).into();
+        }
+        if self.random.random_ratio(1, 10) {
+            return Change::new("rule.pd.default", rule);
+        }
+        rule["role"] = self.pick(&["voter", "follower", "learner"]).into();
+        rule["index"] = self.pick(&[0, 0, 5]).into();
+        if self.random.random_ratio(1, 4) {
+            // The keys `a` and `b`, as TiKV encodes them.
+            rule["start_key"] = "6100000000000000f8".into();
+            rule["end_key"] = "6200000000000000f8".into();
+        }
+        let labels = now.iter().filter(|(item, it)| item.starts_with("label.") && !it.is_null());
+        if let Some((item, value)) = labels.collect::<Vec<_>>().choose(&mut self.random)
+            && let Some(op) = self.pick(&[Some("in"), Some("in"), Some("notIn"), None])
+        {
+            let key = item.rsplit('.').next();
+            rule["label_constraints"] = json!([{ "key": key, "op": op, "values": [value] }]);
+        }
+        let item = format!("rule.{}.{}", self.pick(&["pd", "own"]), self.pick(&["a", "b", "c"]));
+        Change::new(item, self.random.random_ratio(5, 6).then_some(rule))
+    }
+
+    fn pick<T: Clone>(&mut self, among: &[T]) -> T {
+        among[self.random.random_range(0..among.len())].clone()
+    }
+}

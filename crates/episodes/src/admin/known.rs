@@ -1,0 +1,164 @@
+//! Recognises the causes of known bugs in a trace. The registry decides whether they excuse it.
+
+use super::{
+    Change, Trace, View, fits,
+    model::{Symptom, Violation},
+    trace::Entry,
+    values::is_zero,
+};
+use serde_json::Value;
+
+pub(super) struct Cause {
+    /// Its name in the registry.
+    pub bug: &'static str,
+    symptoms: &'static [Symptom],
+    /// The items that it affects, or whose change ends a server.
+    pub items: &'static str,
+    holds: fn(&Case<'_>) -> bool,
+}
+
+/// A violation, and the entries up to the one that shows it.
+struct Case<'a> {
+    violation: &'a Violation,
+    first: &'a View,
+    entries: &'a [Entry],
+}
+
+const CAUSES: &[Cause] = &[
+    Cause {
+        bug: "pd-stale-default-rule",
+        symptoms: &[Symptom::Disagreement],
+        items: "pd.replication.*",
+        holds: |case| {
+            let mut last = case.entries.last().into_iter().flat_map(Entry::acknowledged);
+            last.any(|it| it.item == "pd.replication.enable-placement-rules")
+        },
+    },
+    Cause {
+        bug: "pd-drops-unmatched-rule",
+        symptoms: &[Symptom::Lost],
+        items: "rule.*",
+        holds: |case| case.violation.seen.is_null() && case.rule_lost_its_stores(),
+    },
+    Cause {
+        bug: "online-duration-truncated",
+        symptoms: &[Symptom::Ignored, Symptom::Lost],
+        items: "tikv.*",
+        holds: |Case { violation, .. }| {
+            let [sent, seen] = [&violation.expected, &violation.seen]
+                .map(|it| it.as_str().and_then(units::duration));
+            sent.zip(seen).is_some_and(|(sent, seen)| sent.as_millis() * 1_000 == seen.as_micros())
+        },
+    },
+    Cause {
+        bug: "profiling-sample-panic",
+        symptoms: &[Symptom::Crash],
+        items: "tikv.memory.profiling-sample-per-bytes",
+        holds: |case| case.says("MemProfilingNotEnabled"),
+    },
+    Cause {
+        bug: "ttl-interval-panic",
+        symptoms: &[Symptom::Crash],
+        items: "tikv.storage.ttl-check-poll-interval",
+        holds: |case| {
+            case.says("channel has been closed") && case.says("storage/config_manager.rs")
+        },
+    },
+    Cause {
+        bug: "titan-section-defaults",
+        symptoms: &[Symptom::Crash],
+        items: "tikv.rocksdb.writecf.titan.*",
+        holds: |case| case.says("writecf does not support enabling Titan"),
+    },
+    Cause {
+        bug: "titan-section-defaults",
+        symptoms: &[Symptom::Unrequested],
+        items: "tikv.*.titan.blob-run-mode",
+        holds: |case| {
+            let section = case.violation.item.trim_end_matches("blob-run-mode");
+            case.violation.seen == "normal" && case.sent().any(|it| it.item.starts_with(section))
+        },
+    },
+    Cause {
+        bug: "memory-engine-blocks-restart",
+        symptoms: &[Symptom::Crash],
+        items: "tikv.in-memory-engine.enable",
+        holds: |case| case.says("invalid configuration") && case.says("evict-threshold"),
+    },
+    Cause {
+        bug: "zero-blocks-restart",
+        symptoms: &[Symptom::Crash],
+        items: "tikv.backup.io-thread-size",
+        holds: |case| case.says("threads cannot be set to 0") && case.says("components/backup/"),
+    },
+    Cause {
+        bug: "zero-blocks-restart",
+        symptoms: &[Symptom::Crash],
+        items: "tikv.coprocessor.region-split-size",
+        holds: |case| case.says("log gc") && case.sent_zero("*.region-split-size"),
+    },
+    Cause {
+        bug: "pd-zero-interval-panic",
+        symptoms: &[Symptom::Crash],
+        items: "pd.schedule.patrol-region-interval pd.schedule.hot-regions-write-interval",
+        holds: |case| {
+            case.says("non-positive interval")
+                && case.sent_zero("*.patrol-region-interval *.hot-regions-write-interval")
+        },
+    },
+];
+
+/// The names of the bugs that are recognised here. One with several forms is repeated.
+pub fn known_bugs() -> impl Iterator<Item = &'static str> {
+    CAUSES.iter().map(|it| it.bug)
+}
+
+pub(super) fn cause(trace: &Trace, violation: &Violation) -> Option<&'static Cause> {
+    let entries = trace.entries.get(..=violation.entry)?;
+    let case = Case { violation, first: &trace.first, entries };
+    CAUSES.iter().find(|it| {
+        let has_item = match &*violation.item {
+            "" => case.sent().any(|change| fits(it.items, &change.item)),
+            item => fits(it.items, item),
+        };
+        it.symptoms.contains(&violation.symptom) && has_item && (it.holds)(&case)
+    })
+}
+
+impl Case<'_> {
+    fn sent(&self) -> impl Iterator<Item = &Change> {
+        self.entries.iter().flat_map(|it| &it.step.changes)
+    }
+
+    fn sent_zero(&self, items: &str) -> bool {
+        self.sent().any(|it| fits(items, &it.item) && is_zero(&it.value))
+    }
+
+    fn says(&self, text: &str) -> bool {
+        self.violation.seen.as_str().is_some_and(|it| it.contains(text))
+    }
+
+    /// Returns true if no store fitted the rule's constraint when the rule disappeared.
+    fn rule_lost_its_stores(&self) -> bool {
+        let mut view = self.first.clone();
+        let constraint = &self.violation.expected["label_constraints"][0];
+        let (Some(key), Some(values)) =
+            (constraint["key"].as_str(), constraint["values"].as_array())
+        else {
+            return false;
+        };
+        let is_unmatched = |view: &View| {
+            let stores = view.keys().filter_map(|it| it.strip_prefix("weight."));
+            let mut labels = stores.map(|it| view.get(&format!("label.{it}.{key}")));
+            labels
+                .all(|it| values.contains(it.unwrap_or(&Value::Null)) != (constraint["op"] == "in"))
+        };
+        let (mut before, mut after) = (false, false);
+        for entry in self.entries {
+            view.extend(entry.changed.clone());
+            view.retain(|_, it| !it.is_null());
+            (before, after) = (after, is_unmatched(&view));
+        }
+        before || after
+    }
+}

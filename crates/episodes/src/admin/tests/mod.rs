@@ -1,0 +1,153 @@
+mod stand_in;
+
+use super::*;
+use crate::{FindingReport, Observer, Severity, Totals};
+use serde_json::json;
+use stand_in::{Flaw, StandIn};
+
+#[derive(Default)]
+struct Reports(Vec<FindingReport>);
+
+impl Observer for Reports {
+    fn found(&mut self, _: &crate::Finding, _: bool) {}
+
+    fn found_admin(&mut self, finding: &AdminFinding, is_new: bool) {
+        let stored: AdminFinding = serde_json::from_value(json!(finding)).expect("the same format");
+        self.0.extend(stored.report().expect("well formed").filter(|_| !is_new));
+    }
+
+    fn should_stop(&self) -> bool {
+        false
+    }
+}
+
+fn searched(flaw: Option<Flaw>) -> (Totals, Vec<FindingReport>, StandIn) {
+    let (mut bed, mut reports) = (StandIn::with(flaw), Reports::default());
+    let time = Duration::from_secs(if flaw == Some(Flaw::Hangs) { 400 } else { 150 });
+    (run(&Goal::Search { seed: 1, time }, &mut bed, &mut reports), reports.0, bed)
+}
+
+#[test]
+fn correct_servers_pass_and_get_every_setting_but_the_reserved_ones() {
+    for flaw in [None, Some(Flaw::DropsResponses), Some(Flaw::GarblesRules)] {
+        let (totals, reports, bed) = searched(flaw);
+        assert_eq!((reports, totals.stopped_by), (Vec::new(), None), "{flaw:?}");
+        assert_eq!([totals.events["settings tried"], totals.events["settings accepted"]], [7, 6]);
+        assert!(!bed.bodies.iter().any(|it| it.contains("data-dir") || it.contains("security")));
+        let is_untested = |route: &str| totals.untested.contains(&route.into());
+        assert!(is_untested("GET /stores") && is_untested("POST /schedulers"));
+        assert_eq!(is_untested("GET /config/rules"), flaw == Some(Flaw::GarblesRules));
+    }
+}
+
+#[test]
+fn no_episode_counts_if_every_change_is_rejected() {
+    assert_eq!(searched(Some(Flaw::RejectsAll)).0.episodes, 0);
+}
+
+#[test]
+fn each_flaw_is_found_and_shrunk_and_the_search_goes_on() {
+    for (flaw, symptom, steps) in [
+        (Flaw::Ignores, "ignored change of tikv.gc.batch-keys", 1),
+        (Flaw::Forgets, "lost change of tikv.gc.batch-keys", 2),
+        (Flaw::ForgetsRules, "lost change of rules", 2),
+        (Flaw::ChangesAnother, "unrequested change of tikv.fixed", 1),
+        (Flaw::KeepsDefaultRule, "conflicting views of pd.replication.max-replicas", 1),
+        (Flaw::Crashes, "server crash", 1),
+        (Flaw::CannotRestart, "server crash", 2),
+        (Flaw::Hangs, "unresponsive server", 1),
+    ] {
+        let (totals, reports, _) = searched(Some(flaw));
+        let found: Vec<_> = reports.iter().map(|it| (&*it.symptom, it.sequence.len())).collect();
+        assert_eq!((found, totals.stopped_by), (vec![(symptom, steps)], None), "{flaw:?}");
+        assert_eq!(reports[0].known, None);
+        assert!(reports[0].severity == Severity::WrongData || reports[0].episodes == 1, "avoided");
+        assert!(!reports[0].commands.concat().contains("$(id)"));
+    }
+}
+
+#[test]
+fn the_loss_of_a_concurrent_change_in_pd_is_only_a_note() {
+    let (_, reports, _) = searched(Some(Flaw::LosesConcurrent));
+    assert_eq!(reports.iter().map(|it| it.severity).collect::<Vec<_>>(), [Severity::Leak]);
+}
+
+#[test]
+fn a_plan_cannot_send_a_huge_value_or_an_unlisted_setting() {
+    for change in [
+        Change::new("tikv.gc.batch-keys", 1_000_000),
+        Change::new("tikv.gc.batch-keys", "1000000"),
+        Change::new("tikv.size", "9T"),
+        Change::new("tikv.hidden", 1),
+    ] {
+        let (mut bed, episodes) = (StandIn::with(None), vec![vec![change.into()]]);
+        let goal = Goal::Replay { episodes, shrink_for: Duration::ZERO };
+        let totals = run(&goal, &mut bed, &mut Reports::default());
+        assert_eq!((totals.incomplete, totals.episodes, bed.bodies.len()), (1, 0, 0));
+    }
+}
+
+#[test]
+fn a_round_notices_a_loss_and_restores_what_it_changed() {
+    for (flaw, failures) in [(None, 0), (Some(Flaw::Forgets), 1)] {
+        let mut bed = StandIn::with(flaw);
+        let mut round = Round::begin(&mut bed, 1).expect("readable");
+        (0..9).for_each(|_| round.change(&mut bed));
+        bed.perform(&[], Some(Fault::RestartStore)).1.expect("restarted");
+        let (trace, left) = round.conclude(&mut bed);
+        let (compared, reports) = trace.reports().expect("well formed");
+        assert_eq!((compared, reports.len(), left.len()), (1, failures, 0));
+        assert_eq!(bed.state, StandIn::with(None).state);
+    }
+}
+
+fn recorded(bug: &str) -> AdminFinding {
+    let path = format!("{}/recorded-admin/{bug}.json", env!("CARGO_MANIFEST_DIR"));
+    serde_json::from_str(&std::fs::read_to_string(path).expect(bug)).expect(bug)
+}
+
+#[test]
+fn each_known_bug_is_recognised_in_its_trace_from_real_servers_and_only_by_its_cause() {
+    let known = |it: &AdminFinding| it.report().expect("well formed").expect("a failure").known;
+    for bug in known_bugs() {
+        let mut finding = recorded(bug);
+        assert_eq!(known(&finding).as_deref(), Some(bug));
+        if let Some(end) = &mut finding.trace.end {
+            *end = trace::End::Crash("another panic".into());
+            assert_eq!(known(&finding), None, "{bug}");
+        }
+    }
+    let mut still_matched = recorded("pd-drops-unmatched-rule");
+    still_matched.trace.entries.remove(2);
+    assert_eq!(known(&still_matched), None);
+}
+
+#[test]
+fn a_default_may_follow_its_source_only_until_it_is_set() {
+    let [size, keys] = ["size", "keys"].map(|it| format!("pd.schedule.max-merge-region-{it}"));
+    let entry = |item: &str, changed| {
+        let step = Step::from(Change::new(item, 2));
+        json!({ "step": step, "replies": [{ "status": 200 }], "read": ["pd"], "changed": changed })
+    };
+    let both = entry(&size, json!({ &size: 2, &keys: 9 }));
+    let set = entry(&keys, json!({ &keys: 2 }));
+    for (entries, failures) in [(json!([both]), 0), (json!([set, both]), 1)] {
+        let trace: Trace =
+            serde_json::from_value(json!({ "first": {}, "entries": entries })).expect("a trace");
+        assert_eq!(trace.reports().expect("well formed").1.len(), failures);
+    }
+}
+
+#[test]
+fn values_are_compared_across_spellings() {
+    let same = |a: &str, b: &str| values::same(&a.into(), &b.into());
+    assert!(same("90s", "1m30s") && same("1024MiB", "1GiB"));
+    assert!(!same("1m", "1MiB") && !same("1500us", "1ms") && !same("true", "false"));
+}
+
+#[test]
+fn a_command_leaves_its_quotes_only_for_the_id_of_a_store() {
+    let curl = |item, value| routes::curl(&Change::new(item, value)).expect("a route");
+    assert_eq!(curl("state.2", json!("removed")), "curl -X DELETE $PD/pd/api/v1'/store/'$STORE2");
+    assert!(curl("eviction.1", json!(true)).ends_with(r#""store_id":'$STORE1'}'"#));
+}

@@ -1,0 +1,176 @@
+//! A PD and a store with a few settings and rules, in virtual time, and with switchable flaws.
+
+use crate::{
+    Trouble,
+    admin::{Bed, Fault, Reply, Request, Server, Servers},
+};
+use serde_json::{Value, json};
+use std::time::Duration;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Flaw {
+    Ignores,
+    Forgets,
+    ForgetsRules,
+    ChangesAnother,
+    KeepsDefaultRule,
+    Crashes,
+    CannotRestart,
+    Hangs,
+    LosesConcurrent,
+    /// These three are no bugs.
+    DropsResponses,
+    GarblesRules,
+    RejectsAll,
+}
+
+#[derive(Default)]
+pub struct StandIn {
+    flaw: Option<Flaw>,
+    now: Duration,
+    pub state: Value,
+    /// When PD has loaded its schedulers.
+    loaded_at: Duration,
+    pub bodies: Vec<String>,
+}
+
+impl StandIn {
+    pub fn with(flaw: Option<Flaw>) -> Self {
+        let mut it = Self { flaw, ..Self::default() };
+        it.renew().expect("it cannot fail");
+        it
+    }
+
+    fn has(&self, flaw: Flaw) -> bool {
+        self.flaw == Some(flaw)
+    }
+
+    /// Most flaws concern this setting.
+    fn is_triggered(&self, flaw: Flaw) -> bool {
+        self.has(flaw) && self.state["tikv"]["gc"]["batch-keys"] != 512
+    }
+
+    fn set(&mut self, server: &str, body: &Value) -> Option<Value> {
+        let (key, value) = body.as_object()?.iter().next()?;
+        match &**key {
+            "gc.batch-keys" if self.has(Flaw::Ignores) => return Some(Value::Null),
+            "gc.batch-keys" if self.has(Flaw::ChangesAnother) => {
+                self.state["tikv"]["fixed"] = 2.into();
+            }
+            "replication.max-replicas" if !self.has(Flaw::KeepsDefaultRule) => {
+                self.state["rules"]["pd/default"]["count"] = value.clone();
+            }
+            "fixed" => return None,
+            _ => {}
+        }
+        *self.state[server].pointer_mut(&format!("/{}", key.replace('.', "/")))? = value.clone();
+        Some(Value::Null)
+    }
+
+    fn respond(&mut self, Request { server, method, path, body }: &Request) -> Option<Value> {
+        let name = if *server == Server::Pd { "pd" } else { "tikv" };
+        let body: Value = body.as_deref().unwrap_or("null").parse().expect("JSON");
+        Some(match (*method, &**path) {
+            ("GET", "config") => self.state[name].clone(),
+            ("GET", "config/rules") if self.has(Flaw::GarblesRules) => "<html>".into(),
+            ("GET", "config/rules") => self.state["rules"].as_object()?.values().cloned().collect(),
+            ("GET", "schedulers") if self.now < self.loaded_at => Value::Null,
+            ("GET", "schedulers") => json!(["balance-region-scheduler"]),
+            _ if self.has(Flaw::RejectsAll) => return None,
+            ("POST", "config") => self.set(name, &body)?,
+            ("POST", "config/rule") if body["id"] != "default" => {
+                let id = format!("{}/{}", body["group_id"].as_str()?, body["id"].as_str()?);
+                std::mem::replace(&mut self.state["rules"][id], body)
+            }
+            _ => self.state["rules"].as_object_mut()?.remove(path.strip_prefix("config/rule/")?)?,
+        })
+    }
+}
+
+impl Servers for StandIn {
+    fn elapsed(&self) -> Duration {
+        self.now
+    }
+
+    fn sleep(&mut self, time: Duration) {
+        self.now += time;
+    }
+
+    fn stores(&self) -> Vec<String> {
+        Vec::new()
+    }
+
+    fn send(&mut self, request: &Request) -> Reply {
+        self.now += Duration::from_millis(20);
+        self.bodies.extend(request.body.clone());
+        let is_dropped = request.body.is_some() && self.bodies.len().is_multiple_of(50);
+        match self.respond(request) {
+            _ if self.is_triggered(Flaw::Hangs) => Reply::default(),
+            _ if self.has(Flaw::DropsResponses) && is_dropped => Reply::default(),
+            Some(page) => Reply { status: 200, text: page.to_string() },
+            None => Reply { status: 404, text: "404 page not found\n`$(id)`".into() },
+        }
+    }
+}
+
+impl Bed for StandIn {
+    fn servers(&mut self) -> &mut dyn Servers {
+        self
+    }
+
+    fn now(&self) -> Duration {
+        self.now
+    }
+
+    fn has_elections(&self) -> bool {
+        true
+    }
+
+    fn renew(&mut self) -> Result<(), Trouble> {
+        self.now += Duration::from_secs(2);
+        self.state = json!({
+            "pd": { "replication": { "max-replicas": 3 }, "wait": "1m0s", "on": "true" },
+            "tikv": {
+                "gc": { "batch-keys": 512, "ratio": 1.1 }, "size": "1GiB", "fixed": 1,
+                "data-dir": "data", "security": { "redact": false }
+            },
+            "rules": { "pd/default": { "group_id": "pd", "id": "default", "count": 3 } }
+        });
+        Ok(())
+    }
+
+    fn perform(
+        &mut self,
+        all: &[Request],
+        fault: Option<Fault>,
+    ) -> (Vec<Reply>, Result<(), Trouble>) {
+        let before = self.state["pd"].clone();
+        let replies = all.iter().map(|it| self.send(it)).collect();
+        match fault {
+            _ if all.len() > 1 && self.has(Flaw::LosesConcurrent) => self.state["pd"] = before,
+            Some(Fault::RestartStore) if self.is_triggered(Flaw::CannotRestart) => {
+                return (replies, Err(Trouble::Crash("invalid configuration".into())));
+            }
+            Some(Fault::RestartStore) if self.has(Flaw::Forgets) => {
+                self.state["tikv"]["gc"]["batch-keys"] = 512.into();
+            }
+            Some(Fault::RestartPd) if self.has(Flaw::ForgetsRules) => {
+                self.state["rules"]
+                    .as_object_mut()
+                    .expect("rules")
+                    .retain(|id, _| id == "pd/default");
+            }
+            Some(_) => self.loaded_at = self.now + Duration::from_secs(3),
+            None => {}
+        }
+        (replies, Ok(()))
+    }
+
+    fn check_exits(&mut self, _: bool) -> Result<(), Trouble> {
+        if self.is_triggered(Flaw::Crashes) {
+            Err(Trouble::Crash("`$(id)`".into()))
+        } else {
+            Ok(())
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! Checks the traces of administration (docs/admin.md), each of which is a nemesis event `admin`.
+//!
+//! A search also records its shrunk findings, which `interleavings` reports. This check adds any
+//! failure that none of them stands for.
+
+use crate::{
+    Details,
+    check::{Check, Facts, Outcome, announced},
+    interleavings::{self, events},
+};
+use episodes::{
+    FindingReport, Severity,
+    admin::{AdminFinding, Trace},
+};
+use findings::Finding;
+use histories::{EventRef, Header, What, WhatRef};
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The name of the check, of its events, and of the header field that promises them.
+pub const NAME: &str = "admin";
+
+pub fn trace_events(trace: &Trace) -> [What; 2] {
+    events(NAME, trace)
+}
+
+pub fn finding_events(finding: &AdminFinding) -> [What; 2] {
+    events(interleavings::ADMIN_FAILED, finding)
+}
+
+#[derive(Default)]
+pub(crate) struct AdminCheck {
+    is_expected: bool,
+    compared: u64,
+    /// The first failure of each identity.
+    failures: BTreeMap<String, Finding>,
+}
+
+impl AdminCheck {
+    pub fn of(header: &Header) -> Self {
+        Self { is_expected: header.fields.contains_key(NAME), ..Self::default() }
+    }
+}
+
+impl Check for AdminCheck {
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, NAME, "a change of the cluster that was read back")
+    }
+
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        let WhatRef::FaultComplete(it) = event.what else { return Ok(()) };
+        if !self.is_expected || it.step.name() != NAME {
+            return Ok(());
+        }
+        let trace = Trace::deserialize(it.value()).map_err(|it| it.to_string());
+        let (compared, reports) = (trace.and_then(|it| it.reports()))
+            .map_err(|why| format!("event {}: {NAME}: {why}", event.index))?;
+        // A change that ends its server cannot be read back.
+        self.compared += compared + reports.iter().filter(|it| it.crash.is_some()).count() as u64;
+        for report in reports {
+            self.failures
+                .entry(identity(&report))
+                .or_insert_with(|| finding(report, event.time_ns));
+        }
+        Ok(())
+    }
+
+    fn finish(mut self: Box<Self>, _: &Facts<'_>, details: &mut Details) -> Outcome {
+        for report in details.interleavings.iter().flat_map(|it| &it.findings) {
+            self.failures.remove(&identity(report));
+        }
+        let (failures, notes): (Vec<_>, Vec<_>) =
+            self.failures.into_values().partition(|it| it.severity.is_failure());
+        Outcome::of(failures)
+            .covering("changes", self.compared)
+            .covering("rounds with a lost concurrent change", notes.len() as u64)
+    }
+}
+
+fn identity(report: &FindingReport) -> String {
+    interleavings::finding(report).identity
+}
+
+fn finding(report: FindingReport, at_ns: u64) -> Finding {
+    let mut finding = crate::observers::violation(&report.symptom, report.sentence).at(Some(at_ns));
+    if report.severity != Severity::WrongData {
+        finding.severity = interleavings::severity(report.severity);
+    }
+    finding.cause = report.known;
+    finding
+}
