@@ -7,6 +7,7 @@
 mod change_feed;
 mod child;
 mod engine;
+mod explaining;
 mod files;
 mod generate;
 mod imports;
@@ -140,6 +141,17 @@ enum Command {
         #[arg(long, default_value_t = 3)]
         repetitions: u32,
     },
+    /// Checking invalid histories with and without explanations; fails if they cost too much
+    Explaining {
+        /// Histories to measure instead of generated ones; a run's logs are read too
+        files: Vec<PathBuf>,
+        /// Operations of the smaller histories
+        #[arg(long, default_value_t = 50_000)]
+        operations: u64,
+        /// Number of repetitions
+        #[arg(long, default_value_t = 3)]
+        repetitions: u32,
+    },
     /// Small registers with repeated values and many lost responses, compared with Porcupine
     Simulated {
         /// The shapes of the histories
@@ -199,6 +211,9 @@ fn main() -> Result<(), AnyError> {
         }
         Command::Scaling { program, puts, faults, repetitions } => {
             scaling::print(&program_or_sibling(program)?, puts, faults, repetitions)
+        }
+        Command::Explaining { files, operations, repetitions } => {
+            explaining::print(&files, operations, repetitions)
         }
         Command::Simulated { shapes } => simulated::print(&shapes),
         Command::Transactions { shape, repetitions, write: None } => {
