@@ -17,6 +17,7 @@ pub mod link;
 mod panels;
 mod process_stretches;
 mod progress;
+mod protocol;
 mod thinned;
 mod transactions;
 
