@@ -96,6 +96,11 @@ fn of_stores(
         is_loss: false,
     };
     evidence::add(scene, to, &own, &comparison);
+    if example.rule == Rule::CommitBelowRead
+        && let Some(read) = request(scene, own.key, example.other, Some(example))
+    {
+        note_succession(to, &read);
+    }
 
     // A store is at fault if it has broken the rule even once with no other store involved.
     let is_alone = |it: &&Breach| parties(scene, versions, it).into_iter().eq(to.store);
@@ -113,6 +118,23 @@ fn of_stores(
             );
             to.events.iter_mut().for_each(|it| it.is_trigger = false);
         }
+    }
+}
+
+/// A new leader must learn its predecessor's max-ts, so its election matters even in one case.
+fn note_succession(to: &mut Explanation, read: &Request<'_>) {
+    let earlier = read.certain_store().filter(|_| read.role() == Some(Role::Leader));
+    if let Some((store, earlier)) = to.store.zip(earlier).filter(|it| it.0 != it.1)
+        && to.trigger().is_none()
+        && let Some(election) = to
+            .events
+            .iter_mut()
+            .rfind(|it| it.kind == timeline::Kind::Elected && it.store == Some(store))
+    {
+        election.is_trigger = true;
+        to.conclusion = format!(
+            "the evidence points to store-{store}, which chose the commit-ts as a new leader, after store-{earlier} had served the read"
+        );
     }
 }
 
