@@ -265,7 +265,7 @@ fn the_report_of_a_transaction_anomaly_begins_with_its_picture() {
     let page =
         std::fs::read_to_string(runs.path().join("runs/latest/report.html")).expect("a page");
     let (_, body) = page.split_once("<main").expect("a body");
-    let (above, _) = body.split_once("<nav").expect("the tabs");
+    let (above, _) = body.split_once("</section>").expect("the verdict");
     let unfolded: String =
         above.split("<details").map(|it| it.rsplit("</details>").next().unwrap_or(it)).collect();
     assert!(unfolded.contains("What went wrong") && !unfolded.contains("<dt>"), "{unfolded}");
