@@ -60,7 +60,9 @@ impl Rule {
             Self::PartialCommit => {
                 ["partial-commit", "a transaction was visible to one read and not to another"]
             }
-            Self::UnplacedWrite => ["unplaced-write", "only a part of a transaction took effect"],
+            Self::UnplacedWrite => {
+                ["unplaced-write", "a transaction was read, but later writers lacked its write"]
+            }
             Self::ReadOrCommit => {
                 ["read-or-commit", "a read missed a concurrent commit in its snapshot"]
             }
