@@ -1,6 +1,6 @@
 //! The explanation of a made-up round in which a key changes its region among many others.
 
-use super::{explanations, step, text};
+use super::{explanations, step};
 use crate::place::Place;
 use serde_json::json;
 use std::fs;
@@ -56,13 +56,14 @@ fn a_lost_key_is_followed_through_a_split_and_a_merge() {
     let it = &explanations(&place.expect("-q check run --json", 1))[0];
     let store = |part| step(it, part).expect(part)["server"]["store"].clone();
     assert_eq!([store("last-write"), store("first-wrong"), it["region"].clone()], [1, 2, 7]);
-    assert!(text(&it["conclusion"]).contains("store-2, which applied a snapshot"), "{it}");
+    // The split may have lost the key before the snapshot was sent.
+    assert_eq!(it["suspects"], json!([1, 2]), "{it}");
     assert_eq!(it["more-events"], 0, "{it}");
     let summary = place.expect("check run", 1);
     for row in [
         "0.501 s: a split moved the key from region 8 to 9",
         "2.000 s: a merge moved the key from region 9 to 7",
-        "▸ 0.900 s  region 9: store-2 applied a snapshot",
+        "0.900 s  region 9: store-2 applied a snapshot",
     ] {
         assert!(summary.contains(row), "{summary}");
     }

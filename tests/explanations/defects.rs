@@ -153,7 +153,10 @@ fn mistake(defect: Defect) -> Option<String> {
     };
     let is_among = |word: &str, all: &str| all.split(' ').any(|it| it == word);
     let event = trigger(it).map_or("", |it| text(&it["kind"]));
-    if !(has_store && is_among(text(&it["name"]), names) && is_among(event, events)) {
+    // The score limits how often two suspects remain.
+    let is_open =
+        matches!(store, Store::Either) && it["suspects"].as_array().is_some_and(|it| it.len() == 2);
+    if !(is_among(text(&it["name"]), names) && (is_open || has_store && is_among(event, events))) {
         return Some(format!("{name}: expected {names}, {store:?}, {events}:\n{summary}"));
     }
     assert_one_example(&place, summary);

@@ -37,6 +37,8 @@ impl Conclusion<'_, '_> {
     fn part(&self, (fact, side): Circumstance) -> String {
         let did = if side == Side::Read { self.served } else { "responded to the write" };
         let event = self.own.event((fact, side)).map(dated).unwrap_or_default();
+        let times = self.own.event((fact, side)).zip(self.example.write.as_ref());
+        let is_early = times.is_some_and(|(event, write)| event.at_ns < write.end_ns);
         match fact {
             Fact::Role(Role::StaleLeader) => format!("{did} after another store had been elected"),
             Fact::Role(role) => format!("{did} as a {}", words::role(role)),
@@ -45,6 +47,7 @@ impl Conclusion<'_, '_> {
             Fact::Before(_) => format!("{event}, just after it {did}"),
             Fact::After(_) => format!("{event}, just before it {did}"),
             Fact::Disturbed => format!("{event}, and {did} during that fault"),
+            _ if is_early => format!("{event}, after the write had begun"),
             _ => format!("{event}, after the last write"),
         }
     }

@@ -196,7 +196,8 @@ impl Comparison<'_> {
         let rarest = rewrites().map(|it| self.correct.share(it)).fold(1.0, f64::min);
         let rewrite = rewrites().find(|it| self.correct.share(*it) <= 2.0 * rarest);
         // One event seldom sets reads apart, but it is worth naming if nearly all of them share it.
-        let shared = [Fact::Disturbed, Fact::After(Kind::Elected)].map(|it| (it, Side::Read));
+        let shared = [Fact::Disturbed, Fact::After(Kind::Elected), Fact::Since(Kind::Elected)]
+            .map(|it| (it, Side::Read));
         let shared = shared.into_iter().find(|it| {
             !self.is_loss
                 && fits(it)

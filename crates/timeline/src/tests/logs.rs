@@ -172,7 +172,9 @@ fn an_election_says_what_began_it_if_the_log_does() {
     }
     let expected = ["6", "7 by transfer", "9 after a timeout", "10"];
     let expected = expected.map(|it| format!("10 store-1 was elected in term {it}"));
-    assert_eq!(told(&run.timeline()), expected);
+    let mut elections = told(&run.timeline());
+    elections.retain(|it| it.contains("elected"));
+    assert_eq!(elections, expected);
 }
 
 #[test]
