@@ -52,11 +52,11 @@ impl Trace {
         Ok((Model::of(self).compared, sure.map(|it| it.report(self)).collect()))
     }
 
-    /// The first violation of each signature.
+    /// The first violation of each signature, and the one that ended the episode.
     pub(super) fn explained(&self) -> impl Iterator<Item = Explained> {
         let mut seen = BTreeSet::new();
         let all = Model::of(self).violations.into_iter().map(|it| Explained::new(self, it));
-        all.filter(move |it| seen.insert(it.signature()))
+        all.filter(move |it| seen.insert((it.signature(), it.violation.item.is_empty())))
     }
 }
 

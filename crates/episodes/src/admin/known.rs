@@ -82,7 +82,7 @@ const CAUSES: &[Cause] = &[
     Cause {
         bug: "memory-engine-blocks-restart",
         symptoms: &[Symptom::Crash],
-        items: "tikv.in-memory-engine.enable",
+        items: "tikv.in-memory-engine.*",
         holds: |case| case.says("invalid configuration") && case.says("evict-threshold"),
     },
     Cause {

@@ -22,13 +22,14 @@ pub(super) fn of(component: &str, diagnosis: &ExitDiagnosis) -> String {
     format!("{component}{file}: {}", words.map(masked).collect::<Vec<_>>().join(" "))
 }
 
-/// Returns the signature of a store's crash from its [`ExitDiagnosis::quote`].
+/// Returns the signature of a server's crash from its [`ExitDiagnosis::quote`].
 pub(crate) fn of_quote(quote: &str) -> String {
     let parts = quote.strip_suffix(')').and_then(|it| it.rsplit_once(" ("));
     let parts = parts.filter(|(_, location)| location.contains(':') && !location.contains(' '));
     let message = Some(crate::ended_processes::quoted(parts.map_or(quote, |it| it.0)));
     let location = parts.map(|(_, location)| location.to_owned());
-    of("tikv", &ExitDiagnosis { message, location, ..ExitDiagnosis::default() })
+    let component = if parts.is_some_and(|it| it.1.contains(".go:")) { "pd" } else { "tikv" };
+    of(component, &ExitDiagnosis { message, location, ..ExitDiagnosis::default() })
 }
 
 /// Replaces a path or an escaped key by `_`, and each token that has a digit by `N`.
@@ -49,6 +50,12 @@ fn masked(word: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_quote_tells_its_server_by_the_language_of_its_source() {
+        assert_eq!(of_quote("oops (time/tick.go:67)"), "pd tick.go: oops");
+        assert_eq!(of_quote("oops (src/lib.rs:1)"), "tikv lib.rs: oops");
+    }
 
     #[test]
     fn ids_paths_and_line_numbers_do_not_change_a_signature() {
