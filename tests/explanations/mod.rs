@@ -2,8 +2,8 @@
 
 mod churn;
 mod defects;
-mod protocol;
 mod facts;
+mod protocol;
 mod score;
 mod scored_runs;
 

@@ -34,11 +34,11 @@ mod excuses;
 pub mod experiment;
 #[doc(hidden)]
 pub mod explaining;
-mod feed_evidence;
 mod extent;
 mod failed_transactions;
 mod fault_effect;
 pub mod faults_seen;
+mod feed_evidence;
 pub mod foreign_faults;
 pub mod interleavings;
 mod internals;

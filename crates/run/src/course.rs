@@ -205,6 +205,7 @@ impl Course<'_> {
             recording,
             recorder,
             in_force,
+            has_failed: false.into(),
         }
     }
 }

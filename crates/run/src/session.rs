@@ -7,7 +7,10 @@ use crate::{
 use histories::Recorder;
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
-use std::sync::{Arc, Mutex};
+use std::sync::{
+    Arc, Mutex,
+    atomic::{AtomicBool, Ordering},
+};
 use targets::under_test::UnderTest;
 use terminal::progress::Progress;
 
@@ -23,9 +26,16 @@ pub(crate) struct Session<'a> {
     pub recorder: &'a Recorder,
     /// The active faults, for the progress.
     pub in_force: Arc<Mutex<Vec<String>>>,
+    /// True once `--fail-fast` has found a failure.
+    pub has_failed: AtomicBool,
 }
 
 impl Session<'_> {
+    /// A failed round does not wait out further bounds, which would cost its search minutes.
+    pub fn is_failed_round(&self) -> bool {
+        self.stage.plan.is_round() && self.has_failed.load(Ordering::Relaxed)
+    }
+
     /// Prints a line with the time on the history's clock.
     pub fn announce(&self, line: &str) {
         self.progress.line(&format!("{:.1} s  {line}", self.recording.now_ns() as f64 / 1e9));

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+const FIRST_MAX: Duration = Duration::from_mins(1);
+
 /// Those times, in ascending order.
 #[derive(Debug, Default)]
 pub(super) struct Overheads(Vec<Duration>);
@@ -11,9 +13,10 @@ impl Overheads {
         self.0.insert(self.0.partition_point(|it| *it < overhead), overhead);
     }
 
-    /// Returns the median, because one stalled cluster takes minutes.
+    /// Returns the median, because one stalled cluster takes minutes. A single time may be such a one.
     pub fn usual(&self) -> Duration {
-        self.0.get(self.0.len().saturating_sub(1) / 2).copied().unwrap_or_default()
+        let median = self.0.get(self.0.len().saturating_sub(1) / 2).copied().unwrap_or_default();
+        if self.0.len() == 1 { median.min(FIRST_MAX) } else { median }
     }
 }
 
@@ -29,5 +32,6 @@ mod tests {
             overheads.add(seconds(overhead));
             assert_eq!(overheads.usual(), seconds(usual));
         }
+        assert_eq!(Overheads(vec![seconds(300)]).usual(), FIRST_MAX);
     }
 }

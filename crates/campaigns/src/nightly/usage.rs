@@ -87,6 +87,10 @@ impl Usage<'_> {
         let beyond =
             |row: &NightRow| Some(((row.seconds - row.measured?.under_test_s) * 1e3) as u64);
         let mut all: Vec<u64> = self.rows.iter().filter(is_alike).filter_map(beyond).collect();
+        // A single round may have waited minutes for a stalled cluster.
+        if of_rounds && all.len() == 1 {
+            all.push(3 * ROUND_OVERHEAD_MS);
+        }
         all.sort_unstable();
         all.get(all.len().saturating_sub(1) / 2).copied().unwrap_or(assumed_overhead_ms(share))
     }

@@ -10,8 +10,8 @@
 //! give the places of the operations in its file.
 
 pub(crate) mod aligned;
-pub(crate) mod marks;
 mod faults;
+pub(crate) mod marks;
 
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::counterexamples::{all, lines, title, write};

@@ -20,7 +20,10 @@ use futures::{FutureExt, future::join_all};
 use histories::fault::ModeEffect;
 use judge::ended_early::{EndedEarly, Why};
 use nemesis::awake::Instant;
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
 use tokio::sync::{oneshot, watch};
 
 impl<A: Activity> Driver for A {
@@ -124,6 +127,7 @@ async fn until_over(
     let ended = tokio::select! {
         ended = session.watch(time) => ended,
         found = fail_fast::failure(looking) => {
+            session.has_failed.store(true, Ordering::Relaxed);
             session.recording.nemesis_all(judge::prefix::stop_events(&found));
             session.announce(&format!("found {}: ending the run early", fail_fast::describe(&found)));
             session.lines(began);

@@ -65,6 +65,17 @@ impl Monitor<'_, UnderTest> {
         }
     }
 
+    /// Records why the checks of [`Self::await_background`] have no result.
+    pub(crate) fn skip_background(&self, why: &str) {
+        use Check::{Busy, Gc, Locks, Operators, Requests, SafeTs};
+        let required = locked(&self.setup).required.clone().unwrap_or_default();
+        for check in required {
+            if matches!(check, Operators | Requests | Busy | Locks | SafeTs | Gc) {
+                self.record(&Observation::Skipped(Unchecked::new(check, why.into())));
+            }
+        }
+    }
+
     /// Records the stores that PD evicts now, and did not `before`.
     pub(crate) async fn record_evictions(&self, before: &[Eviction]) {
         for eviction in self.cluster.evictions().await {

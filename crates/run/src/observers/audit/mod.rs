@@ -100,6 +100,12 @@ impl<'a> Audit<'a> {
         };
         let timers = &Timers { timing, stale_peer_ms: stage.cluster.stale_peer_ms().await };
         recording.nemesis_all(Record::Timers(timers.clone().into()).events());
+        if self.session.is_failed_round() {
+            for part in Part::ALL {
+                self.skip(part, "the round had already failed");
+            }
+            return;
+        }
         let mut census = Census::new(pd, &clients.direct, &self.retired);
         let mut placement = Placement(pd);
         let (is_listed, is_placed, (), ()) = tokio::join!(
