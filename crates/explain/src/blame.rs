@@ -41,6 +41,8 @@ pub(crate) enum Ground<'a> {
     Unreplicated,
     /// The reader's copy came in a snapshot from a replica that may have been wrong already.
     Inherited,
+    /// No read shows that the write ever took effect, even on its own store.
+    Unseen,
     /// Nothing shows whether the write left its store.
     Undecided,
     /// The client did not record which of two stores responded.
@@ -164,13 +166,22 @@ impl<'a> Inquiry<'a, '_> {
         if let Some(store) = self.replica_with_write() {
             return of_reader(Ground::Replicated(store));
         }
+        // A leader can replicate a write that has no effect, such as one with too old a timestamp.
+        let once_replicated = |ground| {
+            let has_reads = self.scene.case.traces.iter().any(|it| it.key == self.it.key);
+            if is_loss && has_reads && self.witnesses.is_empty() {
+                Blame::new([writer, reader], Ground::Unseen)
+            } else {
+                of_reader(ground)
+            }
+        };
         if self.is_handed_over(write) {
-            return of_reader(Ground::HandedOver);
+            return once_replicated(Ground::HandedOver);
         }
         if write.is_acknowledged && !self.is_interrupted()
             || self.scene.has_replicated_successor(self.it, &self.witnesses)
         {
-            return of_reader(Ground::Settled);
+            return once_replicated(Ground::Settled);
         }
         let deposed = [Fact::Role(Role::StaleLeader), Fact::Across(Kind::Deposed)];
         let deposed = deposed.map(|it| (it, Side::Write)).into_iter().find(|it| self.own.has(*it));

@@ -99,6 +99,7 @@ fn doubt(ground: Ground<'_>) -> &'static str {
     match ground {
         Ground::SharedTerm(_) => "a term was won twice, and no log shows which voter allowed that",
         Ground::Inherited => "the copy came in a snapshot, and may have been wrong before",
+        Ground::Unseen => "no read shows that the write ever took effect",
         Ground::Unrecorded => "the client did not record which of them responded",
         _ => "nothing shows whether the write was replicated",
     }

@@ -84,10 +84,11 @@ pub(crate) fn add(
                 && lead.is_none()
                 && trigger.is_none() =>
         {
-            to.suspects = it.stores.iter().copied().collect();
+            let all: BTreeSet<_> = it.stores.iter().copied().chain(example.read.store()).collect();
+            to.suspects = all.iter().copied().collect();
             to.conclusion = format!(
                 "the evidence is weak: the fault may lie with {}, or with the client",
-                either(it.stores.clone())
+                either(all)
             );
         }
         Some(it) => {
