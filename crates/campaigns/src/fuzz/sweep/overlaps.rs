@@ -32,13 +32,18 @@ pub fn arrange(plan: &mut Plan) {
     let (mut all, drawn): (Vec<_>, Vec<_>) =
         plan.faults().into_iter().partition(|it| it.fault.name == CHURN);
     let mut drawn = drawn.iter().map(|it| it.fault).cycle();
+    let mut stress = plan.config.target.stress_groups().iter().flat_map(|it| &it.settings);
+    let lacks_writer = stress.any(|it| it.to_string().ends_with("store-io-pool-size=0"));
+    // The raftstore threads then write the log themselves.
+    let stages =
+        STAGES.map(|it| if lacks_writer && it == Pool::StoreWriter { Pool::Raftstore } else { it });
     let (time_ms, mut at_ms) = (plan.config.time_ms, 0);
     for number in 0.. {
         let group = if number == 2 && time_ms >= LONG_SECONDS * 1_000 {
             let name = pick(&["kill-one", "pause-one", "partition-one"], random);
             vec![Member { after_ms: 0, fault: named(name, LONG_OUTAGE_MS) }]
         } else if number % 2 == 1 {
-            lagging_kill(random.random_range(1..=plan.config.cluster.stores), random)
+            lagging_kill(random.random_range(1..=plan.config.cluster.stores), &stages, random)
         } else {
             let begins = [0, random.random_range(50..=1_000)].into_iter();
             begins.zip(&mut drawn).map(|(after_ms, fault)| Member { after_ms, fault }).collect()
@@ -63,8 +68,8 @@ pub fn arrange(plan: &mut Plan) {
     plan.set_faults(&all);
 }
 
-fn lagging_kill(store: u32, random: &mut ChaCha8Rng) -> Vec<Member> {
-    let (stage, lag_ms) = (pick(&STAGES, random).name(), random.random_range(LAG_MS));
+fn lagging_kill(store: u32, stages: &[Pool], random: &mut ChaCha8Rng) -> Vec<Member> {
+    let (stage, lag_ms) = (pick(stages, random).name(), random.random_range(LAG_MS));
     let down_ms = pick(&[100, 100, 2_500], random);
     vec![
         // The kill has a second to choose its victim.
