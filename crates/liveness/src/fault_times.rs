@@ -72,10 +72,13 @@ impl Timeline<'_> {
             |store: u64| impairment.effect != Effect::Everything && impairment.affects(store);
         let first = self.outages.partition_point(|it| it.end_ns < impairment.begin_ns);
         let ended = self.outages[first..].iter().take_while(|it| it.end_ns < impairment.end_ns);
+        // A store that is only degraded can hand its regions over at once.
+        let is_alive = matches!(impairment.effect, Effect::Degraded(_));
         let failed_over = ended.filter(|it| {
             it.leader_before.is_some_and(is_affected)
                 && it.leader_after.is_some_and(|store| !is_affected(store))
-                && self.timing.allows_election(it.begin_ns.max(impairment.begin_ns), it.end_ns)
+                && (is_alive
+                    || self.timing.allows_election(it.begin_ns.max(impairment.begin_ns), it.end_ns))
                 && self.context.suspended_ms((impairment.begin_ns, it.end_ns)) == 0
         });
         failed_over
