@@ -105,6 +105,7 @@ impl Host {
             "undo_all" => self.faults.clone().iter().for_each(|it| self.undo(it)),
             "successor" if is_gone => return Ok("code 1\nstatus 1\n".into()),
             "successor" => return Ok("process 1 1\n".into()),
+            "date" => return Ok("1.000000000\n".into()),
             "check" | "pause" => {}
             other => panic!("{other} is not simulated"),
         }
