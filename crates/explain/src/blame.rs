@@ -169,7 +169,9 @@ impl<'a> Inquiry<'a, '_> {
         // A leader can replicate a write that has no effect, such as one with too old a timestamp.
         let once_replicated = |ground| {
             let has_reads = self.scene.case.traces.iter().any(|it| it.key == self.it.key);
-            if is_loss && has_reads && self.witnesses.is_empty() {
+            // A store that was down got the write by catching up, unlike the other replicas.
+            let was_down = self.scene.case.timeline.is_down(reader, write.invoke_ns);
+            if is_loss && has_reads && !was_down && self.witnesses.is_empty() {
                 Blame::new([writer, reader], Ground::Unseen)
             } else {
                 of_reader(ground)
