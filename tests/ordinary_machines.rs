@@ -187,6 +187,27 @@ fn an_unusable_number_of_worker_threads_counts_as_unset() {
 }
 
 #[test]
+fn real_servers_get_a_share_of_the_cores_unless_the_user_has_chosen_one() {
+    let binaries = "--target binaries --tikv-server ./tiup --pd-server ./tiup";
+    for (command, chosen, seen) in [
+        (format!("test {SMALL} --nemesis none {binaries}"), "", "48 16 16"),
+        (format!("test {SMALL} --nemesis none {binaries}"), "7", "48 7 16"),
+        (format!("test {SMALL} --nemesis none --target playground"), "", "48 16 16"),
+        (format!("fuzz --runs 1 --seed 1 --jobs 24 {binaries}"), "", "2 2 2"),
+    ] {
+        let place = Place::new();
+        let variables = "$JEPSEN_JOB_CORES $TIKV_CPU_CORES_QUOTA $GOMAXPROCS";
+        let check = "case $3 in *settings.toml) echo config check successful; exit; esac";
+        script(&place, "tiup", &format!("{check}; echo {variables} >>seen; exit 1"));
+        let mut test = place.command(&command);
+        test.env("PATH", place.path()).env("JEPSEN_JOB_CORES", "48").env_remove("GOMAXPROCS");
+        let (_, said) = outcome(test.env("TIKV_CPU_CORES_QUOTA", chosen));
+        let lines = fs::read_to_string(place.at("seen")).expect(&said);
+        assert!(lines.lines().any(|it| it == seen), "{command}: {lines}{said}");
+    }
+}
+
+#[test]
 fn a_truncated_archive_is_called_truncated() {
     let place = Place::new();
     fs::write(place.at("run.zip"), format!("PK\x03\x04{:100}", "")).expect("written");

@@ -7,16 +7,12 @@
 use super::{Exit, Failure};
 use nemesis::signals::request_to_end;
 use nix::{
-    sys::{
-        resource::{Resource, getrlimit},
-        signal::{Signal, kill},
-    },
-    unistd::{Pid, getuid},
+    sys::signal::{Signal, kill},
+    unistd::Pid,
 };
 use procfs::process::Process;
 use std::{
     panic::{self, AssertUnwindSafe},
-    path::Path,
     sync::atomic::{AtomicBool, Ordering::Relaxed},
     thread,
     time::Duration,
@@ -159,18 +155,5 @@ fn is_below(bound: u64) -> bool {
 
 /// Returns the lowest limit on this process, and where it is set.
 fn lowest_limit() -> Option<(u64, &'static str)> {
-    // Root is exempt, unless it is only the root of a user namespace.
-    let map = std::fs::read_to_string("/proc/self/uid_map").unwrap_or_default();
-    let is_exempt = getuid().is_root() && map.split_whitespace().nth(1) == Some("0");
-    let of_user = getrlimit(Resource::RLIMIT_NPROC).ok().filter(|_| !is_exempt);
-    let mut limits = Vec::from_iter(of_user.map(|(soft, _)| (soft, "`ulimit -u`")));
-    for group in Process::myself().and_then(|it| it.cgroups()).into_iter().flatten() {
-        let root = Path::new("/sys/fs/cgroup").join(group.controllers.join(","));
-        for level in Path::new(group.pathname.trim_start_matches('/')).ancestors() {
-            let text = std::fs::read_to_string(root.join(level).join("pids.max"));
-            let limit = text.ok().and_then(|it| it.trim().parse().ok());
-            limits.extend(limit.map(|it| (it, "the cgroup's pids.max")));
-        }
-    }
-    limits.into_iter().min()
+    targets::thread_limits::all().iter().map(|it| (it.max, it.name())).min()
 }

@@ -118,6 +118,7 @@ impl<'a> Executor<'a> {
         ledger: &mut Ledger,
         inspect: impl Fn(&mut C::Label, &RunResult, &Record) -> Result<(), CampaignError> + Sync,
     ) -> Result<(), CampaignError> {
+        let _jobs = targets::core_share::Jobs::begin(self.jobs);
         let (shared, has_failed) = (Mutex::new((campaign, ledger)), AtomicBool::new(false));
         let lock = || shared.lock().unwrap_or_else(PoisonError::into_inner);
         let next = |job| {

@@ -14,6 +14,8 @@ mod compat;
 mod configuration_check;
 mod configuration_files;
 pub mod consent;
+#[doc(hidden)]
+pub mod core_share;
 mod debug_information;
 mod deployment;
 mod disks;
@@ -61,6 +63,8 @@ pub mod state;
 mod status_pages;
 mod stopped_threads;
 pub mod survey;
+#[doc(hidden)]
+pub mod thread_limits;
 pub mod tiup;
 pub mod under_test;
 pub mod undo;

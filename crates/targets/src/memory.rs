@@ -11,8 +11,9 @@ use nemesis::ProcessIdentity;
 use procfs::{Current, Meminfo, process::Process};
 use std::{fs, path::Path, time::Instant};
 
-/// What a store is allowed for its caches and memtables to fill.
-const GROWTH_MIB: u64 = 128;
+/// What a store is allowed to fill: its block cache, and one memtable each of the default, write and
+/// lock column families.
+const GROWTH_MIB: u64 = 64 + 128 + 128 + 32;
 
 /// Returns the memory that new processes can get, within the limits of the tester's control groups.
 pub fn available_mib() -> Option<u64> {

@@ -14,7 +14,9 @@ use super::{
 };
 use crate::{
     UnderTestError,
+    core_share::CoreShare,
     state::{OwnRecord, Started},
+    thread_limits,
     tiup::{
         self,
         process::{TiupProcess, last_line},
@@ -112,7 +114,9 @@ impl Playground {
         let logs = run_path.join("logs");
         let output = logs.join("tiup.log");
         let arguments = arguments(config, shape, &tag, (&absolute(&pd)?, &absolute(&kv)?));
-        let process = TiupProcess::spawn(&config.tiup, &arguments, &output, &output)?;
+        let cores = CoreShare::of(shape.stores, &[]);
+        thread_limits::warn_of_shortage(shape.stores, cores);
+        let process = TiupProcess::spawn(&config.tiup, &arguments, Some(cores), &output, &output)?;
         let tiup = config.tiup.clone();
         let mut instance = Instance { tiup, tag, process, servers: Vec::new(), logs, record };
         instance.note_running()?;

@@ -7,7 +7,10 @@
 //! - Every started process is ended and reaped, at the latest when the [`ServingProcess`] is
 //!   dropped, even if paused.
 
-use crate::{clocks::Orders, groups::Group, network::Namespace, own_program, programs, proxies};
+use crate::{
+    clocks::Orders, core_share::CoreShare, groups::Group, network::Namespace, own_program,
+    programs, proxies,
+};
 use cluster::process::Ready;
 use disk::Disk;
 use nemesis::{ProcessIdentity, awake};
@@ -88,6 +91,8 @@ pub enum StartError {
 #[derive(Debug)]
 pub struct Spawner {
     requests: mpsc::Sender<Request>,
+    /// The cores of the real servers that it starts.
+    pub(crate) share: Option<CoreShare>,
 }
 
 /// A process to fork.
@@ -141,7 +146,7 @@ impl Spawner {
                 }
             }
         })?;
-        Ok(Self { requests })
+        Ok(Self { requests, share: None })
     }
 
     /// Starts this binary with these arguments as a process called `program`, and waits until it
@@ -245,6 +250,9 @@ impl Spawner {
         match at.namespace {
             Some(_) => proxies::remove(&mut program),
             None => proxies::bypass(&mut program, &[]),
+        }
+        if let Some(share) = self.share {
+            share.apply(&mut program);
         }
         let command = programs::resolve_all(command).map_err(refused)?;
         program.args(exec_arguments(at.disk)).arg("--").args(command);

@@ -4,19 +4,22 @@
 //! guessed.
 
 use crate::commands::check_list::CheckResult::{self, Bad, Good, Limits};
-use procfs::process::{self, Limit, LimitValue, Process};
+use procfs::process::{LimitValue, Process};
 use std::{
     fs,
     hint::black_box,
     net::{Ipv4Addr, TcpListener},
     time::Instant,
 };
-use targets::listening;
+use targets::{
+    listening,
+    thread_limits::{self, ThreadsLeft},
+};
 
 /// The most open files that an embedded cluster of six stores uses in one process.
 const OPEN_FILES_MIN: u64 = 1024;
-/// The limit that `tikv-server` demands before it starts.
-const TIKV_OPEN_FILES: u64 = 82_920;
+/// What `tikv-server` raises its limit to, with the tester's settings and Titan. It exits if it cannot.
+const TIKV_OPEN_FILES: u64 = 1000 + 3 * 256;
 /// The memory for six embedded stores, PD and the tester. A run measures real stores itself.
 const MEMORY_MIN_MIB: u64 = 1024;
 /// The default ports of PD, TiKV and its status.
@@ -30,7 +33,7 @@ pub fn look() -> Vec<(&'static str, CheckResult)> {
         ("cores", cores()),
         ("memory", memory()),
         ("open files", open_files()),
-        ("processes", processes()),
+        ("processes", threads(thread_limits::left(), thread_limits::needed_by_default())),
         ("clock", clock()),
         ("loopback", loopback()),
         ("TiKV's ports", ports()),
@@ -59,28 +62,41 @@ fn memory() -> CheckResult {
 }
 
 fn open_files() -> CheckResult {
-    match soft_limit(|limits| limits.max_open_files) {
-        None => Limits("unknown: not found in /proc/self/limits".into()),
-        Some(files) if files < OPEN_FILES_MIN => Limits(format!(
-            "{files} per process: many clients or regions will not fit; raise it with ulimit -n \
-             {OPEN_FILES_MIN}"
-        )),
-        Some(files) if files < TIKV_OPEN_FILES => Good(format!(
-            "{} per process; real tikv-server requires {TIKV_OPEN_FILES} by default, but \
-             --target binaries configures less",
-            shown(files)
-        )),
-        Some(files) => Good(format!("{} per process", shown(files))),
+    let number = |value| match value {
+        LimitValue::Unlimited => u64::MAX,
+        LimitValue::Value(limit) => limit,
+    };
+    match Process::myself().and_then(|it| it.limits()).map(|it| it.max_open_files) {
+        Ok(limit) => open_files_within(number(limit.soft_limit), number(limit.hard_limit)),
+        Err(_) => Limits("unknown: not found in /proc/self/limits".into()),
     }
 }
 
-fn processes() -> CheckResult {
-    match soft_limit(|limits| limits.max_processes) {
-        None => Limits("unknown: not found in /proc/self/limits".into()),
-        Some(threads) if threads < 512 => Limits(format!(
-            "{threads} threads for this user: raise it with ulimit -u, or use fewer --stores"
-        )),
-        Some(threads) => Good(format!("{} threads for this user", shown(threads))),
+fn open_files_within(soft: u64, hard: u64) -> CheckResult {
+    if soft < OPEN_FILES_MIN {
+        Limits(format!(
+            "{soft} per process: many clients or regions will not fit; raise it with ulimit -n \
+             {TIKV_OPEN_FILES}"
+        ))
+    } else if hard < TIKV_OPEN_FILES {
+        Limits(format!(
+            "at most {hard} per process: real TiKV may not start; raise the hard limit (ulimit -Hn) \
+             to {TIKV_OPEN_FILES}"
+        ))
+    } else {
+        Good(format!("{} per process", shown(soft)))
+    }
+}
+
+fn threads(left: Option<ThreadsLeft>, needed: u64) -> CheckResult {
+    let Some(ThreadsLeft { count, limit }) = left else {
+        return Good("found no limit on threads in ulimit -u or pids.max".into());
+    };
+    let room = format!("{count} more threads, and a cluster of real TiKV needs about {needed}");
+    if count < needed {
+        Limits(format!("{room}: raise {limit}, or use fewer --stores"))
+    } else {
+        Good(format!("{room}; the limit is {limit}"))
     }
 }
 
@@ -139,11 +155,22 @@ fn shown(limit: u64) -> String {
     if limit == u64::MAX { "unlimited".into() } else { limit.to_string() }
 }
 
-/// Returns a soft limit of this process; `u64::MAX` = unlimited.
-fn soft_limit(pick: fn(&process::Limits) -> Limit) -> Option<u64> {
-    let limits = Process::myself().and_then(|it| it.limits()).ok()?;
-    Some(match pick(&limits).soft_limit {
-        LimitValue::Unlimited => u64::MAX,
-        LimitValue::Value(limit) => limit,
-    })
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn too_few_threads_for_real_stores_name_the_limit_to_raise() {
+        let with = |count| threads(Some(ThreadsLeft { count, limit: "pids.max" }), 900);
+        assert!(matches!(with(899), Limits(it) if it.contains("raise pids.max")));
+        assert!(matches!(with(900), Good(_)));
+        assert!(matches!(threads(None, 900), Good(_)));
+    }
+
+    #[test]
+    fn real_stores_need_only_a_high_hard_limit_on_open_files() {
+        assert!(matches!(open_files_within(1024, 4096), Good(_)));
+        assert!(matches!(open_files_within(1024, 1024), Limits(it) if it.contains("-Hn")));
+        assert!(matches!(open_files_within(256, 4096), Limits(_)));
+    }
 }

@@ -17,7 +17,7 @@ const PATIENCE: Duration = Duration::from_secs(10);
 const PROGRAMS: [(&str, &str, &str); 4] = [
     ("tikv-server", "--version", "--target binaries needs --tikv-server PATH"),
     ("pd-server", "--version", "--target binaries needs --pd-server PATH"),
-    ("tiup", "--version", "--target playground is unavailable"),
+    ("tiup", "--version", "--version and --target playground are unavailable"),
     ("ssh", "-V", "--target attach cannot reach stores on other hosts"),
 ];
 

@@ -96,6 +96,7 @@ impl Children {
         let said = File::create_new(output)?;
         let mut command = own_program::command();
         programs::pass_on(&mut command)?;
+        targets::core_share::pass_on(&mut command);
         without_settings(&mut command)
             .arg("internal-exec")
             .arg(format!("--parent-pid={}", std::process::id()))

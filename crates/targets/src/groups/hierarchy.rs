@@ -57,8 +57,7 @@ impl Control {
 
     /// The places of this process that may have this control, the best first.
     pub(crate) fn places(self) -> Vec<Place> {
-        let read = |file| fs::read_to_string(file).unwrap_or_default();
-        places(self, &read("/proc/self/mountinfo"), &read("/proc/self/cgroup"))
+        places_of(self.name())
     }
 
     /// Finds a place for groups with this control, and tries it. The error says why there is none.
@@ -116,8 +115,14 @@ pub fn device_of(path: &Path) -> Result<String, String> {
     })
 }
 
-/// The places that may have a control, the best first.
-fn places(control: Control, mounts: &str, own: &str) -> Vec<Place> {
+/// The places of this process that may have a controller, named as in version 1.
+pub(crate) fn places_of(controller: &str) -> Vec<Place> {
+    let read = |file| fs::read_to_string(file).unwrap_or_default();
+    places(controller, &read("/proc/self/mountinfo"), &read("/proc/self/cgroup"))
+}
+
+/// The places that may have a controller, the best first.
+fn places(controller: &str, mounts: &str, own: &str) -> Vec<Place> {
     let mut unified = Vec::new();
     let mut of_controller = Vec::new();
     for line in mounts.lines() {
@@ -125,10 +130,10 @@ fn places(control: Control, mounts: &str, own: &str) -> Vec<Place> {
         let fields: Vec<&str> = mount.split(' ').collect();
         let kind: Vec<&str> = kind.split(' ').collect();
         let ([_, _, _, root, at, ..], [kind, _, options]) = (&*fields, &*kind) else { continue };
-        let has_it = options.split(',').any(|it| it == control.name());
+        let has_it = options.split(',').any(|it| it == controller);
         let controllers = match *kind {
             "cgroup2" => "",
-            "cgroup" if has_it => control.name(),
+            "cgroup" if has_it => controller,
             _ => continue,
         };
         let is_ours = |line: &&str| {
@@ -160,7 +165,7 @@ mod tests {
     use super::*;
 
     fn found(control: Control, mounts: &str, own: &str) -> Vec<String> {
-        let places = places(control, mounts, own).into_iter();
+        let places = places(control.name(), mounts, own).into_iter();
         places.map(|it| format!("{} {}", it.parent.display(), it.unified)).collect()
     }
 

@@ -8,7 +8,9 @@ use super::{
     launcher::{Foreign, Launcher, Slot, start_pds, start_side_by_side, start_store, store_id},
 };
 use crate::{
-    UnderTestError, binaries, disks,
+    UnderTestError, binaries,
+    core_share::CoreShare,
+    disks,
     groups::Places,
     held_port::{HeldPort, held},
     memory,
@@ -16,6 +18,7 @@ use crate::{
     processes::Spawner,
     small_disks::SmallDisk,
     state::OwnRecord,
+    thread_limits,
 };
 use cluster::pd::MemberPlace;
 use disk::Disk;
@@ -67,7 +70,11 @@ impl LocalCluster {
         addresses: &Addresses,
         serves: &(dyn Fn(&ProcessEntry) + Sync),
     ) -> Result<Self, UnderTestError> {
-        let spawner = Spawner::new().map_err(UnderTestError::System)?;
+        let mut spawner = Spawner::new().map_err(UnderTestError::System)?;
+        spawner.share = programs.map(|it| CoreShare::of(shape.stores, &it.settings));
+        if let Some(share) = spawner.share {
+            thread_limits::warn_of_shortage(shape.stores, share);
+        }
         let foreign = programs
             .map(|programs| {
                 let (pd_config, tikv_config) =

@@ -83,7 +83,7 @@ fn install(tiup: &Path, package: &str, updates: bool) -> Result<PathBuf, UnderTe
 pub(crate) fn run(tiup: &Path, arguments: &[&str]) -> Result<String, UnderTestError> {
     let folder = tempfile::tempdir().map_err(UnderTestError::Io)?;
     let (stdout, stderr) = (folder.path().join("stdout"), folder.path().join("stderr"));
-    let mut process = TiupProcess::spawn(tiup, arguments, &stdout, &stderr)?;
+    let mut process = TiupProcess::spawn(tiup, arguments, None, &stdout, &stderr)?;
     let last = |file| last_line(&fs::read_to_string(file).unwrap_or_default());
     let outcome = match process.wait(COMMAND_WITHIN) {
         Some(status) if status.success() => return Ok(last(&stdout)),

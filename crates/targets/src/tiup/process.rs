@@ -5,7 +5,7 @@
 //! Ctrl-C to both. So signals go to the group. A playground's servers are in other groups: the
 //! playground stops them, and the kernel kills them if it dies.
 
-use crate::{UnderTestError, own_program, proxies};
+use crate::{UnderTestError, core_share::CoreShare, own_program, proxies};
 use nemesis::{ProcessIdentity, ProcessState};
 use nix::sys::signal::Signal;
 use std::{
@@ -31,10 +31,11 @@ pub struct TiupProcess {
 }
 
 impl TiupProcess {
-    /// Starts tiup, which appends its output to these files.
-    pub fn spawn(
+    /// Starts tiup, which appends its output to these files. Its servers inherit the share.
+    pub(crate) fn spawn(
         tiup: &Path,
         arguments: &[impl AsRef<OsStr>],
+        share: Option<CoreShare>,
         stdout: &Path,
         stderr: &Path,
     ) -> Result<Self, UnderTestError> {
@@ -42,6 +43,9 @@ impl TiupProcess {
             |path| File::options().create(true).append(true).open(path).map_err(UnderTestError::Io);
         let mut command = own_program::command();
         proxies::bypass(&mut command, &[]);
+        if let Some(share) = share {
+            share.apply(&mut command);
+        }
         command.arg("internal-exec").arg(format!("--parent-pid={}", std::process::id()));
         command.arg("--").arg(tiup).args(arguments).process_group(0);
         command.stdin(Stdio::null()).stdout(open(stdout)?).stderr(open(stderr)?);
