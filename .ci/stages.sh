@@ -74,6 +74,27 @@ stage_dependencies() {
   fi
 }
 
+# Only src/main.rs has Rust code for musl alone. A stand-in for our library spares checking every
+# dependency again, which the nightly workflow does.
+stage_static() {
+  local musl allocator
+  musl=$(uname -m)-unknown-linux-musl
+  if git grep -l target_env -- '*.rs' ':!src/main.rs'; then
+    echo "keep code for musl in src/main.rs, where this stage checks it" && exit 1
+  fi
+  if [ ! -d "$(rustc --print target-libdir --target "$musl")" ] && ! timeout 30 rustup target add "$musl"; then
+    left_out="any check (run: rustup target add $musl)"
+    return
+  fi
+  # The setting replaces the allocator's build script, which would need a C compiler for musl.
+  allocator=$(cargo check -p mimalloc --target "$musl" --config "target.$musl.mimalloc.rustc-cfg=[]" \
+    --locked --quiet --message-format json-render-diagnostics | grep -o '[^"]*/libmimalloc-[0-9a-f]*\.rmeta')
+  local flags=(--edition 2024 --target "$musl" --emit metadata --out-dir "$scratch" -D warnings)
+  rustc "${flags[@]}" --crate-type lib --crate-name jepsen_tikv - <<<'pub fn main() -> std::process::ExitCode { 0.into() }'
+  rustc "${flags[@]}" -L "dependency=${allocator%/*}" -L "dependency=$target/debug/deps" \
+    --extern "mimalloc=$allocator" --extern "jepsen_tikv=$scratch/libjepsen_tikv.rmeta" src/main.rs
+}
+
 stage_go() (
   from_apt go:golang-go
   cd clients/go || exit
