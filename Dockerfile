@@ -1,4 +1,5 @@
-# The tester with its embedded cluster; it reaches real TiKV with --target attach. docs/ci.md explains the volumes.
+# The tester with its embedded cluster; it reaches real TiKV with --target attach.
+# packaging/servers.Dockerfile adds TiKV and PD, and docs/setup.md explains both.
 #   docker build -t jepsen-tikv .
 #   mkdir -p runs
 #   docker run --rm --init --user "$(id -u):$(id -g)" -v "$PWD/runs:/work/runs" jepsen-tikv test --time 30
@@ -7,7 +8,7 @@ ARG BASE_IMAGE=docker.io/library/debian:trixie-slim
 
 # This image brings Rust and a C compiler, which is all that a build needs.
 FROM docker.io/library/rust:1.95-slim-bookworm AS build
-# The commit that --version prints. The build context has no .git to read it from.
+# The commit that --version prints. The context has no .git, so pass --build-arg JEPSEN_TIKV_COMMIT="$(git rev-parse HEAD)".
 ARG JEPSEN_TIKV_COMMIT
 WORKDIR /source
 COPY . .

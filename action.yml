@@ -148,7 +148,7 @@ runs:
         fi
 
     - if: always() && steps.night.outputs.results != ''
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact }}
         path: |

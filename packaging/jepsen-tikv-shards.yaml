@@ -1,6 +1,7 @@
 # A nightly run on ten machines of a Kubernetes cluster, a shard each; docs/many-machines.md explains it.
 #   kubectl create -f jepsen-tikv-shards.yaml
-# Put the image of the Dockerfile and a claim that all pods may write to (ReadWriteMany) in place of the names here.
+# It tests the TiKV in the image of servers.Dockerfile.
+# Put that image and a claim that all pods may write to (ReadWriteMany) in place of the names here.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -10,6 +11,7 @@ spec:
   # Change these two and the N of --shard I/N together.
   completions: 10
   parallelism: 10
+  # A shard fails unless it exits with 0, and the Job then fails once all have finished.
   # A failed shard neither stops the others nor runs again, which would hide its results. An evicted one resumes.
   backoffLimitPerIndex: 0
   podFailurePolicy:
@@ -30,24 +32,21 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
       containers:
         - name: shard
-          image: jepsen-tikv:latest
+          image: jepsen-tikv-servers:latest
           # The default for :latest always pulls, which fails for an image that was loaded onto the nodes.
           imagePullPolicy: IfNotPresent
           command: [sh, -c]
           args:
             - |
               trap 'kill $!; wait; exit 143' TERM
-              jepsen-tikv nightly --budget 1h --seed "$SEED" --shard "$((JOB_COMPLETION_INDEX + 1))/10" --out "/nights/$SEED/$JOB_COMPLETION_INDEX" &
+              jepsen-tikv nightly --target binaries --budget 1h --seed "$SEED" --shard "$((JOB_COMPLETION_INDEX + 1))/10" --out "/nights/$SEED/$JOB_COMPLETION_INDEX" &
               wait $!
-              code=$?
-              # Codes up to 3 are verdicts, which the merge reports.
-              [ $code -le 3 ] || exit $code
           env:
             # Another number for each nightly run.
             - name: SEED
               value: "7"
           resources:
-            requests: {cpu: "2", memory: 2Gi}
+            requests: {cpu: "2", memory: 10Gi}
           volumeMounts:
             - {name: nights, mountPath: /nights}
       volumes:

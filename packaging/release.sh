@@ -4,6 +4,8 @@
 #
 #   packaging/release.sh [TAG]
 #
+# If Buildah reports "cgroups in hybrid mode not supported", install runc and set BUILDAH_RUNTIME=runc.
+#
 # TAG, if given, must be `v` and the version in Cargo.toml. The results go to target/dist.
 #   CONTAINER_ENGINE   docker, podman or buildah (default: the first one that is installed)
 #   BASE_IMAGE         replaces the Dockerfile's Debian image, for example with a mirror's

@@ -27,10 +27,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Rust
         run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cargo/registry
@@ -40,7 +40,7 @@ jobs:
           restore-keys: nightly-${{ runner.os }}-
       - name: Build
         run: cargo build --release --locked
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: jepsen-tikv
           path: target/release/jepsen-tikv
@@ -61,8 +61,8 @@ jobs:
           - target: tikv-nightly
             settings: .github/nightly/tikv-nightly.toml
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           name: jepsen-tikv
           path: bin
@@ -85,7 +85,7 @@ jobs:
           jepsen-tikv --version
           jepsen-tikv doctor --runs-dir nights
       # Plans that failed in earlier nights, and their summaries, which the trend is made from.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: nights
           key: nights-${{ matrix.target }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -103,7 +103,7 @@ jobs:
       - name: Summary
         if: always()
         run: test ! -e nights/latest/summary.md || cat nights/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: night-${{ matrix.target }}
@@ -119,7 +119,7 @@ jobs:
         if: always()
         run: rm -rf nights/*/runs nights/*/failing
       # A job that failed before the restore must not save an empty cache.
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: always() && steps.night.outcome != 'skipped'
         with:
           path: nights
@@ -140,7 +140,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Rust
         run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
       - uses: taiki-e/install-action@v2
@@ -163,7 +163,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Rust
         run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
       - uses: taiki-e/install-action@v2
@@ -172,12 +172,41 @@ jobs:
       - name: The slowest tests
         run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run nightly
 
+  arm:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - name: Rust
+        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+      - name: The quick tests
+        run: .ci/run quick
+      - name: Stalls, which depend on the architecture but are in the long tier
+        run: "cargo test --workspace --locked --tests -- --ignored stopped_threads:: a_stall_stops_one_thread"
+
+  # The stage `static` checks only src/main.rs, but musl also changes some types of libc.
+  static:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - name: Type-check the whole static binary
+        run: |
+          target=$(uname -m)-unknown-linux-musl
+          rustup toolchain install 1.95 --profile minimal --target "$target"
+          sudo apt-get update && sudo apt-get install -y --no-install-recommends musl-tools
+          TARGET_CC=musl-gcc cargo +1.95 check --locked --features parquet --target "$target"
+
   # Property tests have a fixed seed everywhere else (docs/testing.md).
   properties:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Rust
         run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
       - name: Seed
@@ -197,7 +226,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Rust
         run: rustup toolchain install nightly --profile minimal
       - name: cargo-fuzz
@@ -215,7 +244,7 @@ jobs:
               -- -max_total_time=60 || failed="$failed $target"
           done
           test -z "$failed" || { echo "::error::failed:$failed"; exit 1; }
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: fuzz

@@ -23,14 +23,14 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Rust and musl
         run: |
           rustup toolchain install 1.95 --profile minimal --target ${{ matrix.arch }}-unknown-linux-musl
           rustup default 1.95
           sudo apt-get update && sudo apt-get install -y --no-install-recommends musl-tools
       - run: packaging/release.sh "$TAG"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release-${{ matrix.arch }}
           path: target/dist
@@ -49,7 +49,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - run: sha256sum --check ./*.sha256

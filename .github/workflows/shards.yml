@@ -1,4 +1,4 @@
-# A night on ten machines, a shard each, and their results as one. docs/many-machines.md explains it.
+# A nightly run of real TiKV on ten machines, a shard each, and their results as one. docs/many-machines.md explains it.
 name: shards
 
 on:
@@ -7,12 +7,16 @@ on:
       budget:
         description: How long each machine may take
         default: 1h
+      version:
+        description: The release of TiKV and PD. Give its number, so that all machines install the same one
+        default: v8.5.7
 
 permissions:
   contents: read
 
 env:
   BUDGET: ${{ github.event.inputs.budget || '1h' }}
+  TIKV_VERSION: ${{ inputs.version }}
   # All shards draw from the same seed.
   SEED: ${{ github.run_id }}
 
@@ -21,12 +25,12 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Rust
         run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
       - name: Build
         run: cargo build --release --locked
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: jepsen-tikv
           path: target/release/jepsen-tikv
@@ -41,12 +45,18 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: jepsen-tikv
           path: bin
+      - name: tiup
+        run: |
+          curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
+          echo "$HOME/.tiup/bin" >> "$GITHUB_PATH"
+      - name: Allow the user namespaces that disk faults need
+        run: sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
       # The whole nights: the plans that failed in them are shared among the machines, too.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: nights
           key: shards-${{ github.run_id }}-${{ github.run_attempt }}
@@ -57,8 +67,8 @@ jobs:
           PATH="$PWD/bin:$PATH"
           # If this machine fails early, it must not hand in the last night.
           rm -f nights/latest
-          jepsen-tikv nightly --budget "$BUDGET" --seed "$SEED" --shard ${{ matrix.shard }}/10 --out nights --runs-dir nights --fresh
-      - uses: actions/upload-artifact@v4
+          jepsen-tikv nightly --target binaries --version "$TIKV_VERSION" --budget "$BUDGET" --seed "$SEED" --shard ${{ matrix.shard }}/10 --out nights --runs-dir nights --fresh
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}
@@ -74,15 +84,19 @@ jobs:
     if: always()
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: jepsen-tikv
           path: bin
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
           path: shards
-      - uses: actions/cache/restore@v4
+      - name: tiup, because the merge plans the run again
+        run: |
+          curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
+          echo "$HOME/.tiup/bin" >> "$GITHUB_PATH"
+      - uses: actions/cache/restore@v5
         with:
           path: nights
           key: shards-${{ github.run_id }}-${{ github.run_attempt }}
@@ -97,7 +111,7 @@ jobs:
       - name: Summary
         if: always()
         run: test ! -e nights/latest/summary.md || cat nights/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: night
@@ -106,7 +120,7 @@ jobs:
       - name: What the next night needs
         if: always()
         run: rm -rf nights/*/runs nights/*/failing
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: always()
         with:
           path: nights

@@ -119,6 +119,31 @@ fn a_repeated_slurm_task_is_still_one_shard_of_ten() {
 }
 
 #[test]
+fn the_shard_templates_test_real_tikv_and_exit_like_their_run() {
+    let job = yaml(&source("packaging/jepsen-tikv-shards.yaml"));
+    let pod = job["spec"]["template"]["spec"]["containers"][0]["args"][0].as_str();
+    let steps = steps(&source(".github/workflows/shards.yml"), "shard");
+    let step = steps.iter().rev().find_map(|it| it["run"].as_str()).expect("a script");
+    let step = step.replace("${{ matrix.shard }}", "1");
+    for script in [pod.expect("a script"), &step, &source("packaging/jepsen-tikv-shards.sbatch")] {
+        for code in 0..=3 {
+            let mut runner = runner_with(&format!("echo \"$@\"; exit {code}"));
+            assert_eq!(runner.shell(&format!("set +e\n{script}"), &[]), code, "{script}");
+            assert!(runner.log.contains("--target binaries"), "{}", runner.log);
+        }
+    }
+}
+
+#[test]
+fn the_services_test_real_tikv_and_succeed_only_with_exit_code_0() {
+    for (name, target) in [("nightly", "binaries"), ("monitor", "attach")] {
+        let unit = source(&format!("packaging/jepsen-tikv-{name}.service"));
+        assert!(unit.contains(&format!("jepsen-tikv {name} --target {target}")), "{unit}");
+        assert!(!unit.contains("SuccessExitStatus"), "{unit}");
+    }
+}
+
+#[test]
 fn property_tests_have_a_seed() {
     use proptest::test_runner::{Config, RngSeed};
     assert_ne!(Config::default().rng_seed, RngSeed::Random, "see .cargo/config.toml");
