@@ -4,7 +4,10 @@ use super::TestArgs;
 use crate::failure::{Exit, Failure};
 use clap::{Arg, ArgMatches, Args, Command, parser::ValueSource};
 use histories::Shard;
-use plan::{Plan, Request, config::TargetConfig};
+use plan::{
+    Plan, Request,
+    config::{ClientName, TargetConfig},
+};
 use std::path::PathBuf;
 
 /// The flags of `simulate`.
@@ -44,7 +47,13 @@ impl SimulateArgs {
         }
         (request.simulate, config.target) = (true, TargetConfig::Simulated);
         config.workload.check_transport(&config.target)?;
+        let client = config.workload.client;
         let plan = request.plan(config)?;
+        // The defaults are those of the named client, and a released seed must keep its plan.
+        let lacks_chasers = matches!(client, ClientName::Command | ClientName::TikvClientStock);
+        if lacks_chasers && plan.has_chasers() && self.test.shape.regions.is_none() {
+            terminal::note("warning: the client that you named still makes --regions default to 1");
+        }
         self.test.warn_of_single_fault(&plan);
         Ok(plan)
     }

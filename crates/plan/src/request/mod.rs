@@ -173,8 +173,10 @@ fn simulated(mut plan: Plan) -> Result<Plan, PlanError> {
         return Err(PlanError::Config(why.into()));
     }
     let Config { target, workload, .. } = &mut plan.config;
+    if workload.client_command.is_some() {
+        terminal::note("warning: a simulation uses --client direct instead of --client-command");
+    }
     let dropped = [
-        workload.client_command.as_ref().and(Some("--client-command")),
         workload.lie.and(Some("--lie")),
         (workload.transport != Transport::Unary).then_some("--transport"),
     ];
