@@ -47,6 +47,7 @@ fn explained(script: &str) -> Value {
 fn a_name_and_a_source_need_their_evidence() {
     for (script, name, source) in [
         ("r6 w8 w6!", "garbage-read", None),
+        ("w5 r6 w6", "future-read", Some(2)),
         ("w5 w6! r6 w8 w6!", "failed-write-applied", Some(1)),
         ("w5 w6 c95? r6 r5", "stale-read", Some(0)),
         ("w5 c56+ w7 r6 r7", "stale-read", Some(1)),

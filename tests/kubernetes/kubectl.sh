@@ -45,6 +45,7 @@ apply*)
 logs*) cat log ;;
 'delete configmap'*) rm -f configmap ;;
 'get clusters.core.pingcap.com basic'*) cat cluster ;;
+'get nodes --field-selector=spec.unschedulable=true'*) cat cordoned ;;
 'get configmap'*) [ ! -e configmap ] || cat configmap ;;
 get*jepsen-tikv/cluster=basic*)
   [ ! -e job ] || echo '{"items": ['"$(own_pod tester)$(agent)]}"

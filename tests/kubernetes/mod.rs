@@ -119,6 +119,18 @@ fn pods_that_would_not_be_recreated_cannot_be_deleted() {
 }
 
 #[test]
+fn only_a_cordoned_node_of_a_server_rules_out_deletions() {
+    for (cordoned, deletes) in [("node/other\n", true), ("node/other\nnode/node\n", false)] {
+        let mock = Mock::new("");
+        mock.write("cordoned", cordoned);
+        mock.assert_run(TEST, 0, "in the context mock");
+        let created = mock.read("created");
+        assert_eq!(created.contains(r#""verbs":["delete"]"#), deletes);
+        assert_ne!(created.contains("is cordoned"), deletes);
+    }
+}
+
+#[test]
 fn a_paused_operator_v2_rules_out_deletions() {
     for paused in [false, true] {
         let mock = Mock::new("");

@@ -158,3 +158,13 @@ async fn an_unknown_region_may_be_a_404() {
     let (pd, _server) = answering("404 Not Found", "\"region 7 not found\"").await;
     assert_eq!(pd.region(7).await.expect("a response"), None);
 }
+
+#[tokio::test]
+async fn only_a_store_that_is_up_counts_as_busy() {
+    let stores = r#"{"stores": [
+        {"store": {"id": 1, "state_name": "Up"}, "status": {}},
+        {"store": {"id": 2, "state_name": "Up"}, "status": {"is_busy": true}},
+        {"store": {"id": 3, "state_name": "Down"}, "status": {"is_busy": true}}]}"#;
+    let (pd, _server) = answering("200 OK", stores).await;
+    assert_eq!(pd.busy_stores().await.expect("PD responds"), [2]);
+}

@@ -246,3 +246,27 @@ fn a_wait_is_stuck_only_after_its_bound_without_progress_or_faults() {
     assert_eq!(waited(plain(), 10_000), []);
     assert_eq!(waited(plain().pause("pause-one", 2, [10, 600]), 100_000), []);
 }
+
+#[test]
+fn background_work_that_does_not_finish_is_stuck() {
+    for check in [
+        Check::Busy,
+        Check::CatchUp,
+        Check::Operators,
+        Check::Locks,
+        Check::Gc,
+        Check::SafeTs,
+        Check::Requests,
+        Check::Timestamps,
+        Check::SelfRepair,
+    ] {
+        let stuck = |missing: Option<&str>, stalled_ms| {
+            let wait = Wait { missing: missing.map(Into::into), stalled_ms, ..Wait::new(check) };
+            plain().seen(5_000, &Observation::Wait(wait)).stuck()
+        };
+        let bound_ms = fast().bound(check, false).ms;
+        assert_eq!(stuck(Some("unfinished"), bound_ms + 1_000), [check]);
+        assert_eq!(stuck(Some("unfinished"), bound_ms - 1_000), [], "{check:?}");
+        assert_eq!(stuck(None, 0), [], "{check:?}");
+    }
+}

@@ -35,6 +35,7 @@ mod nights;
 mod outcome;
 mod retention;
 mod rounds;
+mod second_check;
 mod settings;
 mod situations;
 mod steps;

@@ -12,14 +12,15 @@ use super::{
     matrix::Cell,
     outcome::{NightRow, RunOutcome, SelfTested, StepReason},
     retention::Retention,
+    second_check::SecondCheck,
     settings::SelfTestExtent,
     usage::Share,
 };
 use crate::{
-    CampaignError, CommandEnd, ExitCodes,
+    CampaignError, ExitCodes,
     attempts::{
         RunResult,
-        children::{ChildEnd, Children, last_output_line, output_text},
+        children::{ChildEnd, Children, output_text},
     },
     bug_report, coverage,
     executor::{Task, Work},
@@ -27,7 +28,7 @@ use crate::{
     self_test,
     warnings::Warning,
 };
-use judge::{Assessment, RunVerdict, coverage::Sometimes};
+use judge::{Assessment, coverage::Sometimes};
 use plan::Plan;
 use run_directory::{RunDirectory, run_archive};
 use std::{
@@ -233,38 +234,16 @@ impl Steps<'_> {
         judgement: &Assessment,
         folder: &Path,
     ) -> Result<Option<(ChildEnd, Option<String>)>, CampaignError> {
-        let (history, proof) = (run.path().display().to_string(), folder.join("proof.jsonl"));
-        let written = proof.display().to_string();
-        let mut check = vec!["check".to_owned(), history.clone()];
         // A proof is about one history, and has no values that expire.
         let expires = Plan::read(&run.plan()).is_ok_and(|plan| plan.config.workload.has_ttl());
-        let has_proof = judgement.parts().is_none() && !expires;
-        if has_proof {
-            check.extend(["--proof".to_owned(), written.clone()]);
-        }
-        let said = folder.join("check.txt");
-        let Some(checked) = self.children.run(&check, &said, CHECK_MAX)? else { return Ok(None) };
-        let says = |ended: ChildEnd, verdict| {
-            self.exit_codes.means(ended.code, CommandEnd::Judged(verdict))
+        let check = SecondCheck {
+            history: run.path(),
+            verdict: judgement.verdict(),
+            has_proof: judgement.parts().is_none() && !expires,
+            folder,
+            exit_codes: self.exit_codes,
         };
-        if !says(checked, judgement.verdict()) {
-            let said = last_output_line(&said);
-            let refuted = format!("check disagrees with the run's verdict: {said}");
-            return Ok(Some((checked, Some(refuted))));
-        }
-        if !has_proof {
-            return Ok(Some((checked, None)));
-        }
-        let (verify, said) = (["verify".to_owned(), written, history], folder.join("verify.txt"));
-        let verified = self.children.run(&verify, &said, CHECK_MAX)?;
-        // It may be as long as the history.
-        let _ = std::fs::remove_file(&proof);
-        let Some(verified) = verified else { return Ok(None) };
-        // Some keys may be without a proof.
-        let holds = says(verified, RunVerdict::Valid) || says(verified, RunVerdict::Unknown);
-        let refuted = (!holds)
-            .then(|| format!("verify rejects the verdict's proof: {}", last_output_line(&said)));
-        Ok(Some((checked, refuted)))
+        check.run(|arguments, output| self.children.run(arguments, output, CHECK_MAX))
     }
 
     /// Keeps the files of a run that showed something, as an archive too, and its plan for the next

@@ -1,12 +1,13 @@
 //! Decides which checks a real run requires, and waits for a healthy cluster's background work.
 
-use super::{Monitor, locked, waits::from_pd};
+use super::{Monitor, locked, unfinished, waits::from_pd};
 use crate::stage::{Stage, transactional_options};
 use ::liveness::{Check, Eviction, Observation, Timing, Unchecked};
 use client::{
     DirectTransactions, ScriptClient,
     direct::{Probe, ProbedRegion},
 };
+use futures::TryFutureExt as _;
 use script::Options;
 use std::{sync::Arc, time::Duration};
 use targets::{observe::Processes, under_test::UnderTest};
@@ -46,13 +47,7 @@ impl Monitor<'_, UnderTest> {
         let regions = locked(&self.regions).clone();
         self.await_responses(&regions).await;
         if required.contains(&Check::Busy) {
-            let busy = || async {
-                let stores = self.cluster.pd().busy_stores().await.map_err(from_pd)?;
-                Ok(stores
-                    .first()
-                    .map(|it| format!("store-{it} still reports to PD that it is busy")))
-            };
-            self.wait(Check::Busy, busy).await;
+            self.wait(Check::Busy, || unfinished::busy_store(self.cluster.pd())).await;
         }
         if required.contains(&Check::Locks) && !self.await_locks(stage).await {
             return;
@@ -93,16 +88,7 @@ impl Monitor<'_, UnderTest> {
         let operators = || async { self.cluster.pd().operators().await.map_err(from_pd) };
         let Some(mut first) = self.ask(Check::Operators, operators).await else { return };
         first.retain(|it| !is_shared || own.iter().any(|region| it.contains(region)));
-        let left = || async {
-            let mut now = operators().await?;
-            // The text ends with the current step.
-            let name = |it: &str| it.split("currentStep").next().map(str::to_owned);
-            now.retain(|it| first.iter().any(|old| name(old) == name(it)));
-            now.sort();
-            Ok(now
-                .first()
-                .map(|it| format!("PD still runs {} operators, among them {it}", now.len())))
-        };
+        let left = || async { Ok(unfinished::operators(&first, operators().await?)) };
         self.wait(Check::Operators, left).await;
     }
 
@@ -111,12 +97,8 @@ impl Monitor<'_, UnderTest> {
         let client = DirectTransactions::new(stage.direct_library(), options, Arc::default());
         let (ranges, options) = ([self.range.clone()], Options::new());
         let resolve = || async {
-            Ok(match timeout(ATTEMPT_WITHIN, client.resolve_for_gc(&ranges, &options)).await {
-                Ok(resolved) => resolved
-                    .err()
-                    .map(|it| format!("the old locks cannot be resolved: {}", it.message)),
-                Err(_) => Some("the old locks are not resolved".into()),
-            })
+            let attempt = client.resolve_for_gc(&ranges, &options).map_err(|it| it.message);
+            Ok(unfinished::locks(ATTEMPT_WITHIN, attempt).await)
         };
         self.wait(Check::Locks, resolve).await
     }
@@ -177,17 +159,12 @@ impl Monitor<'_, UnderTest> {
         let behind = || async {
             let stores = self.cluster.pd().tikv_stores().await.map_err(from_pd)?;
             let known = self.cluster.safe_points().await;
-            // The metric is a floating-point number.
-            let behind = known.iter().find(|it| *it.1 < wanted as f64 * (1.0 - 1e-12));
-            let silent = stores.iter().find(|it| it.state == "Up" && !known.contains_key(&it.id));
-            let seen = match (behind, silent) {
-                (Some((id, _)), _) => {
-                    Ok(Some(format!("store-{id} has not learned PD's GC safe point")))
-                }
-                (None, Some(store)) => Err(format!("store-{} shows no GC safe point", store.id)),
-                (None, None) => return Ok(None),
-            };
-            sleep(Duration::from_secs(1)).await;
+            let up: Vec<u64> =
+                stores.iter().filter(|it| it.state == "Up").map(|it| it.id).collect();
+            let seen = unfinished::safe_point(wanted, &up, &known);
+            if seen != Ok(None) {
+                sleep(Duration::from_secs(1)).await;
+            }
             seen
         };
         self.wait(Check::Gc, behind).await;

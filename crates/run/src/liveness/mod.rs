@@ -12,6 +12,7 @@ mod prober;
 mod repairs;
 mod requests;
 mod service;
+mod unfinished;
 mod waits;
 
 pub(crate) use background::required_checks;

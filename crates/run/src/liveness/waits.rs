@@ -16,7 +16,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 const BOUNDS_MAX: u32 = 4;
 
 /// What is still missing, or why that cannot be seen.
-type Look = Result<Option<String>, String>;
+pub(super) type Look = Result<Option<String>, String>;
 
 impl<C: ClusterUnderTest> Monitor<'_, C> {
     /// Waits until `look` finds nothing missing, and records that. Returns false if it gave up.

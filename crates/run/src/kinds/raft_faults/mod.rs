@@ -7,6 +7,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
+mod abandoned;
 mod holds;
 mod operations;
 mod range;
@@ -14,6 +15,7 @@ mod suspects;
 
 use super::activity::{Activity, Phase};
 use crate::{RunError, previews::Source, session::Session, workers::Workers};
+use abandoned::{Peers, REMOVED_WITHIN, Replica};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
@@ -33,8 +35,6 @@ use tokio::{sync::watch, time::sleep};
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// PD's default would allow a few changes of membership a minute.
 const STORE_LIMIT: u32 = 100_000;
-/// A removed replica that keeps campaigning for this long was abandoned. It should go within 10 s.
-const REMOVED_WITHIN: Duration = Duration::from_mins(1);
 /// A replica without a leader campaigns more often than this.
 const CAMPAIGNS_WITHIN: Duration = Duration::from_secs(3);
 
@@ -204,30 +204,26 @@ impl Shared<'_> {
         {
             return;
         }
-        let (began, mut first) = (Instant::now(), None);
-        while self.target().lost_processes().is_empty() {
-            let Ok(regions) = self.target().pd().regions().await else { return };
-            let is_member =
-                |peer: u64| regions.iter().flat_map(|it| &it.peers).any(|it| it.id == peer);
-            let mut removed = self.traffic.senders(CAMPAIGNS_WITHIN);
-            removed.retain(|it| !is_member(it.1));
-            let first: &mut Vec<_> = first.get_or_insert_with(|| removed.clone());
-            first.retain(|it| removed.contains(it));
-            let Some((region, peer, store)) = first.first().copied() else { return };
-            if began.elapsed() > REMOVED_WITHIN {
-                let sentence = format!(
-                    "peer {peer} of region {region} on store-{store} was still campaigning {} s after healing, although PD no longer lists it",
-                    REMOVED_WITHIN.as_secs()
-                );
-                return self.report(
-                    ObserverFindingKind::Stall,
-                    "abandoned replica",
-                    &sentence,
-                    self.traffic.range_of(region),
-                );
+        let look = || async {
+            if !self.target().lost_processes().is_empty() {
+                return None;
             }
-            sleep(LOOK_EVERY).await;
-        }
+            let regions = self.target().pd().regions().await.ok()?;
+            let senders = self.traffic.senders(CAMPAIGNS_WITHIN).into_iter();
+            Some(Peers {
+                listed: regions.iter().flat_map(|it| &it.peers).map(|it| it.id).collect(),
+                campaigning: senders
+                    .map(|(region, peer, store)| Replica { region, peer, store })
+                    .collect(),
+            })
+        };
+        let Some(Replica { region, peer, store }) = abandoned::find(look).await else { return };
+        let sentence = format!(
+            "peer {peer} of region {region} on store-{store} was still campaigning {} s after healing, although PD no longer lists it",
+            REMOVED_WITHIN.as_secs()
+        );
+        let range = self.traffic.range_of(region);
+        self.report(ObserverFindingKind::Stall, "abandoned replica", &sentence, range);
     }
 
     /// Notes a finding, and saves a plan of the episodes that preceded it in a range, or in all.
