@@ -1,9 +1,13 @@
 //! The cluster on which episodes of administration run: its HTTP ports, restarts and elections.
 
+#[cfg(test)]
+mod tests;
+
 use crate::{
     History,
     cluster::{Exits, HEALTHY_WITHIN, other},
 };
+use client::PdHttp;
 use episodes::{
     Observer, Totals, Trouble,
     admin::{self, Bed, Fault, Goal, Reply, Request, Server, Servers},
@@ -33,6 +37,7 @@ const STARTS_MAX: usize = 20;
 pub struct Ports {
     runtime: Handle,
     http: reqwest::Client,
+    pd: PdHttp,
     pds: Vec<String>,
     /// The index of the member that led when PD's settings were last read.
     leader: usize,
@@ -72,11 +77,28 @@ impl Ports {
         let file = runtime.block_on(target.with_local(|it, _| it.describe())).ok().flatten();
         let mut stores = file.ok_or("the tester did not start these servers")?.stores;
         stores.sort_by_key(|it| (it.data_dir.as_os_str().len(), it.data_dir.clone()));
+        Self::new(target.pd().clone(), target.pd_endpoints().to_vec(), stores, runtime)
+    }
+
+    fn new(
+        pd: PdHttp,
+        pds: Vec<String>,
+        stores: Vec<ProcessEntry>,
+        runtime: &Handle,
+    ) -> Result<Self, String> {
         // A connection from before a restart would leave the outcome of a request unknown.
         let http = client::http_client(None).timeout(RESPONSE_WITHIN).pool_max_idle_per_host(0);
         let http = http.redirect(reqwest::redirect::Policy::none()).build();
-        let (http, pds) = (http.map_err(|it| it.to_string())?, target.pd_endpoints().to_vec());
-        Ok(Self { runtime: runtime.clone(), http, pds, leader: 0, stores, began: Instant::now() })
+        let http = http.map_err(|it| it.to_string())?;
+        Ok(Self {
+            runtime: runtime.clone(),
+            http,
+            pd,
+            pds,
+            leader: 0,
+            stores,
+            began: Instant::now(),
+        })
     }
 
     /// Each client has its own member of PD, which forwards to the leader.
@@ -97,15 +119,15 @@ impl Ports {
         reply.await.unwrap_or_else(failed)
     }
 
+    async fn leader_name(&self) -> Option<String> {
+        self.pd.pd_leader().await.ok().flatten().filter(|it| !it.is_empty())
+    }
+
     async fn elect(&self) -> Result<(), Trouble> {
-        let leader = async || {
-            let reply = self.call(0, &Server::Pd.get("leader")).await;
-            (reply.is_ok() && reply.text.contains("member_id")).then_some(reply.text)
-        };
-        let (old, began) = (leader().await, Instant::now());
+        let (old, began) = (self.leader_name().await, Instant::now());
         self.call(0, &Request { method: "POST", ..Server::Pd.get("leader/resign") }).await;
         while old.is_some() && began.elapsed() < ELECTION_WITHIN {
-            if leader().await.is_some_and(|it| Some(it) != old) {
+            if self.leader_name().await.is_some_and(|it| Some(it) != old) {
                 return Ok(());
             }
             sleep(STAGGER).await;
@@ -130,10 +152,10 @@ impl Servers for Ports {
     fn send(&mut self, request: &Request) -> Reply {
         // A follower forwards other requests, but answers this one mostly from its own old copy.
         if self.pds.len() > 1 && *request == Server::Pd.get("config") {
-            let Reply { status, text } = self.send(&Server::Pd.get("leader"));
-            match (0..self.pds.len()).find(|at| text.contains(&format!("\"pd{}\"", at + 1))) {
-                Some(at) if status == 200 => self.leader = at,
-                _ => return Reply { status: 503, text: "PD has no leader".into() },
+            let name = self.runtime.block_on(self.leader_name());
+            match (0..self.pds.len()).find(|at| name == Some(format!("pd{}", at + 1))) {
+                Some(at) => self.leader = at,
+                None => return Reply { status: 503, text: "PD has no leader".into() },
             }
         }
         self.runtime.block_on(self.call(0, request))

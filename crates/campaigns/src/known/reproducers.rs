@@ -48,6 +48,7 @@ const PLANS: &[(&str, &str)] = plans![
     "pd-power-failure",
     "pd-stale-default-rule",
     "pd-zero-interval-panic",
+    "pool-resize-deadlock",
     "prewrite-after-commit",
     "prewrite-after-rollback",
     "profiling-sample-panic",

@@ -118,9 +118,16 @@ impl<'a> Execution<'a> {
         Ok(())
     }
 
-    fn is_safe(&self, Change { item, value }: &Change) -> bool {
-        !matches!(Family::of(item), Some(Family::Pd | Family::Tikv))
-            || self.first.items.get(item).is_some_and(|listed| is_moderate(value, listed))
+    pub fn is_safe(&self, Change { item, value }: &Change) -> bool {
+        let listed = self.first.items.get(item);
+        match Family::of(item) {
+            Some(Family::Pd | Family::Tikv) => listed.is_some_and(|it| is_moderate(value, it)),
+            // The first listing lacks the options of a scheduler that the episode adds.
+            Some(Family::Option) => is_moderate(value, listed.unwrap_or(&Value::Null)),
+            // The count of the default rule becomes `max-replicas`.
+            Some(Family::Rule) => is_moderate(&value["count"], &Value::Null),
+            _ => true,
+        }
     }
 }
 

@@ -5,7 +5,7 @@ use super::{
     known::{self, Cause},
     model::{Model, Symptom, VIEWS, Violation},
     routes::curl,
-    trace::Entry,
+    trace::{End, Entry},
 };
 use crate::{FindingReport, SequenceRow, Severity};
 use serde::{Deserialize, Serialize};
@@ -50,6 +50,16 @@ impl Trace {
         // A silence may be the machine's fault. If a search repeats it, it has a finding.
         let sure = self.explained().filter(|it| it.violation.symptom != Symptom::Silence);
         Ok((Model::of(self).compared, sure.map(|it| it.report(self)).collect()))
+    }
+
+    /// Why the episode ended early, unless a crash or a known hang ended it.
+    pub(super) fn why_unfinished(&self) -> Option<&str> {
+        let is_known = |it: Explained| it.violation.item.is_empty() && it.cause.is_some();
+        match self.end.as_ref()? {
+            End::Crash(_) => None,
+            End::Silence(_) if self.explained().any(is_known) => None,
+            End::Silence(why) | End::Abandoned(why) => Some(why),
+        }
     }
 
     /// The first violation of each signature, and the one that ended the episode.

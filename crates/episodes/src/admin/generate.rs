@@ -48,8 +48,10 @@ pub(super) enum Draw {
 pub(super) struct Generator {
     random: ChaCha8Rng,
     has_boundaries: bool,
-    /// How often each setting was sent, and those that a server has acknowledged.
-    pub tried: BTreeMap<String, u32>,
+    /// How often each setting had its turn, even if there was no value to send.
+    tried: BTreeMap<String, u32>,
+    /// The settings that were sent, and those that a server has acknowledged.
+    pub sent: BTreeSet<String>,
     pub accepted: BTreeSet<String>,
     /// The settings that may be written, with the first value that each had.
     pub listed: View,
@@ -59,9 +61,9 @@ pub(super) struct Generator {
 
 impl Generator {
     pub fn new(seed: u64) -> Self {
-        let (tried, accepted, listed, avoided) = Default::default();
+        let (tried, sent, accepted, listed, avoided) = Default::default();
         let random = ChaCha8Rng::seed_from_u64(seed);
-        Self { random, has_boundaries: false, tried, accepted, listed, avoided }
+        Self { random, has_boundaries: false, tried, sent, accepted, listed, avoided }
     }
 
     /// Returns the outline of the next episode.
@@ -103,6 +105,8 @@ impl Generator {
     }
 
     pub fn learn(&mut self, trace: &Trace) {
+        let sent = trace.entries.iter().flat_map(|it| &it.step.changes).map(|it| &it.item);
+        self.sent.extend(sent.filter(|it| self.listed.contains_key(*it)).cloned());
         let acknowledged = trace.entries.iter().flat_map(|it| it.acknowledged().map(|it| &it.item));
         self.accepted.extend(acknowledged.filter(|it| self.listed.contains_key(*it)).cloned());
     }
@@ -166,7 +170,8 @@ impl Generator {
                 Change::new(item, self.pick(&[5, 30, 200]))
             }
         };
-        let is_possible = change.check().is_ok() && run.first.request(&change).is_some();
+        let is_possible =
+            change.check().is_ok() && run.is_safe(&change) && run.first.request(&change).is_some();
         (is_possible && !self.avoided.contains(&change.item)).then_some(change)
     }
 

@@ -1,12 +1,16 @@
 //! Recognises the causes of known bugs in a trace. The registry decides whether they excuse it.
 
 use super::{
-    Change, Trace, View, fits,
+    Change, Fault, Trace, View, fits,
     model::{Symptom, Violation},
     trace::Entry,
     values::is_zero,
 };
 use serde_json::Value;
+
+const POOLS: &str = "tikv.raftstore.store-pool-size tikv.raftstore.store-io-pool-size";
+/// A store adds the threads of a pool within this time after its response.
+const RESIZE_MS: u64 = 5_000;
 
 pub(super) struct Cause {
     /// Its name in the registry.
@@ -106,6 +110,12 @@ const CAUSES: &[Cause] = &[
                 && case.sent_zero("*.patrol-region-interval *.hot-regions-write-interval")
         },
     },
+    Cause {
+        bug: "pool-resize-deadlock",
+        symptoms: &[Symptom::Silence],
+        items: POOLS,
+        holds: |case| case.says("GET /config:") && case.hung_while_a_pool_grew(),
+    },
 ];
 
 /// The names of the bugs that are recognised here. One with several forms is repeated.
@@ -136,6 +146,22 @@ impl Case<'_> {
 
     fn says(&self, text: &str) -> bool {
         self.violation.seen.as_str().is_some_and(|it| it.contains(text))
+    }
+
+    /// Returns true if a change of raftstore got no response, just after a pool was told to grow.
+    fn hung_while_a_pool_grew(&self) -> bool {
+        let Some(last) = self.entries.last() else { return false };
+        let (mut sizes, mut grows) = (self.first.clone(), false);
+        for entry in self.entries {
+            for Change { item, value } in entry.acknowledged().filter(|it| fits(POOLS, &it.item)) {
+                let old = sizes.insert(item.clone(), value.clone()).and_then(|it| it.as_u64());
+                grows |= value.as_u64() > old && last.at_ms.abs_diff(entry.at_ms) <= RESIZE_MS;
+            }
+        }
+        let mut sent = last.step.changes.iter().zip(&last.replies);
+        grows
+            && last.step.fault != Some(Fault::RestartStore)
+            && sent.any(|(it, reply)| reply.status == 0 && fits("tikv.raftstore.*", &it.item))
     }
 
     /// Returns true if no store fitted the rule's constraint when the rule disappeared.

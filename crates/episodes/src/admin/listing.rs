@@ -71,7 +71,7 @@ impl Listing {
             412 => return Ok(None),
             201..500 => None,
             _ => {
-                let why = format!("{name}: {:.200}", text.trim());
+                let why = format!("{name}: {:?}", format!("{:.200}", text.trim()));
                 return Err(NotReady { why, is_silent: status == 0 });
             }
         };

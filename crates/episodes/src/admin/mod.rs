@@ -4,6 +4,7 @@
 //! with `values` by type, and `routes` makes their requests. An `execution` records a `trace`, which
 //! the `model` checks, apart from the `exceptions`. The `search` runs each episode on a new cluster
 //! and shrinks its failures; a `round` makes harmless changes alongside a data workload.
+//! A search begins with `orders`, on which PD must act.
 
 mod exceptions;
 mod execution;
@@ -12,6 +13,7 @@ mod generate;
 mod known;
 mod listing;
 mod model;
+mod orders;
 mod round;
 mod routes;
 mod search;
@@ -24,6 +26,7 @@ mod values;
 pub use episode_format::admin::{Change, Family, Fault, Step};
 pub use finding::AdminFinding;
 pub use known::known_bugs;
+pub use orders::{NotGiven, Order, OrderedStores};
 pub use round::Round;
 pub use routes::{Request, Server};
 pub use search::{Goal, run};

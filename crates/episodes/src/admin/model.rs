@@ -107,7 +107,7 @@ impl Model {
             if reply.is_ok() {
                 let has_raced = is_race && Server::of(item) == Server::Pd;
                 self.written.insert(item.clone(), Written { value: value.clone(), has_raced });
-            } else if reply.status == 0 || is_race && reply.status >= 500 {
+            } else if reply.is_unclear() || is_race && reply.status >= 500 {
                 self.unsure.insert(item.clone());
             }
         }

@@ -13,7 +13,8 @@ use serde_json::{Value, json};
 use std::{collections::BTreeSet, time::Duration};
 
 /// Items on which no check, bound or fault depends. Their quantities only grow.
-const HARMLESS: &str = "tikv.raftstore.apply-pool-size tikv.raftstore.store-pool-size \
+/// `store-pool-size` is not among them, because of `pool-resize-deadlock`.
+const HARMLESS: &str = "tikv.raftstore.apply-pool-size \
     tikv.raftstore.*-max-batch-size tikv.raftstore.messages-per-tick \
     tikv.raftstore.raft-max-inflight-msgs tikv.raftstore.raft-max-size-per-msg \
     tikv.raftstore.snap-generator-pool-size tikv.raftstore.apply-yield-write-size \

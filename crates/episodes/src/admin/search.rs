@@ -1,11 +1,12 @@
 //! Runs episodes of administration until a goal is met, each on a new cluster.
 
 use super::{
-    AdminFinding, Bed, Fault, Step, Trace,
+    AdminFinding, Bed, Fault, Server, Step, Trace,
     execution::Execution,
     finding::rows,
     generate::{Draw, Generator},
     model::{Model, Symptom},
+    orders::{self, NotGiven, Order},
     shrink::{Episode, Failure},
     trace::End,
 };
@@ -18,6 +19,8 @@ use std::{
 
 /// New findings are still shrunk for this long after the time is over.
 const OVERTIME: Duration = Duration::from_mins(1);
+/// A shorter search would spend too much of its time on the orders.
+const ORDERS_FROM: Duration = Duration::from_mins(2);
 const STORE_RESTARTS: &str = "store restarts";
 const PD_RESTARTS: &str = "PD restarts";
 const ELECTIONS: &str = "PD elections";
@@ -66,6 +69,8 @@ pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Total
 fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Result<(), Trouble> {
     let (mut generator, mut signatures) = (Generator::new(seed), BTreeSet::new());
     findings.bench.deadline = time + OVERTIME;
+    let failures = findings.bench.give_orders(seed, time)?;
+    findings.add(failures, false)?;
     while !findings.bench.should_stop() {
         let until = time.saturating_sub((time / 4).min(findings.bench.wanted.values().sum()));
         if findings.bench.elapsed() >= until && findings.bench.has_tested_faults() {
@@ -89,6 +94,24 @@ fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Res
 }
 
 impl Runner<'_> {
+    fn give_orders(&mut self, seed: u64, time: Duration) -> Failures<Self> {
+        if time < ORDERS_FROM {
+            let why = format!("--time is under {} s", ORDERS_FROM.as_secs());
+            for order in Order::ALL {
+                self.observer.audit(order, Err(NotGiven::Skipped(why.clone())));
+            }
+            return Ok(Vec::new());
+        }
+        let mut faults = vec![Fault::RestartPd];
+        faults.extend(self.bed.has_elections().then_some(Fault::Election));
+        faults.rotate_left(usize::from(seed.is_multiple_of(2)));
+        let mut run = Execution::begin(self.bed)?;
+        orders::give_all(&mut run, &faults, self.observer);
+        self.untested.append(&mut run.untested);
+        let trace = run.finish();
+        Ok(self.record(&trace))
+    }
+
     fn explore(&mut self, generator: &mut Generator, until: Duration) -> Failures<Self> {
         let draws = generator.episode(self.bed.has_elections());
         let mut run = Execution::begin(self.bed)?;
@@ -116,15 +139,12 @@ impl Runner<'_> {
     fn record(&mut self, trace: &Trace) -> Vec<Failure> {
         self.observer.administered(trace);
         let compared = Model::of(trace).compared;
-        match &trace.end {
-            Some(End::Abandoned(why) | End::Silence(why)) => {
-                self.totals.abandoned += 1;
-                self.totals.abandoned_because.get_or_insert_with(|| why.clone());
-            }
-            end => {
-                self.totals.episodes += u64::from(compared > 0 || end.is_some());
-                self.totals.crashed += u64::from(end.is_some());
-            }
+        if let Some(why) = trace.why_unfinished() {
+            self.totals.abandoned += 1;
+            self.totals.abandoned_because.get_or_insert_with(|| why.into());
+        } else {
+            self.totals.episodes += u64::from(compared > 0 || trace.end.is_some());
+            self.totals.crashed += u64::from(matches!(trace.end, Some(End::Crash(_))));
         }
         self.count("changes read back", compared);
         for entry in &trace.entries {
@@ -150,17 +170,25 @@ impl Runner<'_> {
 
     /// Says what the search has left out, and fails if that is too much.
     fn conclude(&mut self, generator: &Generator) -> Result<(), Trouble> {
-        let Generator { listed, tried, accepted, .. } = generator;
-        self.count("settings tried", tried.len() as u64);
+        let Generator { listed, sent, accepted, .. } = generator;
+        self.count("settings tried", sent.len() as u64);
         self.count("settings accepted", accepted.len() as u64);
-        let left = listed.len() - tried.len();
+        let left = listed.len() - sent.len();
         self.untested.extend((left > 0).then(|| format!("{left} of {} settings", listed.len())));
         self.untested.extend((!self.bed.has_elections()).then(|| ELECTIONS.into()));
+        let has_accepted = |server| accepted.iter().any(|it| Server::of(it) == server);
         match &self.totals.abandoned_because {
             Some(why) if self.totals.abandoned > self.totals.episodes => {
                 Err(Trouble::Other(format!("most episodes did not end: {why}")))
             }
-            _ if self.has_tested_faults() || self.observer.should_stop() => Ok(()),
+            _ if self.observer.should_stop() => Ok(()),
+            _ if !has_accepted(Server::Store) => {
+                Err(Trouble::Other("the store accepted no change of a setting".into()))
+            }
+            _ if !has_accepted(Server::Pd) => {
+                Err(Trouble::Other("PD accepted no change of a setting".into()))
+            }
+            _ if self.has_tested_faults() => Ok(()),
             _ => Err(Trouble::Other("no change was read after faults of a store and PD".into())),
         }
     }
@@ -185,9 +213,9 @@ impl Bench for Runner<'_> {
     fn replay(&mut self, episode: &Episode) -> Failures<Self> {
         let trace = self.execute(episode)?;
         self.observer.replayed(&trace.entries.iter().flat_map(rows).collect::<Vec<_>>());
-        if let Some(End::Abandoned(why) | End::Silence(why)) = &trace.end {
+        if let Some(why) = trace.why_unfinished() {
             self.totals.incomplete += 1;
-            self.totals.trouble.get_or_insert_with(|| why.clone());
+            self.totals.trouble.get_or_insert_with(|| why.into());
         }
         Ok(self.record(&trace))
     }
@@ -196,9 +224,10 @@ impl Bench for Runner<'_> {
         self.execute(episode).map(|trace| self.record(&trace))
     }
 
-    /// A starved machine can also cause a silence, so that must happen twice.
+    /// A starved machine can also cause a silence, so that must happen twice, unless it has the
+    /// signs of a known race.
     fn confirm(&mut self, failure: &mut Failure, seen: &mut Vec<Failure>) -> Result<bool, Trouble> {
-        if failure.symptom() != Symptom::Silence {
+        if failure.symptom() != Symptom::Silence || failure.explained.cause.is_some() {
             return Ok(true);
         }
         *seen = self.attempt(&failure.episode)?;

@@ -71,7 +71,7 @@ fn guesses(trace: &Trace, Explained { violation, cause }: &Explained) -> Vec<Vec
     let item = &*violation.item;
     let sent = earlier.iter().flat_map(|it| {
         let changes = it.step.changes.iter().zip(&it.replies);
-        changes.filter(|(_, reply)| reply.is_ok() || reply.status == 0).map(|it| it.0)
+        changes.filter(|(_, reply)| reply.is_ok() || reply.is_unclear()).map(|it| it.0)
     });
     let sent: Vec<&Change> = sent.chain(&last.step.changes).collect();
     let only = |keeps: &dyn Fn(&Change) -> bool| -> Vec<&Change> {

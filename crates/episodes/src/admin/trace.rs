@@ -56,6 +56,13 @@ impl Reply {
         self.status == 200
     }
 
+    /// Returns true if the change may yet apply. When a write to etcd times out, PD reports an error
+    /// and shows the old value, but its next leader may load the new one.
+    pub(super) fn is_unclear(&self) -> bool {
+        let words = ["etcd", "deadline exceeded", "context canceled", "redirect"];
+        matches!(self.status, 0 | 502..=504) || words.iter().any(|it| self.text.contains(it))
+    }
+
     pub(super) fn shortened(self) -> Self {
         let text = if self.is_ok() { "" } else { self.text.trim() };
         Self { text: format!("{text:.200}"), ..self }

@@ -59,6 +59,16 @@ pub trait Observer {
     #[doc(hidden)]
     fn administered(&mut self, _trace: &crate::admin::Trace) {}
 
+    /// Waits until PD has acted on an order of administration. Returns false if it has not.
+    #[doc(hidden)]
+    fn audit(
+        &mut self,
+        _order: crate::admin::Order,
+        _given: Result<crate::admin::OrderedStores, crate::admin::NotGiven>,
+    ) -> bool {
+        false
+    }
+
     /// A given episode has run, with these requests and responses.
     fn replayed(&mut self, _sequence: &[SequenceRow]) {}
 

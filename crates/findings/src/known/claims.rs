@@ -109,4 +109,5 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("memory-engine-blocks-restart", Experiment, NotCounted("Needs contradictory values")),
     ("zero-blocks-restart", Experiment, NotCounted("Needs an absurd value")),
     ("pd-zero-interval-panic", Experiment, NotCounted("Needs an absurd value")),
+    ("pool-resize-deadlock", Experiment, Defaults("two online changes in quick succession")),
 ];

@@ -692,6 +692,17 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         matcher: TRACED,
         ..BLANK
     },
+    KnownBug {
+        name: "pool-resize-deadlock",
+        meaning: "A store's status port hangs if a raftstore setting changes while its pool grows",
+        cause: "The thread that grows the pool takes the settings' read lock again while it holds \
+                it, and the next change waits for the write lock in between",
+        severity: Stall,
+        affected: TIKV,
+        workaround: Some("Wait a few seconds after raising store-pool-size or store-io-pool-size"),
+        matcher: TRACED,
+        ..BLANK
+    },
 ];
 
 /// Returns the cause of a registered bug. In a constant, an unknown name fails the build.

@@ -24,6 +24,7 @@ impl Timers {
         let guarantee = match flaw {
             Flaw::StrayReplica => stale_peer_ms.and(Some(Check::Replicas)),
             Flaw::WrongReplica | Flaw::Hole => is_pd_current.then_some(Check::Replicas),
+            Flaw::IgnoredOrder => Some(Check::Replicas),
             Flaw::StoppedReplica => Some(Check::SafeTs),
             // Its cause was seen, so no snapshot has to be awaited.
             Flaw::OverlappedRollback => Some(Check::Service),

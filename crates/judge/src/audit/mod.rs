@@ -19,6 +19,7 @@ use crate::{
     Assessment, Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
+    interleavings::ADMIN_SEARCH,
     observers::violation,
     progress::{LIVENESS, stall},
 };
@@ -127,7 +128,9 @@ impl Check for AuditCheck {
             }
         }
         let is_absent = |part: &Part| self.reports.iter().all(|it| it.report.part != *part);
-        if let Some(part) = Part::ALL.into_iter().find(is_absent).filter(|_| is_required) {
+        let has_orders = facts.header.fields.contains_key(ADMIN_SEARCH);
+        let parts: &[Part] = if has_orders { &Part::ORDERS } else { &Part::ALL };
+        if let Some(part) = parts.iter().copied().find(is_absent).filter(|_| is_required) {
             outcome.claims.push(gap(format!("the history lacks the audit of {}", part.name())));
         }
         details.audit = Some(audit);

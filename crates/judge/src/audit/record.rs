@@ -36,6 +36,9 @@ pub enum Part {
     Watermark,
     EarlierData,
     Repair,
+    VoterRule,
+    LearnerRule,
+    MaxReplicas,
     Eviction,
 }
 
@@ -102,6 +105,8 @@ pub enum Flaw {
     LaggingStore,
     /// PD has not done what it was asked to.
     IdlePd,
+    /// PD does not begin to act on an order that can be met, and has no reason to wait.
+    IgnoredOrder,
 }
 
 /// A key of an earlier round whose two reads differ. Keys and values are as summaries print them.
@@ -126,6 +131,10 @@ impl Record {
 }
 
 impl Part {
+    /// The parts of a search of administration.
+    pub const ORDERS: [Self; 4] =
+        [Self::VoterRule, Self::LearnerRule, Self::MaxReplicas, Self::Eviction];
+    /// The parts of a round.
     pub const ALL: [Self; 6] = [
         Self::Census,
         Self::Placement,
@@ -142,6 +151,9 @@ impl Part {
             Self::Watermark => "watermark",
             Self::EarlierData => "earlier data",
             Self::Repair => "repair",
+            Self::VoterRule => "voter rule",
+            Self::LearnerRule => "learner rule",
+            Self::MaxReplicas => "max-replicas",
             Self::Eviction => "eviction",
         }
     }
@@ -150,7 +162,7 @@ impl Part {
     pub fn unit(self) -> &'static str {
         match self {
             Self::Census | Self::Repair => "replica",
-            Self::Placement => "region",
+            Self::Placement | Self::VoterRule | Self::LearnerRule | Self::MaxReplicas => "region",
             Self::Watermark => "store",
             Self::EarlierData => "key",
             Self::Eviction => "leader",

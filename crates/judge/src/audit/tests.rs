@@ -14,14 +14,18 @@ fn report(part: Part, seen: &Value, doubt: Option<&str>) -> Vec<Value> {
 }
 
 fn at_rest(stale_peer_ms: u64) -> Run {
+    Run::new(json!({ "audit": true }), &[&passing(&Part::ALL, stale_peer_ms)])
+}
+
+fn passing(parts: &[Part], stale_peer_ms: u64) -> Vec<Value> {
     let timing = &liveness().events[1]["value"]["setup"]["timing"];
     let timers = json!({ "timers": { "timing": timing, "stale-peer-ms": stale_peer_ms } });
     let mut events = nemesis(600, "audit", timers);
-    for (part, at_s) in Part::ALL.into_iter().zip(601..) {
+    for (part, at_s) in parts.iter().zip(601..) {
         let seen = json!({ "polled": { "count": 3, "left": [] } });
         events.extend(nemesis(at_s, "audit", json!({ "report": { "part": part, "seen": seen } })));
     }
-    Run::new(json!({ "audit": true }), &[&events])
+    events
 }
 
 fn lasting(flaw: &str, seconds: u64) -> Value {
@@ -74,6 +78,28 @@ fn a_stray_replica_proves_nothing_under_long_timers_starvation_or_a_crash() {
     let starved = round(&stray(Some("the tester stalled")));
     assert!(starved.verdict() == Unknown && starved.has(Kind::DoubtfulStall));
     assert!(!round(&[stray(None), exit(650, "crash", "boom")].concat()).has(Kind::Stall));
+}
+
+#[test]
+fn a_search_of_administration_owes_every_order_and_fails_if_pd_ignores_one() {
+    let mut totals = episodes::Totals::default();
+    totals.episodes += 1;
+    let (earlier, end) =
+        (passing(&Part::ORDERS[..3], 7_200_000), nemesis(800, "episodes-run", json!(totals)));
+    let last = |seen: Value, doubt| report(Part::Eviction, &seen, doubt);
+    for (events, verdict) in [
+        (last(json!({ "polled": { "count": 3, "left": [] } }), None), Valid),
+        (last(lasting("idle-pd", 99), None), Valid),
+        (last(lasting("ignored-order", 76), None), Stuck),
+        (last(lasting("ignored-order", 75), None), Unknown),
+        (last(lasting("ignored-order", 99), Some("the tester stalled")), Unknown),
+        (last(json!({ "unchecked": "no response" }), None), Unknown),
+        (Vec::new(), Unknown),
+    ] {
+        let header = json!({ "audit": true, "workload-admin": true });
+        let assessed = Run::new(header, &[&earlier, &events, &end]).assess();
+        assert_eq!(assessed.verdict(), verdict, "{events:?}");
+    }
 }
 
 #[test]

@@ -5,13 +5,14 @@
 
 use crate::{
     RunError,
+    observers::audit::orders::OrderAudit,
     recording::Recording,
     session::{Session, save_finding},
 };
 use checker::Verdict;
 use episodes::{
     Finding, FindingReport, Observer, SequenceRow, Totals,
-    admin::{AdminFinding, Trace},
+    admin::{AdminFinding, NotGiven, Order, OrderedStores, Trace},
     raw::RawFinding,
 };
 use histories::What;
@@ -42,6 +43,7 @@ struct Findings {
     progress: Progress,
     stop: Arc<AtomicBool>,
     early_checks: Option<Prefix>,
+    orders: OrderAudit,
     shrinks: bool,
     /// The steps that each finding had when it was last saved.
     steps: BTreeMap<u32, usize>,
@@ -82,6 +84,7 @@ impl Session<'_> {
                 .options
                 .fail_fast
                 .then(|| Prefix::new(self.stage.header(0), &self.run.history(), false)),
+            orders: OrderAudit::new(plan, Arc::clone(target), Arc::clone(recording)),
             shrinks: listed.shrink,
             steps: BTreeMap::new(),
         };
@@ -177,6 +180,10 @@ impl Observer for Findings {
 
     fn administered(&mut self, trace: &Trace) {
         self.recording.nemesis_all(judge::admin::trace_events(trace));
+    }
+
+    fn audit(&mut self, order: Order, given: Result<OrderedStores, NotGiven>) -> bool {
+        Handle::current().block_on(self.orders.audit(order, given, &self.stop))
     }
 
     fn replayed(&mut self, sequence: &[SequenceRow]) {

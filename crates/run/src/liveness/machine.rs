@@ -2,7 +2,7 @@
 //! stall information, and control requests to every store while something is overdue.
 
 use super::{Monitor, locked};
-use crate::stage::ClusterUnderTest;
+use crate::{recording::Recording, stage::ClusterUnderTest};
 use ::liveness::Conditions;
 use client::direct::{Probe, ProbedRegion};
 use futures::future::join_all;
@@ -94,21 +94,11 @@ impl Machine {
         }
         conditions
     }
-}
 
-impl<C: ClusterUnderTest> Monitor<'_, C> {
-    /// Gathers evidence until it is dropped. A simulation needs none.
-    pub(crate) async fn watch_machine(&self) -> Infallible {
-        if self.machine.is_real {
-            tokio::join!(self.sample(), self.control());
-        }
-        std::future::pending().await
-    }
-
-    async fn sample(&self) {
+    async fn sample(&self, recording: &Recording) {
         let (mut queued_us, mut began) = (0, Instant::now());
         loop {
-            *locked(&self.machine.waits_since) = Some(began);
+            *locked(&self.waits_since) = Some(began);
             sleep(SAMPLE_EVERY).await;
             let elapsed = began.elapsed();
             began += elapsed;
@@ -118,12 +108,35 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 queued_us
             });
             let io_us = ["io", "memory"].iter().filter_map(|it| pressure_us(it, "full")).sum();
-            let mut samples = locked(&self.machine.samples);
+            let mut samples = locked(&self.samples);
             if samples.len() == SAMPLES_MAX {
                 samples.pop_front();
             }
-            samples.push_back(Sample { at_ns: self.recording.now_ns(), late_ms, cpu_us, io_us });
+            samples.push_back(Sample { at_ns: recording.now_ns(), late_ms, cpu_us, io_us });
         }
+    }
+}
+
+/// Awaits work in a run without a monitor. Also returns any sign that the machine was starved.
+pub(crate) async fn with_starvation<T>(
+    recording: &Recording,
+    work: impl Future<Output = T>,
+) -> (T, Option<String>) {
+    let machine = Machine::new(true);
+    tokio::select! {
+        biased;
+        result = work => (result, machine.since(0).starvation()),
+        () = machine.sample(recording) => unreachable!("it runs until it is dropped"),
+    }
+}
+
+impl<C: ClusterUnderTest> Monitor<'_, C> {
+    /// Gathers evidence until it is dropped. A simulation needs none.
+    pub(crate) async fn watch_machine(&self) -> Infallible {
+        if self.machine.is_real {
+            tokio::join!(self.machine.sample(&self.recording), self.control());
+        }
+        std::future::pending().await
     }
 
     async fn control(&self) {

@@ -16,6 +16,7 @@ mod unfinished;
 mod waits;
 
 pub(crate) use background::required_checks;
+pub(crate) use machine::with_starvation;
 
 use crate::{
     recording::Recording,

@@ -3,7 +3,7 @@
 //! Each implements the steps of [`Observer`] that it needs, and has a place in [`Observers::begin`].
 
 mod admin;
-mod audit;
+pub(crate) mod audit;
 mod change_feed;
 pub(crate) mod cluster_samples;
 pub(crate) mod inspection;

@@ -84,6 +84,11 @@ pub(crate) fn is_audited(plan: &Plan) -> bool {
     plan.config.target.capabilities().controls_tikv() && plan.kind().runs_workload()
 }
 
+/// Returns true for a search of administration, which promises the audit of its orders.
+fn gives_orders(plan: &Plan) -> bool {
+    plan.kind().own_workload == Some(judge::admin::NAME) && !(plan.kind().lists_episodes)(plan)
+}
+
 impl<C: ClusterUnderTest> Stage<'_, C> {
     /// The header of the history; judging needs nothing else.
     pub(crate) fn header(&self, modes: usize) -> Header {
@@ -111,6 +116,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         for (field, is_promised) in [
             (judge::FOLLOWER_READS, asks_followers && config.target.capabilities().real_tikv),
             (judge::audit::NAME, is_audited(self.plan) && self.plan.is_round()),
+            (judge::audit::NAME, gives_orders(self.plan)),
             (judge::admin::NAME, self.plan.is_administered_round()),
             (promises::END_FIELD, true),
             (judge::client::FIELD, self.tests_client()),

@@ -1,3 +1,4 @@
+mod orders;
 mod stand_in;
 
 use super::*;
@@ -46,6 +47,26 @@ fn no_episode_counts_if_every_change_is_rejected() {
 }
 
 #[test]
+fn a_search_in_which_only_pd_accepts_changes_does_not_pass() {
+    let why = searched(Some(Flaw::StoreRejectsAll)).0.stopped_by.expect("a gap");
+    assert!(why.contains("the store accepted no change"), "{why}");
+}
+
+#[test]
+fn a_change_whose_write_timed_out_may_appear_after_an_election() {
+    for (text, failures) in [("[PD:etcd:ErrEtcdKVPut]request timed out", 0), ("too large", 1)] {
+        let step = Step::from(Change::new("pd.a", 2));
+        let entries = json!([
+            { "step": step, "replies": [{ "status": 400, "text": text }], "read": ["pd"] },
+            { "step": Step::from(Fault::Election), "read": ["pd"], "changed": { "pd.a": 2 } }
+        ]);
+        let trace: Trace =
+            serde_json::from_value(json!({ "first": {}, "entries": entries })).expect("a trace");
+        assert_eq!(trace.reports().expect("well formed").1.len(), failures, "{text}");
+    }
+}
+
+#[test]
 fn each_flaw_is_found_and_shrunk_and_the_search_goes_on() {
     for (flaw, symptom, steps) in [
         (Flaw::Ignores, "ignored change of tikv.gc.batch-keys", 1),
@@ -79,6 +100,8 @@ fn a_plan_cannot_send_a_huge_value_or_an_unlisted_setting() {
         Change::new("tikv.gc.batch-keys", "1000000"),
         Change::new("tikv.size", "9T"),
         Change::new("tikv.hidden", 1),
+        Change::new("option.label-scheduler.batch", 1_000_000),
+        Change::new("rule.pd.default", json!({ "count": 1_000_000 })),
     ] {
         let (mut bed, episodes) = (StandIn::with(None), vec![vec![change.into()]]);
         let goal = Goal::Replay { episodes, shrink_for: Duration::ZERO };
@@ -120,6 +143,12 @@ fn each_known_bug_is_recognised_in_its_trace_from_real_servers_and_only_by_its_c
     let mut still_matched = recorded("pd-drops-unmatched-rule");
     still_matched.trace.entries.remove(2);
     assert_eq!(known(&still_matched), None);
+    let mut hang = recorded("pool-resize-deadlock");
+    assert_eq!(hang.trace.why_unfinished(), None);
+    for change in hang.trace.entries.iter_mut().flat_map(|it| &mut it.step.changes) {
+        change.value = 1.into();
+    }
+    assert!(known(&hang).is_none() && hang.trace.why_unfinished().is_some());
 }
 
 #[test]

@@ -18,10 +18,11 @@ pub enum Flaw {
     CannotRestart,
     Hangs,
     LosesConcurrent,
-    /// These three are no bugs.
+    /// These are no bugs.
     DropsResponses,
     GarblesRules,
     RejectsAll,
+    StoreRejectsAll,
 }
 
 #[derive(Default)]
@@ -32,6 +33,7 @@ pub struct StandIn {
     /// When PD has loaded its schedulers.
     loaded_at: Duration,
     pub bodies: Vec<String>,
+    pub takes_orders: bool,
 }
 
 impl StandIn {
@@ -75,10 +77,21 @@ impl StandIn {
             ("GET", "config/rules") if self.has(Flaw::GarblesRules) => "<html>".into(),
             ("GET", "config/rules") => self.state["rules"].as_object()?.values().cloned().collect(),
             ("GET", "schedulers") if self.now < self.loaded_at => Value::Null,
+            ("GET", "schedulers") if self.state["evicts"] == true => {
+                json!(["balance-region-scheduler", "evict-leader-scheduler"])
+            }
             ("GET", "schedulers") => json!(["balance-region-scheduler"]),
             _ if self.has(Flaw::RejectsAll) => return None,
+            _ if self.has(Flaw::StoreRejectsAll) && *server == Server::Store => return None,
             ("POST", "config") => self.set(name, &body)?,
-            ("POST", "config/rule") if body["id"] != "default" => {
+            ("POST", "schedulers" | "store/11/label" | "store/12/label") if self.takes_orders => {
+                self.state["evicts"] = (path == "schedulers").into();
+                Value::Null
+            }
+            ("POST", "config/rule") if body["id"] != "default" || self.takes_orders => {
+                if body["id"] == "default" {
+                    self.state["pd"]["replication"]["max-replicas"] = body["count"].clone();
+                }
                 let id = format!("{}/{}", body["group_id"].as_str()?, body["id"].as_str()?);
                 std::mem::replace(&mut self.state["rules"][id], body)
             }
@@ -136,6 +149,10 @@ impl Bed for StandIn {
             },
             "rules": { "pd/default": { "group_id": "pd", "id": "default", "count": 3 } }
         });
+        if self.takes_orders {
+            self.state["pd"]["schedule"] =
+                json!({ "replica-schedule-limit": 64, "leader-schedule-limit": 4 });
+        }
         Ok(())
     }
 

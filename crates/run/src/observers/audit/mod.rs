@@ -8,6 +8,7 @@ mod clients;
 mod earlier_data;
 #[cfg(test)]
 mod fixtures;
+pub(crate) mod orders;
 mod placement;
 mod polling;
 mod scheduling;
