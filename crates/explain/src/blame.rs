@@ -25,6 +25,8 @@ pub(crate) enum Ground<'a> {
     /// A term had a second winner.
     SharedTerm(&'a Event),
     ElectedAlone(&'a Event),
+    /// In this election, a store voted for a candidate whose log was behind its own.
+    UnsafeVote(&'a Event),
     /// A replica responded although Raft gave it no right to.
     Authority(Circumstance),
     /// The write was reported as failed.
@@ -118,6 +120,9 @@ impl<'a> Inquiry<'a, '_> {
         }
         elections.into_iter().find_map(|it| {
             let (region, term) = it.region.zip(it.term)?;
+            if let Some(voter) = timeline.unsafe_voters(region, term).next() {
+                return Some(Blame::new([voter], Ground::UnsafeVote(it)));
+            }
             let winners = self.scene.elections.get(&(region, term))?;
             let ground = Ground::SharedTerm(winners.get(1)?);
             // Each second vote is a fault by itself.

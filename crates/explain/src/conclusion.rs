@@ -59,6 +59,10 @@ impl Conclusion<'_, '_> {
                 format!("voted twice in term {}, so that it was won twice", it.term.unwrap_or(0))
             }
             Ground::ElectedAlone(it) => format!("{} without a majority", dated(it)),
+            Ground::UnsafeVote(it) => format!(
+                "voted in term {} for a candidate whose log was behind its own",
+                it.term.unwrap_or(0)
+            ),
             Ground::Authority(it) => self.part(it),
             Ground::Rejected => "rejected the write that took effect".into(),
             Ground::Unreplicated => {

@@ -40,7 +40,9 @@ pub(crate) fn add(
     let lead = blame.as_ref().and_then(|it| comparison.lead(example, &own, it));
     let shown = comparison.shown(&own, lead);
     let trigger = match blame.as_ref().map(|it| it.ground) {
-        Some(Ground::SharedTerm(it) | Ground::ElectedAlone(it)) => Some(it),
+        Some(Ground::SharedTerm(it) | Ground::ElectedAlone(it) | Ground::UnsafeVote(it)) => {
+            Some(it)
+        }
         _ => lead.and_then(|it| own.event(it).or(own.event((Fact::Disturbed, it.1)))),
     };
     let mut cited: Vec<&Event> = shown.iter().filter_map(|it| own.event(it.circumstance)).collect();
@@ -181,7 +183,10 @@ impl Comparison<'_> {
         let store = blame.store()?;
         match blame.ground {
             Ground::Authority(it) => return Some(it),
-            Ground::SharedTerm(_) | Ground::ElectedAlone(_) | Ground::Rejected => return None,
+            Ground::SharedTerm(_)
+            | Ground::ElectedAlone(_)
+            | Ground::UnsafeVote(_)
+            | Ground::Rejected => return None,
             _ => {}
         }
         let fits = |it: &Circumstance| {

@@ -31,6 +31,8 @@ pub(crate) enum What {
     Voted {
         peer: u64,
         term: u64,
+        /// True if that peer's log was behind the voter's.
+        is_behind: bool,
     },
     /// A candidate got a vote in this term. The voter may have been killed before logging it.
     Supported(u64),

@@ -106,6 +106,12 @@ impl Timeline {
         self.state.double_votes.range([region, term, 0]..=[region, term, u64::MAX]).map(|it| it[2])
     }
 
+    /// The stores that voted in a term for a candidate whose log was behind their own.
+    #[doc(hidden)]
+    pub fn unsafe_voters(&self, region: u64, term: u64) -> impl Iterator<Item = u64> {
+        self.state.unsafe_votes.range([region, term, 0]..=[region, term, u64::MAX]).map(|it| it[2])
+    }
+
     /// How far the time of a logged event may be off, apart from rounding. It is 0 with one clock.
     pub fn uncertainty_ns(&self) -> u64 {
         self.uncertainty_ns

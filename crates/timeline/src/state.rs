@@ -52,6 +52,8 @@ pub(crate) struct ClusterState {
     pub processes: BTreeMap<u64, Series<Process>>,
     /// The region, term and store of each second vote.
     pub double_votes: BTreeSet<[u64; 3]>,
+    /// The same for each vote for a candidate whose log was behind the voter's.
+    pub unsafe_votes: BTreeSet<[u64; 3]>,
 }
 
 impl crate::Timeline {

@@ -124,7 +124,10 @@ fn campaign(line: &Line<'_>, campaign: Campaign) -> Option<Fact> {
 
 fn vote(line: &Line<'_>) -> Option<Fact> {
     let [peer, term] = ["cast vote for ", "at term "].map(|it| number_after(line.message(), it));
-    Some(Fact::new(0, None, line.region(), What::Voted { peer: peer?, term: term? }))
+    let last_entry = |text| number_after(text, "logterm: ").zip(number_after(text, "index: "));
+    let (voter, candidate) = line.message().split_once("cast vote for ")?;
+    let is_behind = last_entry(candidate).is_some_and(|it| Some(it) < last_entry(voter));
+    Some(Fact::new(0, None, line.region(), What::Voted { peer: peer?, term: term?, is_behind }))
 }
 
 fn embedded_change(line: &Line<'_>, change: Change) -> Option<Fact> {

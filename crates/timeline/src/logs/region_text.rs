@@ -66,5 +66,5 @@ pub(super) fn number_after(text: &str, label: &str) -> Option<u64> {
 }
 
 fn word_after<'a>(text: &'a str, label: &str) -> Option<&'a str> {
-    text.split_once(label)?.1.split([' ', ']']).next()
+    text.split_once(label)?.1.split([' ', ',', ']']).next()
 }

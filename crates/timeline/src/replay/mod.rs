@@ -62,7 +62,8 @@ pub(crate) fn replay(facts: &[Fact], gaps: &mut Vec<String>) -> (Vec<Event>, Clu
             (What::Campaigned(campaign, term), Some(store), Some(region)) => {
                 replay.campaign(fact, (store, region), *campaign, *term);
             }
-            (What::Voted { peer, term }, Some(store), Some(region)) => {
+            (What::Voted { peer, term, is_behind }, Some(store), Some(region)) => {
+                replay.state.unsafe_votes.extend(is_behind.then_some([region, *term, store]));
                 replay.vote((store, region), *term, Some(*peer));
             }
             (_, Some(store), Some(region)) => replay.change_replica(fact, (store, region)),

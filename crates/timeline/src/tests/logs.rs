@@ -189,3 +189,21 @@ fn a_second_vote_in_a_term_is_noticed_but_no_pre_vote_or_repetition() {
     }
     assert_eq!(run.timeline().double_voters(REGION, 7).collect::<Vec<_>>(), [1]);
 }
+
+#[test]
+fn a_vote_is_unsafe_only_if_the_log_shows_that_the_candidate_was_behind() {
+    let run = Run::new();
+    let candidates = [
+        "logterm: 6, index: 8",
+        "logterm: 5, index: 20",
+        "logterm: 6, index: 9",
+        "logterm: 7, index: 3",
+        "",
+    ];
+    for (store, last) in (1..).zip(candidates) {
+        let text = format!("[logterm: 6, index: 9, vote: 0] cast vote for 21 [{last}] at term 8");
+        let fields = json!({ "msg type": "MsgRequestVote", "region_id": REGION });
+        run.append(&format!("logs/store-{store}.log"), &line(false, 10, &text, &fields));
+    }
+    assert_eq!(run.timeline().unsafe_voters(REGION, 8).collect::<Vec<_>>(), [1, 2]);
+}
