@@ -183,7 +183,7 @@ fn known_issues(issues: &[TimesShown], text: &mut String) {
 
 fn runs(summary: &Summary, text: &mut String) {
     text.push_str(
-        "## Runs\n\n| verdict | run | kind | s | ok/s | longest gap, ms | check, ms | seed | |\n",
+        "## Runs\n\n| verdict | run | kind | s | ok/s | cluster-wide gap, ms | check, ms | seed | |\n",
     );
     text.push_str("|---|---|---|---:|---:|---:|---:|---:|---|\n");
     for row @ NightRow { outcome, kind, seconds, measured, .. } in &summary.rows {
@@ -257,7 +257,7 @@ fn trend(nights: &[Trend], text: &mut String) {
     if nights.len() < 2 {
         return;
     }
-    text.push_str("## Recent nightly runs\n\n| started | verdict | runs | ok/s (median) | longest gap, ms | check, ms (median) | failover (median, worst) | recovery (median, worst) |\n");
+    text.push_str("## Recent nightly runs\n\n| started | verdict | runs | ok/s (median) | cluster-wide gap, ms | check, ms (median) | failover (median, worst) | recovery (median, worst) |\n");
     text.push_str("|---|---|---:|---:|---:|---:|---:|---:|\n");
     for Trend {
         began,
