@@ -70,9 +70,11 @@ impl Injection {
     ) -> Result<Vec<StoreId>, Ended> {
         let mut choice = self.choose(None).await?;
         if let Verb::Stall(pool) = self.fault.action {
-            // Another pool stands in for one that the stores lack.
             let all = self.shared.target.disturbances()?.pools();
-            let pool = pool.and_then(|it| it.among(&all)).or(all.choose(&mut self.random).copied());
+            let drawn = all.choose(&mut self.random).copied();
+            // The embedded store's only pool stands for all. Elsewhere, a missing pool is an error.
+            let named = pool.filter(|_| all.len() > 1);
+            let pool = named.map(|it| it.among(&all).unwrap_or(it)).or(drawn);
             self.fault.action = Verb::Stall(pool);
             (choice.scope.action, choice.scope.seed) =
                 (Some(self.fault.action), self.random.random());

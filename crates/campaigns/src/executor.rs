@@ -14,6 +14,7 @@ use findings::Finding;
 use plan::Plan;
 use run_directory::{RunDirectory, latest};
 use std::{
+    collections::BTreeSet,
     panic::resume_unwind,
     path::PathBuf,
     sync::{
@@ -131,7 +132,9 @@ impl<'a> Executor<'a> {
             Ok::<_, CampaignError>(task)
         };
         let fail = |_: &CampaignError| has_failed.store(true, Relaxed);
+        let named = Mutex::default();
         let finish = |mut task: Task<C::Label>, result: RunResult| {
+            name_new_lacks(&result.attempt, &named);
             let findings = lock().0.findings(&task.label, &result.attempt);
             let record = Record::of(&result.attempt, task.work.plan(), findings, &self.policy);
             inspect(&mut task.label, &result, &record)?;
@@ -209,6 +212,16 @@ impl<'a> Executor<'a> {
         let run =
             RunDirectory::at(std::fs::canonicalize(latest::follow(&latest)).unwrap_or(latest));
         Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })
+    }
+}
+
+/// Prints each lack of a build with the first run that meets it, whose own output nobody sees.
+fn name_new_lacks(attempt: &Attempt, named: &Mutex<BTreeSet<String>>) {
+    for lack in attempt.judged.iter().flat_map(|it| &it.details.lacks) {
+        let line = format!("not tested: {}: {}", lack.name, lack.detail);
+        if named.lock().unwrap_or_else(PoisonError::into_inner).insert(line.clone()) {
+            terminal::note(line);
+        }
     }
 }
 

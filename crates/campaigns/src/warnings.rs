@@ -29,6 +29,13 @@ pub struct Warned {
 pub struct Warnings(pub Vec<Warned>);
 
 impl Warning {
+    /// Returns one for each goal that a run's build ruled out.
+    pub fn of_lacks(judged: &Assessment) -> Vec<Self> {
+        let all = judged.details.lacks.iter();
+        all.map(|it| Self { name: it.name.clone(), sentence: format!("not tested: {}", it.detail) })
+            .collect()
+    }
+
     /// Returns a run's first warning of each name.
     pub fn all(judged: &Assessment) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();

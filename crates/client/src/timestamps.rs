@@ -6,9 +6,9 @@
 
 use crate::{
     Security,
-    direct::{Connector, Tcp, Tls},
+    direct::{Connector, PdIntroduction, Tcp, Tls, timestamps},
 };
-use proto::pdpb::{GetMembersRequest, RequestHeader, TsoRequest, TsoResponse, pd_client::PdClient};
+use proto::pdpb::{RequestHeader, TsoResponse, pd_client::PdClient};
 use std::{sync::Arc, time::Duration};
 use tokio::{sync::mpsc, time::timeout};
 use tokio_stream::wrappers::ReceiverStream;
@@ -26,8 +26,7 @@ pub struct TimestampClient {
 /// An open stream.
 #[derive(Debug)]
 struct Open {
-    header: RequestHeader,
-    requests: mpsc::Sender<TsoRequest>,
+    requests: mpsc::Sender<()>,
     answers: Streaming<TsoResponse>,
 }
 
@@ -49,7 +48,7 @@ impl TimestampClient {
         let fetch = async {
             match open {
                 Some(mut open) => {
-                    open.requests.send(request(open.header)).await.ok()?;
+                    open.requests.send(()).await.ok()?;
                     let answer = open.answers.message().await.ok()??;
                     Some((open, answer))
                 }
@@ -64,17 +63,13 @@ impl TimestampClient {
     /// Opens a stream. A server may open its side only after the first question.
     async fn connect(&self) -> Option<(Open, TsoResponse)> {
         let connection = self.connector.connect(&self.address, self.within).ok()?;
-        let mut pd = PdClient::new(connection);
-        let members = pd.get_members(GetMembersRequest::default()).await.ok()?.into_inner();
-        let header = RequestHeader { cluster_id: members.header?.cluster_id, sender_id: 0 };
+        let cluster_id = PdIntroduction::ask(connection.clone()).await.ok()?.cluster_id;
+        let header = Some(RequestHeader { cluster_id, sender_id: 0 });
         let (requests, queue) = mpsc::channel(1);
-        requests.send(request(header)).await.ok()?;
-        let mut answers = pd.tso(ReceiverStream::new(queue)).await.ok()?.into_inner();
+        requests.send(()).await.ok()?;
+        let (pd, ticks) = (PdClient::new(connection), ReceiverStream::new(queue));
+        let mut answers = timestamps(pd, header, ticks).await.ok()?;
         let answer = answers.message().await.ok()??;
-        Some((Open { header, requests, answers }, answer))
+        Some((Open { requests, answers }, answer))
     }
-}
-
-fn request(header: RequestHeader) -> TsoRequest {
-    TsoRequest { header: Some(header), count: 1, ..TsoRequest::default() }
 }

@@ -382,6 +382,12 @@ impl Episode {
         self.steps.iter().any(|step| matches!(step, Step::SafeTs { .. }))
     }
 
+    /// Returns true if it has a step of GC.
+    #[doc(hidden)]
+    pub fn collects(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step, Step::Collect))
+    }
+
     /// Returns true if it holds a request at a failpoint.
     pub fn holds_requests(&self) -> bool {
         self.steps.iter().any(|step| {

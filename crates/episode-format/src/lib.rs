@@ -43,9 +43,18 @@ pub struct Abilities {
     /// Whether the stores are TiKV, but keep no cache of recent commits.
     #[doc(hidden)]
     pub forgets_commits: bool,
+    /// Whether the stores are TiKV, but they or PD lack a call that GC needs.
+    #[doc(hidden)]
+    pub lacks_gc: bool,
 }
 
 impl Abilities {
+    /// Returns true if old versions can be collected.
+    #[doc(hidden)]
+    pub fn has_gc(&self) -> bool {
+        self.is_tikv && !self.lacks_gc
+    }
+
     /// Returns true if safe-ts and the locks that hold it back can be read.
     #[doc(hidden)]
     pub fn shows_safe_ts(&self) -> bool {

@@ -16,6 +16,7 @@ mod clients;
 mod cluster;
 mod compat;
 mod gate;
+mod http_ports;
 mod programs;
 mod raw;
 mod stores;
@@ -25,6 +26,8 @@ mod testbed;
 pub use admin::{Ports, run as run_admin};
 pub use compat::run;
 #[doc(hidden)]
+pub use http_ports::HttpPorts;
+#[doc(hidden)]
 pub use raw::run as run_raw_sequences;
 
 use episodes::{Abilities, Goal, Observer, Totals};
@@ -32,7 +35,7 @@ use plan::{Interleave, Plan, config::ClientName};
 use read_paths::ReadPath;
 use script::{Feature, Support, TransactionOption};
 use std::{sync::Arc, time::Duration};
-use targets::under_test::UnderTest;
+use targets::{lacks::Subject, under_test::UnderTest};
 use tokio::runtime::Handle;
 
 /// The history of a run.
@@ -57,10 +60,13 @@ pub fn run_transactions(
 ) -> Result<Totals, String> {
     let mut abilities = abilities(plan, target, runtime);
     let lacking = |path: &ReadPath| {
+        if target.lack_of(&Subject::ReadPath(*path)).is_some() {
+            return Some(path.name().to_owned());
+        }
         let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();
         Some(format!("{} (needs TiKV {})", path.name(), versions.join(" or ")))
     };
-    let mut untested: Vec<String> = plan.read_paths.iter().filter_map(lacking).collect();
+    let untested: Vec<String> = plan.read_paths.iter().filter_map(lacking).collect();
     if !untested.is_empty() && (untested.len() == plan.read_paths.len() || !episodes.is_empty()) {
         return Err(format!("this build lacks --read-paths {}", untested.join(", ")));
     }
@@ -73,9 +79,6 @@ pub fn run_transactions(
     }
     let mut cluster =
         cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
-    abilities.hides_safe_ts = abilities.is_tikv && runtime.block_on(cluster.lacks_read_progress());
-    untested
-        .extend(abilities.hides_safe_ts.then(|| "safe-ts (this build does not report it)".into()));
     // Its other steps can still show a bug, so it runs.
     let skipped = (abilities.hides_safe_ts
         && episodes.iter().any(episodes::Episode::reads_safe_ts))
@@ -107,6 +110,8 @@ pub fn run_transactions(
 fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     let mut abilities = Abilities::default();
     abilities.is_tikv = !target.offers().defects;
+    abilities.hides_safe_ts = target.lack_of(&Subject::SafeTs).is_some();
+    abilities.lacks_gc = target.lack_of(&Subject::EpisodeGc).is_some();
     abilities.has_change_feed = plan.change_feed;
     abilities.has_followers = plan.config.cluster.stores > 1;
     abilities.has_failpoints = abilities.is_tikv && runtime.block_on(target.has_failpoints());
@@ -141,6 +146,7 @@ fn require(episode: &episodes::Episode, abilities: &Abilities) -> Result<(), Str
         }
         None if episode.moves_leaders() && !abilities.has_followers => "a second store".into(),
         None if episode.holds_requests() && !abilities.has_failpoints => "failpoints".into(),
+        None if abilities.lacks_gc && episode.collects() => "GC".into(),
         None if episode.subscribes() && !abilities.has_change_feed => {
             "\"change-feed\": true".into()
         }

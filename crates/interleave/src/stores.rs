@@ -4,18 +4,21 @@
 
 use crate::gate::Call;
 use bytes::Bytes;
-use client::direct::{Connection, Connector, Tcp, encoded, unary};
+use client::{
+    ClientError,
+    direct::{Connection, Connector, Pd, SafePoint, Tcp, encoded, unary},
+};
 use nemesis::awake::Instant;
 use prost::Message;
 use proto::{
     errorpb,
     keys::{self, composed},
-    pdpb::{self, GetRegionResponse, RequestHeader},
+    pdpb::{self, GetRegionResponse},
 };
 pub(crate) use read_paths::Route;
 use std::{
     collections::BTreeMap,
-    sync::{Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
 use tokio::time::{sleep, timeout};
@@ -34,8 +37,10 @@ const GET_REGION: &str = "/pdpb.PD/GetRegion";
 
 #[derive(Debug)]
 pub(crate) struct Stores {
-    pd: String,
-    header: Option<RequestHeader>,
+    /// Clients' calls are relayed to this address. The testbed's own go through `pd`.
+    pd_address: String,
+    pd: Pd,
+    cluster_id: u64,
     addresses: BTreeMap<u64, String>,
     connections: Mutex<BTreeMap<String, Connection>>,
     regions: Mutex<Vec<GetRegionResponse>>,
@@ -63,14 +68,18 @@ pub(crate) fn decoded<T: Message + Default>(message: Bytes) -> Result<T, Status>
 }
 
 impl Stores {
-    pub(crate) fn new(pd: String, cluster_id: u64, addresses: BTreeMap<u64, String>) -> Self {
-        let header = Some(RequestHeader { cluster_id, sender_id: 0 });
+    pub(crate) fn new(
+        pd_address: String,
+        cluster_id: u64,
+        addresses: BTreeMap<u64, String>,
+    ) -> Self {
+        let pd = Pd::new(vec![pd_address.clone()], RESPONSE_WITHIN, Arc::new(Tcp));
         let (connections, regions, constant) = Default::default();
-        Self { pd, header, addresses, connections, regions, constant }
+        Self { pd_address, pd, cluster_id, addresses, connections, regions, constant }
     }
 
     pub(crate) fn cluster_id(&self) -> u64 {
-        self.header.map_or(0, |header| header.cluster_id)
+        self.cluster_id
     }
 
     /// The addresses of the stores by their ids.
@@ -179,7 +188,8 @@ impl Stores {
         if let Some(response) = locked(&self.constant).get(&key) {
             return Ok(response.clone());
         }
-        let response = self.send(&Call { address: self.pd.clone(), ..call.clone() }).await?;
+        let response =
+            self.send(&Call { address: self.pd_address.clone(), ..call.clone() }).await?;
         if call.path.ends_with("/GetMembers") || call.path.ends_with("/GetStore") {
             locked(&self.constant).insert(key, response.clone());
         }
@@ -188,10 +198,13 @@ impl Stores {
 
     /// Takes timestamps from PD. Returns the encoded response and the last timestamp.
     pub(crate) async fn timestamp(&self, request: Option<Bytes>) -> Result<(Bytes, u64), Status> {
-        let one = || pdpb::TsoRequest { header: self.header, count: 1, ..Default::default() };
-        let message = request.unwrap_or_else(|| one().encode_to_vec().into());
-        let response =
-            self.send(&Call { address: self.pd.clone(), path: TSO.into(), message }).await?;
+        let response = match request {
+            Some(message) => {
+                self.send(&Call { address: self.pd_address.clone(), path: TSO.into(), message })
+                    .await?
+            }
+            None => self.pd.timestamp_report().await.map_err(of_pd)?.encode_to_vec().into(),
+        };
         let timestamp = decoded::<pdpb::TsoResponse>(response.clone())?.timestamp;
         Ok((
             response,
@@ -199,12 +212,8 @@ impl Stores {
         ))
     }
 
-    pub(crate) async fn set_safe_point(&self, safe_point: u64) -> Result<(), Status> {
-        let request = pdpb::UpdateGcSafePointRequest { header: self.header, safe_point };
-        let response: pdpb::UpdateGcSafePointResponse =
-            self.call(&self.pd, "/pdpb.PD/UpdateGCSafePoint", request).await?;
-        let error = response.header.and_then(|header| header.error);
-        error.map_or(Ok(()), |error| Err(Status::internal(error.message)))
+    pub(crate) async fn set_safe_point(&self, safe_point: u64) -> Result<SafePoint, ClientError> {
+        self.pd.offer_gc_safe_point(safe_point).await
     }
 
     /// The route of a key as stores take it.
@@ -231,12 +240,7 @@ impl Stores {
         }
         in_time(async {
             loop {
-                let request = pdpb::GetRegionRequest {
-                    header: self.header,
-                    region_key: key.to_vec(),
-                    need_buckets: false,
-                };
-                let response = self.call(&self.pd, GET_REGION, request).await?;
+                let response = self.pd.region_report(key).await.map_err(of_pd)?;
                 if has_key(&response) {
                     locked(&self.regions).push(response.clone());
                     return Ok(response);
@@ -246,6 +250,10 @@ impl Stores {
         })
         .await
     }
+}
+
+fn of_pd(error: ClientError) -> Status {
+    Status::unavailable(error.message)
 }
 
 /// Adds the name of a call that the server lacks, because its own error has no message.

@@ -30,6 +30,10 @@ pub struct Details {
     /// Everything that the run was asked to test, each with its result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<Requested>,
+    /// Those of them that the servers' build ruled out.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lacks: Vec<Requested>,
     /// Those of the run's operations that loaded the keys, by kind.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub load: BTreeMap<String, OutcomeCounts>,

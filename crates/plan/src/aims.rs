@@ -86,12 +86,19 @@ impl Plan {
     #[doc(hidden)]
     #[must_use]
     pub fn without_stalls(&self) -> Self {
+        self.without_faults(Fault::is_stall)
+    }
+
+    /// The plan without some faults of its schedule.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn without_faults(&self, is_dropped: impl Fn(&Fault) -> bool) -> Self {
         let (mut plan, mut faults, mut overlaps) = (self.clone(), self.faults(), true);
-        // A fault that overlapped only stalls now waits for the earlier ones in their place.
+        // A fault that overlapped only those now waits for the earlier ones in their place.
         faults.retain_mut(|it| {
             it.overlaps &= overlaps;
-            overlaps = it.overlaps || !it.fault.is_stall();
-            !it.fault.is_stall()
+            overlaps = it.overlaps || !is_dropped(&it.fault);
+            !is_dropped(&it.fault)
         });
         plan.set_faults(&faults);
         plan

@@ -11,7 +11,7 @@ use crate::{
     audience::Audience,
     fail_fast::FailFast,
     interrupt::{Interrupt, Urgency},
-    kinds, known_crashes, pace, recording_cost,
+    kinds, known_crashes, lacks, pace, recording_cost,
     session::Session,
     stage::Stage,
     workers::Workers,
@@ -110,7 +110,7 @@ impl Run<'_> {
                     cluster: Arc::clone(target),
                 };
                 let course = Course { stage, run: directory, progress, options, audience };
-                course.perform(purpose, interrupt).await
+                course.perform_for(self.plan, purpose, interrupt).await
             };
             let result = tokio::select! {
                 result = staged => result,
@@ -147,11 +147,22 @@ impl Course<'_> {
         purpose: Purpose,
         interrupt: &Interrupt,
     ) -> Result<Vec<String>, RunError> {
+        self.perform_for(self.stage.plan, purpose, interrupt).await
+    }
+
+    /// `requested` is the plan before it was fitted to the target.
+    async fn perform_for(
+        &self,
+        requested: &plan::Plan,
+        purpose: Purpose,
+        interrupt: &Interrupt,
+    ) -> Result<Vec<String>, RunError> {
         self.progress.phase("waiting until every region has its replicas", None);
         self.name_victims().await?;
         self.stage.prepare().await?;
         self.stage.cluster.set_split_keys(self.stage.workload.keys_of_regions());
         self.stage.cluster.read_builds().await;
+        lacks::announce(requested, &self.stage.cluster, self.progress).await;
         if let Some(warning) = self.stage.cluster.timing().await.lease_warning() {
             self.progress.line(&warning);
         }

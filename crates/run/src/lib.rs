@@ -22,6 +22,7 @@ mod injection;
 pub mod interrupt;
 mod kinds;
 mod known_crashes;
+mod lacks;
 mod leaders;
 pub mod listener;
 mod liveness;

@@ -81,7 +81,7 @@ pub async fn paced(
     Ok((paced != *plan).then_some(paced))
 }
 
-/// Leaves the stalls out if the machine does not allow them, unless the user has named them.
+/// Leaves out the stalls that the machine or the build does not allow, unless the user has named them.
 fn with_possible_stalls(
     plan: Plan,
     target: &UnderTest,
@@ -107,9 +107,18 @@ fn with_possible_stalls(
         ))
         .into());
     }
-    let Err(why) = pools else { return Ok(plan) };
-    progress.line(&format!("warning: running without stalls: {why}"));
-    Ok(plan.without_stalls())
+    let all = match pools {
+        Ok(all) => all,
+        Err(why) => {
+            progress.line(&format!("warning: running without stalls: {why}"));
+            return Ok(plan.without_stalls());
+        }
+    };
+    // `lacks` names these.
+    let is_lacking =
+        |it: &Fault| matches!(it.action, Verb::Stall(Some(pool)) if pool.among(&all).is_none());
+    let drops = plan.config.target.capabilities().real_tikv && plan.has_fault(is_lacking);
+    Ok(if drops { plan.without_faults(is_lacking) } else { plan })
 }
 
 fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {

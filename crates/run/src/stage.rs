@@ -75,6 +75,12 @@ pub trait ClusterUnderTest: ObservedCluster {
         Vec::new()
     }
 
+    /// What those builds lack for this run.
+    #[doc(hidden)]
+    fn build_lacks(&self) -> Vec<targets::lacks::Lack> {
+        Vec::new()
+    }
+
     /// The traffic of the clients on `BatchCommands` streams.
     fn batch_traffic(&self) -> Arc<client::direct::BatchCounts> {
         Arc::default()

@@ -30,6 +30,8 @@ pub mod hosts;
 mod impact;
 pub mod internal;
 pub mod kubernetes;
+#[doc(hidden)]
+pub mod lacks;
 mod leases;
 mod lies;
 pub mod listening;

@@ -29,17 +29,16 @@ pub(crate) const LEADERLESS: &str = "stores-without-leaders";
 pub(crate) type Schedulers = BTreeMap<String, Value>;
 
 pub(crate) async fn read(pd: &PdHttp) -> Result<Schedulers, String> {
-    let names = pd.page("schedulers").await.map_err(|it| it.to_string())?;
+    let names = pd.schedulers().await.map_err(|it| it.to_string())?;
     let mut all = Schedulers::new();
-    for name in names.as_array().map_or(&[][..], Vec::as_slice) {
-        let name = name.as_str().unwrap_or_default();
+    for name in names {
         let config = pd.page(&format!("scheduler-config/{name}/list")).await;
-        all.insert(name.into(), config.map_err(|it| it.to_string())?);
+        all.insert(name, config.map_err(|it| it.to_string())?);
     }
     if let Some(config) =
         all.get_mut(SLOW_STORE).filter(|it| it.get(EVICTED[0]) == Some(&Value::Null))
     {
-        infer_evictions(config, &pd.page("stores").await.map_err(|it| it.to_string())?);
+        infer_evictions(config, &pd.store_listing().await.map_err(|it| it.to_string())?);
     }
     // A new leader of PD starts its schedulers only once it has heard of most regions.
     if all.is_empty() { Err("PD is running none".into()) } else { Ok(all) }

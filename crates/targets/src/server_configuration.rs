@@ -5,7 +5,11 @@
 //! encryption at rest in `data/`. Later settings win: the tester's, those of `--stress`, the user's.
 
 use crate::{
-    UnderTestError, binaries::blocking, configuration_check, configuration_files, locks::lock,
+    UnderTestError,
+    binaries::blocking,
+    configuration_check, configuration_files,
+    lacks::{Lack, Subject},
+    locks::lock,
 };
 use plan::{
     config::{BinariesConfig, ClusterShape, Config, ServerSetting, Servers, TargetConfig},
@@ -25,6 +29,8 @@ const SHARED_FILE: &str = "tikv.toml";
 
 /// The programs and files that passed their check, which takes a process for each key.
 static ACCEPTED: Mutex<BTreeSet<(PathBuf, String)>> = Mutex::new(BTreeSet::new());
+/// The keys of each tikv-server, if it lists them.
+static KEYS: Mutex<BTreeMap<PathBuf, Option<BTreeSet<String>>>> = Mutex::new(BTreeMap::new());
 
 /// Returns the version that a tikv-server prints, if it prints one.
 pub fn tikv_version(program: &Path) -> Option<Version> {
@@ -34,15 +40,43 @@ pub fn tikv_version(program: &Path) -> Option<Version> {
 /// Returns the drawn stress groups whose keys the tikv-server has. Versions do not tell, because
 /// keys are backported. A program that does not list its keys gets every group.
 pub fn stress_in_force(programs: &BinariesConfig) -> impl Iterator<Item = &DrawnGroup> {
-    static KEYS: Mutex<BTreeMap<PathBuf, Option<BTreeSet<String>>>> = Mutex::new(BTreeMap::new());
-    let program = &programs.tikv_server;
-    programs.stress_groups().iter().filter(move |group| {
-        let mut all = lock(&KEYS);
-        let keys = all
-            .entry(program.clone())
-            .or_insert_with(|| blocking(configuration_check::keys(program)));
-        keys.as_ref().is_none_or(|keys| group.settings.iter().all(|it| keys.contains(it.key())))
-    })
+    programs.stress_groups().iter().filter(|group| lacking_key(programs, group).is_none())
+}
+
+fn lacking_key<'a>(programs: &BinariesConfig, group: &'a DrawnGroup) -> Option<&'a str> {
+    group.settings.iter().map(ServerSetting::key).find(|key| lacks_key(programs, key))
+}
+
+fn lacks_key(BinariesConfig { tikv_server, .. }: &BinariesConfig, key: &str) -> bool {
+    let mut all = lock(&KEYS);
+    let list = || blocking(configuration_check::keys(tikv_server));
+    let keys = all.entry(tikv_server.clone()).or_insert_with(list);
+    keys.as_ref().is_some_and(|keys| !keys.contains(key))
+}
+
+/// Returns the stress groups that are left out, and the tester's settings that the stores ignore.
+pub(crate) fn lacking_settings(programs: &BinariesConfig, shape: &ClusterShape) -> Vec<Lack> {
+    let plain = BinariesConfig { settings: Vec::new(), stress: None, ..programs.clone() };
+    let file = text(&plain, shape, Servers::Stores, None).parse().unwrap_or_default();
+    let optional = programs.settings.iter().filter(|it| it.is_optional());
+    let mut own: BTreeSet<String> = optional.map(|it| it.key().to_owned()).collect();
+    own.extend(dotted_keys(&file));
+    let own = own.into_iter().filter(|key| lacks_key(programs, key));
+    let own = own
+        .map(|key| Lack { subject: Subject::Setting(key), why: "TiKV has no such setting".into() });
+    let groups = programs.stress_groups().iter().filter_map(|group| {
+        let why = format!("TiKV lacks the setting {}", lacking_key(programs, group)?);
+        Some(Lack { subject: Subject::StressGroup(group.name.clone()), why })
+    });
+    own.chain(groups).collect()
+}
+
+fn dotted_keys(table: &toml::Table) -> Vec<String> {
+    let below = |(name, value): (&String, &toml::Value)| match value.as_table() {
+        Some(section) => dotted_keys(section).iter().map(|it| format!("{name}.{it}")).collect(),
+        None => vec![name.clone()],
+    };
+    table.iter().flat_map(below).collect()
 }
 
 /// Has the servers check the user's settings. Leaves no file behind.
@@ -105,7 +139,7 @@ fn drawn(programs: &BinariesConfig) -> impl Iterator<Item = &ServerSetting> {
     stress_in_force(programs).flat_map(|group| &group.settings)
 }
 
-fn all_settings(programs: &BinariesConfig) -> impl Iterator<Item = &ServerSetting> {
+pub(crate) fn all_settings(programs: &BinariesConfig) -> impl Iterator<Item = &ServerSetting> {
     drawn(programs).chain(&programs.settings)
 }
 
@@ -208,6 +242,26 @@ mod tests {
         let file: toml::Table = file.parse().expect("TOML");
         assert_eq!((file["a"].as_integer(), file["b"].as_integer()), (Some(4), Some(1)));
         assert_eq!(file["raftstore"]["consistency-check-interval"].as_str(), Some("0s"));
+    }
+
+    #[test]
+    fn settings_that_a_build_does_not_list_are_named() {
+        let (shape, own) = (ClusterShape::default(), "storage.block-cache.capacity");
+        let programs =
+            BinariesConfig { tikv_server: "listing".into(), ..programs(&["b.c=1"], &[]) };
+        let lacking = |keys| {
+            lock(&KEYS).insert(programs.tikv_server.clone(), keys);
+            lacking_settings(&programs, &shape)
+                .iter()
+                .map(|it| it.subject.name())
+                .collect::<Vec<_>>()
+        };
+        assert!(lacking(None).is_empty());
+        let file = text(&programs, &shape, Servers::Stores, None).parse().expect("TOML");
+        let mut keys = BTreeSet::from_iter(dotted_keys(&file));
+        assert!(lacking(Some(keys.clone())).is_empty());
+        keys.retain(|it| it != own && it != "b.c");
+        assert_eq!(lacking(Some(keys)), [own, "the stress group a"]);
     }
 
     #[test]

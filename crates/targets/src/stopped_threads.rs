@@ -31,7 +31,8 @@ const STOPPED_POLL: Duration = Duration::from_millis(50);
 /// Threads that are stopped until this is released or dropped.
 #[derive(Debug)]
 pub(crate) struct StoppedThreads {
-    ids: Vec<Pid>,
+    /// Those that were running or runnable just before they were interrupted.
+    awake: Vec<Pid>,
     end: Sender<()>,
     tracer: JoinHandle<Option<Duration>>,
 }
@@ -54,24 +55,24 @@ impl StoppedThreads {
     /// Interrupts the threads. One that is waiting for the disk stops when that is done.
     pub fn stop(threads: Vec<Pid>) -> io::Result<Self> {
         let ((end, ended), (report, reported)) = (channel(), channel());
-        let ids = threads.clone();
         let tracer = thread::Builder::new().name("tracer".into()).spawn(move || {
-            let seize = |it: &Pid| match ptrace::seize(*it, ptrace::Options::empty()) {
-                Ok(()) => ptrace::interrupt(*it),
-                Err(error) => Err(error),
-            };
-            let seized = threads.iter().try_for_each(seize);
-            let _ = report.send(seized);
+            let mut awake = Vec::new();
+            let seized = threads.iter().try_for_each(|it| {
+                ptrace::seize(*it, ptrace::Options::empty())?;
+                awake.extend(is_awake(*it).then_some(*it));
+                ptrace::interrupt(*it)
+            });
+            let _ = report.send(seized.map(|()| awake));
             seized.ok().and_then(|()| hold(&threads, &ended))
         })?;
-        reported.recv().unwrap_or(Err(Errno::ESRCH))?;
-        Ok(Self { ids, end, tracer })
+        let awake = reported.recv().unwrap_or(Err(Errno::ESRCH))?;
+        Ok(Self { awake, end, tracer })
     }
 
-    /// Returns true if a thread has stopped in its own code. An idle one waits in a system call.
+    /// Returns true if a thread that was awake has stopped in its own code, as far as the kernel
+    /// tells. On Arm it shows no system call for any stopped thread, so that alone would not do.
     pub fn interrupts_work(&self) -> bool {
-        let call = |id| fs::read_to_string(format!("/proc/{id}/task/{id}/syscall")).ok();
-        self.ids.iter().filter_map(call).any(|it| it.starts_with('-'))
+        self.awake.iter().filter_map(|it| read(*it, "syscall")).any(|it| it.starts_with('-'))
     }
 
     /// Stops a thread for a moment. The error says what may prevent that.
@@ -91,6 +92,16 @@ impl StoppedThreads {
         drop(self.end);
         self.tracer.join().ok()?
     }
+}
+
+fn read(thread: Pid, file: &str) -> Option<String> {
+    fs::read_to_string(format!("/proc/{thread}/task/{thread}/{file}")).ok()
+}
+
+fn is_awake(thread: Pid) -> bool {
+    // The state follows the name, which may have parentheses of its own.
+    let stat = read(thread, "stat").unwrap_or_default();
+    stat.rsplit_once(") ").is_some_and(|(_, rest)| rest.starts_with('R'))
 }
 
 fn hold(threads: &[Pid], ended: &Receiver<()>) -> Option<Duration> {
@@ -207,6 +218,7 @@ mod tests {
         let stopped = idle.stop_first();
         idle.await_states("tS");
         assert!(!stopped.interrupts_work());
+        assert_eq!(stopped.awake, [], "no system call's number was needed");
 
         // The sum holds the interpreter's lock throughout, and so makes no system call.
         let script = "import _thread, time\n\

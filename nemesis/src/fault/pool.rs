@@ -86,7 +86,8 @@ impl Pool {
             Self::Raftstore => &["raftstore-"],
             // The second is the embedded store's.
             Self::StoreWriter => &["store-writer", "writer"],
-            Self::Scheduler => &["sched-worker-"],
+            // `sched-worker-pool` up to 8.5, later `sched-pool`, `sched-high` and `sched-pri`.
+            Self::Scheduler => &["sched-"],
             Self::Read => &["unified-read-", "store-read-"],
             Self::Snapshot => &["region-worker", "snap-generator"],
             Self::PdWorker => &["pd-worker"],

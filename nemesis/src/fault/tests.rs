@@ -181,3 +181,14 @@ fn raft_threads_stand_in_only_for_missing_writers() {
     assert_eq!(Pool::StoreWriter.among(&without_writers), Some(Pool::Raftstore));
     assert_eq!(Pool::Read.among(&without_writers), None);
 }
+
+#[test]
+fn the_scheduler_is_found_under_its_names_in_every_version() {
+    use crate::Pool;
+    for name in
+        ["sched-worker-po", "sched-high-pri-", "sched-pool-0", "sched-high-1", "sched-pri-0"]
+    {
+        let pools: Vec<_> = Pool::ALL.into_iter().filter(|it| it.has_thread(name)).collect();
+        assert_eq!(pools, [Pool::Scheduler], "{name}");
+    }
+}

@@ -114,7 +114,9 @@ fn of_cell(row: &NightRow, is_meant: fn(&&Requested) -> bool) -> impl Iterator<I
     let [target, client] = [2, 4].map(|axis| row.label.split('.').nth(axis).unwrap_or_default());
     let all =
         row.requests.iter().filter(|it| row.kind == StepReason::Matrix && it.topic != Topic::Bound);
+    // No other cell could test what the build lacks.
     all.filter(is_meant)
+        .filter(|it| row.lacks.iter().all(|lack| lack.name != it.name))
         .map(move |it| format!("{} on {target} with {client}", request_name(it.topic, &it.name)))
 }
 

@@ -186,6 +186,10 @@ pub struct NightRow {
     pub findings: Vec<Found>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Warning>,
+    /// The goals that its build ruled out.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lacks: Vec<Warning>,
     /// What it was asked to test, with the results.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<Requested>,
@@ -214,6 +218,7 @@ impl NightRow {
             gap: None,
             findings: Vec::new(),
             warnings: Vec::new(),
+            lacks: Vec::new(),
             requests: Vec::new(),
             self_tested: None,
         }

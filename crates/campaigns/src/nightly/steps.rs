@@ -206,6 +206,7 @@ impl Steps<'_> {
             }
             row.store(record);
             row.warnings = Warning::all(judgement);
+            row.lacks = Warning::of_lacks(judgement);
             row.gap.take_if(|_| ended.took_too_long);
             row.requests.clone_from(&judgement.details.requests);
             // A run on a held cluster is counted by nobody else.

@@ -7,7 +7,7 @@
 //! | `over` | when the night was over; null = it was interrupted, and the same command goes on with it |
 //! | `outcome`, `exit-code` | the worst outcome of all rows, and the exit code of the program |
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
-//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `ended-after-s`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `findings`, `warnings`, `requests`, `self-tested` |
+//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `ended-after-s`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `findings`, `warnings`, `lacks`, `requests`, `self-tested` |
 //! | `findings` | the distinct bugs: `identity`, `title`, `reason`, `known`, `severity`, `runs`, `last-seen` |
 //! | `not-run` | runs that had no room in the budget |
 //! | `impossible` | combinations that no run can have: `label`, `reason` |
@@ -241,6 +241,7 @@ impl Summary {
         for row in rows {
             let archive = row.archive.as_ref().map(|it| night.join(it).display().to_string());
             all.add(&row.warnings, archive.as_ref().unwrap_or(&row.label));
+            all.add(&row.lacks, &row.label);
         }
         all
     }

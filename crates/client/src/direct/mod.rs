@@ -40,7 +40,9 @@ pub use change_feed::{ChangeFeed, FeedProgress};
 pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, Tls};
 use former::FormerRoutes;
 use futures::future::BoxFuture;
-use pd::Pd;
+pub(crate) use pd::timestamps;
+#[doc(hidden)]
+pub use pd::{Pd, PdIntroduction, SafePoint};
 pub use probe::{Probe, ProbeFailure, ProbedRegion};
 use proto::kvrpcpb::Context;
 use proto::tikvpb::tikv_client::TikvClient as StoreClient;

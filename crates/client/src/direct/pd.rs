@@ -1,26 +1,33 @@
-//! PD's gRPC service, as much of it as routing needs: members, regions by key, stores.
+//! The tester's calls to PD's gRPC service: members, regions, stores, timestamps and safe points.
 //!
 //! Every call ends within the given timeout. After an error the connection is dropped, and the next
 //! call looks for PD's leader anew. Nothing is retried here.
 
 use crate::{Cause, ClientError};
+use futures::{FutureExt, Stream, future::BoxFuture};
 use proto::keys::composed;
 use proto::pdpb::pd_client::PdClient;
 use proto::pdpb::{
     self, GetMembersRequest, GetRegionRequest, GetStoreRequest, RequestHeader, TsoRequest,
+    TsoResponse,
 };
 use std::future::Future;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use tokio::sync::Mutex;
+use tokio_stream::StreamExt;
+use tonic::{Status, Streaming};
 
 use super::connection::{Connection, Connector, bare};
 use super::regions::Route;
 
+const LATE: &str = "PD did not respond in time";
+
 /// PD's leader, found when it is first needed.
+#[doc(hidden)]
 #[derive(Debug)]
-pub(crate) struct Pd {
+pub struct Pd {
     endpoints: Vec<String>,
     timeout: Duration,
     connector: Arc<dyn Connector>,
@@ -36,12 +43,49 @@ struct Leader {
     cluster_id: u64,
 }
 
+/// What one member says about its cluster.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct PdIntroduction {
+    pub cluster_id: u64,
+    pub leader_url: Option<String>,
+}
+
+/// PD's response to a new GC safe point.
+#[doc(hidden)]
+#[derive(Debug, PartialEq, Eq)]
+pub enum SafePoint {
+    /// The one that PD has now. A service, such as a log backup, can hold it back.
+    At(u64),
+    Refused(String),
+}
+
+impl PdIntroduction {
+    pub fn ask(member: Connection) -> BoxFuture<'static, Result<Self, Status>> {
+        async move {
+            let answer = PdClient::new(member).get_members(GetMembersRequest::default()).await?;
+            let answer = answer.into_inner();
+            Ok(Self {
+                cluster_id: answer.header.map_or(0, |header| header.cluster_id),
+                leader_url: answer.leader.and_then(|it| it.client_urls.into_iter().next()),
+            })
+        }
+        .boxed()
+    }
+}
+
+/// Opens a stream that asks for one timestamp at each tick.
+pub(crate) async fn timestamps(
+    mut pd: PdClient<Connection>,
+    header: Option<RequestHeader>,
+    ticks: impl Stream<Item = ()> + Send + 'static,
+) -> Result<Streaming<TsoResponse>, Status> {
+    let requests = ticks.map(move |()| TsoRequest { header, count: 1, ..Default::default() });
+    Ok(pd.tso(requests).await?.into_inner())
+}
+
 impl Pd {
-    pub(crate) fn new(
-        endpoints: Vec<String>,
-        timeout: Duration,
-        connector: Arc<dyn Connector>,
-    ) -> Self {
+    pub fn new(endpoints: Vec<String>, timeout: Duration, connector: Arc<dyn Connector>) -> Self {
         Self { endpoints, timeout, connector, leader: Mutex::new(None), asked: AtomicUsize::new(0) }
     }
 
@@ -51,10 +95,7 @@ impl Pd {
     }
 
     /// All that PD says about the region of a key.
-    pub(crate) async fn region_report(
-        &self,
-        key: &[u8],
-    ) -> Result<pdpb::GetRegionResponse, ClientError> {
+    pub async fn region_report(&self, key: &[u8]) -> Result<pdpb::GetRegionResponse, ClientError> {
         self.call(async |mut pd, header| {
             let request = region_request(key, header);
             pd.get_region(request).await.map(|answer| header_checked(answer.into_inner()))
@@ -115,6 +156,27 @@ impl Pd {
         self.set_gc_safe_point(allowed.await.map_err(|_| refused)?.min(safe_point)).await
     }
 
+    /// The same, but tells a refusal from an outage: PD refuses again after it has served.
+    pub fn offer_gc_safe_point(
+        &self,
+        safe_point: u64,
+    ) -> BoxFuture<'_, Result<SafePoint, ClientError>> {
+        async move {
+            let first = match self.update_gc_safe_point(safe_point).await {
+                Ok(now) => return Ok(SafePoint::At(now)),
+                Err(error) => error.message,
+            };
+            self.timestamp().await?;
+            match self.update_gc_safe_point(safe_point).await {
+                Err(error) if error.message == first && first != LATE => {
+                    Ok(SafePoint::Refused(first))
+                }
+                second => second.map(SafePoint::At),
+            }
+        }
+        .boxed()
+    }
+
     async fn set_gc_safe_point(&self, safe_point: u64) -> Result<u64, ClientError> {
         self.call(async |mut pd, header| {
             let request = pdpb::UpdateGcSafePointRequest { header, safe_point };
@@ -137,12 +199,16 @@ impl Pd {
 
     /// A new timestamp.
     pub(crate) async fn timestamp(&self) -> Result<u64, ClientError> {
-        self.call(async |mut pd, header| {
-            let request = TsoRequest { header, count: 1, ..Default::default() };
-            let mut answers = pd.tso(tokio_stream::once(request)).await?.into_inner();
+        Ok(composed(&self.timestamp_report().await?.timestamp.unwrap_or_default()))
+    }
+
+    /// PD's whole response with a new timestamp.
+    pub async fn timestamp_report(&self) -> Result<TsoResponse, ClientError> {
+        self.call(async |pd, header| {
+            let mut answers = timestamps(pd, header, tokio_stream::once(())).await?;
             let answer = answers.message().await?.unwrap_or_default();
             let timestamp = answer.timestamp.ok_or_else(|| no_route("PD returned no timestamp"));
-            Ok(check(answer.header.as_ref()).and(timestamp).map(|given| composed(&given)))
+            Ok(check(answer.header.as_ref()).and(timestamp).map(|_| answer))
         })
         .await
     }
@@ -152,7 +218,7 @@ impl Pd {
         ask: impl FnOnce(PdClient<Connection>, Option<RequestHeader>) -> F,
     ) -> Result<T, ClientError>
     where
-        F: Future<Output = Result<Result<T, ClientError>, tonic::Status>>,
+        F: Future<Output = Result<Result<T, ClientError>, Status>>,
     {
         let result = tokio::time::timeout(self.timeout, async {
             let leader = self.leader().await?;
@@ -163,7 +229,7 @@ impl Pd {
             }
         })
         .await
-        .unwrap_or_else(|_| Err(no_route("PD did not respond in time")));
+        .unwrap_or_else(|_| Err(no_route(LATE)));
         if result.is_err() {
             // The holder of a held lock is connecting anew already.
             if let Ok(mut leader) = self.leader.try_lock() {
@@ -204,13 +270,9 @@ impl Pd {
     ) -> Result<Leader, ClientError> {
         let connect = |address: &str| self.connector.connect(address, timeout).map_err(no_route);
         let mut connection = connect(address)?;
-        let answer = PdClient::new(connection.clone())
-            .get_members(GetMembersRequest::default())
+        let PdIntroduction { cluster_id, leader_url } = PdIntroduction::ask(connection.clone())
             .await
-            .map_err(|status| no_route(format!("PD at {address}: {}", status.message())))?
-            .into_inner();
-        let cluster_id = answer.header.map_or(0, |header| header.cluster_id);
-        let leader_url = answer.leader.and_then(|leader| leader.client_urls.into_iter().next());
+            .map_err(|status| no_route(format!("PD at {address}: {}", status.message())))?;
         let leader_url = leader_url.unwrap_or_else(|| address.to_owned());
         if bare(&leader_url) != bare(address) {
             connection = connect(&leader_url)?;
@@ -250,3 +312,6 @@ fn route(answer: pdpb::GetRegionResponse, key: &[u8]) -> Result<Route, ClientErr
 pub(super) fn no_route(message: impl Into<String>) -> ClientError {
     ClientError::new(Cause::NoRoute, message)
 }
+
+#[cfg(test)]
+mod tests;

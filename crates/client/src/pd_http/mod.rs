@@ -7,6 +7,7 @@ mod answers;
 mod eviction;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
+mod routes;
 mod scheduling;
 
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
@@ -106,9 +107,15 @@ impl PdHttp {
         Ok(Self { http, bases, current: Arc::default() })
     }
 
+    /// PD's list of stores, read as any type.
+    #[doc(hidden)]
+    pub async fn store_listing<T: DeserializeOwned>(&self) -> Result<T, PdHttpError> {
+        self.get("stores").await
+    }
+
     /// All stores that are not tombstones, by id.
     pub async fn stores(&self) -> Result<Vec<PdStore>, PdHttpError> {
-        let answer: StoresAnswer = self.get("stores").await?;
+        let answer: StoresAnswer = self.store_listing().await?;
         let mut stores: Vec<PdStore> = answer.stores.into_iter().map(PdStore::from).collect();
         stores.sort_by_key(|store| store.id);
         Ok(stores)
@@ -116,7 +123,7 @@ impl PdHttp {
 
     /// All TiKV stores that are not tombstones, by id. TiFlash nodes are left out.
     pub async fn tikv_stores(&self) -> Result<Vec<PdStore>, PdHttpError> {
-        let answer: StoresAnswer = self.get("stores").await?;
+        let answer: StoresAnswer = self.store_listing().await?;
         let tikv = answer.stores.into_iter().filter(StoreAnswer::is_tikv);
         let mut stores: Vec<PdStore> = tikv.map(PdStore::from).collect();
         stores.sort_by_key(|store| store.id);
@@ -127,13 +134,13 @@ impl PdHttp {
     pub async fn store_labels(
         &self,
     ) -> Result<BTreeMap<u64, BTreeMap<String, String>>, PdHttpError> {
-        let answer: StoresAnswer = self.get("stores").await?;
+        let answer: StoresAnswer = self.store_listing().await?;
         Ok(answer.stores.into_iter().map(StoreAnswer::labels).collect())
     }
 
     /// The stores that are up and report that they are busy.
     pub async fn busy_stores(&self) -> Result<Vec<u64>, PdHttpError> {
-        let answer: serde_json::Value = self.get("stores").await?;
+        let answer: serde_json::Value = self.store_listing().await?;
         let stores = answer["stores"].as_array().into_iter().flatten();
         let busy = stores
             .filter(|it| it["status"]["is_busy"] == true && it["store"]["state_name"] == "Up");
@@ -171,7 +178,7 @@ impl PdHttp {
 
     /// The distinct builds of TiKV in the cluster, followed by PD's.
     pub async fn builds(&self) -> Result<Vec<ServerBuild>, PdHttpError> {
-        let answer: StoresAnswer = self.get("stores").await?;
+        let answer: StoresAnswer = self.store_listing().await?;
         let tikv = answer.stores.into_iter().filter(StoreAnswer::is_tikv);
         let tikv: BTreeSet<ServerBuild> = tikv.map(StoreAnswer::build).collect();
         let answers::StatusAnswer { version, git_hash } = self.get("status").await?;
@@ -491,6 +498,9 @@ impl PdHttp {
                 let request = match what {
                     Ask::Get => self.http.get(&url),
                     Ask::Post(body) => self.http.post(&url).json(body),
+                    Ask::Text(method, body) => {
+                        self.http.request(method.clone(), &url).body((*body).to_owned())
+                    }
                     Ask::Delete => self.http.delete(&url),
                 };
                 tried += 1;
@@ -514,6 +524,7 @@ impl PdHttp {
 enum Ask<'a> {
     Get,
     Post(&'a serde_json::Value),
+    Text(reqwest::Method, &'a str),
     Delete,
 }
 

@@ -6,6 +6,23 @@ use serde_json::{Value, json};
 use std::time::Duration;
 
 impl PdHttp {
+    /// With these settings at 0, PD moves no leader or replica for the sake of balance.
+    #[doc(hidden)]
+    pub const BALANCING_LIMITS: [&str; 3] =
+        ["leader-schedule-limit", "region-schedule-limit", "hot-region-schedule-limit"];
+
+    /// The section `schedule` of the leader's settings.
+    #[doc(hidden)]
+    pub async fn schedule(&self) -> Result<Value, PdHttpError> {
+        self.page("config/schedule").await
+    }
+
+    /// The names of the running schedulers.
+    #[doc(hidden)]
+    pub async fn schedulers(&self) -> Result<Vec<String>, PdHttpError> {
+        Ok(serde_json::from_value(self.page("schedulers").await?).unwrap_or_default())
+    }
+
     /// Adds a scheduler that takes no arguments, unless PD runs it.
     #[doc(hidden)]
     pub async fn add_scheduler(&self, name: &str) -> Result<(), PdHttpError> {

@@ -47,7 +47,7 @@ impl Scheduler<'_> {
             Step::SafeTs { always } if abilities.shows_safe_ts() => {
                 return self.advance_safe_ts(always);
             }
-            Step::Collect if abilities.is_tikv && state.is_quiet() => return self.collect(),
+            Step::Collect if abilities.has_gc() && state.is_quiet() => return self.collect(),
             _ => return Ok(()),
         };
         self.state.trace.events.push(event);

@@ -32,7 +32,7 @@ impl Collection {
         runner: &mut Runner<'_>,
         valid: Option<Executed>,
     ) -> Result<Vec<Executed>, Trouble> {
-        if !runner.bed.abilities().is_tikv {
+        if !runner.bed.abilities().has_gc() {
             return Ok(Vec::new());
         }
         self.episodes += 1;

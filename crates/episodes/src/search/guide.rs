@@ -164,7 +164,7 @@ impl Guide {
             Extra::Transfer => self.abilities.has_followers,
             Extra::Hold => self.abilities.has_failpoints,
             Extra::SafeTs => self.abilities.shows_safe_ts(),
-            Extra::Collect => self.abilities.is_tikv,
+            Extra::Collect => self.abilities.has_gc(),
             Extra::Split | Extra::Merge | Extra::Restart => true,
         }
     }

@@ -5,6 +5,7 @@ use crate::{
     gate::Call,
     stores::{POLL, Route, decoded, region_error},
 };
+use client::direct::SafePoint;
 use episodes::Trouble;
 use futures::future::try_join_all;
 use histories::Key;
@@ -82,12 +83,6 @@ impl Cluster {
             .await
     }
 
-    /// Returns true if the stores lack the call, as 7.1.0 does.
-    pub(crate) async fn lacks_read_progress(&self) -> bool {
-        let progress = self.read_progress(&self.lane(LANES)).await;
-        progress.is_err_and(|status| status.code() == tonic::Code::Unimplemented)
-    }
-
     pub(crate) async fn tracked_locks(&self, key: &[u8]) -> Result<Option<u64>, Trouble> {
         let mut progress = self.read_progress(key).await;
         // The resolver follows the applied writes through a queue.
@@ -146,7 +141,10 @@ impl Cluster {
 
     pub(super) async fn advance_safe_point(&mut self) -> Result<(), Trouble> {
         let (_, now) = self.timestamp(None).await?;
-        self.checked(self.stores.set_safe_point(now).await).await?;
+        if let SafePoint::Refused(why) = self.checked(self.stores.set_safe_point(now).await).await?
+        {
+            return Err(Trouble::Other(format!("the GC safe point was refused: {why}")));
+        }
         self.safe_point_at = Some(Instant::now());
         Ok(())
     }

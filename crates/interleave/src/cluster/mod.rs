@@ -12,7 +12,7 @@ pub(crate) use exits::Exits;
 
 use crate::stores::Stores;
 use bytes::Bytes;
-use client::ApiVersion;
+use client::{ApiVersion, PdHttp};
 use episodes::{ClusterEvent, Trouble};
 use histories::Key;
 use nemesis::{abilities::Kills, awake::Instant};
@@ -35,9 +35,6 @@ const LOGICAL_BITS: u32 = 18;
 pub(crate) const HEALTHY_WITHIN: Duration = Duration::from_mins(2);
 /// A connection breaks a moment before its process is seen to have ended.
 const EXIT_WITHIN: Duration = Duration::from_secs(5);
-/// PD must not move leaders or regions by itself.
-pub(crate) const SCHEDULE_LIMITS: [&str; 3] =
-    ["leader-schedule-limit", "region-schedule-limit", "hot-region-schedule-limit"];
 
 pub(crate) struct Cluster {
     pub(crate) runtime: Handle,
@@ -75,7 +72,7 @@ impl Cluster {
     ) -> Result<Self, Trouble> {
         runtime.block_on(async {
             let pd = target.pd();
-            for limit in SCHEDULE_LIMITS {
+            for limit in PdHttp::BALANCING_LIMITS {
                 pd.set_setting(limit, &0.into()).await.map_err(other)?;
             }
             let addresses =

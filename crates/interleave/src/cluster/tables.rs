@@ -1,16 +1,12 @@
 //! The cluster as read paths see it.
 
 use super::{Cluster, other, regions::LANES};
-use crate::{
-    gate::Call,
-    stores::{POLL, RESPONSE_WITHIN},
-};
+use crate::{HttpPorts, gate::Call, stores::POLL};
 use episodes::Trouble;
 use histories::Key;
 use read_paths::{Error, Http, Route, Scratch, Server, Servers, Table};
-use std::collections::BTreeMap;
 use targets::under_test::UnderTest;
-use tonic::Code;
+use tonic::{Code, Status};
 
 /// Restored tables lie beyond the control region.
 pub(super) const LANE_OF_COPIES: u8 = LANES + 1;
@@ -18,8 +14,7 @@ pub(super) const LANE_OF_COPIES: u8 = LANES + 1;
 pub(super) struct Tables {
     /// The first bytes of all table ids. Runs that share a cluster have different ones.
     run: [u8; 3],
-    status_addresses: BTreeMap<u64, String>,
-    http: reqwest::Client,
+    ports: HttpPorts,
     scratch: Scratch,
     /// The number of restored tables so far.
     copies: u64,
@@ -28,13 +23,11 @@ pub(super) struct Tables {
 impl Tables {
     /// `timestamp` is a new one.
     pub(super) async fn new(target: &UnderTest, timestamp: u64) -> Result<Self, Trouble> {
-        let stores = target.pd().stores().await.map_err(other)?;
         // Each run moves PD's clock by an hour.
         let [.., a, b, c] = (proto::keys::physical_ms(timestamp) / 3_600_000).to_be_bytes();
         Ok(Self {
             run: [a | 0x80, b, c],
-            status_addresses: stores.into_iter().map(|it| (it.id, it.status_address)).collect(),
-            http: client::http_client(None).timeout(RESPONSE_WITHIN).build().map_err(other)?,
+            ports: HttpPorts::of(target).await.map_err(other)?,
             scratch: Scratch::new().map_err(other)?,
             copies: 0,
         })
@@ -78,34 +71,12 @@ impl Servers for Cluster {
         let call = Call { address, path: method.into(), message: request.into() };
         let responses = self.runtime.block_on(self.stores.stream(&call));
         tracing::trace!("{method} {:?} {responses:?}", &call.message[..]);
-        responses.map_err(|status| {
-            // An error of the transport has a source.
-            let is_of_server = std::error::Error::source(&status).is_none()
-                && !matches!(
-                    status.code(),
-                    Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled
-                );
-            let message = format!("{method}: {}", status.message());
-            if is_of_server { Error::of_message(message) } else { Error::Unavailable(message) }
-        })
+        responses.map_err(|status| classified(method, &status))
     }
 
     fn http(&mut self, to: Server, method: Http, path: &str) -> Result<String, Error> {
-        let root = match to {
-            Server::Pd => format!("{}/pd/api/v1", self.target.pd_endpoints()[0]),
-            Server::Store(id) => {
-                self.tables().status_addresses.get(&id).cloned().unwrap_or_default()
-            }
-        };
-        let (url, http) = (format!("http://{root}/{path}"), &self.tables().http);
-        let request = match method {
-            Http::Get => http.get(url),
-            Http::Post(body) => http.post(url).body(body),
-            Http::Delete => http.delete(url),
-        };
-        self.runtime
-            .block_on(async { request.send().await?.text().await })
-            .map_err(Error::unavailable)
+        let runtime = self.runtime.clone();
+        runtime.block_on(self.tables().ports.send(to, method, path))
     }
 
     fn pause(&mut self) {
@@ -125,5 +96,28 @@ impl Servers for Cluster {
 
     fn files(&mut self, directory: &str, extension: &str) -> Result<Vec<Vec<u8>>, Error> {
         Scratch::files(directory, extension).inspect(|files| tracing::trace!("files {files:?}"))
+    }
+}
+
+/// Only a rejection can become a finding.
+fn classified(method: &str, status: &Status) -> Error {
+    let message = format!("{method}: {}", status.message());
+    match status.code() {
+        Code::Unimplemented => Error::Unavailable(format!("{method}: Unimplemented")),
+        Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled => Error::Unavailable(message),
+        // An error of the transport has a source.
+        _ if std::error::Error::source(status).is_some() => Error::Unavailable(message),
+        _ => Error::of_message(message),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_call_is_no_rejection() {
+        assert!(matches!(classified("/a/B", &Status::unimplemented("")), Error::Unavailable(_)));
+        assert!(matches!(classified("/a/B", &Status::unknown("no")), Error::Rejected(_)));
     }
 }

@@ -4,6 +4,7 @@ use super::{
     RawCluster,
     link::{DONE_WITHIN, Link},
 };
+use ::client::direct::SafePoint;
 use episodes::raw::{Cf, Flag, Response, Setup, Step, Verb};
 use nemesis::awake::Instant;
 use prost::Message;
@@ -34,9 +35,10 @@ impl RawCluster<'_> {
         }
         let (link, deadline) = (&self.link, Instant::now() + DONE_WITHIN);
         let before = self.read(SAFE_POINT)?;
-        link.runtime
-            .block_on(link.stores.set_safe_point(link.timestamp()?))
-            .map_err(Error::unavailable)?;
+        let response = link.runtime.block_on(link.stores.set_safe_point(link.timestamp()?));
+        if let SafePoint::Refused(why) = response.map_err(Error::unavailable)? {
+            return Err(Error::Rejected(why));
+        }
         while self.read(SAFE_POINT)?.iter().zip(&before).any(|(now, before)| now <= before) {
             if Instant::now() > deadline {
                 return Err(Error::unavailable("a store did not learn the GC safe point"));

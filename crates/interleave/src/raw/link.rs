@@ -1,9 +1,10 @@
 //! What the client of a raw sequence needs from a cluster. Every method blocks.
 
 use crate::{
-    cluster::{SCHEDULE_LIMITS, other},
+    cluster::other,
     stores::{Route, Stores, locked},
 };
+use ::client::PdHttp;
 use episodes::Trouble;
 use nemesis::awake::Instant;
 use read_paths::{Error, Scratch};
@@ -18,6 +19,8 @@ use tonic::Code;
 /// The time in which a region serves or changes, even on a starved machine.
 pub(super) const DONE_WITHIN: Duration = Duration::from_secs(75);
 const PAUSE: Duration = Duration::from_millis(20);
+/// The refusal of one of these counts as unreadable data, which a missing call does not show.
+const PLAIN_READS: [&str; 3] = ["/RawGet", "/RawBatchGet", "/RawScan"];
 
 /// Its keys are in the form of regions' bounds.
 pub(super) trait Link: Sync {
@@ -48,7 +51,7 @@ impl Live {
     pub fn connect(target: &Arc<UnderTest>, runtime: &Handle) -> Result<Self, Trouble> {
         runtime.block_on(async {
             let pd = target.pd();
-            for limit in SCHEDULE_LIMITS.into_iter().chain(["merge-schedule-limit"]) {
+            for limit in PdHttp::BALANCING_LIMITS.into_iter().chain(["merge-schedule-limit"]) {
                 pd.set_setting(limit, &0.into()).await.map_err(other)?;
             }
             let (all, id) =
@@ -118,10 +121,10 @@ impl Link for Live {
         response.map_err(|status| {
             // An error of the transport has a source.
             let is_refusal = std::error::Error::source(&status).is_none()
-                && matches!(
-                    status.code(),
-                    Code::Unknown | Code::Unimplemented | Code::InvalidArgument
-                );
+                && match status.code() {
+                    Code::Unimplemented => !PLAIN_READS.iter().any(|it| method.ends_with(it)),
+                    code => matches!(code, Code::Unknown | Code::InvalidArgument),
+                };
             if is_refusal {
                 Error::Rejected(status.message().into())
             } else {

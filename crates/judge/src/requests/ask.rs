@@ -28,17 +28,32 @@ pub struct Ask {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub required: bool,
     pub(super) shown_by: Evidence,
+    /// True if the servers' build lacks what it needs.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) lacking: bool,
 }
 
 /// Returns each fault, kind of operation, read path, bound and setting that a plan asks for.
 pub fn of_plan(plan: &Plan) -> Vec<Ask> {
-    let ask = |Goal { topic, name, required, shown_by }| Ask { topic, name, required, shown_by };
+    let ask = |Goal { topic, name, required, shown_by }| {
+        Ask::new(topic, name, shown_by).required_if(required)
+    };
     plan.goals().into_iter().map(ask).collect()
 }
 
 impl Ask {
     pub(super) fn new(topic: Topic, name: impl Into<String>, shown_by: Evidence) -> Self {
-        Self { topic, name: name.into(), required: false, shown_by }
+        Self { topic, name: name.into(), required: false, shown_by, lacking: false }
+    }
+
+    /// Adds or marks a request that the servers' build rules out. A required one stays required.
+    #[doc(hidden)]
+    pub fn note_lack(all: &mut Vec<Self>, topic: Topic, name: &str, why: String) {
+        let lack = Self { lacking: true, ..Self::new(topic, name, Evidence::Nothing(why)) };
+        match all.iter_mut().find(|it| it.topic == topic && it.name == name) {
+            Some(asked) => *asked = lack.required_if(asked.required),
+            None => all.push(lack),
+        }
     }
 
     pub(super) fn required_if(self, required: bool) -> Self {

@@ -83,7 +83,9 @@ impl Check for RequestCheck {
                 Ok(figure) => (Status::Passed, figure),
                 Err(why) => (Status::NotTested, why),
             };
-            results.push(Requested::new(ask.topic, &ask.name, status, quoted(&detail)));
+            let result = Requested::new(ask.topic, &ask.name, status, quoted(&detail));
+            details.lacks.extend(ask.lacking.then(|| result.clone()));
+            results.push(result);
         }
         results.sort_by_key(|it| it.topic);
         let tested = results.iter().filter(|it| it.result != Status::NotTested).count();

@@ -152,3 +152,16 @@ fn an_unused_option_is_blamed_on_the_release_only_if_that_lacks_it() {
         assert_eq!(run.needs_newer_release(), version == "7.1.0");
     }
 }
+
+#[test]
+fn what_a_build_lacks_is_untested_and_decides_only_if_it_was_required() {
+    for (mut asks, verdict) in
+        [(vec![], RunVerdict::Valid), (vec![named("churn")], RunVerdict::Unknown)]
+    {
+        Ask::note_lack(&mut asks, Topic::Fault, "churn", "PD lacks it".into());
+        let run = assess(&asks, &[]);
+        assert_eq!((run.verdict(), status(&run, "churn")), (verdict, NotTested));
+        let reasons: Vec<_> = run.details.lacks.iter().map(|it| &it.detail).collect();
+        assert_eq!(reasons, ["PD lacks it"]);
+    }
+}

@@ -108,6 +108,16 @@ fn episodes_of_anomaly(run: &RunDirectory) -> Result<Vec<Vec<RaftStep>>, PlanErr
 }
 
 impl Plan {
+    /// Returns true if its schedule or its Raft episodes may stall this pool.
+    #[doc(hidden)]
+    pub fn may_stall(&self, pool: crate::Pool) -> bool {
+        let names_it =
+            |it: &RaftStep| matches!(it, RaftStep::Stall(name, ..) if name == pool.name());
+        self.raft_faults.as_ref().is_some_and(|it| {
+            it.stalls && it.episodes.is_empty() || it.episodes.iter().flatten().any(names_it)
+        }) || self.has_fault(|it| [None, Some(pool)].map(crate::Verb::Stall).contains(&it.action))
+    }
+
     /// Returns true for a Raft search without stalls, which no flags give.
     pub(crate) fn searches_without_stalls(&self) -> bool {
         self.raft_faults.as_ref().is_some_and(|it| !it.stalls)

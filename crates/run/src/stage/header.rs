@@ -137,9 +137,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             let range = serde_json::json!(self.counted_range());
             header.fields.insert(promises::PAUSED_COUNT.into(), range);
         }
-        header
-            .fields
-            .insert(requests::REQUESTS.into(), serde_json::json!(requests::of_plan(self.plan)));
+        let goals = crate::lacks::goals(self.plan, self.cluster.build_lacks());
+        header.fields.insert(requests::REQUESTS.into(), serde_json::json!(goals));
         header.fields.extend(judge::workarounds_field(config));
         let builds = self.cluster.server_builds();
         if !builds.is_empty() {

@@ -28,6 +28,10 @@ impl ClusterUnderTest for UnderTest {
         self.builds()
     }
 
+    fn build_lacks(&self) -> Vec<targets::lacks::Lack> {
+        self.lacks()
+    }
+
     fn batch_traffic(&self) -> Arc<BatchCounts> {
         self.batch_counts()
     }

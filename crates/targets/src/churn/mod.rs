@@ -5,7 +5,7 @@
 //! having reached the present leader. No step cancels or replaces an operator.
 
 mod counting;
-mod scheduling;
+pub(crate) mod scheduling;
 mod splits;
 #[cfg(test)]
 mod tests;

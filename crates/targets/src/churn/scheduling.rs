@@ -26,12 +26,17 @@ pub(super) enum Mode {
     Off,
 }
 
+/// The settings without which there is no churn.
+pub(crate) fn needed_settings() -> impl Iterator<Item = &'static str> {
+    LIMITS.into_iter().chain([HOT_THRESHOLD]).map(|it| it.0)
+}
+
 /// Reads the section `schedule` from PD's leader.
 pub(super) async fn read(pd: &PdHttp) -> Result<Value, PdHttpError> {
     let url = "config/schedule";
-    let settings = pd.page(url).await?;
-    match LIMITS.iter().chain([&HOT_THRESHOLD]).find(|it| !settings[it.0].is_u64()) {
-        Some((name, _)) => {
+    let settings = pd.schedule().await?;
+    match needed_settings().find(|it| !settings[*it].is_u64()) {
+        Some(name) => {
             Err(PdHttpError::Unreadable { url: url.into(), reason: format!("it lacks {name}") })
         }
         None => Ok(settings),
@@ -40,12 +45,11 @@ pub(super) async fn read(pd: &PdHttp) -> Result<Value, PdHttpError> {
 
 /// Changes whatever differs from a mode. Returns true if nothing did.
 pub(super) async fn switch(pd: &PdHttp, mode: Mode, original: &Value) -> Result<bool, PdHttpError> {
-    let (now, running) = try_join(read(pd), pd.page("schedulers")).await?;
-    let running = running.as_array().map_or(&[][..], Vec::as_slice);
+    let (now, running) = try_join(read(pd), pd.schedulers()).await?;
     let mut is_unchanged = true;
     for kind in SCHEDULERS {
         let name = format!("{kind}-scheduler");
-        let (runs, is_stored) = (running.contains(&json!(name)), has_scheduler(&now, kind));
+        let (runs, is_stored) = (running.contains(&name), has_scheduler(&now, kind));
         // A new leader runs no scheduler until it has heard of most regions, which can take minutes.
         let will_load = is_stored && running.is_empty();
         match mode {

@@ -5,6 +5,7 @@
 //! PD gets ours.
 
 use super::{ANY_PORT, CONNECT_WITHIN, Fronts};
+use client::direct::{Connector, PdIntroduction, Tcp};
 use futures::{
     FutureExt,
     future::{BoxFuture, poll_fn},
@@ -71,11 +72,9 @@ impl Proxy {
         let mut last = Status::unavailable("PD has no address");
         for member in &self.members {
             let found = async {
-                let mut member = PdClient::new(connect(&format!("http://{member}")).await?);
-                let members = member.get_members(GetMembersRequest::default()).await?;
-                let urls = members.into_inner().leader.unwrap_or_default().client_urls;
-                let url = urls.first().ok_or_else(|| Status::unavailable("PD has no leader"))?;
-                connect(url).await
+                let member = Tcp.connect(member, CONNECT_WITHIN).map_err(Status::unavailable)?;
+                let url = PdIntroduction::ask(member).await?.leader_url;
+                connect(&url.ok_or_else(|| Status::unavailable("PD has no leader"))?).await
             };
             match found.await {
                 Ok(found) => {

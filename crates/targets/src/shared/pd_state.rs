@@ -35,7 +35,7 @@ impl PdState {
             settings: part(pd.settings().await, settings),
             schedulers: schedulers::read(pd).await,
             rules: part(pd.page("config/rules").await, rules),
-            stores: part(pd.page("stores").await, stores),
+            stores: part(pd.store_listing().await, stores),
             replication: part(pd.page("replication_mode/status").await, replication),
         }
     }

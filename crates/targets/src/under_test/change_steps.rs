@@ -14,8 +14,8 @@ const CHECKER_PAUSE_S: u64 = 24 * 3_600;
 impl ChangeSteps for UnderTest {
     fn repair_limit(&self) -> Pending<'_, u64> {
         Box::pin(async {
-            let settings = self.pd.page("config").await.map_err(failed)?;
-            let limit = settings["schedule"][REPAIR_LIMIT].as_u64();
+            let settings = self.pd.schedule().await.map_err(failed)?;
+            let limit = settings[REPAIR_LIMIT].as_u64();
             limit.ok_or_else(|| failed(format!("PD does not show {REPAIR_LIMIT}")))
         })
     }

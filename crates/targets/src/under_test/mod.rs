@@ -118,6 +118,7 @@ pub struct UnderTest {
     /// The number of regions to wait for until the cluster was first healthy.
     regions_min: Mutex<usize>,
     builds: Mutex<Vec<ServerBuild>>,
+    pub(crate) lacks: Mutex<Vec<crate::lacks::Lack>>,
     security: Option<Security>,
     /// The proxy that lies to the clients, if there is one.
     lies: OnceLock<Lies>,
@@ -415,6 +416,7 @@ impl UnderTest {
             // Only the embedded PD guarantees a number; for real ones it depends on the version.
             regions_min: Mutex::new(if offers.defects { NEW_CLUSTER_REGIONS } else { 0 }),
             builds: Mutex::default(),
+            lacks: Mutex::default(),
             security: None,
             lies: OnceLock::new(),
             ended: Mutex::default(),

@@ -54,8 +54,7 @@ impl UnderTest {
     /// does an attached cluster.
     #[doc(hidden)]
     pub async fn stop_balancing(&self, given: &[plan::config::ServerSetting]) {
-        for limit in ["leader-schedule-limit", "region-schedule-limit", "hot-region-schedule-limit"]
-        {
+        for limit in client::PdHttp::BALANCING_LIMITS {
             if self.attachment.is_none()
                 && given.iter().all(|it| it.key().strip_prefix("schedule.") != Some(limit))
                 && let Err(error) = self.pd.set_setting(limit, &0.into()).await

@@ -17,7 +17,6 @@ mod watermark;
 use super::Observer;
 use crate::{interrupt::Urgency, liveness::Monitor, session::Session, stage::header::is_audited};
 use census::{Census, live_stores};
-use client::direct::mvcc::is_unsupported;
 use clients::Clients;
 use earlier_data::EarlierData;
 use futures::{
@@ -34,7 +33,9 @@ use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
-use targets::{locks::lock, observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{
+    lacks::Subject, locks::lock, observed_cluster::ObservedCluster, under_test::UnderTest,
+};
 use tokio::time::{sleep, timeout};
 use watermark::Watermark;
 
@@ -68,15 +69,15 @@ impl<'a> Audit<'a> {
         }
         let clients = Clients::new(session.stage);
         let stores = live_stores(pd).await.unwrap_or_default();
-        let on_disk = join_all(stores.iter().map(|it| clients.direct.stored_regions(it.id)));
-        let on_disk = timeout(BRIEF, on_disk).await.unwrap_or_default();
-        if !on_disk.is_empty() && on_disk.iter().all(|it| it.as_ref().is_err_and(is_unsupported)) {
+        if session.stage.cluster.lack_of(&Subject::Audit).is_some() {
             if plan.is_round() {
                 let stores = stores.iter().map(|it| it.id).collect();
                 session.recording.nemesis_all(Record::Unsupported(stores).events());
             }
             return None;
         }
+        let on_disk = join_all(stores.iter().map(|it| clients.direct.stored_regions(it.id)));
+        let on_disk = timeout(BRIEF, on_disk).await.unwrap_or_default();
         let on_disk: BTreeSet<u64> = on_disk.into_iter().flatten().flatten().collect();
         let gone = pd.regions().await.map(|all| &on_disk - &all.iter().map(|it| it.id).collect());
         let mut gone = Vec::from_iter(gone.unwrap_or_default());
@@ -128,7 +129,9 @@ impl<'a> Audit<'a> {
     async fn watermark(&self, clients: &Clients, timers: &Timers) {
         let is_round = self.session.stage.plan.is_round();
         let advance_ms_max = if is_round { ROUND_ADVANCE_MS_MAX } else { BRIEF_ADVANCE_MS_MAX };
-        if (1..=advance_ms_max).contains(&timers.timing.advance_ts_ms) {
+        if let Some(why) = self.session.stage.cluster.lack_of(&Subject::AuditedWatermark) {
+            self.skip(Part::Watermark, &why);
+        } else if (1..=advance_ms_max).contains(&timers.timing.advance_ts_ms) {
             self.poll(Part::Watermark, &mut Watermark::new(self.session, clients), timers).await;
         } else {
             self.skip(Part::Watermark, "resolved-ts is off, or advances too rarely");
@@ -154,14 +157,18 @@ impl<'a> Audit<'a> {
     async fn exercise(&self, part: Part, it: &mut dyn Exercise, timers: &Timers, is_calm: bool) {
         let Session { stage, interrupt, .. } = *self.session;
         let shape = &stage.plan.config.cluster;
-        if !is_calm {
+        let subject =
+            if part == Part::Repair { Subject::AuditedRepair } else { Subject::AuditedEviction };
+        if let Some(why) = stage.cluster.lack_of(&subject) {
+            return self.skip(part, &why);
+        } else if !is_calm {
             return self.skip(part, "the replicas were not at rest");
         } else if interrupt.urgency() >= Urgency::Early {
             return self.skip(part, "the run was interrupted");
         } else if shape.replicas.min(shape.stores) < 2 {
             return self.skip(part, "regions have one replica");
         }
-        let schedule = stage.cluster.pd().page("config/schedule").await.unwrap_or_default();
+        let schedule = stage.cluster.pd().schedule().await.unwrap_or_default();
         if schedule[it.limit()] == 0 {
             return self.skip(part, &format!("PD's {} is 0", it.limit()));
         }

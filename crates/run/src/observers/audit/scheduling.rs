@@ -155,6 +155,7 @@ impl Exercise for Eviction<'_> {
 /// A PD that rejects a request is not working, which differs from one that cannot be asked.
 fn rejection(response: Result<(), PdHttpError>) -> Result<Option<String>, PdHttpError> {
     match response {
+        Err(error) if error.is_lack() => Err(error),
         Err(PdHttpError::Refused { message, .. }) => {
             Ok(Some(format!("PD rejects the request: {message}")))
         }

@@ -35,7 +35,7 @@ use std::{
     sync::{Arc, OnceLock},
     time::Duration,
 };
-use targets::{UnderTestError, under_test::UnderTest};
+use targets::{UnderTestError, lacks::Subject, under_test::UnderTest};
 use tokio::{
     sync::{Mutex, watch},
     task::spawn_blocking,
@@ -182,6 +182,11 @@ impl PathReaders {
                 let versions = feature.first_versions().join(" or ");
                 progress.line(&format!("not tested: {}, which needs TiKV {versions}", path.name()));
                 absent.push((path.name().into(), PathReport::new(None, PathEnd::Needs(versions))));
+                continue;
+            }
+            if let Some(why) = stage.cluster.lack_of(&Subject::ReadPath(path)) {
+                let end = PathEnd::Needs(format!("of another build ({why})"));
+                absent.push((path.name().into(), PathReport::new(None, end)));
                 continue;
             }
             let used = if path == ReadPath::MemoryEngine { ReadPath::Coprocessor } else { path };

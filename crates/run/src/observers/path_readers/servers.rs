@@ -2,9 +2,10 @@
 
 use crate::stage::{Stage, transactional_options};
 use client::DirectTransactions;
+use interleave::HttpPorts;
 use proto::unreleased::kvrpcpb::LockInfo;
 use read_paths::{Error, Http, Query, Route, Scratch, Server, Servers};
-use std::{collections::BTreeMap, fmt::Display, sync::Arc, time::Duration};
+use std::{fmt::Display, sync::Arc, time::Duration};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{
     runtime::Handle,
@@ -25,10 +26,8 @@ pub(super) struct Cluster {
     /// Closed when the run is abandoned. A timer would then panic, because the runtime shuts down.
     is_running: watch::Receiver<()>,
     id: u64,
-    /// Only clusters that the tester starts get HTTP requests, and those have no TLS.
-    http: reqwest::Client,
+    ports: HttpPorts,
     target: Arc<UnderTest>,
-    status_addresses: BTreeMap<u64, String>,
     scratch: Option<Scratch>,
 }
 
@@ -39,7 +38,7 @@ impl Cluster {
     ) -> Result<Self, Error> {
         let options = transactional_options(&stage.plan.config, stage.op_timeout());
         let client = DirectTransactions::new(stage.direct_library(), options, Arc::default());
-        let stores = stage.cluster.pd().stores().await.map_err(Error::unavailable)?;
+        let ports = HttpPorts::of(&stage.cluster).await?;
         let id = client.cluster_id().await.map_err(Error::unavailable)?;
         Ok(Self {
             client,
@@ -48,9 +47,8 @@ impl Cluster {
             within: WITHIN,
             is_running: running.subscribe(),
             id,
-            http: client::http_client(None).build().map_err(Error::unavailable)?,
+            ports,
             target: Arc::clone(&stage.cluster),
-            status_addresses: stores.into_iter().map(|it| (it.id, it.status_address)).collect(),
             scratch: None,
         })
     }
@@ -131,17 +129,7 @@ impl Servers for Cluster {
     }
 
     fn http(&mut self, to: Server, method: Http, path: &str) -> Result<String, Error> {
-        let root = match to {
-            Server::Pd => format!("{}/pd/api/v1", self.target.pd_endpoints()[0]),
-            Server::Store(id) => self.status_addresses.get(&id).cloned().unwrap_or_default(),
-        };
-        let url = format!("http://{root}/{path}");
-        let request = match method {
-            Http::Get => self.http.get(url),
-            Http::Post(body) => self.http.post(url).body(body),
-            Http::Delete => self.http.delete(url),
-        };
-        self.wait(async { request.send().await?.text().await })
+        self.wait(self.ports.send(to, method, path))
     }
 
     fn pause(&mut self) {

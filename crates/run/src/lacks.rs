@@ -1,0 +1,63 @@
+//! Names what the servers' build lacks, before the clients start.
+//!
+//! In: the plan as it was asked for. Out: a line for each reason, and untested goals in the
+//! history's header. Each subject's own code asks [`UnderTest::lack_of`], and leaves itself out.
+
+use crate::{stage::header::is_audited, transaction_features::support};
+use findings::Topic;
+use judge::requests::Ask;
+use nemesis::{Pool, Verb};
+use plan::{
+    Plan,
+    kind::{RAFT_FAULTS, RAW_SEQUENCES},
+};
+use targets::{
+    lacks::{Lack, Subject},
+    under_test::UnderTest,
+};
+use terminal::progress::Progress;
+
+pub(crate) async fn announce(plan: &Plan, target: &UnderTest, progress: &Progress) {
+    target.find_lacks(&plan.config, subjects(plan, target)).await;
+    for same in target.lacks().chunk_by(|a, b| a.why == b.why) {
+        let names: Vec<String> = same.iter().map(|it| it.subject.name()).collect();
+        progress.line(&format!("not tested: {}: {}", names.join(", "), same[0].why));
+    }
+}
+
+/// Returns the goals of a plan on a build with these lacks.
+pub(crate) fn goals(plan: &Plan, lacks: Vec<Lack>) -> Vec<Ask> {
+    let mut asks = judge::requests::of_plan(plan);
+    for Lack { subject, why } in lacks {
+        let topic = match subject {
+            Subject::ReadPath(_) => Topic::ReadPath,
+            Subject::Churn => Topic::Fault,
+            _ => Topic::Setting,
+        };
+        Ask::note_lack(&mut asks, topic, &subject.name(), why);
+    }
+    asks
+}
+
+fn subjects(plan: &Plan, target: &UnderTest) -> Vec<Subject> {
+    let (kind, is_round) = (plan.kind(), is_audited(plan) && plan.is_round());
+    let parts = [
+        (Subject::Gc, kind.runs_workload() && plan.config.workload.transactions.gc),
+        (Subject::EpisodeGc, kind.schedules_transactions),
+        (Subject::SafeTs, kind.schedules_transactions),
+        (Subject::RawSteps, kind.own_workload == RAW_SEQUENCES.own_workload),
+        (Subject::Audit, is_audited(plan)),
+        (Subject::AuditedWatermark, is_audited(plan)),
+        (Subject::AuditedRepair, is_round),
+        (Subject::AuditedEviction, is_round),
+        (Subject::Churn, plan.has_fault(|it| it.action == Verb::Churn)),
+        (Subject::RegionChanges, plan.fault_count() > 0 || kind.flag == RAFT_FAULTS.flag),
+    ];
+    let parts = parts.into_iter().filter_map(|(subject, is_used)| is_used.then_some(subject));
+    // A path that is newer than the stores is named with the release that it needs.
+    let stores = support(&target.builds());
+    let paths = plan.read_paths.iter().copied();
+    let paths = paths.filter(|it| plan::read_paths::lacking(*it, &stores).is_none());
+    let pools = Pool::ALL.into_iter().filter(|it| plan.may_stall(*it));
+    parts.chain(paths.map(Subject::ReadPath)).chain(pools.map(Subject::Stalls)).collect()
+}
