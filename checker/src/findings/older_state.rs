@@ -3,8 +3,6 @@
 //! In: a read, and all calls on its key. Out: a finding, if newer state was there before the read
 //! began.
 
-use std::collections::BTreeSet;
-
 use super::changes::{Change, is_only_writer};
 use super::search::{Search, observes};
 use crate::call::{ABSENT, Call, PRESENT, ValueId};
@@ -12,11 +10,17 @@ use crate::verdict::{Finding, FindingKind, FindingRole, OlderState};
 
 /// The newer values by which a read of older state is named.
 struct Newer<'a> {
-    /// The values that came after the one read and were there before the read began.
-    values: BTreeSet<ValueId>,
+    /// True for each value that came after the one read and was there before the read began.
+    values: Vec<bool>,
     /// The value that was there first, and the one that was written last.
     first: Change<'a>,
     last: Change<'a>,
+}
+
+impl Newer<'_> {
+    fn has(&self, value: ValueId) -> bool {
+        (value as usize) < self.values.len() && self.values[value as usize]
+    }
 }
 
 impl<'a> Search<'a> {
@@ -29,9 +33,13 @@ impl<'a> Search<'a> {
             return None;
         }
         let later = self.changes.after(read.expects, since);
-        let mut newer = Newer { values: BTreeSet::new(), first, last: first };
+        let mut newer = Newer { values: Vec::new(), first, last: first };
         for change in later.filter(|it| it.there < read.invoke) {
-            newer.values.insert(change.writer.writes);
+            let value = change.writer.writes as usize;
+            if value >= newer.values.len() {
+                newer.values.resize(2 * value + 1, false);
+            }
+            newer.values[value] = true;
             if change.writer.invoke > newer.last.writer.invoke {
                 newer.last = change;
             }
@@ -69,10 +77,11 @@ impl<'a> Search<'a> {
                 self.finding(FindingKind::Phantom, read, &[], sentence)
             });
         };
-        let observed = || self.key.calls.iter().filter(|call| self.sees(call, &newer, read));
-        let before =
-            observed().filter(|call| call.invoke <= read.finish).max_by_key(|it| it.finish);
-        let afterwards = observed().find(|call| call.invoke > read.finish);
+        let calls = &self.key.calls;
+        let (begun, later) = calls.split_at(calls.partition_point(|it| it.invoke <= read.finish));
+        let sees = |call: &&Call| self.sees(call, &newer, read);
+        let before = begun.iter().filter(sees).max_by_key(|it| it.finish);
+        let afterwards = later.iter().find(sees);
         let too = if afterwards.is_none() { self.stayed(read, &newer) } else { None };
         let seen = OlderState {
             newer_seen_before: before.is_some(),
@@ -83,7 +92,7 @@ impl<'a> Search<'a> {
             _ if !read.is_read() => FindingKind::LostUpdate,
             OlderState { stayed: false, .. } => FindingKind::StaleRead,
             OlderState { newer_seen_before: true, .. } => FindingKind::Resurrected,
-            _ if newer.values.contains(&ABSENT) => FindingKind::Resurrected,
+            _ if newer.has(ABSENT) => FindingKind::Resurrected,
             _ => FindingKind::LostWrite,
         };
         let change = if kind == FindingKind::LostWrite { newer.last } else { newer.first };
@@ -117,9 +126,7 @@ impl<'a> Search<'a> {
             _ if call.event == read.event || call.is_unknown() => false,
             // The absence may be that of the beginning.
             ABSENT => {
-                observes(call)
-                    && newer.values.contains(&ABSENT)
-                    && call.finish >= newer.first.writer.invoke
+                observes(call) && newer.has(ABSENT) && call.finish >= newer.first.writer.invoke
             }
             // The key was there, and nobody wrote it meanwhile: by the write that the read did not
             // see.
@@ -128,7 +135,7 @@ impl<'a> Search<'a> {
                     && call.invoke > read.finish
                     && !self.written_between(read.invoke, call.finish, |put| put != ABSENT)
             }
-            value => observes(call) && newer.values.contains(&value),
+            value => observes(call) && newer.has(value),
         }
     }
 
@@ -159,12 +166,12 @@ impl<'a> Search<'a> {
     /// Returns true if a write of such content may have taken effect in an interval. A write of
     /// unknown outcome may do so at any time from its invocation on, until its value was seen.
     fn written_between(&self, from: u64, to: u64, counts: impl Fn(ValueId) -> bool) -> bool {
-        let mut writes = self.key.calls.iter().filter(|it| !it.is_read() && counts(it.writes));
+        let overlapping = self.key.calls.iter().filter(|it| it.invoke <= to && from <= it.finish);
+        let mut writes = overlapping.filter(|it| !it.is_read() && counts(it.writes));
         writes.any(|it| {
             let is_only = is_only_writer(&self.writers, it);
             let seen = self.first_seen.get(&it.writes).filter(|_| is_only && it.writes != ABSENT);
-            let done = seen.map_or(it.finish, |first| it.finish.min(first.finish));
-            it.invoke <= to && from <= done
+            seen.is_none_or(|first| from <= first.finish)
         })
     }
 }

@@ -24,6 +24,14 @@ impl Work {
         self.0.set(self.0.get() + amount);
     }
 
+    pub fn left(&self) -> u64 {
+        self.0.get()
+    }
+
+    pub fn limit(&self, amount: u64) {
+        self.0.set(self.0.get().min(amount));
+    }
+
     /// Spends nothing if less is left.
     pub fn spend(&self, amount: usize) -> Option<()> {
         self.0.get().checked_sub(amount as u64).map(|left| self.0.set(left))

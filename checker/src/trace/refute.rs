@@ -3,10 +3,15 @@
 use super::{oracle::Work, sweep::Sweep};
 use crate::call::{ANYTHING, Call, NEVER};
 
+/// The work for each call that is set aside for the first bisection. An explanation needs its
+/// result, whereas later ones only add to a count.
+const FIRST_WORK_PER_CALL: u64 = 14;
+
 /// Marks a key's wrong responses. Returns true with them if the rest is known to be linearizable.
 pub(super) fn all<'a>(calls: &'a [Call], work: &Work) -> (Sweep<'a>, bool) {
     let is_valid = |calls: Vec<Call>| work.is_valid(&calls);
     let (mut refuted, mut valid) = (Vec::new(), 0);
+    let for_later = work.left().saturating_sub(FIRST_WORK_PER_CALL * calls.len() as u64);
     loop {
         let mut sweep = Sweep::of(calls, &refuted);
         let mut invalid = sweep.arrivals.len();
@@ -32,24 +37,30 @@ pub(super) fn all<'a>(calls: &'a [Call], work: &Work) -> (Sweep<'a>, bool) {
         }
         refuted.push(sweep.arrivals[valid]);
         valid = invalid;
+        work.limit(for_later);
     }
 }
 
 /// The history as it was known after some responses, without what the wrong ones claim: a wrong
 /// read is left out, and a wrong CAS and its rival become puts.
 pub(super) fn repaired(calls: &[Call], sweep: &Sweep<'_>, responses: usize) -> Vec<Call> {
-    let (arrived, pending) = sweep.arrivals.split_at(responses);
-    let now = arrived.last().map_or(0, |at| calls[*at].finish);
-    let mut calls = calls.to_vec();
-    for at in pending {
-        calls[*at].finish = NEVER;
+    let last = sweep.arrivals[..responses].last().map(|at| (calls[*at].finish, *at));
+    let now = last.map_or(0, |it| it.0);
+    let mut calls = calls[..calls.partition_point(|it| it.invoke <= now)].to_vec();
+    for (at, call) in calls.iter_mut().enumerate() {
+        if Some((call.finish, at)) > last {
+            call.finish = NEVER;
+        }
     }
     for (at, wrong) in sweep.wrong.iter().enumerate() {
-        for at in wrong.iter().flat_map(|it| [at].into_iter().chain(it.rival)) {
-            calls[at].expects = ANYTHING;
+        let Some(wrong) = wrong else { continue };
+        for at in [at].into_iter().chain(wrong.rival) {
+            if let Some(call) = calls.get_mut(at) {
+                call.expects = ANYTHING;
+            }
         }
     }
     let is_silent = |it: &Call| it.is_read() && (it.is_unknown() || it.expects == ANYTHING);
-    calls.retain(|it| it.invoke <= now && !is_silent(it));
+    calls.retain(|it| !is_silent(it));
     calls
 }

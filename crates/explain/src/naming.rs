@@ -54,7 +54,9 @@ impl<'i, 'a> Names<'i, 'a> {
     }
 
     pub fn headline(&self, symptom: Symptom) -> String {
-        symptom.headline(self.keys(symptom), self.incidents(symptom).len())
+        let all = self.incidents(symptom);
+        let is_cut = all.iter().any(|it| !it.trace.is_complete && !it.trace.is_fragment());
+        symptom.counted_headline(self.keys(symptom), all.len(), is_cut)
     }
 
     /// Says which losses are not shown by their own reads.

@@ -306,6 +306,12 @@ impl Symptom {
     }
 
     pub fn headline(self, keys: usize, incidents: usize) -> String {
+        self.counted_headline(keys, incidents, false)
+    }
+
+    /// The same. `is_cut` is true if a search ran out of its budget, and may have missed incidents.
+    pub fn counted_headline(self, keys: usize, incidents: usize, is_cut: bool) -> String {
+        let at_least = if is_cut { "at least " } else { "" };
         let (were, keys) = (if keys == 1 { "was" } else { "were" }, counted(keys, "key"));
         let [one, several] = match self {
             Self::LostKey => return format!("{keys} {were} lost"),
@@ -333,7 +339,9 @@ impl Symptom {
         match incidents {
             1 if matches!(self, Self::Stale | Self::Old) => format!("{one} on {keys}"),
             1 => one.to_owned(),
-            _ if one == several => format!("{one}, {} on {keys}", counted(incidents, "time")),
+            _ if one == several => {
+                format!("{one}, {at_least}{} on {keys}", counted(incidents, "time"))
+            }
             _ => format!("{several} on {keys}"),
         }
     }

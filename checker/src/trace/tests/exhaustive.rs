@@ -234,7 +234,7 @@ fn the_first_wrong_responses_have_their_facts_even_if_the_budget_ends_later() {
         ]
     };
     let calls: Vec<Call> = (0..500).flat_map(lost_update).collect();
-    let (mut sweep, is_complete) = refute::all(&calls, &Work::of(10_000));
+    let (mut sweep, is_complete) = refute::all(&calls, &Work::of(19 * calls.len() as u64));
     let order = order::find(&calls, &sweep);
     facts::complete(&mut sweep, order.as_deref(), &Work::of(10_000), Some(&Work::of(10_000)));
     assert!(!is_complete && sweep.marked().count() > 1);
