@@ -79,6 +79,12 @@ impl Tally {
         self.with.get(&circumstance).map_or(0, |it| it.reads)
     }
 
+    /// The number of reads that could have had a circumstance. One that overlapped its write did
+    /// not begin after it, soon or late.
+    fn comparable(&self, (fact, side): Circumstance) -> usize {
+        self.reads - if fact == Fact::Prompt { self.with((Fact::Concurrent, side)) } else { 0 }
+    }
+
     /// The kinds of event that rewrote the replica of nearly all these reads, since their writes.
     pub fn rewrites(&self) -> impl Iterator<Item = Circumstance> {
         let all = REWRITES.into_iter().map(|kind| (Fact::Since(kind), Side::Read));
@@ -102,7 +108,7 @@ impl Tally {
             wrong: (own.reads, self.reads),
             total: self.total,
             is_one_event: circumstance.0.weight() == Weight::Event && own.occasions.len() == 1,
-            correct: (correct.with(circumstance), correct.reads),
+            correct: (correct.with(circumstance), correct.comparable(circumstance)),
         });
         let mut all: Vec<Difference> = all
             .filter(|it| {
@@ -203,5 +209,19 @@ mod tests {
         ] {
             assert_eq!(sentences(wrong, correct), [""; 0], "{why}");
         }
+    }
+
+    #[test]
+    fn reads_that_overlap_their_writes_do_not_make_prompt_ones_look_rare() {
+        let [prompt, concurrent] = [Fact::Prompt, Fact::Concurrent].map(|it| (it, Side::Read));
+        let of = |all: &[(Circumstance, usize)], reads| {
+            let own = |with: usize| tally(with, reads, with as u64).with.remove(&FROM_STORE);
+            let with = all.iter().filter_map(|(it, with)| Some((*it, own(*with)?))).collect();
+            Tally { reads, total: 0, with }
+        };
+        let wrong = of(&[(prompt, 200)], 200);
+        assert!(wrong.against(&of(&[(prompt, 160), (concurrent, 240)], 400)).is_empty());
+        let found = wrong.against(&of(&[(prompt, 10), (concurrent, 240)], 400));
+        assert!(found[0].sentence(["read", ""]).ends_with("(10 of 160 correct ones)"));
     }
 }
