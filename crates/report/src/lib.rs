@@ -150,6 +150,19 @@ pub fn conclude_with(
     repeat: &str,
     output: Output,
 ) -> Result<RunVerdict, ReportError> {
+    conclude_paged(run, judged, troubles, repeat, output, true)
+}
+
+/// The same, but writes `report.html` for a checked history only if `has_page`.
+#[doc(hidden)]
+pub fn conclude_paged(
+    run: &RunDirectory,
+    judged: Result<Assessment, JudgeError>,
+    troubles: &[String],
+    repeat: &str,
+    output: Output,
+    has_page: bool,
+) -> Result<RunVerdict, ReportError> {
     let mut judged = match judged {
         Ok(judged) => judged,
         Err(failure) => {
@@ -167,13 +180,15 @@ pub fn conclude_with(
     let listed = if output.per_key { KeysListed::All } else { KeysListed::Remarkable };
     complain(judged.write(&run.verdict(), listed));
     complain(counterexamples::write_with_faults(&judged, run.path(), || html::open(run).ok()));
-    complain(html::write_report(run, Ok(&judged)));
+    if has_page {
+        complain(html::write_report(run, Ok(&judged)));
+    }
     if output.json {
         terminal::data(judged.json(KeysListed::None)?);
     } else {
         let around = RunContext {
             run: Some(shown(run)),
-            report: Some(shown_path(&run.html())),
+            report: has_page.then(|| shown_path(&run.html())),
             repeat: Some(repeat.to_owned()),
             troubles: troubles.to_vec(),
             ..RunContext::default()

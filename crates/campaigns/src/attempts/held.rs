@@ -18,7 +18,7 @@ use crate::{CampaignError, parts::delete_keys};
 use checker::Validity;
 use judge::RunVerdict;
 use plan::{Plan, Unstored};
-use report::conclude_with;
+use report::conclude_paged;
 use run::{
     Purpose, Run,
     audience::Nobody,
@@ -258,7 +258,9 @@ async fn one(
         cluster.end(Some(files).filter(|_| !is_valid)).await;
     }
     let repeat = plan.repeated_by(&files.plan())?;
-    let verdict = conclude_with(files, judged, &troubles, &repeat, chosen.output);
+    // The cluster would idle for seconds while the page reads its logs. `report` can still make it.
+    let has_page = !(plan.is_round() && is_valid && survives);
+    let verdict = conclude_paged(files, judged, &troubles, &repeat, chosen.output, has_page);
     if let Some(cluster) = held.as_ref().filter(|_| plan.is_round()) {
         cluster.remember(files);
     }

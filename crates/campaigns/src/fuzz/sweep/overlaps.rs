@@ -1,7 +1,7 @@
 //! Arranges the faults of a round in groups that overlap. Pure.
 //!
-//! Besides the drawn faults, every round kills stores while one of their stages lags. A plain kill
-//! nearly always finds a store whose log, applied state and snapshots agree.
+//! Besides the drawn faults, every round kills stores that lag. A plain kill nearly always finds a
+//! store whose log, applied state and snapshots agree, with each other and with the other stores.
 
 use super::rounds::{CHURN, LONG_SECONDS, pick};
 use nemesis::{Fault, Pool, Scheduled};
@@ -13,6 +13,8 @@ use std::ops::RangeInclusive;
 /// The time before each group, in which churn makes progress.
 const GAP_MS: RangeInclusive<u64> = 2_000..=4_000;
 const LAG_MS: RangeInclusive<u64> = 300..=2_000;
+/// The others elect leaders in this time, which overwrite the entries that the store has alone.
+const CUT_OFF_MS: RangeInclusive<u64> = 1_200..=2_500;
 /// PD takes a store for disconnected after 20 s, and the cluster's settings for down soon after.
 pub const LONG_OUTAGE_MS: u64 = 30_000;
 /// The stages whose lag shows on the disk.
@@ -43,7 +45,13 @@ pub fn arrange(plan: &mut Plan) {
             let name = pick(&["kill-one", "pause-one", "partition-one"], random);
             vec![Member { after_ms: 0, fault: named(name, LONG_OUTAGE_MS) }]
         } else if number % 2 == 1 {
-            lagging_kill(random.random_range(1..=plan.config.cluster.stores), &stages, random)
+            let store = random.random_range(1..=plan.config.cluster.stores);
+            let (cause, lag_ms) = if number % 6 == 3 {
+                (format!("partition@store-{store}"), CUT_OFF_MS)
+            } else {
+                (format!("stall@store-{store}={}", pick(&stages, random).name()), LAG_MS)
+            };
+            lagging_kill(store, &cause, random.random_range(lag_ms), random)
         } else {
             let begins = [0, random.random_range(50..=1_000)].into_iter();
             begins.zip(&mut drawn).map(|(after_ms, fault)| Member { after_ms, fault }).collect()
@@ -68,15 +76,12 @@ pub fn arrange(plan: &mut Plan) {
     plan.set_faults(&all);
 }
 
-fn lagging_kill(store: u32, stages: &[Pool], random: &mut ChaCha8Rng) -> Vec<Member> {
-    let (stage, lag_ms) = (pick(stages, random).name(), random.random_range(LAG_MS));
+/// `cause` is the fault that makes the store lag.
+fn lagging_kill(store: u32, cause: &str, lag_ms: u64, random: &mut ChaCha8Rng) -> Vec<Member> {
     let down_ms = pick(&[100, 100, 2_500], random);
     vec![
         // The kill has a second to choose its victim.
-        Member {
-            after_ms: 0,
-            fault: named(&format!("stall@store-{store}={stage}"), lag_ms + 1_000),
-        },
+        Member { after_ms: 0, fault: named(cause, lag_ms + 1_000) },
         Member { after_ms: lag_ms, fault: named(&format!("kill@store-{store}"), down_ms) },
     ]
 }

@@ -48,13 +48,20 @@ fn a_few_rounds_have_churn_a_long_outage_and_kills_of_lagging_stores() {
     assert_eq!(count(|it| it.name == CHURN), 4);
     assert_eq!(count(|it| it.length_ms == LONG_OUTAGE_MS), 1);
     assert!(plans.iter().all(Plan::affects_pd));
-    for faults in plans.iter().map(Plan::faults) {
+    let kills_during = |plan: &Plan, is_cause: fn(&nemesis::Fault) -> bool| {
+        let faults = plan.faults();
         let mut kills = faults.iter().filter(|it| it.fault.action == Verb::Kill && it.overlaps);
-        assert!(kills.any(|kill| faults.iter().any(|it| {
-            it.fault.is_stall()
-                && it.fault.victim == kill.fault.victim
-                && (it.begin_ms..it.begin_ms + it.fault.length_ms).contains(&kill.begin_ms)
-        })));
+        kills.any(|kill| {
+            faults.iter().any(|it| {
+                is_cause(&it.fault)
+                    && it.fault.victim == kill.fault.victim
+                    && (it.begin_ms..it.begin_ms + it.fault.length_ms).contains(&kill.begin_ms)
+            })
+        })
+    };
+    for plan in plans {
+        assert!(kills_during(plan, nemesis::Fault::is_stall));
+        assert!(kills_during(plan, |it| matches!(it.action, Verb::Partition(_))));
     }
 }
 
