@@ -91,7 +91,7 @@ fn safe_ts_is_untested_on_a_build_that_does_not_report_it() {
         client.as_object_mut().expect("a client").remove("options");
     }
     for (steps, expected, words) in [
-        ("[]", 0, "not tested: safe-ts: TiKV lacks the call /debugpb.Debug/GetRegionRead"),
+        ("[]", 0, "safe-ts (this build does not report it)"),
         (r#"[{"step": "safe-ts", "always": false}]"#, 2, "an episode looks at safe-ts"),
     ] {
         episode["steps"] = steps.parse().expect("JSON");

@@ -59,8 +59,10 @@ pub fn run_transactions(
     observer: &mut dyn Observer,
 ) -> Result<Totals, String> {
     let mut abilities = abilities(plan, target, runtime);
+    let mut released = Vec::from_iter(plan.read_paths.iter().copied());
+    released.retain(|it| plan::read_paths::lacking(*it, &support(target)).is_none());
     let lacking = |path: &ReadPath| {
-        if target.lack_of(&Subject::ReadPath(*path)).is_some() {
+        if target.lack_of_path(*path, &released).is_some() {
             return Some(path.name().to_owned());
         }
         let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();
@@ -83,6 +85,9 @@ pub fn run_transactions(
     let skipped = (abilities.hides_safe_ts
         && episodes.iter().any(episodes::Episode::reads_safe_ts))
     .then(|| "an episode looks at safe-ts, which this build does not report".into());
+    let skips_gc = abilities.lacks_gc && episodes.iter().any(episodes::Episode::collects);
+    let skipped =
+        skipped.or(skips_gc.then(|| "an episode needs GC, which this build lacks".into()));
     let clients: Box<dyn clients::Clients> = if plan.config.workload.client == ClientName::Command {
         Box::new(programs::ProgramClients::new(
             plan,
@@ -146,7 +151,6 @@ fn require(episode: &episodes::Episode, abilities: &Abilities) -> Result<(), Str
         }
         None if episode.moves_leaders() && !abilities.has_followers => "a second store".into(),
         None if episode.holds_requests() && !abilities.has_failpoints => "failpoints".into(),
-        None if abilities.lacks_gc && episode.collects() => "GC".into(),
         None if episode.subscribes() && !abilities.has_change_feed => {
             "\"change-feed\": true".into()
         }

@@ -1,20 +1,15 @@
 //! Names what the servers' build lacks, before the clients start.
 //!
-//! In: the plan as it was asked for. Out: a line for each reason, and untested goals in the
-//! history's header. Each subject's own code asks [`UnderTest::lack_of`], and leaves itself out.
+//! In: the plan as it was asked for. Out: a line for each reason.
+//! Each subject's own code asks [`UnderTest::lack_of`], and leaves itself out.
 
 use crate::{stage::header::is_audited, transaction_features::support};
-use findings::Topic;
-use judge::requests::Ask;
 use nemesis::{Pool, Verb};
 use plan::{
     Plan,
     kind::{RAFT_FAULTS, RAW_SEQUENCES},
 };
-use targets::{
-    lacks::{Lack, Subject},
-    under_test::UnderTest,
-};
+use targets::{lacks::Subject, under_test::UnderTest};
 use terminal::progress::Progress;
 
 pub(crate) async fn announce(plan: &Plan, target: &UnderTest, progress: &Progress) {
@@ -23,20 +18,6 @@ pub(crate) async fn announce(plan: &Plan, target: &UnderTest, progress: &Progres
         let names: Vec<String> = same.iter().map(|it| it.subject.name()).collect();
         progress.line(&format!("not tested: {}: {}", names.join(", "), same[0].why));
     }
-}
-
-/// Returns the goals of a plan on a build with these lacks.
-pub(crate) fn goals(plan: &Plan, lacks: Vec<Lack>) -> Vec<Ask> {
-    let mut asks = judge::requests::of_plan(plan);
-    for Lack { subject, why } in lacks {
-        let topic = match subject {
-            Subject::ReadPath(_) => Topic::ReadPath,
-            Subject::Churn => Topic::Fault,
-            _ => Topic::Setting,
-        };
-        Ask::note_lack(&mut asks, topic, &subject.name(), why);
-    }
-    asks
 }
 
 fn subjects(plan: &Plan, target: &UnderTest) -> Vec<Subject> {
@@ -56,7 +37,8 @@ fn subjects(plan: &Plan, target: &UnderTest) -> Vec<Subject> {
     let parts = parts.into_iter().filter_map(|(subject, is_used)| is_used.then_some(subject));
     // A path that is newer than the stores is named with the release that it needs.
     let stores = support(&target.builds());
-    let paths = plan.read_paths.iter().copied();
+    // A stored episode needs only the calls that it makes, and names one that is missing.
+    let paths = plan.read_paths.iter().copied().filter(|_| !plan.replays_episodes());
     let paths = paths.filter(|it| plan::read_paths::lacking(*it, &stores).is_none());
     let pools = Pool::ALL.into_iter().filter(|it| plan.may_stall(*it));
     parts.chain(paths.map(Subject::ReadPath)).chain(pools.map(Subject::Stalls)).collect()

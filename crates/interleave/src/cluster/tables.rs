@@ -99,11 +99,15 @@ impl Servers for Cluster {
     }
 }
 
-/// Only a rejection can become a finding.
+/// Only a rejection can become a finding. That of a diagnostic call never does, because a store
+/// only has to survive those.
 fn classified(method: &str, status: &Status) -> Error {
     let message = format!("{method}: {}", status.message());
+    let is_diagnostic = method.starts_with("/debugpb.") || method.contains("/Mvcc");
     match status.code() {
-        Code::Unimplemented => Error::Unavailable(format!("{method}: Unimplemented")),
+        Code::Unimplemented if !is_diagnostic => {
+            Error::Unavailable(format!("{method}: Unimplemented"))
+        }
         Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled => Error::Unavailable(message),
         // An error of the transport has a source.
         _ if std::error::Error::source(status).is_some() => Error::Unavailable(message),
@@ -117,7 +121,8 @@ mod tests {
 
     #[test]
     fn a_missing_call_is_no_rejection() {
-        assert!(matches!(classified("/a/B", &Status::unimplemented("")), Error::Unavailable(_)));
+        let missing = Status::unimplemented("");
+        assert!(matches!(classified("/a/B", &missing), Error::Unavailable(_)));
         assert!(matches!(classified("/a/B", &Status::unknown("no")), Error::Rejected(_)));
     }
 }

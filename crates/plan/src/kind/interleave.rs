@@ -73,6 +73,12 @@ pub struct Interleave {
 }
 
 impl Plan {
+    /// Returns true if it has stored interleavings instead of generating them.
+    #[doc(hidden)]
+    pub fn replays_episodes(&self) -> bool {
+        self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty())
+    }
+
     /// Returns true if one of its episodes holds a request at a failpoint.
     pub fn holds_requests(&self) -> bool {
         listed(self).iter().any(Episode::holds_requests)

@@ -4,6 +4,7 @@ use super::{ClusterUnderTest, Stage};
 use histories::{Header, jsonl::Text};
 use judge::{promises, requests};
 use plan::{Plan, config::ReplicaRead, key_range::CountedRange};
+use targets::lacks::{Lack, Subject};
 use workload::Workload;
 
 /// The header of a plan's history, for any target.
@@ -137,7 +138,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             let range = serde_json::json!(self.counted_range());
             header.fields.insert(promises::PAUSED_COUNT.into(), range);
         }
-        let goals = crate::lacks::goals(self.plan, self.cluster.build_lacks());
+        let goals = goals(self.plan, self.cluster.build_lacks());
         header.fields.insert(requests::REQUESTS.into(), serde_json::json!(goals));
         header.fields.extend(judge::workarounds_field(config));
         let builds = self.cluster.server_builds();
@@ -146,6 +147,20 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         }
         header
     }
+}
+
+/// Returns the goals of a plan on a build with these lacks.
+fn goals(plan: &Plan, lacks: Vec<Lack>) -> Vec<requests::Ask> {
+    let mut asks = requests::of_plan(plan);
+    for Lack { subject, why } in lacks {
+        let topic = match subject {
+            Subject::ReadPath(_) => findings::Topic::ReadPath,
+            Subject::Churn => findings::Topic::Fault,
+            _ => findings::Topic::Setting,
+        };
+        requests::Ask::note_lack(&mut asks, topic, &subject.name(), why);
+    }
+    asks
 }
 
 #[cfg(test)]

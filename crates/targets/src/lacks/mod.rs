@@ -9,18 +9,9 @@ mod probes;
 #[cfg(test)]
 mod tests;
 
-use crate::{
-    locks::lock,
-    server_configuration::{all_settings, lacking_settings},
-    under_test::UnderTest,
-};
-use futures::{FutureExt, future::BoxFuture};
 use nemesis::Pool;
-use plan::{
-    config::{Config, TargetConfig},
-    read_paths::ReadPath,
-};
-use probes::Prober;
+use plan::read_paths::ReadPath;
+pub(crate) use probes::Prober;
 
 /// A part of a run that the rest can do without.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -58,7 +49,7 @@ impl Subject {
         match self {
             Self::Gc => "--gc".into(),
             Self::EpisodeGc => "GC".into(),
-            Self::SafeTs => "safe-ts".into(),
+            Self::SafeTs => "safe-ts (this build does not report it)".into(),
             Self::RawSteps => "some steps of raw sequences".into(),
             Self::Audit => "the audit".into(),
             Self::AuditedWatermark => "the audit of safe-ts".into(),
@@ -71,42 +62,5 @@ impl Subject {
             Self::Setting(key) => key.clone(),
             Self::StressGroup(name) => format!("the stress group {name}"),
         }
-    }
-}
-
-impl UnderTest {
-    /// Finds the lacks of the next run: those of these subjects, and of the tester's settings.
-    #[doc(hidden)]
-    pub fn find_lacks<'a>(
-        &'a self,
-        config: &'a Config,
-        mut subjects: Vec<Subject>,
-    ) -> BoxFuture<'a, ()> {
-        async move {
-            let TargetConfig::Binaries(programs) = &config.target else { return };
-            // Writers that the run itself switches off are no lack of the build.
-            if all_settings(programs).any(|it| it.to_string().ends_with("store-io-pool-size=0")) {
-                subjects.retain(|it| *it != Subject::Stalls(Pool::StoreWriter));
-            }
-            let stalls = subjects.iter().any(|it| matches!(it, Subject::Stalls(_)));
-            let pools = stalls.then(|| self.stallable_pools().ok()).flatten();
-            let prober = Prober::new(self.pd(), self.pd_endpoints(), pools).await;
-            let mut lacks = prober.lacks(subjects).await;
-            lacks.extend(lacking_settings(programs, &config.cluster));
-            *lock(&self.lacks) = lacks;
-        }
-        .boxed()
-    }
-
-    /// What [`Self::find_lacks`] found.
-    #[doc(hidden)]
-    pub fn lacks(&self) -> Vec<Lack> {
-        lock(&self.lacks).clone()
-    }
-
-    /// Returns why a subject cannot be tested, if it cannot.
-    #[doc(hidden)]
-    pub fn lack_of(&self, subject: &Subject) -> Option<String> {
-        lock(&self.lacks).iter().find(|it| it.subject == *subject).map(|it| it.why.clone())
     }
 }

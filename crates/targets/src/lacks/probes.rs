@@ -20,7 +20,7 @@ const WITHIN: Duration = Duration::from_secs(10);
 /// No message. A server looks up the call and fails to decode this, so it executes nothing.
 const UNDECODABLE: &[u8] = &[0xff];
 
-pub(super) struct Prober<'a> {
+pub(crate) struct Prober<'a> {
     pd: &'a PdHttp,
     endpoints: &'a [String],
     store: Option<PdStore>,

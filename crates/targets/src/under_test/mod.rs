@@ -17,6 +17,7 @@ mod full_disks;
 #[cfg(test)]
 mod gate_tests;
 mod guard;
+mod lacks;
 mod late_exits;
 mod operations;
 pub(crate) mod own_processes;
@@ -118,7 +119,7 @@ pub struct UnderTest {
     /// The number of regions to wait for until the cluster was first healthy.
     regions_min: Mutex<usize>,
     builds: Mutex<Vec<ServerBuild>>,
-    pub(crate) lacks: Mutex<Vec<crate::lacks::Lack>>,
+    lacks: Mutex<Vec<crate::lacks::Lack>>,
     security: Option<Security>,
     /// The proxy that lies to the clients, if there is one.
     lies: OnceLock<Lies>,

@@ -35,7 +35,7 @@ use std::{
     sync::{Arc, OnceLock},
     time::Duration,
 };
-use targets::{UnderTestError, lacks::Subject, under_test::UnderTest};
+use targets::{UnderTestError, under_test::UnderTest};
 use tokio::{
     sync::{Mutex, watch},
     task::spawn_blocking,
@@ -176,6 +176,8 @@ impl PathReaders {
         let stores = support(&stage.cluster.builds());
         // Lookups are known to crash a store (`lookup-lock-panic`).
         let has_lookups = stores.has(Feature::IndexLookups) && plan.config.target.is_ours();
+        let mut released = Vec::from_iter(plan.read_paths.iter().copied());
+        released.retain(|it| lacking(*it, &stores).is_none());
         let (mut clients, mut absent) = (Vec::new(), Vec::new());
         for (number, &path) in (0..).zip(&plan.read_paths) {
             if let Some(feature) = lacking(path, &stores) {
@@ -184,7 +186,7 @@ impl PathReaders {
                 absent.push((path.name().into(), PathReport::new(None, PathEnd::Needs(versions))));
                 continue;
             }
-            if let Some(why) = stage.cluster.lack_of(&Subject::ReadPath(path)) {
+            if let Some(why) = stage.cluster.lack_of_path(path, &released) {
                 let end = PathEnd::Needs(format!("of another build ({why})"));
                 absent.push((path.name().into(), PathReport::new(None, end)));
                 continue;

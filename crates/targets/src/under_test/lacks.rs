@@ -1,0 +1,59 @@
+//! Finds and remembers what the servers' build lacks for the current run.
+
+use super::UnderTest;
+use crate::{
+    lacks::{Lack, Prober, Subject},
+    locks::lock,
+    server_configuration::{all_settings, lacking_settings},
+};
+use futures::{FutureExt, future::BoxFuture};
+use nemesis::Pool;
+use plan::{
+    config::{Config, TargetConfig},
+    read_paths::ReadPath,
+};
+
+impl UnderTest {
+    /// Finds the lacks of the next run: those of these subjects, and of the tester's settings.
+    #[doc(hidden)]
+    pub fn find_lacks<'a>(
+        &'a self,
+        config: &'a Config,
+        mut subjects: Vec<Subject>,
+    ) -> BoxFuture<'a, ()> {
+        async move {
+            let TargetConfig::Binaries(programs) = &config.target else { return };
+            // Writers that the run itself switches off are no lack of the build.
+            if all_settings(programs).any(|it| it.to_string().ends_with("store-io-pool-size=0")) {
+                subjects.retain(|it| *it != Subject::Stalls(Pool::StoreWriter));
+            }
+            let stalls = subjects.iter().any(|it| matches!(it, Subject::Stalls(_)));
+            let pools = stalls.then(|| self.stallable_pools().ok()).flatten();
+            let prober = Prober::new(self.pd(), self.pd_endpoints(), pools).await;
+            let mut lacks = prober.lacks(subjects).await;
+            lacks.extend(lacking_settings(programs, &config.cluster));
+            *lock(&self.lacks) = lacks;
+        }
+        .boxed()
+    }
+
+    /// What [`Self::find_lacks`] found.
+    #[doc(hidden)]
+    pub fn lacks(&self) -> Vec<Lack> {
+        lock(&self.lacks).clone()
+    }
+
+    /// Returns why a subject cannot be tested, if it cannot.
+    #[doc(hidden)]
+    pub fn lack_of(&self, subject: &Subject) -> Option<String> {
+        lock(&self.lacks).iter().find(|it| it.subject == *subject).map(|it| it.why.clone())
+    }
+
+    /// Returns why one of the paths that the stores' release has is left out. If the build lacks
+    /// them all, none is: they are tried and never serve, so the run ends UNKNOWN.
+    #[doc(hidden)]
+    pub fn lack_of_path(&self, path: ReadPath, all: &[ReadPath]) -> Option<String> {
+        let lack = |it: &ReadPath| self.lack_of(&Subject::ReadPath(*it));
+        lack(&path).filter(|_| all.iter().any(|it| lack(it).is_none()))
+    }
+}
