@@ -1,6 +1,6 @@
 //! The limits on a history, so that no file exhausts the reader's memory or stack.
 //!
-//! `docs/check-history.md` lists them. Each rejection names its limit.
+//! `crates/run-directory/README.md` lists them. Each rejection names its limit.
 
 use std::fmt;
 use std::io::{self, BufRead, Read};

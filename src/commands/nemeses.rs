@@ -157,7 +157,9 @@ fn reference_lines() -> Vec<String> {
          mechanisms and their limits."
             .to_owned(),
     ];
-    for kinds in FaultSpec::by_family().chunk_by(|a, b| a.family == b.family) {
+    let mut all: Vec<_> = FaultSpec::all().iter().collect();
+    all.sort_by_key(|it| (it.family, it.fault.requires(Capability::Kill)));
+    for kinds in all.chunk_by(|a, b| a.family == b.family) {
         let heading = format!("## {} faults", kinds[0].family.name());
         let table = ["| Name | Effect | Needs | Confirmed by |", "|---|---|---|---|"];
         lines.extend(["", &heading, "", table[0], table[1]].map(str::to_owned));

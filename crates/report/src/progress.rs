@@ -37,7 +37,7 @@ pub(crate) fn violations(it: &Liveness, unscheduled: Option<&str>) -> Vec<Ending
     let unlisted = unscheduled.map_or_else(|| "no fault".into(), |it| format!("or after {it}"));
     let mut rows = vec![
         EndingRow::prose(
-            if doubt.is_some() { "stall" } else { "stuck" },
+            if doubt.is_some() { "stuck?" } else { "stuck" },
             format!("{}: from {} on, {sentence}", check.name(), about(*begin_ns)),
         ),
         EndingRow::prose("bound", derived(bound)),

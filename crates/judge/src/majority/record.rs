@@ -1,4 +1,4 @@
-//! The `membership` events of a history, which docs/formats.md specifies.
+//! The `membership` events of a history, which this crate's README.md specifies.
 
 use histories::{FaultEvent, What};
 use nemesis::{Membership, RegionId, StoreId};

@@ -254,14 +254,34 @@ impl Shared<'_> {
         report.counts =
             self.traffic.counts().into_iter().map(|(name, n)| (name.to_owned(), n)).collect();
         report.findings = std::mem::take(&mut locked(&self.suspects).findings);
-        report.vacuous = if !report.counts.contains_key("messages") {
-            Some("the proxy decoded no Raft message".into())
-        } else if !report.counts.contains_key("episodes") {
-            Some("no episode of Raft faults was completed".into())
-        } else {
-            (is_search && !report.counts.contains_key("filters"))
-                .then(|| "no filter met a Raft message".into())
-        };
+        report.vacuous =
+            why_vacuous(|it| report.counts.contains_key(it), is_search).map(Into::into);
         self.session.recording.nemesis_all(report.events(RAFT_FAULTS));
+    }
+}
+
+/// Returns why a run tested nothing. `was_counted` tells whether it met any of a kind.
+fn why_vacuous(was_counted: impl Fn(&str) -> bool, is_search: bool) -> Option<&'static str> {
+    if !was_counted("messages") {
+        Some("the proxy decoded no Raft message")
+    } else if !was_counted("episodes") {
+        Some("no episode of Raft faults was completed")
+    } else {
+        (is_search && !was_counted("filters")).then_some("no filter met a Raft message")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::why_vacuous;
+
+    #[test]
+    fn a_run_needs_messages_and_an_episode_and_a_search_also_a_filter() {
+        let without = |kind: &str, is_search| why_vacuous(|it| it != kind, is_search);
+        assert_eq!(without("stalls", true), None);
+        assert_eq!(without("messages", false), Some("the proxy decoded no Raft message"));
+        assert_eq!(without("episodes", false), Some("no episode of Raft faults was completed"));
+        assert_eq!(without("filters", true), Some("no filter met a Raft message"));
+        assert_eq!(without("filters", false), None, "a replayed episode may have no filter");
     }
 }
