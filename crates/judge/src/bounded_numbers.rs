@@ -3,7 +3,7 @@
 //!
 //! In: the bytes of a JSON text. Out: the same bytes, or an error at the first integer that is too
 //! large. A time, in a field whose name ends with `-ns` or `_ns`, may be any that a history can
-//! have: below 2^63, so two can still be added. Other integers are counts, of which many are
+//! have: below 2^63, so two can still be added. So may the timestamp of a replica's lock. Other integers are counts, of which many are
 //! added. Fractions and strings may be as long as they like.
 
 use histories::order::TIME_NS_MAX;
@@ -13,6 +13,8 @@ use std::io::{self, Read};
 const COUNT_MAX: u64 = 9_999_999_999_999_999;
 /// The fields that map names from a history to counts, so a name in them cannot make a time.
 const COUNTS_BY_NAME: [&[u8]; 4] = [b"planned", b"counts", b"cells", b"covered"];
+/// The field with the start-ts of a lock that only some replicas hold.
+const LOCK: &[u8] = b"locked";
 /// The number of bytes that are kept of a string, enough for any field's name.
 const NAME_BYTES_MAX: usize = 64;
 
@@ -76,8 +78,10 @@ impl<R> BoundedNumbers<R> {
     /// Appends a digit to an integer.
     fn integer(&self, before: u64, digit: u8) -> io::Result<Place> {
         let value = before.saturating_mul(10).saturating_add(u64::from(digit - b'0'));
-        let is_time =
-            || matches!(self.name[..], [.., b'-' | b'_', b'n', b's']) && !self.is_in_counts;
+        let is_time = || {
+            (matches!(self.name[..], [.., b'-' | b'_', b'n', b's']) || self.name == LOCK)
+                && !self.is_in_counts
+        };
         if value <= COUNT_MAX || value <= TIME_NS_MAX && is_time() {
             return Ok(Place::Integer(value));
         }
@@ -137,6 +141,13 @@ mod tests {
         ] {
             assert!(!is_fine(invalid), "{invalid}");
         }
+    }
+
+    #[test]
+    fn a_replica_may_hold_a_lock_with_a_real_timestamp() {
+        let lock = histories::fault::ReplicaEntry::Locked(471_588_533_759_115_267);
+        assert!(is_fine(&serde_json::to_string(&lock).expect("JSON")));
+        assert!(!is_fine(r#"{"counts":{"locked":471588533759115267}}"#));
     }
 
     #[test]
