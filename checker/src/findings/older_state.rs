@@ -79,9 +79,9 @@ impl<'a> Search<'a> {
         };
         let calls = &self.key.calls;
         let (begun, later) = calls.split_at(calls.partition_point(|it| it.invoke <= read.finish));
-        let sees = |call: &&Call| self.sees(call, &newer, read);
-        let before = begun.iter().filter(sees).max_by_key(|it| it.finish);
-        let afterwards = later.iter().find(sees);
+        let is_newer = |call: &&Call| self.sees(call, &newer, read);
+        let before = begun.iter().filter(is_newer).max_by_key(|it| it.finish);
+        let afterwards = later.iter().find(is_newer);
         let too = if afterwards.is_none() { self.stayed(read, &newer) } else { None };
         let seen = OlderState {
             newer_seen_before: before.is_some(),

@@ -128,6 +128,9 @@ async fn until_over(
         ended = session.watch(time) => ended,
         found = fail_fast::failure(looking) => {
             session.has_failed.store(true, Ordering::Relaxed);
+            if let Some(monitor) = observers.monitor().filter(|_| session.is_failed_round()) {
+                monitor.hurry();
+            }
             session.recording.nemesis_all(judge::prefix::stop_events(&found));
             session.announce(&format!("found {}: ending the run early", fail_fast::describe(&found)));
             session.lines(began);

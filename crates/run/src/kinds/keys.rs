@@ -73,8 +73,8 @@ impl Session<'_> {
         if let Some(failure) = &failure {
             let missing = format!("after the faults {failure}");
             self.progress.line(&missing);
-            // The end of a process is in the history by itself.
-            if target.lost().is_none() {
+            // The end of a process is in the history by itself, and a failed round hardly waited.
+            if target.lost().is_none() && !self.is_failed_round() {
                 self.note_not_whole(missing).await;
             }
         }
@@ -82,8 +82,8 @@ impl Session<'_> {
         let phase = if is_read_again { "reading the keys again" } else { "counting the keys" };
         self.progress.phase(phase, None);
         // Without PD, or without most of the stores, waiting longer would not help.
-        let within =
-            if target.lost().is_none() && serves { COUNT_WITHIN } else { COUNT_AFTER_LOSS_WITHIN };
+        let is_patient = target.lost().is_none() && serves && !self.is_failed_round();
+        let within = if is_patient { COUNT_WITHIN } else { COUNT_AFTER_LOSS_WITHIN };
         self.stage.count(self.recording, one_more_is_put, within).await;
         if is_read_again && self.stage.plan.config.target.capabilities().real_tikv {
             self.progress.phase("saving MVCC records", None);

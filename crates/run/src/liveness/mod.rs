@@ -34,6 +34,9 @@ use std::{
 };
 use tokio::sync::watch;
 
+/// The longest wait of a [hurried](Monitor::hurry) monitor.
+const HURRIED_WITHIN: std::time::Duration = std::time::Duration::from_secs(10);
+
 /// What the nemesis is doing.
 #[derive(Debug, Clone, Copy, Default)]
 struct Activity {
@@ -42,6 +45,8 @@ struct Activity {
     heals: u64,
     has_faults: bool,
     is_over: bool,
+    /// True if the run has failed already, and waits out no more bounds.
+    is_hurried: bool,
 }
 
 /// The observer of one run's liveness.
@@ -123,6 +128,17 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
         let observe =
             async { Ok(futures::future::join(self.probe_regions(), self.time_repairs()).await.0) };
         futures::try_join!(work, observe)
+    }
+
+    /// Cuts all further waits short. They then end within their bounds, and so decide nothing.
+    pub(crate) fn hurry(&self) {
+        self.activity.send_modify(|it| it.is_hurried = true);
+    }
+
+    /// Returns true if a wait of this length is not worth continuing.
+    fn gives_up(&self, waited: std::time::Duration) -> bool {
+        self.activity.borrow().is_hurried && waited > HURRIED_WITHIN
+            || self.cluster.lost().is_some()
     }
 
     /// Says why a stall from this time until now would prove nothing.

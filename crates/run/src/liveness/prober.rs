@@ -179,11 +179,10 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             };
             let timing = self.timing();
             let patience = Duration::from_millis(timing.bound(Check::Service, needs_snapshot).ms);
-            if self.activity.borrow().is_over
-                && (healed_at.get_or_insert_with(awake::Instant::now).elapsed()
-                    > patience + ROUND_EVERY
-                    || self.cluster.lost().is_some())
-            {
+            let is_over = self.activity.borrow().is_over;
+            let waited =
+                is_over.then(|| healed_at.get_or_insert_with(awake::Instant::now).elapsed());
+            if waited.is_some_and(|it| it > patience + ROUND_EVERY || self.gives_up(it)) {
                 break None;
             }
             let unasked = stores.into_iter().filter(|store| asked.insert(*store));

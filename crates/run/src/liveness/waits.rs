@@ -26,7 +26,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
     {
         let bound = Duration::from_millis(self.timing().bound(check, false).ms);
         let (began, _overdue) = (Instant::now(), self.machine.overdue());
-        let (seen, stalled) = until_done(bound, look, || self.cluster.lost().is_some()).await;
+        let (seen, stalled) = until_done(bound, look, || self.gives_up(began.elapsed())).await;
         let mut wait = Wait::new(check);
         match seen {
             Ok(None) => {}
@@ -58,7 +58,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         loop {
             match request().await {
                 Ok(response) => return Some(response),
-                Err(cause) if began.elapsed() > patience || self.cluster.lost().is_some() => {
+                Err(cause) if began.elapsed() > patience || self.gives_up(began.elapsed()) => {
                     self.record_unchecked(check, cause);
                     return None;
                 }
@@ -93,7 +93,7 @@ pub(super) fn from_pd(error: impl Display) -> String {
 async fn until_done<F: Future<Output = Look>>(
     bound: Duration,
     look: impl Fn() -> F,
-    is_lost: impl Fn() -> bool,
+    gives_up: impl Fn() -> bool,
 ) -> (Look, Duration) {
     let began = Instant::now();
     let (mut seen, mut progress) = (BTreeSet::new(), began);
@@ -104,7 +104,7 @@ async fn until_done<F: Future<Output = Look>>(
         }
         let is_late =
             progress.elapsed() > bound + LOOK_EVERY || began.elapsed() > bound * BOUNDS_MAX;
-        if last == Ok(None) || is_late || is_lost() {
+        if last == Ok(None) || is_late || gives_up() {
             return (last, progress.elapsed());
         }
         sleep(LOOK_EVERY).await;

@@ -48,7 +48,7 @@ impl Observer<'_> for Liveness<'_> {
 
     fn settled(&self, is_whole: bool) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            if is_whole && self.session.is_failed_round() {
+            if self.session.is_failed_round() {
                 self.monitor.skip_background("the round had already failed");
             } else if is_whole {
                 self.session.progress.phase("waiting for background work", None);

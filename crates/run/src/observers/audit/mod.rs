@@ -232,7 +232,8 @@ impl<'a> Audit<'a> {
 impl Observer<'_> for Audit<'_> {
     fn settled(&self, is_whole: bool) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            if is_whole && self.session.stage.cluster.lost().is_none() {
+            let is_due = is_whole || self.session.is_failed_round();
+            if is_due && self.session.stage.cluster.lost().is_none() {
                 self.carry_out().await;
             }
         })
