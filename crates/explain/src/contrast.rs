@@ -20,6 +20,8 @@ pub(crate) struct Tally {
     pub reads: usize,
     /// The number of cases from which the reads were taken.
     total: usize,
+    /// The operations of the reads. A scan or a batch reads many keys.
+    responses: BTreeSet<u64>,
     with: BTreeMap<Circumstance, Occurrences>,
 }
 
@@ -40,6 +42,7 @@ pub(crate) struct Difference {
     wrong: (usize, usize),
     correct: (usize, usize),
     total: usize,
+    responses: usize,
     is_one_event: bool,
 }
 
@@ -48,6 +51,7 @@ impl Tally {
         let mut tally = Self::default();
         for it in sightings {
             tally.reads += 1;
+            tally.responses.insert(it.read.operation);
             for (circumstance @ (fact, side), event) in Circumstances::of(scene, &it).0 {
                 let write = it.write.as_ref().unwrap_or(&it.read);
                 let request = if side == Side::Read { &it.read } else { write };
@@ -98,7 +102,8 @@ impl Tally {
     /// The number of independent chances that these reads had of a circumstance.
     fn chances(&self, circumstance: Circumstance) -> f64 {
         let own = &self.with[&circumstance];
-        own.operations.len().min(own.occasions.len()) as f64 / self.share(circumstance)
+        let independent = own.operations.len().min(own.occasions.len()).min(self.responses.len());
+        independent as f64 / self.share(circumstance)
     }
 
     /// What sets these reads apart, the most telling first.
@@ -107,6 +112,7 @@ impl Tally {
             circumstance,
             wrong: (own.reads, self.reads),
             total: self.total,
+            responses: self.responses.len(),
             is_one_event: circumstance.0.weight() == Weight::Event && own.occasions.len() == 1,
             correct: (correct.with(circumstance), correct.comparable(circumstance)),
         });
@@ -165,6 +171,10 @@ impl Difference {
             sampled if sampled < self.total => format!("in {part} cases sampled from {total}, "),
             1 => String::new(),
             _ if self.is_one_event => format!("in {part} cases, which share one event, "),
+            _ if self.responses == 1 => format!("in {part} cases, which share one response, "),
+            cases if self.responses < cases => {
+                format!("in {part} cases, which share {} responses, ", count(self.responses as u64))
+            }
             _ => format!("in {part} cases, "),
         };
         let share = match self.correct {
@@ -185,7 +195,8 @@ mod tests {
     fn tally(with: usize, reads: usize, occasions: u64) -> Tally {
         let occasions = (0..occasions).map(|it| (None, it)).collect();
         let with = Occurrences { reads: with, operations: (0..with as u64).collect(), occasions };
-        Tally { reads, total: 0, with: [(FROM_STORE, with)].into() }
+        let responses = (0..reads as u64).collect();
+        Tally { reads, total: 0, responses, with: [(FROM_STORE, with)].into() }
     }
 
     #[test]
@@ -200,7 +211,12 @@ mod tests {
         );
         let sampled = sentences(tally(18, 20, 18).among(32), a_third());
         assert!(sampled[0].starts_with("in 18 of 20 cases sampled from 32, "), "{sampled:?}");
+        let batches =
+            |responses| Tally { responses: (0..responses).collect(), ..tally(20, 20, 20) };
+        let shared = sentences(batches(5), a_third());
+        assert!(shared[0].starts_with("in all 20 cases, which share 5 responses, "), "{shared:?}");
         for (why, wrong, correct) in [
+            ("one response", batches(1), a_third()),
             ("one read", tally(1, 1, 1), a_third()),
             ("one event", tally(20, 20, 1), a_third()),
             ("only half", tally(100, 200, 200), a_third()),
@@ -217,7 +233,7 @@ mod tests {
         let of = |all: &[(Circumstance, usize)], reads| {
             let own = |with: usize| tally(with, reads, with as u64).with.remove(&FROM_STORE);
             let with = all.iter().filter_map(|(it, with)| Some((*it, own(*with)?))).collect();
-            Tally { reads, total: 0, with }
+            Tally { reads, total: 0, responses: (0..reads as u64).collect(), with }
         };
         let wrong = of(&[(prompt, 200)], 200);
         assert!(wrong.against(&of(&[(prompt, 160), (concurrent, 240)], 400)).is_empty());

@@ -205,7 +205,10 @@ impl Comparison<'_> {
         let shared = [Fact::Disturbed, Fact::After(Kind::Elected), Fact::Since(Kind::Elected)]
             .map(|it| (it, Side::Read));
         let shared = shared.into_iter().find(|it| {
+            // Leaders change so often that one read after an election shows nothing.
+            let is_coincidence = it.0 == Fact::Since(Kind::Elected) && self.wrong.reads == 1;
             !self.is_loss
+                && !is_coincidence
                 && fits(it)
                 && self.wrong.share(*it) > 0.9
                 && self.correct.share(*it) < 0.5
