@@ -59,7 +59,7 @@ pub fn run_transactions(
     observer: &mut dyn Observer,
 ) -> Result<Totals, String> {
     let mut abilities = abilities(plan, target, runtime);
-    let mut released = Vec::from_iter(plan.read_paths.iter().copied());
+    let mut released: Vec<_> = plan.read_paths.iter().copied().collect();
     released.retain(|it| plan::read_paths::lacking(*it, &support(target)).is_none());
     let lacking = |path: &ReadPath| {
         if target.lack_of_path(*path, &released).is_some() {

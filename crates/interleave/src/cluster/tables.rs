@@ -103,7 +103,8 @@ impl Servers for Cluster {
 /// only has to survive those.
 fn classified(method: &str, status: &Status) -> Error {
     let message = format!("{method}: {}", status.message());
-    let is_diagnostic = method.starts_with("/debugpb.") || method.contains("/Mvcc");
+    let is_diagnostic =
+        ["/debugpb.", "/Mvcc", "/GetLockWaitInfo"].iter().any(|it| method.contains(it));
     match status.code() {
         Code::Unimplemented if !is_diagnostic => {
             Error::Unavailable(format!("{method}: Unimplemented"))

@@ -176,7 +176,7 @@ impl PathReaders {
         let stores = support(&stage.cluster.builds());
         // Lookups are known to crash a store (`lookup-lock-panic`).
         let has_lookups = stores.has(Feature::IndexLookups) && plan.config.target.is_ours();
-        let mut released = Vec::from_iter(plan.read_paths.iter().copied());
+        let mut released: Vec<_> = plan.read_paths.iter().copied().collect();
         released.retain(|it| lacking(*it, &stores).is_none());
         let (mut clients, mut absent) = (Vec::new(), Vec::new());
         for (number, &path) in (0..).zip(&plan.read_paths) {
