@@ -17,7 +17,7 @@
     { id: "nemesis", title: "Faults", order: row => row.nemesis },
     { id: "seed", title: "Seed", number: true, order: row => row.seed ?? -1 },
     { id: "operations", title: "Operations", number: true, order: row => row.operations ?? -1, newest: true },
-    { id: "longest_gap_ms", title: "Cluster-wide gap ms", number: true, order: row => row.longest_gap_ms ?? -1, newest: true },
+    { id: "longest_gap_ms", title: "Gap ms", number: true, order: row => row.longest_gap_ms ?? -1, newest: true },
     { id: "duration_s", title: "Seconds", number: true, order: row => row.duration_s ?? -1, newest: true },
   ];
   let rows = [], tag = null;
