@@ -131,11 +131,10 @@ fn events_of<'a>(
     let requests = || example.write.iter().chain([&example.read]);
     let active = requests()
         .flat_map(|it| during(scene, it.end_ns..=it.end_ns, |it| fault_edge(it).is_some()));
-    let active: Vec<&Event> = active.collect();
+    let active: BTreeSet<_> = active.map(|it| (it.store, it.fault)).collect();
     let mut events = during(scene, from_ns..=example.read.end_ns, |it| {
         let is_own = it.store.is_none_or(|it| stores.is_empty() || stores.contains(&it));
-        let is_active = it.region.is_none()
-            && active.iter().any(|own| (own.store, own.fault) == (it.store, it.fault));
+        let is_active = it.region.is_none() && active.contains(&(it.store, it.fault));
         (is_own || is_active || it.kind == Kind::Elected) && scene.concerns(it, example)
     });
     // The election that deposed a leader precedes the write that it missed.
