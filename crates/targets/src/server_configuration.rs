@@ -13,7 +13,7 @@ use crate::{
 };
 use plan::{
     config::{BinariesConfig, ClusterShape, Config, ServerSetting, Servers, TargetConfig},
-    stress::{DrawnGroup, Version},
+    stress::{DrawnGroup, GROUPS, Version},
 };
 use run_directory::write_whole;
 use std::{
@@ -64,11 +64,21 @@ pub(crate) fn lacking_settings(programs: &BinariesConfig, shape: &ClusterShape) 
     let own = own.into_iter().filter(|key| lacks_key(programs, key));
     let own = own
         .map(|key| Lack { subject: Subject::Setting(key), why: "TiKV has no such setting".into() });
-    let groups = programs.stress_groups().iter().filter_map(|group| {
-        let why = format!("TiKV lacks the setting {}", lacking_key(programs, group)?);
-        Some(Lack { subject: Subject::StressGroup(group.name.clone()), why })
-    });
+    let is_replaced = |group: &&DrawnGroup| {
+        stress_in_force(programs).any(|it| follows(it, group) || follows(group, it))
+    };
+    let groups =
+        programs.stress_groups().iter().filter(|it| !is_replaced(it)).filter_map(|group| {
+            let why = format!("TiKV lacks the setting {}", lacking_key(programs, group)?);
+            Some(Lack { subject: Subject::StressGroup(group.name.clone()), why })
+        });
     own.chain(groups).collect()
+}
+
+/// Returns true if the keys of `new` took the place of those of `old`. No TiKV has both.
+fn follows(new: &DrawnGroup, old: &DrawnGroup) -> bool {
+    let [new, old] = [new, old].map(|drawn| GROUPS.iter().find(|it| it.name == drawn.name));
+    new.zip(old).is_some_and(|(new, old)| old.until == Some(new.since))
 }
 
 fn dotted_keys(table: &toml::Table) -> Vec<String> {
@@ -262,6 +272,27 @@ mod tests {
         assert!(lacking(Some(keys.clone())).is_empty());
         keys.retain(|it| it != own && it != "b.c");
         assert_eq!(lacking(Some(keys)), [own, "the stress group a"]);
+    }
+
+    #[test]
+    fn a_group_is_not_missed_if_the_build_has_its_counterpart() {
+        let [new, old] = ["gc-compaction", "region-compaction"].map(|name| {
+            let group = GROUPS.iter().find(|it| it.name == name).expect("a group");
+            group.with_last_variant().expect("settings")
+        });
+        let groups = Some(vec![new.clone(), old.clone()]);
+        let programs = BinariesConfig {
+            tikv_server: "one of two".into(),
+            stress: Some(Stress { tikv_version: None, groups }),
+            ..BinariesConfig::default()
+        };
+        let missed = |listed: &[ServerSetting]| {
+            let keys = listed.iter().map(|it| it.key().to_owned()).collect();
+            lock(&KEYS).insert(programs.tikv_server.clone(), Some(keys));
+            let lacks = lacking_settings(&programs, &ClusterShape::default());
+            lacks.iter().filter(|it| matches!(it.subject, Subject::StressGroup(_))).count()
+        };
+        assert_eq!([missed(&new.settings), missed(&old.settings), missed(&[])], [0, 0, 2]);
     }
 
     #[test]
