@@ -84,6 +84,7 @@ fn every_job_ends_with_unbroken_rounds_that_get_most_of_the_time() {
     for jobs in [1, 2] {
         let Forecast { rows, turns } = nightly.run(jobs, &[]);
         assert_eq!(turns[1].step.label(), "standard-test.binaries");
+        assert_eq!(turns[2].step.label(), "interleaved-leaders.binaries");
         assert!(of_share(&rows, Share::Probes).count() > 2 && share_of_rounds(&rows) > 0.64);
         nightly.assert_fills_the_limit(&rows);
         for job in 0..jobs {

@@ -140,10 +140,12 @@ impl Matrix {
     /// and random combinations last.
     pub(super) fn longest_waiting_first(&mut self, last_run: impl Fn(&str) -> Option<usize>) {
         if self.is_fixed {
+            let has_rounds = !self.rounds.is_empty();
             self.cells.sort_by_cached_key(|Cell { label, .. }| {
                 let turn =
                     if super::swept::is_random(label) { Some(usize::MAX) } else { last_run(label) };
-                (!super::swept::is_standard_test(label), turn)
+                let precedence = has_rounds.then(|| super::swept::precedence(label));
+                (!super::swept::is_standard_test(label), turn, precedence)
             });
         }
     }

@@ -16,7 +16,7 @@ use plan::{
     options::Given,
     stress::Stress,
 };
-use std::collections::VecDeque;
+use std::{cmp::Ordering, collections::VecDeque};
 
 /// How much follows the probes: about five hours of random combinations on one target.
 const RANDOM_ROUNDS: u64 = 120;
@@ -212,6 +212,18 @@ fn standard_test(settings: &NightSettings, seed: u64, space: &Space) -> Result<P
 /// Returns true for the label of a standard test, with which every nightly run begins.
 pub fn is_standard_test(label: &str) -> bool {
     label.split('.').next() == Some(STANDARD_TEST)
+}
+
+/// Orders probes that have waited equally long, which on a first night are all of them.
+///
+/// On the busy cluster of the rounds, other requests soon cover up what a new leader has forgotten.
+/// Interleavings on two stores show it, and also do all that those on one store do.
+pub fn precedence(label: &str) -> Ordering {
+    match label.split('.').next() {
+        Some("interleaved-leaders") => Ordering::Less,
+        Some("interleavings") => Ordering::Greater,
+        _ => Ordering::Equal,
+    }
 }
 
 /// Returns the cells that test the declared fixes, and warns of those that cannot run.

@@ -35,6 +35,11 @@ const CLUSTER: Setup = Setup {
         "raftstore.max-peer-down-duration=15s",
         // Each advance raises `max_ts`, which would hide a new leader that fails to.
         "resolved-ts.advance-ts-interval=1s",
+        // As in the standard test: detecting slow stores less often leaves the CPU to the clients.
+        "server.inspect-network-interval=0s",
+        "raftstore.inspect-interval=1s",
+        "raftstore.inspect-kvdb-interval=2s",
+        "raftstore.pd-store-heartbeat-tick-interval=2s",
         // An unoptimised store spends seconds of each restart on the default half million latches.
         "storage.scheduler-concurrency=64",
         // One store collects garbage through Raft, and the others in their compaction filters.
