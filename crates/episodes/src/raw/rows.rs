@@ -1,7 +1,7 @@
 //! A trace in words. `k3` is a sequence's fourth key, and `v2` the value of its second write.
 
 use super::{
-    Argument, Call, Flag, Keys, Response, Sequence, Setup, Step, Trace, Value, Verb,
+    Argument, Call, Checksum, Flag, Keys, Response, Sequence, Setup, Step, Trace, Value, Verb,
     check::{Symptom, Violation, expected_sum},
     model::{Model, Seen, Version},
 };
@@ -113,9 +113,7 @@ fn response(call: &Call, step: &Step) -> String {
         Response::Foreign(key) => format!("the key \"{key:.KEY_CHARS_MAX$}\""),
         Response::Ttl(None) => "not found".into(),
         Response::Ttl(Some(ttl)) => format!("found, ttl={ttl}"),
-        Response::Checksum(it) => {
-            format!("{} pairs, {} bytes, CRC {:x}", it.pairs, it.bytes, it.crc)
-        }
+        Response::Checksum(it) => checksum(it),
         Response::Swap { previous, swapped, .. } => {
             let previous = previous.map_or_else(|| "absent".into(), value);
             format!("{}, was {previous}", if *swapped { "swapped" } else { "not swapped" })
@@ -131,6 +129,10 @@ fn response(call: &Call, step: &Step) -> String {
             pairs.0.iter().take(RUNS_MAX).map(run).chain(more).collect::<Vec<_>>().join(", ")
         }
     }
+}
+
+fn checksum(Checksum { crc, pairs, bytes }: &Checksum) -> String {
+    format!("{pairs} {}, {bytes} bytes, CRC {crc:x}", if *pairs == 1 { "pair" } else { "pairs" })
 }
 
 fn span(letter: char, first: u32, last: u32) -> String {
@@ -160,10 +162,7 @@ pub(super) fn sentence(model: &Model<'_>, violation: &Violation) -> String {
         let response = response(call, call.arguments(model.sequence));
         return match (violation.symptom, expected_sum(model, call).0) {
             (Symptom::WrongChecksum, it) => {
-                format!(
-                    "{name} returned {response}, but the range has {} pairs, {} bytes, CRC {:x}",
-                    it.pairs, it.bytes, it.crc
-                )
+                format!("{name} returned {response}, but the range has {}", checksum(&it))
             }
             (Symptom::Unreadable, _) => format!("{name} of stored data was {response}"),
             _ => format!("{name} returned {response}, which does not fit the request"),
