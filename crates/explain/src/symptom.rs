@@ -356,3 +356,15 @@ impl Symptom {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_search_that_was_cut_short_gives_its_count_as_a_minimum() {
+        let headline = |is_cut| Symptom::FailedCas.counted_headline(2, 10, is_cut);
+        assert!(headline(false).ends_with(", 10 times on 2 keys"));
+        assert!(headline(true).ends_with(", at least 10 times on 2 keys"));
+    }
+}

@@ -248,6 +248,15 @@ fn a_wait_is_stuck_only_after_its_bound_without_progress_or_faults() {
 }
 
 #[test]
+fn a_wait_that_is_given_up_within_its_bound_does_not_pass() {
+    let missing = Some("region 7 has 2 of 3 voters".into());
+    let wait = Wait { missing, stalled_ms: 10_000, ..Wait::new(Check::Replicas) };
+    let checked = plain().seen(500, &Observation::Wait(wait)).checked();
+    let doubts: Vec<_> = checked.violations.iter().map(|it| it.doubt.as_deref()).collect();
+    assert_eq!(doubts, [Some("the cluster was still making progress")]);
+}
+
+#[test]
 fn background_work_that_does_not_finish_is_stuck() {
     for check in [
         Check::Busy,

@@ -99,6 +99,18 @@ mod tests {
     use TransactionOption::{Pipelined, SharedLocks};
 
     #[test]
+    fn a_feature_or_option_without_effect_is_recorded_as_such() {
+        use TransactionFeature::{AsyncFallback, FairLocking, Heartbeats, LateRequests, Stalls};
+        let mut plan = Plan::draw(Config::default()).expect("a plan");
+        plan.config.workload.transactions.features =
+            [FairLocking, Heartbeats, AsyncFallback, Stalls, LateRequests].into();
+        plan.txn_options = [Pipelined].into();
+        let count = |effect| u64::from(effect == TransactionEffect::Heartbeat);
+        let times: Vec<_> = effects(&plan, &[], count).iter().map(|it| it.times).collect();
+        assert_eq!((times.len(), times.iter().sum::<u64>()), (6, 1));
+    }
+
+    #[test]
     fn clients_get_only_the_options_that_every_store_has() {
         let mut plan = Plan::draw(Config::default()).expect("a plan");
         plan.txn_options = [Pipelined, SharedLocks].into();

@@ -137,6 +137,14 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn a_wait_that_gives_up_ends_early_and_still_says_what_is_missing() {
+        let began = Instant::now();
+        let look = || std::future::ready(Ok(Some("busy".into())));
+        let (last, stalled) = until_done(BOUND, look, || began.elapsed().as_secs() >= 3).await;
+        assert_eq!((last, stalled.as_secs()), (Ok(Some("busy".into())), 3));
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn only_time_without_progress_exhausts_a_wait() {
         assert_eq!(waited(|_| Ok(Some("busy".into()))).await, (Ok(Some("busy".into())), 10));
         assert_eq!(
