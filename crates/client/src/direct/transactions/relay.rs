@@ -18,6 +18,7 @@ use proto::{
     unreleased::kvrpcpb::LockInfo,
 };
 use script::Options;
+use tonic::{Code, Status};
 
 type Pending<'a, T> = BoxFuture<'a, Result<T, ClientError>>;
 
@@ -52,6 +53,9 @@ impl DirectTransactions {
                 None => self.client.pd.connection().await?,
             };
             encoded::call(connection, path, request.into()).await.map_err(|status| {
+                if is_rejection(&status) {
+                    return ClientError::new(Cause::StoreMessage, grpc_line(&status));
+                }
                 self.client.stores().retain(|id, _| Some(*id) != store);
                 ClientError::new(Cause::of_status(&status), grpc_line(&status))
             })
@@ -66,5 +70,28 @@ impl DirectTransactions {
             let resolution = session.resolve(&unshared(vec![lock]), Resolver::Reader(ts)).await?;
             Ok([resolution.invisible, resolution.visible])
         })
+    }
+}
+
+/// Returns true if the server's handler made this status. An error of the transport can have the
+/// same code, but also has a source.
+fn is_rejection(status: &Status) -> bool {
+    matches!(status.code(), Code::Unknown | Code::NotFound | Code::InvalidArgument)
+        && std::error::Error::source(status).is_none()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_status_that_a_handler_made_is_a_rejection() {
+        assert!(is_rejection(&Status::unknown("all CFs are empty")));
+        assert!(is_rejection(&Status::not_found("region 7")));
+        let broken = Status::from_error(Box::new(std::io::Error::other("transport error")));
+        assert_eq!(broken.code(), Code::Unknown);
+        for status in [broken, Status::unavailable(""), Status::unimplemented("")] {
+            assert!(!is_rejection(&status), "{status}");
+        }
     }
 }

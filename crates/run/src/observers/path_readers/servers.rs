@@ -1,7 +1,8 @@
 //! The cluster as a concurrent reader sees it: through the direct client, within a deadline.
 
 use crate::stage::{Stage, transactional_options};
-use client::DirectTransactions;
+use client::{Cause, ClientError, DirectTransactions};
+use futures::FutureExt;
 use interleave::HttpPorts;
 use proto::unreleased::kvrpcpb::LockInfo;
 use read_paths::{Error, Http, Query, Route, Scratch, Server, Servers};
@@ -125,7 +126,8 @@ impl Servers for Cluster {
 
     fn call(&mut self, to: Server, method: &str, request: Vec<u8>) -> Result<Vec<Vec<u8>>, Error> {
         let store = if let Server::Store(id) = to { Some(id) } else { None };
-        self.wait(self.client.relay(store, method, request))
+        let call = self.client.relay(store, method, request);
+        self.wait(call.map(Ok::<_, Error>))?.map_err(|error| classified(method, &error))
     }
 
     fn http(&mut self, to: Server, method: Http, path: &str) -> Result<String, Error> {
@@ -149,5 +151,31 @@ impl Servers for Cluster {
 
     fn files(&mut self, directory: &str, extension: &str) -> Result<Vec<Vec<u8>>, Error> {
         Scratch::files(directory, extension)
+    }
+}
+
+/// A healthy store may reject a diagnostic call for good, for example about a region without SST
+/// files. That is a response, and no outage.
+fn classified(method: &str, error: &ClientError) -> Error {
+    if method.starts_with("/debugpb.") && error.cause == Cause::StoreMessage {
+        Error::Rejected(error.to_string())
+    } else {
+        Error::unavailable(error)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rejected_diagnostic_call_is_no_outage() {
+        let is_outage = |method, cause| {
+            let error = ClientError::new(cause, "all CFs are empty");
+            matches!(classified(method, &error), Error::Unavailable(_))
+        };
+        assert!(!is_outage("/debugpb.Debug/GetRegionProperties", Cause::StoreMessage));
+        assert!(is_outage("/debugpb.Debug/GetRegionProperties", Cause::NotConnected));
+        assert!(is_outage("/backup.Backup/backup", Cause::StoreMessage));
     }
 }
