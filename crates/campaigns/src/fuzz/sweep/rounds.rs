@@ -121,8 +121,10 @@ impl Keys {
             // With a long deadline, a transaction outlives a failover, but holds back GC.
             op_timeout_ms: if gc || random.random_ratio(1, 5) { 2_000 } else { 6_000 },
             gc,
-            read_staleness_ms: pick(&[0, 0, 2_000], random),
-            replica_read: pick(&[ReplicaRead::Leader, ReplicaRead::Any], random),
+            // The next write of a key hides a damaged replica from all but historical reads, and
+            // churn may remove that replica before it ever leads.
+            read_staleness_ms: pick(&[0, 0, 2_000, if gc { 2_000 } else { 6_000 }], random),
+            replica_read: pick(&[ReplicaRead::Leader, ReplicaRead::Any, ReplicaRead::Any], random),
             ..loads::TWO_PHASE
         }
     }
