@@ -171,7 +171,7 @@ mod tests {
     #[test]
     fn a_rejected_diagnostic_call_is_no_outage() {
         let is_outage = |method, cause| {
-            let error = ClientError::new(cause, "all CFs are empty");
+            let error = ClientError { cause, message: "all CFs are empty".into() };
             matches!(classified(method, &error), Error::Unavailable(_))
         };
         assert!(!is_outage("/debugpb.Debug/GetRegionProperties", Cause::StoreMessage));
