@@ -216,8 +216,8 @@ pub fn is_standard_test(label: &str) -> bool {
 
 /// Orders probes that have waited equally long, which on a first night are all of them.
 ///
-/// On the busy cluster of the rounds, other requests soon cover up what a new leader has forgotten.
-/// Interleavings on two stores show it, and also do all that those on one store do.
+/// On the busy cluster of the rounds, other requests soon cover up the damage of a leader change.
+/// Interleavings on two stores can show it, and also do all that those on one store do.
 pub fn precedence(label: &str) -> Ordering {
     match label.split('.').next() {
         Some("interleaved-leaders") => Ordering::Less,
