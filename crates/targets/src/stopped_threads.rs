@@ -148,8 +148,10 @@ mod tests {
 
     impl Victim {
         fn start() -> Self {
-            let script = "import _thread, sys, time\n\
-                          for _ in range(2): _thread.start_new_thread(time.sleep, (600,))\n\
+            // The threads run no Python, whose lock would wake them after they seemed to sleep.
+            let script = "import ctypes, sys\n\
+                          libc, id = ctypes.CDLL(None), ctypes.byref(ctypes.c_ulong())\n\
+                          for _ in range(2): libc.pthread_create(id, None, libc.pause, None)\n\
                           sys.stdin.read()";
             let child = Command::new("python3").args(["-c", script]).stdin(Stdio::piped()).spawn();
             let child = child.expect("python3");
