@@ -22,6 +22,15 @@ use tonic::{Code, Status};
 
 type Pending<'a, T> = BoxFuture<'a, Result<T, ClientError>>;
 
+/// The failure of a relayed request.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct RelayError {
+    pub error: ClientError,
+    /// True if the server received the request and rejected it.
+    pub is_rejection: bool,
+}
+
 impl DirectTransactions {
     /// The cluster's id.
     pub fn cluster_id(&self) -> Pending<'_, u64> {
@@ -48,16 +57,29 @@ impl DirectTransactions {
         request: Vec<u8>,
     ) -> Pending<'a, Vec<Vec<u8>>> {
         Box::pin(async move {
+            self.relay_telling_rejections(store, path, request).await.map_err(|it| it.error)
+        })
+    }
+
+    /// Like [`Self::relay`], for callers to which a rejection is a response.
+    #[doc(hidden)]
+    pub fn relay_telling_rejections<'a>(
+        &'a self,
+        store: Option<u64>,
+        path: &'a str,
+        request: Vec<u8>,
+    ) -> BoxFuture<'a, Result<Vec<Vec<u8>>, RelayError>> {
+        Box::pin(async move {
             let connection = match store {
-                Some(store) => self.client.store(store).await?,
-                None => self.client.pd.connection().await?,
+                Some(store) => self.client.store(store).await,
+                None => self.client.pd.connection().await,
             };
+            let connection =
+                connection.map_err(|error| RelayError { error, is_rejection: false })?;
             encoded::call(connection, path, request.into()).await.map_err(|status| {
-                if is_rejection(&status) {
-                    return ClientError::new(Cause::StoreMessage, grpc_line(&status));
-                }
                 self.client.stores().retain(|id, _| Some(*id) != store);
-                ClientError::new(Cause::of_status(&status), grpc_line(&status))
+                let error = ClientError::new(Cause::of_status(&status), grpc_line(&status));
+                RelayError { error, is_rejection: is_rejection(&status) }
             })
         })
     }

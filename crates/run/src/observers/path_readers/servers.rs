@@ -1,7 +1,7 @@
 //! The cluster as a concurrent reader sees it: through the direct client, within a deadline.
 
 use crate::stage::{Stage, transactional_options};
-use client::{Cause, ClientError, DirectTransactions};
+use client::{ClientError, DirectTransactions};
 use futures::FutureExt;
 use interleave::HttpPorts;
 use proto::unreleased::kvrpcpb::LockInfo;
@@ -126,8 +126,9 @@ impl Servers for Cluster {
 
     fn call(&mut self, to: Server, method: &str, request: Vec<u8>) -> Result<Vec<Vec<u8>>, Error> {
         let store = if let Server::Store(id) = to { Some(id) } else { None };
-        let call = self.client.relay(store, method, request);
-        self.wait(call.map(Ok::<_, Error>))?.map_err(|error| classified(method, &error))
+        let call = self.client.relay_telling_rejections(store, method, request);
+        self.wait(call.map(Ok::<_, Error>))?
+            .map_err(|it| classified(method, &it.error, it.is_rejection))
     }
 
     fn http(&mut self, to: Server, method: Http, path: &str) -> Result<String, Error> {
@@ -156,8 +157,8 @@ impl Servers for Cluster {
 
 /// A healthy store may reject a diagnostic call for good, for example about a region without SST
 /// files. That is a response, and no outage.
-fn classified(method: &str, error: &ClientError) -> Error {
-    if method.starts_with("/debugpb.") && error.cause == Cause::StoreMessage {
+fn classified(method: &str, error: &ClientError, is_rejection: bool) -> Error {
+    if method.starts_with("/debugpb.") && is_rejection {
         Error::Rejected(error.to_string())
     } else {
         Error::unavailable(error)
@@ -170,12 +171,12 @@ mod tests {
 
     #[test]
     fn a_rejected_diagnostic_call_is_no_outage() {
-        let is_outage = |method, cause| {
-            let error = ClientError { cause, message: "all CFs are empty".into() };
-            matches!(classified(method, &error), Error::Unavailable(_))
+        let is_outage = |method, is_rejection| {
+            let error = ClientError { cause: client::Cause::StoreMessage, message: "no".into() };
+            matches!(classified(method, &error, is_rejection), Error::Unavailable(_))
         };
-        assert!(!is_outage("/debugpb.Debug/GetRegionProperties", Cause::StoreMessage));
-        assert!(is_outage("/debugpb.Debug/GetRegionProperties", Cause::NotConnected));
-        assert!(is_outage("/backup.Backup/backup", Cause::StoreMessage));
+        assert!(!is_outage("/debugpb.Debug/GetRegionProperties", true));
+        assert!(is_outage("/debugpb.Debug/GetRegionProperties", false));
+        assert!(is_outage("/backup.Backup/backup", true));
     }
 }
