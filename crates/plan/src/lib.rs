@@ -316,9 +316,8 @@ impl Plan {
             // The settings of a long-lived cluster must suit all of its rounds.
             let hastens_feed = self.change_feed && !self.is_round();
             binaries.consistency_check = self.kind().runs_workload()
-                && !self.is_round()
                 && self.liveness.idle_regions == 0
-                && replicas_stay_identical(&config.workload);
+                && (self.is_round() || replicas_stay_identical(&config.workload));
             // The bounds of liveness follow from PD's timers, and the user's may conflict with these.
             let hastens_pd = !self.kind().allows_liveness
                 && config.cluster.pds == 1

@@ -1,6 +1,6 @@
 //! Marks a plan as one round on a long-lived cluster.
 
-use crate::{Plan, PlanError};
+use crate::{Plan, PlanError, config::TargetConfig, replicas_stay_identical};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -29,6 +29,15 @@ impl Plan {
     #[doc(hidden)]
     pub fn is_round(&self) -> bool {
         self.round.is_some()
+    }
+
+    /// Returns true if correct replicas may differ from this round on. A long-lived cluster starts
+    /// with TiKV's consistency check, which such a round must switch off for good.
+    #[doc(hidden)]
+    pub fn ends_consistency_checks(&self) -> bool {
+        self.is_round()
+            && matches!(self.config.target, TargetConfig::Binaries(_))
+            && !replicas_stay_identical(&self.config.workload)
     }
 
     /// Adds an operator to a round.

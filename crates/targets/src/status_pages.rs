@@ -5,7 +5,7 @@ use futures::future::join_all;
 use liveness::Timing;
 use nemesis::StoreId;
 use serde_json::Value;
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, error::Error, time::Duration};
 
 /// A debug build takes a third of a second for its metrics.
 const PAGE_WITHIN: Duration = Duration::from_secs(8);
@@ -24,6 +24,20 @@ pub(crate) async fn read(
 /// Changes settings on each store that responds, until it exits. Its file stays as it is.
 pub(crate) async fn configure(pd: &PdHttp, security: Option<&Security>, json: &'static str) {
     request(pd, security, "config?persist=false", Some(json)).await;
+}
+
+/// Changes settings on every store of a local cluster, and in their files. Stores can share a file,
+/// so they rewrite it one at a time.
+pub(crate) async fn configure_for_good(
+    pd: &PdHttp,
+    json: &'static str,
+) -> Result<(), Box<dyn Error + Send + Sync>> {
+    let http = client::http_client(None).timeout(PAGE_WITHIN).build()?;
+    for store in pd.tikv_stores().await? {
+        let url = format!("http://{}/config", store.status_address);
+        http.post(url).body(json).send().await?.error_for_status()?;
+    }
+    Ok(())
 }
 
 async fn request(
@@ -102,6 +116,19 @@ mod tests {
     use super::*;
     use crate::{locks::lock, shared::mock_pd::MockPd};
     use serde_json::json;
+
+    #[tokio::test]
+    async fn a_lasting_change_fails_unless_every_store_takes_it() {
+        let (pd, broken) = (MockPd::start(1, 2).await, MockPd::start(1, 1).await);
+        configure_for_good(&pd.client(), "{}").await.expect("both take it");
+        assert_eq!(lock(&pd.traffic).iter().filter(|it| it.0 == "/config").count(), 2);
+
+        *lock(&broken.failure) = Some((500, "no"));
+        let store = json!({"id": 1, "status_address": broken.address, "state_name": "Down"});
+        lock(&pd.pages).insert("stores".into(), json!({"stores": [{"store": store}]}));
+        let error = configure_for_good(&pd.client(), "{}").await.expect_err("it rejects it");
+        assert!(error.to_string().contains(&broken.address), "{error}");
+    }
 
     #[tokio::test]
     async fn stores_have_sites_only_under_dr_auto_sync() {

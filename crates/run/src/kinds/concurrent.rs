@@ -38,6 +38,9 @@ async fn drive<'a>(
     looking: Option<FailFast>,
 ) -> Result<Vec<String>, RunError> {
     session.warn_of_withheld();
+    if session.stage.plan.ends_consistency_checks() {
+        session.stage.cluster.end_consistency_checks().boxed().await?;
+    }
     let observers = Observers::begin(session).await?;
     let monitor = observers.monitor();
     let observed = async {

@@ -1,17 +1,26 @@
-//! Restarts the stores that TiKV's consistency check ended, so that their data can be read.
+//! Switches TiKV's consistency check off, and restarts the stores that it ended to read their data.
 //!
 //! Leaders propose the checks through the Raft log, and a follower cannot opt out. So the check is
 //! switched off on every store first. A restarted store may still panic at a check that it has yet
 //! to apply, but it persists its progress at each one, so its next start gets further.
 
 use super::UnderTest;
-use crate::{deployment::EndedProcess, status_pages};
+use crate::{UnderTestError, deployment::EndedProcess, status_pages};
 use histories::fault::ExitKind;
 use nemesis::{StoreId, TargetError};
 use std::collections::BTreeSet;
 
+const CHECK_OFF: &str = r#"{"raftstore.consistency-check-interval":"0s"}"#;
+
 #[doc(hidden)]
 impl UnderTest {
+    /// Switches the check off for the rest of the cluster's life. All stores must be running.
+    pub async fn end_consistency_checks(&self) -> Result<(), UnderTestError> {
+        status_pages::configure_for_good(&self.pd, CHECK_OFF).await.map_err(|error| {
+            UnderTestError::Process(format!("cannot switch TiKV's consistency check off: {error}"))
+        })
+    }
+
     /// The stores that are down because their copy had a wrong hash.
     pub fn diverged_stores(&self) -> BTreeSet<StoreId> {
         let has_diverged = |it: &EndedProcess| {
@@ -33,8 +42,7 @@ impl UnderTest {
 
     async fn stop_consistency_checks(&self) {
         if self.own.cluster.local.is_some() {
-            let off = r#"{"raftstore.consistency-check-interval":"0s"}"#;
-            status_pages::configure(&self.pd, self.security.as_ref(), off).await;
+            status_pages::configure(&self.pd, self.security.as_ref(), CHECK_OFF).await;
         }
     }
 }

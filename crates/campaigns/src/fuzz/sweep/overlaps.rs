@@ -3,7 +3,10 @@
 //! Besides the drawn faults, every round kills stores that lag. A plain kill nearly always finds a
 //! store whose log, applied state and snapshots agree, with each other and with the other stores.
 
-use super::rounds::{CHURN, LONG_SECONDS, pick};
+use super::{
+    rounds::{CHURN, LONG_SECONDS, pick},
+    stalls::on_every_store,
+};
 use nemesis::{Fault, Pool, Scheduled};
 use plan::Plan;
 use rand::{RngExt, SeedableRng};
@@ -11,15 +14,16 @@ use rand_chacha::ChaCha8Rng;
 use std::ops::RangeInclusive;
 
 /// The time before each group, in which churn makes progress.
-const GAP_MS: RangeInclusive<u64> = 2_000..=4_000;
+const GAP_MS: RangeInclusive<u64> = 1_500..=3_500;
 const LAG_MS: RangeInclusive<u64> = 300..=2_000;
 /// The others elect leaders in this time, which overwrite the entries that the store has alone.
 const CUT_OFF_MS: RangeInclusive<u64> = 1_200..=2_500;
 /// PD takes a store for disconnected after 20 s, and the cluster's settings for down soon after.
 pub const LONG_OUTAGE_MS: u64 = 30_000;
-/// The stages whose lag shows on the disk.
-const STAGES: [Pool; 5] =
-    [Pool::Apply, Pool::Apply, Pool::StoreWriter, Pool::Snapshot, Pool::Raftstore];
+/// The stages of a write whose lag shows on the disk.
+const STAGES: [Pool; 4] = [Pool::Apply, Pool::Apply, Pool::StoreWriter, Pool::Raftstore];
+/// Snapshots are rare, and arrive only while those stages run. So they are held this much earlier.
+const SNAPSHOTS_LEAD_MS: u64 = 1_500;
 
 /// A fault that begins this long after its group.
 struct Member {
@@ -34,19 +38,17 @@ pub fn arrange(plan: &mut Plan) {
     let (mut all, drawn): (Vec<_>, Vec<_>) =
         plan.faults().into_iter().partition(|it| it.fault.name == CHURN);
     let mut drawn = drawn.iter().map(|it| it.fault).cycle();
-    let mut stress = plan.config.target.stress_groups().iter().flat_map(|it| &it.settings);
-    let lacks_writer = stress.any(|it| it.to_string().ends_with("store-io-pool-size=0"));
-    // The raftstore threads then write the log themselves.
-    let stages =
-        STAGES.map(|it| if lacks_writer && it == Pool::StoreWriter { Pool::Raftstore } else { it });
+    let stages = STAGES.map(|it| on_every_store(it, plan));
     let (time_ms, mut at_ms) = (plan.config.time_ms, 0);
+    let mut store = random.random_range(1..=plan.config.cluster.stores);
     for number in 0.. {
         let group = if number == 2 && time_ms >= LONG_SECONDS * 1_000 {
             let name = pick(&["kill-one", "pause-one", "partition-one"], random);
             vec![Member { after_ms: 0, fault: named(name, LONG_OUTAGE_MS) }]
         } else if number % 2 == 1 {
-            let store = random.random_range(1..=plan.config.cluster.stores);
-            let (cause, lag_ms) = if number % 6 == 3 {
+            // They take turns, because a store that has just restarted leads no region.
+            store = store % plan.config.cluster.stores + 1;
+            let (cause, lag_ms) = if number % 4 == 1 {
                 (format!("partition@store-{store}"), CUT_OFF_MS)
             } else {
                 (format!("stall@store-{store}={}", pick(&stages, random).name()), LAG_MS)
@@ -79,11 +81,15 @@ pub fn arrange(plan: &mut Plan) {
 /// `cause` is the fault that makes the store lag.
 fn lagging_kill(store: u32, cause: &str, lag_ms: u64, random: &mut ChaCha8Rng) -> Vec<Member> {
     let down_ms = pick(&[100, 100, 2_500], random);
-    vec![
-        // The kill has a second to choose its victim.
-        Member { after_ms: 0, fault: named(cause, lag_ms + 1_000) },
-        Member { after_ms: lag_ms, fault: named(&format!("kill@store-{store}"), down_ms) },
-    ]
+    let lead_ms = pick(&[0, SNAPSHOTS_LEAD_MS], random);
+    let kill_ms = lead_ms + lag_ms;
+    // The kill has a second to choose its victim.
+    let until_killed =
+        |name: &str, after_ms| Member { after_ms, fault: named(name, kill_ms + 1_000 - after_ms) };
+    let snapshots = format!("stall@store-{store}={}", Pool::Snapshot.name());
+    let kill = Member { after_ms: kill_ms, fault: named(&format!("kill@store-{store}"), down_ms) };
+    let first = (lead_ms > 0).then(|| until_killed(&snapshots, 0));
+    first.into_iter().chain([until_killed(cause, lead_ms), kill]).collect()
 }
 
 fn named(name: &str, length_ms: u64) -> Fault {

@@ -287,6 +287,10 @@ impl Step {
             let not_drawn = [self.setup.stress, &rounds::UNFIT_STRESS].concat();
             drawn.retain(|it| !not_drawn.contains(&it.name.as_str()));
             drawn.extend(own);
+            if let Some(group) = drawn.iter_mut().find(|it| it.name == "encryption") {
+                group.settings.retain(|it| !rounds::KEY_ROTATION.starts_with(it.key()));
+                group.settings.extend(rounds::KEY_ROTATION.parse().ok());
+            }
         }
         Ok(drawn)
     }

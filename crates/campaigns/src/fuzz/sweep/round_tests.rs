@@ -2,14 +2,14 @@ use super::{
     overlaps::LONG_OUTAGE_MS,
     plans::{chosen_steps, steps},
     probes::COVERED_BY_ROUNDS,
-    rounds::{CHURN, PER_CLUSTER},
+    rounds::{CHURN, KEY_ROTATION, PER_CLUSTER, WITHOUT_GC},
     tests::{plan_of, space},
 };
 use crate::fuzz::Space;
 use nemesis::Verb;
 use plan::{
     Plan,
-    config::{ApiVersion, BinariesConfig},
+    config::{ApiVersion, BinariesConfig, TargetConfig},
 };
 use std::collections::BTreeSet;
 
@@ -41,6 +41,31 @@ fn the_rounds_of_a_cluster_can_share_it_and_be_read_again() {
 }
 
 #[test]
+fn replicas_compare_their_hashes_until_the_first_round_with_gc() {
+    let plans = rounds(&space(BinariesConfig::default()), 2);
+    for plan in &plans {
+        assert!(
+            matches!(plan.started().target, TargetConfig::Binaries(it) if it.consistency_check)
+        );
+        assert_eq!(plan.ends_consistency_checks(), plan.config.workload.transactions.gc);
+    }
+    let first = plans.iter().position(Plan::ends_consistency_checks).expect("a round with GC");
+    assert!((WITHOUT_GC..PER_CLUSTER).contains(&(first as u64)), "{first}");
+}
+
+#[test]
+fn encrypted_clusters_rotate_their_keys_rarely() {
+    let space = space(BinariesConfig::default());
+    let firsts = steps(1, &space).filter(|it| it.round.is_some()).step_by(PER_CLUSTER as usize);
+    let plans: Vec<_> = firsts.take(16).map(|it| plan_of(&it, &space)).collect();
+    let groups = plans.iter().flat_map(|it| it.config.target.stress_groups());
+    let settings = groups.flat_map(|it| it.settings.clone());
+    let mut periods: Vec<_> = settings.filter(|it| it.key().ends_with("rotation-period")).collect();
+    periods.dedup();
+    assert_eq!(periods, [KEY_ROTATION.parse().expect("a setting")]);
+}
+
+#[test]
 fn a_few_rounds_have_churn_a_long_outage_and_kills_of_lagging_stores() {
     let plans = &rounds(&space(BinariesConfig::default()), 1)[..5];
     let count =
@@ -59,6 +84,8 @@ fn a_few_rounds_have_churn_a_long_outage_and_kills_of_lagging_stores() {
             })
         })
     };
+    let holds_snapshots = |it: &nemesis::Fault| it.name.ends_with("=snapshot");
+    assert!(plans.iter().any(|it| kills_during(it, holds_snapshots)));
     for plan in plans {
         assert!(kills_during(plan, nemesis::Fault::is_stall));
         assert!(kills_during(plan, |it| matches!(it.action, Verb::Partition(_))));

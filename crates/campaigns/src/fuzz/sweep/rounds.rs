@@ -20,6 +20,13 @@ pub const PER_CLUSTER: u64 = 24;
 const SECONDS: u64 = 60;
 /// The length of a round in which one outage outlasts PD's patience.
 pub const LONG_SECONDS: u64 = 85;
+/// The first round with GC ends TiKV's consistency check, which alone sees a damaged replica before
+/// churn removes it. So a cluster with both kinds of keys begins with this many rounds without GC.
+pub const WITHOUT_GC: u64 = 10;
+
+/// Stores seldom run for this long, so their keys rotate mostly when they restart. Among the many
+/// files of churn, frequent rotations would hit `data-key-race`, which looks like any corruption.
+pub const KEY_ROTATION: &str = "security.encryption.data-key-rotation-period=5m";
 
 /// Stress groups that no long-lived cluster draws. Splits by size or load would add regions without
 /// end, and hibernation makes each failover take a quarter of a round.
@@ -76,7 +83,13 @@ impl Keys {
     /// CPU time for churn, and so that damage is read before it is overwritten.
     pub fn load(self, round: u64, random: &mut ChaCha8Rng) -> Load {
         let is_raw = self == Self::Raw || self == Self::Both && round % 3 == 2;
-        let load = if is_raw { self.raw(random) } else { self.transactional(random) };
+        let may_collect = match self {
+            Self::Both => round > WITHOUT_GC,
+            Self::Transactional => true,
+            Self::Raw => false,
+        };
+        let gc = may_collect && random.random_ratio(1, 4);
+        let load = if is_raw { Self::raw(gc, random) } else { self.transactional(gc, random) };
         Load {
             regions: 4,
             busy_clients: 12,
@@ -89,20 +102,25 @@ impl Keys {
         }
     }
 
-    fn raw(self, random: &mut ChaCha8Rng) -> Load {
-        if self == Self::Both && random.random_ratio(1, 8) {
+    fn raw(gc: bool, random: &mut ChaCha8Rng) -> Load {
+        if gc {
             return loads::RAW_COLLECTED;
         }
         let like = [loads::RAW_CONTENDED, loads::RAW_RANGES, loads::RAW_SPARSE, loads::RAW_DURABLE];
         Load {
             keys: pick(&[30, 100, 300], random),
             rate: Some(pick(&[60, 120], random)),
-            replica_read: pick(&[ReplicaRead::Leader, ReplicaRead::Former], random),
+            // Only raw clients keep reading over routes that a split or merge has outdated.
+            replica_read: if random.random_ratio(3, 4) {
+                ReplicaRead::Former
+            } else {
+                ReplicaRead::Leader
+            },
             ..pick(&like, random)
         }
     }
 
-    fn transactional(self, random: &mut ChaCha8Rng) -> Load {
+    fn transactional(self, gc: bool, random: &mut ChaCha8Rng) -> Load {
         use WorkloadName::{Append, Bank, Counter, Set, Table, TxnRegister};
         if self == Self::Transactional && random.random_ratio(1, 3) {
             return Load { rate: Some(20), ..loads::BACKED_UP };
@@ -110,14 +128,15 @@ impl Keys {
         // Most rounds take the workloads whose histories show every anomaly.
         let workloads =
             [Append, Append, Table, Table, TxnRegister, TxnRegister, Bank, Counter, Set];
-        let gc = random.random_ratio(1, 5);
+        let workload = pick(&workloads, random);
         Load {
-            workload: pick(&workloads, random),
+            workload,
             keys: pick(&[12, 24, 48], random),
             rate: Some(pick(&[20, 35], random)),
             async_commit: random.random_ratio(2, 3),
             one_phase: random.random_bool(0.5),
-            features: random.random_bool(0.5),
+            // Some need conflicts, which inserts of new keys never have.
+            features: random.random_bool(0.5) && workload != Set,
             // With a long deadline, a transaction outlives a failover, but holds back GC.
             op_timeout_ms: if gc || random.random_ratio(1, 5) { 2_000 } else { 6_000 },
             gc,

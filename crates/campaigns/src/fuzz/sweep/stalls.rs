@@ -24,8 +24,19 @@ impl Probe {
         let lacks_delays = plan.config.target.capabilities().build_lacks_failpoints();
         let delays = self.load.delays.iter().chain(self.points).filter(|_| lacks_delays);
         let pools: Vec<_> = delays.map(|it| Pool::of_failpoint(it)).collect();
-        if pools.is_empty() && self.stalls { Pool::ALL.into() } else { pools }
+        if pools.is_empty() && self.stalls {
+            Pool::ALL.map(|it| on_every_store(it, plan)).into()
+        } else {
+            pools
+        }
     }
+}
+
+/// Replaces the writers if stress leaves a store without any. Its raftstore threads then do their work.
+pub(super) fn on_every_store(pool: Pool, plan: &Plan) -> Pool {
+    let mut stress = plan.config.target.stress_groups().iter().flat_map(|it| &it.settings);
+    let lacks_writer = stress.any(|it| it.to_string().ends_with("store-io-pool-size=0"));
+    if lacks_writer && pool == Pool::StoreWriter { Pool::Raftstore } else { pool }
 }
 
 /// Stalls the probe's pools from the start of each fault until shortly before the next one.
