@@ -16,7 +16,7 @@ use std::{cmp::Reverse, collections::BTreeMap, path::Path, time::Duration};
 use tokio::time::{sleep, timeout};
 
 /// The time for all keys.
-const DUMP_WITHIN: Duration = Duration::from_secs(10);
+pub const WITHIN: Duration = Duration::from_secs(10);
 /// The time for one request.
 const RESPONSE_WITHIN: Duration = Duration::from_secs(3);
 /// The number of requests for one key: a cached route may be out of date.
@@ -29,7 +29,7 @@ const FILE_BYTES_MAX: usize = 32 << 20;
 const RECORDS_MAX: usize = 50_000;
 
 /// Writes the file, unless no key could be read.
-pub async fn save(client: &DirectClient, keys: Vec<Key>, path: &Path) {
+pub async fn save(client: &DirectClient, keys: Vec<Key>, path: &Path, within: Duration) {
     let mut file = Vec::new();
     let mut responses =
         stream::iter(keys).map(|key| read(client, key)).buffer_unordered(CONCURRENCY);
@@ -44,7 +44,7 @@ pub async fn save(client: &DirectClient, keys: Vec<Key>, path: &Path) {
         }
     };
     // What arrived before the deadline is kept.
-    let _ = timeout(DUMP_WITHIN, collect).await;
+    let _ = timeout(within, collect).await;
     if !file.is_empty()
         && let Err(error) = run_directory::write_whole(path, &file)
     {

@@ -7,12 +7,17 @@ use crate::{
 use histories::Recorder;
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
-use std::sync::{
-    Arc, Mutex,
-    atomic::{AtomicBool, Ordering},
+use std::{
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
 };
 use targets::under_test::UnderTest;
 use terminal::progress::Progress;
+
+const FAILED_ROUND_PATIENCE: Duration = Duration::from_secs(5);
 
 pub(crate) struct Session<'a> {
     pub stage: &'a Stage<'a, UnderTest>,
@@ -34,6 +39,11 @@ impl Session<'_> {
     /// A failed round does not wait out further bounds, which would cost its search minutes.
     pub fn is_failed_round(&self) -> bool {
         self.stage.plan.is_round() && self.has_failed.load(Ordering::Relaxed)
+    }
+
+    /// The time for which a step after the faults waits for servers that do not respond.
+    pub fn patience(&self, usual: Duration) -> Duration {
+        if self.is_failed_round() { usual.min(FAILED_ROUND_PATIENCE) } else { usual }
     }
 
     /// Prints a line with the time on the history's clock.

@@ -171,8 +171,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// Counts the keys; puts one more and counts again unless that was done. Keys written by
     /// transactions are read again instead.
     pub async fn count(&self, recording: &Arc<Recording>, one_more_is_put: bool, within: Duration) {
+        let op_timeout_max = if self.plan.is_round() { within } else { Duration::MAX };
+        let op_timeout = self.count_op_timeout().min(op_timeout_max);
         if self.workload.is_transactional() {
-            let op_timeout = self.count_op_timeout();
             let library = as_rows(self.plan, self.cluster.library(&self.plan.config, op_timeout));
             let (keys, mut client) = (recording.written_keys(), recording.client());
             let library = library.as_ref();
@@ -180,7 +181,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             return;
         }
         let direct = self.direct_library();
-        let (mut client, op_timeout) = (recording.client(), self.count_op_timeout());
+        let mut client = recording.client();
         let range = self.counted_range();
         if one_more_is_put {
             counting::count_again(&range, &direct, &mut client, op_timeout, within).await;

@@ -124,8 +124,10 @@ fn run_wave(
         let shrinks = findings.bench.elapsed() < time || findings.bench.seen.is_empty();
         findings.add(vec![failure], shrinks)?;
     }
+    // An incomplete search cannot pass, and each further wave might wait for another minute.
+    let incomplete_max = if findings.bench.elapsed() < time { INCOMPLETE_MAX } else { 1 };
     match &findings.bench.totals {
-        Totals { incomplete: INCOMPLETE_MAX.., trouble: Some(why), .. } => {
+        Totals { incomplete, trouble: Some(why), .. } if *incomplete >= incomplete_max => {
             Err(Trouble::Other(why.clone()))
         }
         _ => Ok(()),

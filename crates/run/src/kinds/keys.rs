@@ -82,13 +82,15 @@ impl Session<'_> {
         let phase = if is_read_again { "reading the keys again" } else { "counting the keys" };
         self.progress.phase(phase, None);
         // Without PD, or without most of the stores, waiting longer would not help.
-        let is_patient = target.lost().is_none() && serves && !self.is_failed_round();
+        let is_patient = target.lost().is_none() && serves;
         let within = if is_patient { COUNT_WITHIN } else { COUNT_AFTER_LOSS_WITHIN };
+        let within = self.patience(within);
         self.stage.count(self.recording, one_more_is_put, within).await;
         if is_read_again && self.stage.plan.config.target.capabilities().real_tikv {
             self.progress.phase("saving MVCC records", None);
             let (client, keys) = (self.stage.direct_library(), self.recording.written_keys());
-            mvcc_dump::save(&client, keys, &self.run.mvcc()).await;
+            mvcc_dump::save(&client, keys, &self.run.mvcc(), self.patience(mvcc_dump::WITHIN))
+                .await;
         }
         serves && failure.is_none()
     }

@@ -28,6 +28,8 @@ use workload::Workload;
 const PATIENCE: Duration = Duration::from_secs(45);
 /// The same once a process has exited and stays down, or the wait for a healthy cluster has failed.
 const PATIENCE_AFTER_LOSS: Duration = Duration::from_secs(2);
+/// A round has many regions, and its failure may have broken them all.
+const FAILED_ROUND_RETRIES_WITHIN: Duration = Duration::from_secs(12);
 /// The number of times that a store with a wrong hash is restarted for the comparison.
 const RESTARTS_MAX: usize = 5;
 /// The intended size of a page, and its largest number of keys.
@@ -116,14 +118,16 @@ impl<'a> Inspection<'a> {
             (range.start.into_bytes(), range.end.into_bytes())
         };
         let is_healthy = || (is_whole || has_diverged) && stage.cluster.lost_processes().is_empty();
-        let patience = || {
-            if is_healthy() { PATIENCE } else { PATIENCE_AFTER_LOSS }
-        };
+        let patience =
+            || self.session.patience(if is_healthy() { PATIENCE } else { PATIENCE_AFTER_LOSS });
         if known_crashes::forbids_replica_reads(stage.plan, &stage.cluster.builds()) {
             let scan = scans(stage, end.clone());
             let read =
                 |start| client.scan_replicas_locally(scan(start)).map_err(|it| it.message).boxed();
             replica_comparison::compare_lagging(&read, (start, end), &patience, is_healthy()).await
+        } else if self.session.is_failed_round() {
+            let (read, within) = (pages(stage, &client, end.clone()), FAILED_ROUND_RETRIES_WITHIN);
+            replica_comparison::compare_within(&read, (start, end), &patience, within).await
         } else {
             let read = pages(stage, &client, end.clone());
             replica_comparison::compare(&read, (start, end), &patience).await

@@ -47,15 +47,25 @@ type Responses = Vec<(u64, ReplicaEntry)>;
 /// Compares `[start, end)`.
 pub async fn compare(
     read: &Read<'_>,
+    range: (Key, Key),
+    patience: &Patience<'_>,
+) -> ReplicaComparison {
+    compare_within(read, range, patience, RETRIES_WITHIN).await
+}
+
+/// Like [`compare`], with another time for all pages that need more than one round.
+pub async fn compare_within(
+    read: &Read<'_>,
     (mut start, end): (Key, Key),
     patience: &Patience<'_>,
+    retries_within: Duration,
 ) -> ReplicaComparison {
     let (mut tally, mut retried) = (Tally::default(), Duration::ZERO);
     while start < end {
-        let page = if retried < RETRIES_WITHIN {
+        let page = if retried < retries_within {
             settled(read, &start, &tally.unreadable_stores, patience).await
         } else {
-            Err(format!("reading earlier pages again took over {} s", RETRIES_WITHIN.as_secs()))
+            Err(format!("reading earlier pages again took over {} s", retries_within.as_secs()))
         };
         match page {
             Ok(page) => {

@@ -63,6 +63,19 @@ async fn what_cannot_be_read_is_not_compared() {
     assert_eq!(places(&changing), [(Some(10), None), (Some(20), None)]);
 }
 
+#[tokio::test(start_paused = true)]
+async fn many_broken_regions_share_the_time_for_retries() {
+    let read = |start: Key| {
+        let pages = [(start[0].into(), Err("no response".into()))].into();
+        let page = ReplicaPages { region: 10, leader: 1, until: vec![start[0] + 1], pages };
+        std::future::ready(Ok(page)).boxed()
+    };
+    let (began, time) = (Instant::now(), Duration::from_secs(5));
+    let found = compare_within(&read, (vec![0], vec![20]), &|| time, time * 2).await;
+    assert!(began.elapsed() < time * 3);
+    assert_eq!(found.not_compared.last().map(|it| it.region), Some(None), "the rest is named");
+}
+
 /// Compares 200 pages that each take a second and have no keys, until PD fails at one of them.
 async fn slowly(fails_at: u8) -> ReplicaComparison {
     let read = move |start: Key| {

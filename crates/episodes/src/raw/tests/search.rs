@@ -112,6 +112,14 @@ fn a_search_gives_up_on_stores_that_do_not_respond() {
 }
 
 #[test]
+fn an_incomplete_search_begins_no_wave_after_its_time() {
+    let mut bed = Brittle { is_silent: true, ..Brittle::default() };
+    let goal = Goal::Search(1, Format::ALL.into(), Duration::from_millis(50));
+    let totals = run(&goal, &mut bed, &mut Final::default());
+    assert_eq!((bed.waves.len(), totals.stopped_by.as_deref()), (1, Some("no response")));
+}
+
+#[test]
 fn a_crash_that_an_earlier_run_has_shown_is_avoided_from_the_start() {
     for (seen, is_risked) in [("raw-cf-panic", true), ("key-ttl-panic", false)] {
         let (mut bed, time) = (Brittle::default(), Duration::from_secs(1));
