@@ -179,7 +179,32 @@ fn of_keys(
         is_loss: true,
     };
     evidence::add(scene, to, &example, &comparison);
+    if written(&first.key.0).is_none() {
+        tied(first).into_iter().for_each(|it| crate::blame::widen(to, it));
+    }
     if to.trigger().is_none() && to.suspects.is_empty() && to.store == Some(store) {
         to.conclusion = format!("the evidence points to store-{store}'s copy, but to no event");
+    }
+}
+
+/// Returns all stores if no state of the key is more common than another. A leader can be wrong too.
+fn tied(difference: &ReplicaDifference) -> Vec<u64> {
+    let all = copies(difference);
+    let is_tie = all.iter().all(|it| it.1.len() == all[0].1.len());
+    all.into_iter().filter(|_| is_tie).flat_map(|it| it.1).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use histories::jsonl::Text;
+
+    #[test]
+    fn one_copy_does_not_outvote_another() {
+        let replicas = vec![(4, ReplicaEntry::Locked(7)), (5, ReplicaEntry::Absent)];
+        let mut it = ReplicaDifference { region: 1, key: Text(vec![]), leader: 5, replicas };
+        assert_eq!(tied(&it), [4, 5]);
+        it.replicas.push((6, ReplicaEntry::Absent));
+        assert!(tied(&it).is_empty());
     }
 }
