@@ -133,6 +133,7 @@ impl Check for AuditCheck {
         if let Some(part) = parts.iter().copied().find(is_absent).filter(|_| is_required) {
             outcome.claims.push(gap(format!("the history lacks the audit of {}", part.name())));
         }
+        audit.warnings.extend(hidden_damage(facts.measured));
         details.audit = Some(audit);
         outcome
     }
@@ -170,6 +171,18 @@ impl Recorded {
     fn doubt(&self) -> Option<Premise> {
         self.report.doubt.as_ref().map(|why| Premise::Refuted(Ground::Conditions.doubts(why)))
     }
+}
+
+/// PD replaces a replica whose snapshot is damaged, so no client and no later census notices it.
+fn hidden_damage(measured: &Assessment) -> Option<String> {
+    let count = *measured.server_activity()?.counts.get("failed-snapshots")?;
+    let snapshots = if count == 1 { "snapshot" } else { "snapshots" };
+    (count > 0).then(|| {
+        format!(
+            "damage: stores could not apply at least {count} {snapshots}; search their logs for \
+             `failed to apply snap`"
+        )
+    })
 }
 
 fn described(it: &Lasting) -> String {

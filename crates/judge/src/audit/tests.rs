@@ -139,6 +139,20 @@ fn a_failed_look_makes_a_round_unknown_and_an_ordinary_run_only_reports() {
 }
 
 #[test]
+fn a_snapshot_that_failed_is_a_warning_even_if_the_cluster_recovers() {
+    for (counts, warnings) in [
+        (json!({ "failed-snapshots": 2 }), 1),
+        (json!({ "failed-snapshots": 0 }), 0),
+        (json!({ "snapshots": 2 }), 0),
+    ] {
+        let activity = json!({ "activity": { "counts": counts } });
+        let assessed = round(&nemesis(800, "server-activity", activity));
+        assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Valid, true));
+        assert_eq!(assessed.details.audit.expect("an audit").warnings.len(), warnings);
+    }
+}
+
+#[test]
 fn stand_ins_and_a_crashed_cluster_owe_no_audit() {
     let unsupported = nemesis(2, "audit", json!({ "unsupported": [1] }));
     for events in [unsupported, exit(5, "crash", "boom")] {
