@@ -136,6 +136,11 @@ impl Injection {
         failure.map_or(Ok(()), Err)
     }
 
+    /// Returns true while PD shuffles leaders, and merges away the regions that a fault would move.
+    pub(super) fn is_churning(&self) -> bool {
+        self.shared.churn(|it| it.is_active && it.rests == 0)
+    }
+
     /// Lets churn rest if this fault needs that, and waits until the regions are steady.
     pub(super) async fn steady_regions(&self) -> Result<Option<Rest>, Ended> {
         if !self.fault.needs_steady_regions() {

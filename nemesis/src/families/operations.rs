@@ -113,7 +113,7 @@ impl Injection {
             _ => self.choose(None).await?.scope.stores(),
         };
         stores.shuffle(&mut self.random);
-        let mut obstacle = None;
+        let (mut obstacle, last) = (None, stores.last().copied());
         for store in stores {
             if let Err(error) =
                 self.shared.target.maintenance()?.may_operate(operation, Some(store)).await
@@ -133,7 +133,9 @@ impl Injection {
             self.begin_resolved(&region, &[store], (what, None), 0).await?;
             self.end_disturbance().await?;
             // A store can lead only once it has caught up, so this also waits for that.
-            self.let_lead(store).await?;
+            if Some(store) != last || !self.is_churning() {
+                self.let_lead(store).await?;
+            }
         }
         obstacle.filter(|_| self.record.begun_ns.is_none()).map_or(Ok(()), |it| Err(it.into()))
     }
@@ -144,6 +146,9 @@ impl Injection {
         let stores = self.begin_disturbance(length_ms).await?;
         self.hold(length_ms).await?;
         self.end_disturbance().await?;
+        if self.is_churning() {
+            return Ok(());
+        }
         for store in stores.into_iter().chain(self.store_since(&before).await?) {
             self.let_lead(store).await?;
         }

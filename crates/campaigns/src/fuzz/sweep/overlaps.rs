@@ -37,7 +37,7 @@ pub fn arrange(plan: &mut Plan) {
     random.set_stream(3);
     let (mut all, drawn): (Vec<_>, Vec<_>) =
         plan.faults().into_iter().partition(|it| it.fault.name == CHURN);
-    let mut drawn = drawn.iter().map(|it| it.fault).cycle();
+    let mut drawn = drawn.iter().map(|it| brief(it.fault)).cycle();
     let stages = STAGES.map(|it| on_every_store(it, plan));
     let (time_ms, mut at_ms) = (plan.config.time_ms, 0);
     let mut store = random.random_range(1..=plan.config.cluster.stores);
@@ -76,6 +76,11 @@ pub fn arrange(plan: &mut Plan) {
     names.sort_unstable();
     names.dedup();
     plan.set_faults(&all);
+}
+
+/// Restarting every store in turn would leave no time for the round's other faults.
+fn brief(fault: Fault) -> Fault {
+    if fault.name == "rolling-restart" { named("restart@store", fault.length_ms) } else { fault }
 }
 
 /// `cause` is the fault that makes the store lag.

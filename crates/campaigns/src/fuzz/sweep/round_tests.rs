@@ -66,6 +66,13 @@ fn encrypted_clusters_rotate_their_keys_rarely() {
 }
 
 #[test]
+fn a_round_restarts_one_store_instead_of_all() {
+    let plans = rounds(&space(BinariesConfig::default()), 2);
+    let has = |name| plans.iter().any(|plan| plan.faults().iter().any(|it| it.fault.name == name));
+    assert!(has("restart@store") && !has("rolling-restart"));
+}
+
+#[test]
 fn a_few_rounds_have_churn_a_long_outage_and_kills_of_lagging_stores() {
     let plans = &rounds(&space(BinariesConfig::default()), 1)[..5];
     let count =
