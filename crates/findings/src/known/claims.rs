@@ -110,4 +110,6 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("zero-blocks-restart", Experiment, NotCounted("Needs an absurd value")),
     ("pd-zero-interval-panic", Experiment, NotCounted("Needs an absurd value")),
     ("pool-resize-deadlock", Experiment, Defaults("two online changes in quick succession")),
+    ("data-key-race", Search, Special("encryption at rest")),
+    ("failed-snapshot-keeps-peer", Search, Defaults("a damaged snapshot or an I/O error")),
 ];

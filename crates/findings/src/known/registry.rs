@@ -703,6 +703,24 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         matcher: TRACED,
         ..BLANK
     },
+    KnownBug {
+        name: "data-key-race",
+        meaning: "A store cannot decrypt a file that it created while its data key rotated",
+        cause: "The key manager reads the current key and its id at different times",
+        severity: WrongData,
+        affected: TIKV,
+        workaround: Some("Keep data-key-rotation-period long"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "failed-snapshot-keeps-peer",
+        meaning: "A peer that fails to apply a snapshot keeps running after PD has removed it",
+        cause: "It stays in the state of handling that snapshot, in which it never asks whether \
+                it was removed",
+        severity: Stall,
+        affected: Affected { also_since: &["7.5.3", "8.1.1"], ..tikv_from("6.5.11") },
+        ..BLANK
+    },
 ];
 
 /// Returns the cause of a registered bug. In a constant, an unknown name fails the build.
