@@ -180,7 +180,9 @@ fn of_keys(
     };
     evidence::add(scene, to, &example, &comparison);
     if written(&first.key.0).is_none() {
-        tied(first).into_iter().for_each(|it| crate::blame::widen(to, it));
+        for other in tied(first) {
+            crate::blame::widen(to, other);
+        }
     }
     if to.trigger().is_none() && to.suspects.is_empty() && to.store == Some(store) {
         to.conclusion = format!("the evidence points to store-{store}'s copy, but to no event");

@@ -43,6 +43,7 @@ pub(crate) struct AuditCheck {
     timers: Option<Box<Timers>>,
     began_ns: u64,
     reports: Vec<Recorded>,
+    damage: Vec<String>,
     is_unsupported: bool,
 }
 
@@ -73,6 +74,7 @@ impl Check for AuditCheck {
             match record.map_err(|it| format!("event {}: {NAME}: {it}", event.index))? {
                 Record::Timers(timers) => (self.timers, self.began_ns) = (Some(timers), at_ns),
                 Record::Report(report) => self.reports.push(Recorded { report, at_ns }),
+                Record::Damage(sentence) => self.damage.push(sentence),
                 Record::Unsupported(_) => self.is_unsupported = true,
             }
         }
@@ -133,7 +135,7 @@ impl Check for AuditCheck {
         if let Some(part) = parts.iter().copied().find(is_absent).filter(|_| is_required) {
             outcome.claims.push(gap(format!("the history lacks the audit of {}", part.name())));
         }
-        audit.warnings.extend(hidden_damage(facts.measured));
+        audit.warnings.extend(self.damage.iter().map(|it| format!("damage: {it}")));
         details.audit = Some(audit);
         outcome
     }
@@ -171,18 +173,6 @@ impl Recorded {
     fn doubt(&self) -> Option<Premise> {
         self.report.doubt.as_ref().map(|why| Premise::Refuted(Ground::Conditions.doubts(why)))
     }
-}
-
-/// PD replaces a replica whose snapshot is damaged, so no client and no later census notices it.
-fn hidden_damage(measured: &Assessment) -> Option<String> {
-    let count = *measured.server_activity()?.counts.get("failed-snapshots")?;
-    let snapshots = if count == 1 { "snapshot" } else { "snapshots" };
-    (count > 0).then(|| {
-        format!(
-            "damage: stores could not apply at least {count} {snapshots}; search their logs for \
-             `failed to apply snap`"
-        )
-    })
 }
 
 fn described(it: &Lasting) -> String {

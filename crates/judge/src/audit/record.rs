@@ -15,6 +15,8 @@ pub enum Record {
     /// It precedes the reports.
     Timers(Box<Timers>),
     Report(Report),
+    /// A store has logged that its data was damaged, as this sentence says.
+    Damage(String),
     /// All these stores lack TiKV's debug service, so they are not TiKV.
     Unsupported(Vec<u64>),
 }

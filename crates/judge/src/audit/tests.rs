@@ -139,17 +139,10 @@ fn a_failed_look_makes_a_round_unknown_and_an_ordinary_run_only_reports() {
 }
 
 #[test]
-fn a_snapshot_that_failed_is_a_warning_even_if_the_cluster_recovers() {
-    for (counts, warnings) in [
-        (json!({ "failed-snapshots": 2 }), 1),
-        (json!({ "failed-snapshots": 0 }), 0),
-        (json!({ "snapshots": 2 }), 0),
-    ] {
-        let activity = json!({ "activity": { "counts": counts } });
-        let assessed = round(&nemesis(800, "server-activity", activity));
-        assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Valid, true));
-        assert_eq!(assessed.details.audit.expect("an audit").warnings.len(), warnings);
-    }
+fn damage_that_the_cluster_has_repaired_is_a_warning() {
+    let assessed = round(&nemesis(700, "audit", json!({ "damage": "a bad snapshot" })));
+    assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Valid, true));
+    assert_eq!(assessed.details.audit.expect("an audit").warnings, ["damage: a bad snapshot"]);
 }
 
 #[test]

@@ -33,7 +33,7 @@ enum Counted {
 }
 
 /// An event's name, its metric, the labels that a series must have, and how it is counted.
-const EVENTS: [(&str, &str, &[&str], Counted); 18] = {
+const EVENTS: [(&str, &str, &[&str], Counted); 17] = {
     use Counted::{Growth, Steps};
     const ADMIN: &str = "tikv_raftstore_admin_cmd_total";
     const ENGINE: &str = "tikv_engine_event_total";
@@ -42,13 +42,6 @@ const EVENTS: [(&str, &str, &[&str], Counted); 18] = {
     [
         // TiKV's count of applied snapshots shows a burst only when the next snapshot comes.
         ("snapshots", "tikv_raftstore_raft_ready_handled_total", &[r#"type="snapshot""#], Growth),
-        // The audit warns about these.
-        (
-            "failed-snapshots",
-            "tikv_raftstore_snapshot_total",
-            &[r#"type="apply""#, r#"status="fail""#],
-            Growth,
-        ),
         ("ingestions", ENGINE, &[KV, r#"type="ingestion""#], Growth),
         ("flushes", ENGINE, &[KV, r#"type="flush""#], Growth),
         ("compactions", ENGINE, &[KV, r#"type="compaction""#], Growth),

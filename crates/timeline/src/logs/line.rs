@@ -77,7 +77,9 @@ impl<'a> Line<'a> {
         self.message.split_once(REGION_FOLLOWS).filter(|it| it.1.starts_with("id: "))
     }
 
-    pub(crate) fn field(&self, name: &str) -> Option<Cow<'_, str>> {
+    /// The value of a field.
+    #[doc(hidden)]
+    pub fn field(&self, name: &str) -> Option<Cow<'_, str>> {
         match self.fields {
             Fields::Text(mut rest) => std::iter::from_fn(|| group(&mut rest)).find_map(|field| {
                 let after = field.trim_start_matches('"').strip_prefix(name)?;

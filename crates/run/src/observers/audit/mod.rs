@@ -5,6 +5,7 @@
 
 mod census;
 mod clients;
+mod damage;
 mod earlier_data;
 #[cfg(test)]
 mod fixtures;
@@ -18,6 +19,7 @@ use super::Observer;
 use crate::{interrupt::Urgency, liveness::Monitor, session::Session, stage::header::is_audited};
 use census::{Census, live_stores};
 use clients::Clients;
+use damage::LogTail;
 use earlier_data::EarlierData;
 use futures::{
     FutureExt,
@@ -36,7 +38,10 @@ use std::{
 use targets::{
     lacks::Subject, locks::lock, observed_cluster::ObservedCluster, under_test::UnderTest,
 };
-use tokio::time::{sleep, timeout};
+use tokio::{
+    task::spawn_blocking,
+    time::{sleep, timeout},
+};
 use watermark::Watermark;
 
 /// The time for the audit of an ordinary run, and for that of a round after a signal.
@@ -54,6 +59,7 @@ pub(super) struct Audit<'a> {
     retired: BTreeSet<u64>,
     /// `None` unless the run is a round.
     earlier: Option<Result<EarlierData, Failure>>,
+    logs: Vec<LogTail>,
     left_behind: Mutex<Vec<String>>,
 }
 
@@ -83,8 +89,9 @@ impl<'a> Audit<'a> {
         let mut gone = Vec::from_iter(gone.unwrap_or_default());
         gone.shuffle(&mut rand_chacha::ChaCha8Rng::seed_from_u64(plan.config.seed));
         let retired = gone.into_iter().skip(RETIRED_SAMPLE).collect();
+        let logs = LogTail::of_stores(&session.stage.cluster).await;
         let mut audit =
-            Self { session, monitor, retired, earlier: None, left_behind: Mutex::default() };
+            Self { session, monitor, retired, earlier: None, logs, left_behind: Mutex::default() };
         if let Some(rounds) = plan.rounds_prefix() {
             let read = EarlierData::read(&clients, rounds, &plan.config.workload.prefix);
             audit.earlier = Some(audit.unless_cut(read.boxed()).await);
@@ -110,11 +117,12 @@ impl<'a> Audit<'a> {
         }
         let mut census = Census::new(pd, &clients.direct, &self.retired);
         let mut placement = Placement(pd);
-        let (is_listed, is_placed, (), ()) = tokio::join!(
+        let (is_listed, is_placed, (), (), ()) = tokio::join!(
             self.poll(Part::Census, &mut census, timers),
             self.poll(Part::Placement, &mut placement, timers),
             self.watermark(&clients, timers),
             self.compare_earlier_data(&clients),
+            self.report_damage(),
         );
         if stage.plan.is_round() {
             let (mut repair, mut eviction) =
@@ -135,6 +143,16 @@ impl<'a> Audit<'a> {
             self.poll(Part::Watermark, &mut Watermark::new(self.session, clients), timers).await;
         } else {
             self.skip(Part::Watermark, "resolved-ts is off, or advances too rarely");
+        }
+    }
+
+    async fn report_damage(&self) {
+        for log in self.logs.clone() {
+            match spawn_blocking(move || log.damage()).await {
+                Ok(Ok(Some(it))) => self.session.recording.nemesis_all(Record::Damage(it).events()),
+                Ok(Ok(None)) => {}
+                failure => tracing::warn!(?failure, "a store's log was not searched for damage"),
+            }
         }
     }
 
