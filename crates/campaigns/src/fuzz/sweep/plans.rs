@@ -287,9 +287,13 @@ impl Step {
             let not_drawn = [self.setup.stress, &rounds::UNFIT_STRESS].concat();
             drawn.retain(|it| !not_drawn.contains(&it.name.as_str()));
             drawn.extend(own);
-            if let Some(group) = drawn.iter_mut().find(|it| it.name == "encryption") {
-                group.settings.retain(|it| !rounds::KEY_ROTATION.starts_with(it.key()));
-                group.settings.extend(rounds::KEY_ROTATION.parse().ok());
+            for group in &mut drawn {
+                for milder in rounds::MILDER_STRESS {
+                    let replaced = group.settings.extract_if(.., |it| milder.starts_with(it.key()));
+                    if replaced.count() > 0 {
+                        group.settings.extend(milder.parse().ok());
+                    }
+                }
             }
         }
         Ok(drawn)

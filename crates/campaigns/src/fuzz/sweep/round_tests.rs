@@ -2,7 +2,7 @@ use super::{
     overlaps::LONG_OUTAGE_MS,
     plans::{chosen_steps, steps},
     probes::COVERED_BY_ROUNDS,
-    rounds::{CHURN, KEY_ROTATION, PER_CLUSTER, WITHOUT_GC},
+    rounds::{CHURN, MILDER_STRESS, PER_CLUSTER, WITHOUT_GC},
     tests::{plan_of, space},
 };
 use crate::fuzz::Space;
@@ -54,15 +54,18 @@ fn replicas_compare_their_hashes_until_the_first_round_with_gc() {
 }
 
 #[test]
-fn encrypted_clusters_rotate_their_keys_rarely() {
+fn no_cluster_gets_the_harsh_values_of_stress() {
     let space = space(BinariesConfig::default());
     let firsts = steps(1, &space).filter(|it| it.round.is_some()).step_by(PER_CLUSTER as usize);
     let plans: Vec<_> = firsts.take(16).map(|it| plan_of(&it, &space)).collect();
     let groups = plans.iter().flat_map(|it| it.config.target.stress_groups());
     let settings = groups.flat_map(|it| it.settings.clone());
-    let mut periods: Vec<_> = settings.filter(|it| it.key().ends_with("rotation-period")).collect();
-    periods.dedup();
-    assert_eq!(periods, [KEY_ROTATION.parse().expect("a setting")]);
+    for milder in MILDER_STRESS {
+        let mut values: Vec<_> =
+            settings.clone().filter(|it| milder.starts_with(it.key())).collect();
+        values.dedup();
+        assert_eq!(values, [milder.parse().expect("a setting")]);
+    }
 }
 
 #[test]

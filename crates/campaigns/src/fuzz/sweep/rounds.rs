@@ -24,9 +24,15 @@ pub const LONG_SECONDS: u64 = 85;
 /// churn removes it. So a cluster with both kinds of keys begins with this many rounds without GC.
 pub const WITHOUT_GC: u64 = 10;
 
-/// Stores seldom run for this long, so their keys rotate mostly when they restart. Among the many
-/// files of churn, frequent rotations would hit `data-key-race`, which looks like any corruption.
-pub const KEY_ROTATION: &str = "security.encryption.data-key-rotation-period=5m";
+/// These replace the values of stress groups that are too harsh for churn.
+pub const MILDER_STRESS: [&str; 2] = [
+    // Stores seldom run for this long, so their keys rotate mostly when they restart. Frequent
+    // rotations would hit `data-key-race`, which looks like any corruption.
+    "security.encryption.data-key-rotation-period=5m",
+    // After this time, a new peer destroys itself for good unless PD lists it. So it must outlast
+    // the outages in which a region cannot report to PD, but stay short enough for the audit.
+    "raftstore.max-leader-missing-duration=25s",
+];
 
 /// Stress groups that no long-lived cluster draws. Splits by size or load would add regions without
 /// end, and hibernation makes each failover take a quarter of a round.
