@@ -1,4 +1,4 @@
-//! Tells the user of a search that this machine could run more clusters at once.
+//! Tells the user of a search that this machine could run more clusters at once, or fewer.
 
 use std::thread::available_parallelism;
 
@@ -9,7 +9,7 @@ const EMBEDDED_MIB_PER_JOB: u64 = 1 << 10;
 /// The largest value of `--jobs`.
 pub const JOBS_MAX: usize = 64;
 
-/// Prints a note if the cores and the available memory suffice for more than `jobs` clusters.
+/// Prints a note if the cores and the available memory suit another number of clusters than `jobs`.
 pub fn note(jobs: usize, is_tikv: bool) {
     let cores = available_parallelism().map_or(1, usize::from);
     let advice = targets::memory::available_mib().and_then(|mib| advice(jobs, is_tikv, cores, mib));
@@ -19,6 +19,14 @@ pub fn note(jobs: usize, is_tikv: bool) {
 fn advice(jobs: usize, is_tikv: bool, cores: usize, available_mib: u64) -> Option<String> {
     let each_mib = if is_tikv { TIKV_MIB_PER_JOB } else { EMBEDDED_MIB_PER_JOB };
     let possible = (cores / CORES_PER_JOB).min((available_mib / each_mib) as usize).min(JOBS_MAX);
+    if is_tikv && jobs > possible.max(1) {
+        return Some(format!(
+            "warning: with less than {CORES_PER_JOB} cores and {} GiB for each job, runs can end \
+             UNKNOWN: use --jobs {}",
+            each_mib >> 10,
+            possible.max(1)
+        ));
+    }
     (possible > jobs).then(|| {
         format!(
             "note: {cores} cores and {} GiB of available memory could run {possible} clusters at \
@@ -43,5 +51,7 @@ mod tests {
         assert_eq!(advised(4, true, 8, 100), None);
         assert_eq!(advised(1, true, 3, 100), None);
         assert_eq!(advised(1, true, 8, 16), None);
+        assert_eq!(advised(64, true, 2, 100), Some(1));
+        assert_eq!(advised(1, true, 1, 4), None);
     }
 }

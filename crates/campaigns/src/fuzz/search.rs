@@ -211,6 +211,8 @@ impl<S: Source> Campaign for Search<'_, S> {
         } else if (record.outcome == RunOutcome::Valid && !is_example) || self.fuzzing.keep_runs {
             // An unknown run keeps its directory, as does an example of a warning.
             self.discard(attempt);
+        } else if candidate.plan.is_round() && record.outcome != RunOutcome::Valid {
+            terminal::note(format_args!("        its files are in {}", shown(&attempt.run)));
         }
         Ok(Some(record))
     }

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     fuzz::Space,
-    ledger::{Ledger, Objection, Record, Tally},
+    ledger::{Ledger, Objection, Tally},
 };
 use nemesis::FaultSpec;
 use plan::can_suffer;
@@ -81,14 +81,20 @@ impl Summary<'_> {
     /// Returns the rows of what was tested, each with its label.
     fn tested(&self, space: &Space, elapsed: Duration) -> Vec<(&'static str, String)> {
         let probes = || self.probes(space).filter(|it| *it != rounds::NAME);
-        let is_round = |it: &&Record| it.label == rounds::NAME && it.outcome.is_verdict();
-        let rounds: u64 = self.ledger.records().iter().filter(is_round).map(|it| it.runs).sum();
+        let count = |is_verdict| -> u64 {
+            let all = self.ledger.records().iter().filter(|it| it.label == rounds::NAME);
+            all.filter(|it| it.outcome.is_verdict() == is_verdict).map(|it| it.runs).sum()
+        };
+        let rounds = crate::plural::counted(count(true), "round");
+        let rounds = match count(false) {
+            0 => rounds,
+            undecided => format!("{rounds} ({undecided} more had no verdict)"),
+        };
         let share = 100.0 * self.tally.effort.worked.as_secs_f64() / elapsed.as_secs_f64().max(1.0);
         let tested = format!(
-            "{} of {} probes and {}, {share:.0} % of the time under test; workloads: {}",
+            "{} of {} probes and {rounds}, {share:.0} % of the time under test; workloads: {}",
             probes().filter(|name| self.has_verdict(name)).count(),
             probes().count(),
-            crate::plural::counted(rounds, "round"),
             listed(self.tally.effort.workloads.iter().copied()),
         );
         let mut rows = vec![("tested", tested), ("faults", self.faults_by_family())];
