@@ -250,12 +250,14 @@ fn commands_for_kills_are_refused_without_each_other_or_without_a_store() {
     ]));
 }
 
-/// The ssh command, which resumes nothing before the file `go` exists.
+/// The ssh command, which resumes nothing before the file `go` exists. It creates `held` when it
+/// holds such a request back.
 const SSH: &str = r#"#!/bin/sh
 [ "$1" != -G ] || { echo "hostname 127.0.0.1"; exit; }
 script=$(cat)
 case "$script" in
 *" resume store-"*) if [ ! -e FOLDER/go ]; then
+    : >FOLDER/held
     while [ ! -e FOLDER/go ]; do sleep 0.1; done
     exit 255
   fi ;;
@@ -331,7 +333,8 @@ fn heal_puts_back_what_a_killed_target_check_changed() {
     let place = Attached::new();
     let arguments = format!("target-check ATTACH --allow-faults {}", over_ssh(&place));
     let mut tester = place.start(&arguments);
-    place.await_during(&mut tester, "a pause", || place.paused() > 0);
+    // An ssh command that had only just started would find `go`, and resume the store.
+    place.await_during(&mut tester, "the request to resume", || place.at("held").exists());
     end_by(Signal::SIGKILL, &mut tester);
     // Processes that the tester was about to resume stay paused.
     fs::write(place.at("go"), "").expect("written");
