@@ -8,6 +8,7 @@
 //! `cases` is the table, `case` turns a row into a plan, `execution` runs it, and `effects` checks
 //! the run directory. The tests that are not ignored need no TiKV: they keep the tables complete.
 
+mod admin;
 mod aimed;
 mod audit;
 mod case;

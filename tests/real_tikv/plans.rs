@@ -46,6 +46,7 @@ plans! {
     memory_lock_after_gc
     online_duration_truncated
     overlapped_rollback
+    pd_drops_evictions
     pd_drops_unmatched_rule
     pd_power_failure
     pd_stale_default_rule

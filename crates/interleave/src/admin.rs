@@ -225,7 +225,8 @@ impl AdminCluster<'_> {
         self.change(move |cluster| {
             cluster.kill(&stores, &pds).map_err(other)?;
             start(cluster, |it| {
-                it.start_killed_pds().and_then(|()| it.start_killed_stores(&stores))
+                it.start_killed_pds_within(admin::READY_WITHIN)?;
+                it.start_killed_stores(&stores)
             })
         })
         .await

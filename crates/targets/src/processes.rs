@@ -93,6 +93,7 @@ pub struct Spawner {
     requests: mpsc::Sender<Request>,
     /// The cores of the real servers that it starts.
     pub(crate) share: Option<CoreShare>,
+    pub(crate) foreign_ready_within: Duration,
 }
 
 /// A process to fork.
@@ -146,7 +147,7 @@ impl Spawner {
                 }
             }
         })?;
-        Ok(Self { requests, share: None })
+        Ok(Self { requests, share: None, foreign_ready_within: FOREIGN_READY_WITHIN })
     }
 
     /// Starts this binary with these arguments as a process called `program`, and waits until it
@@ -181,7 +182,7 @@ impl Spawner {
                 process.orders = Some(orders);
                 Ok(process)
             }
-            None => Err(explain(name, child, at.log)),
+            None => Err(explain(name, child, at.log, READY_WITHIN)),
         }
     }
 
@@ -218,7 +219,7 @@ impl Spawner {
         if let Some((disk, stdin)) = at.disk.zip(stdin) {
             stdin.set_read_timeout(Some(READY_WITHIN)).map_err(refused)?;
             if disk.serve(stdin.as_fd()).is_err() {
-                return Err(explain(name, child, at.log));
+                return Err(explain(name, child, at.log, READY_WITHIN));
             }
         }
         Ok(child)
@@ -263,7 +264,7 @@ impl Spawner {
             None => Stdio::null(),
         });
         let mut child = self.fork(name, program, at, Some(&ours))?;
-        let until = awake::Instant::now() + FOREIGN_READY_WITHIN;
+        let until = awake::Instant::now() + self.foreign_ready_within;
         loop {
             if let Some(ready) = serves()
                 && let Some(identity) = ProcessIdentity::of(child.id())
@@ -273,7 +274,7 @@ impl Spawner {
             }
             let ended = child.try_wait().map_err(refused)?.is_some();
             if ended || awake::Instant::now() >= until {
-                return Err(explain(name, child, at.log));
+                return Err(explain(name, child, at.log, self.foreign_ready_within));
             }
             std::thread::sleep(FOREIGN_POLL_EVERY);
         }
@@ -302,7 +303,7 @@ fn wait_until_ready(child: &mut Child) -> Option<(Ready, mpsc::Receiver<String>)
     }
 }
 
-fn explain(name: &str, mut child: Child, log: &Path) -> StartError {
+fn explain(name: &str, mut child: Child, log: &Path, waited: Duration) -> StartError {
     // The process's stdout may close a moment before it can be reaped.
     let status = wait_for_end(&mut child, END_WITHIN);
     if let Some(status) = status {
@@ -311,7 +312,7 @@ fn explain(name: &str, mut child: Child, log: &Path) -> StartError {
     }
     let _ = child.kill();
     let _ = child.wait();
-    StartError::Late { name: name.into(), within_s: READY_WITHIN.as_secs(), log: log.into() }
+    StartError::Late { name: name.into(), within_s: waited.as_secs(), log: log.into() }
 }
 
 /// Opens a log for appending. A cluster's directory may hold something else under its name.

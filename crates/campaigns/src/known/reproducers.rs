@@ -44,6 +44,7 @@ const PLANS: &[(&str, &str)] = plans![
     "memory-lock-after-gc",
     "online-duration-truncated",
     "overlapped-rollback",
+    "pd-drops-evictions",
     "pd-drops-unmatched-rule",
     "pd-power-failure",
     "pd-stale-default-rule",

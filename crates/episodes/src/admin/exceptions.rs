@@ -59,10 +59,15 @@ const TABLE: &[(&str, Allowance)] = &[
     ("pd.replication.strictly-match-label", Unpromised),
     // A scheduler lists its arguments and its own decisions among its settings.
     ("option.*.disabled option.*.ranges option.*.name option.*-stores", Unpromised),
+    // This scheduler comes with the first eviction and goes with the last. The evictions are compared.
+    ("scheduler.evict-leader-scheduler", Unpromised),
+    ("option.evict-leader-scheduler.*", Follows("eviction.*")),
+    // Its page always shows zero. Upstream has since deleted this scheduler.
+    ("option.split-bucket-scheduler.split-limit", Unpromised),
     // The scheduler shows fallbacks until it has run and seen the stores' version.
     ("option.balance-hot-region-scheduler.*-priorities", Unpromised),
-    // Both servers use zero for "unset".
-    ("tikv.* pd.* option.*", ZeroIsDefault),
+    // These use zero for "unset". In PD's other settings it is a value, which often means "off".
+    ("tikv.* option.* *.max-merge-region-keys *.max-movable-hot-peer-size", ZeroIsDefault),
 ];
 
 pub(super) fn of(item: &str) -> impl Iterator<Item = Allowance> {

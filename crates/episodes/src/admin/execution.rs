@@ -2,7 +2,7 @@
 
 use super::{
     Bed, Change, Family, Reply, Server, Step, View,
-    listing::{Listing, NotReady},
+    listing::{FORGOTTEN, Listing, NotReady},
     model::Model,
     trace::{End, Entry, Trace},
     values::is_moderate,
@@ -12,7 +12,8 @@ use serde_json::Value;
 use std::{collections::BTreeSet, time::Duration};
 
 pub(super) const BOTH: &[Server] = &[Server::Pd, Server::Store];
-const READY_WITHIN: Duration = Duration::from_secs(40);
+/// The time in which a server must serve again after a fault.
+pub const READY_WITHIN: Duration = Duration::from_secs(40);
 /// A new leader of PD loads its state piece by piece. So after a fault, and before a violation
 /// counts, the pages must stay the same for this long.
 const STABLE_FOR: Duration = Duration::from_millis(400);
@@ -37,7 +38,7 @@ impl From<Trouble> for End {
 impl<'a> Execution<'a> {
     pub fn begin(bed: &'a mut dyn Bed) -> Result<Self, Trouble> {
         bed.renew()?;
-        let first = settled(bed, BOTH, |_| false).map_err(
+        let first = settled(bed, BOTH, READY_WITHIN, |_| false).map_err(
             |(End::Crash(why) | End::Silence(why) | End::Abandoned(why))| {
                 Trouble::Other(format!("a new cluster cannot be read: {why}"))
             },
@@ -76,11 +77,16 @@ impl<'a> Execution<'a> {
             self.first.request(it).filter(|_| self.is_safe(it)).ok_or(End::Abandoned(why))
         };
         let requests = step.changes.iter().map(request).collect::<Result<Vec<_>, _>>()?;
+        if let Some(store) = step.changes.iter().find_map(forgotten_store) {
+            self.await_tombstone(store)?;
+        }
         self.bed.check_exits(step.fault == Some(super::Fault::RestartStore))?;
-        let at_ms = self.bed.now().as_millis() as u64;
+        let began = self.bed.now();
         let (replies, injected) = self.bed.perform(&requests, step.fault);
         for (request, reply) in requests.iter().zip(&replies) {
             let is_unknown = reply.status == 405 || reply.text.starts_with("404 page not found");
+            // The routes of a scheduler go with it, which another client may just have removed.
+            let is_unknown = is_unknown && !step.is_race();
             self.untested
                 .extend(is_unknown.then(|| format!("{} /{}", request.method, request.path)));
         }
@@ -97,7 +103,8 @@ impl<'a> Execution<'a> {
             _ => BOTH,
         };
         let replies = replies.into_iter().map(Reply::shortened).collect();
-        let mut entry = Entry { at_ms, step, replies, ..Entry::default() };
+        let mut entry =
+            Entry { at_ms: began.as_millis() as u64, step, replies, ..Entry::default() };
         let is_expected = |listing: &Listing| {
             if listing.read.is_empty() {
                 return true;
@@ -107,8 +114,19 @@ impl<'a> Execution<'a> {
             model.observe(&entry);
             entry.step.fault.is_none() && model.violations.len() == self.model.violations.len()
         };
-        let listing =
-            injected.map_err(End::from).and_then(|()| settled(self.bed, servers, is_expected));
+        let listing = match injected.map_err(End::from) {
+            Ok(()) => settled(self.bed, servers, READY_WITHIN, is_expected),
+            // A fault also seems to fail if the servers do not come back from it.
+            Err(End::Abandoned(why)) => {
+                let left = (began + READY_WITHIN).saturating_sub(self.bed.now());
+                Err(match settled(self.bed, servers, left, |_| true) {
+                    Ok(_) | Err(End::Abandoned(_)) => End::Abandoned(why),
+                    Err(End::Silence(_)) => End::Silence(why),
+                    Err(crash) => crash,
+                })
+            }
+            Err(crash) => Err(crash),
+        };
         if listing.is_err() {
             entry.note(&Listing::default(), &View::new());
         }
@@ -116,6 +134,18 @@ impl<'a> Execution<'a> {
         self.trace.entries.push(entry);
         self.untested.extend(listing?.untested);
         Ok(())
+    }
+
+    /// PD acknowledges the request to forget a store even if that store is no tombstone yet.
+    fn await_tombstone(&mut self, store: usize) -> Result<(), End> {
+        let deadline = self.bed.now() + READY_WITHIN;
+        while self.model.value(&format!("state.{store}")).is_string() && self.bed.now() < deadline {
+            if !settled(self.bed, &[Server::Pd], READY_WITHIN, |_| true)?.ids.contains_key(&store) {
+                return Ok(());
+            }
+            self.bed.servers().sleep(STABLE_FOR);
+        }
+        Err(End::Abandoned(format!("store {store} did not become a tombstone")))
     }
 
     pub fn is_safe(&self, Change { item, value }: &Change) -> bool {
@@ -149,18 +179,24 @@ impl Entry {
     }
 }
 
+/// The number of the store that this change has PD forget.
+pub(super) fn forgotten_store(Change { item, value }: &Change) -> Option<usize> {
+    item.strip_prefix("state.").filter(|_| value == FORGOTTEN)?.parse().ok()
+}
+
 /// Reads the pages until they are as expected, or stay the same.
 fn settled(
     bed: &mut dyn Bed,
     servers: &[Server],
+    within: Duration,
     mut is_expected: impl FnMut(&Listing) -> bool,
 ) -> Result<Listing, End> {
-    let (deadline, mut last) = (bed.now() + READY_WITHIN, None);
+    let (deadline, mut last) = (bed.now() + within, None);
     loop {
         let is_late = bed.now() > deadline;
         last = match Listing::read(bed.servers(), servers) {
             Ok(it) if is_expected(&it) || last.as_ref() == Some(&it) => return Ok(it),
-            Err(NotReady { why, is_silent: true }) if is_late => return Err(End::Silence(why)),
+            Err(NotReady { why, is_outage: true }) if is_late => return Err(End::Silence(why)),
             Err(NotReady { why, .. }) if is_late => return Err(End::Abandoned(why)),
             Ok(_) if is_late => return Err(End::Abandoned("the pages keep changing".into())),
             listing => listing.ok(),

@@ -2,6 +2,7 @@
 
 use super::{
     Family, Fault, Request, Trace,
+    execution::forgotten_store,
     known::{self, Cause},
     model::{Model, Symptom, VIEWS, Violation},
     routes::curl,
@@ -105,7 +106,7 @@ impl Explained {
         let fact = VIEWS.iter().find(|it| it.setting == item && *symptom == Symptom::Disagreement);
         let sentence = match (symptom, fact, shown(expected), shown(seen)) {
             (Symptom::Crash, .., seen) => format!("A server exited: {seen}"),
-            (Symptom::Silence, .., seen) => format!("A server stopped responding: {seen}"),
+            (Symptom::Silence, .., seen) => format!("A server runs, but does not serve: {seen}"),
             (_, Some(fact), own, seen) => {
                 format!("{item} is {own}, but {} has {seen}", fact.object)
             }
@@ -113,7 +114,7 @@ impl Explained {
         };
         let (severity, guarantee) = match symptom {
             Symptom::Crash => (Severity::Crash, "No request ends a server or prevents its restart"),
-            Symptom::Silence => (Severity::LostProgress, "No request makes a server hang"),
+            Symptom::Silence => (Severity::LostProgress, "No request keeps a server from serving"),
             Symptom::Ignored => (Severity::WrongData, "An acknowledged change reads back"),
             Symptom::Lost => (Severity::WrongData, "An acknowledged change stays"),
             Symptom::Unrequested => (Severity::WrongData, "Only what was requested changes"),
@@ -186,7 +187,10 @@ pub(super) fn rows(Entry { step, replies, .. }: &Entry) -> Vec<SequenceRow> {
 /// The lines of a shell script. They have no text from a server but the checked names of items.
 fn commands(Entry { step, .. }: &Entry) -> Vec<String> {
     let end = if step.is_race() { " &" } else { "" };
-    let mut lines: Vec<_> = step.changes.iter().filter_map(curl).map(|it| it + end).collect();
+    let waits = step.changes.iter().filter_map(forgotten_store);
+    let waits = waits.map(|it| format!("# Wait until PD lists store $STORE{it} as Tombstone."));
+    let requests = step.changes.iter().filter_map(curl).map(|it| it + end);
+    let mut lines: Vec<_> = waits.chain(requests).collect();
     lines.extend(step.fault.map(|fault| match fault {
         Fault::Election => "curl -X POST $PD/pd/api/v1/leader/resign; sleep 15".into(),
         _ => format!("# Now {}. Wait until the cluster serves.", described(fault)),

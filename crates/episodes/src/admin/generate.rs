@@ -3,11 +3,15 @@
 //! A request takes milliseconds and a restart seconds, so an episode is a few *bursts* of many
 //! changes, each followed by faults. Settings come in turn, so that all are tried. Objects come from
 //! a few names, so that their changes meet.
+//!
+//! Random rules and settings nearly always keep PD from removing a store. So every second episode is
+//! a short one that changes only the stores.
 
 use super::{
     Change, Family, Fault, Server, Step, View,
     exceptions::{self, Allowance},
     execution::Execution,
+    listing::{FORGOTTEN, REMOVED},
     trace::Trace,
     values,
 };
@@ -25,13 +29,17 @@ const BURSTS: usize = 4;
 const BURST: [(Draw, usize); 6] = [
     (Draw::Setting("tikv."), 120),
     (Draw::Setting("pd."), 18),
-    (Draw::Setting("option."), 6),
+    (Draw::Setting("option."), 10),
     (Draw::Placement, 20),
     (Draw::Scheduler, 6),
-    (Draw::Store, 4),
+    (Draw::Store, 6),
 ];
-/// PD has no page of the schedulers that it could run.
-const SCHEDULERS: [&str; 4] = ["shuffle-leader", "shuffle-region", "random-merge", "label"];
+const STORE_BURSTS: usize = 2;
+const STORE_BURST: usize = 24;
+/// PD has no page of the schedulers that it could run. These need no arguments.
+const SCHEDULERS: &str = "balance-witness evict-slow-store evict-slow-trend evict-stopping-store \
+    label random-merge shuffle-hot-region shuffle-leader shuffle-region split-bucket \
+    transfer-witness-leader";
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Draw {
@@ -47,6 +55,7 @@ pub(super) enum Draw {
 
 pub(super) struct Generator {
     random: ChaCha8Rng,
+    episodes: u64,
     has_boundaries: bool,
     /// How often each setting had its turn, even if there was no value to send.
     tried: BTreeMap<String, u32>,
@@ -63,21 +72,27 @@ impl Generator {
     pub fn new(seed: u64) -> Self {
         let (tried, sent, accepted, listed, avoided) = Default::default();
         let random = ChaCha8Rng::seed_from_u64(seed);
-        Self { random, has_boundaries: false, tried, sent, accepted, listed, avoided }
+        Self { random, episodes: 0, has_boundaries: false, tried, sent, accepted, listed, avoided }
     }
 
     /// Returns the outline of the next episode.
     pub fn episode(&mut self, has_elections: bool) -> Vec<Draw> {
+        self.episodes += 1;
+        let mut all = Vec::new();
+        if self.changes_only_stores() {
+            for _ in 0..STORE_BURSTS {
+                all.extend([Draw::Store; STORE_BURST]);
+                all.push(Draw::Fault(self.fault_of_pd(has_elections)));
+            }
+            return all;
+        }
         // Boundaries often end an episode, so they wait until most settings had an ordinary value.
         self.has_boundaries =
             self.tried.len() * 10 > self.listed.len() * 9 && self.random.random_ratio(1, 3);
-        let mut all = Vec::new();
         for left in (0..BURSTS).rev() {
             let mut burst: Vec<_> = BURST.iter().flat_map(|&(it, count)| vec![it; count]).collect();
             burst.shuffle(&mut self.random);
-            let elects = has_elections && self.random.random_bool(0.5);
-            let faults =
-                [Fault::RestartStore, if elects { Fault::Election } else { Fault::RestartPd }];
+            let faults = [Fault::RestartStore, self.fault_of_pd(has_elections)];
             all.append(&mut burst);
             // A race leaves its items in doubt, so races come last.
             if left == 0 {
@@ -87,6 +102,15 @@ impl Generator {
             }
         }
         all
+    }
+
+    fn changes_only_stores(&self) -> bool {
+        !self.episodes.is_multiple_of(2)
+    }
+
+    fn fault_of_pd(&mut self, has_elections: bool) -> Fault {
+        let elects = has_elections && self.random.random_bool(0.5);
+        if elects { Fault::Election } else { Fault::RestartPd }
     }
 
     pub fn step(&mut self, draw: Draw, run: &Execution<'_>) -> Option<Step> {
@@ -139,6 +163,10 @@ impl Generator {
             let value = if run.model.value(&item).is_null() { on } else { Value::Null };
             Change { item, value }
         };
+        // A scheduler lists its settings only once it has been added.
+        if matches!(draw, Draw::Setting("option.")) {
+            self.list(now);
+        }
         let change = match (draw, self.random.random_range(0..10)) {
             (Draw::Setting(start), _) => self.setting(start, now, true)?,
             (Draw::Placement, 0..3) => self.setting("pd.replication.", now, false)?,
@@ -150,15 +178,17 @@ impl Generator {
             (Draw::Placement, _) => {
                 toggled("group.own".into(), json!({ "index": store, "override": store == 2 }))
             }
-            (Draw::Scheduler, 0..5) => toggled(format!("eviction.{store}"), true.into()),
             (Draw::Scheduler, _) => {
                 let listed = run.first.items.keys().filter(|it| it.starts_with("scheduler."));
-                let others = SCHEDULERS.map(|it| format!("scheduler.{it}-scheduler"));
+                let others = SCHEDULERS.split(' ').map(|it| format!("scheduler.{it}-scheduler"));
                 toggled(self.pick(&listed.cloned().chain(others).collect::<Vec<_>>()), true.into())
             }
             // A removed store cannot start again, and only the first one is restarted.
-            (_, 0..2) if stores > 1 => toggled(format!("state.{stores}"), "removed".into()),
-            (_, 0..6) => {
+            (_, 0..3) if stores > 1 => self.next_state(stores, run),
+            (_, 0..8) => {
+                Change::new(format!("eviction.{store}"), self.pick(&[Some(true), Some(true), None]))
+            }
+            (_, 8) => {
                 let [leader, region] = [(); 2].map(|()| self.pick(&[0.5, 1.0, 2.0, 10.0]));
                 Change::new(
                     format!("weight.{store}"),
@@ -170,9 +200,29 @@ impl Generator {
                 Change::new(item, self.pick(&[5, 30, 200]))
             }
         };
-        let is_possible =
-            change.check().is_ok() && run.is_safe(&change) && run.first.request(&change).is_some();
+        let state = format!("state.{}", change.item.split('.').nth(1).unwrap_or_default());
+        let is_possible = change.check().is_ok()
+            && run.is_safe(&change)
+            && run.first.request(&change).is_some()
+            && run.model.value(&state) != FORGOTTEN;
         (is_possible && !self.avoided.contains(&change.item)).then_some(change)
+    }
+
+    /// Removes the last store, and then either takes that back or has PD forget the store.
+    fn next_state(&mut self, stores: usize, run: &Execution<'_>) -> Change {
+        let (item, replicas) = (format!("state.{stores}"), "pd.replication.max-replicas");
+        let is_evicted = |it| !run.model.value(&format!("eviction.{it}")).is_null();
+        // PD empties a store only if the others can take its replicas and its leaders.
+        let can_empty = self.changes_only_stores() && !(1..stores).any(is_evicted);
+        let state = match run.model.value(&item).as_str() {
+            None if can_empty && run.model.value(replicas).as_u64() >= Some(stores as u64) => {
+                return Change::new(replicas, stores - 1);
+            }
+            None => Some(REMOVED),
+            Some(_) if can_empty => self.pick(&[Some(FORGOTTEN), None]),
+            Some(_) => None,
+        };
+        Change::new(item, state)
     }
 
     fn setting(&mut self, start: &str, now: &View, is_in_turn: bool) -> Option<Change> {
@@ -209,16 +259,6 @@ impl Generator {
             rule["location_labels"] = json!(["zone", "host"]);
             rule["isolation_level"] = self.pick(&["", "zone"]).into();
         }
-        if self.random.random_ratio(1, 10) {
-            return Change::new("rule.pd.default", rule);
-        }
-        rule["role"] = self.pick(&["voter", "follower", "learner"]).into();
-        rule["index"] = self.pick(&[0, 0, 5]).into();
-        if self.random.random_ratio(1, 4) {
-            // The keys `a` and `b`, as TiKV encodes them.
-            rule["start_key"] = "6100000000000000f8".into();
-            rule["end_key"] = "6200000000000000f8".into();
-        }
         let labels = now.iter().filter(|(item, it)| item.starts_with("label.") && !it.is_null());
         if let Some((item, value)) = labels.collect::<Vec<_>>().choose(&mut self.random)
             && let Some(op) = self.pick(&[Some("in"), Some("in"), Some("notIn"), None])
@@ -226,7 +266,17 @@ impl Generator {
             let key = item.rsplit('.').next();
             rule["label_constraints"] = json!([{ "key": key, "op": op, "values": [value] }]);
         }
-        let item = format!("rule.{}.{}", self.pick(&["pd", "own"]), self.pick(&["a", "b", "c"]));
+        let mut item = "rule.pd.default".to_owned();
+        if self.random.random_ratio(9, 10) {
+            item = format!("rule.{}.{}", self.pick(&["pd", "own"]), self.pick(&["a", "b", "c"]));
+            rule["role"] = self.pick(&["voter", "follower", "learner"]).into();
+            rule["index"] = self.pick(&[0, 0, 5]).into();
+            if self.random.random_ratio(1, 4) {
+                // The keys `a` and `b`, as TiKV encodes them.
+                rule["start_key"] = "6100000000000000f8".into();
+                rule["end_key"] = "6200000000000000f8".into();
+            }
+        }
         Change::new(item, self.random.random_ratio(5, 6).then_some(rule))
     }
 

@@ -1,7 +1,9 @@
 //! Recognises the causes of known bugs in a trace. The registry decides whether they excuse it.
 
 use super::{
-    Change, Fault, Trace, View, fits,
+    Change, Fault, Trace, View,
+    execution::forgotten_store,
+    fits,
     model::{Symptom, Violation},
     trace::Entry,
     values::is_zero,
@@ -42,7 +44,21 @@ const CAUSES: &[Cause] = &[
         bug: "pd-drops-unmatched-rule",
         symptoms: &[Symptom::Lost],
         items: "rule.*",
-        holds: |case| case.violation.seen.is_null() && case.rule_lost_its_stores(),
+        holds: |case| case.rule_lost_its_stores(),
+    },
+    Cause {
+        bug: "pd-drops-unmatched-rule",
+        symptoms: &[Symptom::Silence],
+        items: "rule.pd.default group.*",
+        holds: |case| {
+            case.ends_with_fault_of_pd() && case.views().iter().any(needs_an_unmatched_rule)
+        },
+    },
+    Cause {
+        bug: "pd-drops-evictions",
+        symptoms: &[Symptom::Lost],
+        items: "eviction.*",
+        holds: |case| case.ends_with_fault_of_pd() && case.has_evicted_a_forgotten_store(),
     },
     Cause {
         bug: "online-duration-truncated",
@@ -164,27 +180,69 @@ impl Case<'_> {
             && sent.any(|(it, reply)| reply.status == 0 && fits("tikv.raftstore.*", &it.item))
     }
 
-    /// Returns true if no store fitted the rule's constraint when the rule disappeared.
-    fn rule_lost_its_stores(&self) -> bool {
-        let mut view = self.first.clone();
-        let constraint = &self.violation.expected["label_constraints"][0];
-        let (Some(key), Some(values)) =
-            (constraint["key"].as_str(), constraint["values"].as_array())
-        else {
-            return false;
-        };
-        let is_unmatched = |view: &View| {
-            let stores = view.keys().filter_map(|it| it.strip_prefix("weight."));
-            let mut labels = stores.map(|it| view.get(&format!("label.{it}.{key}")));
-            labels
-                .all(|it| values.contains(it.unwrap_or(&Value::Null)) != (constraint["op"] == "in"))
-        };
-        let (mut before, mut after) = (false, false);
-        for entry in self.entries {
-            view.extend(entry.changed.clone());
-            view.retain(|_, it| !it.is_null());
-            (before, after) = (after, is_unmatched(&view));
-        }
-        before || after
+    fn ends_with_fault_of_pd(&self) -> bool {
+        let fault = self.entries.last().and_then(|it| it.step.fault);
+        matches!(fault, Some(Fault::RestartPd | Fault::Election))
     }
+
+    /// The items before the last step, and after it. PD may have loaded a mixture of both.
+    fn views(&self) -> [View; 2] {
+        let (mut before, mut after) = (View::new(), self.first.clone());
+        for (left, entry) in (0..self.entries.len()).rev().zip(self.entries) {
+            if left == 0 {
+                before.clone_from(&after);
+                after.extend(entry.acknowledged().map(|it| (it.item.clone(), it.value.clone())));
+            }
+            after.extend(entry.changed.clone());
+        }
+        [before, after].map(|it| it.into_iter().filter(|it| !it.1.is_null()).collect())
+    }
+
+    fn rule_lost_its_stores(&self) -> bool {
+        let (Violation { item, expected, seen, .. }, views) = (self.violation, self.views());
+        views.iter().any(|view| {
+            if seen.is_null() {
+                return is_unmatched(expected, view);
+            }
+            // PD makes a new default rule if it has dropped all rules.
+            item == "rule.pd.default"
+                && seen["label_constraints"].is_null()
+                && rules(&views[0]).all(|it| is_unmatched(it.1, view))
+        })
+    }
+
+    fn has_evicted_a_forgotten_store(&self) -> bool {
+        let acknowledged = || self.entries.iter().flat_map(Entry::acknowledged);
+        acknowledged().filter_map(forgotten_store).any(|store| {
+            let own = acknowledged().filter(|it| it.item == format!("eviction.{store}"));
+            own.last().is_some_and(|it| !it.value.is_null())
+        })
+    }
+}
+
+/// Each rule with its group.
+fn rules(view: &View) -> impl Iterator<Item = (&str, &Value)> {
+    view.iter().filter_map(|(item, it)| Some((item.strip_prefix("rule.")?.split_once('.')?.0, it)))
+}
+
+fn is_unmatched(rule: &Value, view: &View) -> bool {
+    let constraint = &rule["label_constraints"][0];
+    let (Some(key), Some(values)) = (constraint["key"].as_str(), constraint["values"].as_array())
+    else {
+        return false;
+    };
+    let stores = view.keys().filter_map(|it| it.strip_prefix("weight."));
+    let mut labels = stores.map(|it| view.get(&format!("label.{it}.{key}")));
+    labels.all(|it| values.contains(it.unwrap_or(&Value::Null)) != (constraint["op"] == "in"))
+}
+
+/// Returns true if dropping the unmatched rules leaves some keys without a voter.
+fn needs_an_unmatched_rule(view: &View) -> bool {
+    let kept = || rules(view).filter(|it| !is_unmatched(it.1, view));
+    let overrides =
+        |group: &str| view.get(&format!("group.{group}")).is_some_and(|it| it["override"] == true);
+    let is_overridden = |group| !overrides(group) && kept().any(|it| overrides(it.0));
+    let covers_all = |rule: &Value| rule["role"] == "voter" && rule["end_key"].is_null();
+    (1..rules(view).count()).contains(&kept().count())
+        && !kept().any(|(group, rule)| covers_all(rule) && !is_overridden(group))
 }

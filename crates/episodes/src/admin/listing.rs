@@ -6,9 +6,17 @@ use episode_format::admin::KEPT_SCHEDULER;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The states of a store that is not up. PD first empties a removed store, then lists it as a
+/// tombstone, and forgets it on request.
+pub(super) const REMOVED: &str = "removed";
+pub(super) const FORGOTTEN: &str = "forgotten";
 /// The fields of a rule or group that an operator sets.
 const RULE_FIELDS: &str =
     "role count index override start_key end_key label_constraints location_labels isolation_level";
+const EVICTED: &str = "store-id-ranges";
+/// The page of a scheduler that has no settings.
+const NO_OPTIONS: &str = "not implements";
+const TOMBSTONES: &str = "stores?state=2";
 /// Parts of PD's settings that are read as other families.
 const READ_ELSEWHERE: [&str; 3] =
     ["pd.schedule.store-limit", "pd.schedule.schedulers-v2", "pd.schedule.schedulers-payload"];
@@ -21,7 +29,7 @@ pub(super) struct Listing {
     pub items: View,
     /// The families of which `items` has every item.
     pub read: BTreeSet<Family>,
-    /// PD's id for the number of each store.
+    /// PD's id for the number of each store, apart from tombstones.
     pub ids: BTreeMap<usize, u64>,
     pub untested: BTreeSet<String>,
 }
@@ -30,8 +38,8 @@ pub(super) struct Listing {
 #[derive(Debug)]
 pub(super) struct NotReady {
     pub why: String,
-    /// True if there was no response at all.
-    pub is_silent: bool,
+    /// False if the server works, but may take minutes to load its state.
+    pub is_outage: bool,
 }
 
 impl Listing {
@@ -66,13 +74,14 @@ impl Listing {
         let Reply { status, text } = servers.send(request);
         let name = format!("GET /{}", request.path);
         let page = match status {
+            200 if text == NO_OPTIONS => return Ok(None),
             200 => serde_json::from_str(&text).ok().filter(has_form),
             // Placement rules are switched off.
             412 => return Ok(None),
             201..500 => None,
             _ => {
                 let why = format!("{name}: {:?}", format!("{:.200}", text.trim()));
-                return Err(NotReady { why, is_silent: status == 0 });
+                return Err(NotReady { why, is_outage: true });
             }
         };
         self.untested.extend(page.is_none().then_some(name));
@@ -91,18 +100,24 @@ impl Listing {
     }
 
     fn stores(&mut self, servers: &mut dyn Servers) -> Result<(), NotReady> {
-        let page = self.page(servers, &Server::Pd.get("stores"), |it| it["stores"].is_array())?;
-        let Some(page) = page else { return Ok(()) };
+        let has_stores = |it: &Value| it["stores"].is_array();
+        let Some(page) = self.page(servers, &Server::Pd.get("stores"), has_stores)? else {
+            return Ok(());
+        };
         let limits = self.page(servers, &Server::Pd.get("stores/limit"), Value::is_object)?;
         for (number, address) in (1..).zip(servers.stores()) {
-            let own = list(&page["stores"]).find(|it| it["store"]["status_address"] == address);
+            let is_own = |it: &&Value| it["store"]["status_address"] == address;
+            let own = list(&page["stores"]).find(is_own);
             let Some((own, id)) = own.and_then(|it| Some((it, it["store"]["id"].as_u64()?))) else {
-                self.items.insert(format!("state.{number}"), "removed".into());
+                let tombstones = self.page(servers, &Server::Pd.get(TOMBSTONES), has_stores)?;
+                let Some(tombstones) = tombstones else { return Ok(()) };
+                let state = list(&tombstones["stores"]).find(is_own).map_or(FORGOTTEN, |_| REMOVED);
+                self.items.insert(format!("state.{number}"), state.into());
                 continue;
             };
             self.ids.insert(number, id);
             if own["store"]["state_name"] == "Offline" {
-                self.items.insert(format!("state.{number}"), "removed".into());
+                self.items.insert(format!("state.{number}"), REMOVED.into());
             }
             for it in list(&own["store"]["labels"]) {
                 self.flatten(format!("label.{number}.{}", text(&it["key"])), it["value"].clone());
@@ -125,29 +140,34 @@ impl Listing {
         };
         if !list(&page).any(|it| KEPT_SCHEDULER == format!("scheduler.{}", text(it))) {
             let why = "PD has not loaded its schedulers".into();
-            return Err(NotReady { why, is_silent: false });
+            return Err(NotReady { why, is_outage: false });
         }
         self.read.extend([Family::Scheduler, Family::Option, Family::Eviction]);
         for name in list(&page).map(text) {
             let Some(request) = Request::reading(&format!("option.{name}.all")) else { continue };
-            if name != EVICTIONS {
-                self.items.insert(format!("scheduler.{name}"), true.into());
-                if let Some(options) = self.page(servers, &request, Value::is_object)? {
-                    self.flatten(format!("option.{name}"), options);
-                }
-                continue;
+            self.items.insert(format!("scheduler.{name}"), true.into());
+            // One scheduler has a list of roles instead, with a route of its own.
+            let options = self.page(servers, &request, |it| it.is_object() || it.is_array())?;
+            let mut options = options.filter(Value::is_object);
+            if name == EVICTIONS {
+                let stores = options.as_mut().and_then(|it| it.as_object_mut()?.remove(EVICTED));
+                self.evictions(stores.unwrap_or_default(), &request);
             }
-            match self.page(servers, &request, |it| it["store-id-ranges"].is_object())? {
-                Some(page) => {
-                    let has = |id: &u64| page["store-id-ranges"].get(id.to_string()).is_some();
-                    let evicted = self.ids.iter().filter(|(_, id)| has(id));
-                    self.items
-                        .extend(evicted.map(|it| (format!("eviction.{}", it.0), json!(true))));
-                }
-                None => _ = self.read.remove(&Family::Eviction),
+            if let Some(options) = options {
+                self.flatten(format!("option.{name}"), options);
             }
         }
         Ok(())
+    }
+
+    fn evictions(&mut self, stores: Value, request: &Request) {
+        if let Value::Object(stores) = stores {
+            let evicted = self.ids.iter().filter(|(_, id)| stores.contains_key(&id.to_string()));
+            self.items.extend(evicted.map(|it| (format!("eviction.{}", it.0), json!(true))));
+        } else {
+            self.read.remove(&Family::Eviction);
+            self.untested.insert(format!("GET /{}", request.path));
+        }
     }
 
     fn rules(&mut self, servers: &mut dyn Servers) -> Result<(), NotReady> {

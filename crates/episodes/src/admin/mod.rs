@@ -24,12 +24,13 @@ mod trace;
 mod values;
 
 pub use episode_format::admin::{Change, Family, Fault, Step};
+pub use execution::READY_WITHIN;
 pub use finding::AdminFinding;
 pub use known::known_bugs;
 pub use orders::{NotGiven, Order, OrderedStores};
 pub use round::Round;
 pub use routes::{Request, Server};
-pub use search::{Goal, run};
+pub use search::{Goal, ORDERS_FROM, run};
 pub use trace::{Reply, Trace};
 
 use crate::Trouble;

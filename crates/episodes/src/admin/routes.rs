@@ -1,6 +1,6 @@
 //! The HTTP request that changes or reads an item, and the same as a `curl` command.
 
-use super::{Change, Family};
+use super::{Change, Family, listing::FORGOTTEN};
 use serde_json::{Value, json};
 
 pub(super) const EVICTIONS: &str = "evict-leader-scheduler";
@@ -74,6 +74,7 @@ impl Request {
                 post(&format!("store/{}/limit", id()?), json!({ "type": key, "rate": value }))
             }
             (Family::State, true) => send("POST", format!("store/{}/state?state=Up", id()?), None),
+            (Family::State, _) if value == FORGOTTEN => delete("stores/remove-tombstone".into()),
             (Family::State, _) => delete(format!("store/{}", id()?)),
         })
     }

@@ -20,7 +20,7 @@ use std::{
 /// New findings are still shrunk for this long after the time is over.
 const OVERTIME: Duration = Duration::from_mins(1);
 /// A shorter search would spend too much of its time on the orders.
-const ORDERS_FROM: Duration = Duration::from_mins(2);
+pub const ORDERS_FROM: Duration = Duration::from_mins(2);
 const STORE_RESTARTS: &str = "store restarts";
 const PD_RESTARTS: &str = "PD restarts";
 const ELECTIONS: &str = "PD elections";
@@ -137,9 +137,13 @@ impl Runner<'_> {
     }
 
     fn record(&mut self, trace: &Trace) -> Vec<Failure> {
+        self.record_as(trace, trace.why_unfinished())
+    }
+
+    fn record_as(&mut self, trace: &Trace, why_unfinished: Option<&str>) -> Vec<Failure> {
         self.observer.administered(trace);
         let compared = Model::of(trace).compared;
-        if let Some(why) = trace.why_unfinished() {
+        if let Some(why) = why_unfinished {
             self.totals.abandoned += 1;
             self.totals.abandoned_because.get_or_insert_with(|| why.into());
         } else {
@@ -221,7 +225,10 @@ impl Bench for Runner<'_> {
     }
 
     fn attempt(&mut self, episode: &Episode) -> Failures<Self> {
-        self.execute(episode).map(|trace| self.record(&trace))
+        let trace = self.execute(episode)?;
+        // A silence that comes again is a result.
+        let is_silent = matches!(trace.end, Some(End::Silence(_)));
+        Ok(self.record_as(&trace, trace.why_unfinished().filter(|_| !is_silent)))
     }
 
     /// A starved machine can also cause a silence, so that must happen twice, unless it has the

@@ -8,9 +8,10 @@ use episode_search::runs;
 use std::time::Duration;
 
 /// The items that have to do with each other, besides the settings of one section.
-const TOPICS: [&str; 4] = [
+const TOPICS: [&str; 5] = [
     "rule.* label.*",
     "pd.replication.* rule.pd.default group.* state.*",
+    "eviction.* state.*",
     "scheduler.* option.* eviction.*",
     "label.* weight.* limit.* state.*",
 ];

@@ -45,7 +45,7 @@ pub(super) struct Entry {
 pub(super) enum End {
     /// A server exited or did not start again, with this message.
     Crash(String),
-    /// A server that runs did not respond.
+    /// A server that runs did not respond, or only with errors.
     Silence(String),
     /// The tester gave up, and blames no server.
     Abandoned(String),

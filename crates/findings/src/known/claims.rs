@@ -112,4 +112,5 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("pool-resize-deadlock", Experiment, Defaults("two online changes in quick succession")),
     ("data-key-race", Search, Special("encryption at rest")),
     ("failed-snapshot-keeps-peer", Search, Defaults("a damaged snapshot or an I/O error")),
+    ("pd-drops-evictions", Reading, Defaults("an eviction of a store whose tombstone was removed")),
 ];

@@ -612,12 +612,15 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "pd-drops-unmatched-rule",
-        meaning: "A new leader of PD deletes a placement rule that no store matches at that moment",
+        meaning: "A new leader of PD deletes a placement rule that no store matches at that moment, \
+                  and may then never serve again",
         cause: "Loading a rule validates it like a new one, and deletes it if that fails",
         severity: WrongData,
         affected: PD,
         upstream: Some("https://github.com/tikv/pd/issues/9602"),
-        workaround: Some("Check the rules after relabelling or removing stores"),
+        workaround: Some(
+            "Change the rules before relabelling or removing the last store that they match",
+        ),
         matcher: TRACED,
         ..BLANK
     },
@@ -719,6 +722,17 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 it was removed",
         severity: Stall,
         affected: Affected { also_since: &["7.5.3", "8.1.1"], ..tikv_from("6.5.11") },
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-drops-evictions",
+        meaning: "A new leader of PD drops all evictions if one names a store that PD has forgotten",
+        cause: "Removing a tombstone keeps its eviction, and the scheduler does not load with an \
+                unknown store",
+        severity: WrongData,
+        affected: PD,
+        workaround: Some("End a store's eviction before removing its tombstone"),
+        matcher: TRACED,
         ..BLANK
     },
 ];

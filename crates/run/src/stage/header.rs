@@ -85,9 +85,12 @@ pub(crate) fn is_audited(plan: &Plan) -> bool {
     plan.config.target.capabilities().controls_tikv() && plan.kind().runs_workload()
 }
 
-/// Returns true for a search of administration, which promises the audit of its orders.
+/// Returns true for a search of administration that gives orders, and so promises their audit.
 fn gives_orders(plan: &Plan) -> bool {
-    plan.kind().own_workload == Some(judge::admin::NAME) && !(plan.kind().lists_episodes)(plan)
+    plan.kind().own_workload == Some(judge::admin::NAME)
+        && !(plan.kind().lists_episodes)(plan)
+        && plan.config.cluster.stores > 1
+        && u128::from(plan.config.time_ms) >= episodes::admin::ORDERS_FROM.as_millis()
 }
 
 impl<C: ClusterUnderTest> Stage<'_, C> {

@@ -151,6 +151,18 @@ impl LocalCluster {
         started
     }
 
+    /// Like [`Self::start_killed_pds`], for a caller that expects PD not to come back at times.
+    #[doc(hidden)]
+    pub fn start_killed_pds_within(
+        &mut self,
+        within: std::time::Duration,
+    ) -> Result<(), UnderTestError> {
+        let usual = std::mem::replace(&mut self.launcher.spawner.foreign_ready_within, within);
+        let started = self.start_killed_pds();
+        self.launcher.spawner.foreign_ready_within = usual;
+        started
+    }
+
     /// Starts killed stores again, side by side: same port, same data. Stores that run are left as
     /// they are. Without PD no store can start, so each would be waited for in vain.
     pub fn start_killed_stores(&mut self, ids: &[u64]) -> Result<(), UnderTestError> {

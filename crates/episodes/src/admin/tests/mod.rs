@@ -1,5 +1,6 @@
 mod orders;
 mod stand_in;
+mod stores;
 
 use super::*;
 use crate::{FindingReport, Observer, Severity, Totals};
@@ -149,6 +150,46 @@ fn each_known_bug_is_recognised_in_its_trace_from_real_servers_and_only_by_its_c
         change.value = 1.into();
     }
     assert!(known(&hang).is_none() && hang.trace.why_unfinished().is_some());
+}
+
+#[test]
+fn a_loss_or_an_outage_of_pd_is_known_only_with_the_change_that_causes_it() {
+    for (file, bug, cause) in [
+        ("pd-drops-evictions", "pd-drops-evictions", "eviction.2"),
+        ("pd-drops-default-rule", "pd-drops-unmatched-rule", "rule.pd.default"),
+        ("pd-drops-last-voter-rule", "pd-drops-unmatched-rule", "rule.pd.a"),
+    ] {
+        let mut trace = recorded(file).trace;
+        let known = |it: &Trace| -> Vec<_> {
+            it.explained().map(|it| it.cause.map(|cause| cause.bug)).collect()
+        };
+        assert_eq!(known(&trace), [Some(bug)]);
+        let is_cause = |it: &&mut trace::Entry| it.step.changes.iter().any(|it| it.item == cause);
+        let entry = trace.entries.iter_mut().find(is_cause).expect(cause);
+        let value = if cause == "eviction.2" {
+            json!(null)
+        } else {
+            json!({ "role": "voter", "count": 1, "index": 5 })
+        };
+        entry.changed.insert(cause.into(), value.clone());
+        entry.step.changes[0].value = value;
+        assert_eq!(known(&trace), [None], "{file}");
+    }
+}
+
+#[test]
+fn a_setting_of_pd_that_is_switched_off_with_zero_must_stay_off() {
+    for (key, failures) in [("leader-schedule-limit", 1), ("max-movable-hot-peer-size", 0)] {
+        let item = format!("pd.schedule.{key}");
+        let step = Step::from(Change::new(&item, 0));
+        let entries = json!([
+            { "step": step, "replies": [{ "status": 200 }], "read": ["pd"], "changed": { &item: 0 } },
+            { "step": Step::from(Fault::RestartPd), "read": ["pd"], "changed": { &item: 4 } }
+        ]);
+        let trace: Trace =
+            serde_json::from_value(json!({ "first": {}, "entries": entries })).expect("a trace");
+        assert_eq!(trace.reports().expect("well formed").1.len(), failures, "{key}");
+    }
 }
 
 #[test]

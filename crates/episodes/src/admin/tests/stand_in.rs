@@ -1,5 +1,6 @@
 //! A PD and a store with a few settings and rules, in virtual time, and with switchable flaws.
 
+use super::stores::Stores;
 use crate::{
     Trouble,
     admin::{Bed, Fault, Reply, Request, Server, Servers},
@@ -18,7 +19,12 @@ pub enum Flaw {
     CannotRestart,
     Hangs,
     LosesConcurrent,
+    KeepsTombstones,
+    /// These two show at PD's first fault after it has forgotten a store.
+    ForgetsEvictions,
+    FailsWithoutStore,
     /// These are no bugs.
+    NeverEmptiesStores,
     DropsResponses,
     GarblesRules,
     RejectsAll,
@@ -34,6 +40,8 @@ pub struct StandIn {
     loaded_at: Duration,
     pub bodies: Vec<String>,
     pub takes_orders: bool,
+    pub stores: Option<Stores>,
+    has_failed: bool,
 }
 
 impl StandIn {
@@ -69,7 +77,13 @@ impl StandIn {
         Some(Value::Null)
     }
 
-    fn respond(&mut self, Request { server, method, path, body }: &Request) -> Option<Value> {
+    fn respond(&mut self, request: &Request) -> Option<Value> {
+        let Request { server, method, path, body } = request;
+        if let Some(page) =
+            self.stores.as_mut().and_then(|it| it.respond(request, self.now, self.flaw))
+        {
+            return Some(page);
+        }
         let name = if *server == Server::Pd { "pd" } else { "tikv" };
         let body: Value = body.as_deref().unwrap_or("null").parse().expect("JSON");
         Some(match (*method, &**path) {
@@ -110,7 +124,7 @@ impl Servers for StandIn {
     }
 
     fn stores(&self) -> Vec<String> {
-        Vec::new()
+        self.stores.iter().flat_map(|_| ["1".into(), "2".into()]).collect()
     }
 
     fn send(&mut self, request: &Request) -> Reply {
@@ -119,6 +133,7 @@ impl Servers for StandIn {
         let is_dropped = request.body.is_some() && self.bodies.len().is_multiple_of(50);
         match self.respond(request) {
             _ if self.is_triggered(Flaw::Hangs) => Reply::default(),
+            _ if self.has_failed => Reply { status: 500, text: "not bootstrapped".into() },
             _ if self.has(Flaw::DropsResponses) && is_dropped => Reply::default(),
             Some(page) => Reply { status: 200, text: page.to_string() },
             None => Reply { status: 404, text: "404 page not found\n`$(id)`".into() },
@@ -141,6 +156,8 @@ impl Bed for StandIn {
 
     fn renew(&mut self) -> Result<(), Trouble> {
         self.now += Duration::from_secs(2);
+        self.has_failed = false;
+        self.stores = self.stores.take().map(|_| Stores::default());
         self.state = json!({
             "pd": { "replication": { "max-replicas": 3 }, "wait": "1m0s", "on": "true" },
             "tikv": {
@@ -149,7 +166,7 @@ impl Bed for StandIn {
             },
             "rules": { "pd/default": { "group_id": "pd", "id": "default", "count": 3 } }
         });
-        if self.takes_orders {
+        if self.takes_orders || self.stores.is_some() {
             self.state["pd"]["schedule"] =
                 json!({ "replica-schedule-limit": 64, "leader-schedule-limit": 4 });
         }
@@ -163,6 +180,12 @@ impl Bed for StandIn {
     ) -> (Vec<Reply>, Result<(), Trouble>) {
         let before = self.state["pd"].clone();
         let replies = all.iter().map(|it| self.send(it)).collect();
+        if let Some(stores) = self.stores.as_mut().filter(|it| it.is_forgotten)
+            && matches!(fault, Some(Fault::RestartPd | Fault::Election))
+        {
+            stores.evicted.retain(|_, _| self.flaw != Some(Flaw::ForgetsEvictions));
+            self.has_failed = self.flaw == Some(Flaw::FailsWithoutStore);
+        }
         match fault {
             _ if all.len() > 1 && self.has(Flaw::LosesConcurrent) => self.state["pd"] = before,
             Some(Fault::RestartStore) if self.is_triggered(Flaw::CannotRestart) => {
