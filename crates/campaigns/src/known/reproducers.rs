@@ -80,6 +80,7 @@ impl Reproducer {
             "merged-gets" => Some(Self::Probe("batched-async-reads")),
             "follower-read-index-panic" => Some(Self::Probe("raw-follower-reads")),
             "entry-cache-warm-up-panic" => Some(Self::Probe("raft-faults")),
+            "pd-heartbeat-reverts-store" => Some(Self::Probe("admin")),
             "pd-leveldb-manifest" => plan("pd-power-failure"),
             name => plan(name).or(bug.shown_by.map(Self::Flags)),
         }

@@ -13,6 +13,10 @@ use serde_json::Value;
 const POOLS: &str = "tikv.raftstore.store-pool-size tikv.raftstore.store-io-pool-size";
 /// A store adds the threads of a pool within this time after its response.
 const RESIZE_MS: u64 = 5_000;
+/// The items that PD stores in one record for each store.
+const OF_STORE_RECORD: &str = "state.* label.*";
+/// A new leader of PD has the first heartbeat of a store within this time.
+const FIRST_HEARTBEAT_MS: u64 = 10_000;
 
 pub(super) struct Cause {
     /// Its name in the registry.
@@ -59,6 +63,12 @@ const CAUSES: &[Cause] = &[
         symptoms: &[Symptom::Lost],
         items: "eviction.*",
         holds: |case| case.ends_with_fault_of_pd() && case.has_evicted_a_forgotten_store(),
+    },
+    Cause {
+        bug: "pd-heartbeat-reverts-store",
+        symptoms: &[Symptom::Lost],
+        items: OF_STORE_RECORD,
+        holds: |case| case.ends_with_fault_of_pd() && case.lost_to_a_first_heartbeat(),
     },
     Cause {
         bug: "online-duration-truncated",
@@ -181,8 +191,27 @@ impl Case<'_> {
     }
 
     fn ends_with_fault_of_pd(&self) -> bool {
-        let fault = self.entries.last().and_then(|it| it.step.fault);
-        matches!(fault, Some(Fault::RestartPd | Fault::Election))
+        self.entries.last().is_some_and(has_fault_of_pd)
+    }
+
+    /// Returns true if only the last change of a store's record is lost, and PD's leader was new
+    /// at that change.
+    fn lost_to_a_first_heartbeat(&self) -> bool {
+        let Violation { item, seen, .. } = self.violation;
+        let is_in_record = |it: &String| {
+            fits(OF_STORE_RECORD, it) && it.split('.').nth(1) == item.split('.').nth(1)
+        };
+        let mut earlier = self.entries.iter().rev().skip(1);
+        let Some(last) = earlier.find(|it| it.changed.keys().any(is_in_record)) else {
+            return false;
+        };
+        let old = earlier.clone().find_map(|it| it.changed.get(item)).or(self.first.get(item));
+        let since_fault = earlier.clone().take_while(|it| !has_fault_of_pd(it));
+        let serves_since_ms = since_fault.last().unwrap_or(last).at_ms;
+        last.changed.contains_key(item)
+            && old.unwrap_or(&Value::Null) == seen
+            && earlier.any(has_fault_of_pd)
+            && last.at_ms.abs_diff(serves_since_ms) <= FIRST_HEARTBEAT_MS
     }
 
     /// The items before the last step, and after it. PD may have loaded a mixture of both.
@@ -218,6 +247,10 @@ impl Case<'_> {
             own.last().is_some_and(|it| !it.value.is_null())
         })
     }
+}
+
+fn has_fault_of_pd(entry: &Entry) -> bool {
+    matches!(entry.step.fault, Some(Fault::RestartPd | Fault::Election))
 }
 
 /// Each rule with its group.

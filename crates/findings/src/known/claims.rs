@@ -113,4 +113,9 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("data-key-race", Search, Special("encryption at rest")),
     ("failed-snapshot-keeps-peer", Search, Defaults("a damaged snapshot or an I/O error")),
     ("pd-drops-evictions", Reading, Defaults("an eviction of a store whose tombstone was removed")),
+    (
+        "pd-heartbeat-reverts-store",
+        Search,
+        Defaults("a change that races with a store's heartbeat"),
+    ),
 ];

@@ -612,8 +612,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "pd-drops-unmatched-rule",
-        meaning: "A new leader of PD deletes a placement rule that no store matches at that moment, \
-                  and may then never serve again",
+        meaning: "A new leader of PD deletes a rule that no store matches, and may then never serve",
         cause: "Loading a rule validates it like a new one, and deletes it if that fails",
         severity: WrongData,
         affected: PD,
@@ -732,6 +731,16 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: PD,
         workaround: Some("End a store's eviction before removing its tombstone"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-heartbeat-reverts-store",
+        meaning: "A change of a store's state or labels can be lost at PD's next change of leader",
+        cause: "A concurrent heartbeat writes the store's earlier record back to etcd",
+        severity: WrongData,
+        affected: PD,
+        upstream: Some("https://github.com/tikv/pd/pull/11097"),
         matcher: TRACED,
         ..BLANK
     },

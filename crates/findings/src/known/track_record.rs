@@ -141,7 +141,8 @@ fn every_report_agrees_with_the_track_record() {
             let was_run = sentences.any(|it| it.contains("TiKV 8.5.7") && !it.contains("not run"));
             assert_eq!(was_run, name != "feed-lock-panic", "{name}");
             assert!(versions.contains("from source"), "{name}");
-            assert_eq!(report.contains(&format!("docs/plans/{name}.json")), name != "merged-gets");
+            let has_plan = !["merged-gets", "pd-heartbeat-reverts-store"].contains(&name);
+            assert_eq!(report.contains(&format!("docs/plans/{name}.json")), has_plan);
         }
     }
 }

@@ -178,6 +178,15 @@ fn a_loss_or_an_outage_of_pd_is_known_only_with_the_change_that_causes_it() {
 }
 
 #[test]
+fn a_reverted_store_is_known_only_soon_after_a_fault_of_pd() {
+    let mut finding = recorded("pd-heartbeat-reverts-store");
+    for (minutes, entry) in (0..).zip(&mut finding.trace.entries) {
+        entry.at_ms = minutes * 60_000;
+    }
+    assert_eq!(finding.report().expect("well formed").expect("a failure").known, None);
+}
+
+#[test]
 fn a_setting_of_pd_that_is_switched_off_with_zero_must_stay_off() {
     for (key, failures) in [("leader-schedule-limit", 1), ("max-movable-hot-peer-size", 0)] {
         let item = format!("pd.schedule.{key}");
