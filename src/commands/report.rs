@@ -115,10 +115,15 @@ fn show(path: &Path, view: Option<String>, args: &ReportArgs) {
 }
 
 fn no_run(path: &Path) -> Failure {
-    let shown = path.display();
+    let (shown, run) = (path.display(), RunDirectory::at(path.to_owned()));
     Failure::new(
         Exit::NoInput,
-        if RunDirectory::at(path.to_owned()).plan().exists() {
+        if run.verdict().exists() {
+            format!(
+                "the history in {shown} has been deleted, as a search does with valid runs: read \
+                 its verdict.json, or replay its plan.json"
+            )
+        } else if run.plan().exists() {
             format!("the run in {shown} ended before it had a history: pass an earlier run")
         } else {
             format!(
@@ -155,5 +160,14 @@ mod tests {
         let path = Path::new("no-such-folder/report.html");
         let sentence = open(path).expect_err("it cannot be opened");
         assert!(sentence.contains("open no-such-folder/report.html in a browser"), "{sentence}");
+    }
+
+    #[test]
+    fn a_deleted_history_is_told_from_one_that_never_began() {
+        let folder = tempfile::tempdir().expect("a folder");
+        for (file, words) in [("plan.json", "ended before"), ("verdict.json", "has been deleted")] {
+            std::fs::write(folder.path().join(file), "{}").expect("written");
+            assert!(no_run(folder.path()).sentence.contains(words), "{file}");
+        }
     }
 }
