@@ -101,6 +101,14 @@ fn every_job_ends_with_unbroken_rounds_that_get_most_of_the_time() {
 }
 
 #[test]
+fn the_first_hour_has_every_kind_of_search() {
+    let ran = labels(&Nightly::new(60, 1).run(1, &[]).rows);
+    for probe in ["interleaved-leaders", "read-paths", "raw-sequences", "admin", "raft-faults"] {
+        assert!(ran.contains(&format!("{probe}.binaries")), "{probe}: {ran:?}");
+    }
+}
+
+#[test]
 fn probes_get_a_limit_that_is_too_short_for_a_round() {
     let rows = Nightly::new(1, 1).run(1, &[]).rows;
     assert_eq!(

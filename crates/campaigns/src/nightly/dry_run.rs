@@ -112,6 +112,9 @@ fn print_left_out(not_run: &[String], matrix: &Matrix) {
 
 /// A probe's workload and faults.
 fn contents(plan: &Plan) -> String {
+    if plan.kind().own_workload == plan::kind::ADMIN.own_workload {
+        return "admin: restarts, elections".into();
+    }
     let faults =
         plan.config.nemesis.faults.iter().map(String::as_str).filter(|it| !it.contains('@'));
     let mut parts: Vec<_> = plan.kind().flag.into_iter().chain(faults).collect();

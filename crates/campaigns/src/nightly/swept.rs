@@ -16,7 +16,7 @@ use plan::{
     options::Given,
     stress::Stress,
 };
-use std::{cmp::Ordering, collections::VecDeque};
+use std::collections::VecDeque;
 
 /// How much follows the probes: about five hours of random combinations on one target.
 const RANDOM_ROUNDS: u64 = 120;
@@ -216,13 +216,14 @@ pub fn is_standard_test(label: &str) -> bool {
 
 /// Orders probes that have waited equally long, which on a first night are all of them.
 ///
+/// Searches that generate their own requests come first, because they can find what no probe aims at.
 /// On the busy cluster of the rounds, other requests soon cover up the damage of a leader change.
 /// Interleavings on two stores can show it, and also do all that those on one store do.
-pub fn precedence(label: &str) -> Ordering {
-    match label.split('.').next() {
-        Some("interleaved-leaders") => Ordering::Less,
-        Some("interleavings") => Ordering::Greater,
-        _ => Ordering::Equal,
+pub fn precedence(label: &str) -> usize {
+    const FIRST: [&str; 4] = ["interleaved-leaders", "read-paths", "raw-sequences", "admin"];
+    match label.split('.').next().unwrap_or_default() {
+        "interleavings" => usize::MAX,
+        name => FIRST.iter().position(|it| *it == name).unwrap_or(FIRST.len()),
     }
 }
 

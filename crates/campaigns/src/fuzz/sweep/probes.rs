@@ -432,7 +432,7 @@ pub const FIRST_PASS: &[Batch] = &[
     },
     Batch {
         setup: Setup { stores: 2, pds: 3, stress: &[], ..SMALL },
-        probes: &[probe(ADMIN, 150, loads::ADMIN, "")],
+        probes: &[probe(ADMIN, 240, loads::ADMIN, "")],
     },
 ];
 
