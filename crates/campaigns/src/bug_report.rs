@@ -30,7 +30,8 @@ const FILE: &str = "bug-report.md";
 pub const SMALLEST_PLAN: &str = earlier_rounds::SMALLEST_PLAN;
 const STEPS: &str = "Steps to reproduce";
 const COMMANDS: &str = "Run these on a new cluster. `$PD` is PD's current leader, `$TIKV` the first \
-    store's status address, and `$STORE1` its id. That store needs a `--config` file of its own.";
+    store's status address, and `$STORE1` and `$STORE2` are the stores' ids. Each store needs a \
+    `--config` file of its own.";
 /// The number of lines quoted from each log, and the number of characters from each line.
 const LOG_LINES_MAX: usize = 3;
 const LINE_CHARS_MAX: usize = 400;
@@ -203,7 +204,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
             "Finding {}: {} ({})",
             it.number,
             literal(&it.symptom, Place::Inline),
-            it.severity.name()
+            it.severity_name()
         );
         let numbers = match it.setup {
             _ if !it.commands.is_empty() => "Stores are numbered in the order of their start.",

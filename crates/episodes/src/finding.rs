@@ -78,6 +78,17 @@ pub struct FindingReport {
     pub commands: Vec<String>,
 }
 
+impl FindingReport {
+    /// The severity in words. The mildest finding of administration is a loss, and no leak.
+    #[doc(hidden)]
+    pub fn severity_name(&self) -> &'static str {
+        match self.severity {
+            Severity::Leak if !self.commands.is_empty() => "not guaranteed",
+            severity => severity.name(),
+        }
+    }
+}
+
 /// The work of a search.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]

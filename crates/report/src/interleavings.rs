@@ -53,10 +53,10 @@ pub(crate) fn findings(it: &Interleavings, around: &RunContext, room: usize) -> 
             None => "note",
         };
         let name = finding.known.as_ref().map(|name| format!("{name}: ")).unwrap_or_default();
-        let FindingReport { number, symptom, severity, episodes, .. } = finding;
+        let FindingReport { number, symptom, episodes, .. } = finding;
         let title = format!(
             "{number}. {name}{symptom} ({}), in {}",
-            severity.name(),
+            finding.severity_name(),
             counted(*episodes, "episode")
         );
         rows.push(EndingRow::prose(label, title));

@@ -47,6 +47,7 @@ const PLANS: &[(&str, &str)] = plans![
     "pd-drops-evictions",
     "pd-drops-unmatched-rule",
     "pd-power-failure",
+    "pd-resets-split-bucket",
     "pd-stale-default-rule",
     "pd-zero-interval-panic",
     "pool-resize-deadlock",

@@ -46,6 +46,8 @@ const TABLE: &[(&str, Allowance)] = &[
     ("tikv.cdc.incremental-scan-concurrency*", Limited("tikv.cdc.incremental-scan-*")),
     ("tikv.raftstore.max-peer-down-duration", Limited("*.peer-stale-state-check-interval")),
     ("tikv.*backup.num-threads tikv.storage.io-rate-limit.other-priority", Limited("")),
+    // When a store starts, it limits this to twice the largest region, with a warning.
+    ("tikv.backup.sst-max-size", Temporary),
     // These defaults are a quarter of the lease.
     (
         "*.check-leader-lease-interval *.renew-leader-lease-advance-duration",
@@ -55,6 +57,8 @@ const TABLE: &[(&str, Allowance)] = &[
     ("pd.log.level", Temporary),
     // PD chooses the first two itself, and the tester renames a store's log.
     ("pd.pd-server.dashboard-address pd.cluster-version tikv.log.file.filename", Unpromised),
+    // This is deprecated. The releases that still list it drop it when they load their settings.
+    ("pd.pd-server.trace-region-flow", Unpromised),
     // Its purpose is to keep stores with other labels from starting.
     ("pd.replication.strictly-match-label", Unpromised),
     // A scheduler lists its arguments and its own decisions among its settings.

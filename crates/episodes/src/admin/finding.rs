@@ -87,6 +87,10 @@ impl Explained {
     /// It leaves out the names that the generator has chosen.
     fn name(&self) -> String {
         let item = match &*self.violation.item {
+            // PD stores all settings of a scheduler in one record, and loses them together.
+            item if self.violation.symptom == Symptom::Lost && item.starts_with("option.") => {
+                format!("the settings of {}", item.split('.').nth(1).unwrap_or_default())
+            }
             item if Family::of(item).is_some_and(Family::is_setting) => item.to_owned(),
             item => format!("{}s", item.split('.').next().unwrap_or_default()),
         };

@@ -82,7 +82,8 @@ impl Generator {
         if self.changes_only_stores() {
             for _ in 0..STORE_BURSTS {
                 all.extend([Draw::Store; STORE_BURST]);
-                all.push(Draw::Fault(self.fault_of_pd(has_elections)));
+                // A start can damage the stored state, and a change before the next would repair it.
+                all.extend([(); 2].map(|()| Draw::Fault(self.fault_of_pd(has_elections))));
             }
             return all;
         }

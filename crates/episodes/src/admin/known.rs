@@ -11,6 +11,7 @@ use super::{
 use serde_json::Value;
 
 const POOLS: &str = "tikv.raftstore.store-pool-size tikv.raftstore.store-io-pool-size";
+const RULES_ON: &str = "pd.replication.enable-placement-rules";
 /// A store adds the threads of a pool within this time after its response.
 const RESIZE_MS: u64 = 5_000;
 /// The items that PD stores in one record for each store.
@@ -39,16 +40,30 @@ const CAUSES: &[Cause] = &[
         bug: "pd-stale-default-rule",
         symptoms: &[Symptom::Disagreement],
         items: "pd.replication.*",
-        holds: |case| {
-            let mut last = case.entries.last().into_iter().flat_map(Entry::acknowledged);
-            last.any(|it| it.item == "pd.replication.enable-placement-rules")
-        },
+        holds: |case| case.ends_with_rules_switched_on(),
     },
     Cause {
         bug: "pd-drops-unmatched-rule",
         symptoms: &[Symptom::Lost],
         items: "rule.*",
         holds: |case| case.rule_lost_its_stores(),
+    },
+    // Each further attempt to load the rules deletes those that remain, as duplicates.
+    Cause {
+        bug: "pd-drops-unmatched-rule",
+        symptoms: &[Symptom::Lost, Symptom::Unrequested, Symptom::Disagreement],
+        items: "rule.* pd.replication.*",
+        holds: |case| case.ends_with_rules_switched_on() && case.has_failed_to_load_rules(),
+    },
+    // If witnesses are on, the rules that PD makes anew give one of the replicas to a witness.
+    Cause {
+        bug: "pd-drops-unmatched-rule",
+        symptoms: &[Symptom::Unrequested, Symptom::Disagreement],
+        items: "rule.pd.witness pd.replication.max-replicas",
+        holds: |case| {
+            let last = case.entries.last().and_then(|it| it.changed.get("rule.pd.witness"));
+            last.is_some_and(|it| !it.is_null()) && case.all_rules_lost_their_stores()
+        },
     },
     Cause {
         bug: "pd-drops-unmatched-rule",
@@ -69,6 +84,16 @@ const CAUSES: &[Cause] = &[
         symptoms: &[Symptom::Lost],
         items: OF_STORE_RECORD,
         holds: |case| case.ends_with_fault_of_pd() && case.lost_to_a_first_heartbeat(),
+    },
+    Cause {
+        bug: "pd-resets-split-bucket",
+        symptoms: &[Symptom::Lost],
+        items: "option.split-bucket-scheduler.*",
+        holds: |case| {
+            let is_own = |it: &Entry| it.changed.contains_key(&case.violation.item);
+            let mut since = case.entries.iter().rev().skip(1).take_while(|it| !is_own(it));
+            case.ends_with_fault_of_pd() && since.any(has_fault_of_pd)
+        },
     },
     Cause {
         bug: "online-duration-truncated",
@@ -190,6 +215,20 @@ impl Case<'_> {
             && sent.any(|(it, reply)| reply.status == 0 && fits("tikv.raftstore.*", &it.item))
     }
 
+    fn ends_with_rules_switched_on(&self) -> bool {
+        self.entries.last().into_iter().flat_map(Entry::acknowledged).any(|it| it.item == RULES_ON)
+    }
+
+    /// Returns true if PD refused to switch its rules on, because it had dropped one that it needs.
+    fn has_failed_to_load_rules(&self) -> bool {
+        self.entries.iter().enumerate().any(|(at, Entry { step, replies, .. })| {
+            let mut sent = step.changes.iter().zip(replies);
+            let until_then = Case { entries: &self.entries[..=at], ..*self };
+            sent.any(|(it, reply)| it.item == RULES_ON && reply.text.contains("ErrBuildRuleList"))
+                && until_then.views().iter().any(needs_an_unmatched_rule)
+        })
+    }
+
     fn ends_with_fault_of_pd(&self) -> bool {
         self.entries.last().is_some_and(has_fault_of_pd)
     }
@@ -228,16 +267,19 @@ impl Case<'_> {
     }
 
     fn rule_lost_its_stores(&self) -> bool {
-        let (Violation { item, expected, seen, .. }, views) = (self.violation, self.views());
-        views.iter().any(|view| {
-            if seen.is_null() {
-                return is_unmatched(expected, view);
-            }
-            // PD makes a new default rule if it has dropped all rules.
-            item == "rule.pd.default"
-                && seen["label_constraints"].is_null()
-                && rules(&views[0]).all(|it| is_unmatched(it.1, view))
-        })
+        let Violation { item, expected, seen, .. } = self.violation;
+        if seen.is_null() {
+            return self.views().iter().any(|view| is_unmatched(expected, view));
+        }
+        item == "rule.pd.default"
+            && seen["label_constraints"].is_null()
+            && self.all_rules_lost_their_stores()
+    }
+
+    /// PD then drops them all, and makes a new default rule.
+    fn all_rules_lost_their_stores(&self) -> bool {
+        let views = self.views();
+        views.iter().any(|view| rules(&views[0]).all(|it| is_unmatched(it.1, view)))
     }
 
     fn has_evicted_a_forgotten_store(&self) -> bool {

@@ -16,6 +16,8 @@ const RULE_FIELDS: &str =
 const EVICTED: &str = "store-id-ranges";
 /// The page of a scheduler that has no settings.
 const NO_OPTIONS: &str = "not implements";
+/// The page of the stores' limits while `store-limit-version` is `v2`, which has none.
+const NO_LIMITS: &str = "not support get limit";
 const TOMBSTONES: &str = "stores?state=2";
 /// Parts of PD's settings that are read as other families.
 const READ_ELSEWHERE: [&str; 3] =
@@ -78,6 +80,7 @@ impl Listing {
             200 => serde_json::from_str(&text).ok().filter(has_form),
             // Placement rules are switched off.
             412 => return Ok(None),
+            400 if text.contains(NO_LIMITS) => return Ok(None),
             201..500 => None,
             _ => {
                 let why = format!("{name}: {:?}", format!("{:.200}", text.trim()));

@@ -7,7 +7,7 @@ use super::{
     generate::{Draw, Generator},
     model::{Model, Symptom},
     orders::{self, NotGiven, Order},
-    shrink::{Episode, Failure},
+    shrink::{Episode, Failure, NEW_SECONDS},
     trace::End,
 };
 use crate::{Observer, Totals, Trouble};
@@ -88,7 +88,11 @@ fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Res
     }
     let concluded = findings.bench.conclude(&generator);
     let is_new = |it: &Failure| it.explained.cause.is_none();
-    findings.shrink_all(|it| (is_new(it) && !it.is_fatal()).then(|| it.shrink_time()))?;
+    let Runner { wanted, deadline, .. } = &findings.bench;
+    let count = wanted.values().filter(|it| it.as_secs() == NEW_SECONDS).count().max(1);
+    let share = deadline.saturating_sub(findings.bench.elapsed()) / count as u32;
+    findings
+        .shrink_all(|it| (is_new(it) && !it.is_fatal()).then(|| it.shrink_time().min(share)))?;
     findings.bench.deadline = time;
     findings.shrink_all(|it| (!is_new(it)).then(|| it.shrink_time())).and(concluded)
 }
@@ -129,10 +133,13 @@ impl Runner<'_> {
         Ok(self.record(&trace))
     }
 
-    fn execute(&mut self, episode: &Episode) -> Result<Trace, Trouble> {
+    fn execute(&mut self, episode: &Episode, is_attempt: bool) -> Result<Trace, Trouble> {
         let mut run = Execution::begin(self.bed)?;
         _ = episode.steps.iter().all(|it| !self.observer.should_stop() && run.take(it.clone()));
-        self.untested.append(&mut run.untested);
+        // An attempt may lack the step that adds a scheduler, and so also that scheduler's routes.
+        if !is_attempt {
+            self.untested.append(&mut run.untested);
+        }
         Ok(run.finish())
     }
 
@@ -215,7 +222,7 @@ impl Bench for Runner<'_> {
     }
 
     fn replay(&mut self, episode: &Episode) -> Failures<Self> {
-        let trace = self.execute(episode)?;
+        let trace = self.execute(episode, false)?;
         self.observer.replayed(&trace.entries.iter().flat_map(rows).collect::<Vec<_>>());
         if let Some(why) = trace.why_unfinished() {
             self.totals.incomplete += 1;
@@ -225,7 +232,7 @@ impl Bench for Runner<'_> {
     }
 
     fn attempt(&mut self, episode: &Episode) -> Failures<Self> {
-        let trace = self.execute(episode)?;
+        let trace = self.execute(episode, true)?;
         // A silence that comes again is a result.
         let is_silent = matches!(trace.end, Some(End::Silence(_)));
         Ok(self.record_as(&trace, trace.why_unfinished().filter(|_| !is_silent)))

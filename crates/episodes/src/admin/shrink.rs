@@ -1,12 +1,15 @@
 //! Smaller episodes. Each attempt needs a new cluster, so likely ones come before bisection.
 
 use super::{
-    Change, Family, Fault, Server, Step, Trace, finding::Explained, fits, model::Symptom,
-    values::is_zero,
+    Change, Family, Fault, Reply, Server, Step, Trace, finding::Explained, fits, model::Symptom,
+    trace::Entry, values::is_zero,
 };
 use episode_search::runs;
 use std::time::Duration;
 
+/// The time for shrinking a new finding, if the search has that much left.
+pub(super) const NEW_SECONDS: u64 = 300;
+const PLACEMENT: &str = "rule.* group.* label.* pd.replication.*";
 /// The items that have to do with each other, besides the settings of one section.
 const TOPICS: [&str; 5] = [
     "rule.* label.*",
@@ -19,8 +22,13 @@ const TOPICS: [&str; 5] = [
 #[derive(Debug, Clone)]
 pub(super) struct Episode {
     pub steps: Vec<Step>,
+    /// The item that fails; empty if a whole server does.
+    item: String,
     /// Parts of it that may fail in the same way, the shortest first.
     guesses: Vec<Vec<Step>>,
+    /// The shrinker goes on at the position of the guess that it has accepted, so the largest
+    /// removal must stand there.
+    first_edit: usize,
 }
 
 #[derive(Clone)]
@@ -33,7 +41,24 @@ pub(super) struct Failure {
 
 impl From<Vec<Step>> for Episode {
     fn from(steps: Vec<Step>) -> Self {
-        Self { steps, guesses: Vec::new() }
+        Self { steps, item: String::new(), guesses: Vec::new(), first_edit: 0 }
+    }
+}
+
+impl Episode {
+    /// The sets of steps to try without, the largest first. Changes are bisected by their names,
+    /// because the few that matter tend to share a section, and not a time.
+    fn removals(&self) -> impl Iterator<Item = Vec<usize>> {
+        let steps = &self.steps;
+        // A failure that a fault shows still needs it.
+        let count = steps.len() - usize::from(steps.last().is_some_and(|it| it.fault.is_some()));
+        let is_own = |at: &usize| {
+            steps[*at].fault.is_some() || steps[*at].changes.iter().any(|it| it.item == self.item)
+        };
+        let (own, mut others): (Vec<_>, Vec<_>) = (0..count).partition(is_own);
+        others.sort_by_key(|at| steps[*at].changes.first().map(|it| &it.item));
+        let parts = |all: Vec<usize>| runs(all.len()).map(move |run| all[run].to_vec());
+        parts(others).take(64).chain(parts(own)).filter(|it| it.len() < steps.len())
     }
 }
 
@@ -43,7 +68,8 @@ impl Failure {
             trace.entries.truncate(explained.violation.entry + 1);
             trace.end = None;
         }
-        let episode = Episode { steps: trace.steps(), guesses: guesses(&trace, &explained) };
+        let (item, guesses) = (explained.violation.item.clone(), guesses(&trace, &explained));
+        let episode = Episode { item, guesses, ..trace.steps().into() };
         Self { episode, trace: trace.pruned(), explained }
     }
 
@@ -98,8 +124,13 @@ fn guesses(trace: &Trace, Explained { violation, cause }: &Explained) -> Vec<Vec
         let own = only(&|it| it.item == item);
         let others = only(&|it| fits(topic, &it.item) && !is_sibling(it));
         let is_setting = Family::of(item).is_some_and(Family::is_setting);
-        let near = if is_setting { only(&|it| fits(&section, &it.item)) } else { others };
-        let single = tail(if own.is_empty() { &sent } else { &own }, 1);
+        // A scheduler has its settings only once it has been added.
+        let owner = item.strip_prefix("option.").and_then(|it| it.split('.').next());
+        let is_owner = |it: &Change| owner.is_some() && it.item.strip_prefix("scheduler.") == owner;
+        let in_section = |it: &Change| fits(&section, &it.item) || is_owner(it);
+        let near = if is_setting { only(&in_section) } else { others };
+        let added = tail(&only(&is_owner), 1);
+        let single = [added, tail(if own.is_empty() { &sent } else { &own }, 1)].concat();
         vec![
             single,
             latest(&near, item),
@@ -111,10 +142,48 @@ fn guesses(trace: &Trace, Explained { violation, cause }: &Explained) -> Vec<Vec
     lists.dedup();
     // A member that has not led before loads its state just as a restarted one does.
     let fault = last.step.fault.map(|it| if it == Fault::Election { Fault::RestartPd } else { it });
-    let steps = |list: Vec<&Change>| {
-        list.into_iter().cloned().map(Step::from).chain(fault.map(Step::from)).collect()
+    // A start can damage the stored state, which only the next start shows.
+    let since_change = earlier.iter().rev().take_while(|it| !it.changed.contains_key(item));
+    let has_survived = violation.symptom == Symptom::Lost
+        && fault.is_some()
+        && since_change.filter_map(|it| it.step.fault).any(|it| hits(it, item));
+    let steps = |list: &[&Change], faults: usize| -> Vec<Step> {
+        let changes = list.iter().map(|it| Step::from((*it).clone()));
+        changes.chain(fault.into_iter().cycle().take(faults).map(Step::from)).collect()
     };
-    lists.into_iter().map(steps).collect()
+    let faults = 1..=1 + usize::from(has_survived);
+    let all = lists.iter().flat_map(|list| faults.clone().map(|count| steps(list, count)));
+    let all = all.chain(in_order(trace, item));
+    all.filter(|it| !it.is_empty() && it.len() < trace.entries.len()).collect()
+}
+
+/// Returns true if the fault concerns the server that has this item.
+fn hits(fault: Fault, item: &str) -> bool {
+    (fault == Fault::RestartStore) == (Server::of(item) == Server::Store)
+}
+
+/// The faults of an item's server in their places, among the changes of placement, and then among
+/// all changes of that server. A request that PD rejects can have an effect too.
+fn in_order(trace: &Trace, item: &str) -> Vec<Vec<Step>> {
+    let only = |keeps: &dyn Fn(&Change, &Reply) -> bool| -> Vec<Step> {
+        let step = |Entry { step, replies, .. }: &Entry| {
+            let own = step.changes.iter().zip(replies).filter(|it| keeps(it.0, it.1));
+            let fault = step.fault.filter(|it| hits(*it, item));
+            Step { changes: own.map(|it| it.0.clone()).collect(), fault }
+        };
+        trace.entries.iter().map(step).filter(|it| *it != Step::default()).collect()
+    };
+    let of_pd = only(&|it, _| Server::of(&it.item) == Server::Pd);
+    match Server::of(item) {
+        _ if item.is_empty() => Vec::new(),
+        Server::Pd if fits(PLACEMENT, item) => {
+            vec![only(&|it, _| fits(PLACEMENT, &it.item)), of_pd]
+        }
+        Server::Pd => vec![of_pd],
+        Server::Store => vec![only(&|it, reply| {
+            Server::of(&it.item) == Server::Store && (reply.is_ok() || reply.is_unclear())
+        })],
+    }
 }
 
 fn tail<'a>(all: &[&'a Change], count: usize) -> Vec<&'a Change> {
@@ -138,12 +207,19 @@ impl episode_search::Failure for Failure {
         &self.episode
     }
 
-    fn smaller(Episode { steps, guesses }: &Episode) -> Vec<Episode> {
-        // A failure that a fault shows still needs it.
-        let count = steps.len() - usize::from(steps.last().is_some_and(|it| it.fault.is_some()));
-        let shorter = runs(count).skip(1).take(64);
-        let shorter = shorter.map(|run| [&steps[..run.start], &steps[run.end..]].concat());
-        guesses.iter().cloned().chain(shorter).map(Episode::from).collect()
+    fn smaller(episode: &Episode) -> Vec<Episode> {
+        let Episode { steps, item, guesses, first_edit } = episode;
+        let of =
+            |steps, first_edit| Episode { item: item.clone(), first_edit, ..Episode::from(steps) };
+        let mut all: Vec<_> = (0..).zip(guesses).map(|(at, it)| of(it.clone(), at)).collect();
+        all.extend(episode.removals().map(|removed| {
+            let kept = steps.iter().enumerate().filter(|it| !removed.contains(&it.0));
+            of(kept.map(|it| it.1.clone()).collect(), *first_edit)
+        }));
+        if *first_edit < all.len() {
+            all.rotate_right(*first_edit);
+        }
+        all
     }
 
     fn is_like(&self, other: &Self) -> bool {
@@ -170,7 +246,8 @@ impl episode_search::Failure for Failure {
         Duration::from_secs(match self.explained.cause {
             _ if self.symptom() == Symptom::Race => 0,
             Some(_) => 20,
-            None => 120,
+            None if self.is_fatal() => 120,
+            None => NEW_SECONDS,
         })
     }
 }

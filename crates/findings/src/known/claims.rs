@@ -118,4 +118,5 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
         Search,
         Defaults("a change that races with a store's heartbeat"),
     ),
+    ("pd-resets-split-bucket", Search, Special("the split-bucket scheduler")),
 ];

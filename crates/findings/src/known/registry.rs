@@ -744,6 +744,16 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         matcher: TRACED,
         ..BLANK
     },
+    KnownBug {
+        name: "pd-resets-split-bucket",
+        meaning: "The settings of the split-bucket scheduler are lost at PD's second change of leader",
+        cause: "A leader that loads the scheduler overwrites its stored settings with null",
+        severity: WrongData,
+        affected: PD,
+        workaround: Some("Check its settings after each change of leader"),
+        matcher: TRACED,
+        ..BLANK
+    },
 ];
 
 /// Returns the cause of a registered bug. In a constant, an unknown name fails the build.

@@ -6,7 +6,7 @@ use maud::{Markup, html};
 
 pub fn html(interleavings: &Interleavings) -> Markup {
     html! { @for (episode, finding) in (1_usize..).zip(&interleavings.findings) {
-        h2 { (finding.number) ". " (finding.symptom) " (" (finding.severity.name()) ")" }
+        h2 { (finding.number) ". " (finding.symptom) " (" (finding.severity_name()) ")" }
         p { (finding.sentence) ". Violated: " (finding.guarantee) "." }
         @if let (Some(name), Some(cause)) = (&finding.known, &finding.cause) {
             p { "Known as " code { (name) } ". " (cause) "." }

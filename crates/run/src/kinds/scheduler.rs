@@ -135,7 +135,7 @@ impl Findings {
         let at_s = self.recording.now_ns() as f64 / 1e9;
         self.progress.line(&format!(
             "{at_s:.1} s  {}: {}{known}",
-            report.severity.name(),
+            report.severity_name(),
             report.symptom
         ));
     }

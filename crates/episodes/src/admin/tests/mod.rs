@@ -89,9 +89,41 @@ fn each_flaw_is_found_and_shrunk_and_the_search_goes_on() {
 }
 
 #[test]
+fn a_loss_that_needs_two_restarts_shrinks_without_bisection() {
+    let others =
+        || (0..40).map(|it| Step::from(Change::new("tikv.gc.ratio", 1.0 + f64::from(it) / 40.0)));
+    let mut steps = vec![Change::new("tikv.gc.batch-keys", 256).into()];
+    for _ in 0..2 {
+        steps.extend(others().chain([Fault::RestartStore.into()]));
+    }
+    let (mut bed, mut reports) = (StandIn::with(Some(Flaw::ForgetsLater)), Reports::default());
+    // The stand-in takes two virtual seconds for each new cluster.
+    let goal = Goal::Replay { episodes: vec![steps], shrink_for: Duration::from_secs(10) };
+    run(&goal, &mut bed, &mut reports);
+    assert_eq!(reports.0.iter().map(|it| it.sequence.len()).collect::<Vec<_>>(), [3]);
+}
+
+#[test]
+fn a_loss_that_needs_a_setting_of_another_section_shrinks_in_a_few_attempts() {
+    let others = (0..150).map(|it| Change::new("tikv.gc.ratio", 1.0 + f64::from(it) / 150.0));
+    let mut steps: Vec<Step> = others.map(Step::from).collect();
+    steps.insert(40, Change::new("tikv.gc.batch-keys", 256).into());
+    steps.insert(100, Change::new("tikv.size", "512MiB").into());
+    steps.insert(120, Change::new("pd.wait", "30s").into());
+    steps.push(Fault::RestartStore.into());
+    let (mut bed, mut reports) =
+        (StandIn::with(Some(Flaw::ForgetsWithAnother)), Reports::default());
+    let goal = Goal::Replay { episodes: vec![steps], shrink_for: Duration::from_hours(1) };
+    let totals = run(&goal, &mut bed, &mut reports);
+    assert_eq!(reports.0.iter().map(|it| it.sequence.len()).collect::<Vec<_>>(), [3]);
+    assert!(totals.episodes <= 30, "{} attempts", totals.episodes);
+}
+
+#[test]
 fn the_loss_of_a_concurrent_change_in_pd_is_only_a_note() {
     let (_, reports, _) = searched(Some(Flaw::LosesConcurrent));
     assert_eq!(reports.iter().map(|it| it.severity).collect::<Vec<_>>(), [Severity::Leak]);
+    assert_eq!(reports[0].severity_name(), "not guaranteed");
 }
 
 #[test]
@@ -144,6 +176,9 @@ fn each_known_bug_is_recognised_in_its_trace_from_real_servers_and_only_by_its_c
     let mut still_matched = recorded("pd-drops-unmatched-rule");
     still_matched.trace.entries.remove(2);
     assert_eq!(known(&still_matched), None);
+    let mut after_one_restart = recorded("pd-resets-split-bucket");
+    after_one_restart.trace.entries.remove(2);
+    assert_eq!(known(&after_one_restart), None);
     let mut hang = recorded("pool-resize-deadlock");
     assert_eq!(hang.trace.why_unfinished(), None);
     for change in hang.trace.entries.iter_mut().flat_map(|it| &mut it.step.changes) {
@@ -153,11 +188,24 @@ fn each_known_bug_is_recognised_in_its_trace_from_real_servers_and_only_by_its_c
 }
 
 #[test]
+fn a_witness_rule_is_known_only_if_pd_has_dropped_all_rules() {
+    let mut trace = recorded("pd-adds-witness-rule").trace;
+    let known = |trace: &Trace| -> Vec<_> {
+        let all = model::Model::of(trace).violations;
+        all.iter().map(|it| known::cause(trace, it).map(|cause| cause.bug)).collect()
+    };
+    assert_eq!(known(&trace), [Some("pd-drops-unmatched-rule"); 3]);
+    trace.first.insert("rule.pd.a".into(), json!({ "role": "learner", "count": 1 }));
+    assert_eq!(known(&trace), [None; 3]);
+}
+
+#[test]
 fn a_loss_or_an_outage_of_pd_is_known_only_with_the_change_that_causes_it() {
     for (file, bug, cause) in [
         ("pd-drops-evictions", "pd-drops-evictions", "eviction.2"),
         ("pd-drops-default-rule", "pd-drops-unmatched-rule", "rule.pd.default"),
         ("pd-drops-last-voter-rule", "pd-drops-unmatched-rule", "rule.pd.a"),
+        ("pd-drops-remaining-rules", "pd-drops-unmatched-rule", "rule.pd.default"),
     ] {
         let mut trace = recorded(file).trace;
         let known = |it: &Trace| -> Vec<_> {

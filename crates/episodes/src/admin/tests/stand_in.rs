@@ -12,6 +12,10 @@ use std::time::Duration;
 pub enum Flaw {
     Ignores,
     Forgets,
+    /// A restart of the store damages what it has stored, so the next one loses it.
+    ForgetsLater,
+    /// A restart loses the setting only if one of another section was changed.
+    ForgetsWithAnother,
     ForgetsRules,
     ChangesAnother,
     KeepsDefaultRule,
@@ -23,6 +27,8 @@ pub enum Flaw {
     /// These two show at PD's first fault after it has forgotten a store.
     ForgetsEvictions,
     FailsWithoutStore,
+    /// A fault of PD damages its stored evictions, unless a request comes before the next fault.
+    ForgetsEvictionsLater,
     /// These are no bugs.
     NeverEmptiesStores,
     DropsResponses,
@@ -42,6 +48,8 @@ pub struct StandIn {
     pub takes_orders: bool,
     pub stores: Option<Stores>,
     has_failed: bool,
+    /// What the last fault has damaged.
+    damaged: Value,
 }
 
 impl StandIn {
@@ -156,7 +164,7 @@ impl Bed for StandIn {
 
     fn renew(&mut self) -> Result<(), Trouble> {
         self.now += Duration::from_secs(2);
-        self.has_failed = false;
+        (self.has_failed, self.damaged) = (false, Value::Null);
         self.stores = self.stores.take().map(|_| Stores::default());
         self.state = json!({
             "pd": { "replication": { "max-replicas": 3 }, "wait": "1m0s", "on": "true" },
@@ -186,13 +194,30 @@ impl Bed for StandIn {
             stores.evicted.retain(|_, _| self.flaw != Some(Flaw::ForgetsEvictions));
             self.has_failed = self.flaw == Some(Flaw::FailsWithoutStore);
         }
+        if let Some(stores) = &mut self.stores
+            && self.flaw == Some(Flaw::ForgetsEvictionsLater)
+        {
+            let is_of_pd = matches!(fault, Some(Fault::RestartPd | Fault::Election));
+            let is_damaged = std::mem::replace(&mut self.damaged, is_of_pd.into()) == true;
+            stores.evicted.retain(|_, _| !(is_of_pd && is_damaged));
+        }
         match fault {
             _ if all.len() > 1 && self.has(Flaw::LosesConcurrent) => self.state["pd"] = before,
             Some(Fault::RestartStore) if self.is_triggered(Flaw::CannotRestart) => {
                 return (replies, Err(Trouble::Crash("invalid configuration".into())));
             }
-            Some(Fault::RestartStore) if self.has(Flaw::Forgets) => {
+            Some(Fault::RestartStore)
+                if self.has(Flaw::Forgets)
+                    || self.has(Flaw::ForgetsWithAnother)
+                        && self.state["tikv"]["size"] != "1GiB" =>
+            {
                 self.state["tikv"]["gc"]["batch-keys"] = 512.into();
+            }
+            Some(Fault::RestartStore) if self.has(Flaw::ForgetsLater) => {
+                let value = &mut self.state["tikv"]["gc"]["batch-keys"];
+                if std::mem::replace(&mut self.damaged, value.clone()) == *value {
+                    *value = 512.into();
+                }
             }
             Some(Fault::RestartPd) if self.has(Flaw::ForgetsRules) => {
                 self.state["rules"]

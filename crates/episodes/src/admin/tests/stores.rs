@@ -93,6 +93,13 @@ fn each_flaw_that_needs_a_removed_store_is_found() {
 }
 
 #[test]
+fn a_loss_that_needs_two_faults_in_a_row_is_found() {
+    let (_, reports) = searched(Some(Flaw::ForgetsEvictionsLater));
+    let found = reports.iter().find(|it| it.known.is_none()).expect("a finding");
+    assert_eq!((&*found.symptom, found.sequence.len()), ("lost change of evictions", 3));
+}
+
+#[test]
 fn a_store_that_keeps_its_replicas_leaves_a_replay_incomplete() {
     let steps = ["removed", "forgotten"].map(|it| Change::new("state.2", it).into());
     let goal = Goal::Replay { episodes: vec![steps.into()], shrink_for: Duration::ZERO };
