@@ -1,6 +1,7 @@
 //! The warnings of a search's runs. They change no verdict, so the ledger does not have them.
 
 use crate::plural::counted;
+use findings::Finding;
 use judge::Assessment;
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +11,7 @@ pub const EXAMPLES_MAX: usize = 3;
 /// Something suspicious that TiKV does not rule out.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Warning {
-    /// The part of the audit that gave it.
+    /// The part of the audit that gave it, or the name of a finding.
     pub name: String,
     pub sentence: String,
 }
@@ -45,7 +46,14 @@ impl Warning {
                 all.push(Self { name: name.into(), sentence: sentence.into() });
             }
         }
+        let loss = judged.details.findings.iter().find(|it| Self::is_one(it));
+        all.extend(loss.map(|it| Self { name: it.name.clone(), sentence: it.sentence.clone() }));
         all
+    }
+
+    /// Returns true for a finding that a search lists as a warning, and not as a bug.
+    pub(crate) fn is_one(finding: &Finding) -> bool {
+        finding.name == episodes::admin::UNPROMISED_LOSS
     }
 }
 
@@ -96,6 +104,17 @@ mod tests {
             ["a: region 1: late", "a: region 2: late", "b: slow"].map(String::from).into();
         let all: Vec<_> = Warning::all(&judged).iter().map(Warning::to_string).collect();
         assert_eq!(all, ["a: region 1: late", "b: slow"]);
+    }
+
+    #[test]
+    fn the_loss_of_a_concurrent_change_is_a_warning_and_no_bug() {
+        let mut judged = Assessment::of_nothing("");
+        let mut loss =
+            Finding::new(findings::Kind::Episode, episodes::admin::UNPROMISED_LOSS, "why");
+        loss.severity = findings::Severity::Leak;
+        judged.details.findings = vec![loss.clone()];
+        assert_eq!(Warning::all(&judged)[0].to_string(), "lost concurrent change: why");
+        assert_eq!(crate::ledger::tests::record(vec![loss]).bugs, []);
     }
 
     #[test]

@@ -82,9 +82,10 @@ impl FindingReport {
     /// The severity in words. The mildest finding of administration is a loss, and no leak.
     #[doc(hidden)]
     pub fn severity_name(&self) -> &'static str {
-        match self.severity {
-            Severity::Leak if !self.commands.is_empty() => "not guaranteed",
-            severity => severity.name(),
+        if self.symptom == crate::admin::UNPROMISED_LOSS {
+            "not guaranteed"
+        } else {
+            self.severity.name()
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The distinct bugs of one run.
 
+use crate::warnings::Warning;
 use findings::{Finding, Kind, Severity, Standing, Subject, standing};
 use judge::Assessment;
 use plan::Plan;
@@ -39,7 +40,7 @@ impl Found {
         (run, plan): (&RunDirectory, Option<&Plan>),
     ) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
-        for finding in independent(findings) {
+        for finding in independent(findings).into_iter().filter(|it| !Warning::is_one(it)) {
             let command = plan.map(|plan| replay(finding, run, plan)).unwrap_or_default();
             let found = Self { command, ..Self::of(finding, judged) };
             if !all.iter().any(|it| it.is_same_bug(&found)) {

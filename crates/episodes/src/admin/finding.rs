@@ -13,6 +13,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The name of the one finding that is no bug, because PD does not order concurrent changes.
+pub const UNPROMISED_LOSS: &str = "lost concurrent change";
+
 /// The episodes that failed in the same way, and the smallest of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -101,7 +104,7 @@ impl Explained {
             Symptom::Lost => format!("lost change of {item}"),
             Symptom::Unrequested => format!("unrequested change of {item}"),
             Symptom::Disagreement => format!("conflicting views of {item}"),
-            Symptom::Race => "lost concurrent change".into(),
+            Symptom::Race => UNPROMISED_LOSS.into(),
         }
     }
 

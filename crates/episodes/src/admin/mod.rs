@@ -25,7 +25,7 @@ mod values;
 
 pub use episode_format::admin::{Change, Family, Fault, Step};
 pub use execution::READY_WITHIN;
-pub use finding::AdminFinding;
+pub use finding::{AdminFinding, UNPROMISED_LOSS};
 pub use known::known_bugs;
 pub use orders::{NotGiven, Order, OrderedStores};
 pub use round::Round;
