@@ -38,4 +38,17 @@ mod tests {
         assert_eq!(rows[0].text(), "took 2.1 s; passed: census of 9\u{a0}replicas");
         assert_eq!(rows[1].text(), "repair: late");
     }
+
+    #[test]
+    fn a_run_of_episodes_shows_what_its_audit_did_not_test() {
+        let mut judged = judge::Assessment::of_nothing("");
+        judged.details.interleavings.get_or_insert_default();
+        judged.details.audit.get_or_insert_default().notes = vec!["eviction not tested".into()];
+        let form = crate::Form { width: 100, colour: false };
+        let text = crate::summary(&judged, &crate::RunContext::default(), form).join("\n");
+        assert!(
+            text.contains("episodes 0") && text.contains("audit    eviction not tested"),
+            "{text}"
+        );
+    }
 }

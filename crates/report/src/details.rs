@@ -18,7 +18,7 @@ const FAULTS_LISTED_MAX: usize = 1_000;
 /// Returns all lines, wrapped to the width of the form.
 pub fn lines(judged: &Assessment, form: Form) -> Vec<String> {
     let mut lines = vec![String::new()];
-    lines.push(operations(judged));
+    lines.extend(operations(judged));
     lines.extend(judged.faults().iter().take(FAULTS_LISTED_MAX).map(|it| fault(judged, it)));
     if let Some(more @ 1..) = judged.faults().len().checked_sub(FAULTS_LISTED_MAX) {
         lines.push(format!("and {more} more faults, in verdict.json"));
@@ -57,11 +57,12 @@ fn fitted(line: &str, form: Form) -> Vec<String> {
     lines.map(|(line, hanging)| format!("{indent}{hanging}{line}")).collect()
 }
 
-fn operations(judged: &Assessment) -> String {
+fn operations(judged: &Assessment) -> Option<String> {
     let kinds = judged.after_load().into_iter().map(|(kind, counts)| {
         format!("{kind} {} ok, {} fail, {} info", counts.ok, counts.fail, counts.info)
     });
-    format!("operations: {}", kinds.collect::<Vec<_>>().join("; "))
+    let kinds: Vec<_> = kinds.collect();
+    (!kinds.is_empty()).then(|| format!("operations: {}", kinds.join("; ")))
 }
 
 fn fault(judged: &Assessment, fault: &FaultJudged) -> String {

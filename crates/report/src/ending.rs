@@ -149,6 +149,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         );
         rows.extend(reasons(judged, "also"));
         rows.extend(context(judged).chain(interleavings::totals(episodes)));
+        rows.extend(judged.details.audit.iter().flat_map(crate::audit::rows));
         rows.extend(requests::rows(judged, extent));
         rows.extend(files(around));
         return rows;

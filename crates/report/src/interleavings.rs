@@ -30,7 +30,7 @@ pub(crate) fn headline(it: &Interleavings, judged: &judge::Assessment) -> Option
         }
         return is_valid.then(|| format!("no guarantee was violated in {episodes}"));
     }
-    let new = bugs(&details.findings).filter(|it| it.known.is_none()).count() as u64;
+    let new = bugs(&details.findings).filter(|it| it.is_new_failure()).count() as u64;
     let known = counted(known_names(&details.findings).len() as u64, "known bug");
     Some(match (&of_episodes[..], new, standing(&details.findings)) {
         ([only], _, Standing::Known) => format!("{}, a known bug", only.name),
@@ -146,4 +146,22 @@ pub(crate) fn totals(it: &Interleavings) -> Vec<EndingRow> {
             .then(|| EndingRow::prose("untested", totals.untested.join(", "))),
     );
     rows
+}
+
+#[cfg(test)]
+mod tests {
+    use findings::{Finding, Kind, Severity};
+
+    #[test]
+    fn a_note_is_not_counted_as_a_new_finding() {
+        let mut judged = judge::Assessment::of_nothing("");
+        judged.details.interleavings.get_or_insert_default();
+        let finding = |name| Finding::new(Kind::Episode, name, "");
+        let (mut known, mut note) = (finding("lost change"), finding("lost concurrent change"));
+        (known.known, note.severity) = (Some("pd-drops-evictions".into()), Severity::Leak);
+        judged.details.findings = vec![known, note];
+        assert_eq!(crate::headline_of(&judged), "1 known bug in 0 episodes, and nothing new");
+        judged.details.findings.push(finding("ignored change"));
+        assert_eq!(crate::headline_of(&judged), "1 new finding and 1 known bug in 0 episodes");
+    }
 }

@@ -115,6 +115,7 @@ pub fn verdict_lines(judged: &Assessment) -> Vec<String> {
         (Unknown, None) => "the check was inconclusive".into(),
         (Valid, Some(parts)) => format!("{parts}, each checked separately, {total}"),
         (Valid, None) if judged.checked().transactions.is_some() => headline_of(judged),
+        (Valid, None) if judged.details.interleavings.is_some() => headline_of(judged),
         (Valid, None) => {
             let counts = judged.key_counts().before.and(judged.key_counts().after);
             let counted = counts.map_or("", |_| ", and every key is accounted for");

@@ -33,6 +33,7 @@ pub const ADMIN: Kind = Kind {
     is_destructive: true,
     not_simulated: Some(NEEDS_BINARIES),
     run_name: Some("admin"),
+    uses_keys: false,
     adopt: |plan| *plan = plan.with_admin_episodes(Vec::new()),
     check,
     settings: |_| [SETTINGS, FRUGAL].concat(),

@@ -26,6 +26,7 @@ pub const SCHEDULE: Kind = Kind {
     run_name: None,
     has_clients_per_region: false,
     prefers_direct_client: false,
+    uses_keys: true,
     adopt: |_| (),
     check: |_| Ok(()),
     settings: |_| Vec::new(),

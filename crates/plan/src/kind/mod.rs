@@ -79,6 +79,8 @@ pub struct Kind {
     /// True if each region has keys and clients of its own.
     pub(crate) has_clients_per_region: bool,
     pub(crate) prefers_direct_client: bool,
+    /// False if it reads and writes no keys, and so tests no client.
+    pub(crate) uses_keys: bool,
     /// Makes a drawn plan one of this kind.
     pub(crate) adopt: fn(&mut Plan),
     /// Says why a plan does not fit it.

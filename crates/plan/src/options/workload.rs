@@ -69,7 +69,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
         default: |plan| Some(json!(client(plan))),
         ..field!("--client", config.workload.client, |it, plan| {
             let is_library = plan.config.workload.client != ClientName::Command;
-            it.goal(plan, Evidence::Traffic).only_if(is_library)
+            it.goal(plan, Evidence::Traffic).only_if(is_library && plan.kind().uses_keys)
         })
     },
     Declaration {

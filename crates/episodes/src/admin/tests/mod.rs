@@ -25,7 +25,11 @@ impl Observer for Reports {
 
 fn searched(flaw: Option<Flaw>) -> (Totals, Vec<FindingReport>, StandIn) {
     let (mut bed, mut reports) = (StandIn::with(flaw), Reports::default());
-    let time = Duration::from_secs(if flaw == Some(Flaw::Hangs) { 400 } else { 150 });
+    let time = Duration::from_secs(if matches!(flaw, Some(Flaw::Hangs | Flaw::HangsOnce)) {
+        400
+    } else {
+        150
+    });
     (run(&Goal::Search { seed: 1, time }, &mut bed, &mut reports), reports.0, bed)
 }
 
@@ -48,9 +52,17 @@ fn no_episode_counts_if_every_change_is_rejected() {
 }
 
 #[test]
-fn a_search_in_which_only_pd_accepts_changes_does_not_pass() {
-    let why = searched(Some(Flaw::StoreRejectsAll)).0.stopped_by.expect("a gap");
-    assert!(why.contains("the store accepted no change"), "{why}");
+fn a_search_in_which_only_one_server_accepts_changes_does_not_pass() {
+    for (flaw, server) in [(Flaw::StoreRejectsAll, "the store"), (Flaw::PdRejectsAll, "PD")] {
+        let why = searched(Some(flaw)).0.stopped_by.expect("a gap");
+        assert!(why.contains(&format!("{server} accepted no change")), "{why}");
+    }
+}
+
+#[test]
+fn a_silence_that_does_not_recur_is_no_finding() {
+    let (totals, reports, _) = searched(Some(Flaw::HangsOnce));
+    assert_eq!((reports, totals.abandoned, totals.stopped_by), (Vec::new(), 1, None));
 }
 
 #[test]
@@ -79,7 +91,9 @@ fn each_flaw_is_found_and_shrunk_and_the_search_goes_on() {
         (Flaw::CannotRestart, "server crash", 2),
         (Flaw::Hangs, "unresponsive server", 1),
     ] {
-        let (totals, reports, _) = searched(Some(flaw));
+        let (totals, mut reports, _) = searched(Some(flaw));
+        // A restart of PD also loses the rules that are written during it, which is only a note.
+        reports.retain(|it| flaw != Flaw::ForgetsRules || it.symptom != UNPROMISED_LOSS);
         let found: Vec<_> = reports.iter().map(|it| (&*it.symptom, it.sequence.len())).collect();
         assert_eq!((found, totals.stopped_by), (vec![(symptom, steps)], None), "{flaw:?}");
         assert_eq!(reports[0].known, None);

@@ -35,6 +35,9 @@ pub enum Flaw {
     GarblesRules,
     RejectsAll,
     StoreRejectsAll,
+    PdRejectsAll,
+    /// Only the first cluster that is triggered hangs, as on a starved machine.
+    HangsOnce,
 }
 
 #[derive(Default)]
@@ -105,6 +108,7 @@ impl StandIn {
             ("GET", "schedulers") => json!(["balance-region-scheduler"]),
             _ if self.has(Flaw::RejectsAll) => return None,
             _ if self.has(Flaw::StoreRejectsAll) && *server == Server::Store => return None,
+            _ if self.has(Flaw::PdRejectsAll) && *server == Server::Pd => return None,
             ("POST", "config") => self.set(name, &body)?,
             ("POST", "schedulers" | "store/11/label" | "store/12/label") if self.takes_orders => {
                 self.state["evicts"] = (path == "schedulers").into();
@@ -140,7 +144,9 @@ impl Servers for StandIn {
         self.bodies.extend(request.body.clone());
         let is_dropped = request.body.is_some() && self.bodies.len().is_multiple_of(50);
         match self.respond(request) {
-            _ if self.is_triggered(Flaw::Hangs) => Reply::default(),
+            _ if self.is_triggered(Flaw::Hangs) || self.is_triggered(Flaw::HangsOnce) => {
+                Reply::default()
+            }
             _ if self.has_failed => Reply { status: 500, text: "not bootstrapped".into() },
             _ if self.has(Flaw::DropsResponses) && is_dropped => Reply::default(),
             Some(page) => Reply { status: 200, text: page.to_string() },
@@ -164,6 +170,8 @@ impl Bed for StandIn {
 
     fn renew(&mut self) -> Result<(), Trouble> {
         self.now += Duration::from_secs(2);
+        self.flaw =
+            self.flaw.filter(|_| self.state.is_null() || !self.is_triggered(Flaw::HangsOnce));
         (self.has_failed, self.damaged) = (false, Value::Null);
         self.stores = self.stores.take().map(|_| Stores::default());
         self.state = json!({
