@@ -109,6 +109,17 @@ fn a_run_whose_lie_or_read_mode_never_took_effect_is_unknown() {
 }
 
 #[test]
+#[ignore = "long: simulates clusters"]
+fn historical_reads_that_no_follower_served_leave_a_run_unknown() {
+    for (age, expected) in [("1ms", 2), ("1s", 0)] {
+        let flags = format!("--workload bank --read-staleness {age}");
+        let (code, output) = Place::new().run(&format!("simulate {SMALL} --time 8 {flags}"));
+        assert_eq!(code, Some(expected), "{output}");
+        assert!(output.contains("--read-staleness"), "{output}");
+    }
+}
+
+#[test]
 #[ignore = "long: starts a cluster"]
 fn the_proxy_serves_clients_of_api_v2() {
     Place::new().catches("test --lie stale-read --api-version 2 --nemesis none --workload register --stores 3 --rate 100");

@@ -53,6 +53,17 @@ fn a_replay_adds_the_earlier_round_and_its_archive_keeps_it() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
+fn a_round_with_wrong_data_leaves_no_cluster_to_the_next() {
+    let place = after(1);
+    let client = fs::read_to_string(place.at("client")).expect("a script");
+    let client = client.replace(r#"grep -qs r/1/ "$seen" && lie='/r\/9"#, r"lie='/r\/1");
+    fs::write(place.at("client"), client).expect("written");
+    let (_, said) = place.run("replay run/plan.json --client-command ./client");
+    assert!(said.contains("a round left its cluster broken"), "{said}");
+}
+
+#[test]
 fn a_damaged_earlier_round_is_named_before_anything_runs() {
     let place = after(2);
     fs::write(place.at("run/rounds/0002/plan.json"), "{").expect("written");

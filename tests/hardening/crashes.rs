@@ -79,6 +79,16 @@ mkdir -p "$data/region-meta"; $serve "$@""#;
 
 #[test]
 #[ignore = "long: runs real clusters"]
+fn gc_that_removes_no_version_leaves_a_run_unknown() {
+    let place = Place::new();
+    let flags = format!("{} --workload bank --gc --nemesis none --time 4", place.programs());
+    let (code, output) = place.run(&format!("test {flags} {SMALL}"));
+    assert_eq!(code, Some(2), "{output}");
+    assert_prints(&output, &["--gc (versions removed) never took effect"]);
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
 fn the_record_of_a_store_decides_between_crash_divergence_and_machine_trouble() {
     for (message, wanted, headline) in [
         ("to_commit 9 is out of range", 3, "CRASHED store-"),

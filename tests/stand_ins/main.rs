@@ -61,6 +61,7 @@ const TIKV_KEYS: &[&str] = &[
     "raftstore.store-pool-size",
     "raftstore.max-peer-down-duration",
     "cdc.min-ts-interval",
+    "gc.enable-compaction-filter",
     "gc.ratio-threshold",
     "coprocessor.region-split-size",
     "coprocessor.region-max-size",

@@ -109,6 +109,17 @@ fn the_first_hour_has_every_kind_of_search() {
 }
 
 #[test]
+fn ten_errors_in_a_row_end_the_run() {
+    for (errors, goes_on) in [(9, true), (10, false)] {
+        let error = |it| row(&format!("probe-{it}"), StepReason::Matrix, RunOutcome::Crash, None);
+        let mut nightly = Nightly::new(15, 1);
+        let mut rows = nightly.run(1, &[]).rows[..1].to_vec();
+        rows.extend((0..errors).map(error));
+        assert_eq!(nightly.run(1, &rows).rows.len() > rows.len(), goes_on, "{errors}");
+    }
+}
+
+#[test]
 fn probes_get_a_limit_that_is_too_short_for_a_round() {
     let rows = Nightly::new(1, 1).run(1, &[]).rows;
     assert_eq!(

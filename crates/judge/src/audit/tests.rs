@@ -81,6 +81,19 @@ fn a_stray_replica_proves_nothing_under_long_timers_starvation_or_a_crash() {
 }
 
 #[test]
+fn pd_may_have_outdated_regions_if_they_hibernate_under_long_timers() {
+    let timing = &liveness().events[1]["value"]["setup"]["timing"];
+    let timers = json!({ "timing": timing, "stale-peer-ms": 7_200_000 });
+    let mut timers: super::Timers = serde_json::from_value(timers).expect("timers");
+    for (wake_ms, is_guaranteed) in [(0, true), (13_000, false)] {
+        timers.timing.wake_ms = wake_ms;
+        for flaw in [super::Flaw::WrongReplica, super::Flaw::Hole] {
+            assert_eq!(timers.limit(flaw).is_guaranteed, is_guaranteed, "{flaw:?}");
+        }
+    }
+}
+
+#[test]
 fn a_search_of_administration_owes_every_order_and_fails_if_pd_ignores_one() {
     let mut totals = episodes::Totals::default();
     totals.episodes += 1;

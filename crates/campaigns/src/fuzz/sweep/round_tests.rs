@@ -83,6 +83,9 @@ fn a_few_rounds_have_churn_a_long_outage_and_kills_of_lagging_stores() {
     assert_eq!(count(|it| it.name == CHURN), 4);
     assert_eq!(count(|it| it.length_ms == LONG_OUTAGE_MS), 1);
     assert!(plans.iter().all(Plan::affects_pd));
+    assert!(
+        plans.windows(2).all(|it| it[0].is_administered_round() != it[1].is_administered_round())
+    );
     let kills_during = |plan: &Plan, is_cause: fn(&nemesis::Fault) -> bool| {
         let faults = plan.faults();
         let mut kills = faults.iter().filter(|it| it.fault.action == Verb::Kill && it.overlaps);

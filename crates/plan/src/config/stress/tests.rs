@@ -75,6 +75,16 @@ fn a_run_with_gc_always_compacts_and_has_no_consistency_check() {
     let mut bank = config(0, &[]);
     (bank.workload.name, bank.workload.keys) = (WorkloadName::Bank, 10);
     assert!(is_checked(&bank));
+    for operation in ["put-ttl", "delete-range"] {
+        let mut workload = Config::default().workload;
+        assert!(crate::replicas_stay_identical(&workload));
+        let weights = serde_json::json!({ "get": 1, "put": 1, operation: 1 });
+        workload.operations = Some(serde_json::from_value(weights).expect("weights"));
+        assert!(!crate::replicas_stay_identical(&workload), "{operation}");
+    }
+    let mut idle = Plan::draw(bank.clone()).expect("a plan");
+    idle.liveness.idle_regions = 10;
+    assert!(matches!(idle.started().target, TargetConfig::Binaries(it) if !it.consistency_check));
     bank.workload.transactions.gc = true;
     assert!(!is_checked(&bank));
     for seed in 0..20 {

@@ -156,8 +156,41 @@ fn unmet(order: Order, stores: OrderedStores, regions: &[PdRegion]) -> Option<St
 
 #[cfg(test)]
 mod tests {
-    use super::{super::fixtures::region, *};
+    use super::{
+        super::fixtures::{fixed_pd, region, region_page},
+        *,
+    };
     use client::pd_http::PeerRole;
+    use serde_json::json;
+
+    #[tokio::test]
+    async fn an_unmet_order_counts_against_pd_only_if_it_has_no_reason_to_wait() {
+        let store = |state: &str, is_busy: bool| {
+            let store = json!({ "id": 1, "state_name": state });
+            json!({ "stores": [{ "store": store, "status": { "is_busy": is_busy } }] })
+        };
+        let regions = |region| json!({ "regions": [region] });
+        for (request, page, has_own_settings, flaw) in [
+            ("GET regions", regions(region_page(&[2])), false, None),
+            ("GET operators", json!([]), false, Some(Flaw::IgnoredOrder)),
+            ("GET operators", json!([]), true, Some(Flaw::IdlePd)),
+            ("GET operators", json!(["move-peer"]), false, Some(Flaw::IdlePd)),
+            ("GET regions", regions(json!({ "id": 7 })), false, Some(Flaw::IdlePd)),
+            ("GET schedulers", json!(null), false, Some(Flaw::IdlePd)),
+            ("GET stores", store("Down", false), false, Some(Flaw::IdlePd)),
+            ("GET stores", store("Up", true), false, Some(Flaw::IdlePd)),
+        ] {
+            let mut responses = json!({
+                "GET regions": regions(region_page(&[1])), "GET schedulers": ["label-scheduler"],
+                "GET operators": [], "GET stores": store("Up", false),
+            });
+            responses[request] = page.clone();
+            let (pd, stores) = (&fixed_pd(responses).await, OrderedStores { home: 2, other: 1 });
+            let mut awaited = Awaited { pd, order: Order::VoterRule, stores, has_own_settings };
+            let found = awaited.look().await.expect("PD responds").found;
+            assert_eq!(found.first().map(|it| it.flaw), flaw, "{request}: {page}");
+        }
+    }
 
     #[test]
     fn an_order_is_met_by_its_own_placement_but_not_by_the_one_before_or_without_a_leader() {

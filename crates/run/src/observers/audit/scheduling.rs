@@ -167,3 +167,55 @@ fn awaiting(count: usize, sentence: Option<String>) -> Look {
     let found = |sentence| Discrepancy { flaw: Flaw::IdlePd, region: None, store: None, sentence };
     Look { count, found: Vec::from_iter(sentence.map(found)) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{
+        super::fixtures::{fixed_pd, region_page},
+        *,
+    };
+    use serde_json::json;
+
+    /// A PD that lists three voters. Afterwards it shows the region on these stores.
+    async fn pd(accepts: bool, stores: &[u64]) -> PdHttp {
+        let mut responses = json!({
+            "GET regions": { "regions": [region_page(&[1, 2, 3])] },
+            "GET config/replicate": { "max-replicas": 3 },
+            "GET region/id/7": region_page(stores),
+        });
+        if accepts {
+            responses["POST operators"] = "ok".into();
+            responses["POST schedulers"] = "ok".into();
+        }
+        fixed_pd(responses).await
+    }
+
+    /// Returns what is left after the exercise has sent its request.
+    async fn left(mut exercise: impl Exercise) -> String {
+        assert_eq!(exercise.look().await.expect("PD responds").found.len(), 1);
+        let found = exercise.look().await.expect("PD responds").found;
+        found.into_iter().map(|it| it.sentence).collect()
+    }
+
+    #[tokio::test]
+    async fn a_repair_ends_only_when_pd_has_replaced_the_replica() {
+        for (accepts, stores, expected) in [
+            (true, &[1, 3, 4][..], ""),
+            (true, &[1, 2, 3], "PD does not remove peer 102 of region 7"),
+            (true, &[1, 3], "PD does not replace a removed replica: region 7 has 2 of 3 voters"),
+            (false, &[1, 2, 3], "PD rejects the request: no"),
+        ] {
+            assert_eq!(left(Repair::new(&pd(accepts, stores).await, 0)).await, expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn an_eviction_does_not_end_while_the_store_leads() {
+        for (accepts, expected) in [
+            (true, "store-1 is evicted, but leads 1 of the regions"),
+            (false, "PD rejects the request: no"),
+        ] {
+            assert_eq!(left(Eviction::new(&pd(accepts, &[1, 2, 3]).await)).await, expected);
+        }
+    }
+}

@@ -20,6 +20,7 @@ use futures::{
 };
 use judge::audit::{Discrepancy, Flaw};
 use nemesis::awake::Instant;
+use plan::config::WorkloadConfig;
 use script::TransactionOption::{AsyncCommit, OnePc};
 use std::time::Duration;
 
@@ -115,13 +116,8 @@ impl<'a> Watermark<'a> {
                 ));
             }
         }
-        // That bug leaves no sign if GC has removed the record, or safe-ts had already passed it.
-        let always = &stage.plan.config.workload.transactions;
         let drawn = transaction_features::options(stage.plan, &stage.cluster.builds());
-        let is_two_phase = !(always.async_commit || always.one_pc)
-            && [AsyncCommit, OnePc].iter().all(|it| !drawn.contains(it));
-        let is_ruled_out = is_two_phase && !keys.is_empty();
-        let flaw = if is_ruled_out { Flaw::StoppedReplica } else { Flaw::LaggingStore };
+        let flaw = of_untraced_lock(&stage.plan.config.workload, &drawn, keys.len());
         Ok((flaw, "whose leader tracks a lock that is gone"))
     }
 }
@@ -130,6 +126,15 @@ impl Polled for Watermark<'_> {
     fn look(&mut self) -> BoxFuture<'_, Result<Look, Failure>> {
         self.read().boxed()
     }
+}
+
+/// `overlapped-rollback` leaves no sign if GC has removed the record, or safe-ts had already passed
+/// it. So it is ruled out only if this round wrote keys in the region, all with two-phase commits.
+fn of_untraced_lock(workload: &WorkloadConfig, drawn: &script::Options, keys: usize) -> Flaw {
+    let always = &workload.transactions;
+    let is_two_phase = !(always.async_commit || always.one_pc)
+        && [AsyncCommit, OnePc].iter().all(|it| !drawn.contains(it));
+    if is_two_phase && keys > 0 { Flaw::StoppedReplica } else { Flaw::LaggingStore }
 }
 
 /// Returns true if a key was committed exactly at the start of the lock that stops safe-ts. TiKV
@@ -142,6 +147,17 @@ fn hides_rollback(records: &MvccInfo, safe_ts: u64) -> bool {
 mod tests {
     use super::*;
     use client::direct::mvcc::MvccWrite;
+
+    #[test]
+    fn an_untraced_lock_is_a_failure_only_if_the_known_bug_is_ruled_out() {
+        let (mut workload, none) =
+            (plan::config::Config::default().workload, script::Options::new());
+        assert_eq!(of_untraced_lock(&workload, &none, 1), Flaw::StoppedReplica);
+        assert_eq!(of_untraced_lock(&workload, &none, 0), Flaw::LaggingStore);
+        assert_eq!(of_untraced_lock(&workload, &[OnePc].into(), 1), Flaw::LaggingStore);
+        workload.transactions.async_commit = true;
+        assert_eq!(of_untraced_lock(&workload, &none, 1), Flaw::LaggingStore);
+    }
 
     #[test]
     fn only_a_commit_at_the_stopped_timestamp_explains_it() {
