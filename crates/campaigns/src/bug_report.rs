@@ -104,7 +104,7 @@ fn steps(file: &str, plan: &Plan, rate: &[String]) -> String {
     };
     block.push(format!("jepsen-tikv replay {file} --times 10{target}"));
     let advice = if rate.is_empty() {
-        " It failed in its only run. Run `replay --times` and `shrink` on the run directory to add the failure rate and a smaller plan here."
+        " How often it fails was not measured. Run `replay --times` and `shrink` on the run directory to add the failure rate and a smaller plan here."
     } else {
         ""
     };

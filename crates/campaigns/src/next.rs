@@ -49,7 +49,8 @@ impl Next {
         }) && let Some((key, to_ns)) = it.key.as_ref().zip(it.at_ns)
         {
             // The older value may have been written long before the rest of the example.
-            let recent = it.example.iter().rev().take(2).map(|it| it.invoke_ns);
+            let recent = it.example.iter().skip((it.example.len() > 2).into());
+            let recent = recent.map(|it| it.invoke_ns);
             let from_ms =
                 recent.chain(it.trigger().map(|it| it.at_ns)).fold(to_ns, u64::min) / 1_000_000;
             let [from, to] =

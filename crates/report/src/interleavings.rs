@@ -5,7 +5,7 @@ use crate::{
     figures::{count, counted},
     frame::{EndingRow, MARK, wrapped},
 };
-use episodes::{FindingReport, Severity};
+use episodes::{FindingReport, SequenceRow, Severity};
 use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
 use judge::interleavings::Interleavings;
 use plan::Plan;
@@ -89,7 +89,11 @@ pub(crate) fn details(finding: &FindingReport, room: usize) -> Vec<EndingRow> {
         None => EndingRow::prose("keys", regions(finding)),
     });
     let width = finding.sequence.iter().map(|row| row.client.len()).max().unwrap_or_default();
-    for (number, row) in (1..).zip(finding.sequence.iter().take(ROWS_MAX)) {
+    let mut last = 0;
+    let is_shown = |it: &(usize, &SequenceRow)| it.0 <= ROWS_MAX || it.1.is_marked;
+    for (number, row) in (1..).zip(&finding.sequence).filter(is_shown) {
+        rows.extend((number > last + 1).then(|| EndingRow::drawn("…")));
+        last = number;
         let head = format!(
             "{number:>2} {:<width$} {} ",
             row.client,
@@ -101,7 +105,9 @@ pub(crate) fn details(finding: &FindingReport, room: usize) -> Vec<EndingRow> {
         rows.extend(heads.zip(lines).map(|(head, line)| EndingRow::drawn(head + &line)));
     }
     if finding.sequence.len() > ROWS_MAX {
-        rows.push(EndingRow::prose("", "and more, in the report; jepsen-tikv shrink shortens it"));
+        let all = count(finding.sequence.len() as u64);
+        let text = format!("report.html has all {all} steps; jepsen-tikv shrink makes them fewer");
+        rows.push(EndingRow::prose("", text));
     }
     let labels = std::iter::once("mvcc").chain(std::iter::repeat(""));
     let records = labels.zip(&finding.records);
@@ -137,6 +143,9 @@ pub(crate) fn totals(it: &Interleavings) -> Vec<EndingRow> {
             counted(totals.situations, "situation")
         );
     }
+    if let Some(why) = totals.abandoned_because.as_ref().filter(|_| totals.abandoned > 0) {
+        text = format!("{text}; {} more abandoned: {why}", count(totals.abandoned));
+    }
     let mut rows = vec![EndingRow::prose("episodes", text)];
     let events: Vec<String> =
         totals.events.iter().map(|(name, times)| format!("{name} {}", count(*times))).collect();
@@ -151,6 +160,28 @@ pub(crate) fn totals(it: &Interleavings) -> Vec<EndingRow> {
 #[cfg(test)]
 mod tests {
     use findings::{Finding, Kind, Severity};
+
+    #[test]
+    fn a_long_sequence_is_cut_but_keeps_its_marked_step() {
+        let step = |is_marked| {
+            let step = serde_json::json!({ "changes": [{ "item": "pd.a", "value": 2 }] });
+            let changed = if is_marked { 3 } else { 2 };
+            serde_json::json!({
+                "step": step, "replies": [{ "status": 200 }],
+                "read": ["pd"], "changed": { "pd.a": changed }
+            })
+        };
+        let entries: Vec<_> = (1..=50).map(|number| step(number == 50)).collect();
+        let trace = serde_json::json!({ "first": {}, "entries": entries });
+        let trace: episodes::admin::Trace = serde_json::from_value(trace).expect("a trace");
+        let reports = trace.reports().expect("well formed").1;
+        let lines = crate::finding_lines(&reports[0], crate::Form { width: 100, colour: false });
+        let has = |text| lines.iter().any(|it| it.contains(text));
+        assert!(
+            has("40 C1") && !has("41 C1") && has("50 C1 ✗") && has("all 50 steps"),
+            "{lines:?}"
+        );
+    }
 
     #[test]
     fn a_note_is_not_counted_as_a_new_finding() {

@@ -58,7 +58,11 @@ impl Session<'_> {
             }
             let look = self.look();
             looks.push_back(look);
-            let in_force = self.in_force.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            let mut in_force = self.in_force.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            // Episodes inject their own faults, of which the nemesis knows nothing.
+            if in_force.is_empty() && !self.stage.plan.kind().runs_workload() {
+                in_force.push("episodes".into());
+            }
             let pace = look.since(&looks[0]);
             self.progress.update(elapsed, look.succeeded, pace, &in_force);
             let over = time.is_some_and(|time| elapsed >= time);

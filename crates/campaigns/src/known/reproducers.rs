@@ -48,6 +48,7 @@ const PLANS: &[(&str, &str)] = plans![
     "pd-drops-unmatched-rule",
     "pd-power-failure",
     "pd-resets-split-bucket",
+    "pd-stale-controller-config",
     "pd-stale-default-rule",
     "pd-zero-interval-panic",
     "pool-resize-deadlock",

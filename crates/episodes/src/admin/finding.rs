@@ -66,11 +66,11 @@ impl Trace {
         }
     }
 
-    /// The first violation of each signature, and the one that ended the episode.
+    /// The first violation of each signature.
     pub(super) fn explained(&self) -> impl Iterator<Item = Explained> {
         let mut seen = BTreeSet::new();
         let all = Model::of(self).violations.into_iter().map(|it| Explained::new(self, it));
-        all.filter(move |it| seen.insert((it.signature(), it.violation.item.is_empty())))
+        all.filter(move |it| seen.insert(it.signature()))
     }
 }
 
@@ -81,6 +81,8 @@ impl Explained {
 
     pub fn signature(&self) -> String {
         match (self.cause, self.violation.symptom) {
+            // A crash must not hide behind a milder form of its bug.
+            (Some(cause), Symptom::Crash | Symptom::Silence) => format!("{} (fatal)", cause.bug),
             (Some(cause), _) => cause.bug.into(),
             (_, Symptom::Crash) => self.violation.seen.to_string().replace(char::is_numeric, ""),
             _ => self.name(),
@@ -132,7 +134,8 @@ impl Explained {
         let mut sequence: Vec<_> = entries().flat_map(rows).collect();
         sequence.last_mut().into_iter().for_each(|it| it.is_marked = true);
         let pages = [&**item].into_iter().chain(fact.map(|it| it.object));
-        let reads = pages.filter_map(Request::reading).map(|it| it.curl());
+        let read = |it| Some([format!("# Look for {it}."), Request::reading(it)?.curl()]);
+        let reads = pages.filter_map(read).flatten();
         FindingReport {
             number: 0,
             severity,
@@ -179,12 +182,8 @@ pub(super) fn rows(Entry { step, replies, .. }: &Entry) -> Vec<SequenceRow> {
             Value::Null => format!("delete {}", change.item),
             value => format!("set {} = {value}", change.item),
         };
-        let response = match reply.status {
-            0 => "no response".into(),
-            200 => "ok".into(),
-            status => format!("{status} {:?}", reply.text),
-        };
-        row(format!("C{client}"), request, response, if step.is_race() { "concurrent" } else { "" })
+        let remark = if step.is_race() { "concurrent" } else { "" };
+        row(format!("C{client}"), request, reply.to_string(), remark)
     });
     let fault =
         step.fault.map(|it| row(String::new(), String::new(), String::new(), described(it)));

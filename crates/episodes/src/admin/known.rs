@@ -96,6 +96,14 @@ const CAUSES: &[Cause] = &[
         },
     },
     Cause {
+        bug: "pd-stale-controller-config",
+        symptoms: &[Symptom::Ignored],
+        items: "pd.controller.*",
+        holds: |Case { violation, entries, .. }| {
+            entries.last().is_some_and(|it| !it.changed.contains_key(&violation.item))
+        },
+    },
+    Cause {
         bug: "online-duration-truncated",
         symptoms: &[Symptom::Ignored, Symptom::Lost],
         items: "tikv.*",

@@ -13,6 +13,7 @@ use super::{
 use crate::{Observer, Totals, Trouble};
 use episode_search::{Bench, Failure as _, Failures, Findings, Group};
 use std::{
+    cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
@@ -21,6 +22,8 @@ use std::{
 const OVERTIME: Duration = Duration::from_mins(1);
 /// A shorter search would spend too much of its time on the orders.
 pub const ORDERS_FROM: Duration = Duration::from_mins(2);
+/// More untested settings than this are only counted.
+const NAMED_MAX: usize = 3;
 const STORE_RESTARTS: &str = "store restarts";
 const PD_RESTARTS: &str = "PD restarts";
 const ELECTIONS: &str = "PD elections";
@@ -52,10 +55,7 @@ pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Total
         Findings::on(Runner { bed, observer, totals, untested, culprits, wanted, deadline });
     let result = match goal {
         Goal::Search { seed, time } => search(&mut findings, *seed, *time),
-        Goal::Replay { episodes, shrink_for } => {
-            let episodes: Vec<_> = episodes.iter().cloned().map(Episode::from).collect();
-            findings.replay(&episodes, *shrink_for)
-        }
+        Goal::Replay { episodes, shrink_for } => replay(&mut findings, episodes, *shrink_for),
     };
     let Runner { bed, totals, untested, .. } = findings.finish();
     Totals {
@@ -64,6 +64,24 @@ pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Total
         untested: untested.into_iter().collect(),
         ..totals
     }
+}
+
+/// A finding's plan ends with its failure, so only that one is shrunk, and not those on the way.
+fn replay(
+    findings: &mut Findings<Runner<'_>>,
+    episodes: &[Vec<Step>],
+    shrink_for: Duration,
+) -> Result<(), Trouble> {
+    let mut wanted = BTreeSet::new();
+    for steps in episodes {
+        let mut failures = findings.bench.replay(&steps.clone().into())?;
+        failures.sort_by_key(|it| Reverse(it.episode.steps.len()));
+        let last = failures.chunk_by(|a, b| a.episode.steps.len() == b.episode.steps.len()).next();
+        wanted.extend(last.into_iter().flatten().map(|it| it.explained.signature()));
+        findings.add(failures, false)?;
+    }
+    let time = Some(shrink_for).filter(|it| !it.is_zero());
+    findings.shrink_all(|it| time.filter(|_| wanted.contains(&it.explained.signature())))
 }
 
 fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Result<(), Trouble> {
@@ -184,8 +202,12 @@ impl Runner<'_> {
         let Generator { listed, sent, accepted, .. } = generator;
         self.count("settings tried", sent.len() as u64);
         self.count("settings accepted", accepted.len() as u64);
-        let left = listed.len() - sent.len();
-        self.untested.extend((left > 0).then(|| format!("{left} of {} settings", listed.len())));
+        let left: Vec<_> = listed.keys().filter(|it| !sent.contains(*it)).cloned().collect();
+        if left.len() <= NAMED_MAX {
+            self.untested.extend(left);
+        } else {
+            self.untested.insert(format!("{} of {} settings", left.len(), listed.len()));
+        }
         self.untested.extend((!self.bed.has_elections()).then(|| ELECTIONS.into()));
         let has_accepted = |server| accepted.iter().any(|it| Server::of(it) == server);
         match &self.totals.abandoned_because {
@@ -224,15 +246,18 @@ impl Bench for Runner<'_> {
     fn replay(&mut self, episode: &Episode) -> Failures<Self> {
         let trace = self.execute(episode, false)?;
         self.observer.replayed(&trace.entries.iter().flat_map(rows).collect::<Vec<_>>());
-        if let Some(why) = trace.why_unfinished() {
+        let failures = self.record(&trace);
+        let refusal = trace.refusal().filter(|_| failures.is_empty());
+        if let Some(why) = trace.why_unfinished().map(str::to_owned).or(refusal) {
             self.totals.incomplete += 1;
-            self.totals.trouble.get_or_insert_with(|| why.into());
+            self.totals.trouble.get_or_insert(why);
         }
-        Ok(self.record(&trace))
+        Ok(failures)
     }
 
     fn attempt(&mut self, episode: &Episode) -> Failures<Self> {
         let trace = self.execute(episode, true)?;
+        self.count("episodes that shrink or confirm a finding", 1);
         // A silence that comes again is a result.
         let is_silent = matches!(trace.end, Some(End::Silence(_)));
         Ok(self.record_as(&trace, trace.why_unfinished().filter(|_| !is_silent)))

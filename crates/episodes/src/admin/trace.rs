@@ -3,7 +3,7 @@
 use super::{Family, Step, View, model::VIEWS};
 use episode_format::admin::STEPS_MAX;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, fmt};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reply {
@@ -69,6 +69,16 @@ impl Reply {
     }
 }
 
+impl fmt::Display for Reply {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.status {
+            0 => f.write_str("no response"),
+            200 => f.write_str("ok"),
+            status => write!(f, "{status} {:?}", self.text),
+        }
+    }
+}
+
 impl Entry {
     pub fn acknowledged(&self) -> impl Iterator<Item = &super::Change> {
         self.step.changes.iter().zip(&self.replies).filter(|it| it.1.is_ok()).map(|it| it.0)
@@ -78,6 +88,14 @@ impl Entry {
 impl Trace {
     pub fn steps(&self) -> Vec<Step> {
         self.entries.iter().map(|it| it.step.clone()).collect()
+    }
+
+    /// Names the first change and its response, if the servers accepted none.
+    pub(super) fn refusal(&self) -> Option<String> {
+        let mut sent = self.entries.iter().flat_map(|it| it.step.changes.iter().zip(&it.replies));
+        let (change, reply) = sent.next()?;
+        (self.end.is_none() && !reply.is_ok() && sent.all(|it| !it.1.is_ok()))
+            .then(|| format!("no change was accepted, and that of {} got {reply}", change.item))
     }
 
     /// Forgets the first values that no check needs, which are most of them.

@@ -119,4 +119,5 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
         Defaults("a change that races with a store's heartbeat"),
     ),
     ("pd-resets-split-bucket", Search, Special("the split-bucket scheduler")),
+    ("pd-stale-controller-config", Search, NotCounted("Only on master, and the change applies")),
 ];

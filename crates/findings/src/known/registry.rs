@@ -754,6 +754,16 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         matcher: TRACED,
         ..BLANK
     },
+    KnownBug {
+        name: "pd-stale-controller-config",
+        meaning: "PD keeps listing the old value of a resource controller's setting after a change",
+        cause: "The change replaces the resource manager's copy, and the listing shows the server's",
+        severity: WrongData,
+        affected: Affected { since: Some("9.0.0"), ..PD },
+        workaround: Some("Read these settings from the resource manager's own page"),
+        matcher: TRACED,
+        ..BLANK
+    },
 ];
 
 /// Returns the cause of a registered bug. In a constant, an unknown name fails the build.

@@ -139,7 +139,8 @@ fn every_report_agrees_with_the_track_record() {
         if bug.matcher.traced {
             let mut sentences = versions.lines().flat_map(|line| line.split(". "));
             let was_run = sentences.any(|it| it.contains("TiKV 8.5.7") && !it.contains("not run"));
-            assert_eq!(was_run, name != "feed-lock-panic", "{name}");
+            let is_unreleased = bug.affected.since == Some("9.0.0");
+            assert_eq!(was_run, name != "feed-lock-panic" && !is_unreleased, "{name}");
             assert!(versions.contains("from source"), "{name}");
             let has_plan = !["merged-gets", "pd-heartbeat-reverts-store"].contains(&name);
             assert_eq!(report.contains(&format!("docs/plans/{name}.json")), has_plan);

@@ -6,6 +6,7 @@ use super::*;
 use crate::{FindingReport, Observer, Severity, Totals};
 use serde_json::json;
 use stand_in::{Flaw, StandIn};
+use std::collections::BTreeSet;
 
 #[derive(Default)]
 struct Reports(Vec<FindingReport>);
@@ -134,6 +135,27 @@ fn a_loss_that_needs_a_setting_of_another_section_shrinks_in_a_few_attempts() {
 }
 
 #[test]
+fn a_replay_that_is_refused_gives_the_servers_reason() {
+    let (mut bed, change) = (StandIn::with(Some(Flaw::RejectsAll)), Change::new("pd.wait", "30s"));
+    let goal = Goal::Replay { episodes: vec![vec![change.into()]], shrink_for: Duration::ZERO };
+    let totals = run(&goal, &mut bed, &mut Reports::default());
+    assert_eq!((totals.incomplete, totals.episodes), (1, 0));
+    assert!(totals.trouble.expect("a reason").contains("that of pd.wait got 404"));
+}
+
+#[test]
+fn a_crash_is_not_grouped_with_a_milder_form_of_its_bug() {
+    let mut trace = recorded("titan-section-defaults").trace;
+    let mode = "tikv.rocksdb.writecf.titan.blob-run-mode";
+    let last = trace.entries.last_mut().expect("an entry");
+    last.read.insert(Family::Tikv);
+    last.changed.insert(mode.into(), "normal".into());
+    let known: Vec<_> = trace.explained().map(|it| it.cause.map(|cause| cause.bug)).collect();
+    assert_eq!(known, [Some("titan-section-defaults"); 2]);
+    assert_eq!(trace.explained().map(|it| it.signature()).collect::<BTreeSet<_>>().len(), 2);
+}
+
+#[test]
 fn the_loss_of_a_concurrent_change_in_pd_is_only_a_note() {
     let (_, reports, _) = searched(Some(Flaw::LosesConcurrent));
     assert_eq!(reports.iter().map(|it| it.severity).collect::<Vec<_>>(), [Severity::Leak]);
@@ -193,6 +215,9 @@ fn each_known_bug_is_recognised_in_its_trace_from_real_servers_and_only_by_its_c
     let mut after_one_restart = recorded("pd-resets-split-bucket");
     after_one_restart.trace.entries.remove(2);
     assert_eq!(known(&after_one_restart), None);
+    let mut altered = recorded("pd-stale-controller-config");
+    altered.trace.entries[0].changed.insert(altered.item.clone(), "another value".into());
+    assert_eq!(known(&altered), None);
     let mut hang = recorded("pool-resize-deadlock");
     assert_eq!(hang.trace.why_unfinished(), None);
     for change in hang.trace.entries.iter_mut().flat_map(|it| &mut it.step.changes) {
