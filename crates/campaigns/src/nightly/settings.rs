@@ -265,7 +265,10 @@ impl NightSettings {
             let line = error.span().map_or_else(String::new, |span| {
                 format!(" line {}", text[..span.start].matches('\n').count() + 1)
             });
-            format!("{line}: {}", error.message())
+            // The derived list of keys ends with `sweep`, and lacks those that were removed above.
+            let message = error.message();
+            let others = message.ends_with(", `sweep`").then(|| format!(", `{FIXED}`, `{JOBS}`"));
+            format!("{line}: {message}{}", others.unwrap_or_default())
         })
     }
 
