@@ -89,7 +89,7 @@ fn real(plan: &Plan, files: &RunDirectory, page: &mut EndedPage) -> Result<Vec<S
     }
     let options = plan.execution;
     let progress = if options.tui { Progress::on_screen() } else { Progress::new() };
-    let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
+    let runtime = targets::core_share::client_runtime().map_err(Failure::software)?;
     let tui = options.tui.then(|| Tui::start(&plan.config.name, &progress)).transpose()?;
     let seen = tui.as_ref().map(Tui::seen);
     let addresses = (options.live, options.metrics);
@@ -123,7 +123,7 @@ pub fn repeated_by(plan: &Plan, files: &RunDirectory) -> String {
 pub fn recording_cost(plan: &Plan, runs_dir: &Path) -> Result<Exit, Failure> {
     let run = RunDirectory::create(runs_dir, "recording-cost")?;
     let progress = Progress::new();
-    let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
+    let runtime = targets::core_share::client_runtime().map_err(Failure::software)?;
     let measured = Run {
         plan,
         directory: &run,

@@ -7,12 +7,14 @@
 
 use plan::config::{ServerSetting, Servers};
 use std::{
-    env,
+    env, io,
     process::Command,
     sync::atomic::{AtomicU64, Ordering::Relaxed},
 };
+use tokio::runtime::{Builder, Runtime};
 use toml::Value;
 
+const TOKIO_THREADS: &str = "TOKIO_WORKER_THREADS";
 /// Tells a subprocess the cores of its job.
 const JOB_CORES: &str = "JEPSEN_JOB_CORES";
 const TIKV_CORES: &str = "TIKV_CPU_CORES_QUOTA";
@@ -58,8 +60,18 @@ pub fn pass_on(command: &mut Command) {
     let cores = of_job();
     command.env(JOB_CORES, cores.to_string());
     if cores < of_machine() {
-        set_default(command, "TOKIO_WORKER_THREADS", cores);
+        set_default(command, TOKIO_THREADS, cores);
     }
+}
+
+/// Returns the runtime of a run's clients, with a thread for every second core. More threads spend
+/// the stores' CPU time on waking each other (docs/benchmarks.md#clients).
+pub fn client_runtime() -> io::Result<Runtime> {
+    let mut builder = Builder::new_multi_thread();
+    if env::var_os(TOKIO_THREADS).is_none() {
+        builder.worker_threads(of_job().div_ceil(2) as usize);
+    }
+    builder.enable_all().build()
 }
 
 /// The cores for which the servers of a cluster size their pools. It stays the same for the

@@ -35,7 +35,6 @@ use std::{
 };
 use tempfile::TempDir;
 use terminal::progress::Progress;
-use tokio::runtime::Runtime;
 use workload::Workload;
 
 #[expect(deprecated, reason = "released paths")]
@@ -178,7 +177,7 @@ pub fn serve(
     clusters: &Path,
     exit_code: fn(Result<RunVerdict, CampaignError>, &RunDirectory) -> u8,
 ) -> Result<(), CampaignError> {
-    let runtime = Runtime::new().map_err(CampaignError::System)?;
+    let runtime = targets::core_share::client_runtime().map_err(CampaignError::System)?;
     let interrupt =
         runtime.block_on(async { Interrupt::listen() }).map_err(CampaignError::System)?;
     let mut held = None;

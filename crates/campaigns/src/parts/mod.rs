@@ -114,7 +114,7 @@ pub fn test(
         part_ms / 1000
     ));
     let progress = Progress::new();
-    let runtime = tokio::runtime::Runtime::new().map_err(CampaignError::System)?;
+    let runtime = targets::core_share::client_runtime().map_err(CampaignError::System)?;
     let parts = Parts { plan, part_ms, run: &run, progress: &progress };
     let ended = runtime.block_on(parts.carry_out(free));
     runtime.shutdown_timeout(Duration::from_secs(5));
