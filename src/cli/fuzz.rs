@@ -44,7 +44,7 @@ pub struct FuzzArgs {
     pub compare_guided: Option<u64>,
     /// Run only these probes of the sweep, separated by commas; `rounds` tests one long-lived
     /// cluster (--target binaries)
-    #[arg(long, value_delimiter = ',', value_name = "NAME")]
+    #[arg(long, value_delimiter = ',', value_name = "NAME", hide_short_help = true)]
     #[arg(value_parser = clap::builder::PossibleValuesParser::new(probe_names()))]
     pub probe: Vec<String>,
     /// Number of clusters that run at once; allow two cores for each (--target binaries) [default: 1]
