@@ -50,6 +50,7 @@ plans! {
     pd_drops_unmatched_rule
     pd_power_failure
     pd_resets_split_bucket
+    pd_stale_controller_config
     pd_stale_default_rule
     pd_zero_interval_panic
     prewrite_after_commit
