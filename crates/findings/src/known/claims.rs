@@ -112,6 +112,7 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("pool-resize-deadlock", Experiment, Defaults("two online changes in quick succession")),
     ("data-key-race", Search, Special("encryption at rest")),
     ("failed-snapshot-keeps-peer", Search, Defaults("a damaged snapshot or an I/O error")),
+    ("destroy-races-with-split", Search, Special("a split that derives the left region")),
     ("pd-drops-evictions", Reading, Defaults("an eviction of a store whose tombstone was removed")),
     (
         "pd-heartbeat-reverts-store",
@@ -119,5 +120,5 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
         Defaults("a change that races with a store's heartbeat"),
     ),
     ("pd-resets-split-bucket", Search, Special("the split-bucket scheduler")),
-    ("pd-stale-controller-config", Search, NotCounted("Only on master, and the change applies")),
+    ("pd-stale-controller-config", Search, NotCounted("Only a listing is wrong")),
 ];

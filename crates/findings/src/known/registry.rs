@@ -724,6 +724,15 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         ..BLANK
     },
     KnownBug {
+        name: "destroy-races-with-split",
+        meaning: "A store can panic after it removes a peer that a split is just creating",
+        cause: "The asynchronous destruction of an uninitialized peer deletes the record of the \
+                peer that has replaced it",
+        severity: Crash,
+        affected: tikv_from("9.0.0"),
+        ..BLANK
+    },
+    KnownBug {
         name: "pd-drops-evictions",
         meaning: "A new leader of PD drops all evictions if one names a store that PD has forgotten",
         cause: "Removing a tombstone keeps its eviction, and the scheduler does not load with an \
