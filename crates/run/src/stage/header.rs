@@ -142,7 +142,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             header.fields.insert(promises::PAUSED_COUNT.into(), range);
         }
         let goals = goals(self.plan, self.cluster.build_lacks());
-        header.fields.insert(requests::REQUESTS.into(), serde_json::json!(goals));
+        // A replay of administration asks only for its steps, which its own check requires.
+        if !goals.is_empty() {
+            header.fields.insert(requests::REQUESTS.into(), serde_json::json!(goals));
+        }
         header.fields.extend(judge::workarounds_field(config));
         let builds = self.cluster.server_builds();
         if !builds.is_empty() {
