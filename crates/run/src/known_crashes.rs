@@ -194,6 +194,8 @@ mod tests {
             "memory-engine-blocks-restart",
             "zero-blocks-restart",
             "pd-zero-interval-panic",
+            // It has shown only under churn.
+            "destroy-races-with-split",
         ];
         let crashes = known::REGISTRY.iter().filter(|it| it.severity == findings::Severity::Crash);
         assert_eq!(
