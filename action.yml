@@ -52,6 +52,7 @@ runs:
         SOURCE: ${{ github.action_path }}
         RELEASES: ${{ github.server_url }}/${{ github.action_repository }}/releases
       run: |
+        touch "$RUNNER_TEMP/begun"
         folder="$RUNNER_TEMP/jepsen-tikv"
         mkdir -p "$folder"
         if [ -n "$BINARY" ]; then
@@ -134,29 +135,38 @@ runs:
         OUT: ${{ inputs.out }}
       run: |
         set -f
-        touch "$RUNNER_TEMP/begun"
-        code=0
-        jepsen-tikv nightly --config "$CONFIG" --budget "$BUDGET" --out "$OUT" --github-annotations ${SEED:+--seed "$SEED"} $FLAGS || code=$?
+        # A cancellation or timeout signals only this shell: SIGINT, SIGTERM 7.5 s later, and then SIGKILL.
+        trap 'signalled=1; kill $! || true' INT TERM
+        jepsen-tikv nightly --config "$CONFIG" --budget "$BUDGET" --out "$OUT" --github-annotations ${SEED:+--seed "$SEED"} $FLAGS &
+        # A signal also ends `wait`.
+        while signalled='' code=0; wait $! || code=$?; [ -n "$signalled" ]; do :; done
         echo "code=$code" >> "$GITHUB_OUTPUT"
+
+    # This is a step of its own, because the previous one may have been killed.
+    - id: results
+      if: always()
+      shell: bash
+      env:
+        OUT: ${{ inputs.out }}
+      run: |
         latest=$OUT/latest
         # Without symbolic links, it is a file that names the directory.
         if [ -f "$latest" ]; then latest=$OUT/$(cat "$latest"); fi
-        # After a refusal the newest results are those of an earlier night.
-        if [ "$latest/summary.md" -nt "$RUNNER_TEMP/begun" ]; then
-          cat "$latest/summary.md" >> "$GITHUB_STEP_SUMMARY"
-          echo "results=$latest" >> "$GITHUB_OUTPUT"
-        fi
+        # If the tester never started, the newest results are those of an earlier night.
+        is_new() { [ "$latest/$1" -nt "$RUNNER_TEMP/begun" ]; }
+        if is_new summary.md || is_new journal.jsonl; then echo "folder=$latest" >> "$GITHUB_OUTPUT"; fi
+        if is_new summary.md; then cat "$latest/summary.md" >> "$GITHUB_STEP_SUMMARY"; fi
 
-    - if: always() && steps.night.outputs.results != ''
+    - if: always() && steps.results.outputs.folder != ''
       uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact }}
         path: |
-          ${{ steps.night.outputs.results }}/junit.xml
-          ${{ steps.night.outputs.results }}/summary.json
-          ${{ steps.night.outputs.results }}/summary.md
-          ${{ steps.night.outputs.results }}/journal.jsonl
-          ${{ steps.night.outputs.results }}/failing
+          ${{ steps.results.outputs.folder }}/junit.xml
+          ${{ steps.results.outputs.folder }}/summary.json
+          ${{ steps.results.outputs.folder }}/summary.md
+          ${{ steps.results.outputs.folder }}/journal.jsonl
+          ${{ steps.results.outputs.folder }}/failing
         retention-days: 90
 
     - id: verdict

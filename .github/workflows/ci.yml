@@ -15,7 +15,7 @@ concurrency:
 
 jobs:
   ci:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -34,9 +34,7 @@ jobs:
         with:
           tool: cargo-deny@0.19.0,cargo-nextest@0.9.132
       - name: Everything that a change must pass
-        env:
-          ADVISORIES: 1
-        # The long tier needs root.
-        run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run
+        # The long tier needs root. Variables go through env, because sudo-rs ignores --preserve-env.
+        run: sudo env "PATH=$PATH" "HOME=$HOME" ADVISORIES=1 .ci/run
       - name: Give the build back to the runner's user, for the cache
         run: sudo chown -R "$USER" target ~/.cargo

@@ -24,7 +24,7 @@ env:
 
 jobs:
   build:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -48,7 +48,7 @@ jobs:
 
   night:
     needs: build
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 350
     strategy:
       fail-fast: false
@@ -95,16 +95,17 @@ jobs:
         run: |
           # A run that does not start must not show the cached results.
           rm -f nights/latest
-          set +e
-          jepsen-tikv nightly --config ${{ matrix.settings }} --budget "$BUDGET" --out nights --fresh --github-annotations ${SEED:+--seed "$SEED"}
-          code=$?
+          # A cancellation or timeout signals only this shell, which also ends `wait`.
+          trap 'signalled=1; kill $! || true' INT TERM
+          jepsen-tikv nightly --config ${{ matrix.settings }} --budget "$BUDGET" --out nights --fresh --github-annotations ${SEED:+--seed "$SEED"} &
+          while signalled='' code=0; wait $! || code=$?; [ -n "$signalled" ]; do :; done
           echo "code=$code" >> "$GITHUB_OUTPUT"
-          exit $code
+          exit "$code"
       - name: Summary
-        if: always()
+        if: always() && steps.night.outcome != 'skipped'
         run: test ! -e nights/latest/summary.md || cat nights/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
-        if: always()
+        if: always() && steps.night.outcome != 'skipped'
         with:
           name: night-${{ matrix.target }}
           path: |
@@ -125,7 +126,8 @@ jobs:
           path: nights
           key: nights-${{ matrix.target }}-${{ github.run_id }}-${{ github.run_attempt }}
       - name: Issue
-        if: failure() && github.event_name == 'schedule'
+        # A job that times out counts as cancelled.
+        if: (failure() || cancelled()) && github.event_name == 'schedule'
         env:
           GH_TOKEN: ${{ github.token }}
           TITLE: "Night on ${{ matrix.target }} ended with exit code ${{ steps.night.outputs.code || 'unknown' }}"
@@ -137,7 +139,7 @@ jobs:
 
   # Every fault, workload and read mode on the stable release (docs/real-tikv.md).
   real-binaries:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
@@ -154,13 +156,13 @@ jobs:
         run: |
           TIKV_SERVER=$(find "$HOME/.tiup/components/tikv" -name tikv-server)
           PD_SERVER=$(find "$HOME/.tiup/components/pd" -name pd-server)
-          export TIKV_SERVER PD_SERVER
-          # A release has no failpoints.
-          sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" TESTS='not test(failpoints::)' .ci/run real-tikv
+          # A release has no failpoints. Variables go through env, because sudo-rs ignores --preserve-env.
+          sudo env "PATH=$PATH" "HOME=$HOME" "TIKV_SERVER=$TIKV_SERVER" "PD_SERVER=$PD_SERVER" \
+            TESTS='not test(failpoints::)' .ci/run real-tikv
 
   # The part of the long tier that a change need not wait for (.ci/nightly-tests.txt).
   slow-tests:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
@@ -170,7 +172,7 @@ jobs:
         with:
           tool: cargo-nextest@0.9.132
       - name: The slowest tests
-        run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run nightly
+        run: sudo env "PATH=$PATH" "HOME=$HOME" .ci/run nightly
 
   arm:
     runs-on: ubuntu-24.04-arm
@@ -203,7 +205,7 @@ jobs:
 
   # Property tests have a fixed seed everywhere else (docs/testing.md).
   properties:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
@@ -223,7 +225,7 @@ jobs:
 
   # Everything that reads what others wrote, a minute each (fuzz/Cargo.toml).
   fuzz:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -245,7 +247,7 @@ jobs:
           done
           test -z "$failed" || { echo "::error::failed:$failed"; exit 1; }
       - uses: actions/upload-artifact@v7
-        if: failure()
+        if: failure() || cancelled()
         with:
           name: fuzz
           path: fuzz/artifacts

@@ -22,7 +22,7 @@ env:
 
 jobs:
   build:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -38,7 +38,7 @@ jobs:
 
   shard:
     needs: build
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 350
     strategy:
       fail-fast: false
@@ -62,19 +62,23 @@ jobs:
           key: shards-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: shards-
       - name: The shard
+        id: night
         run: |
           chmod +x bin/jepsen-tikv
           PATH="$PWD/bin:$PATH"
           # If this machine fails early, it must not hand in the last night.
           rm -f nights/latest
-          jepsen-tikv nightly --target binaries --version "$TIKV_VERSION" --budget "$BUDGET" --seed "$SEED" --shard ${{ matrix.shard }}/10 --out nights --runs-dir nights --fresh
+          # A cancellation or timeout signals only this process.
+          exec jepsen-tikv nightly --target binaries --version "$TIKV_VERSION" --budget "$BUDGET" --seed "$SEED" --shard ${{ matrix.shard }}/10 --out nights --runs-dir nights --fresh
       - uses: actions/upload-artifact@v7
-        if: always()
+        if: always() && steps.night.outcome != 'skipped'
         with:
           name: shard-${{ matrix.shard }}
           path: |
             nights/latest/journal.jsonl
             nights/latest/summary.json
+            nights/latest/summary.md
+            nights/latest/junit.xml
             nights/latest/coverage.json
             nights/latest/failing
             nights/latest/runs/**/plan.json
@@ -82,7 +86,7 @@ jobs:
   merge:
     needs: [build, shard]
     if: always()
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/download-artifact@v8
         with:
@@ -102,17 +106,20 @@ jobs:
           key: shards-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: shards-
       - name: The whole night
+        id: night
         run: |
           chmod +x bin/jepsen-tikv
           PATH="$PWD/bin:$PATH"
           # A merge that fails must not show the cached results.
           rm -f nights/latest
-          jepsen-tikv nightly merge shards/* --out nights --github-annotations
+          # The download gives a sole artifact no folder of its own.
+          if [ -e shards/journal.jsonl ]; then mv shards sole && mkdir shards && mv sole shards; fi
+          exec jepsen-tikv nightly merge shards/* --out nights --github-annotations
       - name: Summary
-        if: always()
+        if: always() && steps.night.outcome != 'skipped'
         run: test ! -e nights/latest/summary.md || cat nights/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
-        if: always()
+        if: always() && steps.night.outcome != 'skipped'
         with:
           name: night
           path: nights/latest
@@ -121,7 +128,7 @@ jobs:
         if: always()
         run: rm -rf nights/*/runs nights/*/failing
       - uses: actions/cache/save@v5
-        if: always()
+        if: always() && steps.night.outcome != 'skipped'
         with:
           path: nights
           key: shards-${{ github.run_id }}-${{ github.run_attempt }}
