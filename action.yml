@@ -126,6 +126,7 @@ runs:
         fi
 
     - id: night
+      name: Test
       shell: bash
       env:
         CONFIG: ${{ steps.settings.outputs.config }}
@@ -144,6 +145,7 @@ runs:
 
     # This is a step of its own, because the previous one may have been killed.
     - id: results
+      name: Find the results
       if: always()
       shell: bash
       env:

@@ -22,6 +22,27 @@ apt_install() {
   DEBIAN_FRONTEND=noninteractive flock .ci/install.sh apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 }
 
+# unpack_from_apt NAME PACKAGE...: provides the programs of Debian packages without installing them,
+# so that they add no user and start no service.
+unpack_from_apt() {
+  local root=$tools/$1 package
+  PATH=$root/usr/bin:$root/usr/sbin:$PATH
+  [ ! -d "$root" ] || return 0
+  rm -rf "$root.new" && mkdir -p "$root.new/packages/partial"
+  flock .ci/install.sh apt-get update -qq
+  flock .ci/install.sh apt-get install -y -qq --no-install-recommends --download-only --reinstall \
+    -o "Dir::Cache::archives=$root.new/packages" "${@:2}" >/dev/null
+  for package in "$root.new"/packages/*.deb; do dpkg-deb --extract "$package" "$root.new"; done
+  rm -r "$root.new/packages"
+  mv "$root.new" "$root"
+}
+
+# from_go PACKAGE@VERSION
+from_go() {
+  from_apt go:golang-go
+  GOTOOLCHAIN=auto GOBIN=$tools/bin go install "$1"
+}
+
 # from_conda PROGRAM PACKAGE...: does nothing if PROGRAM is there.
 from_conda() {
   PATH=$PATH:$tools/$1/bin

@@ -5,7 +5,7 @@
 # Rejects a stage that cannot pass, before the earlier ones have taken their time.
 check_requirements() {
   case $1 in
-  long | nightly | real-tikv | kubernetes)
+  long | nightly | real-tikv | kubernetes | engines)
     [ "$EUID" = 0 ] || fail "the stage $1 needs root; name other stages, as in: .ci/run lints quick"
     ;;&
   real-tikv | kubernetes)
@@ -33,8 +33,13 @@ stage_format() { cargo fmt --all --check -- --color never; }
 
 stage_scripts() {
   from_apt shellcheck:shellcheck
-  shellcheck -ax .ci/run .cargo/runner bench/pages/run bench/ycsb packaging/*.sh tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
+  shellcheck -ax .ci/run .ci/manual-workflow.sh .ci/engines/{run,server.sh} \
+    .cargo/runner bench/pages/run bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
   shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
+
+  from_conda actionlint actionlint || from_go github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+  .ci/manual-workflow.sh >"$scratch/workflow-of-ci.md.yml"
+  actionlint .github/workflows/*.yml "$scratch/workflow-of-ci.md.yml"
 
   # The clock library has no warnings, and no import that could allocate.
   local clocks=crates/targets/src/clocks
@@ -189,4 +194,15 @@ stage_kubernetes() {
   from_conda cnitool kubernetes-{server,node,client} etcd coredns cni-plugins ||
     fail "install the programs that tests/kubernetes/testbed.sh lists, or micromamba"
   ignored_tests 'test(kubernetes::testbed::)'
+}
+
+# TESTER names another build of the program, and CHECKS some of the checks of .ci/engines/run.
+stage_engines() {
+  from_apt ip:iproute2 jq:jq unshare:util-linux
+  from_conda act act || fail "install act, or micromamba"
+  unpack_from_apt slurm slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge
+  [ -n "${TESTER:-}" ] || cargo test --locked --test program --no-run --quiet
+  [ -z "${CHECKS:-}" ] || left_out="the checks that CHECKS excludes"
+  # shellcheck disable=SC2086
+  .ci/engines/run "${TESTER:-$target/debug/jepsen-tikv}" "$scratch/$stage" ${CHECKS:-}
 }

@@ -21,6 +21,8 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      # SIGTERM ends the run under way and heals; it is given time for that.
+      terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       # The pause container reaps the processes of a store that was killed.
       shareProcessNamespace: true
