@@ -10,6 +10,8 @@ const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/plans");
 const ELSEWHERE: [&str; 3] = ["feed-lock-panic", "flashback-stays-closed", "lease-drift"];
 /// This race shows only while all cores are busy, so no test can expect it.
 const RARE: &str = "pool-resize-deadlock";
+/// PD's master has removed this plan's scheduler, so the plan tests nothing there.
+const REMOVED: &str = "pd-resets-split-bucket";
 
 /// Defines `HERE`, and a test for each plan.
 macro_rules! plans {
@@ -96,7 +98,9 @@ fn text_of(plan: &str) -> String {
 pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
     kept_on_failure(|place| {
         fs::write(place.0.path().join("plan.json"), text_of(plan)).expect(plan);
-        let mut tester = place.start(&format!("replay plan.json {}", programs()));
+        let mut command = place.command(&format!("replay plan.json {}", programs()));
+        // It can switch on the heap profiler, and with that no store has `profiling-sample-panic`.
+        let mut tester = place.spawn(command.env_remove("MALLOC_CONF"));
         meanwhile(place);
         let code = tester.wait().expect("it exits").code();
         println!("{}", place.said());
@@ -111,6 +115,7 @@ pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
         let expected = match bug.severity {
             Severity::WrongData if is_affected => 1,
             Severity::Crash | Severity::Stall if is_affected => 3,
+            _ if plan == REMOVED => 2,
             _ => 0,
         };
         assert_eq!(code, Some(expected));

@@ -105,7 +105,11 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
         Experiment,
         Special("a Titan setting outside the default column family"),
     ),
-    ("profiling-sample-panic", Experiment, NotCounted("Only in builds without heap profiling")),
+    (
+        "profiling-sample-panic",
+        Experiment,
+        NotCounted("tiup and PingCAP's image switch the profiler on"),
+    ),
     ("memory-engine-blocks-restart", Experiment, NotCounted("Needs contradictory values")),
     ("zero-blocks-restart", Experiment, NotCounted("Needs an absurd value")),
     ("pd-zero-interval-panic", Experiment, NotCounted("Needs an absurd value")),

@@ -142,9 +142,10 @@ mod tests {
     fn no_bug_of_tikv_is_expected_after_its_latest_version() {
         let unfixed = REGISTRY.iter().filter(|it| it.affected.fixed.is_empty());
         for bug in unfixed.filter(|it| it.affected.component == "tikv" && it.matcher.traced) {
+            let is_released = bug.affected.since != Some("9.0.0");
             for (version, is_known) in [
-                ("8.5.7", true),
-                ("8.5.9", true),
+                ("8.5.7", is_released),
+                ("8.5.9", is_released),
                 ("9.0.0", true),
                 ("9.0.1", false),
                 ("12.0.0", false),
@@ -157,7 +158,7 @@ mod tests {
                 let notes = findings[0].sentence.matches("is known only up to version").count();
                 assert_eq!(
                     (findings[0].known.is_some(), notes),
-                    (is_known, usize::from(!is_known))
+                    (is_known, usize::from(!is_known && !version.starts_with('8')))
                 );
             }
         }
@@ -233,7 +234,8 @@ mod tests {
             assert!((10..=91).contains(&bug.meaning.len()), "{}", bug.name);
             assert!(bug.workaround.is_none_or(|it| it.len() <= 79), "{}", bug.name);
             let firsts = bug.affected.first_versions();
-            for version in bug.affected.fixed.iter().chain(&firsts).chain(&bug.affected.latest) {
+            let others = bug.affected.except.as_flattened().iter().chain(&bug.affected.latest);
+            for version in bug.affected.fixed.iter().chain(&firsts).chain(others) {
                 assert!(semver::Version::parse(version).is_ok(), "{}", bug.name);
             }
         }

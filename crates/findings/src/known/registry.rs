@@ -24,6 +24,8 @@ const OF_MEMORY_LOCKS: Matcher<'_> =
 
 /// The version of upstream's master branches when they were last searched for fixes.
 const LATEST: Option<&str> = Some("9.0.0-beta.2");
+/// A fix that only master has. Older builds of master have the same version, and report it as new.
+const ON_MASTER: &[&str] = &["9.0.0-beta.2"];
 const TIKV: Affected<'_> = Affected { latest: LATEST, ..all_of("tikv") };
 const PD: Affected<'_> = Affected { latest: LATEST, ..all_of("pd") };
 
@@ -615,8 +617,11 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A new leader of PD deletes a rule that no store matches, and may then never serve",
         cause: "Loading a rule validates it like a new one, and deletes it if that fails",
         severity: WrongData,
-        affected: PD,
-        upstream: Some("https://github.com/tikv/pd/issues/9602"),
+        // These load the rules before the stores, and so have pd#9602 instead.
+        affected: Affected {
+            except: &[["7.6.0", "8.1.2"], ["8.2.0", "8.5.3"], ["9.0.0-alpha", "9.0.0-beta.1"]],
+            ..PD
+        },
         workaround: Some(
             "Change the rules before relabelling or removing the last store that they match",
         ),
@@ -628,7 +633,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "Setting raft-write-wait-duration to 40us online sets it to zero until the next restart",
         cause: "An online change carries its duration in whole milliseconds",
         severity: WrongData,
-        affected: TIKV,
+        affected: Affected { fixed: ON_MASTER, ..TIKV },
         upstream: Some("https://github.com/tikv/tikv/pull/19983"),
         workaround: Some("Change durations below a millisecond in the file, and restart"),
         matcher: TRACED,
@@ -658,10 +663,11 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "profiling-sample-panic",
-        meaning: "Changing the heap profiler's sample rate online crashes a store that has no profiler",
+        meaning: "Changing the heap profiler's sample rate online crashes a store whose profiler is off",
         cause: "The allocator's error is unwrapped",
         severity: Crash,
         affected: TIKV,
+        workaround: Some("Start the store with MALLOC_CONF=prof:true, as tiup does"),
         matcher: TRACED,
         ..BLANK
     },
@@ -730,6 +736,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 peer that has replaced it",
         severity: Crash,
         affected: tikv_from("9.0.0"),
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -758,7 +765,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "The settings of the split-bucket scheduler are lost at PD's second change of leader",
         cause: "A leader that loads the scheduler overwrites its stored settings with null",
         severity: WrongData,
-        affected: PD,
+        affected: Affected { fixed: ON_MASTER, ..PD },
         workaround: Some("Check its settings after each change of leader"),
         matcher: TRACED,
         ..BLANK

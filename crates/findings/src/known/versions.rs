@@ -14,6 +14,8 @@ pub struct Affected<'a> {
     /// If the cause was backported, the first version that has it on each later release branch.
     /// Branches between these lack it, and branches after the last have it.
     pub(super) also_since: &'a [&'a str],
+    /// The first and last version of each range in which another bug took its place.
+    pub(super) except: &'a [[&'a str; 2]],
     /// The first version with the fix on each release branch. Branches after the last have it too.
     pub fixed: &'a [&'a str],
     /// The latest version that is known to have it; `None` if the version does not matter.
@@ -23,7 +25,7 @@ pub struct Affected<'a> {
 impl Affected<'_> {
     /// Every version of everything.
     pub const ALL: Self =
-        Self { component: "", since: None, also_since: &[], fixed: &[], latest: None };
+        Self { component: "", since: None, also_since: &[], except: &[], fixed: &[], latest: None };
 
     /// Returns true if one of a run's builds, each a component and a version, can have the bug. So
     /// can a component whose version is not recorded or not understood.
@@ -51,7 +53,10 @@ impl Affected<'_> {
     fn includes(&self, version: &Version) -> bool {
         let has_cause = self.since.and_then(parsed).is_none()
             || has_change(&release(version), &self.first_versions());
-        has_cause && !has_change(version, self.fixed)
+        let is_within = |[first, last]: &[&str; 2]| {
+            parsed(first).zip(parsed(last)).is_some_and(|it| (&it.0..=&it.1).contains(&version))
+        };
+        has_cause && !has_change(version, self.fixed) && !self.except.iter().any(is_within)
     }
 
     pub(super) fn first_versions(&self) -> Vec<&str> {
@@ -85,6 +90,9 @@ impl fmt::Display for Affected<'_> {
         })?;
         if self.since.is_some() {
             write!(f, " from {}", self.first_versions().join(", "))?;
+        }
+        for (at, [first, last]) in self.except.iter().enumerate() {
+            write!(f, ", {}{first} to {last}", if at == 0 { "except " } else { "" })?;
         }
         if !self.fixed.is_empty() {
             write!(f, ", fixed in {}", self.fixed.join(", "))?;
@@ -125,9 +133,17 @@ mod tests {
             ("ingest-tears-batch", "7.5.7 8.5.3 8.5.7", "7.5.6 8.1.2 8.5.2 8.5.8 9.0.0-beta.2"),
             ("follower-read-index-panic", "6.5.12 7.5.5 8.1.2 9.0.0-beta.2", "7.1.6 7.5.4 8.4.0"),
             ("feed-overlapped-rollback", "8.5.0 9.0.0-beta.2", "7.5.7 8.4.0"),
+            ("online-duration-truncated", "7.5.7 8.5.7 9.0.0-beta.1", "9.0.0-beta.2 9.0.0"),
+            ("pd-resets-split-bucket", "v8.5.7 v9.0.0-beta.1", "v9.0.0-beta.2.pre-9-ga186e0cc"),
+            (
+                "pd-drops-unmatched-rule",
+                "v7.1.6 v7.5.7 v8.1.3 v8.5.4 v8.5.7 v9.0.0-beta.2",
+                "v8.1.0 v8.1.2 v8.5.0 v8.5.3 v9.0.0-beta.1",
+            ),
         ] {
             let affected = crate::known::named(bug).expect(bug).affected;
-            let is_expected = |it: &str| affected.excludes(&[("tikv".into(), it.into())]).is_none();
+            let is_expected =
+                |it: &str| affected.excludes(&[(affected.component.into(), it.into())]).is_none();
             assert!(with.split(' ').all(is_expected), "{bug}");
             assert!(!without.split(' ').any(is_expected), "{bug}");
         }
