@@ -8,7 +8,7 @@ pub(super) enum Allowance {
     Follows(&'static str),
     /// Unless it was set, it may change at any time once one of these items was written.
     DefaultFrom(&'static str),
-    /// It may read back as another value, which must then stay until one of these is written.
+    /// It may read back as another value, which must then stay until one of these is written again.
     Limited(&'static str),
     /// The server may replace a zero, at once or when it restarts.
     ZeroIsDefault,

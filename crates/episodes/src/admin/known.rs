@@ -117,7 +117,8 @@ const CAUSES: &[Cause] = &[
         bug: "profiling-sample-panic",
         symptoms: &[Symptom::Crash],
         items: "tikv.memory.profiling-sample-per-bytes",
-        holds: |case| case.says("MemProfilingNotEnabled"),
+        // The build lacks the profiler, or `MALLOC_CONF` has not switched it on.
+        holds: |case| case.says("MemProfilingNotEnabled") || case.says("failed to set prof sample"),
     },
     Cause {
         bug: "ttl-interval-panic",

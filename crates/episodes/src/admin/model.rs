@@ -61,6 +61,7 @@ pub(super) struct Violation {
 struct Written {
     value: Value,
     has_raced: bool,
+    entry: usize,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -106,7 +107,8 @@ impl Model {
             *self.unread.entry(item.clone()).or_default() = reply.is_ok();
             if reply.is_ok() {
                 let has_raced = is_race && Server::of(item) == Server::Pd;
-                self.written.insert(item.clone(), Written { value: value.clone(), has_raced });
+                let written = Written { value: value.clone(), has_raced, entry: self.entry };
+                self.written.insert(item.clone(), written);
             } else if reply.is_unclear() || is_race && reply.status >= 500 {
                 self.unsure.insert(item.clone());
             }
@@ -167,11 +169,20 @@ impl Model {
             Allowance::DefaultFrom(sources) => {
                 !self.written.contains_key(item) && has_changed(sources)
             }
-            Allowance::Limited(sources) => is_new || has_changed(sources),
+            Allowance::Limited(sources) => {
+                is_new || self.changed_since(item).any(|it| is_source(sources, it))
+            }
             Allowance::ZeroIsDefault => self.written.get(item).is_some_and(|it| is_zero(&it.value)),
             Allowance::Temporary => !is_alone,
             Allowance::Unpromised => true,
         })
+    }
+
+    /// The items that may have changed since this one was last written.
+    fn changed_since(&self, item: &str) -> impl Iterator<Item = &String> {
+        let since = self.written.get(item).map_or(0, |it| it.entry);
+        let later = self.written.iter().filter(move |it| it.1.entry >= since).map(|it| it.0);
+        later.chain(self.in_doubt())
     }
 
     /// The items that may change without a further request.
@@ -186,11 +197,16 @@ impl Model {
             let owner = format!("scheduler.{name}");
             return entry.changed.contains_key(&owner) || self.in_doubt().any(|it| *it == owner);
         }
-        // PD lifts the limit of a store that it removes, and forgets the store once it is empty.
-        let owner = format!("state.{name}");
-        let state = entry.changed.get(&owner).unwrap_or_else(|| self.value(&owner));
-        let was_removed = self.written.contains_key(&owner) || self.unsure.contains(&owner);
-        item != owner && (!state.is_null() || was_removed && item.starts_with("limit."))
+        let (owner, weight) = (format!("state.{name}"), format!("weight.{name}"));
+        let is_removed = !entry.changed.get(&owner).unwrap_or_else(|| self.value(&owner)).is_null();
+        // PD lifts the limit of a store that it removes, and only its memory has the old one.
+        if item.starts_with("limit.") {
+            return is_removed || self.changed_since(item).any(|it| *it == owner);
+        }
+        // An offline store keeps all else until it is empty. PD then no longer lists its weight.
+        let is_unlisted =
+            [&self.shown, &entry.changed].iter().any(|it| it.get(&weight) == Some(&Value::Null));
+        item != owner && is_removed && is_unlisted
     }
 
     fn compare_views(&mut self, fact: &SharedFact) {

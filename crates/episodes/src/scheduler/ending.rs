@@ -17,6 +17,8 @@ const EXPIRY_MS: u32 = 60_000;
 const REPEATS_MAX: usize = 2;
 /// A client is stuck if it has not finished after all locks have expired this often.
 const EXPIRIES_MAX: usize = 6;
+/// Time passes once the waits for locks have timed out this often, and no client has finished.
+const TIMEOUTS_MAX: usize = 12;
 /// Log backup and the in-memory engine scan whole regions, so those must stay small.
 const TABLES_PER_REGION: u64 = 100;
 
@@ -78,7 +80,7 @@ impl Scheduler<'_> {
                 self.state.trace.clients[client].end = End::Died;
             }
         }
-        let mut expiries = 0;
+        let (mut expiries, mut timeouts) = (0, 0);
         loop {
             let running = |it: &Self| {
                 let clients = it.state.trace.clients.iter();
@@ -92,24 +94,34 @@ impl Scheduler<'_> {
                 break;
             }
             if running(self) < before {
+                timeouts = 0;
                 continue;
             }
             if !self.state.running.is_empty() {
                 self.receive_all(true)?;
-                continue;
+                timeouts += 1;
+                if timeouts < TIMEOUTS_MAX {
+                    continue;
+                }
             }
-            expiries += 1;
+            (expiries, timeouts) = (expiries + 1, 0);
             if running(self) > 0 {
                 self.change_cluster(&Step::Wait { ms: EXPIRY_MS })?;
             }
         }
         for client in 0..self.jobs.len() {
-            if self.state.is_running(client) {
-                self.kill(client);
-                self.state.trace.clients[client].end = End::Unfinished;
-            }
+            self.give_up(client);
         }
         Ok(())
+    }
+
+    /// Stops a client if it still runs, and leaves it in the trace as one that is stuck.
+    fn give_up(&mut self, client: usize) {
+        if self.state.is_running(client) {
+            self.kill(client);
+            self.state.trace.clients[client].end = End::Unfinished;
+            self.state.stuck.insert(client);
+        }
     }
 
     /// Runs a client until it has no calls, or repeats itself.
@@ -151,10 +163,7 @@ impl Scheduler<'_> {
         for _ in 0..EXPIRIES_MAX {
             self.take_turn(client)?;
         }
-        if self.state.is_running(client) {
-            self.kill(client);
-            self.state.trace.clients[client].end = End::Unfinished;
-        }
+        self.give_up(client);
         Ok(client)
     }
 

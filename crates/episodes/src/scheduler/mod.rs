@@ -24,6 +24,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A step is skipped if its request has not come after this many others of its client.
 const CALLS_PER_STEP_MAX: usize = 12;
+/// An episode with more calls, including those for timestamps, would never end.
+const CALLS_MAX: usize = 5_000;
 /// More than the clients of an episode and those that end it.
 const PROCESSES_PER_EPISODE: u64 = 64;
 
@@ -70,6 +72,9 @@ pub(crate) struct State {
     /// The requests that are delayed in the network.
     pub(crate) delayed: Vec<Waiting>,
     pub(crate) started: BTreeSet<usize>,
+    /// The clients that were stopped because they did not finish. Their end stays `Unfinished`.
+    stuck: BTreeSet<usize>,
+    delivered: usize,
     /// The requests that are inside a store, with their events.
     pub(crate) running: BTreeMap<CallId, usize>,
     /// The number of events at the time when a request was held, if one is.
@@ -169,7 +174,9 @@ pub(crate) fn client_of(history: &[histories::Event], operation: u64) -> Option<
 
 impl State {
     pub(crate) fn is_running(&self, client: usize) -> bool {
-        self.started.contains(&client) && self.trace.clients[client].end == End::Unfinished
+        self.started.contains(&client)
+            && !self.stuck.contains(&client)
+            && self.trace.clients[client].end == End::Unfinished
     }
 
     /// Returns true if no client or request is under way.
@@ -342,6 +349,10 @@ impl Scheduler<'_> {
     }
 
     fn finish(&mut self, client: usize, outcome: Outcome, error: Option<String>) {
+        // An operation completes once, even if a testbed reports the end of a killed client.
+        if !self.state.is_running(client) {
+            return;
+        }
         // The message has the episode's real keys and timestamps.
         let why = || error.clone().unwrap_or_default();
         self.state.trace.clients[client].end = match &outcome {

@@ -3,7 +3,7 @@
 //! A request normally returns before the next step. One that waits for a lock, or that a failpoint
 //! holds or blocks, stays *running*, and is checked again after each later request.
 
-use super::{Scheduler, Waiting};
+use super::{CALLS_MAX, Scheduler, Waiting};
 use crate::{
     episode::Fate,
     testbed::{CallId, ClusterEvent, Patience, Trouble},
@@ -17,6 +17,10 @@ const HELD_EVENTS_MAX: usize = 4;
 impl Scheduler<'_> {
     /// Answers a call at the gate without a fault.
     pub(super) fn deliver(&mut self, at: usize) -> Result<(), Trouble> {
+        self.state.delivered += 1;
+        if self.state.delivered > CALLS_MAX {
+            return Err(Trouble::Other(format!("an episode did not end after {CALLS_MAX} calls")));
+        }
         if self.state.pending[at].request.is_some() {
             return self.send(at, Fate::Delivered);
         }

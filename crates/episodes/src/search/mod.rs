@@ -7,6 +7,8 @@ mod explorer;
 mod findings;
 mod generate;
 mod guide;
+#[cfg(test)]
+mod hostile;
 mod subscriptions;
 mod tables;
 #[cfg(test)]

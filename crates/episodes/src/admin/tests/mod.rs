@@ -1,3 +1,5 @@
+mod allowances;
+mod hostile;
 mod orders;
 mod stand_in;
 mod stores;
@@ -209,6 +211,10 @@ fn each_known_bug_is_recognised_in_its_trace_from_real_servers_and_only_by_its_c
             assert_eq!(known(&finding), None, "{bug}");
         }
     }
+    let mut official = recorded("profiling-sample-panic");
+    let panic = r#"`Err` value: JemallocError("failed to set prof sample: `newlen` is invalid")"#;
+    official.trace.end = Some(trace::End::Crash(panic.into()));
+    assert_eq!(known(&official).as_deref(), Some("profiling-sample-panic"));
     let mut still_matched = recorded("pd-drops-unmatched-rule");
     still_matched.trace.entries.remove(2);
     assert_eq!(known(&still_matched), None);

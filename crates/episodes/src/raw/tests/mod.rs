@@ -1,4 +1,5 @@
 mod checks;
+mod hostile;
 mod known;
 mod overlap;
 mod search;
