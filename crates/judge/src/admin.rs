@@ -1,7 +1,7 @@
 //! Checks the traces of administration (docs/admin.md), each of which is a nemesis event `admin`.
 //!
 //! A search also records its shrunk findings, which `interleavings` reports. This check adds any
-//! failure that none of them stands for.
+//! failure that none of them stands for, and any loss that PD does not rule out, as a warning.
 
 use crate::{
     Details,
@@ -77,11 +77,10 @@ impl Check for AdminCheck {
         for report in details.interleavings.iter().flat_map(|it| &it.findings) {
             self.failures.remove(&identity(report));
         }
-        let (failures, notes): (Vec<_>, Vec<_>) =
-            self.failures.into_values().partition(|it| it.severity.is_failure());
-        Outcome::of(failures)
+        let losses = self.failures.values().filter(|it| !it.severity.is_failure()).count();
+        Outcome::of(self.failures.into_values())
             .covering("changes", self.compared)
-            .covering("rounds with a lost concurrent change", notes.len() as u64)
+            .covering("rounds with a lost concurrent change", losses as u64)
     }
 }
 
@@ -90,10 +89,45 @@ fn identity(report: &FindingReport) -> String {
 }
 
 fn finding(report: FindingReport, at_ns: u64) -> Finding {
+    if report.severity == Severity::Leak {
+        return interleavings::finding(&report).about(None).at(Some(at_ns));
+    }
     let mut finding = crate::observers::violation(&report.symptom, report.sentence).at(Some(at_ns));
     if report.severity != Severity::WrongData {
         finding.severity = interleavings::severity(report.severity);
     }
     finding.cause = report.known;
     finding
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{
+        RunVerdict::{Invalid, Unknown, Valid},
+        checks::samples::{Run, nemesis, traffic},
+    };
+    use episodes::admin::UNPROMISED_LOSS;
+    use serde_json::json;
+
+    #[test]
+    fn a_change_that_a_round_loses_is_a_finding() {
+        for (item, read, is_kept, verdict, name) in [
+            ("label.1.rack", "label", true, Valid, None),
+            ("label.1.rack", "label", false, Valid, Some(UNPROMISED_LOSS)),
+            ("tikv.a", "tikv", false, Invalid, Some("lost change of tikv.a")),
+            ("label.1.rack", "tikv", false, Unknown, Some("missing evidence")),
+        ] {
+            let changed = if is_kept { json!({ item: "r7" }) } else { json!({}) };
+            let step = json!({ "changes": [{ "item": item, "value": "r7" }] });
+            let entries = json!([
+                { "step": step, "replies": [{ "status": 200 }] },
+                { "read": [read], "changed": changed }
+            ]);
+            let trace = json!({ "first": {}, "entries": entries, "amid-faults": true });
+            let events = [traffic(), nemesis(9, "admin", trace)].concat();
+            let run = Run::new(json!({ "admin": true }), &[&events]).assess();
+            let names: Vec<_> = run.findings().iter().map(|it| &*it.name).collect();
+            assert_eq!((run.verdict(), names), (verdict, Vec::from_iter(name)), "{item} {read}");
+        }
+    }
 }

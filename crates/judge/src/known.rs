@@ -1,11 +1,14 @@
 //! What a history shows of known bugs: the circumstances of its run, and their mechanisms.
 
+pub(crate) mod destroyed_peer;
 pub(crate) mod lagging_leader;
 pub(crate) mod merged_gets;
 pub(crate) mod stock_scans;
 #[cfg(test)]
 pub(crate) mod tests;
 
+#[doc(hidden)]
+pub use destroyed_peer::{DESTROY_RACE, removes_replicas};
 pub use lagging_leader::FOLLOWER_READS;
 
 use crate::Assessment;

@@ -41,6 +41,8 @@ pub mod faults_seen;
 mod feed_evidence;
 pub mod foreign_faults;
 pub mod interleavings;
+#[doc(hidden)]
+pub mod internal_error;
 mod internals;
 mod judgement;
 pub mod key_count;
@@ -90,6 +92,8 @@ pub use error::JudgeError;
 pub use extent::AuxiliaryKeys;
 pub use fault_effect::FaultJudged;
 pub use findings::RunVerdict;
+#[doc(hidden)]
+pub use internal_error::assess_recorded;
 #[expect(deprecated, reason = "its released path")]
 pub use judgement::Judgement;
 pub use judgement::{KeysJudged, KeysListed, Places};

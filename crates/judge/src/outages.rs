@@ -117,6 +117,16 @@ impl Outages {
             .is_some_and(|it| it.end_ns > during.end)
     }
 
+    /// Returns true if a partition kept one of two stores from reaching the other for the whole of
+    /// a time.
+    pub(crate) fn were_apart(&self, [one, other]: [StoreId; 2], during: Range<u64>) -> bool {
+        let earlier = &self.all[..self.all.partition_point(|it| it.begin_ns < during.start)];
+        earlier.iter().filter(|it| it.end_ns > during.end).any(|it| match &it.loss {
+            Loss::Links(links) => links.contains(&[one, other]) || links.contains(&[other, one]),
+            Loss::Paused(_) | Loss::Killed(_) => false,
+        })
+    }
+
     /// Returns true if a region has no majority now, or a partition may keep a replica from it.
     pub fn endanger(&self, members: &Membership) -> bool {
         let mut partitions = self.of(&self.active).filter(|it| it.store().is_none());

@@ -149,6 +149,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         );
         rows.extend(reasons(judged, "also"));
         rows.extend(context(judged).chain(interleavings::totals(episodes)));
+        rows.extend(lost_changes(judged));
         rows.extend(judged.details.audit.iter().flat_map(crate::audit::rows));
         rows.extend(requests::rows(judged, extent));
         rows.extend(files(around));
@@ -203,6 +204,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     rows.extend(transactions::promise(judged));
     rows.extend(internals::rows(judged, extent));
     rows.extend(judged.details.audit.iter().flat_map(crate::audit::rows));
+    rows.extend(lost_changes(judged));
     let allowed = judged.checked().transactions.iter().flat_map(|it| &it.allowed);
     let allowed: Vec<String> = allowed.map(|anomaly| anomaly.kind.to_string()).collect();
     if !allowed.is_empty() {
@@ -329,6 +331,9 @@ fn interruption(details: &Details) -> Option<&Finding> {
 
 /// Returns the reason for an unknown verdict, in a few words.
 fn unknown(judged: &Assessment) -> String {
+    if judged.internal_error().is_some() {
+        return "the tester itself failed".to_owned();
+    }
     if let Some(interrupted) = interruption(&judged.details) {
         let operations = counted(tested::operations(judged), "operation");
         return format!("{}; no violation in {operations}", interrupted.sentence);
@@ -501,6 +506,13 @@ fn remedy_for_vacuous(judged: &Assessment, logs: &str) -> String {
     } else {
         "run it longer (--time), or with more operations (--rate)".to_owned()
     }
+}
+
+/// Returns a warning for each change that PD lost without violating a guarantee.
+fn lost_changes(judged: &Assessment) -> impl Iterator<Item = EndingRow> {
+    let own = judged.findings().iter().filter(|it| it.check == judge::admin::NAME);
+    own.filter(|it| it.severity == Severity::Leak && it.part.is_none())
+        .map(|it| EndingRow::prose("warning", format!("{}: {}", it.name, it.sentence)))
 }
 
 /// Returns true if a finding is among the rows `seen`.

@@ -94,9 +94,10 @@ impl Monitor {
     fn part(&mut self, interrupt: &Interrupt) -> Result<Option<Validity>, Failure> {
         let files = self.folder.begin()?;
         let (judged, troubles) = match self.carry_out(&files, interrupt) {
-            Ok(troubles) => {
-                (judge::assess_run(&files, &Judging::default()).map_err(Failure::from), troubles)
-            }
+            Ok(troubles) => (
+                judge::assess_recorded(&files, &Judging::default()).map_err(Failure::from),
+                troubles,
+            ),
             Err(failure) if failure.exit == Exit::Interrupted => {
                 return self.folder.drop_part().map(|()| None);
             }

@@ -1,7 +1,7 @@
 //! How long each flaw may last, and whether TiKV guarantees that it ends. The observer polls for
 //! exactly as long as the check needs.
 
-use super::record::{Flaw, Timers};
+use super::record::{Flaw, Lasting, Timers};
 use liveness::{Bound, Check, seconds};
 
 /// A longer time until stale peers ask PD is not awaited. TiKV's default is two hours.
@@ -14,6 +14,12 @@ pub struct Limit {
     pub bound: Bound,
     /// False if exceeding it is only a warning.
     pub is_guaranteed: bool,
+}
+
+impl Limit {
+    pub(super) fn is_violated_by(&self, it: &Lasting) -> bool {
+        self.is_guaranteed && it.lasted_ms > self.bound.ms
+    }
 }
 
 impl Timers {

@@ -23,7 +23,7 @@ use crate::{
     observers::violation,
     progress::{LIVENESS, stall},
 };
-use findings::{Finding, Kind, Subject, excuse::Ground};
+use findings::{Finding, Kind, Severity, Subject, excuse::Ground};
 use histories::{EventRef, Header, WhatRef};
 use liveness::seconds;
 use serde::Deserialize;
@@ -35,6 +35,27 @@ impl Assessment {
     #[doc(hidden)]
     pub fn came_to_rest(&self) -> bool {
         self.details.audit.as_ref().is_none_or(|it| !it.has_discrepancy)
+    }
+
+    /// Says why the audit that a run owed decided nothing: no part examined anything, or one ended
+    /// without a result. Returns `None` if it owed none, or if the audit passed or failed.
+    #[doc(hidden)]
+    pub fn undecided_audit(&self) -> Option<String> {
+        let Details { checks, findings, excused, audit, .. } = &self.details;
+        checks.iter().find(|it| it.check == NAME)?.obliged.as_ref()?;
+        let own = || findings.iter().filter(|it| it.check == NAME);
+        if own().any(|it| it.severity.is_failure()) {
+            return None;
+        }
+        let doubt = own().find(|it| it.severity == Severity::Undecided);
+        if audit.iter().flat_map(|it| it.passed.values()).any(|count| *count > 0) {
+            return doubt.map(|it| it.sentence.clone());
+        }
+        let remark = audit.iter().flat_map(|it| it.notes.iter().chain(&it.warnings)).next();
+        let excuse = excused.iter().filter(|it| it.check == NAME).flat_map(|it| &it.excuses).next();
+        let why = remark.or(doubt.map(|it| &it.sentence)).or(excuse.map(|it| &it.evidence));
+        let why = why.map(|it| format!(": {it}")).unwrap_or_default();
+        Some(format!("no part of the audit passed or failed{why}"))
     }
 }
 
@@ -100,8 +121,10 @@ impl Check for AuditCheck {
                 }
                 Seen::Polled { left, .. } if is_required => {
                     audit.has_discrepancy = true;
+                    let limit = |it: &Lasting| timers.limit(it.discrepancy.flaw);
+                    let has_failed = left.iter().any(|it| limit(it).is_violated_by(it));
                     for it in left {
-                        match recorded.claim(it, &timers.limit(it.discrepancy.flaw)) {
+                        match recorded.claim(it, &limit(it), has_failed) {
                             Some(claim) => outcome.claims.push(claim),
                             None => audit.warnings.push(recorded.warning(it)),
                         }
@@ -142,15 +165,19 @@ impl Check for AuditCheck {
 }
 
 impl Recorded {
-    /// Returns `None` if TiKV does not guarantee that the discrepancy ends.
-    fn claim(&self, it: &Lasting, limit: &Limit) -> Option<Claim> {
+    /// Returns `None` if TiKV does not guarantee that the discrepancy ends. The polling of a part
+    /// ends as soon as it `has_failed`, which leaves its other discrepancies too little time.
+    fn claim(&self, it: &Lasting, limit: &Limit, has_failed: bool) -> Option<Claim> {
         let (name, bound) = (self.report.part.name(), &limit.bound);
         if !limit.is_guaranteed {
             return None;
         }
-        if it.lasted_ms <= bound.ms {
+        if !limit.is_violated_by(it) && has_failed {
             let sentence = format!("the audit ended before the bound of {name}: {}", described(it));
             return Some(vacuous(sentence).into());
+        }
+        if !limit.is_violated_by(it) {
+            return Some(self.unrest(it));
         }
         let mut finding = stall(Kind::Stall, name, described(it))
             .about(it.discrepancy.region.map(Subject::Region))
@@ -163,6 +190,18 @@ impl Recorded {
             Premise::waited(it.lasted_ms.saturating_mul(NS_PER_MS), self.at_ns),
         ];
         Some(Claim::new(finding, premises.into_iter().chain(self.doubt())))
+    }
+
+    /// A discrepancy that kept changing proves no stall, but a longer run would not have helped.
+    fn unrest(&self, it: &Lasting) -> Claim {
+        let name = self.report.part.name();
+        let sentence = format!("the audit's {name} never came to rest: {}", described(it));
+        let finding = Finding::new(Kind::Inconclusive, "not at rest", sentence)
+            .distinguished_by(name)
+            .about(it.discrepancy.region.map(Subject::Region))
+            .at(Some(self.at_ns));
+        let premises = [Premise::FullLength, Premise::ServersUp { at_ns: self.at_ns }];
+        Claim::new(finding, premises.into_iter().chain(self.doubt()))
     }
 
     fn warning(&self, it: &Lasting) -> String {

@@ -17,7 +17,7 @@ pub enum Record {
     Report(Report),
     /// A store has logged that its data was damaged, as this sentence says.
     Damage(String),
-    /// All these stores lack TiKV's debug service, so they are not TiKV.
+    /// These stores are not TiKV: they are embedded ones that stand in for it.
     Unsupported(Vec<u64>),
 }
 

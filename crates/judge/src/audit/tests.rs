@@ -6,7 +6,7 @@ use crate::{
     RunVerdict::{Invalid, Stuck, Unknown, Valid},
     checks::samples::{Run, Sample, exit, liveness, nemesis, traffic},
 };
-use findings::Kind;
+use findings::{Gap, Kind};
 use serde_json::{Value, json};
 
 fn report(part: Part, seen: &Value, doubt: Option<&str>) -> Vec<Value> {
@@ -165,4 +165,50 @@ fn stand_ins_and_a_crashed_cluster_owe_no_audit() {
         let assessed = Run::new(json!({ "audit": true }), &[&traffic(), &events]).assess();
         assert!(assessed.came_to_rest() && !assessed.has(Kind::MissingEvidence));
     }
+}
+
+#[test]
+fn a_cluster_that_never_comes_to_rest_is_tolerated_only_on_a_starved_machine() {
+    for flaw in ["stray-replica", "wrong-replica", "hole", "stopped-replica"] {
+        for (doubt, gap) in [(None, Gap::Unexplained), (Some("the tester stalled"), Gap::Starved)] {
+            let assessed = round(&report(Part::Census, &lasting(flaw, 5), doubt));
+            assert_eq!((assessed.verdict(), Gap::of(assessed.findings()).0), (Unknown, gap));
+            assert!(!assessed.is_vacuous(), "{flaw}");
+            assert!(assessed.undecided_audit().is_some_and(|it| it.contains("never came to rest")));
+        }
+    }
+}
+
+#[test]
+fn a_known_stall_that_ends_the_polling_leaves_no_unexplained_gap() {
+    let mut seen = lasting("overlapped-rollback", 99);
+    let other = lasting("stopped-replica", 5)["polled"]["left"][0].clone();
+    seen["polled"]["left"].as_array_mut().expect("a list").push(other);
+    let assessed = round(&report(Part::Watermark, &seen, None));
+    assert_eq!((assessed.verdict(), Gap::of(assessed.findings()).0), (Stuck, Gap::TooShort));
+}
+
+#[test]
+fn an_audit_decides_only_if_a_part_passed_or_failed() {
+    let skipped = json!({ "skipped": "TiKV lacks it" });
+    let with = |of_earlier_data: Value| {
+        let seen = |part| if part == Part::EarlierData { &of_earlier_data } else { &skipped };
+        let reports = Part::ALL.into_iter().zip(700..).map(|(part, at_s)| {
+            nemesis(at_s, "audit", json!({ "report": { "part": part, "seen": seen(part) } }))
+        });
+        let events = [traffic(), passing(&[], 6_000), reports.flatten().collect()].concat();
+        Run::new(json!({ "audit": true }), &[&events]).assess().undecided_audit()
+    };
+    let compared = |count: u64| json!({ "compared": { "count": count, "changes": [] } });
+    assert_eq!(with(compared(9)), None);
+    for nothing in [compared(0), skipped.clone()] {
+        assert!(with(nothing).is_some_and(|it| it.ends_with("census not tested: TiKV lacks it")));
+    }
+    assert_eq!(round(&[]).undecided_audit(), None);
+    assert_eq!(round(&change(Some("a"), None, false)).undecided_audit(), None);
+    let blind = report(Part::Census, &json!({ "unchecked": "no response" }), None);
+    assert!(round(&blind).undecided_audit().is_some_and(|it| it.ends_with("no response")));
+    let crashed = Run::new(json!({ "audit": true }), &[&traffic(), &exit(5, "crash", "boom")]);
+    assert!(crashed.assess().undecided_audit().is_some_and(|it| it.contains("store-3 exited")));
+    assert_eq!(Run::default().with(&traffic()).assess().undecided_audit(), None);
 }

@@ -6,6 +6,7 @@ use crate::{
     check::{Check, Facts, Outcome, announced, missing},
     ended_early::EndedEarly,
     ended_processes::quoted,
+    internal_error,
 };
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 
@@ -31,6 +32,7 @@ pub fn stop_events(why: &str) -> [What; 2] {
 pub(crate) struct EndCheck {
     has_ended: bool,
     why_stopped: Option<String>,
+    why_failed: Option<String>,
 }
 
 impl Check for EndCheck {
@@ -47,10 +49,13 @@ impl Check for EndCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let WhatRef::FaultComplete(it) = event.what
-            && it.step.name() == STOPPED
-        {
-            self.why_stopped = Some(quoted(it.value()["reason"].as_str().unwrap_or_default()));
+        if let WhatRef::FaultComplete(it) = event.what {
+            let reason = || Some(quoted(it.value()["reason"].as_str().unwrap_or_default()));
+            match it.step.name() {
+                STOPPED => self.why_stopped = reason(),
+                internal_error::EVENT => self.why_failed = reason(),
+                _ => {}
+            }
         }
         self.has_ended |=
             matches!(event.what, WhatRef::FaultComplete(it) if it.step.name() == EVENT);
@@ -64,7 +69,8 @@ impl Check for EndCheck {
         let interrupted = facts.measured.ended_early().and_then(EndedEarly::finding);
         let stopped =
             self.why_stopped.map(|why| missing(format!("stopped injecting faults: {why}")));
-        Outcome::of(is_cut.then(|| missing(cut)).into_iter().chain(stopped).chain(interrupted))
-            .covering("ends", self.has_ended.into())
+        let failed = self.why_failed.as_deref().map(internal_error::finding);
+        let found = [failed, is_cut.then(|| missing(cut)), stopped, interrupted];
+        Outcome::of(found.into_iter().flatten()).covering("ends", self.has_ended.into())
     }
 }

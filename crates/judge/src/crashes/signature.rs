@@ -9,7 +9,7 @@ use histories::fault::{ExitDiagnosis, ExitKind};
 const WORDS_MAX: usize = 16;
 
 /// Returns the signature of a crash of `tikv` or `pd`.
-pub(super) fn of(component: &str, diagnosis: &ExitDiagnosis) -> String {
+pub(crate) fn of(component: &str, diagnosis: &ExitDiagnosis) -> String {
     if diagnosis.kind == ExitKind::Divergence {
         // The message quotes two binary hashes.
         return format!("{component}: replicas diverged");

@@ -8,7 +8,8 @@ use crate::{
     Details, OPERATIONS,
     crashes::signature,
     known::{
-        FOLLOWER_READS, circumstances, lagging_leader, may_merge_gets, merged_gets, stock_scans,
+        DESTROY_RACE, FOLLOWER_READS, circumstances, destroyed_peer, lagging_leader,
+        may_merge_gets, merged_gets, stock_scans,
     },
 };
 use checker::{AnomalyKind, Options, Validity};
@@ -36,6 +37,11 @@ pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, details: &mut
     let mut run = circumstances(stage.header, stage.measured);
     run.merges_gets |= operations.is_growing && may_merge_gets(stage.header, stage.measured);
     trace_crashes(&mut details.findings);
+    for crash in details.findings.iter_mut().filter(|it| it.kind == Kind::Crash) {
+        if crash.detail().is_some_and(|it| destroyed_peer::explains(stage.measured, it)) {
+            crash.cause = Some(DESTROY_RACE.into());
+        }
+    }
     trace_replayed(details);
     if run.merges_gets {
         operations.trace_merged_gets(&mut details.findings);

@@ -106,15 +106,7 @@ fn backdated(calls: &[Call<'_>], outages: &Outages) -> Times {
         let is_sighting = |it: &&Call<'_>| it.meets(write, false) && it.returns(write);
         let sightings: Vec<_> = reads_during(calls, write, 0).filter(is_sighting).collect();
         let Some(first) = sightings.first() else { continue };
-        // A follower asks its leader before it reads, so a store that was down then no longer led.
-        let had_other_leader = |read: &&&Call<'_>| {
-            let is_down =
-                |it: &Place| outages.was_down(it.store, read.invoked_ns..read.completed_ns);
-            !write.places.is_empty() && write.places.iter().all(is_down)
-        };
-        let replaced_ns =
-            sightings.iter().find(had_other_leader).map_or(u64::MAX, |it| it.completed_ns);
-        let latest_ns = write.completed_ns.min(replaced_ns);
+        let latest_ns = write.completed_ns.min(replaced_ns(calls, write, first, outages));
         // A read that began before the acknowledgement may end after it.
         let reads = reads_during(calls, write, READ_NS_MAX);
         for read in reads.filter(|it| it.invoked_ns <= latest_ns && it.meets(write, true)) {
@@ -128,6 +120,33 @@ fn backdated(calls: &[Call<'_>], outages: &Outages) -> Times {
         }
     }
     times
+}
+
+/// When a write's store is known to have lost the lead, given the write's `first` sighting. A
+/// follower asks its leader before it reads, so a store that it could not ask no longer led.
+fn replaced_ns(calls: &[Call<'_>], write: &Call<'_>, first: &Call<'_>, outages: &Outages) -> u64 {
+    let had_other_leader = |read: &&Call<'_>| {
+        let during = || read.invoked_ns..read.completed_ns;
+        let was_not_asked = |own: &Place| {
+            read.places.iter().filter(|it| it.region == own.region && it.store != own.store).any(
+                |it| {
+                    outages.was_down(own.store, during())
+                        || outages.were_apart([own.store, it.store], during())
+                },
+            )
+        };
+        // Before the write was committed, its store could still be elected again.
+        let follows_commit =
+            read.invoked_ns >= first.completed_ns || read.reads(write) && read.returns(write);
+        read.operation.is_read()
+            && read.answer.is_some()
+            && follows_commit
+            && !write.places.is_empty()
+            && write.places.iter().all(was_not_asked)
+    };
+    let later = &calls[calls.partition_point(|it| it.completed_ns < first.completed_ns)..];
+    let mut meanwhile = later.iter().take_while(|it| it.completed_ns <= write.completed_ns);
+    meanwhile.find(had_other_leader).map_or(u64::MAX, |it| it.completed_ns)
 }
 
 /// Returns them in the order in which they became known. A CAS may have written nothing.

@@ -20,6 +20,7 @@ pub(crate) mod tests;
 mod trials;
 
 pub use crate::outages::Outages;
+pub use epochs::is_part;
 pub use record::{Record, STEP};
 pub use results::summary;
 

@@ -29,7 +29,8 @@ impl MajorityCheck {
     }
 
     fn is_proven(&self, trial: &Trial, served: &Served) -> bool {
-        self.epochs.all[trial.epoch].confirmed_ns >= served.end_ns
+        let Request { mode, key, .. } = &served.request;
+        self.epochs.lasted(trial.epoch, &mode.in_regions(self.api, &key.0), served.end_ns)
             && self.lacked_majority(trial, &served.request, |it| {
                 it.end_ns.min(it.seen_until_ns) > served.end_ns
             })
@@ -63,7 +64,7 @@ impl MajorityCheck {
     }
 
     fn finding(&self, trial: &Trial, first: &Served, count: usize) -> Finding {
-        let Served { request: Request { key, access, begin_ns }, client, operation, end_ns } =
+        let Served { request: Request { key, access, begin_ns, .. }, client, operation, end_ns } =
             first;
         let (members, noun) = (&self.epochs.all[trial.epoch].members, access.name());
         let condition = match access {

@@ -260,3 +260,53 @@ fn an_earlier_run_needs_a_later_view_that_agrees() {
     assert_eq!(sampled(&[4], false), Some(NotTested));
     assert_eq!(sampled(&[], true), Some(NotTested));
 }
+
+/// A region with the voters of [`Case`], and these keys.
+fn part(region: u64, version: u64, conf_ver: u64, [start, end]: [&str; 2]) -> Value {
+    json!({
+        "region": region, "version": version, "conf-ver": conf_ver, "start": start, "end": end,
+        "voters": [1, 2, 3]
+    })
+}
+
+fn confirmed_part(part: &Value) -> Vec<Value> {
+    record(235, json!({ "confirmed": with(part.clone(), &json!({ "at-ns": 235 * SECOND })) }))
+}
+
+#[test]
+fn a_later_epoch_confirms_the_keys_whose_voters_cannot_have_changed() {
+    let (left, right) = (["l", "lz"], ["lz", "n"]);
+    for (case, parts, expected) in [
+        ("the key stays", vec![part(9, 2, 5, right), part(12, 2, 5, left)], Failed),
+        ("it is split off", vec![part(12, 2, 5, right), part(9, 2, 5, left)], Failed),
+        ("a neighbour is merged in", vec![part(9, 3, 5, ["a", "n"])], Failed),
+        (
+            "only the other part is confirmed",
+            vec![part(9, 2, 5, left), part(12, 2, 5, right)],
+            NotTested,
+        ),
+        ("its part has moved", vec![part(12, 2, 7, right), part(9, 2, 5, left)], NotTested),
+        ("it is merged away", vec![part(12, 3, 5, ["a", "n"])], NotTested),
+        ("it may have left and returned", vec![part(9, 4, 5, ["l", "n"])], NotTested),
+    ] {
+        let confirmation = [record(231, json!({ "reported": parts })), confirmed_part(&parts[0])];
+        let run = Case { confirmation: confirmation.concat(), ..Case::default() };
+        assert_eq!(run.result(), Some(expected), "{case}");
+    }
+}
+
+#[test]
+fn a_split_just_before_or_during_the_outage_needs_no_further_write_to_settle() {
+    for (at_s, conf_ver, is_served, expected) in [
+        (209, 5, true, Some(Failed)),
+        (215, 5, true, Some(Failed)),
+        (215, 5, false, Some(Passed)),
+        (215, 7, true, None),
+    ] {
+        let parts = [part(9, 2, 5, ["l", "lz"]), part(12, 2, conf_ver, ["lz", "n"])];
+        let confirmation =
+            [record(at_s, json!({ "reported": parts })), confirmed_part(&parts[1])].concat();
+        let requests = if is_served { put(220, "m") } else { rejected(put(220, "m")) };
+        assert_eq!(Case { confirmation, requests, ..Case::default() }.result(), expected, "{at_s}");
+    }
+}

@@ -34,6 +34,7 @@ pub(super) struct Served {
 
 #[derive(Debug, Clone)]
 pub(super) struct Request {
+    pub mode: KeyMode,
     pub key: Text,
     pub access: Access,
     pub begin_ns: u64,
@@ -113,7 +114,7 @@ impl MajorityCheck {
             {
                 is_counted[access as usize] = true;
                 self.trials[trial].sent[access as usize] += 1;
-                let request = Request { key: Text(key.to_vec()), access, begin_ns };
+                let request = Request { mode, key: Text(key.to_vec()), access, begin_ns };
                 stakes.push(Stake::Violates { trial, request });
             }
         });
@@ -191,7 +192,8 @@ impl MajorityCheck {
                 if self.is_forbidden(trial, access, begin_ns) {
                     self.trials[trial].sent[access as usize] += 1;
                     if error.is_none() && matches!(outcome, OutcomeRef::Ok(_)) {
-                        let request = Request { key: Text(key.to_vec()), access, begin_ns };
+                        let key = Text(key.to_vec());
+                        let request = Request { mode: KeyMode::Raw, key, access, begin_ns };
                         let operation = operation.name();
                         self.trials[trial].served.push(Served {
                             request,

@@ -132,14 +132,15 @@ fn page(
     focus: &Focus,
 ) -> Result<String, ReportError> {
     let mut reading = Reading::of(Excerpt::of(judged, focus));
-    let facts =
-        match source.map(|it| Facts::of(it, &mut |event, tried| reading.observe(event, tried))) {
-            Err(error) if refused.is_none() && judged.parts().is_none() => {
-                return Err(judge::unreadable(history, &error).into());
-            }
-            // Here the run was refused, and the page says why, or its parts had histories of their own.
-            facts => facts.unwrap_or_default(),
-        };
+    let facts = match source
+        .map(|it| Facts::of(it, &mut |event, tried| reading.observe(event, tried)))
+    {
+        Err(error) if refused.or(judged.internal_error()).is_none() && judged.parts().is_none() => {
+            return Err(judge::unreadable(history, &error).into());
+        }
+        // Here the run was refused, and the page says why, or its parts had histories of their own.
+        facts => facts.unwrap_or_default(),
+    };
     let Shown { data, left_out } = Shown::of(run, judged, &facts);
     let explored = Explored::of(reading, judged, judge::explaining::run_of(history).as_ref());
     let title = title(run);

@@ -198,3 +198,45 @@ fn a_store_that_was_paused_while_another_served_is_no_lagging_leader() {
     let replaced = resumed.with(&call("get k=b", 5_000..5_010, 2));
     assert!(!passes(replaced.assess().findings()));
 }
+
+#[test]
+fn a_store_that_a_reading_follower_could_not_ask_is_no_lagging_leader() {
+    let is_known = |cuts: serde_json::Value, sighting: Vec<serde_json::Value>| {
+        let events = [
+            call("put x=1", 1..2, 1),
+            nemesis(2, "start-partition", json!({ "fault": 0, "cuts": cuts })),
+            sighting,
+            call("get k=a", 15_000..15_010, 1),
+            nemesis(19, "stop-partition", json!({ "fault": 0, "touched": "cut off" })),
+        ];
+        let run = lagging_leader().with(&events.concat()).assess();
+        assert!(run.findings().iter().any(|it| it.severity.is_failure()));
+        run.findings().iter().all(|it| !it.is_new_failure())
+    };
+    let seen = |text| call(text, 5_000..5_010, 2);
+    for cuts in [json!([[1, 2], [2, 1], [1, 3], [3, 1]]), json!([[1, 2]]), json!([[2, 1]])] {
+        assert!(!is_known(cuts.clone(), seen("get k=b")), "{cuts}");
+        assert!(!is_known(cuts.clone(), seen("get x=1")), "another key: {cuts}");
+        assert!(is_known(cuts.clone(), call("get k=b", 1_990..2_010, 2)), "too early: {cuts}");
+    }
+    assert!(is_known(json!([[1, 3], [3, 1]]), seen("get k=b")));
+}
+
+#[test]
+fn a_missing_region_is_the_race_with_a_split_only_on_master_after_replicas_moved() {
+    let (fsm, other) = ("components/raftstore/src/store/fsm/peer.rs:6267", "src/store/peer.rs:1");
+    for (version, fault, locations, expected) in [
+        ("9.0.0-beta.2", "churn", &[fsm][..], true),
+        ("9.0.0-beta.2", "move-replica", &[fsm, fsm], true),
+        ("8.5.7", "churn", &[fsm], false),
+        ("9.0.0-beta.2", "pause-leader", &[fsm], false),
+        ("9.0.0-beta.2", "churn", &[other], false),
+        ("9.0.0-beta.2", "churn", &[fsm, other], false),
+    ] {
+        let mut run = super::runs::missing_region(fault, locations);
+        run.header.insert("versions".into(), json!([{ "component": "tikv", "version": version }]));
+        let assessed = run.assess();
+        let crash = assessed.details.of_kind(Kind::Crash).next().expect("a crash");
+        assert_eq!(crash.known.is_some(), expected, "{version} {fault} {locations:?}");
+    }
+}

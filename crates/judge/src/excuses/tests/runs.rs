@@ -91,6 +91,22 @@ pub fn stock_scan() -> Run {
     Run::new(header, &[&samples::put(2, "k1"), &samples::scan(3, json!([]))])
 }
 
+/// Stores panic at these places after a fault of this name.
+pub fn missing_region(fault: &str, locations: &[&str]) -> Run {
+    let mut events = samples::pause(2, 3);
+    for event in &mut events {
+        event["value"]["name"] = fault.into();
+    }
+    for (location, at_s) in locations.iter().zip(5..) {
+        let mut crash = exit(at_s, "crash", "no entry found for key");
+        for event in &mut crash {
+            event["value"]["diagnosis"]["location"] = (*location).into();
+        }
+        events.extend(crash);
+    }
+    Run::default().with(&events)
+}
+
 fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
     let search = || samples::episodes(json!({ "episodes": 9, "situations": 1 }));
     let has_common_symptom = bug.shown_by.is_some() && bug.matcher.client.is_none();
@@ -98,6 +114,9 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
         "leader-read-behind-follower" => lagging_leader(),
         "merged-gets" => crate::known::tests::merged_gets(),
         "tikv-client-scans" => stock_scan(),
+        "destroy-races-with-split" => {
+            missing_region("churn", &["raftstore/src/store/fsm/peer.rs:1"])
+        }
         _ if has_common_symptom => Run::default().with(&stale_read("k", 0)),
         name if episodes::KNOWN_BUGS.iter().any(|it| it.name == name) => {
             search().with(&samples::episode(name))
