@@ -18,13 +18,26 @@ pub fn obtain_for_parts(
     plan: &Plan,
     parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
 ) -> Result<Plan, UnderTestError> {
-    obtain_with_risks(plan, parts, &risks_on_cluster_of(plan)?).inspect(protect_cluster_of)
+    let risks = risks_on_cluster_of(plan)?;
+    warnings(plan).iter().for_each(terminal::result);
+    obtain_with_risks(plan, parts, &risks).inspect(protect_cluster_of)
+}
+
+/// Returns the lines that announce the crashes which a plan's faults can cause.
+fn warnings(plan: &Plan) -> Vec<String> {
+    if known_crashes::warnings(plan, &[]).is_empty() {
+        return Vec::new();
+    }
+    // A run that cannot connect reports why.
+    let Ok(builds) = survey::builds(&plan.config) else { return Vec::new() };
+    known_crashes::warnings(plan, &builds).iter().map(|it| line(it)).collect()
 }
 
 /// Returns the lines that announce a plan's risks, for a campaign that was allowed as a whole.
 pub fn risks(plan: &Plan) -> Vec<String> {
     // A run that cannot connect either reports why.
-    risks_on_cluster_of(plan).map_or_else(|_| Vec::new(), |risks_of| risks_of(plan))
+    let risks = risks_on_cluster_of(plan).map_or_else(|_| Vec::new(), |risks_of| risks_of(plan));
+    [risks, warnings(plan)].concat()
 }
 
 fn risks_on_cluster_of(plan: &Plan) -> Result<impl Fn(&Plan) -> Vec<String>, UnderTestError> {

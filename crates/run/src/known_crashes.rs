@@ -2,12 +2,15 @@
 //! user asks for them and accepts the risk.
 //!
 //! The registry of known bugs has the versions, and [`TRIGGERS`] the flags that lead to each crash.
+//! A rare race between ordinary faults only gets a warning, since those faults have consent.
 //! One affected store is enough, and an unknown version counts as affected. A cluster that the
 //! tester started gets every request.
 
 use crate::crash_risk;
 use client::pd_http::ServerBuild;
 use findings::known::{self, KnownBug};
+use judge::known::{DESTROY_RACE, removes_replicas};
+use nemesis::Verb;
 use plan::{
     Plan,
     config::{ReplicaRead, TransactionFeature, WorkloadName},
@@ -27,20 +30,36 @@ struct Trigger {
     options: &'static [TransactionOption],
     /// The flag for which such a plan needs consent, if it has one.
     flag: fn(&Plan) -> Option<&'static str>,
+    /// What every such plan is warned of.
+    warning: Option<&'static str>,
 }
 
-const TRIGGERS: [Trigger; 4] = [
+const TRIGGERS: [Trigger; 5] = [
+    Trigger {
+        bug: DESTROY_RACE,
+        applies: |plan| {
+            plan.has_fault(removes_replicas)
+                && plan.has_fault(|it| {
+                    matches!(it.action, Verb::Split | Verb::MergeRollback { .. } | Verb::Churn)
+                })
+        },
+        options: &[],
+        flag: |_| None,
+        warning: Some("moving a replica soon after a split"),
+    },
     Trigger {
         bug: "shared-locks-panic",
         applies: locks_without_writing,
         options: &[TransactionOption::SharedLocks],
         flag: |_| None,
+        warning: None,
     },
     Trigger {
         bug: "flushed-lock-panic",
         applies: locks_without_writing,
         options: &[TransactionOption::Pipelined],
         flag: |_| None,
+        warning: None,
     },
     // It needs a rollback that writes no record: a commit timestamp that a store calculated equals
     // the lock's start timestamp, or the lock came after its own rollback. Other applications' locks
@@ -57,6 +76,7 @@ const TRIGGERS: [Trigger; 4] = [
             }
             _ => None,
         },
+        warning: None,
     },
     // A follower repeats the ReadIndex request of a transactional read instead.
     Trigger {
@@ -67,6 +87,7 @@ const TRIGGERS: [Trigger; 4] = [
             matches!(plan.config.workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
                 .then_some("--replica-read with a raw workload")
         },
+        warning: None,
     },
 ];
 
@@ -96,6 +117,11 @@ pub(crate) fn risks(plan: &Plan, builds: &[ServerBuild]) -> Vec<String> {
     let flags = active(plan, builds).filter_map(|(it, bug)| Some(crashes((it.flag)(plan)?, bug)));
     let options = risky_options(plan, builds).filter(|(it, _)| used.contains(it));
     flags.chain(options.map(|(_, why)| why)).collect()
+}
+
+/// Returns a sentence for each crash that the plan's faults can cause, and that needs no consent.
+pub(crate) fn warnings(plan: &Plan, builds: &[ServerBuild]) -> Vec<String> {
+    active(plan, builds).filter_map(|(it, bug)| Some(crashes(it.warning?, bug))).collect()
 }
 
 /// Returns the plan's options without those that can crash its cluster, unless none would be left.
@@ -146,7 +172,7 @@ fn of_versions(
 
 /// Recognises the embedded cluster of any release. TiKV always reports a commit, if only as
 /// "Unknown git hash".
-fn is_embedded(builds: &[ServerBuild]) -> bool {
+pub(crate) fn is_embedded(builds: &[ServerBuild]) -> bool {
     let builds = builds.iter().map(|it| (it.component, &*it.version, &*it.commit));
     builds.eq([("tikv", "8.5.0", ""), ("pd", "v8.5.5", "None")])
 }
@@ -194,8 +220,6 @@ mod tests {
             "memory-engine-blocks-restart",
             "zero-blocks-restart",
             "pd-zero-interval-panic",
-            // It has shown only under churn.
-            "destroy-races-with-split",
         ];
         let crashes = known::REGISTRY.iter().filter(|it| it.severity == findings::Severity::Crash);
         assert_eq!(
@@ -221,6 +245,27 @@ mod tests {
         }
         plan.config.target = fixtures::binaries();
         assert_eq!(used_options(&plan, &stores("8.5.7")), plan.txn_options);
+    }
+
+    #[test]
+    fn splits_with_replica_moves_on_master_get_a_warning_and_need_no_further_consent() {
+        let with = |names: &[&str]| {
+            let mut config = Config::default();
+            config.cluster.stores = 4;
+            config.nemesis.faults = names.iter().map(ToString::to_string).collect();
+            let mut plan = Plan::draw(config).expect("a plan");
+            plan.config.target = fixtures::attached();
+            plan
+        };
+        let (mut both, master) = (with(&["split", "move-replica"]), stores("9.0.0-beta.2"));
+        assert!(warnings(&both, &master).concat().contains(DESTROY_RACE));
+        assert_eq!(risks(&both, &master), [""; 0]);
+        assert_eq!(warnings(&both, &stores("8.5.7")), [""; 0]);
+        for one in ["split", "move-replica"] {
+            assert_eq!(warnings(&with(&[one]), &master), [""; 0], "{one}");
+        }
+        both.config.target = fixtures::binaries();
+        assert_eq!(warnings(&both, &master), [""; 0]);
     }
 
     #[test]

@@ -3,7 +3,7 @@
 //! In: the plan as it was asked for. Out: a line for each reason.
 //! Each subject's own code asks [`UnderTest::lack_of`], and leaves itself out.
 
-use crate::{stage::header::is_audited, transaction_features::support};
+use crate::{known_crashes::is_embedded, stage::header::is_audited, transaction_features::support};
 use nemesis::{Pool, Verb};
 use plan::{
     Plan,
@@ -22,12 +22,14 @@ pub(crate) async fn announce(plan: &Plan, target: &UnderTest, progress: &Progres
 
 fn subjects(plan: &Plan, target: &UnderTest) -> Vec<Subject> {
     let (kind, is_round) = (plan.kind(), is_audited(plan) && plan.is_round());
+    // Embedded stores that stand in for TiKV promise nothing that the audit checks.
+    let audit = if is_embedded(&target.builds()) { Subject::Audit } else { Subject::AuditedCensus };
     let parts = [
         (Subject::Gc, kind.runs_workload() && plan.config.workload.transactions.gc),
         (Subject::EpisodeGc, kind.schedules_transactions),
         (Subject::SafeTs, kind.schedules_transactions),
         (Subject::RawSteps, kind.own_workload == RAW_SEQUENCES.own_workload),
-        (Subject::Audit, is_audited(plan)),
+        (audit, is_audited(plan)),
         (Subject::AuditedWatermark, is_audited(plan)),
         (Subject::AuditedRepair, is_round),
         (Subject::AuditedEviction, is_round),

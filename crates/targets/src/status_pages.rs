@@ -78,12 +78,26 @@ pub(crate) async fn timing(pd: &PdHttp, security: Option<&Security>) -> Timing {
     timing
 }
 
-/// The longest lease of any store, unless one does not show its configuration.
-pub(crate) async fn lease_ms(pd: &PdHttp, security: Option<&Security>) -> Option<u64> {
+/// The longest lease of any store, unless one does not show its configuration. A peer keeps the lease
+/// of its creation, so if the setting `may_have_changed`, this is the longest that TiKV accepts.
+pub(crate) async fn lease_ms(
+    pd: &PdHttp,
+    security: Option<&Security>,
+    may_have_changed: bool,
+) -> Option<u64> {
     let stores = configurations(pd, security).await;
     let timing = Timing::read(&stores, &Value::Null);
     let is_complete = stores.len() >= pd.tikv_stores().await.ok()?.len();
-    (is_complete && !timing.is_assumed).then_some(timing.lease_ms)
+    let earlier = stores.iter().filter(|_| may_have_changed).map(longest_valid_lease_ms);
+    (is_complete && !timing.is_assumed).then(|| earlier.fold(timing.lease_ms, u64::max))
+}
+
+/// TiKV rejects a lease above its election timeout, which cannot change while it runs.
+fn longest_valid_lease_ms(config: &Value) -> u64 {
+    let section = &config["raftstore"];
+    let tick = section["raft-base-tick-interval"].as_str().and_then(units::duration);
+    let ticks = section["raft-election-timeout-ticks"].as_u64().unwrap_or(10);
+    tick.map_or(1_000, |it| it.as_millis() as u64).saturating_mul(ticks)
 }
 
 /// The longest time until a peer without a leader asks PD whether it was removed, unless a store
@@ -128,6 +142,15 @@ mod tests {
         lock(&pd.pages).insert("stores".into(), json!({"stores": [{"store": store}]}));
         let error = configure_for_good(&pd.client(), "{}").await.expect_err("it rejects it");
         assert!(error.to_string().contains(&broken.address), "{error}");
+    }
+
+    #[test]
+    fn a_lease_that_was_shortened_can_still_last_for_an_election_timeout() {
+        let config = json!({"raftstore": {
+            "raft-base-tick-interval": "500ms", "raft-election-timeout-ticks": 20,
+            "raft-min-election-timeout-ticks": 30, "raft-store-max-leader-lease": "2s"
+        }});
+        assert_eq!(longest_valid_lease_ms(&config), 10_000);
     }
 
     #[tokio::test]

@@ -63,6 +63,9 @@ pub struct ProbeFailure {
     pub message: String,
     /// True if the replica responded, with a region error.
     pub is_response: bool,
+    /// True if no connection to the store could be made, or the connection broke.
+    #[doc(hidden)]
+    pub is_unreachable: bool,
     /// The store that the replica named as the leader.
     pub leader: Option<u64>,
     /// True if the region is being merged.
@@ -113,6 +116,7 @@ impl ProbedRegion {
         });
         ProbeFailure {
             is_response: true,
+            is_unreachable: false,
             leader: error.not_leader.and_then(|it| it.leader).map(|peer| peer.store_id),
             is_merging: error.proposal_in_merging_mode.is_some() || error.message.contains("merg"),
             safe_ts: error.data_is_not_ready.map(|it| it.safe_ts),
@@ -215,7 +219,9 @@ impl DirectClient {
             match response {
                 Err(status) => {
                     self.stores().remove(&store);
-                    Err(failed(grpc_line(&status)))
+                    // A status that a server has sent has no source.
+                    let is_unreachable = std::error::Error::source(&status).is_some();
+                    Err(Box::new(ProbeFailure { is_unreachable, ..*failed(grpc_line(&status)) }))
                 }
                 Ok(_) if probe == Probe::Control => Ok(()),
                 Ok((Some(error), _)) => Err(Box::new(region.failure(error))),

@@ -103,7 +103,14 @@ impl Session<'_> {
             }
         };
         self.note_ended();
-        let totals = ended.map_err(|error| RunError::Loading(error.to_string()))?;
+        let totals = match ended {
+            Ok(totals) => totals,
+            // The findings so far are in the history, and need a verdict to be seen.
+            Err(panic) => {
+                recording.nemesis_all(judge::internal_error::events(&panic.to_string()));
+                return Ok(Vec::new());
+            }
+        };
         let totals = totals.map_err(targets::UnderTestError::Unsuited)?;
         self.recording.nemesis_all(totals_events(&totals));
         if stop.0.load(Ordering::Relaxed) {

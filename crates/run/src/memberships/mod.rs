@@ -4,6 +4,7 @@
 //! may lack a majority: whether those that are down still are, and whether PD's view was current.
 //! Faults that wait for a region use the same means.
 
+mod silence;
 mod source;
 
 use crate::{
@@ -14,11 +15,12 @@ use ::liveness::{Check, Timing};
 use cluster::simulation::Simulation;
 use futures::{
     FutureExt,
-    future::{BoxFuture, join, join_all},
+    future::{BoxFuture, join, join_all, join3, pending},
 };
-use judge::majority::Record;
+use judge::majority::{Record, is_part};
 use nemesis::{Family, Membership, RegionId, RegionReport, RegionWatch, StoreId, VotersLost};
 use proto::kvrpcpb::ApiVersion;
+use silence::{Heard, Patience};
 use source::{Sighting, Source};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -41,6 +43,8 @@ pub(crate) struct Memberships {
     source: Source,
     recording: Arc<Recording>,
     patience_ms: u64,
+    /// Only for an attached cluster, whose stores someone else can bring back.
+    of_stores: Option<Patience>,
     /// PD's last report.
     regions: Mutex<BTreeMap<RegionId, Sighting>>,
 }
@@ -68,13 +72,33 @@ impl Memberships {
             recording: Arc::clone(recording),
             patience_ms: timing.bound(Check::Service, false).ms.max(users_bound_ms)
                 + BEYOND_BOUND_MS,
+            of_stores: stage.plan.config.target.capabilities().shared.then(Patience::default),
             regions: Mutex::default(),
         })
     }
 
     /// Records until it is dropped.
     pub async fn watch(&self) -> Infallible {
-        join(self.follow_pd(), self.verify_outages()).await.0
+        join3(self.follow_pd(), self.verify_outages(), self.measure_stores()).await.0
+    }
+
+    async fn measure_stores(&self) -> Infallible {
+        let Some(patience) = &self.of_stores else { return pending().await };
+        loop {
+            let any = self.regions().values().next().cloned();
+            if let Some(any) = &any {
+                patience.measure(&self.running(), |it| self.source.hear(any, it)).await;
+            }
+            sleep(VERIFY_EVERY).await;
+        }
+    }
+
+    /// The stores of the workload's regions that no fault has taken down.
+    fn running(&self) -> Vec<StoreId> {
+        let down = self.recording.outages().stores_down();
+        let all: BTreeSet<_> =
+            self.regions().values().flat_map(|it| it.report.members.stores()).collect();
+        all.into_iter().filter(|it| !down.contains_key(it)).collect()
     }
 
     async fn follow_pd(&self) -> Infallible {
@@ -109,11 +133,18 @@ impl Memberships {
         let mut unconfirmed: Vec<RegionId> = Vec::new();
         // The stores that someone else has brought back, each with the start of that outage.
         let mut returned: BTreeMap<StoreId, u64> = BTreeMap::new();
+        // The unconfirmed regions as they were at the last turn.
+        let mut before: Vec<Membership> = Vec::new();
         loop {
             sleep(VERIFY_EVERY).await;
             let lacking = self.endangered();
-            let added: Vec<_> = lacking.iter().filter(|it| !unconfirmed.contains(it)).collect();
+            let owed = &lacking | &self.split_off(&before);
+            let added: Vec<_> = owed.iter().filter(|it| !unconfirmed.contains(it)).collect();
             unconfirmed.extend(added);
+            before = unconfirmed
+                .iter()
+                .filter_map(|it| Some(self.region(*it)?.report.members))
+                .collect();
             let due: Vec<_> = unconfirmed.drain(..unconfirmed.len().min(CONFIRMED_MAX)).collect();
             let confirming = join_all(due.iter().map(|it| self.confirm(*it)));
             let listening = async {
@@ -135,16 +166,41 @@ impl Memberships {
         members.filter(|it| outages.endanger(it)).map(|it| it.region).collect()
     }
 
+    /// The regions that now have keys of these. Only their own confirmation covers those keys.
+    fn split_off(&self, parents: &[Membership]) -> BTreeSet<RegionId> {
+        let is_new_part = |it: &&Membership| {
+            parents.iter().any(|parent| parent.region != it.region && is_part(it, parent))
+        };
+        let regions = self.regions();
+        regions
+            .values()
+            .map(|it| &it.report.members)
+            .filter(is_new_part)
+            .map(|it| it.region)
+            .collect()
+    }
+
     async fn verify_silence(&self, any: &Sighting, returned: &mut BTreeMap<StoreId, u64>) {
         let mut down = self.recording.outages().stores_down();
         down.retain(|store, since_ns| returned.get(store) != Some(&*since_ns));
         let (at_ns, mut stores) = (self.recording.now_ns(), Vec::new());
-        let responses = join_all(down.keys().map(|it| self.source.responds(any, *it))).await;
-        for ((store, since_ns), responds) in down.into_iter().zip(responses) {
-            if responds {
-                returned.insert(store, since_ns);
-            } else {
-                stores.push(store);
+        let ids: Vec<StoreId> = down.keys().copied().collect();
+        let heard = match &self.of_stores {
+            Some(patience) if !ids.is_empty() => {
+                patience.listen(&ids, &self.running(), |it| self.source.hear(any, it)).await
+            }
+            _ => {
+                let all = join_all(ids.iter().map(|it| self.source.responds(any, *it))).await;
+                all.into_iter()
+                    .map(|it| if it { Heard::Response } else { Heard::Silence })
+                    .collect()
+            }
+        };
+        for ((store, since_ns), heard) in down.into_iter().zip(heard) {
+            match heard {
+                Heard::Response => drop(returned.insert(store, since_ns)),
+                Heard::Silence => stores.push(store),
+                Heard::Unclear => {}
             }
         }
         if !stores.is_empty() {

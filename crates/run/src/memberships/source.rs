@@ -2,6 +2,7 @@
 //!
 //! A simulation is read directly where possible, because each message changes what its seed means.
 
+use super::silence::Heard;
 use crate::stage::{ClusterUnderTest, Stage};
 use client::{
     DirectClient,
@@ -81,7 +82,17 @@ impl Source {
         timeout(PD_WITHIN, regions).await.ok()?.ok()
     }
 
-    /// Returns true if a store runs. It need not have the region.
+    /// Asks a real store whether it runs, without a deadline.
+    pub async fn hear(&self, any: &Sighting, store: StoreId) -> Heard {
+        let Some(route) = &any.route else { return Heard::Unclear };
+        match self.client.probe(route, store, Probe::Control).await {
+            Ok(()) => Heard::Response,
+            Err(failure) if failure.is_unreachable => Heard::Silence,
+            Err(_) => Heard::Unclear,
+        }
+    }
+
+    /// Returns true if a store that only the tester restarts runs. It need not have the region.
     pub async fn responds(&self, any: &Sighting, store: StoreId) -> bool {
         let Some(route) = &any.route else {
             let mut stores = self.simulation.iter().flat_map(Simulation::stores);

@@ -103,7 +103,11 @@ impl<'a> Observers<'a> {
                 Some(monitor) => monitor.timing(),
                 None => session.stage.cluster.timing().await,
             };
-            let lease_ms = session.stage.cluster.lease_ms().await;
+            let lease_ms = if session.stage.plan.config.target.is_ours() {
+                session.stage.cluster.lease_ms().await
+            } else {
+                session.stage.cluster.longest_possible_lease_ms().await
+            };
             Some(Memberships::begin(session.stage, session.recording, &timing, lease_ms, None))
         } else {
             None

@@ -22,7 +22,9 @@ pub enum Subject {
     EpisodeGc,
     SafeTs,
     RawSteps,
+    /// The whole audit. Only embedded stores that stand in for TiKV are asked for it.
     Audit,
+    AuditedCensus,
     AuditedWatermark,
     AuditedRepair,
     AuditedEviction,
@@ -52,6 +54,7 @@ impl Subject {
             Self::SafeTs => "safe-ts (this build does not report it)".into(),
             Self::RawSteps => "some steps of raw sequences".into(),
             Self::Audit => "the audit".into(),
+            Self::AuditedCensus => "the audit's census".into(),
             Self::AuditedWatermark => "the audit of safe-ts".into(),
             Self::AuditedRepair => "the audit of repairs".into(),
             Self::AuditedEviction => "the audit of evictions".into(),

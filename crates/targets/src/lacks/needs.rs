@@ -45,7 +45,7 @@ pub(super) fn of(subject: &Subject) -> Vec<Need> {
         Subject::RawSteps => {
             [BACKUP, [SafePoint(0), COMPACT, Call("/import_sstpb.ImportSST/Compact")]].concat()
         }
-        Subject::Audit => {
+        Subject::Audit | Subject::AuditedCensus => {
             vec![Query("/debugpb.Debug/GetAllRegionsInStore"), StatusPage("region/0")]
         }
         Subject::AuditedWatermark => vec![Query("/tikvpb.Tikv/GetStoreSafeTS")],

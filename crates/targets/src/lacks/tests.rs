@@ -26,8 +26,8 @@ async fn only_a_servers_own_words_show_that_it_lacks_a_route_or_a_name() {
         (Subject::AuditedEviction, (503, "no leader"), ""),
         (labels(), (404, "404 page not found"), "PD lacks the route config/region-label/rules"),
         (labels(), (404, "null"), ""),
-        (Subject::Audit, (404, "path not found"), "TiKV lacks the route /region/0"),
-        (Subject::Audit, (404, "region(0) not found"), ""),
+        (Subject::AuditedCensus, (404, "path not found"), "TiKV lacks the route /region/0"),
+        (Subject::AuditedCensus, (404, "region(0) not found"), ""),
         (Subject::Churn, (503, "no leader"), ""),
     ] {
         *lock(&mock.failure) = Some(response);

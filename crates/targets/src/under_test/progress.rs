@@ -31,7 +31,13 @@ impl UnderTest {
     /// The longest lease of any store, if all show theirs.
     #[doc(hidden)]
     pub async fn lease_ms(&self) -> Option<u64> {
-        status_pages::lease_ms(&self.pd, self.security()).await
+        status_pages::lease_ms(&self.pd, self.security(), false).await
+    }
+
+    /// The same for stores whose lease someone may have shortened since they started.
+    #[doc(hidden)]
+    pub async fn longest_possible_lease_ms(&self) -> Option<u64> {
+        status_pages::lease_ms(&self.pd, self.security(), true).await
     }
 
     /// The longest time until a removed peer asks PD about itself, if all stores show theirs.

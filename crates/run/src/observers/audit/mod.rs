@@ -115,10 +115,9 @@ impl<'a> Audit<'a> {
             }
             return;
         }
-        let mut census = Census::new(pd, &clients.direct, &self.retired);
         let mut placement = Placement(pd);
         let (is_listed, is_placed, (), (), ()) = tokio::join!(
-            self.poll(Part::Census, &mut census, timers),
+            self.census(&clients, timers),
             self.poll(Part::Placement, &mut placement, timers),
             self.watermark(&clients, timers),
             self.compare_earlier_data(&clients),
@@ -132,6 +131,17 @@ impl<'a> Audit<'a> {
                 self.exercise(Part::Eviction, &mut eviction, timers, is_listed && is_placed),
             );
         }
+    }
+
+    /// Returns false if it was taken, and did not come to rest.
+    async fn census(&self, clients: &Clients, timers: &Timers) -> bool {
+        let cluster = &self.session.stage.cluster;
+        if let Some(why) = cluster.lack_of(&Subject::AuditedCensus) {
+            self.skip(Part::Census, &why);
+            return true;
+        }
+        let mut census = Census::new(cluster.pd(), &clients.direct, &self.retired);
+        self.poll(Part::Census, &mut census, timers).await
     }
 
     async fn watermark(&self, clients: &Clients, timers: &Timers) {
