@@ -8,6 +8,7 @@ use std::{
     fs,
     os::unix::fs::{PermissionsExt, symlink},
     path::PathBuf,
+    time::{Duration, SystemTime},
 };
 
 /// A place with stand-ins for tiup and the servers.
@@ -129,6 +130,52 @@ fn moving_versions_are_updated_if_the_mirror_responds() {
             excerpt::message(&tiup.run(&draw, 0), "mirror")
         );
     }
+}
+
+#[test]
+fn an_old_nightly_build_is_replaced_and_survives_a_failed_download() {
+    let tiup = WithTiup::new();
+    let draw = "plan draw --target binaries --version nightly";
+    let binary = program(&tiup.run(draw, 0), "pd-server");
+    let is_old = || fs::read(&binary).expect("a binary") == b"old";
+    let install_old = |hours: u64| {
+        fs::remove_file(&binary).expect("removed");
+        fs::write(&binary, "old").expect("written");
+        fs::set_permissions(&binary, fs::Permissions::from_mode(0o755)).expect("executable");
+        let file = fs::File::open(&binary).expect("opened");
+        file.set_modified(SystemTime::now() - Duration::from_hours(hours)).expect("dated");
+    };
+    install_old(0);
+    tiup.run(draw, 0);
+    assert!(is_old(), "a recent download is kept");
+
+    install_old(24);
+    for (trouble, message) in [("offline", "unreachable; using"), ("flaky", "failed; using")] {
+        fs::write(tiup.at("home").join(trouble), "").expect("written");
+        let output = tiup.run(draw, 0);
+        assert!(output.contains(message) && is_old(), "{output}");
+        fs::remove_file(tiup.at("home").join(trouble)).expect("removed");
+    }
+    tiup.run(draw, 0);
+    assert!(!is_old());
+    assert_eq!(fs::read_dir(tiup.at("home/components/pd")).expect("a folder").count(), 1);
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn the_runs_of_a_search_do_not_update_its_servers() {
+    let tiup = WithTiup::new();
+    let settings = r#"
+        self-test = "short"
+        must-reach = []
+        time = "3"
+        workloads = ["register --stores 3 --concurrency 4 --rate 100"]
+        nemeses = ["none"]
+        profiles = ["fast"]
+        clients = ["direct"]"#;
+    fs::write(tiup.at("nightly.toml"), settings).expect("written");
+    tiup.run("nightly --config nightly.toml --target binaries --version nightly --budget 10m", 0);
+    assert_eq!(tiup.installations(), 2, "{}", tiup.read("home/commands"));
 }
 
 #[test]

@@ -6,11 +6,11 @@
 
 pub(crate) mod process;
 
-use crate::{UnderTestError, locks::lock};
+use crate::{UnderTestError, locks::lock, programs};
 use process::{TiupProcess, last_line};
 use std::{
     collections::BTreeMap,
-    fs,
+    fs::{self, File},
     path::{Path, PathBuf},
     sync::Mutex,
     time::Duration,
@@ -18,6 +18,8 @@ use std::{
 
 /// The deadline of one command, which may download several hundred megabytes.
 const COMMAND_WITHIN: Duration = Duration::from_mins(30);
+/// The age up to which a download of `nightly` serves further commands.
+const NIGHTLY_KEPT: Duration = Duration::from_hours(1);
 
 /// The binaries found so far, by tiup and package. `nightly` asks for each cell of its matrix.
 static FOUND: Mutex<BTreeMap<(PathBuf, String), PathBuf>> = Mutex::new(BTreeMap::new());
@@ -33,6 +35,7 @@ pub enum Component {
 
 /// Returns the binary of a version (`v8.5.4`, `nightly` or `latest`), and installs it if needed. An
 /// installed release needs no network; `nightly` and `latest` are updated if the mirror responds.
+/// For `nightly` that is a new download, unless the last one was within the hour.
 pub fn server(tiup: &Path, component: Component, version: &str) -> Result<PathBuf, UnderTestError> {
     plan::config::TargetConfig::check_version(version)?;
     let name = match component {
@@ -49,17 +52,25 @@ pub fn server(tiup: &Path, component: Component, version: &str) -> Result<PathBu
     if let Some(path) = found.get(&key) {
         return Ok(path.clone());
     }
-    let path = install(tiup, &key.1, matches!(version, "latest" | "nightly"))?;
+    let path = install(tiup, &key.1, version)?;
     found.insert(key, path.clone());
     Ok(path)
 }
 
-fn install(tiup: &Path, package: &str, updates: bool) -> Result<PathBuf, UnderTestError> {
+fn install(tiup: &Path, package: &str, version: &str) -> Result<PathBuf, UnderTestError> {
+    let updates = matches!(version, "latest" | "nightly");
     let locate = || run(tiup, &["--binary", package]).map(PathBuf::from);
     match locate() {
+        // All runs of a search test the build that it began with.
+        Ok(path) if programs::is_held(&path) => return Ok(path),
         Ok(path) if path.is_file() && !updates => return Ok(path),
         Ok(path) if path.is_file() => {
-            if let Err(error) = run(tiup, &["install", package]) {
+            let updated = if version == "nightly" {
+                update_nightly(tiup, package, &path)
+            } else {
+                run(tiup, &["install", package]).map(drop)
+            };
+            if let Err(error) = updated {
                 terminal::note(format_args!("{error}; using {}", path.display()));
             }
         }
@@ -77,6 +88,29 @@ fn install(tiup: &Path, package: &str, updates: bool) -> Result<PathBuf, UnderTe
         )));
     }
     Ok(path)
+}
+
+/// Updates a nightly build. Successive ones have the same name, so only `--force` replaces one.
+fn update_nightly(tiup: &Path, package: &str, binary: &Path) -> Result<(), UnderTestError> {
+    let folder = binary.parent().unwrap_or(binary);
+    let component = folder.parent().unwrap_or(folder);
+    // A concurrent command waits for this download. Not every file system can lock a directory.
+    let _lock = File::open(component).and_then(|it| it.lock().map(|()| it));
+    let downloaded = binary.symlink_metadata().and_then(|it| it.modified());
+    if downloaded.is_ok_and(|it| it.elapsed().is_ok_and(|age| age < NIGHTLY_KEPT)) {
+        return run(tiup, &["install", package]).map(drop);
+    }
+    terminal::note(format_args!("updating {package} with tiup"));
+    // tiup would overwrite the file in place, which another command may be testing, and it deletes
+    // the whole folder if the download fails.
+    let previous = component.join(".previous-nightly");
+    fs::rename(binary, &previous).map_err(UnderTestError::Io)?;
+    let installed = run(tiup, &["install", "--force", package]);
+    if installed.is_ok() && binary.is_file() {
+        return fs::remove_file(previous).map_err(UnderTestError::Io);
+    }
+    let restored = fs::create_dir_all(folder).and_then(|()| fs::rename(previous, binary));
+    installed.and(restored.map_err(UnderTestError::Io))
 }
 
 /// Runs a command of tiup to its end. Returns the last line of its standard output.
