@@ -12,7 +12,7 @@
 #SBATCH --time=01:30:00
 #SBATCH --signal=B:INT@120
 set -eu
-out=$SEED/$SLURM_ARRAY_TASK_ID
+out=${SEED:?}/$SLURM_ARRAY_TASK_ID
 # A shard begins with the merged results. With their `latest`, one that fails early would pass them off as its own.
 if [ -d nights ] && [ ! -e "$out" ]; then
   copy=$SEED/.$SLURM_ARRAY_TASK_ID

@@ -1,5 +1,6 @@
 //! The shipped action, workflows and batch script, run against mock programs.
 
+mod cancellation;
 mod runner;
 mod stages;
 
@@ -30,6 +31,11 @@ fn position(steps: &[Yaml], action: &str) -> usize {
     steps.iter().position(uses).expect(action)
 }
 
+fn manual_workflow() -> String {
+    let page = source("docs/ci.md");
+    page.split("```").find_map(|it| it.strip_prefix("yaml")).expect("an example").to_owned()
+}
+
 /// The jobs that save results for the next run.
 fn caching_jobs() -> [Vec<Yaml>; 2] {
     [("nightly", "night"), ("shards", "merge")]
@@ -58,6 +64,7 @@ fn the_action_rejects_wrong_inputs_and_shows_no_older_summary() {
         assert_eq!(runner.action(&[input, ("time", "5")]), USAGE, "{}", runner.log);
         assert!(runner.log.contains(message), "{}", runner.log);
         assert_eq!(runner.read("summary"), "");
+        assert_eq!(runner.uploaded, [""; 0]);
     }
 }
 
@@ -94,9 +101,7 @@ fn a_workflow_reports_its_own_run_and_never_the_cached_one() {
 
 #[test]
 fn failed_and_repeated_jobs_save_a_cache_that_the_next_one_restores() {
-    let page = source("docs/ci.md");
-    let example = page.split("```").find_map(|it| it.strip_prefix("yaml")).expect("an example");
-    for steps in caching_jobs().into_iter().chain([steps(example, "nightly")]) {
+    for steps in caching_jobs().into_iter().chain([steps(&manual_workflow(), "nightly")]) {
         let restore = &steps[position(&steps, "actions/cache/restore@")]["with"];
         let save = &steps[position(&steps, "actions/cache/save@")];
         assert!(save["if"].as_str().expect("a condition").starts_with("always()"));
@@ -119,16 +124,66 @@ fn a_repeated_slurm_task_is_still_one_shard_of_ten() {
 }
 
 #[test]
+fn a_slurm_task_begins_with_the_merged_results_but_cannot_hand_them_in() {
+    let mut runner = runner_with("exit 64");
+    let variables = [("SEED", "7".into()), ("SLURM_ARRAY_TASK_ID", "3".into())];
+    let script = source("packaging/jepsen-tikv-shards.sbatch");
+    assert_eq!(runner.shell(&script, &variables), USAGE, "{}", runner.log);
+    assert_eq!(runner.read("7/3/1/summary.md"), "# Earlier\n");
+    assert_eq!(runner.read("7/3/latest/summary.md"), "");
+}
+
+#[test]
+fn the_merge_gets_a_folder_for_each_shard_even_if_only_one_was_uploaded() {
+    let steps = steps(&source(".github/workflows/shards.yml"), "merge");
+    for download in ["shards", "shards/shard-1 shards/shard-2"] {
+        let mut runner = runner_with("[ \"$2\" = merge ] && cat \"$3/journal.jsonl\"");
+        let script =
+            format!("for it in {download}; do mkdir -p $it; echo a >$it/journal.jsonl; done");
+        assert_eq!(runner.shell(&script, &[]), 0);
+        let failures = runner.steps(&steps[position(&steps, "actions/cache/restore@")..]);
+        assert_eq!(failures, [0; 0], "{}", runner.log);
+    }
+}
+
+/// A new `ubuntu-latest` has broken the build of TiKV, and its sudo drops the environment.
+#[test]
+fn workflows_pin_their_runners_and_do_not_rely_on_sudo_for_variables() {
+    let names = ["ci", "nightly", "release", "shards"];
+    let ours = names.map(|it| source(&format!(".github/workflows/{it}.yml")));
+    for workflow in ours.into_iter().chain([manual_workflow()]) {
+        assert!(!workflow.contains("ubuntu-latest"), "{workflow}");
+    }
+    for (file, job, expected) in [
+        ("ci", "ci", "ADVISORIES=1\n"),
+        ("nightly", "real-binaries", "/tikv/tikv-server\n"),
+        ("nightly", "real-binaries", "/pd/pd-server\n"),
+    ] {
+        let mut runner = Runner::new();
+        runner.mock("sudo", "[ \"$1\" = env ] && exec env -i \"$@\"");
+        runner.mock("run", "env");
+        let install = "ln -s bin .ci
+            for it in tikv pd; do install -D /bin/true .tiup/components/$it/$it-server; done";
+        assert_eq!(runner.shell(install, &[]), 0);
+        let mut steps = steps(&source(&format!(".github/workflows/{file}.yml")), job);
+        steps.retain(|it| it["run"].as_str().is_some_and(|it| it.contains(".ci/run")));
+        assert_eq!(runner.steps(&steps), [0; 0], "{}", runner.log);
+        assert!(runner.log.contains(expected), "{}", runner.log);
+    }
+}
+
+#[test]
 fn the_shard_templates_test_real_tikv_and_exit_like_their_run() {
     let job = yaml(&source("packaging/jepsen-tikv-shards.yaml"));
     let pod = job["spec"]["template"]["spec"]["containers"][0]["args"][0].as_str();
     let steps = steps(&source(".github/workflows/shards.yml"), "shard");
     let step = steps.iter().rev().find_map(|it| it["run"].as_str()).expect("a script");
     let step = step.replace("${{ matrix.shard }}", "1");
+    let variables = [("SEED", "7".into()), ("SLURM_ARRAY_TASK_ID", "3".into())];
     for script in [pod.expect("a script"), &step, &source("packaging/jepsen-tikv-shards.sbatch")] {
         for code in 0..=3 {
             let mut runner = runner_with(&format!("echo \"$@\"; exit {code}"));
-            assert_eq!(runner.shell(&format!("set +e\n{script}"), &[]), code, "{script}");
+            assert_eq!(runner.shell(&format!("set +e\n{script}"), &variables), code, "{script}");
             assert!(runner.log.contains("--target binaries"), "{}", runner.log);
         }
     }

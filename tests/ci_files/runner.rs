@@ -2,6 +2,7 @@
 
 use std::{
     fs,
+    os::unix::process::ExitStatusExt,
     path::{Path, PathBuf},
     process::Command,
 };
@@ -13,6 +14,8 @@ pub struct Runner {
     values: Vec<(String, String)>,
     /// What all steps have printed.
     pub log: String,
+    /// The files that the steps have uploaded.
+    pub uploaded: Vec<String>,
 }
 
 /// Reads a file of the repository.
@@ -31,7 +34,8 @@ fn entries(mapping: &Yaml) -> impl Iterator<Item = (&str, &Yaml)> {
 impl Runner {
     pub fn new() -> Self {
         let directory = tempfile::tempdir().expect("a directory");
-        let mut runner = Self { directory, values: Vec::new(), log: String::new() };
+        let mut runner =
+            Self { directory, values: Vec::new(), log: String::new(), uploaded: Vec::new() };
         // No step may reach the network.
         runner.mock("curl", "exit 7");
         runner.mock("sudo", "echo sudo \"$@\"");
@@ -50,6 +54,11 @@ impl Runner {
         fs::read_to_string(self.path(name)).unwrap_or_default()
     }
 
+    /// Returns the value of an expression.
+    pub fn value(&self, name: &str) -> &str {
+        self.values.iter().rfind(|it| it.0 == name).map_or("", |it| &it.1)
+    }
+
     /// Runs `action.yml`, and returns its exit code.
     pub fn action(&mut self, inputs: &[(&str, &str)]) -> i32 {
         let action = yaml(&source("action.yml"));
@@ -60,13 +69,21 @@ impl Runner {
         self.steps(action["runs"]["steps"].as_vec().expect("steps")).first().copied().unwrap_or(0)
     }
 
-    /// Returns the exit codes of the steps that failed.
+    /// Returns the exit codes of the steps that failed. To cancel the job, a mock creates the file
+    /// `cancelled` and signals the process `$STEP`.
     pub fn steps(&mut self, steps: &[Yaml]) -> Vec<i32> {
         let mut failures = Vec::new();
         for step in steps {
             let condition = step["if"].as_str().unwrap_or_default();
             let runs = condition.contains("always()")
-                || condition.contains("failure()") != failures.is_empty();
+                || if self.path("cancelled").exists() {
+                    condition.contains("cancelled()")
+                } else {
+                    condition.contains("failure()") != failures.is_empty()
+                };
+            if runs && step["uses"].as_str().is_some_and(|it| it.contains("upload-artifact")) {
+                self.upload(step["with"]["path"].as_str().expect("paths"));
+            }
             let Some(script) = step["run"].as_str().filter(|_| runs) else { continue };
             let variables: Vec<_> = entries(&step["env"])
                 .map(|(name, value)| (name, self.expand(value.as_str().expect("text"))))
@@ -84,8 +101,10 @@ impl Runner {
 
     pub fn shell(&mut self, script: &str, variables: &[(&str, String)]) -> i32 {
         let (home, added) = (self.directory.path(), self.read("path").replace('\n', ":"));
-        let output = Command::new("bash")
-            .args(["--noprofile", "--norc", "-eo", "pipefail", "-c", script])
+        // A shell cannot trap a signal that the tests were started to ignore.
+        let output = Command::new("env")
+            .args(["--default-signal=INT", "bash", "--noprofile", "--norc", "-eo", "pipefail"])
+            .args(["-c", &format!("export STEP=$$\n{script}")])
             .current_dir(home)
             .env_clear()
             .env("PATH", format!("{added}{}/bin:/usr/bin:/bin", home.display()))
@@ -97,14 +116,19 @@ impl Runner {
             .output()
             .expect("bash runs");
         self.log += &String::from_utf8_lossy(&[output.stdout, output.stderr].concat());
-        output.status.code().expect("an exit code")
+        output.status.code().or(output.status.signal().map(|it| 128 + it)).expect("an exit code")
+    }
+
+    fn upload(&mut self, paths: &str) {
+        let list = "for it in $PATHS; do [ ! -e $it ] || find -L $it -type f; done >uploaded";
+        assert_eq!(self.shell(list, &[("PATHS", self.expand(paths))]), 0);
+        self.uploaded.extend(self.read("uploaded").lines().map(str::to_owned));
     }
 
     fn expand(&self, text: &str) -> String {
         let Some((before, rest)) = text.split_once("${{ ") else { return text.into() };
         let (name, after) = rest.split_once(" }}").expect("a closed expression");
-        let value = self.values.iter().rfind(|it| it.0 == name).map_or("", |it| &it.1);
-        format!("{before}{value}{}", self.expand(after))
+        format!("{before}{}{}", self.value(name), self.expand(after))
     }
 
     fn path(&self, name: &str) -> PathBuf {
