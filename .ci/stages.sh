@@ -32,10 +32,13 @@ tester() {
 stage_format() { cargo fmt --all --check -- --color never; }
 
 stage_scripts() {
-  from_apt shellcheck:shellcheck
+  from_apt shellcheck:shellcheck pyflakes3:pyflakes3 mypy:mypy
   shellcheck -ax .ci/run .ci/manual-workflow.sh .ci/engines/{run,server.sh} \
     .cargo/runner bench/pages/run bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
   shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
+
+  pyflakes3 tests/releases/record.py
+  mypy --cache-dir "$target/mypy" tests/releases/record.py
 
   from_conda actionlint actionlint || from_go github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
   .ci/manual-workflow.sh >"$scratch/workflow-of-ci.md.yml"

@@ -11,6 +11,7 @@ mod experiments;
 mod explanations;
 mod fixture;
 mod json_fields;
+mod nights;
 mod public_items;
 mod requests;
 mod runs;
@@ -19,8 +20,8 @@ mod warnings;
 /// The release that kept no records in the user's state directory.
 const FIRST: &str = "0b92a08d";
 /// The released commits, oldest first.
-const RELEASES: [&str; 7] =
-    [FIRST, "52cc0916", "df8dd1ec", "f8bc7652", "3a542091", "ab5fe04a", "5e5c1e61"];
+const RELEASES: [&str; 8] =
+    [FIRST, "52cc0916", "df8dd1ec", "f8bc7652", "3a542091", "ab5fe04a", "5e5c1e61", "ac74eb01"];
 /// The releases that have transactions, shards, coverage, the monitor and state records.
 const AFTER_FIRST: &[&str] = RELEASES.split_at(1).1;
 /// The releases that have interleavings, Raft faults, the change feed, liveness checks and hosts.
@@ -31,3 +32,5 @@ const WITH_EXPERIMENTS: &[&str] = RELEASES.split_at(4).1;
 const WITH_REQUESTS: &[&str] = RELEASES.split_at(5).1;
 /// The releases that have stalls, races, suspensions, explanations and the ledger's records.
 const WITH_EXPLANATIONS: &[&str] = RELEASES.split_at(6).1;
+/// The releases that have rounds, administration, and nightly runs with several jobs.
+const WITH_ROUNDS: &[&str] = RELEASES.split_at(7).1;

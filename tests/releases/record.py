@@ -1,15 +1,16 @@
 #!/usr/bin/env python3
 """Records the fixtures of a release: tests/releases/record.py BINARY COMMIT
 
-In: the binary of a released commit. Out, in the folder COMMIT next to this script:
+In: the binary of a released commit, and real servers in TIKV_SERVER and PD_SERVER.
+Out, in the folder COMMIT next to this script:
 
 - commands.txt: every command, flag and value that its help and completions list.
 - files.tar.zst: a folder for each step below, with the files that the release wrote. NAME.out is
   the standard output of a command and NAME.code its exit code.
 
 HTML reports, zip archives and the stores' data of test runs are left out, and the identifiers
-of the machine are replaced. Steps that need a command which the release does not have are omitted.
-Needs bash, GNU tar and zstd.
+of the machine are replaced, and the logs of real servers are cut short. Steps that need a command
+which the release does not have are omitted. Needs bash, GNU tar and zstd.
 """
 
 import json
@@ -23,12 +24,14 @@ import subprocess
 import sys
 import time
 import urllib.request
+from collections.abc import Callable
 
 # The tests replace both with their own (fixture.rs).
 ROOT = pathlib.Path("/tmp/jepsen-tikv-release")
 HOST = "127.35.0.1"
 
 BINARY = ROOT / "bin/jepsen-tikv"
+SERVERS = {"tikv-server": "TIKV_SERVER", "pd-server": "PD_SERVER"}
 SMALL = "--stores 3 --concurrency 4 --keys 4 --value-bytes 16 --rate 20"
 SETTINGS = """\
 [simulate]
@@ -48,6 +51,18 @@ time = "5"
 self-test = "quick"
 keep = "failing"
 workloads = ["register --stores 3 --concurrency 4 --rate 50"]
+nemeses = ["none"]
+targets = ["embedded", "embedded --defect failed-cas-writes"]
+profiles = ["fast"]
+clients = ["direct"]
+"""
+NIGHTS = """\
+time-limit = "20m"
+sweep = false
+time = "5"
+self-test = "short"
+must-reach = []
+workloads = ["register --stores 3 --concurrency 4 --rate 30"]
 nemeses = ["none"]
 targets = ["embedded", "embedded --defect failed-cas-writes"]
 profiles = ["fast"]
@@ -308,6 +323,33 @@ def nightly(_):
     run("nightly", command, "nightly", codes=(0, 1, 2))
 
 
+def nights(has: Callable[[str], bool]) -> None:
+    """Records a nightly run that fails, and a second one that is interrupted after the failure's retry."""
+    if not has("nightly --jobs="):
+        return
+    (ROOT / "nights").mkdir()
+    (ROOT / "nights/nightly.toml").write_text(NIGHTS)
+    run("nights", "nightly --config nightly.toml --seed 7", "finished", codes=(1,))
+    latest = ROOT / "nights/nights/latest"
+    finished = latest.resolve()
+    second = start("nights", "nightly --config nightly.toml --seed 8")
+    wait_for(lambda: latest.resolve() != finished and '"outcome":"invalid"' in (latest / "journal.jsonl").read_text())
+    second.send_signal(signal.SIGINT)
+    second.wait()
+
+
+def real_tikv(has: Callable[[str], bool]) -> None:
+    """Records a round and a run of administration."""
+    if not has("nightly --jobs="):
+        return
+    target = "--target binaries"
+    for name, variable in SERVERS.items():
+        (ROOT / "bin" / name).symlink_to(os.environ[variable])
+        target += f" --{name} {ROOT}/bin/{name}"
+    run("admin", f"test --workload admin --time 20 --seed 1 {target}", "run", codes=(0, 1, 3))
+    run("round", f"fuzz --probe rounds --runs 1 --seed 1 {target}", "fuzz", codes=(0, 1, 2, 3))
+
+
 def cluster(has):
     run("cluster", f"cluster up --tag old --kv 3 --regions 2 --host {HOST} --without-monitor --detach")
     try:
@@ -330,7 +372,7 @@ def cluster(has):
         run("cluster", "cluster down --tag old")
 
 
-STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, stalls, records, change_feed, campaigns, cluster, nightly]
+STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, stalls, records, change_feed, campaigns, cluster, nightly, nights, real_tikv]
 
 
 def anonymise():
