@@ -7,7 +7,11 @@
 use crate::{
     Assessment, JudgeError, Judging, assess_run,
     check::{self, Check},
-    checks::{self, exits},
+    checks::{
+        self,
+        end::{self, FAILED, INTERNAL_ERROR},
+        exits,
+    },
     coverage::CoverageFinder,
     excuses::Operations,
     interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES},
@@ -16,15 +20,12 @@ use crate::{
     progress::LIVENESS,
 };
 use checker::Options;
-use findings::{Finding, Kind, Severity};
+use findings::{Kind, Severity};
 use histories::{Event, FaultEvent, Header, Process, What, jsonl};
 use run_directory::RunDirectory;
 use serde_json::{Value, json};
 use std::{io::BufRead, path::Path};
 
-/// The event of a run whose driver has panicked.
-pub(crate) const EVENT: &str = "tester-failed";
-const NAME: &str = "internal error";
 /// The checks for which one event proves a failure.
 const OF_ONE_EVENT: [&str; 5] =
     [exits::NAME, INTERLEAVINGS, RAW_SEQUENCES, ADMIN_SEARCH, crate::admin::NAME];
@@ -39,8 +40,8 @@ pub fn assess_recorded(run: &RunDirectory, judging: &Judging) -> Result<Assessme
             let why = format!("the history is malformed, so no operation was checked: {why}");
             let mut rescued = rescued(&run.history()).unwrap_or_else(|| Assessment::of_nothing(""));
             rescued.details.findings.retain(|it| it.severity != Severity::Undecided);
-            let mut error = finding(&why);
-            checks::end::NAME.clone_into(&mut error.check);
+            let mut error = end::internal_error(&why);
+            end::NAME.clone_into(&mut error.check);
             rescued.details.findings.push(error);
             Ok(rescued.concluded())
         }
@@ -50,19 +51,15 @@ pub fn assess_recorded(run: &RunDirectory, judging: &Judging) -> Result<Assessme
 
 /// The events that record a failure of the tester.
 pub fn events(why: &str) -> [What; 2] {
-    FaultEvent::read(EVENT.to_owned(), json!({ "reason": why })).pair()
-}
-
-pub(crate) fn finding(why: &str) -> Finding {
-    Finding::new(Kind::Inconclusive, NAME, format!("internal error in the tester: {why}"))
-        .distinguished_by(NAME)
+    FaultEvent::read(FAILED.to_owned(), json!({ "reason": why })).pair()
 }
 
 impl Assessment {
     /// Says how the tester itself failed in this run, if it did. Its other findings still count.
     #[doc(hidden)]
     pub fn internal_error(&self) -> Option<&str> {
-        let found = self.details.of_kind(Kind::Inconclusive).find(|it| it.detail() == Some(NAME));
+        let found =
+            self.details.of_kind(Kind::Inconclusive).find(|it| it.detail() == Some(INTERNAL_ERROR));
         found.map(|it| &*it.sentence)
     }
 }
@@ -147,7 +144,7 @@ mod tests {
             ([&put(50, "k")[..1], &put(51, "k")[..1]].concat(), false),
             (nemesis(50, "episode-failed", json!({ "number": "?" })), false),
             (vec![json!({ "time": 50_000_000_000_u64, "process": "nemesis" })], false),
-            (nemesis(50, EVENT, json!({ "reason": "a panic" })), true),
+            (nemesis(50, FAILED, json!({ "reason": "a panic" })), true),
         ] {
             let (run, is_accepted) = recorded(&search.clone().with(&fault));
             assert_eq!((failures(&run), is_accepted), (failures(&whole), is_well_formed));

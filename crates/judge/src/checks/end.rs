@@ -6,8 +6,8 @@ use crate::{
     check::{Check, Facts, Outcome, announced, missing},
     ended_early::EndedEarly,
     ended_processes::quoted,
-    internal_error,
 };
+use findings::{Finding, Kind};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 
 /// The header field by which a run promises to record its end.
@@ -16,6 +16,9 @@ pub const FIELD: &str = "records-end";
 pub const NAME: &str = crate::ended_early::CHECK;
 const EVENT: &str = "run-ended";
 const STOPPED: &str = "faults-stopped";
+/// The event of a run whose driver has panicked.
+pub(crate) const FAILED: &str = "tester-failed";
+pub(crate) const INTERNAL_ERROR: &str = "internal error";
 
 /// The last events of a history.
 pub fn events() -> [What; 2] {
@@ -25,6 +28,12 @@ pub fn events() -> [What; 2] {
 /// The events of a run that stopped injecting faults, because more would not have been safe.
 pub fn stop_events(why: &str) -> [What; 2] {
     FaultEvent::read(STOPPED.to_owned(), serde_json::json!({ "reason": why })).pair()
+}
+
+/// A finding for a fault of the tester itself.
+pub(crate) fn internal_error(why: &str) -> Finding {
+    Finding::new(Kind::Inconclusive, INTERNAL_ERROR, format!("internal error in the tester: {why}"))
+        .distinguished_by(INTERNAL_ERROR)
 }
 
 /// Looks for those events.
@@ -53,7 +62,7 @@ impl Check for EndCheck {
             let reason = || Some(quoted(it.value()["reason"].as_str().unwrap_or_default()));
             match it.step.name() {
                 STOPPED => self.why_stopped = reason(),
-                internal_error::EVENT => self.why_failed = reason(),
+                FAILED => self.why_failed = reason(),
                 _ => {}
             }
         }
@@ -69,7 +78,7 @@ impl Check for EndCheck {
         let interrupted = facts.measured.ended_early().and_then(EndedEarly::finding);
         let stopped =
             self.why_stopped.map(|why| missing(format!("stopped injecting faults: {why}")));
-        let failed = self.why_failed.as_deref().map(internal_error::finding);
+        let failed = self.why_failed.as_deref().map(internal_error);
         let found = [failed, is_cut.then(|| missing(cut)), stopped, interrupted];
         Outcome::of(found.into_iter().flatten()).covering("ends", self.has_ended.into())
     }

@@ -87,7 +87,10 @@ impl Patience {
 
 #[cfg(test)]
 mod tests {
-    use super::{Heard::*, *};
+    use super::{
+        Heard::{Response, Silence, Unclear},
+        *,
+    };
     use std::cell::Cell;
 
     const NEVER: u64 = 1_000_000;

@@ -131,7 +131,7 @@ fn search(manner: Manner, share: f64, seed: u64) -> (Totals, usize) {
     let (mut correct, mut found) = (StandIn::with(None), Reread::default());
     correct.stores = Some(Stores::default());
     let mut bed = Hostile { correct, manner, share, random: ChaCha8Rng::seed_from_u64(seed) };
-    (run(&Goal::Search { seed, time: Duration::from_secs(60) }, &mut bed, &mut found), found.0)
+    (run(&Goal::Search { seed, time: Duration::from_mins(1) }, &mut bed, &mut found), found.0)
 }
 
 #[test]
