@@ -5,7 +5,7 @@
 //! which the plan fails on it, and the certainty; or the reason why that cannot be told. One run
 //! with the followed failure makes a version bad, because a correct cluster is never called invalid. A version is
 //! good after so many valid runs that half the rate of the newest one would hardly have given them
-//! all.
+//! all. One whose runs mostly have no verdict is skipped, which can leave a range as the answer.
 
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{bisect as command, bisect_for as command_for};
@@ -24,6 +24,8 @@ use targets::heal;
 const ERROR_PROBABILITY_MAX: f64 = 0.05;
 /// The failures on the newest version from which its rate is estimated.
 const FAILURES: u32 = 3;
+/// A version is skipped once so many of its runs have no verdict, unless any has one.
+const UNDECIDED_MAX: u32 = 5;
 
 /// A version of a cluster.
 #[derive(Debug, Clone)]
@@ -41,6 +43,10 @@ pub struct Version {
 enum Found {
     /// The first bad version, and the failures and runs on it.
     FirstBad { place: usize, failed: u32, runs: u32 },
+    /// The first bad version is `bad`, or one of the skipped ones from `first` on.
+    Range { first: usize, bad: usize },
+    /// No version could be judged.
+    AllSkipped,
     /// The number of runs after which it could not be told, and on which version.
     Unclear { place: usize, runs: u32 },
     /// An interrupt ended the search.
@@ -58,6 +64,12 @@ struct Runs {
 impl Runs {
     fn all(self) -> u32 {
         self.valid + self.failed + self.unknown
+    }
+
+    /// Returns true if more runs would hardly tell whether the version is bad.
+    fn cannot_be_judged(self, runs_max: u32) -> bool {
+        let needed = if self.valid == 0 { UNDECIDED_MAX.min(runs_max) } else { runs_max };
+        self.failed == 0 && self.all() >= needed && self.unknown > self.valid
     }
 }
 
@@ -101,6 +113,20 @@ pub fn search(
                 (1.0 - ERROR_PROBABILITY_MAX) * 100.0
             ));
             Ok(RunVerdict::Valid)
+        }
+        Found::Range { first, bad } => {
+            let skipped: Vec<&str> = versions[first..bad].iter().map(|it| &*it.name).collect();
+            terminal::result(format_args!(
+                "the first bad version is between {} and {}, which is bad; too few runs had a verdict on {}",
+                skipped[0],
+                versions[bad].name,
+                skipped.join(", ")
+            ));
+            Ok(RunVerdict::Unknown)
+        }
+        Found::AllSkipped => {
+            terminal::result("inconclusive: too few runs had a verdict on every version");
+            Ok(RunVerdict::Unknown)
         }
         Found::Unclear { place, runs } => {
             terminal::result(format_args!(
@@ -156,10 +182,14 @@ fn first_bad(
         }
         Some(())
     };
-    let newest = versions - 1;
+    let mut newest = versions - 1;
     while runs[newest].failed < FAILURES && runs[newest].all() < runs_max {
         if once(newest, &mut runs).is_none() {
             return Found::Interrupted;
+        }
+        if runs[newest].cannot_be_judged(runs_max) {
+            let Some(before) = newest.checked_sub(1) else { return Found::AllSkipped };
+            newest = before;
         }
     }
     if runs[newest].failed == 0 {
@@ -171,21 +201,22 @@ fn first_bad(
     let steps = f64::from(versions.ilog2() + 1);
     let valid_needed = ((ERROR_PROBABILITY_MAX / steps).ln() / (1.0 - rate).ln()).ceil() as u32;
     let (mut good_below, mut bad) = (0, newest);
-    while good_below < bad {
-        let place = usize::midpoint(good_below, bad);
-        while runs[place].failed == 0 && runs[place].valid < valid_needed {
-            if runs[place].all() >= runs_max {
-                return Found::Unclear { place, runs: runs[place].all() };
-            }
-            if once(place, &mut runs).is_none() {
-                return Found::Interrupted;
-            }
-        }
+    loop {
+        let open: Vec<_> =
+            (good_below..bad).filter(|it| !runs[*it].cannot_be_judged(runs_max)).collect();
+        let Some(&place) = open.get(open.len() / 2) else { break };
         if runs[place].failed > 0 {
             bad = place;
-        } else {
+        } else if runs[place].valid >= valid_needed {
             good_below = place + 1;
+        } else if runs[place].all() >= runs_max {
+            return Found::Unclear { place, runs: runs[place].all() };
+        } else if once(place, &mut runs).is_none() {
+            return Found::Interrupted;
         }
+    }
+    if good_below < bad {
+        return Found::Range { first: good_below, bad };
     }
     Found::FirstBad { place: bad, failed: runs[bad].failed, runs: runs[bad].all() }
 }
@@ -231,6 +262,25 @@ mod tests {
             assert_eq!(towards(&mut followed, Validity::Invalid, &other), Validity::Unknown);
         }
         assert_eq!(towards(&mut followed, Validity::Invalid, &torn), Validity::Invalid);
+    }
+
+    #[test]
+    fn a_version_without_verdicts_is_skipped() {
+        // Each letter is a version: good, bad, or one that does not start.
+        let found = |versions: &str| {
+            first_bad(versions.len(), 20, |place| {
+                Some(match versions.as_bytes()[place] {
+                    b'g' => Validity::Valid,
+                    b'b' => Validity::Invalid,
+                    _ => Validity::Unknown,
+                })
+            })
+        };
+        for (versions, expected) in [("g?gb", 3), ("gb?b", 1), ("ggb??", 2), ("?g??gbb", 5)] {
+            assert!(matches!(found(versions), Found::FirstBad { place, .. } if place == expected));
+        }
+        assert_eq!(found("g??bb"), Found::Range { first: 1, bad: 3 });
+        assert_eq!(found("??"), Found::AllSkipped);
     }
 
     #[test]

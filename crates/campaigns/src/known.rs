@@ -14,6 +14,7 @@ use findings::{
 use judge::Assessment;
 use plan::config::{ClientName, value_name};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// A known issue.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -117,8 +118,8 @@ pub(crate) fn marked(
     findings
 }
 
-/// Lets an issue without marks excuse one bug in its own run: the one that it has shown before, or
-/// else the first wrong data. Returns the identity of that bug.
+/// Lets an issue without marks excuse one bug in its own run: the wrong data that it showed first,
+/// which can be of several kinds. Returns the identities of that, one a line.
 pub(crate) fn mark_own(
     findings: &mut [Finding],
     issue: &str,
@@ -127,12 +128,15 @@ pub(crate) fn mark_own(
     let is_candidate = |it: &Finding| {
         it.known.is_none() && (it.severity == Severity::WrongData || it.kind == Kind::EndlessCalls)
     };
-    let first = findings.iter().find(|it| is_candidate(it)).map(|it| &*it.identity);
-    let identity = before.or(first)?.to_owned();
-    for finding in findings.iter_mut().filter(|it| is_candidate(it) && it.identity == identity) {
-        finding.excuse_as(issue, &format!("its reproducer first showed {identity}"));
+    let now: BTreeSet<&str> =
+        findings.iter().filter(|it| is_candidate(it)).map(|it| &*it.identity).collect();
+    let identities = before.map_or_else(|| Vec::from_iter(now).join("\n"), Into::into);
+    for finding in findings.iter_mut().filter(|it| is_candidate(it)) {
+        if let Some(identity) = identities.lines().find(|it| *it == finding.identity) {
+            finding.excuse_as(issue, &format!("its reproducer first showed {identity}"));
+        }
     }
-    Some(identity)
+    Some(identities).filter(|it| !it.is_empty())
 }
 
 #[cfg(test)]
@@ -198,8 +202,11 @@ mod tests {
     #[test]
     fn an_issue_without_marks_stands_for_one_bug_and_keeps_to_it() {
         let mut first = findings();
-        assert_eq!(mark_own(&mut first, "a", None).as_deref(), Some("old-value"));
-        assert_eq!(excused(&first), [0, 1]);
+        let shown = mark_own(&mut first[..3], "a", None).expect("wrong data");
+        assert_eq!((shown.lines().count(), excused(&first)), (2, vec![0, 1, 2]));
+        let mut again = findings();
+        assert_eq!(mark_own(&mut again, "a", Some(&shown)), Some(shown));
+        assert_eq!(excused(&again), [0, 1, 2]);
         let mut later = findings().split_off(2);
         assert_eq!(mark_own(&mut later, "a", Some("old-value")).as_deref(), Some("old-value"));
         assert_eq!(excused(&later), [0; 0]);

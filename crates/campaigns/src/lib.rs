@@ -5,6 +5,7 @@
 //! processes is this program again, started as a process of its own; one in virtual time runs in
 //! this process. Knows no flags and no exit codes: the caller of a night passes both in.
 
+mod agenda;
 pub mod attempts;
 pub mod bisect;
 pub mod bug_report;

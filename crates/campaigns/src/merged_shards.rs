@@ -7,7 +7,7 @@ use run_directory::{
     plain_file::{self, SMALL_BYTES_MAX},
     write_whole,
 };
-use std::path::Path;
+use std::{io::ErrorKind, path::Path};
 
 const FILE: &str = "merged-shards.txt";
 /// The number of lines that are kept.
@@ -20,22 +20,42 @@ pub fn note(
     identity: &str,
     night: Option<&Path>,
 ) -> Result<Vec<String>, CampaignError> {
-    let reversed: Vec<u8> = identity.bytes().rev().collect();
-    let id =
-        format!("{:08x}{:08x}", crc32fast::hash(identity.as_bytes()), crc32fast::hash(&reversed));
-    let path = out.join(FILE);
-    let text = match plain_file::read_to_string(&path, SMALL_BYTES_MAX) {
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => String::new(),
-        read => read.map_err(|error| CampaignError::Unreadable(path.clone(), error))?,
-    };
-    let mut lines: Vec<&str> = text.lines().collect();
-    let earlier = lines.iter().filter_map(|it| it.strip_prefix(&id));
-    let earlier = earlier.map(|night| night.trim().to_owned()).collect();
-    let line = format!("{id} {}", night.and_then(Path::file_name).unwrap_or_default().display());
-    lines.push(&line);
+    let (earlier, mut lines) = (nights_of(out, identity)?, lines(out)?);
+    lines.push(format!(
+        "{} {}",
+        id(identity),
+        night.and_then(Path::file_name).unwrap_or_default().display()
+    ));
     let kept = &lines[lines.len().saturating_sub(LINES_MAX)..];
-    write_whole(&path, (kept.join("\n") + "\n").as_bytes())?;
+    write_whole(&out.join(FILE), (kept.join("\n") + "\n").as_bytes())?;
     Ok(earlier)
+}
+
+/// Returns the night's name for each time that a shard went into `out`.
+pub fn nights_of(out: &Path, identity: &str) -> Result<Vec<String>, CampaignError> {
+    let id = id(identity);
+    Ok(lines(out)?.iter().filter_map(|it| Some(it.strip_prefix(&id)?.trim().to_owned())).collect())
+}
+
+/// Returns the number of shards that went into a night.
+pub fn count_in(out: &Path, night: &str) -> Result<usize, CampaignError> {
+    Ok(lines(out)?.iter().filter(|it| it.split_once(' ').is_some_and(|it| it.1 == night)).count())
+}
+
+fn id(identity: &str) -> String {
+    let reversed: Vec<u8> = identity.bytes().rev().collect();
+    format!("{:08x}{:08x}", crc32fast::hash(identity.as_bytes()), crc32fast::hash(&reversed))
+}
+
+fn lines(out: &Path) -> Result<Vec<String>, CampaignError> {
+    let path = out.join(FILE);
+    match plain_file::read_to_string(&path, SMALL_BYTES_MAX) {
+        Ok(text) => Ok(text.lines().map(Into::into).collect()),
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
+            Ok(Vec::new())
+        }
+        Err(error) => Err(CampaignError::Unreadable(path, error)),
+    }
 }
 
 #[cfg(test)]

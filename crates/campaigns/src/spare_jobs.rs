@@ -16,6 +16,17 @@ pub fn note(jobs: usize, is_tikv: bool) {
     advice.into_iter().for_each(terminal::note);
 }
 
+/// Returns a sentence for a search that decided too little, if its jobs had too few cores.
+pub fn crowding(jobs: usize) -> Option<String> {
+    let cores = available_parallelism().map_or(1, usize::from);
+    (jobs > 1 && cores < jobs * CORES_PER_JOB).then(|| {
+        format!(
+            "{jobs} jobs shared {}, which can leave runs undecided: allow {CORES_PER_JOB} cores for each",
+            crate::plural::counted(cores, "core")
+        )
+    })
+}
+
 fn advice(jobs: usize, is_tikv: bool, cores: usize, available_mib: u64) -> Option<String> {
     let each_mib = if is_tikv { TIKV_MIB_PER_JOB } else { EMBEDDED_MIB_PER_JOB };
     let possible = (cores / CORES_PER_JOB).min((available_mib / each_mib) as usize).min(JOBS_MAX);

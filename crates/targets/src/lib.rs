@@ -7,6 +7,8 @@ mod api_mismatch;
 mod attached;
 mod attached_logs;
 mod binaries;
+#[doc(hidden)]
+pub mod builds;
 mod churn;
 mod client_programs;
 pub mod clocks;

@@ -12,9 +12,11 @@ use nix::{
     unistd::Pid,
 };
 use run::interrupt::{Interrupt, Urgency};
+use run_directory::plain_file;
 use std::{
-    fs::File,
-    os::unix::process::CommandExt as _,
+    fs::{File, OpenOptions},
+    io::Write as _,
+    os::unix::process::{CommandExt as _, ExitStatusExt as _},
     path::Path,
     process::{Child, Stdio},
     time::Duration,
@@ -63,6 +65,11 @@ impl Children {
         self.interrupt.urgency() != Urgency::None
     }
 
+    /// Returns true if this program was asked a second time, and must hurry.
+    pub(crate) fn must_quit(&self) -> bool {
+        self.interrupt.urgency() == Urgency::Now
+    }
+
     /// Runs a command for `time_max` at most; then it is asked to end, and its verdict so far
     /// counts. `None` if this program was interrupted before or meanwhile: then the command may not
     /// have begun.
@@ -81,7 +88,7 @@ impl Children {
                 output.display()
             ))
         })?;
-        self.await_end(&mut child, time_max, None)
+        self.await_end(&mut child, output, time_max, None)
     }
 
     /// Starts a command; `input` is its standard input.
@@ -112,10 +119,11 @@ impl Children {
     }
 
     /// Waits for a run; `None` if an interrupt ended it. The run is over when its process is, or
-    /// when the file `ended` has its exit code.
+    /// when the file `ended` has its exit code. If a signal ends it, `output` gets a line about that.
     pub(super) fn await_end(
         &self,
         child: &mut Child,
+        output: &Path,
         time_max: Duration,
         ended: Option<&Path>,
     ) -> Result<Option<ChildEnd>, CampaignError> {
@@ -127,6 +135,11 @@ impl Children {
             let written = ended.and_then(|file| std::fs::read_to_string(file).ok());
             if status.is_some() || written.is_some() {
                 let took_too_long = signalled != Urgency::None;
+                if let Some(number) =
+                    status.and_then(|it| it.signal()).filter(|_| written.is_none())
+                {
+                    note_signal(output, number, killed);
+                }
                 let code = match written {
                     Some(code) => code.parse().ok(),
                     None => status.and_then(|status| status.code()),
@@ -157,6 +170,21 @@ impl Children {
 /// Sends a signal. The process is our unreaped child, so no other process has its number.
 fn signal(child: &Child, signal: Signal) {
     let _ = kill(Pid::from_raw(child.id() as i32), signal);
+}
+
+/// Every campaign reports the last line of a process that ended without a verdict.
+fn note_signal(output: &Path, number: i32, is_ours: bool) {
+    let signal = Signal::try_from(number).ok();
+    let name = signal.map(|it| format!(" ({it})")).unwrap_or_default();
+    let cause = match signal {
+        Some(Signal::SIGKILL) if is_ours => ", because it did not exit after its time limit",
+        Some(Signal::SIGKILL) => ", which the kernel also sends when memory runs out",
+        _ => "",
+    };
+    let file = plain_file::open_with(output, OpenOptions::new().create(true).append(true));
+    // Without the line, the run still counts as an error.
+    let _ = file
+        .and_then(|mut it| writeln!(it, "\nits process was ended by signal {number}{name}{cause}"));
 }
 
 /// Returns the last line of a run's output file.

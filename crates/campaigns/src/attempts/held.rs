@@ -6,10 +6,11 @@
 //! many a run, so the next run takes the last one's if `cluster` allows it.
 
 mod cluster;
+pub(crate) mod folder;
 mod logs;
 mod trees;
 
-use self::cluster::Held;
+use self::{cluster::Held, folder::ClustersFolder};
 use super::{
     RunOptions,
     children::{ChildEnd, Children, last_output_line, output_text},
@@ -33,7 +34,6 @@ use std::{
     process::{Child, ChildStdin, Stdio},
     time::Duration,
 };
-use tempfile::TempDir;
 use terminal::progress::Progress;
 use workload::Workload;
 
@@ -66,7 +66,7 @@ struct Runner {
     orders: ChildStdin,
     /// Its output until it begins the first run.
     log: PathBuf,
-    _clusters: TempDir,
+    _clusters: ClustersFolder,
 }
 
 /// Carries out runs in a process that keeps its cluster from run to run.
@@ -129,8 +129,7 @@ impl HeldCluster {
         if self.runner.is_none() {
             // Beside the run directories, on the same disk.
             let parent = order.run.parent().unwrap_or(Path::new("."));
-            let clusters = tempfile::Builder::new().prefix(".clusters-").tempdir_in(parent);
-            let clusters = clusters.map_err(cannot)?;
+            let clusters = ClustersFolder::create(parent).map_err(cannot)?;
             let arguments = ["internal-runs".into(), clusters.path().display().to_string()];
             let log = clusters.path().join("output.txt");
             let mut child = children.start(&arguments, &log, Stdio::piped()).map_err(cannot)?;
@@ -148,7 +147,8 @@ impl HeldCluster {
         {
             return Err(cannot(error));
         }
-        let ended = children.await_end(&mut runner.child, time_max, Some(&order.ended()))?;
+        let ended =
+            children.await_end(&mut runner.child, &order.output, time_max, Some(&order.ended()))?;
         let _ = std::fs::remove_file(order.ended());
         if ended.is_some() && last_output_line(&order.output).is_empty() {
             write_whole(&order.output, output_text(&runner.log).as_bytes())?;
@@ -240,7 +240,7 @@ async fn one(
     // The judge reads the events of the servers there.
     cluster.give_logs(files);
     let history = files.clone();
-    let judge = move || judge::assess_run(&history, &chosen.judging());
+    let judge = move || judge::assess_recorded(&history, &chosen.judging());
     let judged = tokio::task::spawn_blocking(judge).await?;
     let is_valid = judged.as_ref().is_ok_and(|it| it.validity() == Validity::Valid);
     let survives =
@@ -259,9 +259,10 @@ async fn one(
     let repeat = plan.repeated_by(&files.plan())?;
     // The cluster would idle for seconds while the page reads its logs. `report` can still make it.
     let has_page = !(plan.is_round() && is_valid && survives);
+    let own_fault = judged.as_ref().ok().and_then(|it| it.internal_error()).map(str::to_owned);
     let verdict = conclude_paged(files, judged, &troubles, &repeat, chosen.output, has_page);
     if let Some(cluster) = held.as_ref().filter(|_| plan.is_round()) {
         cluster.remember(files);
     }
-    Ok(verdict?)
+    own_fault.map_or_else(|| Ok(verdict?), |why| Err(CampaignError::Unexpected(why)))
 }

@@ -3,7 +3,7 @@
 //! In: a bug's name and the user's target. Out: the bug's plan on that target, with the user's
 //! settings, so that a workaround is tested like a patch.
 
-use super::{Space, sweep::planned};
+use super::{Space, Sweep, sweep::ROUNDS};
 use crate::{CampaignError, known::Reproducer};
 use findings::known;
 use plan::Plan;
@@ -70,9 +70,12 @@ fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, Str
             read(&shlex::split(&format!("test {flags} --seed {seed}")).unwrap_or_default())?
         }
         Reproducer::Probe(name) => {
-            let probes = planned(seed, space, 0).map_err(|error| error.to_string())?;
+            let sweep = Sweep::new(seed, space, "");
+            let probes = if name == ROUNDS { sweep.later(0..1) } else { sweep.first_pass() };
+            let probes = probes.map_err(|error| error.to_string())?;
             let probe = probes.into_iter().find(|it| it.name == name).ok_or("its probe is gone")?;
-            return if probe.lacks_delays { Err(NEEDS_FAILPOINTS.into()) } else { probe.plan };
+            let plan = probe.test.map(|it| it.cell.plan).map_err(|it| it.why);
+            return if probe.lacks_delays { Err(NEEDS_FAILPOINTS.into()) } else { plan };
         }
     };
     if plan.holds_requests() && !space.target.tikv_server().is_some_and(has_failpoints) {
@@ -103,6 +106,7 @@ mod tests {
         let space = crate::fuzz::fixtures::real(binaries);
         let why_not = |bug| plan(bug, &space, 1, &|_| Err(String::new())).err();
         assert_eq!(why_not("merged-gets").as_deref(), Some(NEEDS_FAILPOINTS));
+        assert_eq!(why_not("destroy-races-with-split"), None);
         assert_eq!(why_not("follower-read-index-panic"), None);
     }
 

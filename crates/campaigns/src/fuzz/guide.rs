@@ -16,7 +16,7 @@ use super::{
     edge::Edges,
     generate,
     rounds::Rounds,
-    search::{self, Candidate, Label, Next},
+    search::{self, Candidate, Label},
     upcoming::{Drawn, Upcoming},
 };
 use crate::{CampaignError, coverage::TargetCoverage};
@@ -142,13 +142,13 @@ impl<'a> Plans<'a> {
 }
 
 impl search::Source for Plans<'_> {
-    fn next(&mut self, _job: usize, _time_left: Duration) -> Result<Next, CampaignError> {
-        let Some((run, seed, plan)) = self.take_next()? else { return Ok(Next::End) };
+    fn next(&mut self, _job: usize, _after: Duration) -> Result<Option<Candidate>, CampaignError> {
+        let Some((run, seed, plan)) = self.take_next()? else { return Ok(None) };
         let label = match self.source {
             Source::ByChance(_) => Label::Random { run },
             Source::Guided(..) => Label::Guided { run },
         };
-        Ok(Next::Run(Box::new(Candidate { label, seed, plan })))
+        Ok(Some(Candidate { label, seed, plan }))
     }
 
     fn learn(&mut self, candidate: &Candidate, judgement: &Assessment) -> Option<String> {

@@ -15,7 +15,6 @@ mod goals;
 mod guide;
 #[cfg(test)]
 mod options_tests;
-mod overhead;
 mod printing;
 pub(crate) mod regressions;
 mod rounds;
@@ -30,8 +29,7 @@ pub use crate::compat::{SweepOptions, sweep};
 pub use comparison::compare;
 pub use fixes::Fix;
 pub use space::{FuzzProfile, Space};
-pub(crate) use sweep::sweep_tolerating;
-pub(crate) use sweep::{Planned, planned};
+pub(crate) use sweep::{Impossible, Sweep, sweep_tolerating};
 pub use sweep::{probe_names, run_sweep, sweep_with_fixes};
 
 use crate::{CampaignError, ledger::Tolerated};
@@ -76,7 +74,7 @@ pub fn command_with_fixes(fuzzing: &Fuzzing, fixes: &[Fix]) -> Result<RunVerdict
     let tolerated = if is_real { Tolerated::KnownBugs } else { Tolerated::Nothing };
     search::run(fuzzing, 1, tolerated, fixes, &[], |earlier| {
         let seeds = fuzzing.seeds(earlier.iter().map(|(seed, _)| *seed).collect());
-        Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided)
+        Ok(Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided))
     })
 }
 

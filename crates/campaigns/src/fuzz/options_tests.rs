@@ -1,7 +1,7 @@
 //! Every option of a plan is either searched or excluded with a reason, so that a new option cannot
 //! be left out of the search by accident. The options are read from the plan's JSON Schema.
 
-use super::{FuzzProfile, Space, fixtures, generate, planned};
+use super::{FuzzProfile, Space, Sweep, fixtures, generate};
 use plan::{
     Plan,
     config::{BinariesConfig, OperationName, ReplicaRead, WorkloadName},
@@ -83,8 +83,10 @@ fn every_option_of_the_plan_itself_is_swept_or_excluded_with_a_reason() {
     let schema: Value =
         serde_json::from_str(&Plan::json_schema().expect("a schema")).expect("JSON");
     let space = fixtures::real(BinariesConfig::default());
-    let probes = planned(1, &space, 2).expect("a sweep").into_iter();
-    let plans: Vec<Value> = probes.filter_map(|it| Some(json!(it.plan.ok()?))).collect();
+    let sweep = Sweep::new(1, &space, "");
+    let probes =
+        [sweep.first_pass(), sweep.later(0..1)].into_iter().flat_map(|it| it.expect("a sweep"));
+    let plans: Vec<Value> = probes.filter_map(|it| Some(json!(it.test.ok()?.cell.plan))).collect();
     let mut constant = BTreeSet::new();
     for (name, field) in schema["properties"].as_object().expect("fields") {
         // A group of options that every plan has is compared option by option.

@@ -53,8 +53,8 @@ pub fn note(line: &str) {
 
 /// Announces a probe that will be silent for a minute or more.
 pub fn start(Candidate { label, plan, .. }: &Candidate, after: Duration) {
-    if let (Label::Probe(name), seconds @ 60..) = (label, plan.config.time_ms / 1_000) {
-        let name = if plan.is_round() { "a round" } else { name };
+    if let (Label::Scheduled { .. }, seconds @ 60..) = (label, plan.config.time_ms / 1_000) {
+        let name = if plan.is_round() { "a round" } else { label.name() };
         note(&format!("{:>4} s  {name} starts, and runs for about {seconds} s", after.as_secs()));
     }
 }
@@ -79,9 +79,10 @@ pub fn line(candidate: &Candidate, attempt: &Attempt, record: &Record) -> String
         _ => attempt.describe(),
     };
     match label {
-        Label::Probe(name) | Label::Fix(name) => format!(
-            "{:>4} s  {name:<18} {operations:>6} operations, {faults}: {result}",
-            record.ended_after.as_secs()
+        Label::Scheduled { .. } | Label::Fix(_) => format!(
+            "{:>4} s  {:<18} {operations:>6} operations, {faults}: {result}",
+            record.ended_after.as_secs(),
+            label.name()
         ),
         Label::Random { .. } | Label::Guided { .. } => format!(
             "seed {seed:<10} {:>2} s {operations:>6} operations, {}, {faults}: {result}",
@@ -120,7 +121,7 @@ pub fn failure(
         let repeat = plan.repeated_by(&run.plan())?;
         conclude_with(
             run,
-            judge::assess_run(run, &Judging::default()),
+            judge::assess_recorded(run, &Judging::default()),
             &attempt.troubles,
             &repeat,
             Output::default(),

@@ -2,21 +2,21 @@
 //!
 //! It appends to the regressions file and chooses the runs to keep.
 
-use super::{Fix, Fuzzing, Space, goals, overhead::Overheads, printing, regressions::Regressions};
+use super::{Fix, Fuzzing, Space, goals, printing, regressions::Regressions, sweep::name_of};
 use crate::{
     CampaignError,
     attempts::{Attempt, Attempts, RunResult, time_max},
     bug_report,
     coverage::RunsCounted,
     executor::{Campaign, Executor, Task, Work},
-    ledger::{Ledger, Policy, Record, RunOutcome, Scope, Tally, Tolerated},
+    ledger::{Ledger, Policy, Record, Role, RunOutcome, Scope, Skipped, Step, Tally, Tolerated},
     seed_shards::SeedRecord,
     spare_jobs,
-    warnings::{Warning, Warnings},
+    warnings::Warnings,
 };
 use checker::Validity;
 use judge::{Assessment, RunVerdict};
-use plan::Plan;
+use plan::{Plan, config::Config};
 use run::consent;
 use run_directory::shown;
 use std::{
@@ -27,8 +27,6 @@ use targets::heal;
 
 /// The number of plans in a row that cannot be executed before a search gives up.
 const NOT_CARRIED_OUT_MAX: u64 = 10;
-/// A probe that would be cut shorter than this by `--for` is not begun.
-const SHORTEST_PROBE: Duration = Duration::from_secs(4);
 
 /// A plan and where it comes from.
 pub(super) struct Candidate {
@@ -38,33 +36,35 @@ pub(super) struct Candidate {
 }
 
 /// The origin of a plan.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub(super) enum Label {
     /// The seed and the space give the plan, so a failure can be kept as a regression.
     Random { run: u64 },
     /// The plan depends on earlier runs.
     Guided { run: u64 },
-    /// A step of the sweep.
-    Probe(&'static str),
+    /// A step of the sweep, with its label on the agenda.
+    Scheduled { label: String, step: Step },
     /// The plan of a bug that was declared fixed.
     Fix(&'static str),
 }
 
-/// What a source has next.
-pub(super) enum Next {
-    Run(Box<Candidate>),
-    /// A probe that the machine or the build cannot run.
-    Skip,
-    End,
-}
-
 /// Yields the plans of a search.
 pub(super) trait Source: Send {
-    /// True if the user can choose the number of jobs.
-    const TAKES_JOBS: bool = false;
+    /// Returns its number of jobs, if it has an agenda. That also keeps the time limit.
+    fn jobs(&self) -> Option<usize> {
+        None
+    }
 
-    /// Returns the next plan of a job. It should not last longer than `time_left`.
-    fn next(&mut self, job: usize, time_left: Duration) -> Result<Next, CampaignError>;
+    /// Returns the next plan of a job, at this time since the search began.
+    fn next(&mut self, job: usize, after: Duration) -> Result<Option<Candidate>, CampaignError>;
+
+    /// Notes that a plan's run has ended, with or without a verdict.
+    fn ended(&mut self, _candidate: &Candidate, _record: &Record, _took: Duration) {}
+
+    /// Returns the steps that did not run.
+    fn take_skipped(&mut self) -> Vec<Skipped> {
+        Vec::new()
+    }
 
     /// Takes the result of a plan. Returns a sentence to print if the plan failed.
     fn learn(&mut self, _candidate: &Candidate, _judgement: &Assessment) -> Option<String> {
@@ -88,9 +88,10 @@ struct Search<'a, S> {
     file: SeedRecord,
     regressions: Regressions,
     coverage: RunsCounted,
-    overheads: Overheads,
     warnings: Warnings,
     not_carried_out_in_a_row: u64,
+    /// The first failure of the tester itself. The search goes on, and reports it last.
+    internal_error: Option<String>,
 }
 
 /// Runs a search. `source` gets the seeds that failed earlier, each with the space that gives its plan.
@@ -100,12 +101,14 @@ pub(super) fn run<S: Source>(
     tolerated: Tolerated,
     fixes: &[Fix],
     probes: &[String],
-    source: impl FnOnce(Vec<(u64, Space)>) -> S,
+    source: impl FnOnce(Vec<(u64, Space)>) -> Result<S, CampaignError>,
 ) -> Result<RunVerdict, CampaignError> {
     let Fuzzing { seed, runs_max, guided, space, shard, runs_dir, .. } = fuzzing;
     let regressions = Regressions::open(runs_dir)?;
     printing::beginning(fuzzing, &regressions);
-    if S::TAKES_JOBS && probes.len() != 1 {
+    let attempts = &Attempts::new()?;
+    let source = source(regressions.failed_in(space))?;
+    if source.jobs().is_some() && probes.len() != 1 {
         spare_jobs::note(jobs as usize, true);
     }
     crate::compat::note_unused_corpus(runs_dir);
@@ -118,8 +121,8 @@ pub(super) fn run<S: Source>(
         shared["fixed"] = bugs.clone().into();
     }
     let executor = &Executor {
-        attempts: &Attempts::new()?,
-        jobs: jobs as usize,
+        attempts,
+        jobs: source.jobs().unwrap_or(1),
         // A run on real TiKV is too dear to continue after a violation.
         fail_fast: space.target.capabilities().controls_tikv(),
         policy: Policy { tolerated, fixed: bugs },
@@ -128,19 +131,21 @@ pub(super) fn run<S: Source>(
     let mut search = Search {
         fuzzing,
         executor,
-        scope: Scope { required, is_shard: !shard.is_whole(), is_incomplete: false },
+        scope: Scope { required, is_shard: !shard.is_whole(), ..Scope::default() },
         fixes: fixes.iter(),
         started: Instant::now(),
-        source: source(regressions.failed_in(space)),
+        source,
         file: SeedRecord::begin(&shared, *shard, runs_dir),
         regressions,
         coverage: RunsCounted::new(runs_dir),
-        overheads: Overheads::default(),
         warnings: Warnings::default(),
         not_carried_out_in_a_row: 0,
+        internal_error: None,
     };
+    search.file.identify(&Config { target: space.target.clone(), ..Config::default() });
     let mut ledger = Ledger::default();
     executor.run(&mut search, &mut ledger)?;
+    search.source.take_skipped().into_iter().for_each(|it| ledger.append(it.into()));
     search.conclude(&ledger)
 }
 
@@ -153,23 +158,15 @@ impl<S: Source> Campaign for Search<'_, S> {
         ledger: &Ledger,
     ) -> Result<Option<Task<Self::Label>>, CampaignError> {
         self.file.keep_up(ledger, &self.scope);
-        loop {
-            match self.next_plan(job, ledger)? {
-                Next::End => break,
-                Next::Skip => {}
-                Next::Run(candidate) => {
-                    printing::start(&candidate, self.started.elapsed());
-                    consent::risks(&candidate.plan).iter().for_each(terminal::result);
-                    return Ok(Some(Task {
-                        work: Work::Plan(Box::new(candidate.plan.clone())),
-                        folder: self.fuzzing.runs_dir.clone(),
-                        time_max: time_max(&candidate.plan),
-                        label: (candidate, Instant::now()),
-                    }));
-                }
-            }
-        }
-        Ok(None)
+        let Some(candidate) = self.next_plan(job, ledger)? else { return Ok(None) };
+        printing::start(&candidate, self.started.elapsed());
+        consent::risks(&candidate.plan).iter().for_each(terminal::result);
+        Ok(Some(Task {
+            work: Work::Plan(Box::new(candidate.plan.clone())),
+            folder: self.fuzzing.runs_dir.clone(),
+            time_max: time_max(&candidate.plan),
+            label: (Box::new(candidate), Instant::now()),
+        }))
     }
 
     fn review(
@@ -178,7 +175,7 @@ impl<S: Source> Campaign for Search<'_, S> {
         RunResult { mut attempt, .. }: RunResult,
         mut record: Record,
     ) -> Result<Option<Record>, CampaignError> {
-        let label = candidate.label;
+        let label = &candidate.label;
         attempt.judged = attempt.judged.map(|it| it.with_fixed(&self.executor.policy.fixed));
         let has_failed = record.outcome == RunOutcome::Invalid;
         if self.executor.attempts.are_interrupted()
@@ -189,18 +186,20 @@ impl<S: Source> Campaign for Search<'_, S> {
             self.discard(attempt);
             return Ok(None);
         }
+        if let Some(why) = attempt.judged.as_ref().ok().and_then(Assessment::internal_error) {
+            self.internal_error.get_or_insert_with(|| format!("{}: {why}", shown(&attempt.run)));
+        }
         self.note_coverage(&candidate.plan, &attempt)?;
         candidate.sign(&mut record, self.started.elapsed());
         let judged = attempt.judged.as_ref().ok().filter(|_| !matches!(label, Label::Fix(_)));
         let remark = judged.and_then(|it| self.source.learn(&candidate, it));
-        if judged.is_some() && self.is_real() {
-            self.overheads.add(began.elapsed().saturating_sub(record.effort.worked));
-        }
-        if !has_failed || matches!(label, Label::Probe(_) | Label::Fix(_)) {
+        self.source.ended(&candidate, &record, began.elapsed());
+        if !has_failed || matches!(label, Label::Scheduled { .. } | Label::Fix(_)) {
             printing::note(&printing::line(&candidate, &attempt, &record));
         }
-        let warnings = attempt.judged.as_ref().map(Warning::all).unwrap_or_default();
-        let is_example = self.warnings.add(&warnings, &shown(&attempt.run));
+        // The executor has printed the lacks of the build.
+        let warnings = record.doubts.iter().filter(|it| it.needs_files());
+        let is_example = self.warnings.add(warnings, &shown(&attempt.run));
         // A leak leaves a run valid, but the summary has the command that replays it.
         if has_failed || !record.bugs.is_empty() {
             attempt.keep(&self.fuzzing.runs_dir);
@@ -218,15 +217,29 @@ impl<S: Source> Campaign for Search<'_, S> {
     }
 }
 
+impl Label {
+    /// Returns the name of its probe or bug.
+    pub fn name(&self) -> &str {
+        match self {
+            Self::Fix(bug) => bug,
+            Self::Scheduled { step, .. } => name_of(&step.role),
+            Self::Random { .. } | Self::Guided { .. } => "random",
+        }
+    }
+}
+
 impl Candidate {
     /// Adds what only the search knows to the record of its run.
     fn sign(&self, record: &mut Record, ended_after: Duration) {
+        let name = self.label.name();
         let (label, goal) = match self.label {
             Label::Fix(bug) => (Fix::name(bug), Fix::name(bug)),
-            Label::Probe(name) => (name.into(), goals::probe_name(name)),
-            Label::Random { .. } | Label::Guided { .. } => {
-                ("random".into(), goals::probe_name("random"))
-            }
+            _ => (name.into(), goals::probe_name(name)),
+        };
+        record.step = match &self.label {
+            Label::Fix(bug) => Role::Fix { bug: (*bug).into() }.into(),
+            Label::Scheduled { step, .. } => step.clone(),
+            Label::Random { .. } | Label::Guided { .. } => Role::Random.into(),
         };
         (record.label, record.seed, record.ended_after) = (label, self.seed, ended_after);
         if record.outcome.is_verdict() {
@@ -240,20 +253,23 @@ impl Candidate {
 }
 
 impl<S: Source> Search<'_, S> {
-    fn is_real(&self) -> bool {
-        self.fuzzing.space.target.capabilities().controls_tikv()
-    }
-
     /// Every fix is tested, whatever the limits are.
-    fn next_plan(&mut self, job: usize, ledger: &Ledger) -> Result<Next, CampaignError> {
+    fn next_plan(
+        &mut self,
+        job: usize,
+        ledger: &Ledger,
+    ) -> Result<Option<Candidate>, CampaignError> {
         if let Some((bug, plan)) = self.fixes.find_map(|it| Some((it.bug, it.plan.clone().ok()?))) {
-            return Ok(Next::Run(Box::new(Candidate {
-                label: Label::Fix(bug),
-                seed: plan.config.seed,
-                plan,
-            })));
+            return Ok(Some(Candidate { label: Label::Fix(bug), seed: plan.config.seed, plan }));
         }
-        self.time_left(ledger).map_or(Ok(Next::End), |left| self.source.next(job, left))
+        let after = self.started.elapsed();
+        let is_late =
+            self.fuzzing.time_max.is_some_and(|it| after >= it) && !ledger.records().is_empty();
+        let has_failed = ledger.first_failure().is_some() && !self.fuzzing.keep_going;
+        if has_failed || is_late && self.source.jobs().is_none() {
+            return Ok(None);
+        }
+        self.source.next(job, after)
     }
 
     fn report_failure(
@@ -274,20 +290,6 @@ impl<S: Source> Search<'_, S> {
         let unfixed = self.executor.policy.unfixed(attempt.findings());
         remark.into_iter().chain(unfixed).for_each(terminal::result);
         Ok(())
-    }
-
-    /// Returns the time that the next plan may take, or `None` if the search is over.
-    fn time_left(&self, ledger: &Ledger) -> Option<Duration> {
-        let has_failed = ledger.first_failure().is_some() && !self.fuzzing.keep_going;
-        let (overhead, shortest) = if self.is_real() {
-            (self.overheads.usual(), SHORTEST_PROBE)
-        } else {
-            (Duration::ZERO, Duration::from_nanos(1))
-        };
-        let time_max = self.fuzzing.time_max.unwrap_or(Duration::MAX);
-        let left = time_max.saturating_sub(self.started.elapsed() + overhead);
-        (!has_failed && (left >= shortest || ledger.records().is_empty()))
-            .then_some(left.max(shortest))
     }
 
     /// Adds to the coverage, or gives up if too many plans in a row have not run.
@@ -333,6 +335,6 @@ impl<S: Source> Search<'_, S> {
                 .interrupted(Some(self.fuzzing.runs_max).filter(|it| *it < u64::MAX), "plans");
         }
         tally.print_objections(ledger);
-        Ok(tally.verdict)
+        self.internal_error.map_or(Ok(tally.verdict), |why| Err(CampaignError::Unexpected(why)))
     }
 }

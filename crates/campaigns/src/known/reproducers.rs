@@ -83,6 +83,7 @@ impl Reproducer {
             "follower-read-index-panic" => Some(Self::Probe("raw-follower-reads")),
             "entry-cache-warm-up-panic" => Some(Self::Probe("raft-faults")),
             "pd-heartbeat-reverts-store" => Some(Self::Probe("admin")),
+            "destroy-races-with-split" => Some(Self::Probe("rounds")),
             "pd-leveldb-manifest" => plan("pd-power-failure"),
             name => plan(name).or(bug.shown_by.map(Self::Flags)),
         }

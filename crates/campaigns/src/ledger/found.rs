@@ -1,6 +1,6 @@
 //! The distinct bugs of one run.
 
-use crate::warnings::Warning;
+use super::Warning;
 use findings::{Finding, Kind, Severity, Standing, Subject, standing};
 use judge::Assessment;
 use plan::Plan;

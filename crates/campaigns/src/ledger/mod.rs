@@ -1,20 +1,29 @@
 //! The ledger of a campaign: a [`Record`] for each run, and the [`Tally`] that follows from them.
 //!
 //! `fuzz`, `nightly`, `replay --times` and `simulate --runs` supply plans and a [`Policy`]. The
-//! executor appends the records, and [`Tally::of`] turns them into bugs, gaps and a verdict. The
-//! summaries, the JUnit file and the files of shards only show or store these.
+//! executor appends the records, and [`Tally::of`] turns them into bugs, objections and a
+//! verdict. A record says by its [`Step`] what the run was for, and lists each [`Doubt`] that it left.
+//! The summaries, the JUnit file and the files of shards only show or store these.
 
+pub(crate) mod builds;
+mod doubt;
 mod found;
+mod objections;
 mod record;
+mod step;
 mod tally;
 #[cfg(test)]
 pub(crate) mod tests;
 mod text;
 
+pub use builds::{Build, Builds, Program};
+pub use doubt::{Doubt, Skip, Skipped, Warning};
 pub use findings::Gap;
 pub use found::Found;
+pub use objections::Objection;
 pub use record::{Effort, Policy, Record, RunOutcome, Tolerated, request_name};
-pub use tally::{Bug, Objection, Scope, Tally};
+pub use step::{Role, Step};
+pub use tally::{Bug, Scope, Tally};
 
 use std::collections::BTreeSet;
 
@@ -25,10 +34,15 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Appends a record. Valid runs with the same label share one, so a long search stays small.
+    /// Appends a record. Valid runs with the same label and doubts share one, so a long search stays small.
     pub fn append(&mut self, record: Record) {
         let is_plain = |it: &Record| it.outcome == RunOutcome::Valid && it.bugs.is_empty();
-        let is_alike = |it: &&mut Record| is_plain(it) && it.label == record.label;
+        let is_alike = |it: &&mut Record| {
+            is_plain(it)
+                && it.label == record.label
+                && it.doubts == record.doubts
+                && it.builds == record.builds
+        };
         match is_plain(&record).then(|| self.records.iter_mut().find(is_alike)).flatten() {
             Some(shared) => {
                 shared.runs = shared.runs.saturating_add(record.runs);

@@ -1,6 +1,6 @@
 //! [`Record`]: what one run means to its campaign.
 
-use super::{Found, Gap};
+use super::{Build, Doubt, Found, Gap, Role, Skip, Skipped, Step};
 use crate::attempts::Attempt;
 use findings::{Finding, RunVerdict, Standing, Status, Topic, known, standing};
 use judge::{Assessment, coverage::add_counts};
@@ -47,12 +47,14 @@ pub enum RunOutcome {
     Crash,
 }
 
-/// One run, or several valid ones.
+/// One run, several valid ones, or a step without a run.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Record {
     /// The name of its probe or cell.
     pub label: String,
+    #[serde(default)]
+    pub step: Step,
     /// The number of runs that it stands for.
     pub runs: u64,
     pub seed: u64,
@@ -62,17 +64,18 @@ pub struct Record {
     /// True if it failed although no response was wrong.
     #[serde(rename = "stuck")]
     pub is_stuck: bool,
-    /// Why it has no verdict. The first releases did not store that for shards, and tolerated any.
-    pub gap: Option<Gap>,
+    /// What it left undecided. The first releases stored no gaps for shards, and tolerated any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub doubts: Vec<Doubt>,
     /// Why it failed or has no verdict, in words.
     pub reason: String,
     pub bugs: Vec<Found>,
     /// The names of the goals that it tested.
     #[serde(skip)]
     pub tested: BTreeSet<String>,
-    /// True if it looks for one particular bug. Such runs alone do not let a campaign pass.
+    /// The programs of its run, if the campaign can outlast a change of them.
     #[serde(skip)]
-    pub is_reproducer: bool,
+    pub builds: Vec<Build>,
     /// The time from the start of the campaign to its end.
     #[serde(skip)]
     pub ended_after: Duration,
@@ -109,15 +112,22 @@ impl Record {
         let mut it = Self { runs: 1, seed, run, ..Self::default() };
         let Ok(judged) = &attempt.judged else {
             let (gap, reason) = attempt.gap();
-            return Self { outcome: RunOutcome::Crash, gap: Some(gap), reason, ..it };
+            return Self {
+                outcome: RunOutcome::Crash,
+                doubts: vec![Doubt::NoVerdict(gap)],
+                reason,
+                ..it
+            };
         };
         known::withdraw(&mut findings, &policy.fixed);
         it.outcome = policy.outcome(&findings, judged, plan);
         it.is_stuck = findings::verdict(&findings) == RunVerdict::Stuck;
         it.bugs = Found::all(&findings, judged, (&attempt.run, plan));
+        it.doubts = Doubt::all(judged);
         if it.outcome == RunOutcome::Unknown {
             let (gap, reason) = Gap::of(&findings);
-            (it.gap, it.reason) = (Some(gap), reason);
+            it.doubts.push(Doubt::NoVerdict(gap));
+            it.reason = reason;
         } else if it.outcome == RunOutcome::Invalid {
             it.reason = policy.unfixed(&findings).unwrap_or_else(|| attempt.failures_in_short());
         }
@@ -138,7 +148,51 @@ impl Record {
 
     /// Returns true if it has no verdict, and nothing harmless explains that.
     pub fn may_hide_failure(&self) -> bool {
-        self.gap.is_some_and(|it| !it.is_tolerated())
+        self.gap().is_some_and(|it| !it.is_tolerated())
+    }
+
+    /// Returns why its run has no verdict.
+    pub fn gap(&self) -> Option<Gap> {
+        self.doubts
+            .iter()
+            .find_map(|it| if let Doubt::NoVerdict(gap) = it { Some(*gap) } else { None })
+    }
+
+    /// Returns why it has no run.
+    pub fn skip(&self) -> Option<&Skip> {
+        self.doubts
+            .iter()
+            .find_map(|it| if let Doubt::Skipped(why) = it { Some(why) } else { None })
+    }
+
+    /// Returns why its audit decided nothing.
+    pub fn undecided_audit(&self) -> Option<&str> {
+        self.doubts
+            .iter()
+            .find_map(|it| if let Doubt::UndecidedAudit(why) = it { Some(&**why) } else { None })
+    }
+
+    /// Returns the kind of its gap and the reason, in words.
+    pub(super) fn why_undecided(&self) -> String {
+        match self.gap().filter(|it| it.is_tolerated()) {
+            Some(gap) => format!("{}: {}", gap.name(), self.reason),
+            None => self.reason.clone(),
+        }
+    }
+
+    /// Returns the record of something that the search cannot pass without.
+    pub fn of_missing(sentence: &str) -> Self {
+        Self {
+            step: Role::Missing.into(),
+            doubts: vec![Doubt::Missing(sentence.into())],
+            ..Self::default()
+        }
+    }
+}
+
+impl From<Skipped> for Record {
+    fn from(Skipped { label, step, reason }: Skipped) -> Self {
+        Self { label, step, doubts: vec![Doubt::Skipped(reason)], ..Self::default() }
     }
 }
 

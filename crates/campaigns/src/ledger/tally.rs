@@ -1,9 +1,6 @@
-//! The one function from the records of a campaign to its bugs, gaps and verdict.
-//!
-//! A campaign without a failure passes if it is complete, no unknown run may hide a failure, at
-//! least half of the runs have a verdict, and everything that the user named was tested.
+//! The one function from the records of a campaign to its bugs, objections and verdict.
 
-use super::{Effort, Found, Gap, Record, RunOutcome};
+use super::{Effort, Found, Gap, Objection, Record, RunOutcome, objections};
 use findings::RunVerdict;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -17,8 +14,10 @@ pub struct Scope {
     pub required: BTreeSet<String>,
     /// True for a shard, which leaves those goals to the merge.
     pub is_shard: bool,
-    /// True if something besides the runs is missing, for example after an interrupt.
+    /// True if the campaign has not come to its end.
     pub is_incomplete: bool,
+    /// True if plans that look for one particular bug do not count towards the needed verdicts.
+    pub needs_new_tests: bool,
 }
 
 /// The result of a campaign.
@@ -47,14 +46,6 @@ pub struct Bug {
     pub after: Duration,
 }
 
-/// A reason why a campaign without a failure does not pass.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Objection {
-    MayHideFailure { runs: u64 },
-    TooFewVerdicts { decided: u64, all: u64 },
-    NotTested(String),
-}
-
 impl Tally {
     /// The order of the records only decides which run stands for a bug.
     pub fn of(records: &[Record], scope: &Scope) -> Self {
@@ -63,8 +54,7 @@ impl Tally {
             not_tested.retain(|it| !record.tested.contains(it));
             effort.add(&record.effort);
         }
-        let missed = not_tested.iter().filter(|_| !scope.is_shard).cloned();
-        let objections: Vec<_> = doubts(records).chain(missed.map(Objection::NotTested)).collect();
+        let objections = objections::all(records, scope, &not_tested);
         let failed = records.iter().filter(|it| it.outcome == RunOutcome::Invalid);
         let verdict = match failed.map(|it| it.is_stuck).min() {
             Some(false) => RunVerdict::Invalid,
@@ -75,7 +65,7 @@ impl Tally {
         Self {
             verdict,
             outcomes: counts(records, |it| Some(it.outcome)),
-            gaps: counts(records, |it| it.gap.filter(|_| it.outcome == RunOutcome::Unknown)),
+            gaps: counts(records, |it| it.gap().filter(|_| it.outcome == RunOutcome::Unknown)),
             bugs: bugs(records),
             not_tested,
             objections,
@@ -106,17 +96,6 @@ fn counts<K: Ord>(records: &[Record], key: impl Fn(&Record) -> Option<K>) -> BTr
         *sum = sum.saturating_add(runs);
     }
     counts
-}
-
-fn doubts(records: &[Record]) -> impl Iterator<Item = Objection> {
-    let count = |is_counted: fn(&Record) -> bool| {
-        records.iter().filter(|it| is_counted(it)).map(|it| it.runs).fold(0, u64::saturating_add)
-    };
-    let (runs, all) = (count(Record::may_hide_failure), count(|it| !it.is_reproducer));
-    let decided = count(|it| !it.is_reproducer && it.outcome.is_verdict());
-    let has_too_few = decided == 0 || decided < all.div_ceil(2);
-    let hidden = (runs > 0).then_some(Objection::MayHideFailure { runs });
-    hidden.into_iter().chain(has_too_few.then_some(Objection::TooFewVerdicts { decided, all }))
 }
 
 fn bugs(records: &[Record]) -> Vec<Bug> {

@@ -1,10 +1,9 @@
 //! A [`Tally`] in the words that all campaigns print.
 
-use super::{Bug, Found, Ledger, Objection, RunOutcome, Tally};
+use super::{Bug, Found, Ledger, RunOutcome, Tally};
 use crate::{CampaignError, plural::counted};
 use findings::{RunVerdict, Severity};
 use report::{Form, bug_lines, wrapped};
-use std::fmt;
 
 /// The number of unexplained runs that are printed.
 const LISTED_MAX: usize = 10;
@@ -82,7 +81,8 @@ impl Tally {
             return;
         }
         let all: Vec<String> = self.objections.iter().map(ToString::to_string).collect();
-        terminal::result(format_args!("the result is unknown: {}", all.join("; ")));
+        let sentence = terminal::escaped(format!("the result is unknown: {}", all.join("; ")));
+        wrapped(&sentence, Form::of_stdout().width).iter().for_each(|it| terminal::prepared(it));
         for it in ledger.records().iter().filter(|it| it.may_hide_failure()).take(LISTED_MAX) {
             let run = run_directory::shown_path(&it.run);
             terminal::result(format_args!("    {run}: {}", it.reason));
@@ -126,21 +126,6 @@ impl Bug {
         };
         let title = format!("{title} ({severity}{}{after})", counted(self.runs.len(), "run"));
         bug_lines((label, &title), known.then_some(identity), command, form)
-    }
-}
-
-impl fmt::Display for Objection {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::MayHideFailure { runs } => {
-                write!(f, "{} may hide a failure", counted(*runs, "unknown run"))
-            }
-            Self::TooFewVerdicts { decided: 0, .. } => f.write_str("no run came to a verdict"),
-            Self::TooFewVerdicts { decided, all } => {
-                write!(f, "only {decided} of {all} runs came to a verdict")
-            }
-            Self::NotTested(goal) => write!(f, "no run tested {goal}"),
-        }
     }
 }
 

@@ -2,20 +2,23 @@
 
 use super::{
     NightSettings, Span,
-    agenda::Agenda,
+    agenda::Sources,
     dry_run::Forecast,
-    earlier::Earlier,
+    earlier::{Earlier, PastNight},
     failing_plans::FailingPlans,
     journal::NightHeader,
     junit, markdown,
-    matrix::Matrix,
-    outcome::{NightRow, RunOutcome, StepReason},
-    rounds::ROUND_MS_MIN,
+    matrix::{Matrix, ReadPlan},
+    outcome::{NightRow, RunOutcome, StepReason, clock_ms},
     summary::tests::{HOSTILE, assert_shows_everything, row, summary},
     swept, table,
-    usage::{ROUND_OVERHEAD_MS, Share, clock_ms, of_share, sum_ms},
+    targets::Targets,
 };
-use crate::{fuzz::fixtures, warnings::Warning};
+use crate::{
+    agenda::{Agenda, ROUND_MS_MIN, Share},
+    fuzz::fixtures,
+    ledger::{Gap, Role, Skip, Warning},
+};
 use plan::{
     Plan,
     config::{BinariesConfig, Config},
@@ -30,6 +33,28 @@ fn read(_: &[String]) -> Result<Plan, String> {
     .map_err(|it| it.to_string())
 }
 
+pub fn past(nights: &[Vec<NightRow>]) -> Vec<PastNight> {
+    nights.iter().map(|rows| PastNight { rows: rows.clone(), ..PastNight::default() }).collect()
+}
+
+pub fn agenda(
+    (header, rows): (&NightHeader, &[NightRow]),
+    matrix: &Matrix,
+    (past, out): (&[PastNight], &Path),
+    read: ReadPlan<'_>,
+) -> Agenda {
+    let (targets, failing) = (&Targets::of(&header.settings, read), &FailingPlans::of(out));
+    Sources { header, rows, matrix, targets, past, failing, read }.agenda().expect("an agenda").0
+}
+
+fn of_share(rows: &[NightRow], share: Share) -> impl Iterator<Item = &NightRow> {
+    rows.iter().filter(move |row| Share::of(&row.step) == share)
+}
+
+fn sum_ms<'a>(rows: impl Iterator<Item = &'a NightRow>) -> u64 {
+    rows.map(|it| it.ended().took_ms).sum()
+}
+
 struct Nightly {
     header: NightHeader,
     matrix: Matrix,
@@ -41,30 +66,32 @@ impl Nightly {
         let (budget, targets) = (Span { ms: minutes * 60_000 }, vec!["binaries".into(); targets]);
         let settings = NightSettings { budget, targets, sweep: Some(true), ..Default::default() };
         // One group, because planning takes most of the time of these tests.
-        let matrix = swept::with_first_rounds(12, &settings, 1, &read).expect("a sweep");
+        let matrix = swept::with_first_groups(1, &settings, 1, &read).expect("a sweep");
         Self { header: NightHeader::now(1, settings), matrix, before: Vec::new() }
     }
 
     fn run(&mut self, jobs: usize, rows: &[NightRow]) -> Forecast {
-        let past = (&Earlier::of(self.before.clone()), &FailingPlans::of(Path::new("none")));
-        self.matrix.longest_waiting_first(|label| past.0.last_run(label));
+        let past = past(&self.before);
+        let earlier = Earlier::of(&past);
+        self.matrix.longest_waiting_first(|label| earlier.last_run(label));
         let mut agenda =
-            Agenda::new((&self.header, rows), &self.matrix, past, &read).expect("valid");
-        agenda.set_jobs(jobs, &self.matrix);
-        let forecast = Forecast::of(&mut agenda, rows.to_vec()).expect("a forecast");
-        assert!(agenda.not_run.iter().all(|it| !it.starts_with("round")));
+            agenda((&self.header, rows), &self.matrix, (&past, Path::new("none")), &read);
+        agenda.set_jobs(jobs);
+        let forecast = Forecast::of(&mut agenda, &self.header, rows.to_vec()).expect("a forecast");
         assert_eq!(labels(&forecast.rows).len(), forecast.rows.len(), "no step runs twice");
         forecast
     }
 
     fn plan_a_second_group(&mut self) {
-        let series = &mut self.matrix.rounds[0];
-        series.waiting.extend(series.target.more_rounds().expect("planned"));
+        self.matrix.rounds[0].plan_more(histories::Shard::default()).expect("planned");
     }
 
     fn assert_fills_the_limit(&self, rows: &[NightRow]) {
         let unused_ms = self.header.settings.budget.ms.checked_sub(clock_ms(rows));
-        assert!(unused_ms.is_some_and(|it| it < ROUND_MS_MIN + ROUND_OVERHEAD_MS), "{unused_ms:?}");
+        assert!(
+            unused_ms.is_some_and(|it| it < ROUND_MS_MIN + Share::Rounds.assumed_overhead_ms()),
+            "{unused_ms:?}"
+        );
     }
 }
 
@@ -82,20 +109,18 @@ fn every_job_ends_with_unbroken_rounds_that_get_most_of_the_time() {
     let mut nightly = Nightly::new(15, 1);
     // The last number needs more rounds than are planned at first.
     for jobs in [1, 2] {
-        let Forecast { rows, turns } = nightly.run(jobs, &[]);
-        assert_eq!(turns[1].step.label(), "standard-test.binaries");
-        assert_eq!(turns[2].step.label(), "interleaved-leaders.binaries");
+        let Forecast { rows, turns, .. } = nightly.run(jobs, &[]);
+        assert_eq!(turns[0].test.cell.label, "standard-test.binaries");
+        assert_eq!(turns[1].test.cell.label, "interleaved-leaders.binaries");
         assert!(of_share(&rows, Share::Probes).count() > 2 && share_of_rounds(&rows) > 0.64);
         nightly.assert_fills_the_limit(&rows);
         for job in 0..jobs {
-            let own = turns.iter().filter(|it| it.job == job).map(|it| &it.step);
-            let rounds: Vec<_> = own.skip_while(|it| it.share() != Share::Rounds).collect();
-            assert!(
-                rounds.len() > 2 && rounds.iter().all(|it| it.plan().is_some_and(Plan::is_round))
-            );
-            let cluster = |at: usize| rounds[at].plan().map(Plan::cluster_needed);
+            let own = turns.iter().filter(|it| it.job == job).map(|it| &it.test);
+            let rounds: Vec<_> = own.skip_while(|it| !it.step.is_round()).collect();
+            assert!(rounds.len() > 2 && rounds.iter().all(|it| it.cell.plan.is_round()));
+            let cluster = |at: usize| rounds[at].cell.plan.cluster_needed();
             assert!((1..rounds.len()).all(|at| cluster(at) == cluster(0)), "job {job} of {jobs}");
-            assert!(rounds.iter().all(|it| it.time_ms() >= ROUND_MS_MIN));
+            assert!(rounds.iter().all(|it| it.cell.time_ms >= ROUND_MS_MIN));
         }
     }
 }
@@ -109,13 +134,38 @@ fn the_first_hour_has_every_kind_of_search() {
 }
 
 #[test]
-fn ten_errors_in_a_row_end_the_run() {
+fn ten_errors_in_a_row_end_the_runs_of_their_target_only() {
+    let mut nightly = Nightly::new(15, 2);
     for (errors, goes_on) in [(9, true), (10, false)] {
-        let error = |it| row(&format!("probe-{it}"), StepReason::Matrix, RunOutcome::Crash, None);
-        let mut nightly = Nightly::new(15, 1);
-        let mut rows = nightly.run(1, &[]).rows[..1].to_vec();
-        rows.extend((0..errors).map(error));
-        assert_eq!(nightly.run(1, &rows).rows.len() > rows.len(), goes_on, "{errors}");
+        let error =
+            |it| row(&format!("{it}.binaries-1"), StepReason::Matrix, RunOutcome::Crash, None);
+        let Forecast { turns, skipped, .. } =
+            nightly.run(1, &Vec::from_iter((0..errors).map(error)));
+        let has = |target| turns.iter().any(|it| it.test.step.target == target);
+        assert_eq!([has("binaries-1"), has("binaries-2")], [goes_on, true], "{errors}");
+        assert_eq!(skipped.iter().any(|it| it.reason == Skip::GaveUp), !goes_on, "{errors}");
+    }
+}
+
+#[test]
+fn a_standard_test_that_was_only_unlucky_gets_one_more_try() {
+    let mut nightly = Nightly::new(15, 1);
+    let unknown = |label, gap| NightRow {
+        gap: Some(gap),
+        ..row(label, StepReason::Matrix, RunOutcome::Unknown, Some(2))
+    };
+    let first = |gap| unknown("standard-test.binaries", gap);
+    let second = unknown("standard-test.binaries.second-try", Gap::Starved);
+    for (rows, expected) in [
+        (vec![first(Gap::Starved)], 1),
+        (vec![first(Gap::Unexplained)], 0),
+        (vec![first(Gap::Starved), second], 0),
+    ] {
+        let turns = nightly.run(1, &rows).turns;
+        assert_eq!(
+            turns.iter().filter(|it| it.test.step.role == Role::StandardTest).count(),
+            expected
+        );
     }
 }
 
@@ -145,15 +195,15 @@ fn successive_runs_reach_even_a_probe_that_exceeds_a_third() {
 fn targets_share_the_rounds_and_no_job_returns_to_one() {
     let mut nightly = Nightly::new(50, 3);
     for jobs in 1..=3 {
-        let Forecast { rows, turns } = nightly.run(jobs, &[]);
+        let Forecast { rows, turns, .. } = nightly.run(jobs, &[]);
         let rounds = || of_share(&rows, Share::Rounds);
         for target in ['1', '2', '3'] {
             let own_ms = sum_ms(rounds().filter(|it| it.label.ends_with(target)));
             assert!((30..37).contains(&(100 * own_ms / sum_ms(rounds()))), "{jobs} jobs");
         }
         for job in 0..jobs {
-            let own = turns.iter().filter(|it| it.job == job && it.step.share() == Share::Rounds);
-            let mut targets: Vec<_> = own.map(|it| it.step.label().pop()).collect();
+            let own = turns.iter().filter(|it| it.job == job && it.test.step.is_round());
+            let mut targets: Vec<_> = own.map(|it| &it.test.step.target).collect();
             targets.dedup();
             assert_eq!(targets.len(), 4 - jobs, "{targets:?}");
         }

@@ -4,15 +4,20 @@
 //! the worst come first.
 
 use super::{
-    outcome::{NightRow, RunOutcome},
+    outcome::{NightRow, RunOutcome, StepReason},
+    self_tests::was_retried,
     summary::Summary,
 };
+use std::path::Path;
 use terminal::escaped;
 
 /// Returns the lines.
 pub fn lines(summary: &Summary) -> Vec<String> {
-    let mut rows: Vec<&NightRow> =
-        summary.rows.iter().filter(|row| row.outcome > RunOutcome::Known).collect();
+    let mut rows: Vec<&NightRow> = summary
+        .rows
+        .iter()
+        .filter(|row| row.outcome > RunOutcome::Known && !was_retried(row, &summary.rows))
+        .collect();
     rows.sort_by_key(|row| std::cmp::Reverse(row.outcome));
     rows.into_iter().map(line).collect()
 }
@@ -24,8 +29,12 @@ fn line(row: &NightRow) -> String {
         RunOutcome::Invalid => "has",
         _ => "is",
     };
-    let title = property(&format!("jepsen-tikv: {} {verb} {}", row.label, row.outcome));
-    let message = message(&format!("{}\n{}", row.reasons.join("\n"), row.command));
+    let title = property(&match row.kind {
+        StepReason::NotTested => "jepsen-tikv: too little was tested".into(),
+        _ => format!("jepsen-tikv: {} {verb} {}", row.label, row.outcome),
+    });
+    let text = format!("{}\n{}", row.reasons.join("\n"), row.reproducer(Path::new("")));
+    let message = message(text.trim_end());
     format!("::{level} title={title}::{message}")
 }
 
@@ -41,10 +50,7 @@ fn property(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::{
-        super::{
-            outcome::StepReason,
-            summary::tests::{HOSTILE, assert_shows_everything, hostile, row, summary},
-        },
+        super::summary::tests::{HOSTILE, assert_shows_everything, hostile, row, summary},
         *,
     };
 

@@ -1,16 +1,20 @@
 //! `nightly --dry-run`: the steps that a nightly run would take if all of them passed.
 
 use super::{
-    agenda::Agenda,
-    goals, markdown,
+    goals,
+    journal::NightHeader,
+    markdown,
     matrix::Matrix,
-    outcome::{NightRow, RunOutcome, StepReason},
+    outcome::{NightRow, RunOutcome, clock_ms},
+    self_tests::SelfTest,
     settings::NightSettings,
-    steps::Step,
-    swept::is_random,
-    usage::{Share, assumed_overhead_ms, clock_ms},
 };
-use crate::{CampaignError, plural::counted};
+use crate::{
+    CampaignError,
+    agenda::{Agenda, Share, Test},
+    ledger::{Role, Skip, Skipped},
+    plural::counted,
+};
 use plan::{Plan, config::value_name};
 use std::collections::BTreeMap;
 
@@ -20,94 +24,112 @@ const FAULTS_SHOWN: usize = 4;
 pub struct Forecast {
     /// A row for each step, with its estimated time, in the order of their ends.
     pub rows: Vec<NightRow>,
-    /// The steps that were left, in the order of their starts.
+    /// The tests that were left, in the order of their starts.
     pub turns: Vec<Turn>,
+    pub skipped: Vec<Skipped>,
+    jobs: usize,
 }
 
-/// A step, and the job that takes it.
+/// A test, and the job that takes it.
 pub struct Turn {
     pub job: usize,
-    pub step: Step,
+    pub test: Test,
 }
 
 impl Forecast {
     /// Follows the agenda to its end, after these rows.
-    pub fn of(agenda: &mut Agenda, mut rows: Vec<NightRow>) -> Result<Self, CampaignError> {
-        let mut turns = Vec::new();
-        while let Some(step) = agenda.next_self_test(&rows) {
-            rows.push(passed(&step));
-            turns.push(Turn { job: 0, step });
+    pub fn of(
+        agenda: &mut Agenda,
+        header: &NightHeader,
+        mut rows: Vec<NightRow>,
+    ) -> Result<Self, CampaignError> {
+        if let Some(it) = SelfTest::next(header, &rows) {
+            let row = passed(it.row(), it.extent.usual_ms());
+            agenda.learn(row.ended(), None);
+            rows.push(row);
         }
+        let mut turns: Vec<Turn> = Vec::new();
         // The last turn of each job, by the time at which the job is free.
         let mut jobs: BTreeMap<(u64, usize), Option<usize>> =
             (0..agenda.jobs()).map(|job| ((clock_ms(&rows), job), None)).collect();
         while let Some(((now_ms, job), last)) = jobs.pop_first() {
-            if let Some(Turn { step, .. }) = last.map(|at| &turns[at]) {
-                let row = NightRow { ended_after_s: Some(now_ms as f64 / 1e3), ..passed(step) };
-                agenda.learn(step, &row);
-                rows.push(row);
+            if let Some(Turn { test, .. }) = last.map(|at| &turns[at]) {
+                let row = passed(NightRow::of_test(test), estimate_ms(test));
+                agenda.learn(row.ended(), Some(&test.cell));
+                rows.push(NightRow { ended_after_s: Some(now_ms as f64 / 1e3), ..row });
             }
-            if let Some(step) = agenda.next(job, &rows, now_ms)? {
-                jobs.insert((now_ms + estimate_ms(&step), job), Some(turns.len()));
-                turns.push(Turn { job, step });
+            if let Some(test) = agenda.next(job, now_ms)? {
+                jobs.insert((now_ms + estimate_ms(&test), job), Some(turns.len()));
+                turns.push(Turn { job, test });
             }
         }
-        Ok(Self { rows, turns })
+        Ok(Self { rows, turns, skipped: agenda.take_skipped(), jobs: agenda.jobs() })
     }
 
     /// Prints the steps, and what is left out.
-    pub fn print(&self, agenda: &Agenda, matrix: &Matrix, settings: &NightSettings) {
-        let labels = self.rows.iter().map(|it| settings.short_label(&it.label).len());
-        let width = labels.fold(22, usize::max);
+    pub fn print(&self, matrix: &Matrix, settings: &NightSettings) {
+        let width = self.rows.iter().map(|it| settings.short_label(it).len()).fold(22, usize::max);
         let print = |time: &str, job: &str, label: &str, contents: &str| {
-            let job = if agenda.jobs() > 1 { format!("{job:>3}  ") } else { String::new() };
+            let job = if self.jobs > 1 { format!("{job:>3}  ") } else { String::new() };
             terminal::result(format!("{time:>8}  {job}{label:<width$} {contents}").trim_end());
         };
         print("about", "job", "run", "");
-        for row in &self.rows[..self.rows.len() - self.turns.len()] {
-            print("0 s", "", &format!("{} ({})", row.label, row.reason()), "");
+        for row in self.rows.iter().filter(|it| it.step.role == Role::SelfTest) {
+            match row.reason() {
+                "" => print(&format!("{:.0} s", row.seconds), "1", &row.label, ""),
+                reused => print("0 s", "", &format!("{} ({reused})", row.label), ""),
+            }
         }
-        for Turn { job, step } in &self.turns {
-            let contents = match step {
-                Step::Cell(cell, StepReason::Matrix) if cell.is_probe() => contents(&cell.plan),
-                _ => String::new(),
-            };
-            let time = format!("{} s", estimate_ms(step) / 1_000);
-            print(&time, &(job + 1).to_string(), &settings.short_label(&step.label()), &contents);
+        for Turn { job, test } in &self.turns {
+            let is_probe = test.step.is_new_test() && test.cell.is_probe();
+            let contents = if is_probe { contents(&test.cell.plan) } else { String::new() };
+            let time = format!("{} s", estimate_ms(test) / 1_000);
+            print(
+                &time,
+                &(job + 1).to_string(),
+                &settings.short_label(&NightRow::of_test(test)),
+                &contents,
+            );
         }
         match markdown::rounds(&self.rows, "would take") {
             Some(sentence) => terminal::result(sentence),
             None if matrix.rounds.is_empty() => {}
             None => terminal::result("no round would fit in the time limit"),
         }
-        print_left_out(&agenda.not_run, matrix);
+        let mut reasons = BTreeMap::<Skip, usize>::new();
+        for it in self.skipped.iter().cloned().chain(matrix.skipped()) {
+            *reasons.entry(it.reason).or_default() += 1;
+        }
+        for (reason, count) in reasons {
+            let reason = match reason {
+                Skip::NoTime => "would not fit in the time limit".into(),
+                Skip::NoShare => {
+                    "would not fit in the time for earlier failures and known issues".into()
+                }
+                other => other.to_string(),
+            };
+            terminal::result(format_args!("{} {reason}", counted(count, "plan")));
+        }
+    }
+
+    /// Names the standard tests and the user's values that would not run.
+    pub fn warn_of_untested(&self, settings: &NightSettings) {
+        let standard = self.skipped.iter().filter(|it| it.step.role == Role::StandardTest);
+        let standard = standard.map(|it| format!("the standard test on {}", it.step.target));
+        let values = goals::values(settings).into_iter();
+        let values = values.filter(|it| !self.rows.iter().any(|row| it.is_tested_by(row)));
+        for name in standard.chain(values.map(|it| it.name)) {
+            terminal::note(format_args!("warning: without a run for {name}, the exit code is 2"));
+        }
     }
 }
 
-fn estimate_ms(step: &Step) -> u64 {
-    match step.share() {
-        Share::SelfTest => step.time_ms(),
-        share => step.time_ms() + assumed_overhead_ms(share),
-    }
+fn estimate_ms(test: &Test) -> u64 {
+    test.cell.time_ms + Share::of(&test.step).assumed_overhead_ms()
 }
 
-fn passed(step: &Step) -> NightRow {
-    let row = NightRow::new(step.label(), step.kind(), String::new(), Vec::new());
-    NightRow { outcome: RunOutcome::Valid, seconds: estimate_ms(step) as f64 / 1e3, ..row }
-}
-
-fn print_left_out(not_run: &[String], matrix: &Matrix) {
-    let left = not_run.iter().filter(|it| !is_random(it)).count();
-    if left > 0 {
-        terminal::result(format_args!("{} would not fit in the time limit", counted(left, "plan")));
-    }
-    let mut reasons = BTreeMap::<&str, usize>::new();
-    for (_, reason) in &matrix.impossible {
-        *reasons.entry(reason).or_default() += 1;
-    }
-    for (reason, count) in reasons {
-        terminal::result(format_args!("{} cannot run: {reason}", counted(count, "plan")));
-    }
+fn passed(row: NightRow, took_ms: u64) -> NightRow {
+    NightRow { outcome: RunOutcome::Valid, seconds: took_ms as f64 / 1e3, ..row }
 }
 
 /// A probe's workload and faults.
@@ -126,21 +148,18 @@ fn contents(plan: &Plan) -> String {
     format!("{}: {faults}", value_name(&plan.config.workload.name))
 }
 
-/// Names the user's values that none of the rows would test.
-pub fn warn_of_untested(rows: &[NightRow], settings: &NightSettings) {
-    let values = goals::values(settings).into_iter();
-    for value in values.filter(|it| !rows.iter().any(|row| it.is_tested_by(row))).map(|it| it.name)
-    {
-        terminal::note(format_args!("warning: without a run for {value}, the exit code is 2"));
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::nightly::{
-        Span, earlier::Earlier, failing_plans::FailingPlans, journal::NightHeader,
-        known::KnownIssue, matrix::combine, settings::SelfTestExtent, usage::OVERHEAD_MS,
+        Span,
+        agenda_tests::{agenda, past},
+        earlier::Earlier,
+        failing_plans::FailingPlans,
+        known::KnownIssue,
+        matrix::combine,
+        outcome::StepReason,
+        settings::SelfTestExtent,
     };
     use plan::config::Config;
     use std::{collections::BTreeSet, path::Path};
@@ -155,12 +174,11 @@ mod tests {
     }
 
     fn night(settings: NightSettings, before: &[Vec<NightRow>], out: &Path) -> Vec<NightRow> {
-        let earlier = Earlier::of(before.to_vec());
-        let mut matrix = combine(&settings, 1, &read).expect("a sweep");
+        let (past, mut matrix) = (past(before), combine(&settings, 1, &read).expect("a sweep"));
+        let (earlier, header) = (Earlier::of(&past), NightHeader::now(1, settings));
         matrix.longest_waiting_first(|label| earlier.last_run(label));
-        let (header, failing) = (NightHeader::now(1, settings), FailingPlans::of(out));
-        let agenda = Agenda::new((&header, &[]), &matrix, (&earlier, &failing), &read);
-        Forecast::of(&mut agenda.expect("an agenda"), Vec::new()).expect("a forecast").rows
+        let mut agenda = agenda((&header, &[]), &matrix, (&past, out), &read);
+        Forecast::of(&mut agenda, &header, Vec::new()).expect("a forecast").rows
     }
 
     #[test]
@@ -188,13 +206,9 @@ mod tests {
         for (shard, used_ms) in [("1/1", 25_000), ("1/2", 12_500)] {
             let mut header = NightHeader::now(7, sweep(60));
             header.shard = shard.parse().expect("a shard");
-            let past = (&Earlier::default(), &FailingPlans::of(Path::new("none")));
-            let agenda = Agenda::new((&header, &[]), &Matrix::default(), past, &read);
-            assert_eq!(
-                agenda.expect("an agenda").used_ms(&rows, clock_ms(&rows)),
-                used_ms,
-                "{shard}"
-            );
+            let agenda =
+                agenda((&header, &rows), &Matrix::default(), (&[], Path::new("none")), &read);
+            assert_eq!(agenda.used_ms(clock_ms(&rows)), used_ms, "{shard}");
         }
     }
 
@@ -205,7 +219,8 @@ mod tests {
             let second = night(sweep(minutes), std::slice::from_ref(&first), Path::new("none"));
             for rows in [first, second] {
                 let row = rows.iter().find(|it| it.kind == StepReason::Matrix).expect("a test");
-                let planned = (&*row.label, (row.seconds * 1e3) as u64 - OVERHEAD_MS);
+                let planned =
+                    (&*row.label, (row.seconds * 1e3) as u64 - Share::Probes.assumed_overhead_ms());
                 assert_eq!(planned, ("standard-test.embedded", length_ms));
             }
         }
@@ -218,8 +233,8 @@ mod tests {
             nights.push(night(sweep(5), &nights, Path::new("none")));
         }
         let ran: BTreeSet<_> = nights.iter().flatten().map(|row| &row.label).collect();
-        for cell in combine(&sweep(5), 1, &read).expect("a sweep").cells {
-            assert!(is_random(&cell.label) || ran.contains(&cell.label), "{}", cell.label);
+        for Test { step, cell } in combine(&sweep(5), 1, &read).expect("a sweep").tests() {
+            assert!(step.role == Role::Random || ran.contains(&cell.label), "{}", cell.label);
         }
     }
 
@@ -230,7 +245,23 @@ mod tests {
         std::fs::write(&file, read(&[]).expect("a plan").to_json().expect("JSON")).expect("saved");
         FailingPlans::of(out.path()).keep(&file, "a", RunOutcome::Invalid).expect("kept");
         let first = night(sweep(5), &[], out.path());
-        assert_eq!(first[1].kind, StepReason::EarlierFailure);
-        assert_eq!(night(sweep(5), &[first], out.path())[1].kind, StepReason::Matrix);
+        assert_eq!(first[2].kind, StepReason::EarlierFailure);
+        assert_eq!(night(sweep(5), &[first], out.path())[2].kind, StepReason::Matrix);
+    }
+
+    #[test]
+    fn no_number_of_saved_plans_displaces_the_standard_test() {
+        let out = tempfile::tempdir().expect("a directory");
+        let (folder, plan) = (out.path().join("failing-plans"), read(&[]).expect("a plan"));
+        std::fs::create_dir(&folder).expect("created");
+        for number in 0..10 {
+            let file = folder.join(format!("{number}.plan.json"));
+            std::fs::write(file, plan.to_json().expect("JSON")).expect("saved");
+        }
+        let rows = night(sweep(5), &[], out.path());
+        assert_eq!(
+            (&rows[1].step.role, rows[2].kind),
+            (&Role::StandardTest, StepReason::EarlierFailure)
+        );
     }
 }

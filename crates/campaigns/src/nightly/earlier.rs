@@ -1,16 +1,56 @@
-//! What earlier nightly runs did, from their journals: when each step last ran, and whether this
-//! binary has passed its self-test.
+//! What earlier nightly runs did, from their journals: their rows, when each step last ran, and
+//! whether this binary has passed its self-test.
 
 use super::{
-    journal::ended_rows,
+    journal::NightJournal,
     matrix::Tried,
     nights::JOURNAL,
     outcome::{NightRow, RunOutcome, SelfTested, StepReason},
+    settings::NightSettings,
+    summary::Summary,
 };
-use std::{collections::BTreeMap, path::PathBuf};
+use crate::ledger::Build;
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 
 /// The number of earlier nightly runs that are read.
 const NIGHTS_MAX: usize = 400;
+
+/// An earlier nightly run, whether or not it came to its end.
+#[derive(Debug, Clone, Default)]
+pub struct PastNight {
+    pub began: String,
+    pub outcome: RunOutcome,
+    pub settings: NightSettings,
+    pub rows: Vec<NightRow>,
+}
+
+impl PastNight {
+    /// Reads the folders of nightly runs, which are sorted oldest first.
+    pub fn all(nights: &[PathBuf]) -> Vec<Self> {
+        nights[nights.len().saturating_sub(NIGHTS_MAX)..]
+            .iter()
+            .filter_map(|it| Self::read(it))
+            .collect()
+    }
+
+    /// A killed job's summary can be behind its journal, and earlier releases then wrote none.
+    pub fn read(night: &Path) -> Option<Self> {
+        let summary = Summary::read(night);
+        let journal = || NightJournal::open_quietly(&night.join(JOURNAL));
+        let Some(journal) =
+            summary.as_ref().is_none_or(|it| it.over.is_none()).then(journal).flatten()
+        else {
+            let Summary { began, outcome, settings, rows, .. } = summary?;
+            return Some(Self { began, outcome, settings, rows });
+        };
+        let rows = journal.rows_so_far();
+        let outcome = rows.iter().map(|it| it.outcome).fold(RunOutcome::Unknown, Ord::max);
+        Some(Self { began: journal.header.began, outcome, settings: journal.header.settings, rows })
+    }
+}
 
 /// The steps of earlier nightly runs.
 #[derive(Debug, Default)]
@@ -23,17 +63,13 @@ pub struct Earlier {
 }
 
 impl Earlier {
-    /// Reads the folders of nightly runs, which are sorted oldest first.
-    pub fn read(nights: &[PathBuf]) -> Self {
-        let recent = &nights[nights.len().saturating_sub(NIGHTS_MAX)..];
-        Self::of(recent.iter().map(|night| ended_rows(&night.join(JOURNAL))))
-    }
-
-    pub fn of(nights: impl IntoIterator<Item = Vec<NightRow>>) -> Self {
+    pub fn of(nights: &[PastNight]) -> Self {
         let mut earlier = Self::default();
-        for (number, rows) in nights.into_iter().enumerate() {
-            for row in rows {
-                if row.outcome == RunOutcome::Unknown && !row.is_tolerated() {
+        for (number, night) in nights.iter().enumerate() {
+            for row in night.rows.iter().cloned() {
+                if row.never_started {
+                    // It says nothing about its plan.
+                } else if row.outcome == RunOutcome::Unknown && !row.is_tolerated() {
                     // A step that may hide a failure is due again at once.
                     earlier.last.remove(&row.label);
                 } else {
@@ -74,6 +110,7 @@ impl Earlier {
             seconds: 0.0,
             ended_after_s: None,
             reasons,
+            builds: vec![Build::of_tester()],
             ..row.clone()
         })
     }
@@ -92,13 +129,14 @@ mod tests {
         let tested = |binary: &str, extent| SelfTested { binary: binary.into(), extent };
         let night = |outcome| {
             let row = row("self-test-1", StepReason::SelfTest, outcome, None);
-            vec![NightRow { self_tested: Some(tested("a", Quick)), ..row }]
+            let rows = vec![NightRow { self_tested: Some(tested("a", Quick)), ..row }];
+            PastNight { rows, ..PastNight::default() }
         };
-        let passed = Earlier::of([night(RunOutcome::Valid)]);
+        let passed = Earlier::of(&[night(RunOutcome::Valid)]);
         let wanted = [("a", Short), ("a", Quick), ("a", Whole), ("b", Short)];
         let reused = wanted.map(|it| passed.reusable(&tested(it.0, it.1)).is_some());
         assert_eq!(reused, [true, true, false, false]);
-        let disputed = Earlier::of([RunOutcome::Valid, RunOutcome::Unknown].map(night));
+        let disputed = Earlier::of(&[RunOutcome::Valid, RunOutcome::Unknown].map(night));
         assert_eq!(disputed.reusable(&tested("a", Short)), None);
     }
 }

@@ -34,7 +34,12 @@ pub struct FailingPlans {
 }
 
 impl FailingPlan {
-    /// Returns the label of the run that failed first.
+    /// Returns the label of the step that repeats it.
+    pub fn label(&self) -> String {
+        format!("again.{}", self.name)
+    }
+
+    /// Returns the name under which the run that failed first would keep its plan.
     pub fn first_run(&self) -> &str {
         self.name.strip_prefix(CRASH).unwrap_or(&self.name)
     }

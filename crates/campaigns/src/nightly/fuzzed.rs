@@ -1,7 +1,7 @@
 //! What the fuzz target of journals does with one that `nightly` accepts.
 
 use super::{
-    annotations, journal::NightJournal, junit, markdown, matrix::Matrix, summary::Summary, table,
+    annotations, journal::NightJournal, junit, markdown, results::Results, summary::Summary, table,
 };
 use crate::ExitCodes;
 
@@ -10,8 +10,8 @@ pub fn summarize_and_resume(bytes: &[u8]) {
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(file.path(), bytes).expect("written");
     let open = || NightJournal::open(file.path()).expect("accepted").expect("begun");
-    let mut journal = open();
-    let summary = Summary::of(&journal, &Matrix::default(), Vec::new(), &[], ExitCodes(|_| 0));
+    let results = Results::new(file.path().into(), open(), ExitCodes(|_| 0));
+    let (summary, mut journal) = (Summary::of(&results), results.journal);
     summary.to_json().expect("JSON");
     junit::xml(&summary).expect("XML");
     drop((

@@ -3,36 +3,36 @@
 //! A shard answers only for its declared fixes, and leaves the other goals to the merge.
 
 use super::{
-    journal::NightJournal,
-    matrix::{Cell, Matrix, label},
+    journal::NightHeader,
+    matrix::label,
     outcome::{NightRow, RunOutcome, StepReason},
+    self_tests,
     settings::NightSettings,
     swept,
 };
 use crate::{
     ExitCodes,
     fuzz::Fix,
-    ledger::{Ledger, Objection, Record, Tally, request_name},
+    ledger::{Ledger, Objection, Record, Role, Skip, Skipped, Step, Tally, request_name},
 };
 use findings::{Requested, Status, Topic};
 use std::collections::BTreeSet;
 
-/// Returns the ledger that a journal stores, and the goals that its runs must test.
+/// Returns the ledger of a nightly run's steps, and the goals that its runs must test.
 pub fn ledger(
-    journal: &NightJournal,
-    matrix: &Matrix,
+    header: &NightHeader,
+    all: &[NightRow],
+    skipped: &[Skipped],
     codes: ExitCodes,
 ) -> (Ledger, BTreeSet<String>) {
-    let (header, rows) = (&journal.header, journal.rows.iter().filter(|it| it.kind.is_run()));
+    let rows = all.iter().filter(|it| it.kind.is_run());
     let mut named = fixes(&header.fixed, &header.settings);
     let mut required = BTreeSet::new();
     if header.shard.is_whole() && rows.clone().any(|it| it.kind == StepReason::Matrix) {
         named.extend(values(&header.settings));
         // What left a cell unknown needs another cell. Probes choose their own goals.
-        if !matrix.cells.iter().any(Cell::is_probe) {
-            let unknown = rows.clone().filter(|it| it.outcome == RunOutcome::Unknown);
-            required.extend(unknown.flat_map(|row| of_cell(row, |_| true)));
-        }
+        let unknown = rows.clone().filter(|it| it.outcome == RunOutcome::Unknown);
+        required.extend(unknown.flat_map(|row| of_cell(row, |_| true)));
     }
     required.extend(named.iter().map(|it| it.name.clone()));
     let record = |row: &NightRow| {
@@ -40,53 +40,85 @@ pub fn ledger(
         let tested = named.chain(of_cell(row, |it| it.result != Status::NotTested)).collect();
         Record { tested, ..row.record(codes) }
     };
-    (rows.map(record).collect(), required)
+    let missing = all.iter().filter(|it| it.step.role == Role::Missing).map(NightRow::reason);
+    let missing = missing.chain(self_tests::last(all).and(self_tests::distrust(all)));
+    let others = missing.map(Record::of_missing).chain(skipped.iter().cloned().map(Record::from));
+    (rows.map(record).chain(others).collect(), required)
 }
 
 /// Returns a row for each reason why the nightly run has tested too little.
-pub fn untested_rows(tally: &Tally, seed: u64) -> impl Iterator<Item = NightRow> {
-    // Such runs have their own rows.
-    let has_reason = matches!(tally.objections.first(), Some(Objection::MayHideFailure { .. }));
-    tally.objections.iter().filter_map(move |it| {
-        let (label, reason) = match it {
-            Objection::NotTested(goal) => (goal.as_str(), it.to_string()),
-            Objection::TooFewVerdicts { all: 0, .. } => {
-                let reason = "no new plan fitted in the time limit: use a longer --time-limit";
-                ("too few verdicts", reason.into())
+pub fn untested_rows<'a>(
+    tally: &'a Tally,
+    skipped: &[Skipped],
+) -> impl Iterator<Item = NightRow> + 'a {
+    // These have their own rows, which also explain a lack of verdicts.
+    let has_row =
+        |it: &Objection| matches!(it, Objection::MayHideFailure { .. } | Objection::Missing(_));
+    let is_explained = tally.objections.iter().any(has_row);
+    let lacked_time = skipped.iter().any(|it| it.reason == Skip::NoTime);
+    let advice = if lacked_time { ": use a longer --time-limit" } else { "" };
+    tally.objections.iter().filter_map(move |objection| {
+        let (label, reason) = match objection {
+            Objection::NotTested(goal) => (goal.clone(), objection.to_string()),
+            Objection::MixedBuilds(_) => ("builds".into(), objection.to_string()),
+            Objection::Undecided(it) => {
+                let advice = if it.all == 0 && !is_explained { advice } else { "" };
+                (format!("the {} on {}", it.part.name(), it.target), format!("{it}{advice}"))
             }
-            Objection::TooFewVerdicts { .. } if !has_reason => ("too few verdicts", it.to_string()),
-            _ => return None,
+            Objection::MayHideFailure { .. } | Objection::Missing(_) => return None,
+            Objection::TooFewVerdicts { .. } if is_explained => return None,
+            Objection::TooFewVerdicts { all: 0, .. } if lacked_time => {
+                ("too few verdicts".into(), format!("no new plan fitted in the time limit{advice}"))
+            }
+            Objection::TooFewVerdicts { .. } => ("too few verdicts".into(), objection.to_string()),
         };
-        let command = format!("jepsen-tikv nightly --seed {seed} …");
-        Some(NightRow::new(label.into(), StepReason::NotTested, command, vec![reason]))
+        Some(NightRow::missing(label, StepReason::NotTested, reason))
     })
 }
 
-/// Something that the user named, and the labels of the runs that test it.
+/// Something that the user named.
 pub struct Named {
     pub name: String,
-    /// The place of `label` in the label of a cell; `None` if it is a whole label.
-    place: Option<usize>,
-    label: String,
+    tested_by: TestedBy,
+}
+
+/// The runs that test something.
+enum TestedBy {
+    Step(Step),
+    /// Any new test on the target of this name.
+    Target(String),
+    /// Any cell with this short name on this axis.
+    Value {
+        axis: usize,
+        name: String,
+    },
 }
 
 impl Named {
     pub fn is_tested_by(&self, row: &NightRow) -> bool {
-        let own = match self.place {
-            Some(at) => row.label.split('.').nth(at).filter(|_| row.kind == StepReason::Matrix),
-            None => Some(&*row.label),
+        let is_meant = match (&self.tested_by, &row.step.role) {
+            (TestedBy::Step(step), _) => row.step == *step,
+            (TestedBy::Target(name), _) => row.step.is_new_test() && row.step.target == *name,
+            (TestedBy::Value { axis, name }, Role::Cell { values }) => {
+                values.get(*axis) == Some(name)
+            }
+            (TestedBy::Value { .. }, _) => false,
         };
-        own == Some(&self.label) && !row.is_tolerated()
+        is_meant && !row.is_tolerated()
     }
 }
 
 fn fixes(fixed: &[String], settings: &NightSettings) -> Vec<Named> {
-    let mut all = Vec::new();
+    let (targets, mut all) = (swept::fix_targets(settings), Vec::new());
     for bug in fixed {
-        let targets: Vec<_> = swept::fix_labels(settings, bug).collect();
-        for (label, target) in &targets {
-            let on = if targets.len() > 1 { format!(" on {target:?}") } else { String::new() };
-            all.push(Named { name: Fix::name(bug) + &on, place: None, label: label.clone() });
+        for &number in &targets {
+            let on = if targets.len() > 1 {
+                format!(" on {:?}", settings.targets[number])
+            } else {
+                String::new()
+            };
+            let step = Step::new(Role::Fix { bug: bug.clone() }, &settings.target_name(number));
+            all.push(Named { name: Fix::name(bug) + &on, tested_by: TestedBy::Step(step) });
         }
     }
     all
@@ -98,12 +130,12 @@ pub fn values(settings: &NightSettings) -> Vec<Named> {
     let axes = settings.axes().into_iter().zip(defaults.axes()).enumerate();
     for (axis, ((flag, values), _)) in axes.filter(|(_, (own, default))| own != default) {
         for (number, value) in values.iter().enumerate() {
-            let (place, label) = match settings.sweep {
-                Some(true) if flag == "target" => (1, swept::target_name(settings, number)),
+            let tested_by = match settings.sweep {
+                Some(true) if flag == "target" => TestedBy::Target(settings.target_name(number)),
                 Some(true) => continue,
-                _ => (axis, label(&[(flag, value)])),
+                _ => TestedBy::Value { axis, name: label(&[(flag, value)]) },
             };
-            all.push(Named { name: format!("the {flag} {value:?}"), place: Some(place), label });
+            all.push(Named { name: format!("the {flag} {value:?}"), tested_by });
         }
     }
     all
@@ -111,9 +143,9 @@ pub fn values(settings: &NightSettings) -> Vec<Named> {
 
 /// Returns some of a cell's own goals, each for its target and client.
 fn of_cell(row: &NightRow, is_meant: fn(&&Requested) -> bool) -> impl Iterator<Item = String> {
-    let [target, client] = [2, 4].map(|axis| row.label.split('.').nth(axis).unwrap_or_default());
-    let all =
-        row.requests.iter().filter(|it| row.kind == StepReason::Matrix && it.topic != Topic::Bound);
+    let values: &[String] = if let Role::Cell { values } = &row.step.role { values } else { &[] };
+    let [target, client] = [2, 4].map(|axis| values.get(axis).map_or("", String::as_str));
+    let all = row.requests.iter().filter(|it| !values.is_empty() && it.topic != Topic::Bound);
     // No other cell could test what the build lacks.
     all.filter(is_meant)
         .filter(|it| row.lacks.iter().all(|lack| lack.name != it.name))
@@ -125,10 +157,7 @@ mod tests {
     use super::*;
     use crate::{
         ledger::Gap,
-        nightly::{
-            journal::NightHeader,
-            summary::tests::{row, summary_of},
-        },
+        nightly::summary::tests::{row, summary_of},
     };
 
     fn cell(label: &str, gap: Option<Gap>) -> NightRow {
@@ -170,7 +199,8 @@ mod tests {
         let (settings, valid) = ("sweep = true\ntargets = ['binaries']", cell("p.binaries", None));
         assert_eq!(exit_code(settings, &["x"], &[&valid]), 2);
         for (gap, code) in [(None, 0), (Some(Gap::TooShort), 2)] {
-            let own = NightRow { kind: StepReason::DeclaredFix, ..cell("fixed.x", gap) };
+            let step = Step::new(Role::Fix { bug: "x".into() }, "binaries");
+            let own = NightRow { kind: StepReason::DeclaredFix, step, ..cell("fixed.x", gap) };
             assert_eq!(exit_code(settings, &["x"], &[&own, &valid]), code);
         }
     }

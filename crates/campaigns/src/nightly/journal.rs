@@ -4,18 +4,29 @@
 //! `journal.jsonl` in the night's directory, format version 1: a header line
 //! `{"format":"jepsen-tikv night","version":1,"tool-version":…,"seed":…,"began":…,"settings":{…}}`
 //! (and `"shard":"I/N"`, if it is one of several), then a line for each step: `{"begun":LABEL}`,
-//! `{"ended":ROW}` ([`super::outcome::NightRow`]), at last `{"over":TIME}`. [`crate::journal`]
-//! reads and writes the lines.
+//! `{"ended":ROW}` ([`super::outcome::NightRow`]), at last `{"over":TIME}`. Until a run has ended,
+//! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. The header
+//! of a merge has `"merged":true`. [`crate::journal`] reads and writes the lines.
 
-use super::{outcome::NightRow, settings::NightSettings};
+use super::{
+    outcome::{NightRow, RunOutcome},
+    released,
+    settings::NightSettings,
+};
 use crate::{
     CampaignError,
     journal::{Contents, Format, Journal},
+    ledger::{Builds, Policy, Tolerated},
 };
 use histories::Shard;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, fs::File, marker::PhantomData, path::Path};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs::File,
+    marker::PhantomData,
+    path::Path,
+};
 
 pub const FORMAT: Format<NightHeader, Line> = Format {
     name: "jepsen-tikv night",
@@ -51,12 +62,15 @@ pub struct NightHeader {
     /// The known bugs that were declared fixed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fixed: Vec<String>,
+    /// True if `nightly merge` made it of shards.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub merged: bool,
 }
 
 impl NightHeader {
     /// The header of a whole night that begins now.
     pub fn now(seed: u64, settings: NightSettings) -> Self {
-        let began = now();
+        let began = date(now());
         let (format, tool_version) = (FORMAT.name.into(), env!("CARGO_PKG_VERSION").into());
         let shard = Shard::default();
         Self {
@@ -68,7 +82,13 @@ impl NightHeader {
             settings,
             shard,
             fixed: Vec::new(),
+            merged: false,
         }
+    }
+
+    /// Returns what fails a run.
+    pub fn policy(&self) -> Policy {
+        Policy { tolerated: Tolerated::KnownBugs, fixed: self.fixed.clone() }
     }
 }
 
@@ -76,6 +96,7 @@ impl NightHeader {
 #[serde(rename_all = "kebab-case")]
 pub enum Line {
     Begun(String),
+    SoFar(Box<NightRow>),
     Ended(Box<NightRow>),
     Over(String),
 }
@@ -90,6 +111,8 @@ pub struct NightJournal {
     pub rows: Vec<NightRow>,
     /// The labels of steps that were begun and interrupted.
     pub interrupted: BTreeSet<String>,
+    /// What is known of the runs that have not ended, by label.
+    pub open: BTreeMap<String, NightRow>,
     /// The time of the end, once the night is over.
     pub over: Option<String>,
 }
@@ -106,17 +129,30 @@ impl NightJournal {
     /// Opens a journal; `None` if it is missing or was cut in its header. The file is unchanged
     /// until something is recorded.
     pub fn open(path: &Path) -> Result<Option<Self>, CampaignError> {
-        let Some(Contents { header, records }) = FORMAT.read(path)? else { return Ok(None) };
+        FORMAT.read(path)?.map(|it| Self::of(path, it)).transpose()
+    }
+
+    /// Opens the journal of an earlier night. That only spares work and affects its order, so an
+    /// unreadable one is silently left out.
+    pub fn open_quietly(path: &Path) -> Option<Self> {
+        let bytes = plain_file::read(path, FORMAT.bytes_max).ok()?;
+        Self::of(path, FORMAT.parse(&bytes).ok()??).ok()
+    }
+
+    fn of(
+        path: &Path,
+        Contents { header, records }: Contents<NightHeader, Line>,
+    ) -> Result<Self, CampaignError> {
         let mut journal = Self::empty(path, header)?;
         for line in records {
             journal.take(line);
         }
-        Ok(Some(journal))
+        Ok(journal)
     }
 
     fn empty(path: &Path, header: NightHeader) -> Result<Self, CampaignError> {
-        let (rows, interrupted, over) = Default::default();
-        Ok(Self { file: Journal::at(path, &header)?, header, rows, interrupted, over })
+        let (rows, interrupted, open, over) = Default::default();
+        Ok(Self { file: Journal::at(path, &header)?, header, rows, interrupted, open, over })
     }
 
     fn take(&mut self, line: Line) {
@@ -124,20 +160,44 @@ impl NightJournal {
             Line::Begun(label) => {
                 self.interrupted.insert(label);
             }
+            Line::SoFar(row) => {
+                self.open.insert(row.label.clone(), self.completed(*row));
+            }
             Line::Ended(row) => {
                 self.interrupted.remove(&row.label);
-                let clamped = |seconds: f64| seconds.clamp(0.0, SECONDS_MAX);
-                let (seconds, ended_after_s) =
-                    (clamped(row.seconds), row.ended_after_s.map(clamped));
-                self.rows.push(NightRow { seconds, ended_after_s, ..*row });
+                self.open.remove(&row.label);
+                self.rows.push(self.completed(*row));
             }
             Line::Over(at) => self.over = Some(at),
         }
     }
 
+    fn completed(&self, mut row: NightRow) -> NightRow {
+        let clamped = |seconds: f64| seconds.clamp(0.0, SECONDS_MAX);
+        (row.seconds, row.ended_after_s) = (clamped(row.seconds), row.ended_after_s.map(clamped));
+        released::complete(&mut row, &self.header.settings);
+        row
+    }
+
     /// Records that a step begins.
     pub fn begun(&mut self, label: &str) -> Result<(), CampaignError> {
         self.note(Line::Begun(label.to_owned()))
+    }
+
+    /// Records what is known of a run that has not ended.
+    pub fn so_far(&mut self, row: NightRow) -> Result<(), CampaignError> {
+        self.note(Line::SoFar(Box::new(row)))
+    }
+
+    /// Returns the rows, and those of the runs that have failed but not ended.
+    pub fn rows_so_far(&self) -> Vec<NightRow> {
+        let failed = self.open.values().filter(|it| it.outcome == RunOutcome::Invalid);
+        self.rows.iter().chain(failed).cloned().collect()
+    }
+
+    /// Returns the builds of those.
+    pub fn builds(&self) -> Builds {
+        Builds::of(self.rows_so_far().iter().flat_map(|it| &it.builds))
     }
 
     /// Records the row of a step that ended.
@@ -147,7 +207,7 @@ impl NightJournal {
 
     /// Records that the night is over.
     pub fn is_over(&mut self) -> Result<(), CampaignError> {
-        self.note(Line::Over(now()))
+        self.note(Line::Over(date(now())))
     }
 
     fn note(&mut self, line: Line) -> Result<(), CampaignError> {
@@ -157,21 +217,16 @@ impl NightJournal {
     }
 }
 
-/// Returns the rows in the journal of an earlier night. They only spare work and affect its order,
-/// so an unreadable journal silently counts as empty.
-pub fn ended_rows(path: &Path) -> Vec<NightRow> {
-    let bytes = plain_file::read(path, FORMAT.bytes_max).unwrap_or_default();
-    let Ok(Some(Contents { records, .. })) = FORMAT.parse(&bytes) else { return Vec::new() };
-    let row = |line| match line {
-        Line::Ended(row) => Some(*row),
-        _ => None,
-    };
-    records.into_iter().filter_map(row).collect()
+#[expect(clippy::disallowed_methods, reason = "a night has a date")]
+pub fn now() -> jiff::Timestamp {
+    let now = jiff::Timestamp::now();
+    #[cfg(test)]
+    let now = now + tests::AHEAD.get();
+    now
 }
 
-#[expect(clippy::disallowed_methods, reason = "a date for people to read")]
-fn now() -> String {
-    jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string()
+pub fn date(time: jiff::Timestamp) -> String {
+    time.strftime("%Y-%m-%dT%H:%M:%SZ").to_string()
 }
 
 fn cannot_write(path: &Path, error: std::io::Error) -> CampaignError {
@@ -179,12 +234,22 @@ fn cannot_write(path: &Path, error: std::io::Error) -> CampaignError {
 }
 
 #[cfg(test)]
-mod tests {
+pub mod tests {
     use super::{
         super::{outcome::RunOutcome, summary},
         *,
     };
     use crate::nightly::outcome::StepReason;
+
+    thread_local! {
+        pub(super) static AHEAD: std::cell::Cell<jiff::SignedDuration> = const { std::cell::Cell::new(jiff::SignedDuration::ZERO) };
+    }
+
+    /// Advances the dates of this thread's journals. The name of a night has milliseconds.
+    pub fn pass_a_day() {
+        AHEAD.set(AHEAD.get() + jiff::SignedDuration::from_hours(24));
+        std::thread::sleep(std::time::Duration::from_millis(2));
+    }
 
     fn row(label: &str) -> NightRow {
         let row = summary::tests::row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));
@@ -216,7 +281,7 @@ mod tests {
         let again = NightJournal::open(&path).expect("readable").expect("begun");
         assert_eq!(again.rows.len(), 2);
         assert!(again.interrupted.is_empty() && again.over.is_some());
-        assert_eq!(ended_rows(&path), ["a", "b"].map(row));
+        assert_eq!(NightJournal::open_quietly(&path).expect("begun").rows, ["a", "b"].map(row));
     }
 
     #[test]

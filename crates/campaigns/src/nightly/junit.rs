@@ -5,19 +5,24 @@
 //! runs that were not begun are left out, and counted in the matrix's output. No run that is not
 //! valid looks as if it had passed.
 //!
-//! Runs that were too short or starved are skipped. Each run also has a suite with a case for each
+//! Runs that were too short or starved are skipped, as are an earlier failure that was not repeated
+//! and a try of the self-test that a later one made up for. Each run also has a suite with a case for each
 //! of its requests.
 //!
 //! All text goes through [`escaped`], which leaves only characters that XML allows.
 
 use super::{
     outcome::{NightRow, RunOutcome, StepReason},
+    self_tests,
     summary::Summary,
 };
-use crate::{CampaignError, ledger::request_name};
+use crate::{
+    CampaignError,
+    ledger::{Role, Skipped, request_name},
+};
 use findings::Status;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
-use std::time::Duration;
+use std::{path::Path, time::Duration};
 use terminal::escaped;
 
 const INTERRUPTED: &str = "the nightly run was interrupted; rerun the same command to resume";
@@ -28,7 +33,15 @@ pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
     for kind in StepReason::ALL {
         let mut suite = TestSuite::new(kind.to_string());
         let rows = summary.rows.iter().filter(|row| row.kind == kind);
-        suite.add_test_cases(rows.map(case));
+        suite
+            .add_test_cases(rows.map(|row| case(row, self_tests::was_retried(row, &summary.rows))));
+        if kind == StepReason::EarlierFailure {
+            let saved = summary
+                .skipped
+                .iter()
+                .filter(|it| matches!(it.step.role, Role::EarlierFailure { .. }));
+            suite.add_test_cases(saved.map(not_repeated));
+        }
         if kind == StepReason::Matrix
             && let Some(sentence) = summary.cells_ran()
         {
@@ -74,10 +87,19 @@ fn requests(row: &NightRow) -> TestSuite {
     suite
 }
 
-fn case(row: &NightRow) -> TestCase {
+fn not_repeated(Skipped { label, reason, .. }: &Skipped) -> TestCase {
+    let mut status = TestCaseStatus::skipped();
+    status.set_message(escaped(reason.to_string()));
+    let mut case = TestCase::new(escaped(label), status);
+    case.set_classname("jepsen-tikv.earlier-failure");
+    case
+}
+
+fn case(row: &NightRow, was_retried: bool) -> TestCase {
+    let command = escaped(row.reproducer(Path::new("")));
     let status = match row.outcome {
         RunOutcome::Valid => TestCaseStatus::success(),
-        outcome if outcome == RunOutcome::Known || row.is_tolerated() => {
+        outcome if outcome == RunOutcome::Known || row.is_tolerated() || was_retried => {
             let mut status = TestCaseStatus::skipped();
             status.set_message(escaped(row.reason()));
             status
@@ -93,9 +115,8 @@ fn case(row: &NightRow) -> TestCase {
             let name = if worse == RunOutcome::Invalid { "invalid" } else { worse.word() };
             status.set_type(name).set_message(escaped(row.reason()));
             status.set_description(format!(
-                "{}\n\n{}\n",
+                "{}\n\n{command}\n",
                 row.reasons.iter().map(escaped).collect::<Vec<_>>().join("\n"),
-                escaped(&row.command)
             ));
             status
         }
@@ -103,7 +124,7 @@ fn case(row: &NightRow) -> TestCase {
     let mut case = TestCase::new(escaped(&row.label), status);
     case.set_classname(format!("jepsen-tikv.{}", row.kind.to_string().replace(' ', "-")));
     case.set_time(Duration::from_secs_f64(row.seconds.max(0.0)));
-    case.set_system_out(escaped(&row.command));
+    case.set_system_out(command);
     if !row.warnings.is_empty() {
         let lines: Vec<_> =
             row.warnings.iter().map(|it| escaped(format!("warning: {it}"))).collect();
@@ -118,6 +139,7 @@ mod tests {
         super::summary::tests::{assert_shows_everything, row, summary, with_text},
         *,
     };
+    use crate::ledger::Skip;
     use crate::markdown_text::tests::{any_text, seeded};
     use proptest::prelude::*;
 
@@ -162,6 +184,22 @@ mod tests {
             assert_eq!((report.tests, report.failures), (4, failures));
             assert!(xml.contains("<skipped message=\"not tested: d"), "{xml}");
         }
+    }
+
+    #[test]
+    fn a_retried_self_test_and_a_plan_that_was_not_repeated_are_skipped() {
+        let mut night = summary(vec![
+            row("self-test-1", StepReason::SelfTest, RunOutcome::Unknown, Some(1)),
+            row("self-test-2", StepReason::SelfTest, RunOutcome::Valid, Some(0)),
+            row("fine", StepReason::Matrix, RunOutcome::Valid, Some(0)),
+        ]);
+        let (step, reason) =
+            (Role::EarlierFailure { issue: None }.into(), Skip::Unusable("cut".into()));
+        night.skipped.push(Skipped { label: "again.a".into(), step, reason });
+        let xml = xml(&night).expect("XML");
+        let report = Report::deserialize_from_str(&xml).expect("JUnit");
+        assert_eq!((night.exit_code, report.tests, report.failures), (0, 4, 0));
+        assert!(xml.contains("could not be repeated: cut"), "{xml}");
     }
 
     #[test]

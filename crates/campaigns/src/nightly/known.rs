@@ -5,7 +5,10 @@ use super::{
     settings::NightSettings,
 };
 pub(super) use crate::known::{KnownIssue, track_record};
-use crate::known::{mark_own, marked};
+use crate::{
+    known::{mark_own, marked},
+    ledger::Step,
+};
 use findings::Finding;
 use judge::Assessment;
 use plan::Plan;
@@ -19,14 +22,13 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Beside the nights: the identity of the bug that each `shown-by` of an issue without marks shows.
+/// Beside the nights: the identities, one a line, that each `shown-by` of an issue without marks shows.
 const IDENTITIES: &str = "known-issues.json";
 
 /// The issues of a nightly run.
 #[derive(Debug)]
 pub struct Issues {
     declared: Vec<KnownIssue>,
-    registered: Vec<KnownIssue>,
     identities: PathBuf,
 }
 
@@ -34,20 +36,13 @@ impl Issues {
     /// The issues of these settings, for the nights in a folder.
     pub fn of(settings: &NightSettings, nights: &Path) -> Self {
         let (declared, identities) = (settings.known_issues.clone(), nights.join(IDENTITIES));
-        Self { declared, registered: track_record(), identities }
+        Self { declared, identities }
     }
 
     /// Returns the findings of a step, each with the issue that excuses it.
-    pub fn marked(
-        &self,
-        (label, kind): (&str, StepReason),
-        plan: &Plan,
-        judged: &Assessment,
-    ) -> Vec<Finding> {
-        let is_own = |it: &&KnownIssue| it.label() == label;
-        let declared = self.declared.iter().find(is_own);
-        let own = declared.or_else(|| self.registered.iter().find(is_own)).map(|it| &*it.name);
-        let own = own.or(label.split('.').nth(1).filter(|_| kind == StepReason::DeclaredFix));
+    pub fn marked(&self, step: &Step, plan: &Plan, judged: &Assessment) -> Vec<Finding> {
+        let own = step.reproduces();
+        let declared = self.declared.iter().find(|it| Some(&*it.name) == own);
         let mut findings = marked(judged, plan.config.workload.client, &self.declared, own);
         if let Some(issue) = declared.filter(|it| !it.has_marks()) {
             self.mark_own(&mut findings, issue);
@@ -128,7 +123,7 @@ mod tests {
             judged.details.findings = kinds.iter().map(|it| Finding::new(*it, "", "")).collect();
             let mut row = row(label, StepReason::KnownIssue, RunOutcome::Invalid, Some(1));
             let issues = Issues::of(&settings, nights.path());
-            row.store(record(issues.marked((label, row.kind), &plan, &judged)));
+            row.store(record(issues.marked(&row.step, &plan, &judged)));
             row.outcome
         };
         for (label, kinds, expected) in [
@@ -159,7 +154,7 @@ mod tests {
                     if bug.severity.is_failure() { RunOutcome::Invalid } else { RunOutcome::Valid };
                 let mut row = row("a", StepReason::Matrix, own, None);
                 let issues = Issues::of(&NightSettings::default(), Path::new(""));
-                let findings = issues.marked(("a", row.kind), &plan, &judged);
+                let findings = issues.marked(&row.step, &plan, &judged);
                 row.store(record_with_fixes(findings, &[fixed]));
                 row.outcome
             };

@@ -5,11 +5,12 @@
 use super::{
     found::Group,
     known::TimesShown,
-    outcome::{NightRow, StepReason},
-    summary::{Summary, Trend, distrust},
-    usage::{Share, of_share, sum_ms},
+    outcome::NightRow,
+    self_tests,
+    summary::{Summary, Trend},
 };
 use crate::{
+    ledger::Skip,
     markdown_text::{Place, literal},
     plural::counted,
     warnings::Warned,
@@ -33,10 +34,14 @@ pub fn text(summary: &Summary) -> String {
         time_spent(summary)
     );
     text.extend(rounds_ran(summary).map(|it| it + "\n\n"));
-    if let Some(sentence) = distrust(summary) {
+    if let Some(sentence) = self_tests::distrust(&summary.rows) {
         let _ = writeln!(text, "**{}{}.**\n", sentence[..1].to_uppercase(), &sentence[1..]);
     }
+    for note in &summary.notes {
+        let _ = writeln!(text, "Note: {}\n", inline(note));
+    }
     failures(summary, &mut text);
+    builds(summary, &mut text);
     warnings(summary, &mut text);
     known_issues(&summary.known_issues, &mut text);
     runs(summary, &mut text);
@@ -57,10 +62,14 @@ fn headline(summary: &Summary) -> String {
 
 /// Returns the number of runs for each outcome.
 pub fn tally(summary: &Summary) -> String {
-    let left = match summary.left_out().len() {
-        0 => String::new(),
-        n => format!("; {n} {}", summary.why_not_run()),
-    };
+    let skipped = summary.skipped_by_reason().into_iter();
+    // The other reasons have text of their own, and a line each.
+    let plain =
+        skipped.filter(|(reason, _)| !matches!(reason, Skip::Unusable(_) | Skip::Impossible(_)));
+    let left = plain
+        .map(|(reason, labels)| format!("; {} {reason}", labels.len()))
+        .collect::<Vec<_>>()
+        .concat();
     let faults = summary.rows.iter().filter_map(|row| Some(row.measured?.faults));
     let faults = match faults.fold(0, u64::saturating_add) {
         0 => String::new(),
@@ -94,10 +103,21 @@ pub fn rounds_ran(summary: &Summary) -> Option<String> {
 
 /// Says how many of the steps are rounds, and their share of the time of all steps.
 pub fn rounds(rows: &[NightRow], verb: &str) -> Option<String> {
-    let count = of_share(rows, Share::Rounds).count();
-    let own_ms = sum_ms(of_share(rows, Share::Rounds)) as f64;
-    let (seconds, share) = (own_ms / 1e3, 100.0 * own_ms / sum_ms(rows.iter()).max(1) as f64);
+    let own = || rows.iter().filter(|it| it.step.is_round());
+    let (count, seconds) = (own().count(), own().map(|it| it.seconds).sum::<f64>());
+    let share = 100.0 * seconds / rows.iter().map(|it| it.seconds).sum::<f64>().max(1e-3);
     (count > 0).then(|| format!("{} {verb} {seconds:.0} s ({share:.0} %)", counted(count, "round")))
+}
+
+fn builds(summary: &Summary, text: &mut String) {
+    if summary.builds.is_empty() {
+        return;
+    }
+    text.push_str("## Tested builds\n\n");
+    for build in &summary.builds {
+        let _ = writeln!(text, "- {}", inline(&build.to_string()));
+    }
+    text.push('\n');
 }
 
 fn warnings(summary: &Summary, text: &mut String) {
@@ -115,10 +135,7 @@ fn warnings(summary: &Summary, text: &mut String) {
 
 fn failures(summary: &Summary, text: &mut String) {
     let labels = |runs: &[String]| {
-        runs.iter()
-            .map(|it| inline(&summary.settings.short_label(it)))
-            .collect::<Vec<_>>()
-            .join(", ")
+        runs.iter().map(|it| inline(&summary.short_label(it))).collect::<Vec<_>>().join(", ")
     };
     let seen = |group: &Group| {
         let first = if group.found.known { "first seen" } else { "new" };
@@ -129,11 +146,11 @@ fn failures(summary: &Summary, text: &mut String) {
     for group @ Group { found, runs, .. } in others {
         let _ = writeln!(text, "## {} ({})\n", inline(&found.title), seen(group));
         let _ = writeln!(text, "- {}\n- Shown by {}", inline(&found.reason), labels(runs));
-        if let Some(row) = summary.rows.iter().find(|row| runs.first() == Some(&row.label)) {
+        if let Some(row) = runs.first().and_then(|it| summary.row(it)) {
             next_steps(row, text);
         }
     }
-    for row in summary.rows.iter().filter(|it| !it.outcome.is_verdict() && !it.is_tolerated()) {
+    for row in summary.undecided().filter(|it| !it.is_tolerated()) {
         let _ = writeln!(text, "## {}: {}\n", inline(&row.label), row.outcome);
         for reason in row.reasons.iter().take(3) {
             let _ = writeln!(text, "- {}", inline(reason));
@@ -156,7 +173,12 @@ fn failures(summary: &Summary, text: &mut String) {
 }
 
 fn next_steps(row: &NightRow, text: &mut String) {
-    let _ = writeln!(text, "\nTo reproduce:\n\n{}\n", literal(&row.command, Place::Block));
+    text.push('\n');
+    let command = row.reproducer(Path::new(""));
+    if !command.is_empty() {
+        let _ = writeln!(text, "To reproduce:\n\n{}\n", literal(&command, Place::Block));
+    }
+    text.extend(row.advice.iter().map(|it| inline(it) + "\n\n"));
     if let Some(archive) = &row.archive {
         let _ = writeln!(
             text,
@@ -190,7 +212,7 @@ fn runs(summary: &Summary, text: &mut String) {
         let measured = measured.map(|it| [it.ok_per_second, it.longest_gap_ms, it.check_ms]);
         let measured = figures(measured.map_or([None; 3], |it| it.map(Some)));
         let seed = row.seed.map_or_else(String::new, |seed| seed.to_string());
-        let (label, kind) = (cell(&summary.settings.short_label(&row.label)), kind.word());
+        let (label, kind) = (cell(&summary.settings.short_label(row)), kind.word());
         let reason = cell(&row.in_short());
         let _ = writeln!(
             text,
@@ -210,29 +232,25 @@ fn gaps(summary: &Summary, text: &mut String) {
     let mut list = |title: String, entries: Vec<String>, between: &str| {
         gaps.extend((!entries.is_empty()).then(|| listed(&title, &entries, between)));
     };
-    let not_run = &summary.left_out();
-    let Summary { impossible, missed_within_reach: never_reached, interrupted, .. } = summary;
+    let Summary { missed_within_reach: never_reached, interrupted, .. } = summary;
     let labels = |all: &[String]| all.iter().map(|it| inline(it)).collect();
-    list(
-        format!("{} {}", counted(not_run.len(), "run"), summary.why_not_run()),
-        labels(not_run),
-        ", ",
-    );
-    let why = impossible.iter().map(|it| inline(&format!("{}: {}", it.label, it.reason)));
-    list(
-        format!("{} cannot be run", counted(impossible.len(), "combination")),
-        why.collect(),
-        "; ",
-    );
+    let mut impossible = Vec::new();
+    for (reason, own) in summary.skipped_by_reason() {
+        let (runs, names) = (counted(own.len(), "run"), own.iter().map(|it| inline(it)).collect());
+        match reason {
+            Skip::Impossible(why) => {
+                impossible.extend(own.iter().map(|it| inline(&format!("{it}: {why}"))))
+            }
+            Skip::Unusable(why) => {
+                list(format!("{runs} could not be repeated ({})", inline(why)), names, ", ")
+            }
+            _ => list(format!("{runs} {reason}"), names, ", "),
+        }
+    }
+    list(format!("{} cannot be run", counted(impossible.len(), "combination")), impossible, "; ");
     let missed = never_reached.iter().map(|it| it.description().to_owned()).collect();
     list(format!("{} never reached", counted(never_reached.len(), "situation")), missed, "; ");
     list("Interrupted".into(), labels(interrupted), ", ");
-    let tries = summary.rows.iter().filter(|row| row.kind == StepReason::SelfTest).count();
-    if tries > 1 {
-        gaps.push(format!(
-            "The self-test ran {tries} times; only the last result on each machine counts."
-        ));
-    }
     if gaps.is_empty() {
         return;
     }
@@ -294,11 +312,11 @@ fn cell(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::{
-        super::summary::tests::{assert_shows_everything, row, summary, with_text},
+        super::summary::tests::{assert_shows_everything, row, skipped, summary, with_text},
         *,
     };
-    use crate::ledger::RunOutcome;
     use crate::markdown_text::tests::{any_text, code_and_rest, seeded};
+    use crate::{ledger::RunOutcome, nightly::outcome::StepReason};
     use proptest::prelude::*;
 
     proptest! {
@@ -341,9 +359,10 @@ mod tests {
     #[test]
     fn a_long_list_is_folded_and_whole() {
         let mut night = summary(vec![row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
-        night.not_run = (0..LISTED_MAX).map(|at| format!("cell-{at}.")).collect();
+        night.skipped =
+            (0..LISTED_MAX).map(|at| skipped(&format!("cell-{at}."), Skip::NoTime)).collect();
         assert!(!text(&night).contains("<details>"));
-        night.not_run.push("the-last".into());
+        night.skipped.push(skipped("the-last", Skip::NoTime));
         let text = text(&night);
         let folded =
             "- <details><summary>21 runs did not fit in the time limit</summary>\n\n  `cell-0.`, ";

@@ -8,59 +8,33 @@
 //! still fail or reach something new. Pure: the same input gives the same order and the same seeds
 //! of runs.
 
-use super::{ignored_flags, rounds::Series, settings::NightSettings};
-use crate::{CampaignError, executor::Work};
+use super::{
+    ignored_flags,
+    settings::NightSettings,
+    swept,
+    targets::{Origin, Targets},
+};
+use crate::{
+    CampaignError,
+    agenda::{Group, Series, Test},
+    fuzz::Impossible,
+    ledger::{Role, Skip, Skipped, Step},
+};
 use histories::Shard;
 use plan::{Plan, config::Config};
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
-use targets::survey::surveyed;
 
 pub use super::swept::ignored_by_sweep;
+pub use crate::agenda::cell::{Cell, Choice, Tried};
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::{ReadFlags, named_words, of, of_known};
 
+/// The place of the target among the axes.
+const TARGET_AXIS: usize = 2;
 /// The most faults in the schedules of all cells, which are in memory together.
 const FAULTS_MAX: usize = 5_000_000;
-
-/// One run of the matrix.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Cell {
-    /// The cell's name, which is also its folder's.
-    pub label: String,
-    /// The arguments that a user would type after `jepsen-tikv`; none for a probe of the sweep.
-    pub arguments: Vec<String>,
-    /// The seed, the last of the arguments.
-    pub seed: u64,
-    /// The plan that the arguments give.
-    pub plan: Plan,
-    /// The time that clients and faults run side by side, milliseconds.
-    pub time_ms: u64,
-    /// The cell's index on each axis.
-    pub place: Vec<usize>,
-}
-
-impl Cell {
-    /// Returns true for a probe of the sweep, which no flags of `test` stand for.
-    pub(super) fn is_probe(&self) -> bool {
-        self.arguments.is_empty()
-    }
-
-    /// Returns the work of a cell on a cluster that the tester starts. Like `test`, it fits the plan
-    /// to this machine and build. The matrix must not, because all shards need the same one.
-    pub(super) fn work(&self) -> Work {
-        let fitted = || match surveyed(self.plan.config.clone()).ok()? {
-            config if config == self.plan.config => Some(self.plan.clone()),
-            config => self.plan.redrawn(config).ok(),
-        };
-        match if self.is_probe() { Some(self.plan.clone()) } else { fitted() } {
-            Some(plan) => Work::PlanAsCommand(Box::new(plan)),
-            // `test` prints the reason, and exits with its code.
-            None => Work::Command(self.arguments.clone()),
-        }
-    }
-}
 
 /// Parses a command line that begins with `test` into its checked plan.
 pub type ReadPlan<'a> = &'a dyn Fn(&[String]) -> Result<Plan, String>;
@@ -74,6 +48,8 @@ pub struct Matrix {
     pub impossible: Vec<(String, String)>,
     /// The rounds that follow the cells, for each target that has any.
     pub(super) rounds: Vec<Series>,
+    /// The step of each cell, and of each impossible one, by label.
+    steps: BTreeMap<String, Step>,
     /// The cells that earlier nights tried.
     tried: Tried,
     /// True for a sweep, whose order is not drawn.
@@ -83,27 +59,49 @@ pub struct Matrix {
     probe_places: BTreeMap<String, u64>,
 }
 
-/// The number of times that each cell ran in earlier nights, by label.
-pub type Tried = BTreeMap<String, u64>;
-
 impl Matrix {
-    /// Returns a sweep in a fixed order. `None` is a probe that this machine cannot run.
-    pub(super) fn of_probes(
-        probes: impl Iterator<Item = Option<Cell>>,
-        impossible: Vec<(String, String)>,
-    ) -> Self {
-        let mut matrix = Self { impossible, is_fixed: true, ..Self::default() };
+    /// Returns a sweep in a fixed order.
+    pub(super) fn of_probes(probes: impl Iterator<Item = Result<Test, Impossible>>) -> Self {
+        let mut matrix = Self { is_fixed: true, ..Self::default() };
         for (place, probe) in (0_u64..).zip(probes) {
-            let Some(cell) = probe else { continue };
-            matrix.probe_places.insert(cell.label.clone(), place);
-            matrix.cells.push(cell);
+            match probe {
+                Ok(Test { step, cell }) => {
+                    matrix.probe_places.insert(cell.label.clone(), place);
+                    matrix.steps.insert(cell.label.clone(), step);
+                    matrix.cells.push(cell);
+                }
+                Err(it) if it.step.role == Role::Random => {}
+                Err(it) => matrix.add_impossible(it),
+            }
         }
         matrix
     }
 
+    pub(super) fn add_impossible(&mut self, Impossible { label, step, why }: Impossible) {
+        self.steps.insert(label.clone(), step);
+        self.impossible.push((label, why));
+    }
+
+    pub(super) fn step_of(&self, label: &str) -> Step {
+        self.steps.get(label).cloned().unwrap_or_default()
+    }
+
+    pub(super) fn tests(&self) -> impl Iterator<Item = Test> {
+        self.cells.iter().map(|it| Test { step: self.step_of(&it.label), cell: it.clone() })
+    }
+
+    /// Returns the impossible runs.
+    pub(super) fn skipped(&self) -> impl Iterator<Item = Skipped> {
+        self.impossible.iter().map(|(label, why)| self.skip(label, Skip::Impossible(why.clone())))
+    }
+
+    fn skip(&self, label: &str, reason: Skip) -> Skipped {
+        Skipped { label: label.into(), step: self.step_of(label), reason }
+    }
+
     /// Returns the cells, and the rounds that are planned so far.
     pub(super) fn cells_and_rounds(&self) -> impl Iterator<Item = &Cell> {
-        self.cells.iter().chain(self.rounds.iter().flat_map(Series::cells))
+        self.cells.iter().chain(self.rounds.iter().flat_map(Series::planned).map(|it| &it.cell))
     }
 
     /// Returns for each cell the place that determines its shard.
@@ -112,11 +110,12 @@ impl Matrix {
         cells.map(|(at, cell)| self.probe_places.get(&cell.label).copied().unwrap_or(at)).collect()
     }
 
-    /// Returns the labels of the cells that none of these shards keeps.
-    pub(super) fn labels_outside(&self, shards: &[Shard]) -> Vec<String> {
+    /// Returns the cells that none of these shards keeps, without the random ones.
+    pub(super) fn outside(&self, shards: &[Shard]) -> Vec<Skipped> {
         let cells = self.cells.iter().zip(self.shard_places());
         let outside = cells.filter(|(_, place)| !shards.iter().any(|it| it.has_place(*place)));
-        outside.map(|(cell, _)| cell.label.clone()).collect()
+        let all = outside.map(|(cell, _)| self.skip(&cell.label, Skip::NoShard));
+        all.filter(|it| it.step.role != Role::Random).collect()
     }
 
     /// Keeps the cells of a shard. The order that the seed draws decides, not earlier nights, which
@@ -136,86 +135,34 @@ impl Matrix {
         self.cells = ordered(std::mem::take(&mut self.cells), seed, tried);
     }
 
-    /// Orders the probes of a sweep by the night of their last run. The standard test comes first,
-    /// and random combinations last.
+    /// Orders the probes of a sweep by the night of their last run, with random combinations last.
+    /// Groups of rounds differ in their kind of cluster, and a short limit reaches only one, so
+    /// those and their targets are ordered in the same way.
     pub(super) fn longest_waiting_first(&mut self, last_run: impl Fn(&str) -> Option<usize>) {
-        if self.is_fixed {
-            let has_rounds = !self.rounds.is_empty();
-            self.cells.sort_by_cached_key(|Cell { label, .. }| {
-                let turn =
-                    if super::swept::is_random(label) { Some(usize::MAX) } else { last_run(label) };
-                let precedence = has_rounds.then(|| super::swept::precedence(label));
-                (!super::swept::is_standard_test(label), turn, precedence)
-            });
+        if !self.is_fixed {
+            return;
         }
+        let has_rounds = !self.rounds.is_empty();
+        self.cells.sort_by_cached_key(|Cell { label, .. }| {
+            match self.steps.get(label).map(|it| &it.role) {
+                Some(Role::StandardTest) => (None, None),
+                Some(Role::Probe { name }) => {
+                    (last_run(label), has_rounds.then(|| swept::precedence(name)))
+                }
+                _ => (Some(usize::MAX), None),
+            }
+        });
+        let of_group =
+            |it: &Group| it.rounds.iter().filter_map(|it| last_run(&it.cell.label)).max();
+        for series in &mut self.rounds {
+            series.waiting.make_contiguous().sort_by_cached_key(of_group);
+        }
+        self.rounds.sort_by_cached_key(|it| it.waiting.back().and_then(of_group));
     }
 
     /// Begins to choose from the cells, given what some of them gained already, by label.
     pub fn choice<'a>(&self, gains: impl Iterator<Item = (&'a str, f64)>) -> Choice {
-        let mut choice = Choice::of(self.cells.clone(), &self.tried);
-        for (label, gain) in gains {
-            if let Some(at) = choice.waiting.iter().position(|(_, cell)| cell.label == label) {
-                let (_, cell) = choice.waiting.remove(at);
-                choice.learn(&cell, gain);
-            }
-        }
-        choice
-    }
-}
-
-/// A choice of cells, one after the other, by what those before gained: a bandit whose arms are the
-/// values of the axes.
-#[derive(Debug, Default)]
-pub struct Choice {
-    /// The cells, each with the number of its runs in earlier nights.
-    waiting: Vec<(u64, Cell)>,
-    /// The number of runs of each value, and the sum of their gains, by axis.
-    seen: Vec<Vec<(f64, f64)>>,
-}
-
-impl Choice {
-    fn of(cells: Vec<Cell>, tried: &Tried) -> Self {
-        let times = |cell: &Cell| tried.get(&cell.label).copied().unwrap_or_default();
-        let mut choice = Self::default();
-        for cell in cells {
-            choice.seen.resize(cell.place.len().max(choice.seen.len()), Vec::new());
-            for (values, value) in choice.seen.iter_mut().zip(&cell.place) {
-                values.resize(values.len().max(value + 1), (0.0, 0.0));
-            }
-            choice.waiting.push((times(&cell), cell));
-        }
-        choice
-    }
-
-    /// Takes the next cell. One of the first `ahead` may come earlier if it fits.
-    pub fn take_next(&mut self, ahead: usize, fits: impl Fn(&Cell) -> bool) -> Option<Cell> {
-        let keys = self.waiting.iter().map(|(tried, cell)| (*tried, -self.promise(cell)));
-        let mut order: Vec<_> = keys.zip(0_usize..).collect();
-        let sooner = |a: &((u64, f64), usize), b: &((u64, f64), usize)| {
-            a.0.0.cmp(&b.0.0).then(a.0.1.total_cmp(&b.0.1)).then(a.1.cmp(&b.1))
-        };
-        let ahead = ahead.min(order.len());
-        order.select_nth_unstable_by(ahead.checked_sub(1)?, sooner);
-        order.truncate(ahead);
-        order.sort_by(sooner);
-        let mut first = order.iter().map(|(_, at)| *at);
-        let next = first.find(|at| fits(&self.waiting[*at].1)).unwrap_or(order[0].1);
-        Some(self.waiting.remove(next).1)
-    }
-
-    /// Notes what the run of a cell gained, from 0 to 1.
-    pub fn learn(&mut self, cell: &Cell, gain: f64) {
-        for (values, value) in self.seen.iter_mut().zip(&cell.place) {
-            let (runs, gained) = &mut values[*value];
-            (*runs, *gained) = (*runs + 1.0, *gained + gain);
-        }
-    }
-
-    /// The sum of what the cell's values can be expected to gain, as if each had one more run that
-    /// gained everything. So values without a run come first, and no value is given up for ever.
-    fn promise(&self, cell: &Cell) -> f64 {
-        let of_value = |(runs, gained): (f64, f64)| (gained + 1.0) / (runs + 1.0);
-        self.seen.iter().zip(&cell.place).map(|(values, value)| of_value(values[*value])).sum()
+        Choice::after(self.cells.clone(), &self.tried, gains)
     }
 }
 
@@ -228,7 +175,7 @@ pub fn combine(
 ) -> Result<Matrix, CampaignError> {
     settings.check_size()?;
     if settings.sweep == Some(true) {
-        return super::swept::of(settings, seed, read);
+        return swept::of(settings, seed, read);
     }
     let axes = settings.axes();
     let (mut matrix, mut faults) = (Matrix::default(), 0);
@@ -238,7 +185,11 @@ pub fn combine(
             .zip(&place)
             .map(|((flag, values), &at)| (*flag, values[at].as_str()))
             .collect();
+        let role = Role::Cell { values: values.iter().map(|it| label(&[*it])).collect() };
         let label = label(&values);
+        matrix
+            .steps
+            .insert(label.clone(), Step::new(role, &settings.target_name(place[TARGET_AXIS])));
         match cell(&values, settings, (seed, read), &label, &place) {
             Ok(cell) => {
                 count_faults(&mut faults, &cell)?;
@@ -315,7 +266,16 @@ pub fn known_cells(
     seed: u64,
     read: ReadPlan<'_>,
 ) -> Result<Vec<Cell>, CampaignError> {
+    Ok(known_tests(settings, seed, read)?.into_iter().map(|it| it.cell).collect())
+}
+
+pub(super) fn known_tests(
+    settings: &NightSettings,
+    seed: u64,
+    read: ReadPlan<'_>,
+) -> Result<Vec<Test>, CampaignError> {
     let target = settings.real_target().or_else(|| settings.targets.first());
+    let number = settings.targets.iter().position(|it| Some(it) == target);
     let (mut cells, mut faults) = (Vec::new(), 0);
     for issue in settings.issues() {
         let Some(flags) = &issue.shown_by else { continue };
@@ -334,7 +294,9 @@ pub fn known_cells(
             },
         )?;
         count_faults(&mut faults, &cell)?;
-        cells.push(cell);
+        let own = number.filter(|_| !flags.contains("--target")).map(|it| settings.target_name(it));
+        let step = Step::new(Role::KnownIssue { name: issue.name }, &own.unwrap_or_default());
+        cells.push(Test { step, cell });
     }
     Ok(cells)
 }
@@ -367,32 +329,15 @@ pub(super) fn words(value: &str) -> Result<Vec<String>, CampaignError> {
         .ok_or_else(|| CampaignError::Settings(format!("unclosed quote in {value:?}")))
 }
 
-/// Returns the flags for what a plan may not choose: a target's programs and hosts, which come from
-/// the first of the night's targets of that kind, and the client's program. `None` if the night's
-/// settings do not have them.
+/// Returns the flags for what a plan may not choose: its target's programs and hosts, and the
+/// client's program. `None` if the night's settings do not have them.
 pub fn replay_flags(
     settings: &NightSettings,
     config: &Config,
     read: ReadPlan<'_>,
 ) -> Option<Vec<String>> {
-    let mut named = Vec::new();
-    if config.target.capabilities().real_tikv {
-        let of_settings = settings.targets.iter().filter_map(|target| {
-            let plan = |more: &str| {
-                read(&words(&format!("test --nemesis none --target {target} {more}")).ok()?).ok()
-            };
-            // Some flags after a target fit only a workload with transactions.
-            Some(plan("").or_else(|| plan("--workload bank"))?.config.target)
-        });
-        let mut alike = of_settings.filter(|it| it.name() == config.target.name());
-        named = alike.next().filter(|ours| ours.has_access_of(&config.target))?.named_words();
-    }
-    if let Some(command) = &config.workload.client_command {
-        let has_it = |text: &String| words(text).is_ok_and(|words| words.contains(command));
-        settings.clients.iter().find(|text| has_it(text))?;
-        named.extend(["--client-command".to_owned(), command.clone()]);
-    }
-    Some(named)
+    let first = Origin { targets: &[], number: 0 };
+    Some(Targets::of(settings, read).retry(config, Some(first)).ok()?.flags)
 }
 
 fn refuse_lonely_values(
@@ -410,7 +355,7 @@ fn refuse_lonely_values(
         }
         let Some(lonely) = (0..values.len()).find(|&at| !used(at)) else { continue };
         let part = label(&[(flag, &values[lonely])]);
-        let about = |label: &str| label.split('.').nth(axis) == Some(&part);
+        let about = |label: &str| matches!(matrix.step_of(label).role, Role::Cell { values } if values[axis] == part);
         let reason = matrix.impossible.iter().find(|(label, _)| about(label));
         // Without any cell, every value is lonely. The reason is that of the first combination.
         let first: Vec<_> =
@@ -432,7 +377,7 @@ fn ordered(mut cells: Vec<Cell>, seed: u64, tried: &Tried) -> Vec<Cell> {
     // Sorted cells are shuffled to the same order, independent of their original order.
     cells.sort_by(|a, b| a.place.cmp(&b.place));
     cells.shuffle(&mut ChaCha8Rng::seed_from_u64(seed));
-    let mut choice = Choice::of(cells, tried);
+    let mut choice = Choice::after(cells, tried, std::iter::empty());
     let next = || {
         let cell = choice.take_next(1, |_| true)?;
         choice.learn(&cell, 0.0);
@@ -444,6 +389,7 @@ fn ordered(mut cells: Vec<Cell>, seed: u64, tried: &Tried) -> Vec<Cell> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::executor::Work;
 
     /// Knows no flags, and a target that refuses wrong clocks.
     fn read(words: &[String]) -> Result<Plan, String> {

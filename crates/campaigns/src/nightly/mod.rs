@@ -4,8 +4,8 @@
 //! In: flags, `nightly.toml`, and the results of earlier nights. Out: a table, one exit code, and
 //! in the night's folder `summary.json`, `summary.md`, `junit.xml` and an archive of every run that
 //! was not valid. The order: the self-test, because a tester that catches nothing tonight must call
-//! nothing valid; plans that failed in earlier nights; the matrix; rounds. A failure does not end
-//! the night. Every step is in the journal first, so that the same command continues after a reboot.
+//! nothing valid; then what the agenda hands out. A failure does not end the night. Every step is
+//! in the journal first, so that the same command continues after a reboot.
 
 mod agenda;
 #[cfg(test)]
@@ -15,6 +15,7 @@ mod blame;
 mod classify;
 mod dry_run;
 mod earlier;
+mod evidence;
 mod failing_plans;
 mod folders;
 mod found;
@@ -27,22 +28,29 @@ mod known;
 #[cfg(test)]
 mod ledger_tests;
 mod left_out;
+mod leftovers;
 mod markdown;
 pub mod matrix;
 mod merge;
 mod night;
 mod nights;
 mod outcome;
+mod released;
+mod results;
 mod retention;
-mod rounds;
 mod second_check;
+mod self_tests;
+#[cfg(test)]
+mod sequence_tests;
 mod settings;
+mod shards;
 mod situations;
+mod start;
 mod steps;
 mod summary;
 mod swept;
 mod table;
-mod usage;
+mod targets;
 
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::{Merging, Nightly, command, known_crashes, merge};
@@ -53,26 +61,32 @@ pub use settings::{NightSettings, Span};
 
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
+    agenda::{Agenda, Series},
     attempts::Attempts,
     executor::Executor,
     fuzz::Fix,
-    ledger::{Policy, Tolerated},
+    ledger::{Builds, Role},
     plural::counted,
     spare_jobs,
 };
-use agenda::Agenda;
-use earlier::Earlier;
+use ::targets::heal;
+use agenda::Sources;
+use earlier::{Earlier, PastNight};
+use evidence::Evidence;
 use failing_plans::FailingPlans;
 use histories::Shard;
-use journal::{NightHeader, NightJournal};
+use journal::NightHeader;
 use matrix::{Matrix, ReadPlan};
 use night::Night;
 use nights::Nights;
 use outcome::SelfTested;
-use settings::Keep;
-use std::path::{Path, PathBuf};
+use results::Results;
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 use steps::Steps;
-use targets::heal;
+use targets::Targets;
 use terminal::progress::Progress;
 
 /// The options of a night.
@@ -131,112 +145,145 @@ impl NightlyOptions {
             jobs: 1,
         }
     }
+
+    fn header(&self, seed: u64) -> NightHeader {
+        let mut header = NightHeader::now(seed, self.settings.clone());
+        (header.shard, header.fixed) = (self.shard, self.fixed.clone());
+        header
+    }
 }
 
 /// Runs a night, or continues the last one.
 pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
-    let settings = args.settings.clone();
     let attempts = &Attempts::new()?;
-
     let seed = args.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
     // Settings that cannot be run are refused before any file is created.
-    let mut matrix = matrix::combine(&settings, seed, read)?;
+    let mut matrix = matrix::combine(&args.settings, seed, read)?;
     args.fixed.iter().try_for_each(|bug| Fix::registered(bug).map(drop))?;
-    for (target, flags) in matrix::ignored_by_sweep(&settings) {
+    warn_of_settings(&args.settings, &matrix, read);
+    let targets = Targets::of(&args.settings, read);
+    if args.dry_run {
+        return list(args, &args.header(seed), (matrix, &targets), read);
+    }
+    heal::before_a_run()?;
+    let nights = Nights::open(&args.out)?;
+    crate::compat::note_unused_corpus(nights.path());
+    let mut results = start::begin(args, &nights, seed, || builds(args, &matrix, &targets, read))?;
+    let header = results.journal.header.clone();
+    if (header.seed, &header.settings) != (seed, &args.settings) {
+        matrix = matrix::combine(&header.settings, header.seed, read)?;
+    }
+    let earlier = Earlier::of(&results.past);
+    arrange(&mut matrix, &header, &earlier);
+    let (rows, past, failing) =
+        (&results.journal.rows, &results.past, &FailingPlans::of(nights.path()));
+    let sources =
+        Sources { header: &header, rows, matrix: &matrix, targets: &targets, past, failing, read };
+    let (mut agenda, skipped) = sources.agenda()?;
+    let crowding = set_jobs(&mut agenda, &matrix, args);
+    let self_tested = SelfTested::of_this_binary(header.settings.self_test_extent());
+    let reused =
+        self_tested.as_ref().and_then(|it| earlier.reusable(it)).filter(|_| rows.is_empty());
+    results = Results { matrix, skipped, crowding, ..results };
+    results.write()?;
+    // Each plan says whether it fails fast.
+    let executor = Executor { policy: header.policy(), ..Executor::new(attempts) };
+    let steps = Steps {
+        evidence: Evidence::of(&results.folder, &results.journal),
+        known: known::Issues::of(&header.settings, nights.path()),
+        children: attempts.children(),
+        exit_codes: args.exit_codes,
+        runs_dir: args.runs_dir.clone(),
+        header,
+        targets,
+        self_tested,
+    };
+    let (results, progress) = (results.into(), Progress::new());
+    let mut night = Night::new(&steps, &results, agenda, &progress);
+    if let Some(row) = reused {
+        night.ended(row, None)?;
+    }
+    let ended = night.run(executor);
+    progress.finish();
+    ended?;
+    night.conclude(args.github_annotations)
+}
+
+fn warn_of_settings(settings: &NightSettings, matrix: &Matrix, read: ReadPlan<'_>) {
+    for (target, flags) in matrix::ignored_by_sweep(settings) {
         terminal::note(format_args!(
             "warning: the sweep ignores {} in the target {target:?}; a matrix (sweep = false) does not",
             flags.join(", ")
         ));
     }
-    swept::overridden_settings(&settings, read).iter().for_each(terminal::note);
-    ignored_flags::warnings(&settings).iter().for_each(terminal::note);
-    let mut moot: Vec<_> = matrix.cells.iter().flat_map(|it| it.plan.request_warnings()).collect();
-    moot.sort();
-    moot.dedup();
+    swept::overridden_settings(settings, read).iter().for_each(terminal::note);
+    ignored_flags::warnings(settings).iter().for_each(terminal::note);
+    let moot: BTreeSet<_> = matrix.cells.iter().flat_map(|it| it.plan.request_warnings()).collect();
     for warning in moot {
         terminal::note(format_args!("warning: in some runs, {warning}"));
     }
-    if matrix.rounds.iter().flat_map(rounds::Series::cells).any(|it| it.plan.execution.is_watched())
+    if matrix.rounds.iter().flat_map(Series::planned).any(|it| it.cell.plan.execution.is_watched())
     {
         terminal::note("warning: with --live or --metrics, each round starts a new cluster");
     }
-    if args.dry_run {
-        return list(args, seed, matrix, read);
+}
+
+/// Returns the builds that tonight's tests would have.
+fn builds(
+    args: &NightlyOptions,
+    matrix: &Matrix,
+    targets: &Targets,
+    read: ReadPlan<'_>,
+) -> Result<Builds, CampaignError> {
+    let (mut all, mut seen) = (Builds::default(), BTreeSet::new());
+    for test in matrix.tests().chain(matrix::known_tests(&args.settings, 0, read)?) {
+        if seen
+            .insert((targets.subject(&test), test.cell.plan.config.workload.client_command.clone()))
+        {
+            all.add(&Builds::of(&targets.builds(&test)));
+        }
     }
-    heal::before_a_run()?;
-    let nights = Nights::open(&args.out)?;
-    crate::compat::note_unused_corpus(nights.path());
-    let (path, journal) = begin(args, &nights, seed, settings)?;
-    let header = &journal.header;
-    if (header.seed, &header.settings) != (seed, &args.settings) {
-        matrix = matrix::combine(&header.settings, header.seed, read)?;
-    }
-    let (earlier, failing) =
-        (Earlier::read(&nights.before(&path)), FailingPlans::of(nights.path()));
-    arrange(&mut matrix, header, &earlier);
-    let mut agenda = Agenda::new((header, &journal.rows), &matrix, (&earlier, &failing), read)?;
-    set_jobs(&mut agenda, &matrix, args);
-    let self_tested = SelfTested::of_this_binary(header.settings.self_test_extent());
-    let reused = self_tested.as_ref().and_then(|it| earlier.reusable(it));
-    let reused = reused.filter(|_| journal.rows.is_empty());
-    let steps = Steps {
-        night: path,
-        children: attempts.children(),
-        exit_codes: args.exit_codes,
-        failing,
-        self_tested,
-        keep_all: header.settings.keep == Keep::All,
-        retention: retention::Retention::after(&journal.rows).into(),
-        known: known::Issues::of(&header.settings, nights.path()),
-        runs_dir: args.runs_dir.clone(),
-    };
-    let policy = Policy { tolerated: Tolerated::KnownBugs, fixed: header.fixed.clone() };
-    let (mut ledger, _) = goals::ledger(&journal, &matrix, args.exit_codes);
-    let progress = Progress::new();
-    let mut night = Night::new(&steps, journal, matrix, agenda, &progress);
-    if let Some(row) = reused {
-        night.ended(row)?;
-    }
-    // Each plan says whether it fails fast.
-    let ended = night.run(Executor { policy, ..Executor::new(attempts) }, &mut ledger);
-    progress.finish();
-    ended?;
-    night.conclude(&nights, args.github_annotations)
+    Ok(all)
 }
 
 /// Prints the steps of a new nightly run, and changes no file.
 fn list(
     args: &NightlyOptions,
-    seed: u64,
-    mut matrix: Matrix,
+    header: &NightHeader,
+    (mut matrix, targets): (Matrix, &Targets),
     read: ReadPlan<'_>,
 ) -> Result<CommandEnd, CampaignError> {
-    let (header, failing) = (new_header(args, seed), FailingPlans::of(&args.out));
-    let earlier = Earlier::read(&nights::all_in(&args.out));
-    arrange(&mut matrix, &header, &earlier);
-    let mut agenda = Agenda::new((&header, &[]), &matrix, (&earlier, &failing), read)?;
+    let (past, failing) =
+        (&PastNight::all(&nights::all_in(&args.out)), &FailingPlans::of(&args.out));
+    let earlier = Earlier::of(past);
+    arrange(&mut matrix, header, &earlier);
     let self_tested = SelfTested::of_this_binary(args.settings.self_test_extent());
+    let rows = Vec::from_iter(self_tested.and_then(|it| earlier.reusable(&it)));
+    let sources = Sources { header, rows: &rows, matrix: &matrix, targets, past, failing, read };
+    let (mut agenda, _) = sources.agenda()?;
     set_jobs(&mut agenda, &matrix, args);
-    let reused = Vec::from_iter(self_tested.and_then(|it| earlier.reusable(&it)));
-    let forecast = dry_run::Forecast::of(&mut agenda, reused)?;
-    forecast.print(&agenda, &matrix, &args.settings);
+    let forecast = dry_run::Forecast::of(&mut agenda, header, rows)?;
+    forecast.print(&matrix, &args.settings);
     if header.shard.is_whole() {
-        dry_run::warn_of_untested(&forecast.rows, &header.settings);
+        forecast.warn_of_untested(&header.settings);
     }
     Ok(CommandEnd::Judged(judge::RunVerdict::Valid))
 }
 
-/// Gives the agenda its jobs, and tells the user if there must be fewer or could be more.
-fn set_jobs(agenda: &mut Agenda, matrix: &Matrix, args: &NightlyOptions) {
-    match agenda.set_jobs(args.jobs, matrix) {
+/// Gives the agenda its jobs, and tells the user if there must be fewer or could be more. Returns
+/// a sentence if the machine is too small for them.
+fn set_jobs(agenda: &mut Agenda, matrix: &Matrix, args: &NightlyOptions) -> Option<String> {
+    let is_tikv = args.settings.real_target().is_some();
+    match agenda.set_jobs(args.jobs) {
         Some(reason) if args.jobs > 1 => {
             terminal::note(format_args!("warning: using 1 job, not {}: {reason}", args.jobs));
         }
         None if matrix.cells_and_rounds().count() > args.jobs => {
-            spare_jobs::note(args.jobs, args.settings.real_target().is_some());
+            spare_jobs::note(args.jobs, is_tikv)
         }
         _ => {}
     }
+    spare_jobs::crowding(agenda.jobs())
 }
 
 /// Keeps this shard's cells, puts those first that earlier runs neglected, and prints their kind.
@@ -244,7 +291,8 @@ fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
     matrix.keep(header.shard);
     matrix.least_tried_first(header.seed, &earlier.tried);
     matrix.longest_waiting_first(|label| earlier.last_run(label));
-    let count = matrix.cells.iter().filter(|it| !swept::is_random(&it.label)).count();
+    let count =
+        matrix.cells.iter().filter(|it| matrix.step_of(&it.label).role != Role::Random).count();
     let tests = match header.settings.sweep {
         Some(true) if !matrix.rounds.is_empty() => {
             format!("the sweep of {}, and rounds on a long-lived cluster", counted(count, "plan"))
@@ -253,59 +301,6 @@ fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
         _ => format!("a matrix of {}", counted(count, "plan")),
     };
     terminal::result(format_args!("{} s for {tests}", header.settings.budget.ms / 1_000));
-}
-
-fn new_header(args: &NightlyOptions, seed: u64) -> NightHeader {
-    let mut header = NightHeader::now(seed, args.settings.clone());
-    (header.shard, header.fixed) = (args.shard, args.fixed.clone());
-    header
-}
-
-/// Returns the last night if it was interrupted, otherwise a new one.
-fn begin(
-    args: &NightlyOptions,
-    nights: &Nights,
-    seed: u64,
-    mut settings: NightSettings,
-) -> Result<(PathBuf, NightJournal), CampaignError> {
-    let interrupted = if args.fresh { None } else { nights.interrupted()? };
-    let Some((path, journal)) = interrupted else {
-        let (path, journal) = nights.begin(new_header(args, seed))?;
-        let part =
-            if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
-        terminal::result(format_args!("seed {seed}{part}, nightly run {}", shown(&path)));
-        return Ok((path, journal));
-    };
-    let header = &journal.header;
-    let has_chosen = args.has_chosen;
-    // A night of an older version goes on with its matrix.
-    if header.settings.sweep.is_none() {
-        settings.sweep = None;
-    }
-    // The user decides what is run, not a folder, which may be somebody else's.
-    let starts =
-        |it: &NightSettings| (it.axes().map(|axis| axis.1.to_vec()), it.known_issues.clone());
-    let other = starts(&settings) != starts(&header.settings)
-        || (has_chosen && settings != header.settings);
-    let other = other || args.shard != header.shard || args.fixed != header.fixed;
-    if other || args.seed.is_some_and(|it| it != header.seed) {
-        return Err(CampaignError::OtherCampaign(format!(
-            "the nightly run that started at {} in {} was interrupted and had different settings: \
-             resume it with its original flags, or pass --fresh to start a new one",
-            header.began,
-            shown(&path)
-        )));
-    }
-    let done = counted(journal.rows.len(), "step");
-    terminal::result(format_args!(
-        "seed {}, nightly run {}: resuming after an interruption, {done} done",
-        header.seed,
-        shown(&path)
-    ));
-    for label in &journal.interrupted {
-        terminal::note(format_args!("{label} was interrupted and will run again"));
-    }
-    Ok((path, journal))
 }
 
 /// Formats a path as a person would type it.

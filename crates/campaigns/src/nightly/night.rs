@@ -1,32 +1,25 @@
-//! A night in progress: its steps in order, within the budget, and the outputs at its end.
+//! A night in progress: the self-test, the tests of its agenda, and its end.
 //!
-//! In: the steps, the journal of finished work, the matrix. Out: rows in the journal, then the
-//! files of the night. A failure does not end the night; an interrupted night can be continued.
+//! In: the agenda, and the results so far. Out: a row in those for each step. A failure does not
+//! end the night; an interrupted night can be continued.
 
 use super::{
-    agenda::Agenda,
-    annotations,
-    journal::NightJournal,
-    junit, markdown,
-    matrix::Matrix,
-    nights::Nights,
-    outcome::{NightRow, RunOutcome, StepReason},
-    shown,
-    steps::{Step, Steps},
-    summary::{self, Summary, trusted},
+    outcome::{NightRow, clock_ms},
+    results::Results,
+    self_tests::SelfTest,
+    steps::{Due, Steps},
     table,
-    usage::{Share, clock_ms},
 };
 use crate::{
     CampaignError, CommandEnd,
+    agenda::Agenda,
     attempts::{Attempt, RunResult},
     executor::{Campaign, Executor, Task},
     ledger::{Ledger, Record},
 };
 use findings::Finding;
-use run_directory::write_whole;
 use std::{
-    path::Path,
+    sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 use terminal::progress::Progress;
@@ -34,8 +27,8 @@ use terminal::progress::Progress;
 /// A night in progress.
 pub struct Night<'a> {
     steps: &'a Steps<'a>,
-    journal: NightJournal,
-    matrix: Matrix,
+    /// A job records a failure there while others go on.
+    results: &'a Mutex<Results>,
     agenda: Agenda,
     /// The time that had passed before an interruption, and when this process took over.
     before: Duration,
@@ -46,8 +39,9 @@ pub struct Night<'a> {
 
 /// A step that has begun.
 pub struct Begun {
-    step: Step,
+    due: Due,
     at: Instant,
+    first_row: NightRow,
     /// Its row, once its run has been checked again.
     row: Option<NightRow>,
 }
@@ -56,81 +50,97 @@ impl Campaign for Night<'_> {
     type Label = Begun;
 
     fn next(&mut self, job: usize, _: &Ledger) -> Result<Option<Task<Begun>>, CampaignError> {
-        let step = if self.is_self_testing {
-            self.agenda.next_self_test(&self.journal.rows)
-        } else {
-            let now_ms = self.now_ms();
-            self.agenda.next(job, &self.journal.rows, now_ms)?
-        };
-        let Some(step) = step else { return Ok(None) };
-        let (label, at) = (step.label(), Instant::now());
-        if let Step::SelfTest { number: 2.., .. } = step {
+        let Some(due) = self.next_due(job)? else { return Ok(None) };
+        let (at, first_row) = (Instant::now(), self.steps.first_row(&due));
+        if let Due::SelfTest(SelfTest { number: 2.., .. }) = due {
             self.progress.line("retrying the self-test with another seed");
         }
-        for risk in step.plan().into_iter().flat_map(run::consent::risks) {
-            self.progress.line(&format!("{label}: {risk}"));
+        for risk in due.test().into_iter().flat_map(|it| run::consent::risks(&it.cell.plan)) {
+            self.progress.line(&format!("{}: {risk}", first_row.label));
         }
-        self.begins(&label)?;
-        let Task { label: step, work, folder, time_max } = self.steps.task(step)?;
-        Ok(Some(Task { label: Begun { step, at, row: None }, work, folder, time_max }))
+        let settings = &self.steps.header.settings;
+        let [used, limit] =
+            [self.agenda.used_ms(self.now_ms()), settings.budget.ms].map(Duration::from_millis);
+        self.progress.step(&settings.short_label(&first_row), used, limit);
+        // The files of an earlier try go first, so that they are never taken for this one's.
+        let Task { label: due, work, folder, time_max } = self.steps.task(due, &first_row.label)?;
+        lock(self.results).begun(&first_row)?;
+        Ok(Some(Task { label: Begun { due, at, first_row, row: None }, work, folder, time_max }))
     }
 
     /// A long-lived cluster would idle otherwise.
     fn overlaps_next(begun: &Begun) -> bool {
-        begun.step.share() == Share::Rounds
+        begun.first_row.step.is_round()
     }
 
-    fn findings(&self, Begun { step, .. }: &Begun, attempt: &Attempt) -> Vec<Finding> {
-        let (Some(plan), Ok(judged)) = (step.plan(), &attempt.judged) else { return Vec::new() };
-        self.steps.known.marked((&step.label(), step.kind()), plan, judged)
+    fn findings(&self, Begun { due, .. }: &Begun, attempt: &Attempt) -> Vec<Finding> {
+        let (Some(test), Ok(judged)) = (due.test(), &attempt.judged) else { return Vec::new() };
+        self.steps.known.marked(&test.step, &test.cell.plan, judged)
     }
 
     fn review(
         &mut self,
-        Begun { step, row, .. }: Begun,
+        Begun { due, row, .. }: Begun,
         _: RunResult,
         _: Record,
     ) -> Result<Option<Record>, CampaignError> {
         let Some(mut row) = row else { return Ok(None) };
         row.ended_after_s = Some(self.now_ms() as f64 / 1e3);
-        self.agenda.learn(&step, &row);
-        let row = believed(row, trusted(&self.journal.rows));
-        let record = row.kind.is_run().then(|| row.record(self.steps.exit_codes));
-        self.ended(row).map(|()| record)
+        let row = self.ended(row, Some(&due))?;
+        Ok(row.kind.is_run().then(|| row.record(self.steps.exit_codes)))
     }
 }
 
 impl<'a> Night<'a> {
     pub fn new(
         steps: &'a Steps<'a>,
-        journal: NightJournal,
-        matrix: Matrix,
+        results: &'a Mutex<Results>,
         agenda: Agenda,
         progress: &'a Progress,
     ) -> Self {
-        let (before, resumed) = (Duration::from_millis(clock_ms(&journal.rows)), Instant::now());
-        Self { steps, journal, matrix, agenda, before, resumed, is_self_testing: true, progress }
+        let before = Duration::from_millis(clock_ms(&lock(results).journal.rows));
+        Self {
+            steps,
+            results,
+            agenda,
+            before,
+            resumed: Instant::now(),
+            is_self_testing: true,
+            progress,
+        }
     }
 
     /// Runs the self-test alone, because every later row depends on it, and then the other steps.
-    pub fn run(
-        &mut self,
-        executor: Executor<'_>,
-        ledger: &mut Ledger,
-    ) -> Result<(), CampaignError> {
-        let steps = self.steps;
+    pub fn run(&mut self, executor: Executor<'_>) -> Result<(), CampaignError> {
+        let (steps, results) = (self.steps, self.results);
         let inspect = |begun: &mut Begun, result: &RunResult, record: &Record| {
             let ran = begun.at.elapsed();
-            let row = steps.row(&begun.step, result, record.clone())?;
+            let on_failure = |row: &NightRow| {
+                lock(results).found(&NightRow { seconds: ran.as_secs_f64(), ..row.clone() })
+            };
+            let row =
+                steps.row((&begun.due, &begun.first_row), result, record.clone(), &on_failure)?;
             // Checking again counts for as long as it occupies the job.
             let took = if Self::overlaps_next(begun) { ran } else { begun.at.elapsed() };
             begun.row = row.map(|row| NightRow { seconds: took.as_secs_f64(), ..row });
             Ok(())
         };
+        let ledger =
+            &mut lock(results).journal.rows.iter().map(|it| it.record(steps.exit_codes)).collect();
         let alone = Executor { jobs: 1, ..executor };
         alone.run_inspecting(self, ledger, inspect)?;
         self.is_self_testing = false;
         Executor { jobs: self.agenda.jobs(), ..alone }.run_inspecting(self, ledger, inspect)
+    }
+
+    fn next_due(&mut self, job: usize) -> Result<Option<Due>, CampaignError> {
+        if self.is_self_testing {
+            return Ok(SelfTest::next(&self.steps.header, &lock(self.results).journal.rows)
+                .map(Due::SelfTest));
+        }
+        let test = self.agenda.next(job, self.now_ms())?;
+        lock(self.results).skipped.extend(self.agenda.take_skipped());
+        Ok(test.map(|it| Due::Test(Box::new(it))))
     }
 
     fn now_ms(&self) -> u64 {
@@ -138,93 +148,30 @@ impl<'a> Night<'a> {
     }
 
     /// Records and shows the result of a step.
-    pub fn ended(&mut self, row: NightRow) -> Result<(), CampaignError> {
-        self.progress
-            .line(&table::ended(&row, &self.journal.header.settings.short_label(&row.label)));
-        self.journal.ended(row)
-    }
-
-    /// Records and shows that a step begins.
-    fn begins(&mut self, label: &str) -> Result<(), CampaignError> {
-        let (settings, rows) = (&self.journal.header.settings, &self.journal.rows);
-        let [used, limit] = [self.agenda.used_ms(rows, self.now_ms()), settings.budget.ms]
-            .map(Duration::from_millis);
-        self.progress.step(&settings.short_label(label), used, limit);
-        self.journal.begun(label)
+    pub fn ended(&mut self, row: NightRow, due: Option<&Due>) -> Result<NightRow, CampaignError> {
+        let row = lock(self.results).ended(row)?;
+        self.agenda.learn(row.ended(), due.and_then(Due::test).map(|it| &it.cell));
+        self.progress.line(&table::ended(&row, &self.steps.header.settings.short_label(&row)));
+        Ok(row)
     }
 
     /// Writes the outputs and prints the table.
-    pub fn conclude(
-        mut self,
-        nights: &Nights,
-        annotate: bool,
-    ) -> Result<CommandEnd, CampaignError> {
+    pub fn conclude(self, annotate: bool) -> Result<CommandEnd, CampaignError> {
+        let mut results = lock(self.results);
         if !self.steps.children.are_interrupted() {
-            self.journal.is_over()?;
+            results.journal.is_over()?;
         }
-        let codes = self.steps.exit_codes;
-        let mut summary =
-            Summary::of(&self.journal, &self.matrix, self.agenda.not_run, &nights.all(), codes);
-        let is_interrupted = summary.over.is_none();
-        if is_interrupted {
-            // These runs were not reached, which says nothing about the budget.
-            summary.not_run.clear();
-        }
-        publish(&summary, &self.steps.night, annotate)?;
-        if is_interrupted {
+        let summary = results.publish(annotate)?;
+        if summary.over.is_none() {
             let said = summary.tally.progress(None, "runs");
             return Err(CampaignError::Interrupted(format!(
                 "{said}; rerun the same command to resume"
             )));
         }
-        Ok(summary.end(codes))
+        Ok(summary.end(results.codes))
     }
 }
 
-/// Writes a night's files, and prints its table.
-pub fn publish(summary: &Summary, night: &Path, annotate: bool) -> Result<(), CampaignError> {
-    write_whole(&night.join(summary::FILE), &summary.to_json()?)?;
-    write_whole(&night.join("summary.md"), markdown::text(summary).as_bytes())?;
-    write_whole(&night.join("junit.xml"), junit::xml(summary)?.as_bytes())?;
-    for line in table::lines(summary, Path::new(&shown(night)), report::Form::of_stdout()) {
-        terminal::prepared(&line);
-    }
-    if annotate {
-        annotations::lines(summary).iter().for_each(terminal::result);
-    }
-    terminal::result(format_args!("nightly run: {}", shown(night)));
-    Ok(())
-}
-
-/// Returns a row with its outcome lowered from valid to unknown if the tester is not trusted.
-fn believed(mut row: NightRow, is_trusted: bool) -> NightRow {
-    if !is_trusted && row.kind != StepReason::SelfTest && row.outcome == RunOutcome::Valid {
-        row.outcome = RunOutcome::Unknown;
-        row.reasons.push(
-            "no violation was found, but the self-test did not pass, so the result cannot be trusted".into(),
-        );
-    }
-    row
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn without_trust_nothing_is_valid_and_nothing_else_changes() {
-        let row = |kind, outcome| summary::tests::row("a", kind, outcome, Some(0));
-        for kind in [StepReason::Matrix, StepReason::EarlierFailure] {
-            let doubted = believed(row(kind, RunOutcome::Valid), false);
-            assert_eq!(doubted.outcome, RunOutcome::Unknown);
-            assert!(doubted.reason().contains("self-test"), "{}", doubted.reason());
-            assert_eq!(believed(row(kind, RunOutcome::Valid), true).outcome, RunOutcome::Valid);
-            assert_eq!(
-                believed(row(kind, RunOutcome::Invalid), false).outcome,
-                RunOutcome::Invalid
-            );
-        }
-        let passed = believed(row(StepReason::SelfTest, RunOutcome::Valid), false);
-        assert_eq!(passed.outcome, RunOutcome::Valid);
-    }
+fn lock(results: &Mutex<Results>) -> MutexGuard<'_, Results> {
+    results.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -4,7 +4,10 @@
 //! each night, `DIR/latest` for the newest, `DIR/failing-plans/` ([`super::failing_plans`]),
 //! `DIR/lock`.
 
-use super::journal::{NightHeader, NightJournal};
+use super::{
+    earlier::PastNight,
+    journal::{NightHeader, NightJournal},
+};
 use crate::CampaignError;
 use run_directory::{latest, plain_file};
 use std::{
@@ -76,9 +79,11 @@ impl Nights {
         Ok(())
     }
 
-    /// Lists the nights before this one, oldest first.
-    pub fn before(&self, night: &Path) -> Vec<PathBuf> {
-        self.all().into_iter().filter(|it| it.file_name() < night.file_name()).collect()
+    /// Reads the nights before this one, oldest first.
+    pub fn past(&self, night: &Path) -> Vec<PastNight> {
+        let before: Vec<_> =
+            self.all().into_iter().filter(|it| it.file_name() < night.file_name()).collect();
+        PastNight::all(&before)
     }
 
     /// Returns the last night, if it was interrupted.
@@ -162,10 +167,10 @@ mod tests {
                 journal.ended(row(label, kind, RunOutcome::Valid, Some(0))).expect("noted");
             }
         }
-        let tried = Earlier::read(&nights.before(&directory.path().join(names[2]))).tried;
+        let tried = Earlier::of(&nights.past(&directory.path().join(names[2]))).tried;
         assert_eq!(tried, Tried::from([("a".to_owned(), 2)]));
-        assert!(Earlier::read(&nights.before(&directory.path().join(names[0]))).tried.is_empty());
+        assert!(Earlier::of(&nights.past(&directory.path().join(names[0]))).tried.is_empty());
         nights.set_aside(&[names[0].to_owned()]).expect("renamed");
-        assert_eq!(Earlier::read(&nights.before(&directory.path().join(names[2]))).tried["a"], 1);
+        assert_eq!(Earlier::of(&nights.past(&directory.path().join(names[2]))).tried["a"], 1);
     }
 }

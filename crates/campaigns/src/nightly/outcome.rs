@@ -7,13 +7,16 @@ use super::settings::SelfTestExtent;
 pub use crate::ledger::{Found, RunOutcome};
 use crate::{
     CommandEnd, ExitCodes,
-    ledger::{Gap, Record},
-    warnings::Warning,
+    agenda::{Ended, Test},
+    ledger::{Build, Doubt, Gap, Record, Role, Step, Warning},
 };
 use findings::Requested;
 use judge::{RunVerdict, coverage::Sometimes};
+use plan::Plan;
+use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, fmt};
+use std::{collections::BTreeSet, fmt, path::Path};
+use terminal::shell::shell_command;
 
 impl RunOutcome {
     /// Returns the outcome of an exit code; `None` = the run ended by a signal.
@@ -31,7 +34,7 @@ impl RunOutcome {
     }
 }
 
-/// The reason for running a step.
+/// The released view of a step's [`Role`], which also names its JUnit suite.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StepReason {
@@ -65,6 +68,21 @@ impl StepReason {
         Self::Situation,
         Self::NotTested,
     ];
+
+    fn of(role: &Role) -> Self {
+        match role {
+            Role::SelfTest => Self::SelfTest,
+            Role::Fix { .. } => Self::DeclaredFix,
+            Role::EarlierFailure { .. } => Self::EarlierFailure,
+            Role::KnownIssue { .. } => Self::KnownIssue,
+            Role::Missing => Self::NotTested,
+            Role::StandardTest
+            | Role::Probe { .. }
+            | Role::Cell { .. }
+            | Role::Round { .. }
+            | Role::Random => Self::Matrix,
+        }
+    }
 
     /// Returns true if such a row is a run on the system under test, and so is in the ledger.
     pub fn is_run(self) -> bool {
@@ -151,8 +169,20 @@ pub struct NightRow {
     pub label: String,
     /// The reason for the run.
     pub kind: StepReason,
-    /// The command that repeats it.
+    /// What it was for, and its target. [`super::released`] supplies it for earlier releases.
+    #[serde(default)]
+    pub step: Step,
+    /// The programs that it had. Earlier releases did not store them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub builds: Vec<Build>,
+    /// The command that repeats it; empty if it is no run.
     pub command: String,
+    /// The flags with which `replay` repeats its archive, if its command needs a file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replay_flags: Option<Vec<String>>,
+    /// What a user should know if it fails.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advice: Option<String>,
     /// The seed, if it has one of its own.
     pub seed: Option<u64>,
     /// The outcome.
@@ -181,6 +211,12 @@ pub struct NightRow {
     /// Why the run is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gap: Option<Gap>,
+    /// True for an error before the first operation, which says nothing about the plan.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub never_started: bool,
+    /// Why the audit of a round decided nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub undecided_audit: Option<String>,
     /// The distinct bugs that it showed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<Found>,
@@ -198,16 +234,22 @@ pub struct NightRow {
 }
 
 impl NightRow {
-    /// Returns a row without a run. It is unknown, as all is that a night lacks.
-    pub fn new(label: String, kind: StepReason, command: String, reasons: Vec<String>) -> Self {
+    /// Returns the row of a step that has not run. It is unknown, as all is that a night lacks.
+    pub fn new(label: String, step: Step) -> Self {
         Self {
             label,
-            kind,
-            command,
+            kind: StepReason::of(&step.role),
+            step,
+            builds: Vec::new(),
+            command: String::new(),
+            replay_flags: None,
+            advice: None,
+            never_started: false,
+            undecided_audit: None,
             seed: None,
             outcome: RunOutcome::Unknown,
             exit_code: None,
-            reasons,
+            reasons: Vec::new(),
             seconds: 0.0,
             ended_after_s: None,
             measured: None,
@@ -221,6 +263,45 @@ impl NightRow {
             lacks: Vec::new(),
             requests: Vec::new(),
             self_tested: None,
+        }
+    }
+
+    /// Returns the row of something that a night lacks.
+    pub fn missing(label: String, kind: StepReason, reason: String) -> Self {
+        Self { kind, reasons: vec![reason], ..Self::new(label, Role::Missing.into()) }
+    }
+
+    /// Returns what is known of a test before it runs, apart from its builds.
+    pub fn of_test(Test { step, cell }: &Test) -> Self {
+        let mut row = Self { seed: Some(cell.seed), ..Self::new(cell.label.clone(), step.clone()) };
+        if cell.is_probe() {
+            row.replay_flags = Some(cell.plan.config.named_words());
+            return row;
+        }
+        row.command = format!("jepsen-tikv {}", shell_command(&cell.arguments));
+        if let (Role::EarlierFailure { .. }, [_, file, flags @ ..]) =
+            (&step.role, &cell.arguments[..])
+        {
+            row.replay_flags = Some(flags.to_vec());
+            row.advice = Some(retirement(&cell.plan, Path::new(file)));
+        }
+        row
+    }
+
+    /// Returns the row with the command of its run, if only the run's plan repeats it.
+    pub fn of_run(&self, plan: &Plan, run: &RunDirectory) -> Self {
+        let command = match &self.replay_flags {
+            Some(flags) if self.command.is_empty() => replay(&run.plan(), flags),
+            _ => self.command.clone(),
+        };
+        Self { command, seed: Some(plan.config.seed), ..self.clone() }
+    }
+
+    /// Returns the command that repeats it from the files that CI keeps, where `night` is their folder.
+    pub fn reproducer(&self, night: &Path) -> String {
+        match (&self.archive, &self.replay_flags) {
+            (Some(archive), Some(flags)) => replay(&night.join(archive), flags),
+            _ => self.command.clone(),
         }
     }
 
@@ -239,26 +320,60 @@ impl NightRow {
             let own = Some(record.reason).filter(|it| !self.reason().contains(it));
             self.reasons.splice(0..0, own.into_iter().chain(known));
         }
-        self.gap = record.gap.filter(|_| self.outcome == RunOutcome::Unknown);
+        for doubt in record.doubts {
+            match doubt {
+                Doubt::NoVerdict(gap) => {
+                    self.gap = Some(gap).filter(|_| self.outcome == RunOutcome::Unknown)
+                }
+                Doubt::UndecidedAudit(why) => self.undecided_audit = Some(why),
+                Doubt::Warning(it) => self.warnings.push(it),
+                Doubt::Lack(it) => self.lacks.push(it),
+                // Only a step without a run has these.
+                Doubt::Skipped(_) | Doubt::Missing(_) => {}
+            }
+        }
         self.findings = record.bugs;
     }
 
     /// Returns the stored record.
     pub fn record(&self, codes: ExitCodes) -> Record {
-        let gap = self.gap.filter(|_| self.is_tolerated()).unwrap_or(Gap::Unexplained);
         let record = Record {
             label: self.label.clone(),
+            step: self.step.clone(),
+            builds: self.builds.clone(),
             runs: 1,
             seed: self.seed.unwrap_or_default(),
             outcome: self.outcome,
             is_stuck: codes.means(self.exit_code, CommandEnd::Judged(RunVerdict::Stuck)),
-            gap: (!self.outcome.is_verdict()).then_some(gap),
+            doubts: self.doubts(),
             reason: self.reason().into(),
             bugs: self.findings.clone(),
-            is_reproducer: self.kind != StepReason::Matrix,
             ..Record::default()
         };
         record.with_some_bug("failed run")
+    }
+
+    /// Returns the doubts of which its released fields are views.
+    pub fn doubts(&self) -> Vec<Doubt> {
+        let gap = self.gap.filter(|_| self.is_tolerated()).unwrap_or(Gap::Unexplained);
+        let mut all = Vec::from_iter((!self.outcome.is_verdict()).then_some(Doubt::NoVerdict(gap)));
+        all.extend(self.warnings.iter().cloned().map(Doubt::Warning));
+        all.extend(self.lacks.iter().cloned().map(Doubt::Lack));
+        all.extend(self.undecided_audit.clone().map(Doubt::UndecidedAudit));
+        all
+    }
+
+    /// Returns what the agenda needs to know of it.
+    pub fn ended(&self) -> Ended {
+        Ended {
+            label: self.label.clone(),
+            step: self.step.clone(),
+            outcome: self.outcome,
+            is_tolerated: self.is_tolerated(),
+            took_ms: (self.seconds * 1e3) as u64,
+            worked_ms: self.measured.map(|it| (it.under_test_s * 1e3) as u64),
+            gain: self.gain(),
+        }
     }
 
     /// Returns true if it is unknown for a reason that alone does not prevent a pass.
@@ -294,6 +409,28 @@ impl NightRow {
         let new = self.new as f64;
         if self.outcome >= RunOutcome::Invalid { 1.0 } else { new / (new + HALF_GAIN) }
     }
+}
+
+/// Returns how long a nightly run had lasted when the last of these rows ended. A resumed run
+/// continues from there. Rows without a time ran one after the other.
+pub fn clock_ms(rows: &[NightRow]) -> u64 {
+    let after = |clock: f64, row: &NightRow| row.ended_after_s.unwrap_or(clock + row.seconds);
+    (rows.iter().fold(0.0, after) * 1e3) as u64
+}
+
+fn replay(file: &Path, flags: &[String]) -> String {
+    let words = [crate::next::path_word(file), shell_command(flags)];
+    format!("jepsen-tikv replay {}", words.join(" ").trim_end())
+}
+
+/// Says how to stop the repetition of a saved plan, which keeps its defects whatever the settings are.
+fn retirement(plan: &Plan, file: &Path) -> String {
+    let defects: Vec<_> = plan.config.cluster.defects.iter().map(ToString::to_string).collect();
+    let injects = match &defects[..] {
+        [] => String::new(),
+        all => format!(", which itself injects --defect {},", all.join(",")),
+    };
+    format!("The saved plan{injects} runs until you delete {}", super::shown(file))
 }
 
 #[cfg(test)]

@@ -3,11 +3,11 @@
 //! There can be any number of rounds, and one bug can fail them all. So only the first rounds that
 //! show something are kept: disk use grows with the distinct findings, and not with the time limit.
 
-use super::{
-    outcome::{NightRow, RunOutcome, StepReason},
-    swept::is_round,
+use super::outcome::{NightRow, RunOutcome};
+use crate::{
+    ledger::{Doubt, Role},
+    warnings::EXAMPLES_MAX,
 };
-use crate::warnings::EXAMPLES_MAX;
 use std::collections::BTreeMap;
 
 /// So many rounds keep their files for one failure. Different bugs can look alike.
@@ -37,13 +37,16 @@ impl Retention {
 
     /// Counts a run, and returns what stays of it.
     pub fn add(&mut self, row: &NightRow) -> Kept {
-        let has_failed = row.outcome >= RunOutcome::Invalid;
-        if !is_round(&row.label) {
-            let files = row.outcome != RunOutcome::Valid || !row.warnings.is_empty();
+        let has_failed = row.outcome >= RunOutcome::Invalid && !row.never_started;
+        let doubts: Vec<_> = row.doubts().into_iter().filter(Doubt::needs_files).collect();
+        if !row.step.is_round() {
+            let files = row.outcome != RunOutcome::Valid || !doubts.is_empty();
             // The plan of a fix runs for as long as it is declared.
-            return Kept { files, is_repeated: has_failed && row.kind != StepReason::DeclaredFix };
+            let runs_anyway =
+                matches!(row.step.role, Role::Fix { .. } | Role::EarlierFailure { .. });
+            return Kept { files, is_repeated: has_failed && !runs_anyway };
         }
-        let target = row.label.split('.').nth(1).unwrap_or_default();
+        let target = &row.step.target;
         let mut kept = Kept { files: false, is_repeated: false };
         let mut count = |what: String, is_serious: bool| {
             let rounds = self.0.entry(format!("{target} {is_serious} {what}")).or_default();
@@ -54,11 +57,14 @@ impl Retention {
         for bug in &row.findings {
             count(format!("{} {:?}", bug.identity, bug.severity), has_failed && !bug.known);
         }
-        for warning in &row.warnings {
-            count(warning.name.clone(), false);
+        for warning in doubts.iter().filter_map(Doubt::warning) {
+            count(warning.name, false);
         }
         if row.outcome > RunOutcome::Known {
-            count(format!("{} {:?}", row.outcome, row.gap), !row.is_tolerated());
+            count(
+                format!("{} {:?} {}", row.outcome, row.gap, row.never_started),
+                !row.is_tolerated(),
+            );
         }
         kept
     }
@@ -67,7 +73,10 @@ impl Retention {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{ledger::Found, nightly::summary::tests::row, warnings::Warning};
+    use crate::{
+        ledger::{Found, Warning},
+        nightly::{outcome::StepReason, summary::tests::row},
+    };
 
     fn round(outcome: RunOutcome, bug: Option<&str>) -> NightRow {
         let known = outcome == RunOutcome::Known;
@@ -84,11 +93,12 @@ mod tests {
         for (row, files, plans) in [
             (round(RunOutcome::Valid, None), 0, 0),
             (warned.clone(), 3, 0),
-            (NightRow { label: "gc.binaries".into(), ..warned }, 50, 0),
+            (NightRow { step: Role::StandardTest.into(), ..warned }, 50, 0),
             (round(RunOutcome::Known, Some("a")), 3, 0),
             (round(RunOutcome::Invalid, Some("a")), 10, 1),
             (round(RunOutcome::Invalid, Some("b")), 10, 1),
             (round(RunOutcome::Unknown, None), 10, 0),
+            (NightRow { never_started: true, ..round(RunOutcome::Crash, None) }, 10, 0),
             (round(RunOutcome::Crash, None), 10, 1),
         ] {
             let kept: Vec<Kept> = (0..50).map(|_| retention.add(&row)).collect();

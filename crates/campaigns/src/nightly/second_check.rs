@@ -36,7 +36,8 @@ impl SecondCheck<'_> {
         let says = |ended: ChildEnd, it| exit_codes.means(ended.code, CommandEnd::Judged(it));
         if !says(checked, verdict) {
             let said = last_output_line(&said);
-            let refuted = format!("check disagrees with the run's verdict: {said}");
+            let does = if checked.code.is_some() { "disagrees with" } else { "could not confirm" };
+            let refuted = format!("check {does} the run's verdict: {said}");
             return Ok(Some((checked, Some(refuted))));
         }
         if !has_proof {
@@ -49,8 +50,9 @@ impl SecondCheck<'_> {
         let Some(verified) = verified else { return Ok(None) };
         // Some keys may be without a proof.
         let holds = says(verified, RunVerdict::Valid) || says(verified, RunVerdict::Unknown);
+        let does = if verified.code.is_some() { "rejects" } else { "could not confirm" };
         let refuted = (!holds)
-            .then(|| format!("verify rejects the verdict's proof: {}", last_output_line(&said)));
+            .then(|| format!("verify {does} the verdict's proof: {}", last_output_line(&said)));
         Ok(Some((checked, refuted)))
     }
 }

@@ -5,8 +5,12 @@
 //! `test` that belong to it (`"playground --version nightly"`). Knows nothing of their use:
 //! [`super::matrix`] does.
 
-use super::known::{KnownIssue, track_record};
-use crate::{CampaignError, spare_jobs::JOBS_MAX};
+use super::{
+    known::{KnownIssue, track_record},
+    outcome::NightRow,
+    swept::STANDARD_TEST,
+};
+use crate::{CampaignError, ledger::Role, spare_jobs::JOBS_MAX};
 use judge::coverage::Sometimes;
 use plan::{Plan, times::parse_ms};
 use run_directory::plain_file::SMALL_BYTES_MAX;
@@ -364,79 +368,27 @@ impl NightSettings {
         }
     }
 
+    /// Names a target by its kind, and by its place in the settings if there are several.
+    pub(super) fn target_name(&self, number: usize) -> String {
+        let kind = self.targets[number].split_whitespace().next().unwrap_or_default();
+        if self.targets.len() == 1 { kind.to_owned() } else { format!("{kind}-{}", number + 1) }
+    }
+
     /// Returns a run's label for people: without the axes that have only one value.
-    pub(super) fn short_label(&self, label: &str) -> String {
-        let parts: Vec<&str> = label.split('.').collect();
-        let varying = match parts[..] {
-            ["again", "crash", ref rest @ ..] => [&["again"], rest].concat(),
-            ["again" | "known" | "fixed", ..] => Vec::new(),
-            [probe, _] if self.targets.len() == 1 => vec![probe],
-            [_, _, _, _, _] => parts
-                .iter()
-                .zip(self.axes())
-                .filter(|(_, axis)| axis.1.len() > 1)
-                .map(|it| *it.0)
-                .collect(),
-            _ => Vec::new(),
+    pub(super) fn short_label(&self, NightRow { label, step, .. }: &NightRow) -> String {
+        let name = match &step.role {
+            Role::Cell { values } if values.len() == self.axes().len() => {
+                let varying = values.iter().zip(self.axes()).filter(|(_, axis)| axis.1.len() > 1);
+                let name = varying.map(|(value, _)| &**value).collect::<Vec<_>>().join(".");
+                return if name.is_empty() { label.clone() } else { name };
+            }
+            Role::StandardTest => STANDARD_TEST.into(),
+            Role::Probe { name } => name.clone(),
+            Role::Round { number } => format!("round-{number}"),
+            _ => return label.clone(),
         };
-        if varying.is_empty() { label.to_owned() } else { varying.join(".") }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn read(text: &str) -> Result<NightSettings, CampaignError> {
-        let file = tempfile::NamedTempFile::new().expect("a file");
-        std::fs::write(file.path(), text).expect("written");
-        NightSettings::read(file.path())
-    }
-
-    #[test]
-    fn what_a_file_does_not_say_is_as_without_it() {
-        let settings = read("budget = 600\nclients = [\"direct\"]\n").expect("readable");
-        let expected = NightSettings {
-            budget: Span { ms: 600_000 },
-            clients: vec!["direct".into()],
-            ..NightSettings::default()
-        };
-        assert_eq!(settings, expected);
-        let again = toml::to_string(&settings).expect("written");
-        assert_eq!(read(&again).expect("readable"), settings);
-        assert_eq!(read("time = 8").expect("readable").time, Span { ms: 8_000 });
-    }
-
-    #[test]
-    fn a_file_sweeps_unless_it_describes_a_matrix_or_a_running_cluster() {
-        let sweep = |text: &str| {
-            let file = tempfile::NamedTempFile::new().expect("a file");
-            std::fs::write(file.path(), text).expect("written");
-            NightSettings::chosen(Some(file.path())).ok().map(|it| it.sweep == Some(true))
-        };
-        assert_eq!(sweep("budget = 600\ntargets = ['binaries']"), Some(true));
-        for matrix in ["sweep = false", "time = 20", "nemeses = ['mix']", "targets = ['attach']"] {
-            assert_eq!(sweep(matrix), Some(false), "{matrix}");
-        }
-        assert_eq!(sweep("sweep = true\nnemeses = ['mix']"), None);
-    }
-
-    #[test]
-    fn a_slip_is_named_with_its_line() {
-        for (text, named) in [
-            ("\nbudgets = \"10m\"", "line 2: unknown field `budgets`"),
-            ("budget = \"soon\"", "line 1: expected seconds"),
-            ("self-test = \"none\"", "line 1"),
-            ("\nfixed = 3", "line 2: invalid type"),
-            ("jobs = 0", "jobs is 0: use 1 to 64"),
-            ("jobs = 'all'", "line 1: invalid type"),
-        ] {
-            let refused = read(text).expect_err("refused");
-            assert!(matches!(refused, CampaignError::Settings(..)));
-            assert!(refused.to_string().contains(named), "{refused}");
-        }
-        let nothing = NightSettings { nemeses: Vec::new(), ..NightSettings::default() };
-        assert!(nothing.check().expect_err("refused").to_string().contains("nemesis"));
-        assert_eq!(read("").expect("readable").check().map_err(|it| it.to_string()), Ok(()));
+        // The second try of a standard test keeps its whole label.
+        let is_plain = self.targets.len() == 1 && *label == format!("{name}.{}", step.target);
+        if is_plain { name } else { label.clone() }
     }
 }

@@ -30,12 +30,11 @@ pub fn missed(journal: &NightJournal, matrix: &Matrix) -> Vec<NightRow> {
     };
     due.retain(|situation| runs().all(|row| !row.reached.contains(situation)));
     let row = |situation: Sometimes| {
-        let command = format!("jepsen-tikv nightly --seed {} …", header.seed);
         let reason = format!(
             "no run reached this situation ({}): test more, or set must-reach",
             situation.description()
         );
-        NightRow::new(situation.name().into(), StepReason::Situation, command, vec![reason])
+        NightRow::missing(situation.name().into(), StepReason::Situation, reason)
     };
     due.into_iter().map(row).collect()
 }
@@ -121,6 +120,7 @@ mod tests {
             NightSettings,
             journal::NightHeader,
             matrix::Cell,
+            results::Results,
             summary::{Summary, tests::row},
         },
     };
@@ -148,7 +148,10 @@ mod tests {
         let mut matrix = Matrix::default();
         matrix.cells =
             vec![Cell { label, arguments: vec![], seed: 1, plan, time_ms: 1, place: vec![] }];
-        Summary::of(&journal, &matrix, Vec::new(), &[], ExitCodes::EXAMPLE)
+        Summary::of(&Results {
+            matrix,
+            ..Results::new(folder.path().into(), journal, ExitCodes::EXAMPLE)
+        })
     }
 
     #[test]

@@ -6,38 +6,37 @@
 
 use super::{
     classify::{measure, run_outcome, self_test_outcome},
-    failing_plans::{FailingPlan, FailingPlans},
+    evidence::Evidence,
     folders,
+    journal::NightHeader,
     known::Issues,
-    matrix::Cell,
-    outcome::{NightRow, RunOutcome, SelfTested, StepReason},
-    retention::Retention,
+    leftovers::Salvage,
+    outcome::{NightRow, RunOutcome, SelfTested},
     second_check::SecondCheck,
-    settings::SelfTestExtent,
-    usage::Share,
+    self_tests::SelfTest,
+    targets::Targets,
 };
 use crate::{
     CampaignError, ExitCodes,
+    agenda::Test,
     attempts::{
         RunResult,
         children::{ChildEnd, Children, output_text},
     },
-    bug_report, coverage,
+    coverage,
     executor::{Task, Work},
-    ledger::Record,
+    ledger::{Build, Program, Record, Role},
     self_test,
-    warnings::Warning,
 };
 use judge::{Assessment, coverage::Sometimes};
-use plan::Plan;
-use run_directory::{RunDirectory, run_archive};
+use plan::{Plan, config::TargetConfig};
+use run_directory::{RunDirectory, plain_file};
 use std::{
+    io::{BufRead, BufReader},
     path::{Path, PathBuf},
-    sync::{Mutex, PoisonError},
     time::Duration,
 };
 use targets::heal;
-use terminal::shell::shell_command;
 
 /// The time that a run may take beyond that of clients and faults: start, load, heal, count, judge.
 const RUN_BEYOND_MAX: Duration = Duration::from_mins(10);
@@ -46,24 +45,19 @@ const SELF_TEST_MAX: Duration = Duration::from_hours(2);
 /// The time that judging again may take.
 const CHECK_MAX: Duration = Duration::from_mins(10);
 
-/// The beginning of the labels of plans that are tried again.
-const AGAIN: &str = "again.";
+/// Takes the row of a failure before it is final.
+pub type OnFailure<'a> = &'a dyn Fn(&NightRow) -> Result<(), CampaignError>;
 
 /// The common parts of a night's steps.
 #[derive(Debug)]
 pub struct Steps<'a> {
-    /// The night's folder.
-    pub night: PathBuf,
+    pub header: NightHeader,
+    pub targets: Targets,
+    pub evidence: Evidence,
     /// The starter of processes.
     pub children: &'a Children,
     /// The program's exit codes.
     pub exit_codes: ExitCodes,
-    /// The plans that failed.
-    pub failing: FailingPlans,
-    /// True if files of valid runs stay.
-    pub keep_all: bool,
-    /// What stays of the other runs.
-    pub retention: Mutex<Retention>,
     /// The violations that are expected.
     pub known: Issues,
     /// The folder whose coverage counts the night's runs.
@@ -73,77 +67,40 @@ pub struct Steps<'a> {
 }
 
 /// A step before it runs.
-pub enum Step {
-    /// A try of the self-test, counted from 1.
-    SelfTest { number: u64, seed: u64, extent: SelfTestExtent },
-    /// A plan that failed in an earlier night, with the flags that name its programs and hosts.
-    Earlier(FailingPlan, Box<Plan>, Vec<String>),
-    /// A cell of the matrix, a probe, or a plan that shows a known issue.
-    Cell(Box<Cell>, StepReason),
+pub enum Due {
+    SelfTest(SelfTest),
+    Test(Box<Test>),
 }
 
-impl Step {
-    pub fn label(&self) -> String {
-        match self {
-            Self::SelfTest { number, .. } => format!("self-test-{number}"),
-            Self::Earlier(failing, ..) => again_label(failing),
-            Self::Cell(cell, _) => cell.label.clone(),
-        }
+impl Due {
+    pub fn test(&self) -> Option<&Test> {
+        if let Self::Test(test) = self { Some(test) } else { None }
     }
+}
 
-    pub fn kind(&self) -> StepReason {
-        match self {
-            Self::SelfTest { .. } => StepReason::SelfTest,
-            Self::Earlier(..) => StepReason::EarlierFailure,
-            Self::Cell(_, kind) => *kind,
-        }
-    }
-
-    pub fn plan(&self) -> Option<&Plan> {
-        match self {
-            Self::SelfTest { .. } => None,
-            Self::Earlier(_, plan, _) => Some(plan),
-            Self::Cell(cell, _) => Some(&cell.plan),
-        }
-    }
-
-    pub fn share(&self) -> Share {
-        Share::of(self.kind(), &self.label())
-    }
-
-    /// Returns the length of its plan, or an estimate for the self-test.
-    pub fn time_ms(&self) -> u64 {
-        match self {
-            Self::SelfTest { extent, .. } => extent.usual_ms(),
-            _ => self.plan().map_or(0, |plan| plan.config.time_ms),
-        }
-    }
-
-    /// Returns the command line of the step. It is empty for a probe, which only its file repeats.
-    fn arguments(&self) -> Vec<String> {
-        match self {
-            Self::SelfTest { seed, extent, .. } => {
-                let words = ["self-test"].into_iter().chain(extent.flag());
-                words.map(str::to_owned).chain(["--seed".into(), seed.to_string()]).collect()
-            }
-            Self::Earlier(failing, _, named) => {
-                [&["replay".into(), failing.path.display().to_string()], &named[..]].concat()
-            }
-            Self::Cell(cell, _) => cell.arguments.clone(),
-        }
-    }
-
-    /// Returns the cell, if it can share a cluster with others.
-    fn held(&self) -> Option<&Cell> {
-        let Self::Cell(cell, _) = self else { return None };
-        cell.plan.config.target.is_ours().then_some(cell)
-    }
+/// Returns true if a test can share a cluster with others. A saved plan is replayed on a new one.
+fn is_held(Test { step, cell }: &Test) -> bool {
+    cell.plan.config.target.is_ours() && !matches!(step.role, Role::EarlierFailure { .. })
 }
 
 impl Steps<'_> {
+    /// Returns what is known of a step before it runs.
+    pub fn first_row(&self, due: &Due) -> NightRow {
+        match due {
+            Due::SelfTest(it) => NightRow {
+                builds: vec![Build::of_tester()],
+                self_tested: self.self_tested.clone(),
+                ..it.row()
+            },
+            Due::Test(test) => {
+                NightRow { builds: self.targets.builds(test), ..NightRow::of_test(test) }
+            }
+        }
+    }
+
     /// Returns the task of a step, in an empty folder.
-    pub fn task(&self, step: Step) -> Result<Task<Step>, CampaignError> {
-        let folder = folders::run(&self.night, &step.label())?;
+    pub fn task(&self, due: Due, label: &str) -> Result<Task<Due>, CampaignError> {
+        let folder = folders::run(&self.evidence.night, label)?;
         // Heals a cluster before the record of an interrupted try is deleted.
         let healed = heal::left_in(&folder)?;
         healed.failed.iter().chain(&healed.doubtful).for_each(terminal::note);
@@ -152,165 +109,162 @@ impl Steps<'_> {
         }
         // Files of an interrupted try must not be taken for this one's.
         let _ = std::fs::remove_dir_all(&folder);
-        let work = step.held().map_or_else(|| Work::Command(step.arguments()), Cell::work);
-        let of_plan = |plan: &Plan| Duration::from_millis(plan.config.time_ms) + RUN_BEYOND_MAX;
-        Ok(Task { work, folder, time_max: step.plan().map_or(SELF_TEST_MAX, of_plan), label: step })
+        let work = match &due {
+            Due::SelfTest(it) => Work::Command(it.arguments()),
+            Due::Test(test) if is_held(test) => test.cell.work(),
+            Due::Test(test) => Work::Command(test.cell.arguments.clone()),
+        };
+        let of_test = |it: &Test| Duration::from_millis(it.cell.time_ms) + RUN_BEYOND_MAX;
+        Ok(Task { work, folder, time_max: due.test().map_or(SELF_TEST_MAX, of_test), label: due })
     }
 
-    /// Returns the row of a step, without its duration; `None` if the night was interrupted.
+    /// Completes the first row of a step, apart from its duration. Returns `None` if the night was
+    /// interrupted, unless the run had failed by then.
     pub fn row(
         &self,
-        step: &Step,
+        (due, first): (&Due, &NightRow),
         result: &RunResult,
         record: Record,
+        on_failure: OnFailure<'_>,
     ) -> Result<Option<NightRow>, CampaignError> {
-        let Some(ended) = &result.ended else { return Ok(None) };
-        let (folder, said) =
-            (folders::run(&self.night, &step.label())?, output_text(&result.output));
-        let (run, judgement) = (&result.attempt.run, result.attempt.judged.as_ref().ok());
-        let arguments = match step {
-            Step::Cell(cell, _) if cell.is_probe() => {
-                format!("replay {}", cell.plan.named_again(&run.plan()))
+        let (folder, run) =
+            (folders::run(&self.evidence.night, &first.label)?, &result.attempt.run);
+        let said = output_text(&result.output);
+        let (test, ended) = match (due.test(), &result.ended) {
+            (Some(test), Some(ended)) => (test, ended),
+            (Some(_), None) => return self.cut_short(first, run, on_failure),
+            (None, ended) => {
+                return Ok(ended.map(|it| self.of_self_test(first, &it, &folder, &said)));
             }
-            _ => shell_command(step.arguments()),
         };
-        let mut row = NightRow::new(
-            step.label(),
-            step.kind(),
-            format!("jepsen-tikv {arguments}"),
-            Vec::new(),
-        );
+        let (mut row, judged) =
+            (first.of_run(&test.cell.plan, run), result.attempt.judged.as_ref().ok());
         row.exit_code = ended.code;
-        if let Step::SelfTest { seed, .. } = step {
-            (row.seed, row.self_tested) = (Some(*seed), self.self_tested.clone());
-            let rows = self_test::results(&folder);
-            (row.outcome, row.reasons) = self_test_outcome(ended, self.exit_codes, &rows, &said);
-            if row.outcome == RunOutcome::Valid && !self.keep_all {
-                let _ = std::fs::remove_dir_all(folder.join("self-test"));
-            }
-            return Ok(Some(row));
-        }
-        row.seed = step.plan().map(|plan| plan.config.seed);
-        (row.outcome, row.reasons) = run_outcome(ended, self.exit_codes, &said, judgement);
+        (row.outcome, row.reasons) = run_outcome(ended, self.exit_codes, &said, judged);
+        row.never_started = judged.is_none() && !has_events(run);
+        row.builds.extend(self.seen_builds(test, first, judged));
         let mut covered = coverage::take(&folder);
-        if let Some(judgement) = judgement {
-            let Some((checked, refuted)) = self.check_again(run, judgement, &folder)? else {
-                return Ok(None);
-            };
-            if let Some(refuted) = refuted {
-                row.outcome = RunOutcome::Crash;
-                row.reasons.insert(0, refuted);
-            }
-            if let Ok(plan) = Plan::read(&run.plan()) {
-                row.measured = Some(measure(&plan, judgement, &checked));
-            }
+        if let Some(judged) = judged {
             row.store(record);
-            row.warnings = Warning::all(judgement);
-            row.lacks = Warning::of_lacks(judgement);
             row.gap.take_if(|_| ended.took_too_long);
-            row.requests.clone_from(&judgement.details.requests);
+            row.requests.clone_from(&judged.details.requests);
+            row.reached = reached(judged).collect();
             // A run on a held cluster is counted by nobody else.
-            if let Some(cell) = step.held() {
-                covered.count(&cell.plan, judgement.coverage());
+            if is_held(test) {
+                covered.count(&test.cell.plan, judged.coverage());
             }
-            row.reached = reached(judgement).collect();
         }
-        row.new = covered.save_in_both(&self.night, &self.runs_dir);
-        if let Ok(run) = std::fs::canonicalize(run.path()).map(RunDirectory::at) {
-            row.run = Some(self.below(run.path()));
-            let plan_name = match step {
-                Step::Earlier(failing, ..) => failing.name.clone(),
-                _ => row.plan_name(),
-            };
-            self.keep(&run, &mut row, &plan_name)?;
+        // The second check can take minutes, in which the job may be killed.
+        let has_failed = row.outcome == RunOutcome::Invalid;
+        if has_failed {
+            self.evidence.keep(run, &mut row, on_failure)?;
         }
+        // A history that the tester has spoilt cannot be checked again.
+        if let Some(judged) = judged.filter(|it| it.internal_error().is_none())
+            && !self.check_again(&mut row, run, judged, &folder)?
+        {
+            return Ok(has_failed.then_some(row));
+        }
+        row.new = covered.save_in_both(&self.evidence.night, &self.runs_dir);
+        if !has_failed {
+            self.evidence.keep(run, &mut row, |_| Ok(()))?;
+        }
+        self.evidence.prune(run, &row);
         Ok(Some(row))
     }
 
-    /// Judges a run again, and lets `verify` confirm the proof of that verdict. Returns the end of
-    /// `check`, and the objection if there is one; `None` if the night was interrupted.
+    fn of_self_test(
+        &self,
+        first: &NightRow,
+        ended: &ChildEnd,
+        folder: &Path,
+        said: &str,
+    ) -> NightRow {
+        let (outcome, reasons) =
+            self_test_outcome(ended, self.exit_codes, &self_test::results(folder), said);
+        if outcome == RunOutcome::Valid && !self.evidence.keep_all {
+            let _ = std::fs::remove_dir_all(folder.join("self-test"));
+        }
+        NightRow { outcome, reasons, exit_code: ended.code, ..first.clone() }
+    }
+
+    fn cut_short(
+        &self,
+        first: &NightRow,
+        run: &RunDirectory,
+        on_failure: OnFailure<'_>,
+    ) -> Result<Option<NightRow>, CampaignError> {
+        let Self { header, known, exit_codes, .. } = self;
+        let salvage =
+            Salvage { header, known, codes: *exit_codes, is_hurried: self.children.must_quit() };
+        let Some(mut row) = salvage.failure(first, run) else { return Ok(None) };
+        self.evidence.keep(run, &mut row, on_failure)?;
+        Ok(Some(row))
+    }
+
+    /// Returns the builds that only a run reveals: those behind wrappers, and a playground's.
+    fn seen_builds(
+        &self,
+        test: &Test,
+        first: &NightRow,
+        judged: Option<&Assessment>,
+    ) -> Vec<Build> {
+        let has =
+            |is_meant: fn(Program) -> bool| first.builds.iter().any(|it| is_meant(it.program));
+        let mut all =
+            if has(|it| it != Program::Tester) { Build::all_wrapped() } else { Vec::new() };
+        if matches!(test.cell.plan.config.target, TargetConfig::Playground(_))
+            && !has(|it| it == Program::Tikv)
+        {
+            let of = self.targets.subject(test);
+            for it in judged.into_iter().flat_map(Assessment::versions) {
+                all.push(Build {
+                    of: of.clone(),
+                    ..Build::reported(&it.component, &it.version, &it.commit)
+                });
+            }
+        }
+        all
+    }
+
+    /// Judges a run again, and lets `verify` confirm the proof of that verdict. An objection makes
+    /// the row an error. Returns false if the night was interrupted.
     fn check_again(
         &self,
+        row: &mut NightRow,
         run: &RunDirectory,
-        judgement: &Assessment,
+        judged: &Assessment,
         folder: &Path,
-    ) -> Result<Option<(ChildEnd, Option<String>)>, CampaignError> {
+    ) -> Result<bool, CampaignError> {
+        let plan = Plan::read(&run.plan()).ok();
         // A proof is about one history, and has no values that expire.
-        let expires = Plan::read(&run.plan()).is_ok_and(|plan| plan.config.workload.has_ttl());
+        let expires = plan.as_ref().is_some_and(|plan| plan.config.workload.has_ttl());
         let check = SecondCheck {
             history: run.path(),
-            verdict: judgement.verdict(),
-            has_proof: judgement.parts().is_none() && !expires,
+            verdict: judged.verdict(),
+            has_proof: judged.parts().is_none() && !expires,
             folder,
             exit_codes: self.exit_codes,
         };
-        check.run(|arguments, output| self.children.run(arguments, output, CHECK_MAX))
+        let execute =
+            |arguments: &[String], output: &Path| self.children.run(arguments, output, CHECK_MAX);
+        let Some((checked, refuted)) = check.run(execute)? else { return Ok(false) };
+        if let Some(refuted) = refuted {
+            (row.outcome, row.gap) = (RunOutcome::Crash, None);
+            row.reasons.insert(0, refuted);
+        }
+        row.measured = plan.map(|plan| measure(&plan, judged, &checked));
+        Ok(true)
     }
+}
 
-    /// Keeps the files of a run that showed something, as an archive too, and its plan for the next
-    /// nights.
-    fn keep(
-        &self,
-        run: &RunDirectory,
-        row: &mut NightRow,
-        plan_name: &str,
-    ) -> Result<(), CampaignError> {
-        let mut retention = self.retention.lock().unwrap_or_else(PoisonError::into_inner);
-        let kept = retention.add(row);
-        // Under the lock, two jobs cannot keep plans that differ only in their seeds.
-        if kept.is_repeated && run.plan().is_file() {
-            self.failing.keep(&run.plan(), plan_name, row.outcome)?;
-        }
-        drop(retention);
-        if !kept.files {
-            if !self.keep_all {
-                keep_only_plan_and_verdict(run);
-            }
-            return Ok(());
-        }
-        if row.outcome == RunOutcome::Invalid {
-            terminal::complain(bug_report::write(run));
-        }
-        let archive = folders::archive(&self.night, &row.label)?;
-        run_archive::write(run, &row.command, &archive)?;
-        row.archive = Some(self.below(&archive));
-        Ok(())
-    }
-
-    /// Returns a path relative to the night's folder.
-    fn below(&self, path: &Path) -> String {
-        let night = std::fs::canonicalize(&self.night).unwrap_or_else(|_| self.night.clone());
-        let below = path.strip_prefix(&night).or_else(|_| path.strip_prefix(&self.night));
-        below.unwrap_or(path).display().to_string()
-    }
+/// Returns true if a run's history has more than its header.
+fn has_events(run: &RunDirectory) -> bool {
+    plain_file::open(&run.history()).is_ok_and(|it| BufReader::new(it).lines().nth(1).is_some())
 }
 
 /// Returns the situations that a run reached.
 fn reached(judgement: &Assessment) -> impl Iterator<Item = Sometimes> {
     let reached = judgement.coverage().sometimes.iter().filter(|(_, reached)| **reached);
     reached.map(|(situation, _)| *situation)
-}
-
-/// Returns the row's name of a plan that is tried again.
-pub fn again_label(failing: &FailingPlan) -> String {
-    format!("{AGAIN}{}", failing.name)
-}
-
-/// Returns true if a label is that of a plan that is tried again.
-pub fn is_again(label: &str) -> bool {
-    label.starts_with(AGAIN)
-}
-
-/// Removes all but plan and verdict. A valid run can be repeated from its plan; the rest would fill
-/// the disk.
-fn keep_only_plan_and_verdict(run: &RunDirectory) {
-    for entry in std::fs::read_dir(run.path()).into_iter().flatten().flatten() {
-        let path = entry.path();
-        if path == run.plan() || path == run.verdict() {
-            continue;
-        }
-        let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
-        // A file that cannot be removed is harmless.
-        let _ = if is_folder { std::fs::remove_dir_all(path) } else { std::fs::remove_file(path) };
-    }
 }

@@ -2,28 +2,29 @@
 //! each target of the settings.
 
 use super::{
-    matrix::{Cell, Matrix, ReadPlan, label, words},
-    rounds::Series,
+    matrix::{Matrix, ReadPlan, words},
     settings::NightSettings,
 };
 use crate::{
     CampaignError,
-    fuzz::{Fix, FuzzProfile, Planned, Space, planned},
+    agenda::Test,
+    fuzz::{Fix, FuzzProfile, Impossible, Space, Sweep},
+    ledger::{Role, Skipped, Step},
 };
+use histories::Shard;
 use plan::{
     Execution, Plan, PlanError, Request,
     config::{ApiVersion, Config},
     options::Given,
     stress::Stress,
 };
-use std::collections::VecDeque;
 
-/// How much follows the probes: about five hours of random combinations on one target.
-const RANDOM_ROUNDS: u64 = 120;
-/// In the same unit, the rounds of one cluster of each kind. More are planned when they are needed.
-const FIRST_ROUNDS: u64 = 48;
+/// The clusters that follow the probes: about five hours of random combinations on one target.
+const RANDOM_CLUSTERS: u64 = 120;
+/// The groups of rounds for one cluster of each kind. More are planned when they are needed.
+const FIRST_GROUPS: u64 = 4;
 
-const STANDARD_TEST: &str = "standard-test";
+pub const STANDARD_TEST: &str = "standard-test";
 /// The standard tests of all targets share a quarter of the limit, and each has a length in this range.
 const STANDARD_DIVISOR: u64 = 4;
 const STANDARD_SECONDS: (u64, u64) = (15, 300);
@@ -80,117 +81,57 @@ pub fn overridden_settings(settings: &NightSettings, read: ReadPlan<'_>) -> Vec<
     targets.filter(|_| settings.sweep == Some(true)).filter_map(warning).collect()
 }
 
-/// What the plans of one target are made from.
-#[derive(Debug, Clone)]
-pub struct SweptTarget {
-    /// The last part of its labels.
-    pub name: String,
-    seed: u64,
-    space: Space,
-    execution: Execution,
-    settings: NightSettings,
-    /// How much of the sweep is planned, in the unit of [`RANDOM_ROUNDS`].
-    extent: u64,
-    /// The number of groups in that.
-    groups: usize,
-}
-
-/// The rounds of one long-lived cluster.
-#[derive(Debug, Clone)]
-pub struct Group {
-    /// Its place among the groups of its target, which decides its shard.
-    pub place: u64,
-    pub rounds: VecDeque<Cell>,
-}
-
-impl SweptTarget {
-    /// Plans as many rounds again as there were.
-    pub fn more_rounds(&mut self) -> Result<VecDeque<Group>, CampaignError> {
-        self.extent *= 2;
-        let mut all = planned(self.seed, &self.space, self.extent)?;
-        all.retain(|it| is_round(&it.name));
-        Ok(self.new_groups(&all))
-    }
-
-    /// Returns the possible rounds of the groups that it has not returned before.
-    fn new_groups(&mut self, rounds: &[Planned]) -> VecDeque<Group> {
-        let all = || (0..).zip(rounds.chunk_by(|a, b| a.round == b.round));
-        let new = all().skip(std::mem::replace(&mut self.groups, all().count()));
-        let cell = |it: &Planned| Some(self.cell(&it.name, it.plan.clone().ok()?));
-        new.map(|(place, rounds)| Group { place, rounds: rounds.iter().filter_map(cell).collect() })
-            .filter(|it| !it.rounds.is_empty())
-            .collect()
-    }
-
-    fn label(&self, probe: &str) -> String {
-        label(&[("probe", probe), ("target", &self.name)])
-    }
-
-    fn cell(&self, probe: &str, mut plan: Plan) -> Cell {
-        plan.execution = self.execution;
-        plan.execution.fail_fast |= self.settings.fails_fast(&plan);
-        cell(self.label(probe), plan)
-    }
-}
-
 /// Returns the rounds, and the cells in an order in which neighbours can share a cluster.
 pub fn of(
     settings: &NightSettings,
     seed: u64,
     read: ReadPlan<'_>,
 ) -> Result<Matrix, CampaignError> {
-    with_first_rounds(FIRST_ROUNDS, settings, seed, read)
+    with_first_groups(FIRST_GROUPS, settings, seed, read)
 }
 
-/// Like [`of`], and plans this much of the rounds at first. That must be whole groups.
-pub fn with_first_rounds(
-    first_rounds: u64,
+/// Like [`of`], and plans so many groups of rounds at first.
+pub fn with_first_groups(
+    groups: u64,
     settings: &NightSettings,
     seed: u64,
     read: ReadPlan<'_>,
 ) -> Result<Matrix, CampaignError> {
-    let (mut impossible, mut cells, mut series) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut probes, mut all_rounds, mut refused) = (Vec::new(), Vec::new(), Vec::new());
     for (number, target) in settings.targets.iter().enumerate() {
-        let (space, execution) = space(target, read)?;
-        let name = target_name(settings, number);
-        let seed = seed.wrapping_add(number as u64);
-        let standard = Planned {
-            lacks_delays: false,
-            // A probe's place decides its shard, and earlier releases had no standard test.
-            round: u64::MAX,
-            is_random: false,
-            name: STANDARD_TEST.into(),
-            plan: standard_test(settings, seed, &space).map_err(|it| it.to_string()),
-        };
-        let extent =
-            if space.target.capabilities().controls_tikv() { first_rounds } else { RANDOM_ROUNDS };
-        let (rounds, probes): (Vec<_>, Vec<_>) =
-            planned(seed, &space, extent)?.into_iter().partition(|it| is_round(&it.name));
-        let settings = settings.clone();
-        let mut target = SweptTarget { name, seed, space, execution, settings, extent, groups: 0 };
-        for probe in probes.into_iter().chain([standard]) {
-            let cell = match probe.plan {
-                Ok(plan) => Some(target.cell(&probe.name, plan)),
-                Err(reason) if !probe.is_random => {
-                    impossible.push((target.label(&probe.name), reason));
-                    None
-                }
-                Err(_) => None,
-            };
-            cells.push((probe.round, cell));
+        let ((space, execution), seed) = (space(target, read)?, seed.wrapping_add(number as u64));
+        let mut sweep = Sweep::new(seed, &space, &settings.target_name(number));
+        (sweep.execution, sweep.fails_fast) = (Some(execution), settings.known_issues.is_empty());
+        let mut planned = sweep.first_pass()?;
+        if let Some(mut series) = sweep.series() {
+            let whys = (0..groups).map(|_| series.plan_more(Shard::default()));
+            let why = whys.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().next();
+            if series.waiting.is_empty() {
+                let role = Role::Round { number: 1 };
+                refused.extend(sweep.test("rounds", role, Err(why.unwrap_or_default())).err());
+            } else {
+                all_rounds.push(series);
+            }
+        } else {
+            planned.extend(sweep.later(0..RANDOM_CLUSTERS)?);
         }
-        let waiting = target.new_groups(&rounds);
-        if !waiting.is_empty() {
-            series.push(Series { target, waiting });
-        } else if let Some(reason) = rounds.into_iter().find_map(|it| it.plan.err()) {
-            impossible.push((target.label("rounds"), reason));
-        }
+        probes.extend(planned.into_iter().map(|it| (it.cluster, it.test)));
+        let standard = standard_test(settings, seed, &space).map_err(|it| it.to_string());
+        // A probe's place decides its shard, and earlier releases had no standard test.
+        probes.push((u64::MAX, sweep.test(STANDARD_TEST, Role::StandardTest, standard)));
     }
-    cells.sort_by_key(|(round, _)| *round);
-    let mut matrix = Matrix::of_probes(cells.into_iter().map(|(_, cell)| cell), impossible);
+    probes.sort_by_key(|(cluster, _)| *cluster);
     // Rounds make better use of the time than the random combinations of another target.
-    matrix.cells.retain(|it| series.is_empty() || !is_random(&it.label));
-    matrix.rounds = series;
+    let unless_random = |test: Test| match test.step.role {
+        Role::Random if !all_rounds.is_empty() => {
+            Err(Impossible { label: test.cell.label, step: test.step, why: String::new() })
+        }
+        _ => Ok(test),
+    };
+    let mut matrix =
+        Matrix::of_probes(probes.into_iter().map(|(_, it)| it.and_then(unless_random)));
+    refused.into_iter().for_each(|it| matrix.add_impossible(it));
+    matrix.rounds = all_rounds;
     Ok(matrix)
 }
 
@@ -209,83 +150,51 @@ fn standard_test(settings: &NightSettings, seed: u64, space: &Space) -> Result<P
     request.plan(request.config(config)?)
 }
 
-/// Returns true for the label of a standard test, with which every nightly run begins.
-pub fn is_standard_test(label: &str) -> bool {
-    label.split('.').next() == Some(STANDARD_TEST)
-}
-
 /// Orders probes that have waited equally long, which on a first night are all of them.
 ///
 /// Searches that generate their own requests come first, because they can find what no probe aims at.
 /// On the busy cluster of the rounds, other requests soon cover up the damage of a leader change.
 /// Interleavings on two stores can show it, and also do all that those on one store do.
-pub fn precedence(label: &str) -> usize {
+pub fn precedence(probe: &str) -> usize {
     const FIRST: [&str; 4] = ["interleaved-leaders", "read-paths", "raw-sequences", "admin"];
-    match label.split('.').next().unwrap_or_default() {
+    match probe {
         "interleavings" => usize::MAX,
         name => FIRST.iter().position(|it| *it == name).unwrap_or(FIRST.len()),
     }
 }
 
-/// Returns the cells that test the declared fixes, and warns of those that cannot run.
+/// Returns the tests of the declared fixes, and warns of those that cannot run.
 pub fn fixes(
     settings: &NightSettings,
     bugs: &[String],
     seed: u64,
     read: ReadPlan<'_>,
-) -> Result<Vec<Cell>, CampaignError> {
-    let mut cells = Vec::new();
+) -> Result<Vec<Result<Test, Skipped>>, CampaignError> {
+    let mut tests = Vec::new();
     for bug in bugs {
-        for (label, target) in fix_labels(settings, bug) {
-            let fix = Fix::new(bug, &space(target, read)?.0, seed, read)?;
+        for number in fix_targets(settings) {
+            let fix = Fix::new(bug, &space(&settings.targets[number], read)?.0, seed, read)?;
             fix.warning().into_iter().for_each(terminal::note);
-            cells.extend(fix.plan.map(|plan| cell(label, plan)));
+            let step = Step::new(Role::Fix { bug: bug.clone() }, &settings.target_name(number));
+            let label = match settings.targets.len() {
+                1 => format!("fixed.{bug}"),
+                _ => format!("fixed.{bug}.{}", step.target),
+            };
+            tests.push(match fix.plan {
+                Ok(plan) => Ok(Test::of_plan(label, step, plan)),
+                Err(why) => Err(Impossible { label, step, why }.into()),
+            });
         }
     }
-    Ok(cells)
+    Ok(tests)
 }
 
-/// Returns the label and the target of each run that must test a fix: one for each build of TiKV,
-/// or for the first target if there is none.
-pub fn fix_labels<'a>(
-    settings: &'a NightSettings,
-    bug: &str,
-) -> impl Iterator<Item = (String, &'a String)> {
-    let all = || settings.targets.iter().enumerate();
-    let mut targets: Vec<_> = all().filter(|it| it.1.starts_with("binaries")).collect();
-    if targets.is_empty() {
-        targets.extend(all().next());
-    }
-    targets.into_iter().map(move |(number, target)| match settings.targets.len() {
-        1 => (format!("fixed.{bug}"), target),
-        _ => (format!("fixed.{bug}.{}", target_name(settings, number)), target),
-    })
-}
-
-/// Returns true for the label of a random combination. They only fill the time after the probes.
-pub fn is_random(label: &str) -> bool {
-    label.starts_with("random-")
-}
-
-/// Returns the number in the label of a round on a long-lived cluster, from 1.
-pub fn round_number(label: &str) -> Option<u64> {
-    label.strip_prefix("round-")?.split('.').next()?.parse().ok()
-}
-
-pub fn is_round(label: &str) -> bool {
-    round_number(label).is_some()
-}
-
-/// Names a target by its kind, and by its place in the settings if there are several.
-pub fn target_name(settings: &NightSettings, number: usize) -> String {
-    let kind = settings.targets[number].split_whitespace().next().unwrap_or_default();
-    if settings.targets.len() == 1 { kind.to_owned() } else { format!("{kind}-{}", number + 1) }
-}
-
-fn cell(label: String, plan: Plan) -> Cell {
-    let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
-    let (arguments, place) = (Vec::new(), Vec::new());
-    Cell { label, arguments, seed, plan, time_ms, place }
+/// Returns the numbers of the targets that must test a fix: each build of TiKV, or the first target
+/// if there is none.
+pub fn fix_targets(settings: &NightSettings) -> Vec<usize> {
+    let all = || 0..settings.targets.len();
+    let builds: Vec<_> = all().filter(|it| settings.targets[*it].starts_with("binaries")).collect();
+    if builds.is_empty() { all().take(1).collect() } else { builds }
 }
 
 /// Returns what the probes on a target have in common.
@@ -331,7 +240,7 @@ mod tests {
         let labels: std::collections::BTreeSet<&str> =
             matrix.cells.iter().map(|it| &*it.label).collect();
         assert_eq!(labels.len(), matrix.cells.len());
-        assert!(labels.contains("slow-apply.embedded-2"), "{labels:?}");
+        assert!(labels.contains("raw-leases.embedded-2"), "{labels:?}");
     }
 
     #[test]

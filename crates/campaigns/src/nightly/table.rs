@@ -4,9 +4,10 @@ use super::{
     found::Group,
     markdown,
     outcome::{NightRow, RunOutcome, StepReason},
-    summary::{self, Summary},
+    self_tests,
+    summary::Summary,
 };
-use crate::plural::counted;
+use crate::{ledger::Skip, plural::counted};
 use report::{Form, command_lines, wrapped};
 use std::path::Path;
 
@@ -16,17 +17,24 @@ const NAMED_MAX: usize = 4;
 /// Returns the lines, escaped and wrapped. `night` is the folder of the nightly run.
 pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     let mut page = Page { lines: vec![String::new()], form };
-    page.text(&summary.outcome.word().to_uppercase(), &summary.answer());
+    let so_far = if summary.over.is_none() { "interrupted; so far: " } else { "" };
+    page.text(&summary.outcome.word().to_uppercase(), &format!("{so_far}{}", summary.answer()));
     let (known, others): (Vec<&Group>, Vec<_>) =
         summary.findings.iter().partition(|it| it.found.known);
     for group in others {
         page.finding(group, summary, night);
     }
-    for row in summary.rows.iter().filter(|it| !it.outcome.is_verdict()) {
-        page.undecided(row, summary);
+    for row in summary.undecided() {
+        page.undecided(row, summary, night);
+    }
+    for it in summary.skipped.iter().filter(|it| matches!(it.reason, Skip::Unusable(_))) {
+        page.text("skipped", &format!("{} {}", it.label, it.reason));
     }
     page.lines.extend(summary.warnings(night).lines(form));
-    if let Some(sentence) = summary::distrust(summary) {
+    for sentence in self_tests::distrust(&summary.rows)
+        .into_iter()
+        .chain(summary.notes.iter().map(String::as_str))
+    {
         page.text("note", sentence);
     }
     let is_first = summary.trend.len() < 2;
@@ -38,6 +46,9 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     page.text("runs", &markdown::tally(summary));
     page.text("time", &markdown::time_spent(summary));
     page.text("rounds", &markdown::rounds_ran(summary).unwrap_or_default());
+    for (number, build) in summary.builds.iter().enumerate() {
+        page.text(if number == 0 { "builds" } else { "" }, &build.to_string());
+    }
     if summary.settings.targets.iter().all(|it| it.starts_with("embedded")) {
         page.text("target", "the embedded cluster, which is not TiKV; use --target binaries");
     }
@@ -79,26 +90,34 @@ impl Page {
             Some(began) => self.text("again", &format!("{} (last seen {began})", found.title)),
         }
         self.text("", &found.reason);
-        let named = runs.iter().take(NAMED_MAX).map(|it| summary.settings.short_label(it));
+        let named = runs.iter().take(NAMED_MAX).map(|it| summary.short_label(it));
         let named: Vec<_> = named.chain((runs.len() > NAMED_MAX).then(|| "…".into())).collect();
         self.text("", &format!("in {}: {}", counted(runs.len(), "run"), named.join(", ")));
-        if let Some(row) = summary.rows.iter().find(|row| runs.first() == Some(&row.label)) {
+        if let Some(row) = runs.first().and_then(|it| summary.row(it)) {
             if let Some(archive) = &row.archive {
                 self.text("", &format!("files: {}", night.join(archive).display()));
             }
-            self.lines.extend(command_lines("", &row.command, self.form));
+            self.next_steps(row, night);
         }
     }
 
-    fn undecided(&mut self, row: &NightRow, summary: &Summary) {
+    fn next_steps(&mut self, row: &NightRow, night: &Path) {
+        let command = row.reproducer(night);
+        if !command.is_empty() {
+            self.lines.extend(command_lines("", &command, self.form));
+        }
+        self.text("", row.advice.as_deref().unwrap_or_default());
+    }
+
+    fn undecided(&mut self, row: &NightRow, summary: &Summary, night: &Path) {
         if row.kind == StepReason::NotTested {
             return self.text("untested", row.reason());
         }
         let gap = row.gap.map(|it| format!(" ({})", it.name())).unwrap_or_default();
-        let label = summary.settings.short_label(&row.label);
+        let label = summary.settings.short_label(row);
         self.text(row.outcome.word(), &format!("{label}{gap}: {}", row.reason()));
         if !row.is_tolerated() {
-            self.lines.extend(command_lines("", &row.command, self.form));
+            self.next_steps(row, night);
         }
     }
 }
@@ -120,7 +139,7 @@ mod tests {
         let mut night =
             summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
         assert!(text(&night).starts_with("\nVALID    no new bug; 1 of 2 plans ran\n"));
-        night.not_run.clear();
+        night.skipped.clear();
         assert!(text(&night).starts_with("\nVALID    no new bug\n"));
     }
 

@@ -18,7 +18,7 @@ mod tally;
 
 use crate::{CampaignError, coverage};
 use checker::Validity;
-use judge::{Assessment, Judging, RunVerdict};
+use judge::{Assessment, RunVerdict};
 use plan::{Plan, config::Config};
 use run::{
     HISTORY_SEGMENT_MIB, Purpose, RunSettings,
@@ -291,10 +291,10 @@ pub async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progres
 
 /// Judges on a thread outside the runtime, and returns the judgement and its duration in seconds.
 async fn judged(run: &RunDirectory) -> Result<(Assessment, f64), CampaignError> {
-    let history = run.history();
+    let run = run.clone();
     let judge = move || {
         let began = Instant::now();
-        let judgement = judge::assess_file(&history, &Judging::default())?;
+        let judgement = crate::attempts::assess_own(&run)?;
         Ok((judgement, began.elapsed().as_secs_f64()))
     };
     tokio::task::spawn_blocking(judge).await?

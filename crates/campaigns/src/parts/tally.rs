@@ -118,7 +118,7 @@ impl Tally {
             let repeat = format!("jepsen-tikv replay {words}");
             let verdict = conclude_with(
                 &part,
-                judge::assess_run(&part, &Judging::default()),
+                judge::assess_recorded(&part, &Judging::default()),
                 &troubles,
                 &repeat,
                 Output::default(),

@@ -4,7 +4,7 @@ use super::SeedRecord;
 use crate::{
     CampaignError,
     coverage::CoverageMap,
-    ledger::{Ledger, Scope},
+    ledger::{Builds, Ledger, Scope},
     merged_shards,
 };
 use histories::Shard;
@@ -17,6 +17,7 @@ use std::path::Path;
 pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, CampaignError> {
     shards.sort_by_key(|record| record.shard);
     refuse_other_campaigns(&shards)?;
+    leave_out_other_builds(&mut shards);
     let Some(first) = shards.first() else {
         return Err(CampaignError::NoShards);
     };
@@ -42,7 +43,7 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
         tally.print_objections(&ledger);
     }
     let mut whole = SeedRecord::begin(&Value::Null, Shard::default(), Path::new(""));
-    whole.campaign = first.campaign.clone();
+    (whole.campaign, whole.builds) = (first.campaign.clone(), first.builds.clone());
     for shard in &shards {
         whole.coverage.add(&shard.coverage);
     }
@@ -76,7 +77,22 @@ pub(crate) fn joined(shards: &[SeedRecord]) -> (Ledger, Scope) {
         }
     }
     let ledger = records.into_iter().collect();
-    (ledger, Scope { required: open.unwrap_or_default(), is_shard: false, is_incomplete })
+    (ledger, Scope { required: open.unwrap_or_default(), is_incomplete, ..Scope::default() })
+}
+
+/// Such a shard then counts as missing.
+fn leave_out_other_builds(shards: &mut Vec<SeedRecord>) {
+    let builds: Vec<Builds> = shards.iter().map(|it| Builds::of(&it.builds)).collect();
+    let mut changes = Builds::dissenters(&builds).into_iter();
+    shards.retain(|it| {
+        let Some(change) = changes.next().flatten() else { return true };
+        terminal::result(format_args!(
+            "shard {} ({}) does not count, because it had other builds than the rest: {change}",
+            it.shard,
+            it.describe()
+        ));
+        false
+    });
 }
 
 /// Refuses shards that are not of one campaign, and a shard that is named twice.

@@ -7,6 +7,7 @@
 //! | `format`, `version` | `jepsen-tikv seeds`, 1 |
 //! | `campaign` | everything that decides the seeds and their plans; equal in all shards |
 //! | `shard`, `over` | the part, and true if it ran to its end |
+//! | `builds` | the tester and the servers, as in a nightly summary; absent in files of earlier releases |
 //! | `records` | the ledger, of which the next three rows are views; absent in files of earlier releases |
 //! | `valid`, `unknown` | the numbers of such runs |
 //! | `failed` | `seed`, `what`, `wrong` (false = it only did not recover), `run` (its directory: relative to the runs directory, and in a merge below the shard's folder as it was named) |
@@ -20,10 +21,11 @@ pub use merge::merge;
 use crate::{
     CampaignError,
     coverage::CoverageMap,
-    ledger::{Gap, Ledger, Record, RunOutcome, Scope},
+    ledger::{Build, Doubt, Gap, Ledger, Record, RunOutcome, Scope},
 };
 use histories::Shard;
 use judge::RunVerdict;
+use plan::config::Config;
 use run_directory::{
     plain_file::{self, VERDICT_BYTES_MAX},
     write_whole,
@@ -59,10 +61,20 @@ pub struct SeedRecord {
     #[serde(default)]
     gaps: Gaps,
     #[serde(default)]
-    records: Vec<Record>,
+    records: Vec<StoredRecord>,
+    #[serde(default)]
+    builds: Vec<Build>,
     pub(crate) coverage: CoverageMap,
     #[serde(skip)]
     runs_dir: PathBuf,
+}
+
+/// A record with the released view of its doubts.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct StoredRecord {
+    #[serde(flatten)]
+    record: Record,
+    gap: Option<Gap>,
 }
 
 /// A run that failed.
@@ -106,11 +118,20 @@ impl SeedRecord {
             failed: Vec::new(),
             gaps: Gaps::default(),
             records: Vec::new(),
+            builds: Vec::from_iter((!shard.is_whole()).then(Build::of_tester)),
             coverage: CoverageMap::default(),
             runs_dir: runs_dir.to_owned(),
         };
         record.save();
         record
+    }
+
+    /// Notes the programs that a shard tests.
+    pub(crate) fn identify(&mut self, config: &Config) {
+        if !self.shard.is_whole() {
+            self.builds = Build::all_of(config, config.target.name());
+            self.save();
+        }
     }
 
     /// Stores the ledger of a running shard if it has grown, so that a failure is on disk at once.
@@ -122,10 +143,14 @@ impl SeedRecord {
 
     /// Replaces the results by those of a ledger.
     pub(crate) fn store(&mut self, ledger: &Ledger, scope: &Scope) {
-        let relative = |it: &Record| Record { run: self.relative(&it.run), ..it.clone() };
-        self.records = ledger.records().iter().map(relative).collect();
+        let stored = |it: &Record| StoredRecord {
+            record: Record { run: self.relative(&it.run), ..it.clone() },
+            gap: it.gap(),
+        };
+        self.records = ledger.records().iter().filter(|it| it.runs > 0).map(stored).collect();
         (self.failed, self.gaps) = Default::default();
-        for Record { seed, run, outcome, is_stuck, gap, reason, .. } in self.records.clone() {
+        for StoredRecord { record, gap } in self.records.clone() {
+            let Record { seed, run, outcome, is_stuck, reason, .. } = record;
             if outcome == RunOutcome::Invalid {
                 self.failed.push(FailedSeed { seed, what: reason, is_invalid: !is_stuck, run });
             } else if let Some(gap) = gap {
@@ -148,8 +173,15 @@ impl SeedRecord {
 
     /// Returns the stored ledger, or else one with the numbers of an earlier release.
     pub(crate) fn ledger(&self) -> Ledger {
-        let recorded = self.records.iter().map(|it| it.runs).fold(0, u64::saturating_add);
-        let all = if recorded == self.runs() { self.records.clone() } else { self.of_numbers() };
+        let whole = |StoredRecord { mut record, gap }| {
+            if record.gap().is_none() {
+                record.doubts.extend(gap.map(Doubt::NoVerdict));
+            }
+            record
+        };
+        let records: Vec<Record> = self.records.iter().cloned().map(whole).collect();
+        let recorded = records.iter().map(|it| it.runs).fold(0, u64::saturating_add);
+        let all = if recorded == self.runs() { records } else { self.of_numbers() };
         let placed = |mut it: Record| {
             it.run = self.runs_dir.join(it.run);
             for bug in &mut it.bugs {
@@ -171,7 +203,7 @@ impl SeedRecord {
             });
         let listed =
             self.gaps.unknown_runs.iter().cloned().map(|UnknownRun { gap, reason, run }| Record {
-                gap: Some(gap),
+                doubts: vec![Doubt::NoVerdict(gap)],
                 reason,
                 run,
                 ..many(1, RunOutcome::Unknown)
@@ -188,7 +220,12 @@ impl SeedRecord {
 
     pub(crate) fn scope(&self) -> Scope {
         let required = self.gaps.not_tested.clone();
-        Scope { required, is_shard: !self.shard.is_whole(), is_incomplete: !self.over }
+        Scope {
+            required,
+            is_shard: !self.shard.is_whole(),
+            is_incomplete: !self.over,
+            ..Scope::default()
+        }
     }
 
     /// Ends the record.

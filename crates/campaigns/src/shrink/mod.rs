@@ -226,7 +226,7 @@ fn print_result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Ca
     if let Some(Attempt { run, judged: Ok(judged), troubles }) = &evidence {
         let repeat = format!("jepsen-tikv {replay}");
         if is_simulated {
-            let judged = judge::assess_run(run, &Judging::default());
+            let judged = judge::assess_recorded(run, &Judging::default());
             conclude_with(run, judged, troubles, &repeat, Output::default())?;
         } else {
             let (report, repeat) = (Some(shown_path(&run.html())), Some(repeat));

@@ -116,6 +116,15 @@ impl HeldFile {
         self.stamp.matches(&self.given)
     }
 
+    pub fn canonical(&self) -> &Path {
+        &self.canonical
+    }
+
+    /// Returns a path at which it can be read as it was.
+    pub fn content(&self) -> &Path {
+        &self.copy.as_ref().unwrap_or(&self.original).path
+    }
+
     /// Returns true if a process with this executable runs the file or a replica.
     pub fn is_at(&self, executable: &Path) -> bool {
         executable == self.canonical

@@ -14,6 +14,7 @@ mod tests;
 mod wrapped;
 
 use crate::{UnderTestError, locks::lock};
+pub(crate) use held::Stamp;
 use held::{Descriptor, HeldFile};
 use nemesis::ProcessIdentity;
 use plan::config::{Config, TargetConfig};
@@ -77,6 +78,21 @@ pub fn release() {
 /// Returns the path at which a program is what it was when it was held.
 pub(crate) fn resolve(program: &Path) -> Result<PathBuf, UnderTestError> {
     lock(&PROGRAMS).resolve(program)
+}
+
+/// Returns a path at which a held program can be read as it was.
+pub(crate) fn content(program: &Path) -> Option<PathBuf> {
+    Some(lock(&PROGRAMS).held.get(program)?.content().to_owned())
+}
+
+/// Returns the file that a held program's word led to.
+pub(crate) fn canonical(program: &Path) -> Option<PathBuf> {
+    Some(lock(&PROGRAMS).held.get(program)?.canonical().to_owned())
+}
+
+/// Returns the programs that wrapper scripts have started so far.
+pub(crate) fn wrapped_paths() -> Vec<PathBuf> {
+    lock(&PROGRAMS).wrapped.as_ref().map(wrapped::paths).unwrap_or_default()
 }
 
 /// Resolves every word of a command that names a held file.

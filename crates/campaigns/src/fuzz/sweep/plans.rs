@@ -5,7 +5,7 @@
 
 use super::{
     loads::Load,
-    probes::{ADMIN, Batch, FIRST_PASS, Probe, Setup, has_rounds, is_default},
+    probes::{ABOUT_DELAYS, ADMIN, Batch, FIRST_PASS, Probe, Setup, has_rounds, is_default},
     rounds::{self, Keys},
 };
 use crate::{CampaignError, fuzz::Space};
@@ -33,8 +33,6 @@ const PROBES_PER_BATCH: usize = 4;
 /// With this weight, generated searches get about two thirds of the time after the first pass.
 const GENERATED_WEIGHT: usize = 20;
 const RANDOM_SECONDS: u64 = 30;
-/// The embedded cluster has no read paths, so their probes only repeat others there.
-const REPEATED_SECONDS_MAX: u64 = 60;
 /// Clients get this long between two faults. The nemesis waits longer if they do not succeed.
 const INTERVAL_MS: u64 = 700;
 /// A cluster needs no time to recover from a leader transfer.
@@ -181,25 +179,31 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
 
 impl Step {
     /// Returns the plan, or the reason why the machine or the build cannot run it.
-    pub fn possible_plan(
-        &self,
-        space: &Space,
-        time_ms_max: u64,
-    ) -> Result<Result<Plan, String>, CampaignError> {
-        // A round is drawn whole and then cut, so that its faults do not depend on the time left.
-        let config =
-            self.config(space, if self.round.is_some() { u64::MAX } else { time_ms_max })?;
+    pub fn possible_plan(&self, space: &Space) -> Result<Result<Plan, String>, CampaignError> {
+        let config = self.config(space)?;
         let possible = surveyed(config.clone()).map_err(|error| error.to_string());
-        let mut plan = possible.and_then(|_| self.plan(config).map_err(|error| error.to_string()));
-        plan.iter_mut().filter(|it| it.is_round()).for_each(|it| it.shorten_round(time_ms_max));
-        Ok(plan)
+        let plan = possible.and_then(|_| self.plan(config).map_err(|error| error.to_string()));
+        Ok(plan.and_then(|plan| self.lost_subject(&plan).map_or(Ok(plan), |why| Err(why.into()))))
     }
 
-    /// Returns the configuration, which lasts `time_ms_max` at most.
-    pub fn config(&self, space: &Space, time_ms_max: u64) -> Result<Config, CampaignError> {
+    /// Returns why the plan would pass without testing what its probe is for.
+    fn lost_subject(&self, plan: &Plan) -> Option<&'static str> {
+        let Probe { name, load, .. } = &self.probe;
+        let is_fixed = self.cluster < FIRST_PASS.len() as u64;
+        let is_real = plan.config.target.capabilities().controls_tikv();
+        if load.read_paths && plan.read_paths.is_empty() && (is_fixed || load.is_generated()) {
+            Some("the target has none of the read paths of TiDB and BR")
+        } else if !is_real && ABOUT_DELAYS.contains(name) {
+            Some("only real TiKV has threads that can be delayed")
+        } else if !is_real && self.setup.stress.contains(&"hibernation") {
+            Some("only real TiKV has regions that hibernate")
+        } else {
+            None
+        }
+    }
+
+    pub fn config(&self, space: &Space) -> Result<Config, CampaignError> {
         let Probe { load, faults, seconds, .. } = &self.probe;
-        let repeats = load.read_paths && !space.target.capabilities().real_tikv;
-        let seconds = if repeats { REPEATED_SECONDS_MAX.min(*seconds) } else { *seconds };
         let mut faults: Vec<&str> = faults.split(',').filter(|name| !name.is_empty()).collect();
         // Stalls then delay the changes that the fault `failpoint` would have made.
         if self.probe.only_delays() && space.target.capabilities().build_lacks_failpoints() {
@@ -229,7 +233,7 @@ impl Step {
                 pause_ms_min,
                 pause_ms_max,
             },
-            time_ms: (seconds * 1_000).min(time_ms_max),
+            time_ms: seconds * 1_000,
         };
         // TiKV encodes keys in groups of eight bytes, so their length decides where a group ends.
         let padding = "_".repeat((self.seed % 8) as usize);
@@ -343,7 +347,7 @@ impl Step {
             plan.read_paths = plan.all_read_paths().filter(is_there).collect();
             // That engine would have to be switched on for all rounds.
             plan.read_paths.retain(|it| self.round.is_none() || *it != ReadPath::MemoryEngine);
-            // Elsewhere the probe still runs with ordinary reads.
+            // Elsewhere a round still runs with ordinary reads.
             if plan.check_read_paths().is_err() {
                 plan.read_paths.clear();
             }

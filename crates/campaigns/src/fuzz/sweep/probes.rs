@@ -445,6 +445,10 @@ pub const RETIRED: [(&str, &str); 4] = [
     ("ttl-cas", "raw-gc"),
 ];
 
+/// The probes that test nothing of their own without their delays, or the stalls that replace those.
+pub const ABOUT_DELAYS: [&str; 4] =
+    ["slow-apply", "overtaken-commits", "batched-async-reads", "queued-writes"];
+
 /// The probes whose workloads and faults the rounds have too. None needs delays or special servers.
 pub const COVERED_BY_ROUNDS: [&str; 13] = [
     "pd-leaders",
@@ -475,7 +479,9 @@ pub fn has_rounds(space: &Space) -> bool {
 /// Returns true if a sweep runs a probe without being asked for it.
 pub fn is_default(probe: &str, space: &Space) -> bool {
     let covered: &[&str] = if has_rounds(space) { &COVERED_BY_ROUNDS } else { &BESIDE_ROUNDS };
-    RETIRED.iter().all(|it| it.0 != probe) && !covered.contains(&probe)
+    let can_run = |successor| has_rounds(space) || !ABOUT_DELAYS.contains(&successor);
+    let is_retired = RETIRED.iter().any(|&(name, successor)| name == probe && can_run(successor));
+    !is_retired && !covered.contains(&probe)
 }
 
 /// Returns the names that `--probe` takes, in the order of the first pass.

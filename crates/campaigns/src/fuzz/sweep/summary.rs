@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     fuzz::Space,
-    ledger::{Ledger, Objection, Tally},
+    ledger::{Ledger, Objection, Skip, Tally},
 };
 use nemesis::FaultSpec;
 use plan::can_suffer;
@@ -21,19 +21,15 @@ use std::{
 /// The file that lists everything that a sweep did not test.
 const UNTESTED: &str = "untested.txt";
 
-/// The probes that cannot run here, by reason.
-pub type Skipped = BTreeMap<String, BTreeSet<&'static str>>;
-
 /// A view of a sweep's ledger.
 pub struct Summary<'a> {
     pub ledger: &'a Ledger,
     pub tally: &'a Tally,
-    pub skipped: &'a Skipped,
 }
 
-impl Summary<'_> {
+impl<'a> Summary<'a> {
     fn has_run(&self, probe: &str) -> bool {
-        self.ledger.records().iter().any(|it| it.label == probe)
+        self.ledger.records().iter().any(|it| it.label == probe && it.runs > 0)
     }
 
     fn has_verdict(&self, probe: &str) -> bool {
@@ -82,7 +78,7 @@ impl Summary<'_> {
     fn tested(&self, space: &Space, elapsed: Duration) -> Vec<(&'static str, String)> {
         let probes = || self.probes(space).filter(|it| *it != rounds::NAME);
         let count = |is_verdict| -> u64 {
-            let all = self.ledger.records().iter().filter(|it| it.label == rounds::NAME);
+            let all = self.ledger.records().iter().filter(|it| it.step.is_round());
             all.filter(|it| it.outcome.is_verdict() == is_verdict).map(|it| it.runs).sum()
         };
         let rounds = crate::plural::counted(count(true), "round");
@@ -105,12 +101,22 @@ impl Summary<'_> {
     }
 
     /// Returns the probes and faults that were not tested, by the reason.
-    pub(super) fn untested(&self, space: &Space) -> Vec<(String, Vec<&'static str>)> {
+    pub(super) fn untested(&self, space: &Space) -> Vec<(String, Vec<&'a str>)> {
         let (probes, mut untested) = (|| self.probes(space), Vec::new());
-        let mut add = |what: &str, names: Vec<&'static str>| {
+        let mut add = |what: &str, names: Vec<&'a str>| {
             untested.extend((!names.is_empty()).then(|| (what.to_owned(), names)));
         };
-        let is_skipped = |name: &&str| self.skipped.values().any(|names| names.contains(name));
+        // The time limit is the usual reason why a probe did not run.
+        let mut skipped: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+        for record in self.ledger.records() {
+            let reason = match record.skip() {
+                None | Some(Skip::NoTime) => continue,
+                Some(Skip::Impossible(why)) => why.clone(),
+                Some(other) => other.to_string(),
+            };
+            skipped.entry(reason).or_default().insert(super::name_of(&record.step.role));
+        }
+        let is_skipped = |name: &&str| skipped.values().any(|names| names.contains(name));
         let rest = probes().filter(|name| !self.has_verdict(name) && !is_skipped(name));
         let (undecided, not_run) = rest.partition(|name| self.has_run(name));
         add("probes not run", not_run);
@@ -121,7 +127,7 @@ impl Summary<'_> {
             let names = delayed.map(|it| it.name).filter(|name| self.has_verdict(name));
             add("probes run without failpoints", names.collect());
         }
-        for (reason, names) in self.skipped {
+        for (reason, names) in &skipped {
             add(&format!("skipped ({reason})"), names.iter().copied().collect());
         }
         let unseen = FaultSpec::searchable().map(|it| it.name).filter(|name| {

@@ -3,7 +3,11 @@ use super::{
     probes::{FIRST_PASS, RETIRED, is_default},
     summary::Summary,
 };
-use crate::{bug_report, fuzz::Space};
+use crate::{
+    bug_report,
+    fuzz::Space,
+    ledger::{Role, Skip, Skipped, Tally},
+};
 use judge::Assessment;
 use nemesis::{Action, FaultKind};
 use plan::{
@@ -19,7 +23,7 @@ pub(super) fn space(binaries: BinariesConfig) -> Space {
 }
 
 pub(super) fn plan_of(step: &Step, space: &Space) -> Plan {
-    let plan = step.config(space, u64::MAX).and_then(|config| step.plan(config));
+    let plan = step.config(space).and_then(|config| step.plan(config));
     plan.unwrap_or_else(|error| panic!("{step:?}: {error}"))
 }
 
@@ -109,7 +113,7 @@ fn a_build_without_failpoints_gets_no_delays_and_the_users_settings_come_last() 
         BinariesConfig { lacks_failpoints: true, settings: vec![own], ..Default::default() };
     let space = space(binaries);
     for step in steps(1, &space).take(40) {
-        let target = step.config(&space, u64::MAX).expect("a configuration").target;
+        let target = step.config(&space).expect("a configuration").target;
         assert!(target.failpoints().is_empty());
         assert_eq!(target.settings().last(), space.target.settings().last());
     }
@@ -137,9 +141,10 @@ fn stalls_replace_the_delays_of_a_build_without_failpoints() {
 
 #[test]
 fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
-    let (ledger, tally) = &Default::default();
-    let skipped = &[("no library".into(), ["clocks"].into())].into();
-    let summary = Summary { ledger, tally, skipped };
+    let (step, reason) =
+        (Role::Probe { name: "clocks".into() }.into(), Skip::Impossible("why".into()));
+    let ledger = &[Skipped { label: "clocks".into(), step, reason }.into()].into_iter().collect();
+    let summary = Summary { ledger, tally: &Tally::default() };
     let space = space(BinariesConfig::default());
     let not_run = &summary.untested(&space)[0].1;
     for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
@@ -151,6 +156,20 @@ fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
             probe.name
         );
     }
+}
+
+#[test]
+fn a_probe_does_not_run_where_it_cannot_test_its_subject() {
+    let real = space(BinariesConfig::default());
+    let embedded = Space { target: plan::config::TargetConfig::Embedded, ..real.clone() };
+    let runs = |name, space: &Space| {
+        let step = steps(1, space).find(|it| it.probe.name == name).expect(name);
+        step.possible_plan(space).expect(name).is_ok()
+    };
+    for name in ["read-paths", "read-paths-faults", "slow-apply", "raft-hibernation"] {
+        assert_eq!([runs(name, &real), runs(name, &embedded)], [true, false], "{name}");
+    }
+    assert!(is_default("raw-contention", &embedded) && runs("raw-contention", &embedded));
 }
 
 #[test]

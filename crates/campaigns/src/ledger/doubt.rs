@@ -1,0 +1,167 @@
+//! [`Doubt`]: every way in which a step leaves something undecided. [`super::Tally::of`] judges them.
+
+use super::{Gap, Step};
+use findings::Finding;
+use judge::Assessment;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Something that a step did not decide.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Doubt {
+    /// The run has no verdict. Its record has the reason in words.
+    NoVerdict(Gap),
+    /// The audit after a round decided nothing, for this reason.
+    UndecidedAudit(String),
+    /// Something suspicious that TiKV does not rule out.
+    Warning(Warning),
+    /// A goal that the build rules out.
+    Lack(Warning),
+    /// The step did not run.
+    Skipped(Skip),
+    /// The search lacks something that it cannot pass without, such as a shard.
+    Missing(String),
+}
+
+/// Why a step did not run.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(tag = "why", content = "detail", rename_all = "kebab-case")]
+pub enum Skip {
+    /// A saved plan is unreadable, or the settings lack its target.
+    Unusable(String),
+    /// Too many runs in a row on its target ended with an error.
+    GaveUp,
+    /// Its shard is missing or did not finish.
+    NoShard,
+    /// Earlier failures and known issues had used up their share of the time.
+    NoShare,
+    NoTime,
+    /// The machine or the build cannot test its subject.
+    Impossible(String),
+}
+
+/// A step that did not run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Skipped {
+    pub label: String,
+    pub step: Step,
+    #[serde(flatten)]
+    pub reason: Skip,
+}
+
+/// The subject and the sentence of a warning or a lack.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Warning {
+    /// The part of the audit that gave it, the name of a finding, or a goal.
+    pub name: String,
+    pub sentence: String,
+}
+
+impl Doubt {
+    /// Returns what a run's checks left open, whatever its verdict. It has one warning of each name.
+    pub(super) fn all(judged: &Assessment) -> Vec<Self> {
+        let mut warnings: Vec<Warning> = Vec::new();
+        for text in judged.details.audit.iter().flat_map(|it| &it.warnings) {
+            let (name, sentence) = text.split_once(": ").unwrap_or((judge::audit::NAME, text));
+            if warnings.iter().all(|other| other.name != name) {
+                warnings.push(Warning::new(name, sentence));
+            }
+        }
+        let loss = judged.details.findings.iter().find(|it| Warning::is_one(it));
+        warnings.extend(loss.map(|it| Warning::new(&it.name, &it.sentence)));
+        let majority = judged.details.checks.iter().find(|it| it.check == judge::majority::NAME);
+        if let Some(count @ 1..) = majority.and_then(|it| it.covered.get("undecided").copied()) {
+            let requests = crate::plural::counted(count, "request");
+            let sentence = format!("{requests} succeeded while the voters or the faults were uncertain");
+            warnings.push(Warning::new(judge::majority::NAME, &sentence));
+        }
+        let lacks = judged.details.lacks.iter();
+        let lacks = lacks.map(|it| Warning::new(&it.name, &format!("not tested: {}", it.detail)));
+        let audit = judged.undecided_audit().map(Self::UndecidedAudit);
+        warnings.into_iter().map(Self::Warning).chain(lacks.map(Self::Lack)).chain(audit).collect()
+    }
+
+    /// Returns what a summary lists about it among the warnings.
+    pub fn warning(&self) -> Option<Warning> {
+        match self {
+            Self::Warning(it) | Self::Lack(it) => Some(it.clone()),
+            Self::UndecidedAudit(why) => Some(Warning::new("undecided audit", why)),
+            Self::NoVerdict(_) | Self::Skipped(_) | Self::Missing(_) => None,
+        }
+    }
+
+    /// Returns true if the files of its run are worth keeping, although the run is valid.
+    pub fn needs_files(&self) -> bool {
+        matches!(self, Self::Warning(_) | Self::UndecidedAudit(_))
+    }
+}
+
+impl Skip {
+    pub fn is_impossible(&self) -> bool {
+        matches!(self, Self::Impossible(_))
+    }
+}
+
+impl Warning {
+    pub fn new(name: &str, sentence: &str) -> Self {
+        Self { name: name.into(), sentence: sentence.into() }
+    }
+
+    /// Returns true for a finding that a search lists as a warning, and not as a bug.
+    pub(super) fn is_one(finding: &Finding) -> bool {
+        finding.name == episodes::admin::UNPROMISED_LOSS
+    }
+}
+
+/// Continues a sentence whose subject is one or more steps.
+impl fmt::Display for Skip {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Unusable(why) => write!(f, "could not be repeated: {why}"),
+            Self::GaveUp => f.write_str("did not start after repeated errors on the same target"),
+            Self::NoShard => f.write_str("did not start, because a shard is missing or unfinished"),
+            Self::NoShare => {
+                f.write_str("did not fit in the time for earlier failures and known issues")
+            }
+            Self::NoTime => f.write_str("did not fit in the time limit"),
+            Self::Impossible(why) => write!(f, "cannot run: {why}"),
+        }
+    }
+}
+
+impl fmt::Display for Warning {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.name, self.sentence)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn warnings(judged: &Assessment) -> Vec<String> {
+        let all = Doubt::all(judged).into_iter().filter(|it| matches!(it, Doubt::Warning(_)));
+        all.filter_map(|it| Some(it.warning()?.to_string())).collect()
+    }
+
+    #[test]
+    fn a_run_has_one_warning_for_each_part_of_its_audit() {
+        let mut judged = Assessment::of_nothing("");
+        assert_eq!(Doubt::all(&judged), []);
+        judged.details.audit.get_or_insert_default().warnings =
+            ["a: region 1: late", "a: region 2: late", "b: slow"].map(String::from).into();
+        assert_eq!(warnings(&judged), ["a: region 1: late", "b: slow"]);
+    }
+
+    #[test]
+    fn the_loss_of_a_concurrent_change_is_a_warning_and_no_bug() {
+        let mut judged = Assessment::of_nothing("");
+        let mut loss =
+            Finding::new(findings::Kind::Episode, episodes::admin::UNPROMISED_LOSS, "why");
+        loss.severity = findings::Severity::Leak;
+        judged.details.findings = vec![loss.clone()];
+        assert_eq!(warnings(&judged), ["lost concurrent change: why"]);
+        assert_eq!(crate::ledger::tests::record(vec![loss]).bugs, []);
+    }
+}

@@ -1,0 +1,94 @@
+//! Keeps what [`Retention`] allows of a run: its plan for the next nights, its files and their archive.
+
+use super::{
+    failing_plans::FailingPlans,
+    folders,
+    journal::NightJournal,
+    outcome::{NightRow, RunOutcome},
+    retention::Retention,
+    settings::Keep,
+};
+use crate::{CampaignError, bug_report};
+use run_directory::{RunDirectory, run_archive};
+use std::{
+    path::{Path, PathBuf},
+    sync::{Mutex, PoisonError},
+};
+
+/// The files of a nightly run's runs.
+#[derive(Debug)]
+pub struct Evidence {
+    pub night: PathBuf,
+    failing: FailingPlans,
+    /// True if files of valid runs stay.
+    pub keep_all: bool,
+    retention: Mutex<Retention>,
+}
+
+impl Evidence {
+    pub fn of(night: &Path, journal: &NightJournal) -> Self {
+        Self {
+            night: night.to_owned(),
+            failing: FailingPlans::of(night.parent().unwrap_or(night)),
+            keep_all: journal.header.settings.keep == Keep::All,
+            retention: Retention::after(&journal.rows).into(),
+        }
+    }
+
+    /// Keeps what a run has shown, and notes in its row where that is. `record` gets the row before
+    /// the archive, which takes seconds, and again after it.
+    pub fn keep(
+        &self,
+        run: &RunDirectory,
+        row: &mut NightRow,
+        record: impl Fn(&NightRow) -> Result<(), CampaignError>,
+    ) -> Result<(), CampaignError> {
+        let Ok(run) = std::fs::canonicalize(run.path()).map(RunDirectory::at) else {
+            return record(row);
+        };
+        row.run = Some(self.below(run.path()));
+        let mut retention = self.retention.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = retention.add(row);
+        // Under the lock, two jobs cannot keep plans that differ only in their seeds.
+        if kept.is_repeated && run.plan().is_file() {
+            self.failing.keep(&run.plan(), &row.plan_name(), row.outcome)?;
+        }
+        drop(retention);
+        record(row)?;
+        if !kept.files {
+            return Ok(());
+        }
+        if row.outcome == RunOutcome::Invalid {
+            terminal::complain(bug_report::write(&run));
+        }
+        let archive = folders::archive(&self.night, &row.label)?;
+        run_archive::write(&run, &row.command, &archive)?;
+        row.archive = Some(self.below(&archive));
+        record(row)
+    }
+
+    /// Removes all but plan and verdict of a run without an archive. It can be repeated from its
+    /// plan, and the rest would fill the disk.
+    pub fn prune(&self, run: &RunDirectory, row: &NightRow) {
+        if self.keep_all || row.archive.is_some() || row.run.is_none() {
+            return;
+        }
+        for entry in std::fs::read_dir(run.path()).into_iter().flatten().flatten() {
+            let path = entry.path();
+            if path == run.plan() || path == run.verdict() {
+                continue;
+            }
+            let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
+            // A file that cannot be removed is harmless.
+            let _ =
+                if is_folder { std::fs::remove_dir_all(path) } else { std::fs::remove_file(path) };
+        }
+    }
+
+    /// Returns a path relative to the night's folder.
+    fn below(&self, path: &Path) -> String {
+        let night = std::fs::canonicalize(&self.night).unwrap_or_else(|_| self.night.clone());
+        let below = path.strip_prefix(&night).or_else(|_| path.strip_prefix(&self.night));
+        below.unwrap_or(path).display().to_string()
+    }
+}

@@ -1,0 +1,128 @@
+//! Begins a nightly run, or resumes the last one if it was interrupted and had tonight's builds.
+
+use super::{
+    NightlyOptions,
+    journal::{NightHeader, NightJournal},
+    leftovers,
+    nights::Nights,
+    outcome::RunOutcome,
+    results::Results,
+    settings::NightSettings,
+    shown,
+};
+use crate::{
+    CampaignError,
+    ledger::{Build, Builds, Program},
+    plural::counted,
+};
+
+/// Returns the results so far. `tonight` returns the builds that its tests would have.
+pub fn begin(
+    args: &NightlyOptions,
+    nights: &Nights,
+    seed: u64,
+    tonight: impl FnOnce() -> Result<Builds, CampaignError>,
+) -> Result<Results, CampaignError> {
+    let stopped = match nights.interrupted() {
+        Err(_) if args.fresh => None,
+        read => read?,
+    };
+    let mut note = None;
+    if let Some((folder, journal)) = stopped {
+        if !args.fresh {
+            reject_other_settings(args, &journal.header, &shown(&folder))?;
+        }
+        let mut results = Results::new(folder, journal, args.exit_codes);
+        results.past = nights.past(&results.folder);
+        let cut_short = results.journal.interrupted.clone();
+        leftovers::record_failures(&mut results)?;
+        leftovers::remove_data(&results.folder, cut_short.iter())?;
+        let why_not = if args.fresh {
+            Some("--fresh was passed".into())
+        } else {
+            change_of_build(&results.journal, tonight)?
+        };
+        let Some(why_not) = why_not else { return Ok(resumed(results)) };
+        note = Some(abandoned(&results, &why_not));
+    }
+    let (folder, journal) = nights.begin(args.header(seed))?;
+    let part =
+        if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
+    note.iter().for_each(terminal::note);
+    terminal::result(format_args!("seed {seed}{part}, nightly run {}", shown(&folder)));
+    let (past, notes) = (nights.past(&folder), Vec::from_iter(note));
+    Ok(Results { past, notes, ..Results::new(folder, journal, args.exit_codes) })
+}
+
+/// The user decides what is run, not a folder, which may be somebody else's.
+fn reject_other_settings(
+    args: &NightlyOptions,
+    header: &NightHeader,
+    folder: &str,
+) -> Result<(), CampaignError> {
+    let mut settings = args.settings.clone();
+    // A night of an older version goes on with its matrix.
+    if header.settings.sweep.is_none() {
+        settings.sweep = None;
+    }
+    let starts =
+        |it: &NightSettings| (it.axes().map(|axis| axis.1.to_vec()), it.known_issues.clone());
+    let other = starts(&settings) != starts(&header.settings)
+        || (args.has_chosen && settings != header.settings);
+    let other = other || args.shard != header.shard || args.fixed != header.fixed;
+    if other || args.seed.is_some_and(|it| it != header.seed) {
+        return Err(CampaignError::OtherCampaign(format!(
+            "the nightly run that started at {} in {folder} was interrupted and had different settings: \
+             resume it with its original flags, or pass --fresh to start a new one",
+            header.began
+        )));
+    }
+    Ok(())
+}
+
+/// Says why the runs so far do not stand for tonight's builds, if they do not.
+fn change_of_build(
+    journal: &NightJournal,
+    tonight: impl FnOnce() -> Result<Builds, CampaignError>,
+) -> Result<Option<String>, CampaignError> {
+    let (recorded, mut tonight) = (journal.builds(), tonight()?);
+    let has_own_programs = tonight.listed().iter().any(|it| it.program != Program::Tester)
+        || journal.header.settings.targets.iter().any(|it| !it.starts_with("embedded"));
+    if has_own_programs && journal.rows.iter().any(|it| it.kind.is_run() && it.builds.is_empty()) {
+        return Ok(Some("an earlier release did not record which builds it tested".into()));
+    }
+    for wrapped in recorded.listed().iter().filter(|it| it.program == Program::Wrapped) {
+        tonight.add(&Builds::of(&Build::of_wrapped(wrapped.of.as_ref())));
+    }
+    let changed = recorded.change_in(&tonight).map(|it| format!("a build has changed: {it}"));
+    Ok(changed.or_else(|| {
+        Some(format!("it cannot be told whether {} is the same", recorded.absent_from(&tonight)?))
+    }))
+}
+
+fn resumed(results: Results) -> Results {
+    let NightJournal { header, rows, interrupted, .. } = &results.journal;
+    terminal::result(format_args!(
+        "seed {}, nightly run {}: resuming after an interruption, {} done",
+        header.seed,
+        shown(&results.folder),
+        counted(rows.len(), "step")
+    ));
+    for label in interrupted {
+        terminal::note(format_args!("{label} was interrupted and will run again"));
+    }
+    results
+}
+
+/// Returns the sentence about an interrupted nightly run that is not resumed.
+fn abandoned(results: &Results, why: &str) -> String {
+    let failed = results.journal.rows.iter().filter(|it| it.outcome == RunOutcome::Invalid);
+    let failures = match failed.count() {
+        0 => String::new(),
+        count => format!(". Its summary has {}", counted(count, "failed run")),
+    };
+    format!(
+        "the interrupted nightly run {} is not resumed, because {why}{failures}",
+        shown(&results.folder)
+    )
+}
