@@ -26,6 +26,7 @@ mod markdown_text;
 mod merged_shards;
 pub mod next;
 pub mod nightly;
+mod own_history;
 pub mod parts;
 mod plural;
 pub mod replay;

@@ -20,7 +20,7 @@ use checker::Validity;
 use children::{ChildEnd, Children};
 use findings::{Failure, Finding, Gap};
 use held::HeldCluster;
-use judge::{Assessment, JudgeError, Judging};
+use judge::Assessment;
 use plan::Plan;
 use run::{
     RunError,
@@ -70,15 +70,6 @@ pub(crate) struct RunResult {
 /// Returns the time after which the run of a plan is asked to end.
 pub(crate) fn time_max(plan: &Plan) -> Duration {
     Duration::from_millis(plan.config.time_ms) + OVERHEAD_MAX
-}
-
-/// Checks a history that this process has recorded, without the servers' logs. A malformed one gives
-/// an internal error, and the failures that still stand.
-pub(crate) fn assess_own(run: &RunDirectory) -> Result<Assessment, JudgeError> {
-    match judge::assess_file(&run.history(), &Judging::default()) {
-        Err(JudgeError::MalformedHistory(_)) => judge::assess_recorded(run, &Judging::default()),
-        judged => judged,
-    }
 }
 
 impl Attempts {
@@ -155,7 +146,7 @@ impl Attempts {
     fn simulate(&self, plan: &Plan, run: RunDirectory) -> Result<Attempt, CampaignError> {
         match simulate::record(plan, &run, &self.interrupt) {
             Ok(troubles) => {
-                let judged = Ok(assess_own(&run)?);
+                let judged = Ok(crate::own_history::assess(&run)?);
                 Ok(Attempt { run, judged, troubles })
             }
             // The cluster or the disk failed, which the next attempt may be spared.

@@ -73,7 +73,8 @@ impl Doubt {
         let majority = judged.details.checks.iter().find(|it| it.check == judge::majority::NAME);
         if let Some(count @ 1..) = majority.and_then(|it| it.covered.get("undecided").copied()) {
             let requests = crate::plural::counted(count, "request");
-            let sentence = format!("{requests} succeeded while the voters or the faults were uncertain");
+            let sentence =
+                format!("{requests} succeeded while the voters or the faults were uncertain");
             warnings.push(Warning::new(judge::majority::NAME, &sentence));
         }
         let lacks = judged.details.lacks.iter();

@@ -23,7 +23,7 @@ use targets::heal;
 /// After a second signal, only a history that takes about a second is checked.
 const HURRIED_BYTES_MAX: u64 = 16 << 20;
 /// The depth of a job's clusters below `runs`, and of the self-test's runs below its folder.
-const DEPTH_MAX: u32 = 5;
+const DEPTH_MAX: u32 = 8;
 
 /// Judges the runs of a nightly run that were cut short.
 pub struct Salvage<'a> {

@@ -89,9 +89,12 @@ pub fn time_spent(summary: &Summary) -> String {
         }
     }
     let share = 100.0 * new / all.max(1.0);
+    let is_unmeasured =
+        |it: &NightRow| it.kind.is_new_test() && it.measured.is_none() && !it.never_started;
+    let at_least = if summary.rows.iter().any(is_unmeasured) { "at least " } else { "" };
     let jobs = if summary.has_overlaps() { " Times are summed over all jobs." } else { "" };
     format!(
-        "New plans took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {worked:.0} s.{jobs}"
+        "New plans took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {at_least}{worked:.0} s.{jobs}"
     )
 }
 
@@ -248,6 +251,8 @@ fn gaps(summary: &Summary, text: &mut String) {
         }
     }
     list(format!("{} cannot be run", counted(impossible.len(), "combination")), impossible, "; ");
+    // The runs that an interruption cut short may have reached them.
+    let never_reached = if summary.over.is_some() { &never_reached[..] } else { &[] };
     let missed = never_reached.iter().map(|it| it.description().to_owned()).collect();
     list(format!("{} never reached", counted(never_reached.len(), "situation")), missed, "; ");
     list("Interrupted".into(), labels(interrupted), ", ");

@@ -35,11 +35,13 @@ pub fn begin(
         let mut results = Results::new(folder, journal, args.exit_codes);
         results.past = nights.past(&results.folder);
         let cut_short = results.journal.interrupted.clone();
-        leftovers::record_failures(&mut results)?;
-        leftovers::remove_data(&results.folder, cut_short.iter())?;
-        let why_not = if args.fresh {
-            Some("--fresh was passed".into())
+        let recorded = leftovers::record_failures(&mut results);
+        terminal::complain(leftovers::remove_data(&results.folder, cut_short.iter()));
+        let why_not = if args.fresh || results.journal.header.merged {
+            terminal::complain(recorded);
+            Some(if args.fresh { "--fresh was passed" } else { "it is a merge of shards" }.into())
         } else {
+            recorded?;
             change_of_build(&results.journal, tonight)?
         };
         let Some(why_not) = why_not else { return Ok(resumed(results)) };
@@ -51,7 +53,8 @@ pub fn begin(
     note.iter().for_each(terminal::note);
     terminal::result(format_args!("seed {seed}{part}, nightly run {}", shown(&folder)));
     let (past, notes) = (nights.past(&folder), Vec::from_iter(note));
-    Ok(Results { past, notes, ..Results::new(folder, journal, args.exit_codes) })
+    let results = Results { past, notes, ..Results::new(folder, journal, args.exit_codes) };
+    results.write().map(|_| results)
 }
 
 /// The user decides what is run, not a folder, which may be somebody else's.

@@ -132,7 +132,10 @@ impl Steps<'_> {
         let said = output_text(&result.output);
         let (test, ended) = match (due.test(), &result.ended) {
             (Some(test), Some(ended)) => (test, ended),
-            (Some(_), None) => return self.cut_short(first, run, on_failure),
+            (Some(test), None) => {
+                let builds = [first.builds.clone(), self.seen_builds(test, first, None)].concat();
+                return self.cut_short(&NightRow { builds, ..first.clone() }, run, on_failure);
+            }
             (None, ended) => {
                 return Ok(ended.map(|it| self.of_self_test(first, &it, &folder, &said)));
             }

@@ -294,7 +294,7 @@ async fn judged(run: &RunDirectory) -> Result<(Assessment, f64), CampaignError> 
     let run = run.clone();
     let judge = move || {
         let began = Instant::now();
-        let judgement = crate::attempts::assess_own(&run)?;
+        let judgement = crate::own_history::assess(&run)?;
         Ok((judgement, began.elapsed().as_secs_f64()))
     };
     tokio::task::spawn_blocking(judge).await?
