@@ -11,7 +11,7 @@ pub(super) enum Class {
     Defaults(&'static str),
     /// A distinct bug that has been seen only with this setting or option.
     Special(&'static str),
-    /// Not a distinct bug, for this reason.
+    /// Not a distinct bug that a user could meet with sensible settings, for this reason.
     NotCounted(&'static str),
 }
 
@@ -37,6 +37,7 @@ const PIPELINED: Class = Special("a pipelined transaction");
 const PIPELINED_LOCK: Class = Special("`LockKeys` in a pipelined transaction");
 const FLASHBACK: Class = Defaults("a flashback over a leftover lock");
 const MISUSE: Class = NotCounted("Misuse");
+const USELESS: Class = NotCounted("Needs a setting that is useless on that store");
 
 const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("prewrite-after-rollback", Search, ASYNC),
@@ -94,17 +95,13 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("key-ttl-panic", Reading, Defaults("one raw request")),
     ("raw-cf-panic", Reading, Defaults("a raw write that names a column family")),
     ("api-switch-hides-keys", Reading, MISUSE),
-    ("api-switch-skips-keys", Search, Special("a mistaken switch to API V2")),
+    ("api-switch-skips-keys", Search, MISUSE),
     ("ingest-tears-batch", Search, Defaults("an import concurrent with a batch")),
-    ("pd-stale-default-rule", Reading, Special("a change while placement rules are off")),
+    ("pd-stale-default-rule", Reading, NotCounted("Upstream may consider it intended")),
     ("pd-drops-unmatched-rule", Reading, Defaults("a rule whose label no store has any more")),
     ("online-duration-truncated", Experiment, Defaults("an online change of a short duration")),
-    ("ttl-interval-panic", Experiment, Defaults("one online change")),
-    (
-        "titan-section-defaults",
-        Experiment,
-        Special("a Titan setting outside the default column family"),
-    ),
+    ("ttl-interval-panic", Experiment, USELESS),
+    ("titan-section-defaults", Experiment, USELESS),
     (
         "profiling-sample-panic",
         Experiment,

@@ -42,23 +42,28 @@ fn with_block(page: &str, start: &str, block: &str) -> String {
     format!("{before}{start}{block}\n\n{after}")
 }
 
-fn with_headline(page: &str) -> String {
-    let counted = || REGISTRY.iter().filter(|bug| is_counted(bug));
-    let of = |name: &'static str| counted().filter(move |bug| bug.affected.component == name);
+fn counted_in(component: &str) -> impl Iterator<Item = &'static KnownBug<'static>> {
+    REGISTRY.iter().filter(move |bug| is_counted(bug) && bug.affected.component == component)
+}
+
+/// Replaces the paragraph with the count of TiKV's bugs, and ends it with `rest`.
+fn with_headline(page: &str, rest: &str) -> String {
+    let tikv = counted_in("tikv").count();
+    let count = format!("{tikv} bugs in TiKV** that a user could meet with sensible settings.");
+    with_block(page, "lists **", &format!("{count}{rest}"))
+}
+
+/// The counts that only the track record gives.
+fn further_counts() -> String {
     let [tikv, pd, go, rust] =
-        ["tikv", "pd", "client-go", "tikv-client 0.4.0"].map(|name| of(name).count());
-    assert_eq!(tikv + pd + go + rust, counted().count(), "a component is not counted");
-    let is_new = |bug: &&KnownBug<'_>| bug.upstream.is_none();
-    let usual = || of("tikv").filter(|bug| matches!(claim_of(bug.name).0, Class::Defaults(_)));
-    let headline = format!(
-        "{tikv} distinct bugs in TiKV**. Of these, {} have no upstream report that we could \
-         find,\n{} need no special setting, and {} are in both groups. It also lists {pd} in PD, \
-         {go} in client-go and {rust} in the Rust client.",
-        of("tikv").filter(is_new).count(),
-        usual().count(),
-        usual().filter(is_new).count(),
-    );
-    with_block(page, "lists **", &headline)
+        ["tikv", "pd", "client-go", "tikv-client 0.4.0"].map(|name| counted_in(name).count());
+    let counted = REGISTRY.iter().filter(|bug| is_counted(bug)).count();
+    assert_eq!(tikv + pd + go + rust, counted, "a component is not counted");
+    let new = counted_in("tikv").filter(|bug| bug.upstream.is_none()).count();
+    format!(
+        " Of these, {new} have no upstream report that we could find.\nIt also lists {pd} in PD, \
+         {go} in client-go and {rust} in the Rust client."
+    )
 }
 
 fn row(bug: &KnownBug<'_>) -> String {
@@ -102,7 +107,7 @@ fn table_of(bug: &KnownBug<'_>) -> (&'static str, &'static str) {
 
 #[test]
 fn the_track_record_lists_the_registry() {
-    let mut page = with_headline(&read("track-record.md"));
+    let mut page = with_headline(&read("track-record.md"), &further_counts());
     let mut bugs: Vec<&KnownBug<'_>> = REGISTRY.iter().collect();
     bugs.sort_by_key(|bug| (bug.affected.component.starts_with("tikv-client"), bug.severity));
     for table @ (heading, column) in TABLES {
@@ -119,7 +124,7 @@ fn the_track_record_lists_the_registry() {
 
 #[test]
 fn the_readme_counts_the_registry() {
-    assert_page("../README.md", &with_headline(&read("../README.md")));
+    assert_page("../README.md", &with_headline(&read("../README.md"), ""));
 }
 
 #[test]
