@@ -133,6 +133,7 @@ fn moving_versions_are_updated_if_the_mirror_responds() {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "the age of a file")]
 fn an_old_nightly_build_is_replaced_and_survives_a_failed_download() {
     let tiup = WithTiup::new();
     let draw = "plan draw --target binaries --version nightly";

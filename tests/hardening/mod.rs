@@ -7,6 +7,7 @@
 
 mod clock;
 mod crashes;
+mod cut_nights;
 mod disk;
 mod ended;
 mod many;

@@ -63,12 +63,12 @@ impl Series {
     pub fn plan_more(&mut self, shard: Shard) -> Result<Option<String>, CampaignError> {
         let Some(planner) = &self.planner else { return Ok(None) };
         let place = (self.next_place..u64::MAX).find(|it| shard.has_place(*it)).unwrap_or_default();
-        let planned = planner.group(place)?;
-        let rounds: VecDeque<Test> = planned.iter().flatten().cloned().collect();
+        let group = planner.group(place)?;
+        let rounds: VecDeque<Test> = group.iter().flatten().cloned().collect();
         self.next_place = place + 1;
         if rounds.is_empty() {
             self.planner = None;
-            return Ok(planned.into_iter().find_map(Result::err));
+            return Ok(group.into_iter().find_map(Result::err));
         }
         self.waiting.push_back(Group { place, rounds });
         Ok(None)

@@ -86,8 +86,9 @@ pub(crate) mod tests {
             of("a", "1").change_in(&of("a", "2")).as_deref(),
             Some("TiKV of a was 8.5.7, SHA-256 1 in one, and 8.5.7, SHA-256 2 in the other")
         );
-        let dissent =
-            |all: &[Builds]| Vec::from_iter(Builds::dissenters(all).iter().map(Option::is_some));
+        let dissent = |all: &[Builds]| {
+            Builds::dissenters(all).iter().map(Option::is_some).collect::<Vec<_>>()
+        };
         assert_eq!(dissent(&[of("a", "1"), of("a", "1"), of("a", "2")]), [false, false, true]);
         assert_eq!(dissent(&[of("a", "1"), of("a", "2")]), [true, false]);
         assert_eq!(dissent(&[Builds::default(), of("a", "1")]), [true, false]);

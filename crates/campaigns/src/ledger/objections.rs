@@ -31,7 +31,8 @@ pub enum Objection {
 pub struct Undecided {
     pub part: Part,
     pub target: String,
-    pub undecided: u64,
+    /// The number of undecided steps, and that of all.
+    pub steps: u64,
     pub all: u64,
     /// The reason of the last undecided step.
     pub why: String,
@@ -99,8 +100,7 @@ fn standard_test(records: &[Record], target: &str) -> Option<Undecided> {
     let last = tries.iter().max_by_key(|it| it.runs > 0)?;
     let all = count(tries.iter().copied());
     let why = last.skip().map_or_else(|| last.why_undecided(), ToString::to_string);
-    let it =
-        Undecided { part: Part::StandardTest, target: target.into(), undecided: all, all, why };
+    let it = Undecided { part: Part::StandardTest, target: target.into(), steps: all, all, why };
     tries.iter().all(|it| !it.outcome.is_verdict()).then_some(it)
 }
 
@@ -108,15 +108,9 @@ fn rounds(records: &[Record], target: &str) -> Option<Undecided> {
     let rounds = || records.iter().filter(|it| it.step.is_round() && it.step.target == target);
     let all = count(rounds());
     let most = |part, reason: fn(&Record) -> Option<String>| {
-        let undecided = count(rounds().filter(|it| reason(it).is_some()));
+        let steps = count(rounds().filter(|it| reason(it).is_some()));
         let why = rounds().filter(|it| it.runs > 0).filter_map(reason).next_back()?;
-        (undecided > all / 2).then(|| Undecided {
-            part,
-            target: target.into(),
-            undecided,
-            all,
-            why,
-        })
+        (steps > all / 2).then(|| Undecided { part, target: target.into(), steps, all, why })
     };
     most(Part::Rounds, |it| (!it.outcome.is_verdict()).then(|| it.why_undecided())).or_else(|| {
         most(Part::Audits, |it| {
@@ -137,9 +131,9 @@ impl Part {
 
 impl fmt::Display for Undecided {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { part, target, undecided, all, why } = self;
+        let Self { part, target, steps, all, why } = self;
         let on = if target.is_empty() { String::new() } else { format!(" on {target}") };
-        let most = format!("{undecided} of {}{on}", counted(all, "round"));
+        let most = format!("{steps} of {}{on}", counted(all, "round"));
         match part {
             Part::StandardTest if *all == 0 => write!(f, "the standard test{on} {why}"),
             Part::StandardTest => write!(f, "the standard test{on} came to no verdict ({why})"),

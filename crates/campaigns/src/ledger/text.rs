@@ -82,7 +82,9 @@ impl Tally {
         }
         let all: Vec<String> = self.objections.iter().map(ToString::to_string).collect();
         let sentence = terminal::escaped(format!("the result is unknown: {}", all.join("; ")));
-        wrapped(&sentence, Form::of_stdout().width).iter().for_each(|it| terminal::prepared(it));
+        for line in wrapped(&sentence, Form::of_stdout().width) {
+            terminal::prepared(&line);
+        }
         for it in ledger.records().iter().filter(|it| it.may_hide_failure()).take(LISTED_MAX) {
             let run = run_directory::shown_path(&it.run);
             terminal::result(format_args!("    {run}: {}", it.reason));

@@ -140,7 +140,7 @@ fn ten_errors_in_a_row_end_the_runs_of_their_target_only() {
         let error =
             |it| row(&format!("{it}.binaries-1"), StepReason::Matrix, RunOutcome::Crash, None);
         let Forecast { turns, skipped, .. } =
-            nightly.run(1, &Vec::from_iter((0..errors).map(error)));
+            nightly.run(1, &(0..errors).map(error).collect::<Vec<_>>());
         let has = |target| turns.iter().any(|it| it.test.step.target == target);
         assert_eq!([has("binaries-1"), has("binaries-2")], [goes_on, true], "{errors}");
         assert_eq!(skipped.iter().any(|it| it.reason == Skip::GaveUp), !goes_on, "{errors}");

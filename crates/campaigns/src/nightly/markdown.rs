@@ -242,10 +242,10 @@ fn gaps(summary: &Summary, text: &mut String) {
         let (runs, names) = (counted(own.len(), "run"), own.iter().map(|it| inline(it)).collect());
         match reason {
             Skip::Impossible(why) => {
-                impossible.extend(own.iter().map(|it| inline(&format!("{it}: {why}"))))
+                impossible.extend(own.iter().map(|it| inline(&format!("{it}: {why}"))));
             }
             Skip::Unusable(why) => {
-                list(format!("{runs} could not be repeated ({})", inline(why)), names, ", ")
+                list(format!("{runs} could not be repeated ({})", inline(why)), names, ", ");
             }
             _ => list(format!("{runs} {reason}"), names, ", "),
         }

@@ -279,7 +279,7 @@ fn set_jobs(agenda: &mut Agenda, matrix: &Matrix, args: &NightlyOptions) -> Opti
             terminal::note(format_args!("warning: using 1 job, not {}: {reason}", args.jobs));
         }
         None if matrix.cells_and_rounds().count() > args.jobs => {
-            spare_jobs::note(args.jobs, is_tikv)
+            spare_jobs::note(args.jobs, is_tikv);
         }
         _ => {}
     }

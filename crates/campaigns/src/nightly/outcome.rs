@@ -323,7 +323,7 @@ impl NightRow {
         for doubt in record.doubts {
             match doubt {
                 Doubt::NoVerdict(gap) => {
-                    self.gap = Some(gap).filter(|_| self.outcome == RunOutcome::Unknown)
+                    self.gap = Some(gap).filter(|_| self.outcome == RunOutcome::Unknown);
                 }
                 Doubt::UndecidedAudit(why) => self.undecided_audit = Some(why),
                 Doubt::Warning(it) => self.warnings.push(it),

@@ -23,7 +23,7 @@ pub struct SelfTest {
 impl SelfTest {
     /// Returns the try that is due after these rows.
     pub fn next(header: &NightHeader, rows: &[NightRow]) -> Option<Self> {
-        let tries: Vec<_> = rows.iter().filter(is_try).collect();
+        let tries: Vec<_> = rows.iter().filter(|it| is_try(it)).collect();
         let number = tries.len() as u64 + 1;
         // Only an escape is tried again: a false positive or an error is not a matter of luck.
         let is_due = tries.last().is_none_or(|row| row.outcome == RunOutcome::Unknown);
@@ -45,13 +45,13 @@ impl SelfTest {
     }
 }
 
-fn is_try(row: &&NightRow) -> bool {
+fn is_try(row: &NightRow) -> bool {
     row.step.role == Role::SelfTest
 }
 
 /// Returns the try that counts.
 pub fn last(rows: &[NightRow]) -> Option<&NightRow> {
-    rows.iter().rfind(is_try)
+    rows.iter().rfind(|it| is_try(it))
 }
 
 /// Returns true if the tester showed tonight that it catches defects.
@@ -61,7 +61,7 @@ pub fn trusted(rows: &[NightRow]) -> bool {
 
 /// Returns true for a try that a later one has made up for.
 pub fn was_retried(row: &NightRow, rows: &[NightRow]) -> bool {
-    is_try(&row) && row.outcome != RunOutcome::Valid && trusted(rows)
+    is_try(row) && row.outcome != RunOutcome::Valid && trusted(rows)
 }
 
 /// Returns the sentence about a tester that is not trusted; `None` if it is trusted.
@@ -75,7 +75,7 @@ pub fn distrust(rows: &[NightRow]) -> Option<&'static str> {
 
 /// Returns a row with its outcome lowered from valid to unknown if the tester is not trusted.
 pub fn believed(mut row: NightRow, is_trusted: bool) -> NightRow {
-    if !is_trusted && !is_try(&&row) && row.outcome == RunOutcome::Valid {
+    if !is_trusted && !is_try(&row) && row.outcome == RunOutcome::Valid {
         row.outcome = RunOutcome::Unknown;
         row.reasons.push(
             "no violation was found, but the self-test did not pass, so the result cannot be trusted".into(),

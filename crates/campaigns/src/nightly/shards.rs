@@ -91,12 +91,11 @@ impl Shards {
         shards.exclude(left_from_earlier_nights);
         shards.reject_other_nights()?;
         shards.exclude(|all| {
-            let builds: Vec<Builds> = all.iter().map(|it| it.journal.builds()).collect();
             // A shard that was killed before its first step ended has nothing to disagree with.
             let has_rows = |at: &usize| !all[*at].journal.rows_so_far().is_empty();
             let places: Vec<usize> = (0..all.len()).filter(has_rows).collect();
-            let changes =
-                Builds::dissenters(&Vec::from_iter(places.iter().map(|at| builds[*at].clone())));
+            let builds: Vec<Builds> = places.iter().map(|at| all[*at].journal.builds()).collect();
+            let changes = Builds::dissenters(&builds);
             let change = |at| changes[places.iter().position(|it| *it == at)?].as_ref();
             (0..all.len())
                 .map(|at| Some(format!("had other builds than the rest ({})", change(at)?)))

@@ -48,10 +48,10 @@ pub fn begin(
         note = Some(abandoned(&results, &why_not));
     }
     let (folder, journal) = nights.begin(args.header(seed))?;
-    let part =
+    let shard =
         if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
     note.iter().for_each(terminal::note);
-    terminal::result(format_args!("seed {seed}{part}, nightly run {}", shown(&folder)));
+    terminal::result(format_args!("seed {seed}{shard}, nightly run {}", shown(&folder)));
     let (past, notes) = (nights.past(&folder), Vec::from_iter(note));
     let results = Results { past, notes, ..Results::new(folder, journal, args.exit_codes) };
     results.write().map(|_| results)

@@ -130,7 +130,9 @@ pub fn with_first_groups(
     };
     let mut matrix =
         Matrix::of_probes(probes.into_iter().map(|(_, it)| it.and_then(unless_random)));
-    refused.into_iter().for_each(|it| matrix.add_impossible(it));
+    for rounds in refused {
+        matrix.add_impossible(rounds);
+    }
     matrix.rounds = all_rounds;
     Ok(matrix)
 }

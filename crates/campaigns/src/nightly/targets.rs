@@ -50,8 +50,8 @@ impl Targets {
             let config = plan("").or_else(|| plan("--workload bank"))?.config.target;
             Some(Target { name: settings.target_name(number), number, text: text.clone(), config })
         };
-        let real = settings.targets.iter().enumerate().filter(|it| !it.1.starts_with("embedded"));
-        Self { all: real.filter_map(target).collect(), clients: settings.clients.clone() }
+        let own = settings.targets.iter().enumerate().filter(|it| !it.1.starts_with("embedded"));
+        Self { all: own.filter_map(target).collect(), clients: settings.clients.clone() }
     }
 
     /// Returns the builds with which a test would begin now.
@@ -127,7 +127,8 @@ mod tests {
 
     /// Each word is a target with this program. The plan failed with `failed`.
     fn retried_on(tonight: &str, failed: &str, then: Option<&str>) -> Option<String> {
-        let texts = |all: &str| Vec::from_iter(all.split(' ').map(|it| format!("binaries {it}")));
+        let texts =
+            |all: &str| all.split(' ').map(|it| format!("binaries {it}")).collect::<Vec<_>>();
         let settings = NightSettings { targets: texts(tonight), ..NightSettings::default() };
         let read = |words: &[String]| Plan::draw(config(&words[5])).map_err(|it| it.to_string());
         let earlier = then.map(texts).unwrap_or_default();

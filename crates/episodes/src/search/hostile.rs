@@ -39,7 +39,7 @@ struct Hostile {
     manner: Manner,
     /// The share of the episodes in which it behaves so.
     share: f64,
-    is_hostile: bool,
+    misbehaves: bool,
     random: ChaCha8Rng,
     episodes: u64,
     clock: u64,
@@ -139,7 +139,7 @@ impl Testbed for Hostile {
     fn send(&mut self, _: CallId) {}
     fn receive(&mut self, id: CallId, patience: Patience) -> Result<Option<Bytes>, Trouble> {
         let (at, chance) = (self.calls[id as usize].1, self.random.random_range(0..100));
-        let message = match self.is_hostile.then_some(self.manner) {
+        let message = match self.misbehaves.then_some(self.manner) {
             Some(Manner::Silent) => return Err(Trouble::Other("no response".into())),
             Some(Manner::Queueing) if at == 2 && patience != Patience::Full => return Ok(None),
             Some(Manner::Queueing) if at == 2 => self.locked(),
@@ -161,7 +161,7 @@ impl Testbed for Hostile {
     }
     fn records(&mut self, keys: &[Key]) -> Result<Vec<MvccInfo>, Trouble> {
         let mut info = MvccInfo::default();
-        if self.is_hostile && self.manner == Manner::Wrong && self.random.random() {
+        if self.misbehaves && self.manner == Manner::Wrong && self.random.random() {
             let start_ts = self.random.random_range(1..=self.clock.max(1));
             info.lock = Some(kv::MvccLock { start_ts, ..Default::default() });
         }
@@ -178,7 +178,7 @@ impl Testbed for Hostile {
     }
     fn reset(&mut self, _: &[Key], _: bool) -> Result<(), Trouble> {
         (self.clients, self.calls, self.served, self.news) = Default::default();
-        (self.episodes, self.is_hostile) = (self.episodes + 1, self.random.random_bool(self.share));
+        (self.episodes, self.misbehaves) = (self.episodes + 1, self.random.random_bool(self.share));
         Ok(())
     }
 }
@@ -207,7 +207,7 @@ fn search(manner: Manner, share: f64, seed: u64) -> (Totals, String) {
         abilities,
         manner,
         share,
-        is_hostile: true,
+        misbehaves: true,
         random,
         episodes,
         clock,

@@ -65,12 +65,12 @@ fn install(tiup: &Path, package: &str, version: &str) -> Result<PathBuf, UnderTe
         Ok(path) if programs::is_held(&path) => return Ok(path),
         Ok(path) if path.is_file() && !updates => return Ok(path),
         Ok(path) if path.is_file() => {
-            let updated = if version == "nightly" {
+            let result = if version == "nightly" {
                 update_nightly(tiup, package, &path)
             } else {
                 run(tiup, &["install", package]).map(drop)
             };
-            if let Err(error) = updated {
+            if let Err(error) = result {
                 terminal::note(format_args!("{error}; using {}", path.display()));
             }
         }
@@ -91,6 +91,7 @@ fn install(tiup: &Path, package: &str, version: &str) -> Result<PathBuf, UnderTe
 }
 
 /// Updates a nightly build. Successive ones have the same name, so only `--force` replaces one.
+#[expect(clippy::disallowed_methods, reason = "the age of a file")]
 fn update_nightly(tiup: &Path, package: &str, binary: &Path) -> Result<(), UnderTestError> {
     let folder = binary.parent().unwrap_or(binary);
     let component = folder.parent().unwrap_or(folder);
