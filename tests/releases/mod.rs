@@ -14,6 +14,7 @@ mod json_fields;
 mod nights;
 mod public_items;
 mod requests;
+mod rounds;
 mod runs;
 mod warnings;
 

@@ -41,7 +41,23 @@ fn the_failing_plan_of_an_old_night_is_scheduled_again() {
     }
 }
 
-/// An interrupted run of another tester is not resumed, but it counts as an earlier night.
+#[test]
+#[ignore = "long: runs real clusters"]
+fn an_old_interrupted_night_on_the_embedded_cluster_runs_what_is_left() {
+    for release in WITH_ROUNDS {
+        let fixture = Fixture::of(release, "nights");
+        let (journal, summary) = ("nights/latest/journal.jsonl", "nights/latest/summary.json");
+        let (old_journal, old) = (fixture.text(journal), fixture.json(summary));
+        fixture.run("nightly --config nightly.toml --seed 8", fixture.recorded_code("finished"));
+        assert!(fixture.text(journal).starts_with(&old_journal), "{release}");
+        let new = fixture.json(summary);
+        assert!(new["over"].is_string(), "{release}");
+        let kinds: Vec<_> = list(&new, "rows").iter().map(|it| &it["kind"]).collect();
+        assert_eq!(kinds, ["self-test", "earlier-failure", "matrix", "matrix"]);
+        assert_eq!(new["rows"][1]["run"], old["rows"][1]["run"], "it does not run again");
+    }
+}
+
 #[test]
 #[ignore = "long: runs real clusters"]
 fn the_next_nightly_run_knows_the_failures_and_trend_of_old_ones() {
@@ -51,7 +67,7 @@ fn the_next_nightly_run_knows_the_failures_and_trend_of_old_ones() {
         let [finished, interrupted] = of_both(&fixture, "summary.json").map(|it| fixture.json(it));
         assert!(finished["over"].is_string() && interrupted["over"].is_null(), "{release}");
 
-        fixture.run("nightly --config nightly.toml --seed 8", fixture.recorded_code("finished"));
+        fixture.run("nightly --config nightly.toml --fresh", fixture.recorded_code("finished"));
         for (old, file) in journals {
             assert_eq!(fixture.text(file), old, "{release}");
         }

@@ -8,8 +8,8 @@ Out, in the folder COMMIT next to this script:
 - files.tar.zst: a folder for each step below, with the files that the release wrote. NAME.out is
   the standard output of a command and NAME.code its exit code.
 
-HTML reports, zip archives and the stores' data of test runs are left out, and the identifiers
-of the machine are replaced, and the logs of real servers are cut short. Steps that need a command
+HTML reports, zip archives and the stores' data of test runs are left out, the identifiers of the
+machine are replaced, and the logs of real servers keep only some events. Steps that need a command
 which the release does not have are omitted. Needs bash, GNU tar and zstd.
 """
 
@@ -32,6 +32,8 @@ HOST = "127.35.0.1"
 
 BINARY = ROOT / "bin/jepsen-tikv"
 SERVERS = {"tikv-server": "TIKV_SERVER", "pd-server": "PD_SERVER"}
+# The lines of TiKV's log from which `check` counts events.
+LOGGED_EVENTS = re.compile("became leader|conf change succ|split region|new region|CommitMerge|apply snapshot")
 SMALL = "--stores 3 --concurrency 4 --keys 4 --value-bytes 16 --rate 20"
 SETTINGS = """\
 [simulate]
@@ -339,7 +341,7 @@ def nights(has: Callable[[str], bool]) -> None:
 
 
 def real_tikv(has: Callable[[str], bool]) -> None:
-    """Records a round and a run of administration."""
+    """Records a run of administration, and a default nightly run that keeps its round."""
     if not has("nightly --jobs="):
         return
     target = "--target binaries"
@@ -347,7 +349,28 @@ def real_tikv(has: Callable[[str], bool]) -> None:
         (ROOT / "bin" / name).symlink_to(os.environ[variable])
         target += f" --{name} {ROOT}/bin/{name}"
     run("admin", f"test --workload admin --time 20 --seed 1 {target}", "run", codes=(0, 1, 3))
-    run("round", f"fuzz --probe rounds --runs 1 --seed 1 {target}", "fuzz", codes=(0, 1, 2, 3))
+    (ROOT / "round").mkdir()
+    (ROOT / "round/nightly.toml").write_text('time-limit = "2m"\nkeep = "all"\n')
+    run("round", f"nightly --config nightly.toml --seed 2 {target}", "nightly")
+    trim_real_runs()
+
+
+def trim_real_runs() -> None:
+    """Removes what is large or names this machine's paths."""
+    for path in [*ROOT.glob("admin/**/*"), *ROOT.glob("round/**/*")]:
+        is_other_run = re.search(r"/nights/[^/]+/runs/(?!round-)", str(path))
+        if not path.is_file() or "data" in path.parts:
+            continue
+        if is_other_run and path.name not in ("plan.json", "verdict.json"):
+            path.unlink()
+        elif path.suffix == ".log":
+            lines = path.read_text().splitlines(True)
+            path.write_text("".join(it for it in lines if LOGGED_EVENTS.search(it)))
+        elif path.name == "cluster.json":
+            text = path.read_text()
+            for name, variable in SERVERS.items():
+                text = text.replace(os.path.realpath(os.environ[variable]), f"{ROOT}/bin/{name}")
+            path.write_text(text)
 
 
 def cluster(has):
@@ -388,9 +411,9 @@ def anonymise():
 
 
 def pack(out):
-    anonymise()
     for data in list(ROOT.rglob("20*/data")):
         shutil.rmtree(data)
+    anonymise()
     left_out = [f"--exclude={it}" for it in ["./bin", "./help", "*.html", "*.zip"]]
     archive = ["--create", "--file", out / "files.tar.zst", "--use-compress-program", "zstd -19", "--sparse"]
     subprocess.run(["tar", *archive, "--sort=name", "--owner=0", "--group=0", *left_out, "-C", ROOT, "."], check=True)
