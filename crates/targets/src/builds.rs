@@ -19,7 +19,7 @@ use std::{
     fmt::{self, Write as _},
     fs::File,
     io::{self, Read},
-    path::Path,
+    path::{Path, PathBuf},
     sync::{LazyLock, Mutex},
 };
 
@@ -117,9 +117,14 @@ impl Build {
 
     /// Returns the programs that wrapper scripts have started so far, as their files are now.
     pub fn all_wrapped() -> Vec<Self> {
-        let paths = programs::wrapped_paths();
-        let own = paths.iter().filter(|it| !is_of_system(it));
-        own.filter_map(|it| Self::of_wrapped(it)).collect()
+        let build = |(path, started): (PathBuf, Stamp)| {
+            let now = Self::of_wrapped(&path)?;
+            // A file that was replaced before it was first read is not the one that ran.
+            let was_read = lock(&READ).iter().any(|it| it.0 == started);
+            Some(if was_read { now } else { Self { sha256: String::new(), ..now } })
+        };
+        let all = programs::all_wrapped().into_iter();
+        all.filter(|(path, _)| !is_of_system(path)).filter_map(build).collect()
     }
 
     /// Returns the wrapped program at a path, if it can be read.

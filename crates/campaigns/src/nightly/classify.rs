@@ -32,8 +32,8 @@ pub fn self_test_outcome(
     };
     let bad = rows.iter().filter(|row| row.outcome.end() != CommandEnd::Judged(RunVerdict::Valid));
     let mut reasons: Vec<String> = bad.map(TaskRow::in_short).collect();
-    if reasons.is_empty() {
-        reasons.push(last_line(output).to_owned());
+    if reasons.is_empty() || ended.code.is_none() {
+        reasons.insert(0, last_line(output).to_owned());
     }
     (outcome, reasons)
 }
@@ -112,6 +112,8 @@ mod tests {
             self_test_outcome(&ended(Some(1)), ExitCodes::EXAMPLE, &accused, "").0,
             RunOutcome::Crash
         );
+        let killed = self_test_outcome(&ended(None), ExitCodes::EXAMPLE, &escaped, "a signal");
+        assert_eq!((killed.0, &*killed.1[0]), (RunOutcome::Crash, "a signal"));
         let passed =
             self_test_outcome(&ended(Some(0)), ExitCodes::EXAMPLE, &escaped[..1], "1 caught");
         assert_eq!(passed, (RunOutcome::Valid, vec![]));

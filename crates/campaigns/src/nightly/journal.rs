@@ -200,6 +200,11 @@ impl NightJournal {
         Builds::of(self.rows_so_far().iter().flat_map(|it| &it.builds))
     }
 
+    /// Returns true if it has runs of a release that recorded no builds.
+    pub fn has_unidentified_runs(&self) -> bool {
+        self.rows.iter().any(|it| it.kind.is_run() && it.builds.is_empty())
+    }
+
     /// Records the row of a step that ended.
     pub fn ended(&mut self, row: NightRow) -> Result<(), CampaignError> {
         self.note(Line::Ended(Box::new(row)))

@@ -15,6 +15,8 @@ pub fn complete(row: &mut NightRow, settings: &NightSettings) {
         return;
     }
     row.step = step(&row.label, row.kind, settings);
+    let lack = row.lacks.iter().find(|it| it.name == "the audit");
+    row.undecided_audit = lack.map(|it| it.sentence.clone());
     row.never_started =
         row.outcome == RunOutcome::Crash && row.measured.is_none() && row.exit_code.is_some();
 }

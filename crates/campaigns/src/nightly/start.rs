@@ -91,7 +91,7 @@ fn change_of_build(
     let (recorded, mut tonight) = (journal.builds(), tonight()?);
     let has_own_programs = tonight.listed().iter().any(|it| it.program != Program::Tester)
         || journal.header.settings.targets.iter().any(|it| !it.starts_with("embedded"));
-    if has_own_programs && journal.rows.iter().any(|it| it.kind.is_run() && it.builds.is_empty()) {
+    if has_own_programs && journal.has_unidentified_runs() {
         return Ok(Some("an earlier release did not record which builds it tested".into()));
     }
     for wrapped in recorded.listed().iter().filter(|it| it.program == Program::Wrapped) {
@@ -103,7 +103,10 @@ fn change_of_build(
     }))
 }
 
-fn resumed(results: Results) -> Results {
+fn resumed(mut results: Results) -> Results {
+    if results.journal.has_unidentified_runs() {
+        results.notes.push("an earlier release of jepsen-tikv ran some of these runs".into());
+    }
     let NightJournal { header, rows, interrupted, .. } = &results.journal;
     terminal::result(format_args!(
         "seed {}, nightly run {}: resuming after an interruption, {} done",

@@ -90,9 +90,9 @@ pub(crate) fn canonical(program: &Path) -> Option<PathBuf> {
     Some(lock(&PROGRAMS).held.get(program)?.canonical().to_owned())
 }
 
-/// Returns the programs that wrapper scripts have started so far.
-pub(crate) fn wrapped_paths() -> Vec<PathBuf> {
-    lock(&PROGRAMS).wrapped.as_ref().map(wrapped::paths).unwrap_or_default()
+/// Returns the programs that wrapper scripts have started so far, each as it first ran.
+pub(crate) fn all_wrapped() -> Vec<(PathBuf, Stamp)> {
+    lock(&PROGRAMS).wrapped.as_ref().map(wrapped::read).unwrap_or_default()
 }
 
 /// Resolves every word of a command that names a held file.

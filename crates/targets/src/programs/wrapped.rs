@@ -37,11 +37,7 @@ pub fn changes(list: &Descriptor) -> Vec<String> {
     changed.map(warning).collect()
 }
 
-pub fn paths(list: &Descriptor) -> Vec<PathBuf> {
-    read(list).into_iter().map(|(path, _)| path).collect()
-}
-
-fn read(list: &Descriptor) -> Vec<(PathBuf, Stamp)> {
+pub fn read(list: &Descriptor) -> Vec<(PathBuf, Stamp)> {
     let text = fs::read_to_string(&list.path).unwrap_or_default();
     text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
 }
