@@ -30,7 +30,7 @@ pub(crate) trait Campaign: Send {
     /// What the campaign needs to interpret a result.
     type Label: Send;
 
-    /// Returns a job's next task, or `None` to end that job.
+    /// Returns a job's next task, or `None` to end that job once all its tasks are reviewed.
     fn next(
         &mut self,
         job: usize,
@@ -150,7 +150,12 @@ impl<'a> Executor<'a> {
             std::thread::scope(|scope| {
                 let mut finishing = None;
                 while !self.attempts.are_interrupted() && !has_failed.load(Relaxed) {
-                    let Some(task) = next(job)? else { break };
+                    let Some(task) = next(job)? else {
+                        // The result of the last task may call for another.
+                        let Some(last) = finishing.take() else { break };
+                        joined(last)?;
+                        continue;
+                    };
                     task.work.plan().into_iter().for_each(run::interrupt::protect_cluster_of);
                     let result = self.execute(&task, &mut held)?;
                     finishing.take().map_or(Ok(()), joined)?;

@@ -49,7 +49,7 @@ pub enum Program {
     Upgrade,
     /// A file of `--client-command`.
     Client,
-    /// A program that a wrapper script has started.
+    /// A program that a wrapper script names or has started.
     Wrapped,
     #[default]
     Tester,
@@ -103,6 +103,7 @@ impl Build {
             target.clone_into(&mut it.of);
         }
         all.extend(client(config));
+        all.extend(named_by_wrappers(config));
         all.push(Self::of_tester());
         all.sort();
         all.dedup();
@@ -128,7 +129,7 @@ impl Build {
     }
 
     /// Returns the wrapped program at a path, if it can be read.
-    pub fn of_wrapped(path: &Path) -> Option<Self> {
+    fn of_wrapped(path: &Path) -> Option<Self> {
         let build = read(path, || plain_file::open(path), Default::default)?;
         Some(Self { of: path.display().to_string(), program: Program::Wrapped, ..build })
     }
@@ -170,6 +171,22 @@ fn server(program: Program, word: &Path) -> Build {
         (field("Release Version:"), field("Git Commit Hash:"))
     });
     Build { program, ..build }
+}
+
+/// Returns the programs that the scripts among a configuration's programs name.
+fn named_by_wrappers(config: &Config) -> Vec<Build> {
+    let mut words: Vec<PathBuf> =
+        config.workload.client_words().into_iter().map(Into::into).collect();
+    if let TargetConfig::Binaries(it) = &config.target {
+        words.extend([&it.tikv_server, &it.pd_server].into_iter().chain(&it.upgrade_to).cloned());
+    }
+    let named =
+        words.iter().filter_map(|it| Some(programs::named::programs(it, &programs::content(it)?)));
+    let own =
+        named.flatten().filter(|(_, path)| path.canonicalize().is_ok_and(|it| !is_of_system(&it)));
+    own.filter_map(|(_, path)| Build::of_wrapped(&path))
+        .filter(|it| it.sha256 != TESTER.sha256)
+        .collect()
 }
 
 /// An interpreter counts only if the command has no other program.

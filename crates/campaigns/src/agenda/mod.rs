@@ -156,6 +156,7 @@ impl Agenda {
             None => self.rounds.next(job, &usage)?,
             test => test,
         };
+        let test = if test.is_some() { test } else { self.rounds.overtime(job, &usage)? };
         self.running.extend(test.as_ref().map(|Test { step, cell }| {
             let until_ms = now_ms + cell.time_ms + usage.overhead_ms(Share::of(step));
             Running {

@@ -8,7 +8,10 @@ use super::{
     Test,
     usage::{Share, Usage},
 };
-use crate::CampaignError;
+use crate::{
+    CampaignError,
+    ledger::{RunOutcome, Step},
+};
 use histories::Shard;
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -18,6 +21,8 @@ use std::{
 
 /// A round is not cut shorter than this.
 pub const ROUND_MS_MIN: u64 = 20_000;
+/// The most rounds that begin after the time limit.
+const OVERTIME_MAX: u32 = 2;
 
 /// The rounds of one target.
 #[derive(Debug, Clone)]
@@ -52,6 +57,8 @@ pub(super) struct Rounds {
     of_job: BTreeMap<usize, usize>,
     /// The rest of each job's group.
     taken: BTreeMap<usize, VecDeque<Test>>,
+    /// The number of rounds that began after the limit.
+    overtime: u32,
 }
 
 impl Series {
@@ -94,7 +101,7 @@ impl Series {
 
 impl Rounds {
     pub fn new(all: Vec<Series>, shard: Shard) -> Self {
-        Self { all, shard, of_job: BTreeMap::new(), taken: BTreeMap::new() }
+        Self { all, shard, of_job: BTreeMap::new(), taken: BTreeMap::new(), overtime: 0 }
     }
 
     pub fn planned(&self) -> impl Iterator<Item = &Test> {
@@ -127,13 +134,45 @@ impl Rounds {
         // The last target also gets what the others have left over.
         let others_wait = open.iter().any(|it| *it != at && owed_ms(*it).is_some());
         let room_ms = owed_ms(at).filter(|_| others_wait).unwrap_or(u64::MAX).min(usage.left_ms);
+        let Some(mut test) = self.take(job, at, usage)? else { return Ok(None) };
+        test.cell.shorten(room_ms - usage.overhead_ms(Share::Rounds));
+        Ok(Some(test))
+    }
+
+    /// Returns a whole round beyond the limit, for a target on which most rounds were only unlucky.
+    /// A short search has one or two, and would otherwise not pass for a single busy minute.
+    pub fn overtime(
+        &mut self,
+        job: usize,
+        usage: &Usage<'_>,
+    ) -> Result<Option<Test>, CampaignError> {
+        let is_due = |at: &usize| {
+            let is_own = |it: &Step| it.is_round() && it.target == self.all[*at].target;
+            let ended = || usage.ended.iter().filter(|it| is_own(&it.step));
+            let all = ended().count() + usage.running.iter().filter(|it| is_own(&it.step)).count();
+            ended().filter(|it| it.is_tolerated).count() > all / 2
+        };
+        let has_failed = usage.ended.iter().any(|it| it.outcome >= RunOutcome::Invalid);
+        let due = self.open(usage).into_iter().find(is_due);
+        let Some(at) = due.filter(|_| !has_failed && self.overtime < OVERTIME_MAX) else {
+            return Ok(None);
+        };
+        self.overtime += 1;
+        self.take(job, at, usage)
+    }
+
+    /// Returns a job's next round of a series.
+    fn take(
+        &mut self,
+        job: usize,
+        at: usize,
+        usage: &Usage<'_>,
+    ) -> Result<Option<Test>, CampaignError> {
         let taken = self.taken.entry(job).or_default();
         if self.of_job.insert(job, at) != Some(at) || taken.is_empty() {
             *taken = self.all[at].take(self.shard, usage)?;
         }
-        let Some(mut test) = taken.pop_front() else { return Ok(None) };
-        test.cell.shorten(room_ms - usage.overhead_ms(Share::Rounds));
-        Ok(Some(test))
+        Ok(taken.pop_front())
     }
 
     /// Returns the indexes of the series whose targets still work.

@@ -18,13 +18,19 @@ impl Builds {
         all
     }
 
-    /// Says how a program that both have differs in the other, if any does.
-    pub fn change_in(&self, other: &Self) -> Option<String> {
-        let differs = |it: &(&String, _)| other.0.get(it.0).is_some_and(|new| new != it.1);
-        let (name, old) = self.0.iter().find(differs)?;
-        let [old, new] = [old, &other.0[name]]
-            .map(|it| it.iter().map(Build::identity).collect::<Vec<_>>().join(" and "));
-        Some(format!("{name} was {old} in one, and {new} in the other"))
+    /// Says how a program that both have differs in the later ones, if any does.
+    pub fn change_in(&self, later: &Self) -> Option<String> {
+        let [name, old, new] = self.difference(later)?;
+        Some(format!("{name} was first {old}, and then {new}"))
+    }
+
+    /// Returns the name of a program, and its builds here and in the other.
+    fn difference(&self, other: &Self) -> Option<[String; 3]> {
+        let differs = |it: &(&String, _)| other.0.get(it.0).is_some_and(|theirs| theirs != it.1);
+        let (name, own) = self.0.iter().find(differs)?;
+        let listed =
+            |it: &BTreeSet<Build>| it.iter().map(Build::identity).collect::<Vec<_>>().join(" and ");
+        Some([name.clone(), listed(own), listed(&other.0[name])])
     }
 
     /// Returns the name of a program that the other does not have.
@@ -54,7 +60,9 @@ impl Builds {
     pub fn dissenters(all: &[Self]) -> Vec<Option<String>> {
         let change = |one: &Self, other: &Self| {
             let unrecorded = "an earlier release of jepsen-tikv ran one, and not the other";
-            one.change_in(other).or((one.is_empty() != other.is_empty()).then(|| unrecorded.into()))
+            one.difference(other)
+                .map(|[name, own, theirs]| format!("{name} was {own}, instead of {theirs}"))
+                .or((one.is_empty() != other.is_empty()).then(|| unrecorded.into()))
         };
         let agreeing =
             |one: &&Self| all.iter().filter(|other| change(one, other).is_none()).count();
@@ -84,7 +92,7 @@ pub(crate) mod tests {
         assert_eq!(of("a", "1").change_in(&of("b", "2")), None);
         assert_eq!(
             of("a", "1").change_in(&of("a", "2")).as_deref(),
-            Some("TiKV of a was 8.5.7, SHA-256 1 in one, and 8.5.7, SHA-256 2 in the other")
+            Some("TiKV of a was first 8.5.7, SHA-256 1, and then 8.5.7, SHA-256 2")
         );
         let dissent = |all: &[Builds]| {
             Builds::dissenters(all).iter().map(Option::is_some).collect::<Vec<_>>()

@@ -170,6 +170,25 @@ fn a_standard_test_that_was_only_unlucky_gets_one_more_try() {
 }
 
 #[test]
+fn unlucky_rounds_are_made_up_for_after_the_limit_but_only_twice() {
+    let mut nightly = Nightly::new(2, 1);
+    let standard = NightRow {
+        seconds: 120.0,
+        ..row("standard-test.binaries", StepReason::Matrix, RunOutcome::Valid, Some(0))
+    };
+    let short = |number| NightRow {
+        gap: Some(Gap::TooShort),
+        ..row(&format!("round-{number}.binaries"), StepReason::Matrix, RunOutcome::Unknown, Some(2))
+    };
+    for (unlucky, more) in [(0, 0), (1, 1), (5, 2)] {
+        let rows: Vec<_> = (1..=unlucky).map(short).chain([standard.clone()]).collect();
+        let turns = nightly.run(1, &rows).turns;
+        assert!(turns.iter().all(|it| it.test.step.is_round() && it.test.cell.time_ms >= 60_000));
+        assert_eq!(turns.len(), more, "{unlucky}");
+    }
+}
+
+#[test]
 fn probes_get_a_limit_that_is_too_short_for_a_round() {
     let rows = Nightly::new(1, 1).run(1, &[]).rows;
     assert_eq!(

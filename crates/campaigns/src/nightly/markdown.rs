@@ -100,7 +100,11 @@ pub fn time_spent(summary: &Summary) -> String {
 
 /// Returns the sentence about the rounds, if a target has any.
 pub fn rounds_ran(summary: &Summary) -> Option<String> {
-    let none = || summary.has_rounds.then(|| "No round ran".into());
+    let none = || {
+        summary.has_rounds.then(|| {
+            format!("No round {}", if summary.over.is_some() { "ran" } else { "has ended" })
+        })
+    };
     Some(rounds(&summary.rows, "took").or_else(none)? + ".")
 }
 

@@ -12,7 +12,7 @@ use super::{
     failing_plans::FailingPlans,
     folders,
     journal::{self, NightHeader, NightJournal},
-    left_out,
+    left_out, leftovers,
     matrix::{self, Matrix, ReadPlan},
     nights::{JOURNAL, Nights},
     outcome::{NightRow, StepReason},
@@ -70,7 +70,10 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
         // A machine that failed leaves nothing behind, and the others count all the same.
         let file = folder.join(JOURNAL);
         match NightJournal::open(&file) {
-            Ok(Some(journal)) => shards.push(ShardNight::new(folder, journal, &args.out)?),
+            Ok(Some(journal)) => {
+                let journal = with_last_failures(&folder, journal, args.exit_codes);
+                shards.push(ShardNight::new(folder, journal, &args.out)?);
+            }
             _ if has_seeds => {}
             Ok(None) => {
                 terminal::note(format_args!("skipped: {} is missing or empty", file.display()));
@@ -97,6 +100,18 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
     let combine = |header: &NightHeader| matrix::combine(&header.settings, header.seed, read);
     let results = merged(shards, args, journal::now(), &combine)?;
     Ok(results.publish(args.github_annotations)?.end(args.exit_codes))
+}
+
+/// A killed shard may get no next nightly run, which would record the failures of its last runs.
+fn with_last_failures(folder: &Path, journal: NightJournal, codes: ExitCodes) -> NightJournal {
+    let was_killed = journal.over.is_none() && !journal.open.is_empty();
+    let Some(_locked) = was_killed.then(|| Nights::around(folder)).flatten() else {
+        return journal;
+    };
+    let folder = std::fs::canonicalize(folder).unwrap_or_else(|_| folder.into());
+    let mut results = Results::new(folder, journal, codes);
+    complain(leftovers::record_failures(&mut results));
+    results.journal
 }
 
 /// Makes a night of the shards that count.

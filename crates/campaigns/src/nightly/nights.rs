@@ -55,6 +55,12 @@ impl Nights {
         }
     }
 
+    /// Opens the folder that has this night, unless a nightly run uses it or it was never one.
+    pub fn around(night: &Path) -> Option<Self> {
+        let folder = std::fs::canonicalize(night).ok()?.parent()?.to_owned();
+        folder.join("lock").is_file().then(|| Self::open(&folder).ok()).flatten()
+    }
+
     /// The folder itself.
     pub fn path(&self) -> &Path {
         &self.path
@@ -93,6 +99,12 @@ impl Nights {
         Ok(journal.filter(|it| it.over.is_none()).map(|it| (last, it)))
     }
 
+    /// Points `latest` at a night.
+    pub fn make_latest(&self, night: &Path) -> Result<(), CampaignError> {
+        latest::point(&self.path, night.file_name().unwrap_or_default().as_ref())
+            .map_err(|error| CampaignError::File("create", self.path.join("latest"), error))
+    }
+
     /// Creates a new night.
     #[expect(clippy::disallowed_methods, reason = "the date names the directory")]
     pub fn begin(&self, header: NightHeader) -> Result<(PathBuf, NightJournal), CampaignError> {
@@ -100,8 +112,7 @@ impl Nights {
         let night = self.path.join(&name);
         let cannot = |error: std::io::Error| CampaignError::File("create", night.clone(), error);
         std::fs::create_dir_all(&night).map_err(cannot)?;
-        latest::point(&self.path, name.as_ref())
-            .map_err(|error| CampaignError::File("create", self.path.join("latest"), error))?;
+        self.make_latest(&night)?;
         let journal = NightJournal::create(&night.join(JOURNAL), header)?;
         Ok((night, journal))
     }

@@ -297,6 +297,13 @@ impl NightRow {
         Self { command, seed: Some(plan.config.seed), ..self.clone() }
     }
 
+    /// Lets its command replay this file, if it needs one.
+    pub fn repeat_from(&mut self, file: &Path) {
+        if let Some(flags) = &self.replay_flags {
+            self.command = replay(file, flags);
+        }
+    }
+
     /// Returns the command that repeats it from the files that CI keeps, where `night` is their folder.
     pub fn reproducer(&self, night: &Path) -> String {
         match (&self.archive, &self.replay_flags) {

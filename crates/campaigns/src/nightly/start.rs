@@ -2,6 +2,7 @@
 
 use super::{
     NightlyOptions,
+    failing_plans::FailingPlans,
     journal::{NightHeader, NightJournal},
     leftovers,
     nights::Nights,
@@ -12,7 +13,7 @@ use super::{
 };
 use crate::{
     CampaignError,
-    ledger::{Build, Builds, Program},
+    ledger::{Builds, Program},
     plural::counted,
 };
 
@@ -44,7 +45,9 @@ pub fn begin(
             recorded?;
             change_of_build(&results.journal, tonight)?
         };
-        let Some(why_not) = why_not else { return Ok(resumed(results)) };
+        let Some(why_not) = why_not else {
+            return nights.make_latest(&results.folder).map(|()| resumed(results));
+        };
         note = Some(abandoned(&results, &why_not));
     }
     let (folder, journal) = nights.begin(args.header(seed))?;
@@ -88,14 +91,11 @@ fn change_of_build(
     journal: &NightJournal,
     tonight: impl FnOnce() -> Result<Builds, CampaignError>,
 ) -> Result<Option<String>, CampaignError> {
-    let (recorded, mut tonight) = (journal.builds(), tonight()?);
+    let (recorded, tonight) = (journal.builds(), tonight()?);
     let has_own_programs = tonight.listed().iter().any(|it| it.program != Program::Tester)
         || journal.header.settings.targets.iter().any(|it| !it.starts_with("embedded"));
     if has_own_programs && journal.has_unidentified_runs() {
         return Ok(Some("an earlier release did not record which builds it tested".into()));
-    }
-    for wrapped in recorded.listed().iter().filter(|it| it.program == Program::Wrapped) {
-        tonight.add(&Builds::of(&Build::of_wrapped(wrapped.of.as_ref())));
     }
     let changed = recorded.change_in(&tonight).map(|it| format!("a build has changed: {it}"));
     Ok(changed.or_else(|| {
@@ -104,6 +104,15 @@ fn change_of_build(
 }
 
 fn resumed(mut results: Results) -> Results {
+    // A CI cache restores the journal and the saved plans, but no archive.
+    let saved = FailingPlans::of(results.folder.parent().unwrap_or(&results.folder)).all();
+    for row in results.journal.rows.iter_mut().filter(|it| !it.builds.is_empty()) {
+        if row.archive.take_if(|it| !results.folder.join(it).is_file()).is_some()
+            && let Some(plan) = saved.iter().find(|it| it.first_run() == row.plan_name())
+        {
+            row.repeat_from(&plan.path);
+        }
+    }
     if results.journal.has_unidentified_runs() {
         results.notes.push("an earlier release of jepsen-tikv ran some of these runs".into());
     }

@@ -216,6 +216,9 @@ impl Steps<'_> {
             |is_meant: fn(Program) -> bool| first.builds.iter().any(|it| is_meant(it.program));
         let mut all =
             if has(|it| it != Program::Tester) { Build::all_wrapped() } else { Vec::new() };
+        all.retain(|it| {
+            it.sha256.is_empty() || first.builds.iter().all(|own| own.sha256 != it.sha256)
+        });
         if matches!(test.cell.plan.config.target, TargetConfig::Playground(_))
             && !has(|it| it == Program::Tikv)
         {

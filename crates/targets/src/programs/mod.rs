@@ -8,6 +8,7 @@
 #![expect(clippy::disallowed_methods, reason = "real processes are not simulated")]
 
 mod held;
+pub(crate) mod named;
 mod replica;
 #[cfg(test)]
 mod tests;

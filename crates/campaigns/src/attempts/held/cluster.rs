@@ -48,8 +48,19 @@ impl Held {
         interrupt: &Interrupt,
     ) -> Result<Self, CampaignError> {
         let (home, plan) = (RunDirectory::create_apart(clusters, "cluster")?, run.plan);
+        let target = run.start(&home, interrupt).await.map_err(|error| {
+            // The cluster's folder is removed with its job, so the run gets the logs.
+            Logs::default().copy(&home, run.directory);
+            let [from, to] = [home.path(), run.directory.path()].map(|it| it.display().to_string());
+            match error.to_string() {
+                text if text.contains(&from) => {
+                    CampaignError::NotCarriedOut(text.replace(&from, &to))
+                }
+                _ => error.into(),
+            }
+        })?;
         Ok(Self {
-            target: run.start(&home, interrupt).await?,
+            target,
             needed: plan.cluster_needed(),
             is_transactional: plan.config.workload.name.is_transactional(),
             is_long_lived: plan.is_round(),
