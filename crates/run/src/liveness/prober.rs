@@ -86,7 +86,10 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 }
                 Some(()) = finding.next() => continue,
                 _ = activity.changed() => {}
-                _ = tick.tick() => if !activity.borrow().has_faults { continue },
+                // An early interrupt ends the work before this has subscribed, so no change tells of it.
+                _ = tick.tick() => if !(activity.borrow().has_faults || activity.borrow().is_over) {
+                    continue;
+                },
             }
             let before = std::mem::replace(&mut seen, *activity.borrow_and_update());
             let due = some_of(&locked(&self.regions), turn, ROUND_MAX);
