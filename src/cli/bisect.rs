@@ -7,7 +7,7 @@ use super::{
 use crate::failure::{Exit, Failure};
 use campaigns::{
     bisect::{Version, search},
-    replay::failure_of,
+    replay::{aim, failure_of},
 };
 use clap::Args;
 use plan::{
@@ -52,6 +52,7 @@ impl BisectArgs {
         for version in &mut versions {
             keep_settings(version, &original_target)?;
         }
+        aim(&mut plan, &self.run);
         let original = failure_of(&self.run);
         Ok(search(&plan, original, &versions, self.runs, &self.runs_dir)?.into())
     }

@@ -51,6 +51,10 @@ pub struct NightlyArgs {
     /// appears (docs/track-record.md)
     #[arg(long, value_name = "BUGS", value_delimiter = ',')]
     pub fixed: Vec<String>,
+    /// A build that is thought good, on which each new failure's reproducer also runs: a directory
+    /// with tikv-server and pd-server, a release (v8.5.7), or a target as in --config
+    #[arg(long, value_name = "TARGET")]
+    pub baseline: Option<String>,
     /// List the runs that would fit in the time limit, and run nothing
     #[arg(long)]
     pub dry_run: bool,
@@ -101,7 +105,7 @@ impl NightlyArgs {
         let (out, runs_dir) = (self.out.clone(), self.runs_dir.clone());
         let target =
             self.target.text.clone().filter(|_| self.target.is_typed || self.config.is_none());
-        let ChosenSettings { mut settings, fixed, jobs } =
+        let ChosenSettings { mut settings, fixed, jobs, triage, baseline } =
             NightSettings::all_chosen(self.config.as_deref(), target)?;
         if let Some(ms) = self.budget {
             settings.budget = Span { ms };
@@ -112,6 +116,8 @@ impl NightlyArgs {
         options.fixed.sort();
         options.fixed.dedup();
         options.jobs = self.jobs.map(usize::from).or(jobs).unwrap_or(1);
+        options.triage = triage.unwrap_or(true);
+        options.baseline = self.baseline.clone().or(baseline).filter(|it| !it.trim().is_empty());
         options.dry_run = self.dry_run;
         options.has_chosen = self.config.is_some() || self.budget.is_some();
         options.seed = self.seed;

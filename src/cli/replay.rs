@@ -22,7 +22,8 @@ pub struct ReplayArgs {
     /// Run in virtual time, regardless of the plan's target
     #[arg(long, conflicts_with_all = ["live", "metrics", "tui"])]
     pub simulate: bool,
-    /// Stop at the first failure; =false to run the whole plan [default: as the given run did]
+    /// Stop at the first failure; =false to run the whole plan [default: as the given run did, or
+    /// with --times at its failure]
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true)]
     #[arg(default_missing_value = "true")]
     pub fail_fast: Option<bool>,
@@ -60,6 +61,10 @@ impl ReplayArgs {
         plan.execution.fail_fast = self.fails_fast(&plan, original.as_ref());
         plan.execution.stops_at_known =
             original.as_ref().is_some_and(campaigns::replay::has_only_known_bugs);
+        if self.times.is_some() && self.fail_fast != Some(false) {
+            campaigns::replay::aim(&mut plan, &self.run);
+            plan.execution.fail_fast |= self.fail_fast.is_some();
+        }
         Ok(plan)
     }
 }

@@ -2,30 +2,30 @@
 //! and then.
 //!
 //! In: a plan, and versions from the oldest to the newest. Out: the first bad one, the rate at
-//! which the plan fails on it, and the certainty; or the reason why that cannot be told. One run
-//! with the followed failure makes a version bad, because a correct cluster is never called invalid. A version is
-//! good after so many valid runs that half the rate of the newest one would hardly have given them
-//! all. One whose runs mostly have no verdict is skipped, which can leave a range as the answer.
+//! which the plan fails on it, and the certainty; or the reason why that cannot be told. `statistics`
+//! tells good versions from bad ones. One whose runs mostly have no verdict is skipped, which can leave a range as the answer.
 
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{bisect as command, bisect_for as command_for};
 
-use crate::{CampaignError, attempts::Attempts};
+use crate::{
+    CampaignError,
+    attempts::{
+        Attempts,
+        held::{HeldCluster, Reuse},
+    },
+    bug_report,
+    statistics::{ERROR_PROBABILITY_MAX, FAILURES, Runs},
+};
 use checker::Validity;
 use findings::{Failure, Finding, RunVerdict};
 use plan::{
     Plan,
     config::{DefectSpec, TargetConfig},
 };
+use run_directory::RunDirectory;
 use std::path::Path;
 use targets::heal;
-
-/// The chance of being wrong about any version.
-const ERROR_PROBABILITY_MAX: f64 = 0.05;
-/// The failures on the newest version from which its rate is estimated.
-const FAILURES: u32 = 3;
-/// A version is skipped once so many of its runs have no verdict, unless any has one.
-const UNDECIDED_MAX: u32 = 5;
 
 /// A version of a cluster.
 #[derive(Debug, Clone)]
@@ -53,26 +53,6 @@ enum Found {
     Interrupted,
 }
 
-/// The runs on one version.
-#[derive(Debug, Clone, Copy, Default)]
-struct Runs {
-    valid: u32,
-    failed: u32,
-    unknown: u32,
-}
-
-impl Runs {
-    fn all(self) -> u32 {
-        self.valid + self.failed + self.unknown
-    }
-
-    /// Returns true if more runs would hardly tell whether the version is bad.
-    fn cannot_be_judged(self, runs_max: u32) -> bool {
-        let needed = if self.valid == 0 { UNDECIDED_MAX.min(runs_max) } else { runs_max };
-        self.failed == 0 && self.all() >= needed && self.unknown > self.valid
-    }
-}
-
 /// Searches for the first version with a failure, and prints a line for each run and the result.
 /// Without an `original`, the first failure that the newest version shows is followed.
 pub fn search(
@@ -86,10 +66,14 @@ pub fn search(
     let plans = plans.collect::<Result<Vec<Plan>, CampaignError>>()?;
     heal::before_a_run()?;
     let attempts = Attempts::new()?;
-    let mut failure = None;
+    let (mut held, mut failure) = (HeldCluster::default(), None);
+    let mut repeat = |plan: &Plan| {
+        let run = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
+        attempts.repeat(&mut held, Reuse::AfterPass, plan, run)
+    };
     let found = first_bad(versions.len(), runs_max, |place| {
-        let attempt = match attempts.run_apart(&plans[place], runs_dir) {
-            Ok(attempt) => attempt,
+        let attempt = match repeat(&plans[place]) {
+            Ok(result) => result.attempt,
             Err(error) => {
                 failure = Some(error);
                 return None;
@@ -97,6 +81,9 @@ pub fn search(
         };
         if attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
             return None;
+        }
+        if attempt.validity() == Validity::Invalid {
+            terminal::complain(bug_report::write(&attempt.run));
         }
         terminal::result(format_args!("{}: {}", versions[place].name, attempt.describe()));
         Some(towards(&mut original, attempt.validity(), attempt.findings()))
@@ -174,14 +161,7 @@ fn first_bad(
     mut run: impl FnMut(usize) -> Option<Validity>,
 ) -> Found {
     let mut runs = vec![Runs::default(); versions];
-    let mut once = |place: usize, runs: &mut [Runs]| {
-        match run(place)? {
-            Validity::Valid => runs[place].valid += 1,
-            Validity::Invalid => runs[place].failed += 1,
-            Validity::Unknown => runs[place].unknown += 1,
-        }
-        Some(())
-    };
+    let mut once = |place: usize, runs: &mut [Runs]| run(place).map(|it| runs[place].add(it));
     let mut newest = versions - 1;
     while runs[newest].failed < FAILURES && runs[newest].all() < runs_max {
         if once(newest, &mut runs).is_none() {
@@ -195,11 +175,7 @@ fn first_bad(
     if runs[newest].failed == 0 {
         return Found::Unclear { place: newest, runs: runs[newest].all() };
     }
-    let judged = f64::from(runs[newest].valid + runs[newest].failed);
-    let rate = f64::from(runs[newest].failed) / judged / 2.0;
-    // Each step may be wrong, and all of them together as often as is allowed.
-    let steps = f64::from(versions.ilog2() + 1);
-    let valid_needed = ((ERROR_PROBABILITY_MAX / steps).ln() / (1.0 - rate).ln()).ceil() as u32;
+    let valid_needed = runs[newest].valid_needed(versions.ilog2() + 1);
     let (mut good_below, mut bad) = (0, newest);
     loop {
         let open: Vec<_> =

@@ -6,6 +6,7 @@ use crate::{
     CampaignError,
     earlier_rounds::{self, EarlierRounds},
     markdown_text::{Place, literal},
+    plural::counted,
 };
 use cluster::profile::Profile;
 use findings::{known, known_names};
@@ -62,11 +63,20 @@ fn with_rounds(mut text: String, file: &Path) -> String {
 }
 
 /// Puts the rate of a run's own plan into its report, unless that has a smaller plan.
-pub(crate) fn note_rate(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), CampaignError> {
-    if run.join(SMALLEST_PLAN).exists() {
-        return Ok(());
+pub(crate) fn note_rate(run: &Path, plan: &Plan, rate: &[String]) {
+    if !run.join(SMALLEST_PLAN).exists() {
+        announce(replace_steps(run, &with_rounds(steps("plan.json", plan, rate), run)));
     }
-    replace_steps(run, &with_rounds(steps("plan.json", plan, rate), run))
+}
+
+/// The report that was changed, if there was one.
+type Updated = Result<Option<PathBuf>, CampaignError>;
+
+/// Tells the user of a changed report, or why it could not be changed.
+pub(crate) fn announce(updated: Updated) {
+    if let Some(Some(path)) = terminal::complain(updated) {
+        terminal::note(format_args!("updated {}", shown_path(&path)));
+    }
 }
 
 /// Puts a shrunk plan and its rate into a run's report, and the plan beside it.
@@ -75,23 +85,22 @@ pub(crate) fn note_smallest(
     plan: &Plan,
     earlier: &EarlierRounds,
     rate: &[String],
-) -> Result<(), CampaignError> {
+) -> Updated {
     if !run.join(FILE).is_file() {
-        return Ok(());
+        return Ok(None);
     }
     earlier.write_smallest(run, plan)?;
     replace_steps(run, &with_rounds(steps(SMALLEST_PLAN, plan, rate), &run.join(SMALLEST_PLAN)))
 }
 
 /// Replaces one section, because the user may have edited the others.
-fn replace_steps(run: &Path, steps: &str) -> Result<(), CampaignError> {
+fn replace_steps(run: &Path, steps: &str) -> Updated {
     let path = run.join(FILE);
-    let Ok(text) = plain_file::read_to_string(&path, SMALL_BYTES_MAX) else { return Ok(()) };
-    let Some((before, rest)) = text.split_once(&format!("\n## {STEPS}")) else { return Ok(()) };
+    let Ok(text) = plain_file::read_to_string(&path, SMALL_BYTES_MAX) else { return Ok(None) };
+    let Some((before, rest)) = text.split_once(&format!("\n## {STEPS}")) else { return Ok(None) };
     let after = rest.find("\n## ").map_or("", |at| &rest[at..]);
     write_whole(&path, format!("{before}{steps}{after}").as_bytes())?;
-    terminal::note(format_args!("updated {}", shown_path(&path)));
-    Ok(())
+    Ok(Some(path))
 }
 
 fn steps(file: &str, plan: &Plan, rate: &[String]) -> String {
@@ -102,7 +111,8 @@ fn steps(file: &str, plan: &Plan, rate: &[String]) -> String {
         it if it.shared => " --pd ADDRESS",
         _ => "",
     };
-    block.push(format!("jepsen-tikv replay {file} --times 10{target}"));
+    let stops = if plan.execution.fail_fast || rate.is_empty() { " --fail-fast" } else { "" };
+    block.push(format!("jepsen-tikv replay {file}{stops} --times 10{target}"));
     let advice = if rate.is_empty() {
         " How often it fails was not measured. Run `replay --times` and `shrink` on the run directory to add the failure rate and a smaller plan here."
     } else {
@@ -171,10 +181,13 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
         _ => "This run tested the cluster that is built into jepsen-tikv, not TiKV.".to_owned(),
     };
     let findings = judgement.details.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
+    // An issue is about one bug.
+    let number = crate::next::foremost_episode(judgement);
+    let foremost = findings.iter().find(|it| Some(it.number) == number).or(findings.first());
     let mut parts = vec![
         format!(
             "# {}\n",
-            findings.first().map_or_else(
+            foremost.map_or_else(
                 || title(judgement),
                 |it| format!("Bug report: {}", literal(&it.symptom, Place::Inline))
             )
@@ -182,7 +195,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
         section("Versions", "", &versions),
         section("Settings", &defaults, &settings(plan)),
     ];
-    if let Some(first) = findings.first() {
+    if let Some(first) = foremost {
         let episode = plan.with_one_episode();
         parts.push(steps(&format!("episode-{}.json", first.number), &episode, &[]));
     } else {
@@ -199,7 +212,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
                 .into(),
         );
     }
-    for it in findings {
+    if let Some(it) = foremost {
         let heading = format!(
             "Finding {}: {} ({})",
             it.number,
@@ -222,6 +235,10 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
                 &it.commands,
             ));
         }
+    }
+    if findings.len() > 1 {
+        let others = counted(findings.len() - 1, "other finding");
+        parts.push(format!("\nThe run has {others}. `jepsen-tikv check` lists them all.\n"));
     }
     let meaning = |name| known::named(name).map(|bug| format!("{name}: {}", bug.meaning));
     let known: Vec<String> =
@@ -270,7 +287,7 @@ mod tests {
         std::fs::write(run.path().join(FILE), &edited).expect("written");
         let read = || std::fs::read_to_string(run.path().join(FILE)).expect("readable");
 
-        note_rate(run.path(), &plan, &["3 of 10".into()]).expect("noted");
+        note_rate(run.path(), &plan, &["3 of 10".into()]);
         let with = |file, rate: &str| {
             edited.replace(&steps("plan.json", &plan, &[]), &steps(file, &plan, &[rate.into()]))
         };
@@ -278,7 +295,7 @@ mod tests {
         assert_eq!(read(), with("plan.json", "3 of 10"));
         note_smallest(run.path(), &plan, &EarlierRounds::default(), &["9 of 10".into()])
             .expect("noted");
-        note_rate(run.path(), &plan, &["4 of 10".into()]).expect("ignored");
+        note_rate(run.path(), &plan, &["4 of 10".into()]);
         assert_eq!(read(), with(SMALLEST_PLAN, "9 of 10"));
         assert_eq!(Plan::read(&run.path().join(SMALLEST_PLAN)).expect("a plan"), plan);
     }

@@ -98,7 +98,16 @@ impl EarlierRounds {
 
     /// Writes a shrunk plan into a folder, with these rounds in place of any others.
     pub(crate) fn write_smallest(&self, folder: &Path, last: &Plan) -> Result<(), CampaignError> {
-        let rounds = folder.join(SMALLEST_ROUNDS);
+        self.write(last, &folder.join(SMALLEST_PLAN), folder.join(SMALLEST_ROUNDS))
+    }
+
+    /// Writes a plan and these rounds as the directory of its run has them.
+    pub(crate) fn write_run(&self, folder: &Path, last: &Plan) -> Result<(), CampaignError> {
+        let run = RunDirectory::at(folder.to_owned());
+        self.write(last, &run.plan(), run.rounds())
+    }
+
+    fn write(&self, last: &Plan, file: &Path, rounds: PathBuf) -> Result<(), CampaignError> {
         if let Err(error) = std::fs::remove_dir_all(&rounds)
             && error.kind() != ErrorKind::NotFound
         {
@@ -110,7 +119,7 @@ impl EarlierRounds {
                 .map_err(|error| CampaignError::File("create", files.path().into(), error))?;
             write_whole(&files.plan(), &plan.to_json()?)?;
         }
-        Ok(write_whole(&folder.join(SMALLEST_PLAN), &last.to_json()?)?)
+        Ok(write_whole(file, &last.to_json()?)?)
     }
 
     /// Returns the rounds as they run on the cluster of a plan that they can precede.

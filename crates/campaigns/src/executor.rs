@@ -7,7 +7,10 @@
 
 use crate::{
     CampaignError,
-    attempts::{Attempt, Attempts, RunResult, held::HeldCluster},
+    attempts::{
+        Attempt, Attempts, RunResult,
+        held::{HeldCluster, Reuse},
+    },
     ledger::{Ledger, Policy, Record},
 };
 use findings::Finding;
@@ -73,7 +76,7 @@ pub(crate) enum Work {
     Plan(Box<Plan>),
     /// A plan that has the folder to itself, as a command would.
     PlanAsCommand(Box<Plan>),
-    /// The plan of the run or file at this path, on a new cluster.
+    /// The plan of the run or file at this path. Only a cluster on which it has passed is reused.
     Replay(Box<Plan>, PathBuf),
     /// A command of this program. The folder gets its `output.txt` and its link `latest`.
     Command(Vec<String>),
@@ -191,7 +194,7 @@ impl<'a> Executor<'a> {
             }
             Work::Replay(plan, from) => {
                 let run = RunDirectory::create_derived(folder, &plan.config.name, from)?;
-                return self.attempts.execute(plan, None, run.clone(), run.output(), *time_max);
+                return self.attempts.repeat(held, Reuse::AfterPass, plan, run);
             }
             Work::PlanAsCommand(plan) => {
                 (plan, RunDirectory::create(folder, &plan.config.name)?, own_output)

@@ -34,6 +34,7 @@ pub mod seed_shards;
 pub mod self_test;
 pub mod shrink;
 mod spare_jobs;
+mod statistics;
 mod warnings;
 pub mod when;
 

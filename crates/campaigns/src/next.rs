@@ -102,7 +102,8 @@ impl Next {
         let reduction = plan.kind().reduction;
         if matches!(reduction, Reduction::WithinRun(_)) && files.episode(1).exists() {
             // The search has shrunk its findings already.
-            let episode = plan.named_again(&files.episode(foremost_episode(&files).unwrap_or(1)));
+            let number = Assessment::read(&files).as_ref().and_then(foremost_episode);
+            let episode = plan.named_again(&files.episode(number.unwrap_or(1)));
             self.step("Run the first finding again:", &format!("replay {episode}"))
         } else if matches!(reduction, Reduction::WithinRun(_) | Reduction::Never(_)) {
             self.step("See how often it fails:", &format!("replay {words} --times 3"))
@@ -141,8 +142,8 @@ fn clients_flag(clients: &BTreeSet<i64>) -> String {
 }
 
 /// Returns the number of the finding that the summary shows first. New ones precede known bugs.
-fn foremost_episode(run: &RunDirectory) -> Option<u32> {
-    Assessment::read(run)?.findings().iter().find_map(|it| match it.subject {
+pub(crate) fn foremost_episode(run: &Assessment) -> Option<u32> {
+    run.findings().iter().find_map(|it| match it.subject {
         Some(findings::Subject::Episode(number)) => Some(number),
         _ => None,
     })

@@ -22,6 +22,11 @@ pub struct Execution {
     #[doc(hidden)]
     #[serde(default)]
     pub stops_at_known: bool,
+    /// True to skip the comparison of replicas, the audit and the waits for background work, because
+    /// the run is meant to repeat a failure that they cannot show.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub is_brief: bool,
     /// True if the time between faults may follow the target's timers.
     pub free_interval: bool,
     /// True if the longest pause may follow the target's timers.

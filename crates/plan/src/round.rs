@@ -25,6 +25,12 @@ impl Plan {
         self.round = Some(Round { prefix, admin: false });
     }
 
+    /// Makes a round an ordinary plan.
+    #[doc(hidden)]
+    pub fn leave_rounds(&mut self) {
+        self.round = None;
+    }
+
     /// Returns true if its cluster keeps the data of earlier rounds, and is audited afterwards.
     #[doc(hidden)]
     pub fn is_round(&self) -> bool {

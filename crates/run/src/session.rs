@@ -17,7 +17,7 @@ use std::{
 use targets::under_test::UnderTest;
 use terminal::progress::Progress;
 
-const FAILED_ROUND_PATIENCE: Duration = Duration::from_secs(5);
+const HURRIED_PATIENCE: Duration = Duration::from_secs(5);
 
 pub(crate) struct Session<'a> {
     pub stage: &'a Stage<'a, UnderTest>,
@@ -36,14 +36,16 @@ pub(crate) struct Session<'a> {
 }
 
 impl Session<'_> {
-    /// A failed round does not wait out further bounds, which would cost its search minutes.
-    pub fn is_failed_round(&self) -> bool {
-        self.stage.plan.is_round() && self.has_failed.load(Ordering::Relaxed)
+    /// A round or a brief run that has failed does not wait out further bounds, which would cost its
+    /// search minutes.
+    pub fn is_hurried(&self) -> bool {
+        let plan = self.stage.plan;
+        (plan.is_round() || plan.execution.is_brief) && self.has_failed.load(Ordering::Relaxed)
     }
 
     /// The time for which a step after the faults waits for servers that do not respond.
     pub fn patience(&self, usual: Duration) -> Duration {
-        if self.is_failed_round() { usual.min(FAILED_ROUND_PATIENCE) } else { usual }
+        if self.is_hurried() { usual.min(HURRIED_PATIENCE) } else { usual }
     }
 
     /// Prints a line with the time on the history's clock.

@@ -82,6 +82,8 @@ pub struct Tests {
 pub struct Agenda {
     limit: Limit,
     jobs: usize,
+    /// The end of the limit that probes and rounds leave to other work.
+    reserved_ms: u64,
     /// Declared fixes, standard tests, earlier failures and known issues, in this order.
     first: VecDeque<Test>,
     /// The second tries of the standard tests, by the label of the first.
@@ -111,6 +113,7 @@ impl Agenda {
         Self {
             limit,
             jobs: 1,
+            reserved_ms: 0,
             second_tries: standard.map(|it| (it.cell.label.clone(), it.second_try())).collect(),
             first: first.into(),
             unresolved: tests.unresolved,
@@ -140,11 +143,23 @@ impl Agenda {
         self.jobs
     }
 
+    /// Keeps probes and rounds out of the end of the limit, until the next call.
+    pub fn reserve(&mut self, ms: u64) {
+        self.reserved_ms = ms;
+    }
+
     /// Returns a job's next test that fits. Only rounds follow a round, so its cluster lives on.
     pub fn next(&mut self, job: usize, now_ms: u64) -> Result<Option<Test>, CampaignError> {
         // The job's last round may still be checked.
         self.running.iter_mut().filter(|it| it.job == job).for_each(|it| it.until_ms = now_ms);
-        let left_ms = self.limit.ms.saturating_sub(self.used_ms(now_ms));
+        let mut left_ms = self.limit.ms.saturating_sub(self.used_ms(now_ms));
+        let is_unlucky = |it: &Ended| it.is_tolerated && self.second_tries.contains_key(&it.label);
+        if self.reserved_ms > 0 && self.first.is_empty() && !self.ended.iter().any(is_unlucky) {
+            left_ms = left_ms.saturating_sub(self.reserved_ms);
+            if left_ms == 0 {
+                return Ok(None);
+            }
+        }
         let (ended, running) = (&self.ended.clone(), &self.running.clone());
         let usage = Usage { ended, running, jobs: self.jobs as u64, now_ms, left_ms };
         let test = match self.next_before_rounds(job, &usage) {
@@ -156,7 +171,11 @@ impl Agenda {
             None => self.rounds.next(job, &usage)?,
             test => test,
         };
-        let test = if test.is_some() { test } else { self.rounds.overtime(job, &usage)? };
+        let test = if test.is_some() || self.reserved_ms > 0 {
+            test
+        } else {
+            self.rounds.overtime(job, &usage)?
+        };
         self.running.extend(test.as_ref().map(|Test { step, cell }| {
             let until_ms = now_ms + cell.time_ms + usage.overhead_ms(Share::of(step));
             Running {

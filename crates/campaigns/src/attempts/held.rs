@@ -8,9 +8,11 @@
 mod cluster;
 pub(crate) mod folder;
 mod logs;
+mod reuse;
 mod trees;
 
-use self::{cluster::Held, folder::ClustersFolder};
+pub(crate) use self::reuse::Reuse;
+use self::{cluster::Held, folder::ClustersFolder, reuse::Repeated};
 use super::{
     RunOptions,
     children::{ChildEnd, Children, last_output_line, output_text},
@@ -50,12 +52,20 @@ pub(crate) struct Request {
     pub output: PathBuf,
     /// The rest of the plan.
     pub unstored: Unstored,
+    /// Present if the run repeats a failure, and so is no step of a search.
+    #[serde(default)]
+    pub reuse: Option<Reuse>,
 }
 
 impl Request {
     /// The file that gets the exit code once the run is over.
     fn ended(&self) -> PathBuf {
         self.run.join("ended")
+    }
+
+    /// The file that tells the parent of an attempt that its cluster still runs.
+    fn kept(&self) -> PathBuf {
+        self.run.join("kept")
     }
 }
 
@@ -77,12 +87,14 @@ pub struct HeldCluster {
     runs: u64,
     /// True if each run ends at its first violation.
     fail_fast: bool,
+    /// Present once it serves attempts at a failure.
+    repeated: Option<Repeated>,
 }
 
 impl HeldCluster {
     /// Returns one whose runs end at their first violation.
     pub fn failing_fast() -> Self {
-        Self { runner: None, runs: 0, fail_fast: true }
+        Self { runner: None, runs: 0, fail_fast: true, repeated: None }
     }
 
     /// Gives a plan keys of its own.
@@ -101,11 +113,16 @@ impl HeldCluster {
         run: &RunDirectory,
         output: PathBuf,
     ) -> Result<Request, CampaignError> {
-        // A round has its own already, and a replay must put them in the same place.
-        let mut plan = if plan.is_round() { plan.clone() } else { self.with_own_keys(plan) };
+        let mut plan = match &mut self.repeated {
+            Some(repeated) => repeated.next(plan),
+            // A round has its own already, and a replay must put them in the same place.
+            None if plan.is_round() => plan.clone(),
+            None => self.with_own_keys(plan),
+        };
         plan.execution.fail_fast |= self.fail_fast && !plan.kind().continues_after_failure;
         write_whole(&run.plan(), &plan.to_json()?)?;
-        Ok(Request { run: run.path().to_owned(), output, unstored: plan.unstored() })
+        let reuse = self.repeated.as_ref().map(|it| it.reuse);
+        Ok(Request { run: run.path().to_owned(), output, unstored: plan.unstored(), reuse })
     }
 
     /// Carries out a run. `None` if this program was interrupted before or meanwhile.
@@ -150,6 +167,9 @@ impl HeldCluster {
         let ended =
             children.await_end(&mut runner.child, &order.output, time_max, Some(&order.ended()))?;
         let _ = std::fs::remove_file(order.ended());
+        if let Some(repeated) = &mut self.repeated {
+            repeated.is_running = std::fs::remove_file(order.kept()).is_ok();
+        }
         if ended.is_some() && last_output_line(&order.output).is_empty() {
             write_whole(&order.output, output_text(&runner.log).as_bytes())?;
         }
@@ -190,6 +210,9 @@ pub fn serve(
         let files = RunDirectory::at(order.run.clone());
         let ended = runtime.block_on(one(&order, &files, &mut held, clusters, &interrupt));
         let code = exit_code(ended, &files);
+        if held.is_some() && order.reuse.is_some() {
+            write_whole(&order.kept(), &[])?;
+        }
         // The campaign reads the output as soon as the run has ended.
         terminal::outlet::drain(|_| false);
         write_whole(&order.ended(), code.to_string().as_bytes())?;
@@ -243,8 +266,8 @@ async fn one(
     let judge = move || judge::assess_recorded(&history, &chosen.judging());
     let judged = tokio::task::spawn_blocking(judge).await?;
     let is_valid = judged.as_ref().is_ok_and(|it| it.validity() == Validity::Valid);
-    let survives =
-        troubles.is_empty() && judged.as_ref().is_ok_and(|it| cluster.survives(&plan, it));
+    let survives = troubles.is_empty()
+        && judged.as_ref().is_ok_and(|it| cluster.survives(&plan, it, order.reuse));
     if !survives || judged.as_ref().is_ok_and(|it| it.validity() == Validity::Invalid) {
         cluster.give_earlier_rounds(files);
     }
@@ -258,7 +281,8 @@ async fn one(
     }
     let repeat = plan.repeated_by(&files.plan())?;
     // The cluster would idle for seconds while the page reads its logs. `report` can still make it.
-    let has_page = !(plan.is_round() && is_valid && survives);
+    let has_page =
+        order.reuse != Some(Reuse::WhileHealthy) && !(plan.is_round() && is_valid && survives);
     let own_fault = judged.as_ref().ok().and_then(|it| it.internal_error()).map(str::to_owned);
     let verdict = conclude_paged(files, judged, &troubles, &repeat, chosen.output, has_page);
     if let Some(cluster) = held.as_ref().filter(|_| plan.is_round()) {

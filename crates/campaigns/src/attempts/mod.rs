@@ -1,16 +1,20 @@
-//! Executes plans repeatedly: the common part of `fuzz`, `replay --times` and `shrink`.
+//! Executes plans repeatedly: the common part of all campaigns.
 //!
 //! In: a plan in a run directory. Out: its judgement, or the reason why there is
 //! none. A plan for a simulated cluster is executed in this process. Every other plan gets a
 //! process of its own (`children`), so that a run that hangs or crashes is one bad attempt and not
 //! the end. The callers choose the plans and draw the conclusions.
 
-mod after_rounds;
 pub mod children;
 pub mod held;
 mod options;
+mod other_build;
+mod repetition;
+pub(crate) mod sought;
 
 pub use options::RunOptions;
+pub(crate) use other_build::on_build;
+pub(crate) use sought::Sought;
 
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::PlanAttempt;

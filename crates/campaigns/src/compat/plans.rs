@@ -77,6 +77,8 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
         fixed: Vec::new(),
         dry_run: false,
         jobs: 1,
+        triage: true,
+        baseline: None,
     };
     nightly::run(&options, &planning(args.read_flags))
 }
@@ -169,6 +171,10 @@ impl HeldCluster {
         (execution.fail_fast, execution.free_interval, execution.free_pause_max) =
             (order.fail_fast, order.free_interval, order.free_pause_max);
         let (run, output) = (order.run.clone(), order.output.clone());
-        self.execute(children, &Request { run, output, unstored: execution.into() }, time_max)
+        self.execute(
+            children,
+            &Request { run, output, unstored: execution.into(), reuse: None },
+            time_max,
+        )
     }
 }

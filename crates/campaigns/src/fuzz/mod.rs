@@ -20,7 +20,7 @@ pub(crate) mod regressions;
 mod rounds;
 mod search;
 mod space;
-mod sweep;
+pub(crate) mod sweep;
 mod turns;
 mod upcoming;
 

@@ -106,9 +106,10 @@ impl Sources<'_> {
         {
             plan.config.target = own.config.clone();
         }
+        let mut arguments = vec!["replay".into(), saved.path.display().to_string()];
+        arguments.extend(self.header.settings.fails_fast(&plan).then(|| "--fail-fast".into()));
         let mut test = Test::of_plan(saved.label(), Step::new(step.role, target), plan);
-        test.cell.arguments =
-            [vec!["replay".into(), saved.path.display().to_string()], retry.flags].concat();
+        test.cell.arguments = [arguments, retry.flags].concat();
         Ok(test)
     }
 }

@@ -19,10 +19,10 @@ pub fn lines(summary: &Summary) -> Vec<String> {
         .filter(|row| row.outcome > RunOutcome::Known && !was_retried(row, &summary.rows))
         .collect();
     rows.sort_by_key(|row| std::cmp::Reverse(row.outcome));
-    rows.into_iter().map(line).collect()
+    rows.into_iter().map(|row| line(row, summary)).collect()
 }
 
-fn line(row: &NightRow) -> String {
+fn line(row: &NightRow, summary: &Summary) -> String {
     let level = if row.outcome == RunOutcome::Unknown { "warning" } else { "error" };
     let verb = match row.outcome {
         RunOutcome::Crash => "ended with an",
@@ -33,7 +33,7 @@ fn line(row: &NightRow) -> String {
         StepReason::NotTested => "jepsen-tikv: too little was tested".into(),
         _ => format!("jepsen-tikv: {} {verb} {}", row.label, row.outcome),
     });
-    let text = format!("{}\n{}", row.reasons.join("\n"), row.reproducer(Path::new("")));
+    let text = format!("{}\n{}", row.reasons.join("\n"), summary.reproducer(row, Path::new("")));
     let message = message(text.trim_end());
     format!("::{level} title={title}::{message}")
 }

@@ -62,6 +62,10 @@ impl FailingPlans {
         Self { path: nights.join("failing-plans") }
     }
 
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
     /// Lists all failing plans, the newest first.
     pub fn all(&self) -> Vec<FailingPlan> {
         let entries = std::fs::read_dir(&self.path).into_iter().flatten().flatten();

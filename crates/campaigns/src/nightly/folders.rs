@@ -18,7 +18,12 @@ pub fn run(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
 
 /// Returns the path for the archive of a step, and creates its parent.
 pub fn archive(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
-    Ok(subfolder(night, "failing")?.join(format!("{}.zip", file_name::of(label))))
+    Ok(failing(night)?.join(format!("{}.zip", file_name::of(label))))
+}
+
+/// Returns the folder of the files that CI keeps, and creates it.
+pub fn failing(night: &Path) -> Result<PathBuf, CampaignError> {
+    subfolder(night, "failing")
 }
 
 /// Resolves a relative path from a journal, unless it leaves the directory or passes a link.

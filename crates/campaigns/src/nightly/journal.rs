@@ -5,13 +5,15 @@
 //! `{"format":"jepsen-tikv night","version":1,"tool-version":…,"seed":…,"began":…,"settings":{…}}`
 //! (and `"shard":"I/N"`, if it is one of several), then a line for each step: `{"begun":LABEL}`,
 //! `{"ended":ROW}` ([`super::outcome::NightRow`]), at last `{"over":TIME}`. Until a run has ended,
-//! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. The header
+//! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. The triage
+//! of a bug ends with `{"triaged":RESULT}` ([`super::triage::Triaged`]). The header
 //! of a merge has `"merged":true`. [`crate::journal`] reads and writes the lines.
 
 use super::{
-    outcome::{NightRow, RunOutcome},
+    outcome::{NightRow, RunOutcome, clock_ms},
     released,
     settings::NightSettings,
+    triage::Triaged,
 };
 use crate::{
     CampaignError,
@@ -98,6 +100,7 @@ pub enum Line {
     Begun(String),
     SoFar(Box<NightRow>),
     Ended(Box<NightRow>),
+    Triaged(Box<Triaged>),
     Over(String),
 }
 
@@ -113,6 +116,8 @@ pub struct NightJournal {
     pub interrupted: BTreeSet<String>,
     /// What is known of the runs that have not ended, by label.
     pub open: BTreeMap<String, NightRow>,
+    /// The results of the bugs that have been triaged.
+    pub triaged: Vec<Triaged>,
     /// The time of the end, once the night is over.
     pub over: Option<String>,
 }
@@ -151,8 +156,16 @@ impl NightJournal {
     }
 
     fn empty(path: &Path, header: NightHeader) -> Result<Self, CampaignError> {
-        let (rows, interrupted, open, over) = Default::default();
-        Ok(Self { file: Journal::at(path, &header)?, header, rows, interrupted, open, over })
+        let (rows, interrupted, open, triaged, over) = Default::default();
+        Ok(Self {
+            file: Journal::at(path, &header)?,
+            header,
+            rows,
+            interrupted,
+            open,
+            triaged,
+            over,
+        })
     }
 
     fn take(&mut self, line: Line) {
@@ -168,12 +181,17 @@ impl NightJournal {
                 self.open.remove(&row.label);
                 self.rows.push(self.completed(*row));
             }
+            Line::Triaged(mut it) => {
+                self.interrupted.remove(&it.label);
+                (it.seconds, it.ended_after_s) = (clamped(it.seconds), clamped(it.ended_after_s));
+                self.triaged.retain(|own| own.identity != it.identity);
+                self.triaged.push(*it);
+            }
             Line::Over(at) => self.over = Some(at),
         }
     }
 
     fn completed(&self, mut row: NightRow) -> NightRow {
-        let clamped = |seconds: f64| seconds.clamp(0.0, SECONDS_MAX);
         (row.seconds, row.ended_after_s) = (clamped(row.seconds), row.ended_after_s.map(clamped));
         released::complete(&mut row, &self.header.settings);
         row
@@ -210,6 +228,17 @@ impl NightJournal {
         self.note(Line::Ended(Box::new(row)))
     }
 
+    /// Records the result of a bug's triage.
+    pub fn note_triaged(&mut self, result: Triaged) -> Result<(), CampaignError> {
+        self.note(Line::Triaged(Box::new(result)))
+    }
+
+    /// Returns how long the night had lasted at its last result. A resumed one continues from there.
+    pub fn clock_ms(&self) -> u64 {
+        let of_triage = self.triaged.iter().map(|it| (it.ended_after_s * 1e3) as u64);
+        of_triage.fold(clock_ms(&self.rows), u64::max)
+    }
+
     /// Records that the night is over.
     pub fn is_over(&mut self) -> Result<(), CampaignError> {
         self.note(Line::Over(date(now())))
@@ -220,6 +249,10 @@ impl NightJournal {
         self.take(line);
         Ok(())
     }
+}
+
+fn clamped(seconds: f64) -> f64 {
+    seconds.clamp(0.0, SECONDS_MAX)
 }
 
 #[expect(clippy::disallowed_methods, reason = "a night has a date")]

@@ -33,8 +33,7 @@ pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
     for kind in StepReason::ALL {
         let mut suite = TestSuite::new(kind.to_string());
         let rows = summary.rows.iter().filter(|row| row.kind == kind);
-        suite
-            .add_test_cases(rows.map(|row| case(row, self_tests::was_retried(row, &summary.rows))));
+        suite.add_test_cases(rows.map(|row| case(row, summary)));
         if kind == StepReason::EarlierFailure {
             let saved = summary
                 .skipped
@@ -95,8 +94,9 @@ fn not_repeated(Skipped { label, reason, .. }: &Skipped) -> TestCase {
     case
 }
 
-fn case(row: &NightRow, was_retried: bool) -> TestCase {
-    let command = escaped(row.reproducer(Path::new("")));
+fn case(row: &NightRow, summary: &Summary) -> TestCase {
+    let was_retried = self_tests::was_retried(row, &summary.rows);
+    let command = escaped(summary.reproducer(row, Path::new("")));
     let status = match row.outcome {
         RunOutcome::Valid => TestCaseStatus::success(),
         outcome if outcome == RunOutcome::Known || row.is_tolerated() || was_retried => {

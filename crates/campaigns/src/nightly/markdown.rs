@@ -8,6 +8,7 @@ use super::{
     outcome::NightRow,
     self_tests,
     summary::{Summary, Trend},
+    triage::{Line, Triaged},
 };
 use crate::{
     ledger::Skip,
@@ -88,13 +89,16 @@ pub fn time_spent(summary: &Summary) -> String {
             worked += row.measured.map_or(0.0, |it| it.under_test_s.min(row.seconds));
         }
     }
+    let triage: f64 = summary.triage.iter().map(|it| it.seconds).sum();
+    all += triage;
+    let triage = if triage < 1.0 { String::new() } else { format!(" Triage took {triage:.0} s.") };
     let share = 100.0 * new / all.max(1.0);
     let is_unmeasured =
         |it: &NightRow| it.kind.is_new_test() && it.measured.is_none() && !it.never_started;
     let at_least = if summary.rows.iter().any(is_unmeasured) { "at least " } else { "" };
     let jobs = if summary.has_overlaps() { " Times are summed over all jobs." } else { "" };
     format!(
-        "New plans took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {at_least}{worked:.0} s.{jobs}"
+        "New plans took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {at_least}{worked:.0} s.{triage}{jobs}"
     )
 }
 
@@ -153,16 +157,24 @@ fn failures(summary: &Summary, text: &mut String) {
     for group @ Group { found, runs, .. } in others {
         let _ = writeln!(text, "## {} ({})\n", inline(&found.title), seen(group));
         let _ = writeln!(text, "- {}\n- Shown by {}", inline(&found.reason), labels(runs));
-        if let Some(row) = runs.first().and_then(|it| summary.row(it)) {
-            next_steps(row, text);
-        }
+        let triaged = summary.triaged(found);
+        triaged.into_iter().for_each(|it| triage(it, text));
+        let row = runs.first().and_then(|it| summary.row(it));
+        let best = triaged.and_then(|it| it.command(Path::new("")));
+        next_steps(best.or_else(|| Some(row?.reproducer(Path::new("")))), row, text);
+        triaged.into_iter().for_each(|it| episode(it, text));
+    }
+    for it in summary.continued() {
+        let _ = writeln!(text, "## {} (no test showed it tonight)\n", inline(&it.title));
+        triage(it, text);
+        next_steps(it.command(Path::new("")), None, text);
     }
     for row in summary.undecided().filter(|it| !it.is_tolerated()) {
         let _ = writeln!(text, "## {}: {}\n", inline(&row.label), row.outcome);
         for reason in row.reasons.iter().take(3) {
             let _ = writeln!(text, "- {}", inline(reason));
         }
-        next_steps(row, text);
+        next_steps(Some(row.reproducer(Path::new(""))), Some(row), text);
     }
     if !known.is_empty() {
         text.push_str("## Known bugs\n\n");
@@ -179,12 +191,27 @@ fn failures(summary: &Summary, text: &mut String) {
     }
 }
 
-fn next_steps(row: &NightRow, text: &mut String) {
+fn triage(result: &Triaged, text: &mut String) {
+    for Line { label, text: sentence } in result.lines() {
+        let _ =
+            writeln!(text, "- {}{}: {}", label[..1].to_uppercase(), &label[1..], inline(&sentence));
+    }
+}
+
+fn episode(result: &Triaged, text: &mut String) {
+    if let Some(command) = result.episode_command(Path::new("")) {
+        let command = literal(&command, Place::Block);
+        let _ =
+            writeln!(text, "A few requests also fail, perhaps for another reason:\n\n{command}\n");
+    }
+}
+
+fn next_steps(command: Option<String>, row: Option<&NightRow>, text: &mut String) {
     text.push('\n');
-    let command = row.reproducer(Path::new(""));
-    if !command.is_empty() {
+    if let Some(command) = command.filter(|it| !it.is_empty()) {
         let _ = writeln!(text, "To reproduce:\n\n{}\n", literal(&command, Place::Block));
     }
+    let Some(row) = row else { return };
     text.extend(row.advice.iter().map(|it| inline(it) + "\n\n"));
     if let Some(archive) = &row.archive {
         let _ = writeln!(

@@ -19,6 +19,7 @@ use super::{
     results::Results,
     retention::Retention,
     shards::{Excluded, ShardNight, Shards},
+    triage::{Reproducer, Triaged},
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
@@ -143,6 +144,9 @@ pub(super) fn merged(
     for row in rows(&journals, &matrix).into_iter().chain(lacking) {
         journal.ended(row)?;
     }
+    for result in adopt_triage(&counted, &night) {
+        journal.note_triaged(result)?;
+    }
     journal.is_over()?;
     let unnamed = excluded.iter().filter(|it| !stands_for_missing(it, parts, &counted));
     let mut notes: Vec<_> = unnamed.map(|it| format!("left out: {}", it.sentence())).collect();
@@ -209,20 +213,45 @@ fn keep_plan(row: &NightRow, from: &Path, retention: &mut Retention, failing: &F
 /// Copies the archive of a shard's run, and changes the row so that it names only that copy.
 fn adopt(row: &mut NightRow, from: &Path, night: &Path) {
     row.run = None;
-    let Some(archive) = row.archive.take().and_then(|it| folders::inside(from, &it)) else {
-        return;
+    let Some(archive) = row.archive.take() else { return };
+    let to = complain(folders::archive(night, &row.label));
+    row.archive = to.and_then(|to| copied(&archive, from, &to, night));
+}
+
+/// Returns the best triage of each bug, and copies its files.
+fn adopt_triage(shards: &[ShardNight], night: &Path) -> Vec<Triaged> {
+    let mut all: Vec<_> =
+        shards.iter().flat_map(|own| own.journal.triaged.iter().map(move |it| (it, own))).collect();
+    all.sort_by_key(|(it, _)| (&it.identity, it.reproducer.is_none(), !it.finished));
+    all.dedup_by_key(|(it, _)| &it.identity);
+    let adopted = |(result, shard): (&Triaged, &ShardNight)| {
+        let copy = |file: &str| {
+            let to = complain(folders::failing(night))?.join(Path::new(file).file_name()?);
+            copied(file, &shard.folder, &to, night)
+        };
+        let mut result = result.clone();
+        result.episode = result.episode.as_deref().and_then(copy);
+        result.reproducer =
+            result.reproducer.and_then(|it| Some(Reproducer { archive: copy(&it.archive)?, ..it }));
+        result
     };
-    let Some(to) = complain(folders::archive(night, &row.label)) else { return };
+    all.into_iter().map(adopted).collect()
+}
+
+/// Copies a file that a shard's journal names, and returns the path of the copy in the night.
+fn copied(file: &str, from: &Path, to: &Path, night: &Path) -> Option<String> {
+    let file = folders::inside(from, file)?;
     let copy = || {
-        let mut source = plain_file::open(&archive)?;
-        let mut copied = Fresh::next_to(&to)?;
+        let mut source = plain_file::open(&file)?;
+        let mut copied = Fresh::next_to(to)?;
         io::copy(&mut source, &mut copied)?;
-        copied.keep(&to)
+        copied.keep(to)
     };
-    match copy() {
-        Ok(()) => row.archive = to.strip_prefix(night).ok().map(|it| it.display().to_string()),
-        Err(error) => terminal::note(format_args!("cannot copy {}: {error}", archive.display())),
+    if let Err(error) = copy() {
+        terminal::note(format_args!("cannot copy {}: {error}", file.display()));
+        return None;
     }
+    Some(to.strip_prefix(night).ok()?.display().to_string())
 }
 
 /// Returns the rows of the whole night, in the order in which one machine would have them. Of

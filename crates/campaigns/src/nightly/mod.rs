@@ -4,8 +4,8 @@
 //! In: flags, `nightly.toml`, and the results of earlier nights. Out: a table, one exit code, and
 //! in the night's folder `summary.json`, `summary.md`, `junit.xml` and an archive of every run that
 //! was not valid. The order: the self-test, because a tester that catches nothing tonight must call
-//! nothing valid; then what the agenda hands out. A failure does not end the night. Every step is
-//! in the journal first, so that the same command continues after a reboot.
+//! nothing valid; then what the agenda hands out, and the triage of what failed. A failure does not
+//! end the night. Every step is in the journal first, so that the same command continues after a reboot.
 
 mod agenda;
 #[cfg(test)]
@@ -51,6 +51,7 @@ mod summary;
 mod swept;
 mod table;
 mod targets;
+mod triage;
 
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::{Merging, Nightly, command, known_crashes, merge};
@@ -84,10 +85,12 @@ use results::Results;
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
+    sync::Mutex,
 };
 use steps::Steps;
 use targets::Targets;
 use terminal::progress::Progress;
+use triage::Triage;
 
 /// The options of a night.
 #[derive(Debug)]
@@ -119,6 +122,12 @@ pub struct NightlyOptions {
     /// The number of clusters that run at once.
     #[doc(hidden)]
     pub jobs: usize,
+    /// False to leave new failures without a reproducer.
+    #[doc(hidden)]
+    pub triage: bool,
+    /// The target on which each reproducer also runs.
+    #[doc(hidden)]
+    pub baseline: Option<String>,
 }
 
 impl NightlyOptions {
@@ -143,6 +152,8 @@ impl NightlyOptions {
             fixed: Vec::new(),
             dry_run: false,
             jobs: 1,
+            triage: true,
+            baseline: None,
         }
     }
 
@@ -184,6 +195,7 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     let self_tested = SelfTested::of_this_binary(header.settings.self_test_extent());
     let reused =
         self_tested.as_ref().and_then(|it| earlier.reusable(it)).filter(|_| rows.is_empty());
+    let triage = triage(args, &mut results, read);
     results = Results { matrix, skipped, crowding, ..results };
     results.write()?;
     // Each plan says whether it fails fast.
@@ -197,9 +209,10 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
         header,
         targets,
         self_tested,
+        untested: Mutex::default(),
     };
     let (results, progress) = (results.into(), Progress::new());
-    let mut night = Night::new(&steps, &results, agenda, &progress);
+    let mut night = Night::new(&steps, &results, agenda, triage, &progress);
     if let Some(row) = reused {
         night.ended(row, None)?;
     }
@@ -207,6 +220,21 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     progress.finish();
     ended?;
     night.conclude(args.github_annotations)
+}
+
+/// Prepares the triage. A baseline that cannot be used is left out, with a warning now and a note in
+/// the summary.
+fn triage(args: &NightlyOptions, results: &mut Results, read: ReadPlan<'_>) -> Option<Triage> {
+    let mut triage = args.triage.then(|| Triage::new(&results.folder));
+    let used = args.baseline.as_ref().map_or(Ok(()), |text| match &mut triage {
+        Some(it) => it.set_baseline(text, read),
+        None => Err("the baseline is left out, because the settings have triage = false".into()),
+    });
+    if let Err(sentence) = used {
+        terminal::note(format_args!("warning: {sentence}"));
+        results.notes.push(sentence);
+    }
+    triage
 }
 
 fn warn_of_settings(settings: &NightSettings, matrix: &Matrix, read: ReadPlan<'_>) {

@@ -1,14 +1,15 @@
-//! A night in progress: the self-test, the tests of its agenda, and its end.
+//! A night in progress: the self-test, the tests of its agenda, their triage, and its end.
 //!
 //! In: the agenda, and the results so far. Out: a row in those for each step. A failure does not
 //! end the night; an interrupted night can be continued.
 
 use super::{
-    outcome::{NightRow, clock_ms},
+    outcome::NightRow,
     results::Results,
     self_tests::SelfTest,
     steps::{Due, Steps},
     table,
+    triage::{Triage, Triaged},
 };
 use crate::{
     CampaignError, CommandEnd,
@@ -30,6 +31,8 @@ pub struct Night<'a> {
     /// A job records a failure there while others go on.
     results: &'a Mutex<Results>,
     agenda: Agenda,
+    /// `None` if the settings switch it off.
+    triage: Option<Triage>,
     /// The time that had passed before an interruption, and when this process took over.
     before: Duration,
     resumed: Instant,
@@ -96,13 +99,15 @@ impl<'a> Night<'a> {
         steps: &'a Steps<'a>,
         results: &'a Mutex<Results>,
         agenda: Agenda,
+        triage: Option<Triage>,
         progress: &'a Progress,
     ) -> Self {
-        let before = Duration::from_millis(clock_ms(&lock(results).journal.rows));
+        let before = Duration::from_millis(lock(results).journal.clock_ms());
         Self {
             steps,
             results,
             agenda,
+            triage,
             before,
             resumed: Instant::now(),
             is_self_testing: true,
@@ -111,6 +116,7 @@ impl<'a> Night<'a> {
     }
 
     /// Runs the self-test alone, because every later row depends on it, and then the other steps.
+    /// They leave time for the triage of their failures, and get back what that does not use.
     pub fn run(&mut self, executor: Executor<'_>) -> Result<(), CampaignError> {
         let (steps, results) = (self.steps, self.results);
         let inspect = |begun: &mut Begun, result: &RunResult, record: &Record| {
@@ -130,13 +136,46 @@ impl<'a> Night<'a> {
         let alone = Executor { jobs: 1, ..executor };
         alone.run_inspecting(self, ledger, inspect)?;
         self.is_self_testing = false;
-        Executor { jobs: self.agenda.jobs(), ..alone }.run_inspecting(self, ledger, inspect)
+        let executor = Executor { jobs: self.agenda.jobs(), ..alone };
+        loop {
+            executor.run_inspecting(self, ledger, inspect)?;
+            if !self.triage_all()? {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Triages the bugs that are due. Returns false if there was none, or an interrupt.
+    fn triage_all(&mut self) -> Result<bool, CampaignError> {
+        let (Steps { header, targets, children, .. }, mut has_any) = (self.steps, false);
+        let limit = Duration::from_millis(header.settings.budget.ms);
+        while let Some(triage) = self.triage.as_ref().filter(|_| !children.are_interrupted()) {
+            let used = Duration::from_millis(self.agenda.used_ms(self.now_ms()));
+            let left_ms = limit.saturating_sub(used).as_millis() as u64;
+            let Some(due) = triage.next(&lock(self.results).journal, targets, left_ms) else {
+                return Ok(has_any);
+            };
+            if !due.time.is_zero() {
+                self.progress.step(&format!("triage of {}", due.first.title), used, limit);
+            }
+            lock(self.results).journal.begun(&due.first.label)?;
+            let Some(result) = self.steps.apart(|| triage.run(&due, targets)) else { break };
+            let result = Triaged { ended_after_s: self.now_ms() as f64 / 1e3, ..result };
+            self.progress.line(&table::triaged(&result));
+            lock(self.results).triaged(result)?;
+            has_any = true;
+        }
+        Ok(false)
     }
 
     fn next_due(&mut self, job: usize) -> Result<Option<Due>, CampaignError> {
         if self.is_self_testing {
             return Ok(SelfTest::next(&self.steps.header, &lock(self.results).journal.rows)
                 .map(Due::SelfTest));
+        }
+        if let Some(triage) = &self.triage {
+            self.agenda
+                .reserve(triage.reserved_ms(&lock(self.results).journal, &self.steps.targets));
         }
         let test = self.agenda.next(job, self.now_ms())?;
         lock(self.results).skipped.extend(self.agenda.take_skipped());

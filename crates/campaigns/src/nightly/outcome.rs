@@ -425,7 +425,8 @@ pub fn clock_ms(rows: &[NightRow]) -> u64 {
     (rows.iter().fold(0.0, after) * 1e3) as u64
 }
 
-fn replay(file: &Path, flags: &[String]) -> String {
+/// Returns the command that replays a file.
+pub fn replay(file: &Path, flags: &[String]) -> String {
     let words = [crate::next::path_word(file), shell_command(flags)];
     format!("jepsen-tikv replay {}", words.join(" ").trim_end())
 }

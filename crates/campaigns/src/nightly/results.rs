@@ -14,6 +14,7 @@ use super::{
     shown,
     summary::{self, Summary},
     table,
+    triage::Triaged,
 };
 use crate::{CampaignError, ExitCodes, ledger::Skipped};
 use run_directory::write_whole;
@@ -62,6 +63,12 @@ impl Results {
         let row = believed(row, trusted(&self.journal.rows));
         self.journal.ended(row.clone())?;
         self.write().map(|_| row)
+    }
+
+    /// Records the result of a bug's triage.
+    pub fn triaged(&mut self, result: Triaged) -> Result<(), CampaignError> {
+        self.journal.note_triaged(result)?;
+        self.write().map(drop)
     }
 
     /// Writes the files.

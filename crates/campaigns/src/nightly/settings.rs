@@ -25,6 +25,9 @@ const WHOLE_SELF_TEST_FROM_MS: u64 = 3 * 3_600_000;
 const FIXED: &str = "fixed";
 /// The key of the number of jobs, which may differ between shards and after an interruption.
 const JOBS: &str = "jobs";
+/// The keys of the triage, which changes no verdict and so may differ too.
+const TRIAGE: &str = "triage";
+const BASELINE: &str = "baseline";
 
 /// Every cell, and every probe of every target, has its plan before the first one runs.
 const CELLS_MAX: usize = 5_000;
@@ -160,6 +163,8 @@ pub struct ChosenSettings {
     /// The bugs that it declares fixed.
     pub fixed: Vec<String>,
     pub jobs: Option<usize>,
+    pub triage: Option<bool>,
+    pub baseline: Option<String>,
 }
 
 impl Default for NightSettings {
@@ -246,6 +251,8 @@ impl NightSettings {
             settings,
             fixed,
             jobs: file.remove(JOBS).and_then(|it| it.try_into().ok()),
+            triage: file.remove(TRIAGE).and_then(|it| it.try_into().ok()),
+            baseline: file.remove(BASELINE).and_then(|it| it.try_into().ok()),
         })
     }
 
@@ -255,6 +262,12 @@ impl NightSettings {
             let mut file = toml::de::DeTable::parse(text)?;
             if let Some(fixed) = file.get_mut().remove(FIXED) {
                 Vec::<String>::deserialize(toml::de::ValueDeserializer::from(fixed))?;
+            }
+            if let Some(triage) = file.get_mut().remove(TRIAGE) {
+                bool::deserialize(toml::de::ValueDeserializer::from(triage))?;
+            }
+            if let Some(baseline) = file.get_mut().remove(BASELINE) {
+                String::deserialize(toml::de::ValueDeserializer::from(baseline))?;
             }
             if let Some(jobs) = file.get_mut().remove(JOBS) {
                 let jobs = i64::deserialize(toml::de::ValueDeserializer::from(jobs))?;
@@ -271,7 +284,9 @@ impl NightSettings {
             });
             // The derived list of keys ends with `sweep`, and lacks those that were removed above.
             let message = error.message();
-            let others = message.ends_with(", `sweep`").then(|| format!(", `{FIXED}`, `{JOBS}`"));
+            let others = message
+                .ends_with(", `sweep`")
+                .then(|| format!(", `{FIXED}`, `{JOBS}`, `{TRIAGE}`, `{BASELINE}`"));
             format!("{line}: {message}{}", others.unwrap_or_default())
         })
     }

@@ -10,6 +10,7 @@ use super::{
     results::Results,
     settings::NightSettings,
     shown,
+    triage::Triaged,
 };
 use crate::{
     CampaignError,
@@ -113,6 +114,10 @@ fn resumed(mut results: Results) -> Results {
             row.repeat_from(&plan.path);
         }
     }
+    // A triage whose archive is gone runs again.
+    let is_gone = |it: &String| !results.folder.join(it).is_file();
+    let lacks_files = |it: &Triaged| it.reproducer.as_ref().is_some_and(|it| is_gone(&it.archive));
+    results.journal.triaged.retain(|it| !lacks_files(it));
     if results.journal.has_unidentified_runs() {
         results.notes.push("an earlier release of jepsen-tikv ran some of these runs".into());
     }

@@ -32,8 +32,10 @@ use judge::{Assessment, coverage::Sometimes};
 use plan::{Plan, config::TargetConfig};
 use run_directory::{RunDirectory, plain_file};
 use std::{
+    collections::BTreeSet,
     io::{BufRead, BufReader},
     path::{Path, PathBuf},
+    sync::{Mutex, PoisonError},
     time::Duration,
 };
 use targets::heal;
@@ -64,6 +66,8 @@ pub struct Steps<'a> {
     pub runs_dir: PathBuf,
     /// What the self-test shows if it passes.
     pub self_tested: Option<SelfTested>,
+    /// The paths of the programs that only the wrapper scripts of the baseline have started.
+    pub untested: Mutex<BTreeSet<String>>,
 }
 
 /// A step before it runs.
@@ -205,6 +209,14 @@ impl Steps<'_> {
         Ok(Some(row))
     }
 
+    /// Does work that is no test, so that the programs which it starts do not count as tested.
+    pub fn apart<T>(&self, work: impl FnOnce() -> T) -> T {
+        let paths = || Build::all_wrapped().into_iter().map(|it| it.of).collect::<BTreeSet<_>>();
+        let (before, result) = (paths(), work());
+        self.untested.lock().unwrap_or_else(PoisonError::into_inner).extend(&paths() - &before);
+        result
+    }
+
     /// Returns the builds that only a run reveals: those behind wrappers, and a playground's.
     fn seen_builds(
         &self,
@@ -216,6 +228,8 @@ impl Steps<'_> {
             |is_meant: fn(Program) -> bool| first.builds.iter().any(|it| is_meant(it.program));
         let mut all =
             if has(|it| it != Program::Tester) { Build::all_wrapped() } else { Vec::new() };
+        let untested = self.untested.lock().unwrap_or_else(PoisonError::into_inner);
+        all.retain(|it| !untested.contains(&it.of));
         all.retain(|it| {
             it.sha256.is_empty() || first.builds.iter().all(|own| own.sha256 != it.sha256)
         });

@@ -9,6 +9,7 @@
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
 //! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `step` (`role`, `target`), `builds`, `command`, `replay-flags`, `advice`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `ended-after-s`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `never-started`, `undecided-audit`, `findings`, `warnings`, `lacks`, `requests`, `self-tested` |
 //! | `findings` | the distinct bugs: `identity`, `title`, `reason`, `known`, `severity`, `runs`, `last-seen` |
+//! | `triage` | what was learnt about each new bug ([`Triaged`]) |
 //! | `builds` | the programs of all runs: `program`, `of`, `version`, `commit`, `sha256` |
 //! | `notes` | sentences about the night as a whole |
 //! | `skipped` | the steps that did not run: `label`, `step`, `why`, `detail`; the next two rows are views |
@@ -32,10 +33,11 @@ use super::{
     self_tests,
     settings::NightSettings,
     situations,
+    triage::Triaged,
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
-    ledger::{Build, Doubt, Role, Scope, Skip, Skipped, Tally},
+    ledger::{Build, Doubt, Found, Role, Scope, Skip, Skipped, Tally},
     plural::counted,
     warnings::Warnings,
 };
@@ -82,6 +84,9 @@ pub struct Summary {
     /// The distinct bugs of all rows.
     #[serde(default)]
     pub findings: Vec<Group>,
+    /// The bugs that were triaged, among them those that only earlier nights showed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub triage: Vec<Triaged>,
     /// The known bugs that were declared fixed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     fixed: Vec<String>,
@@ -189,6 +194,7 @@ impl Summary {
             shard: header.shard,
             rows,
             findings: Vec::new(),
+            triage: journal.triaged.clone(),
             fixed: header.fixed.clone(),
             builds: journal.builds().listed(),
             notes: results.notes.iter().cloned().chain(crowding).collect(),
@@ -312,6 +318,25 @@ impl Summary {
         self.rows
             .iter()
             .filter(|it| !it.outcome.is_verdict() && !self_tests::was_retried(it, &self.rows))
+    }
+
+    /// Returns the triage of a bug.
+    pub fn triaged(&self, bug: &Found) -> Option<&Triaged> {
+        self.triage.iter().find(|it| it.identity == bug.identity && !bug.known)
+    }
+
+    /// Returns the triage of bugs that no run showed tonight.
+    pub fn continued(&self) -> impl Iterator<Item = &Triaged> {
+        let is_shown =
+            |it: &Triaged| self.findings.iter().any(|own| self.triaged(&own.found) == Some(it));
+        self.triage.iter().filter(move |it| !is_shown(it))
+    }
+
+    /// Returns the best command that repeats a row's failure, where `night` is the folder of the files.
+    pub fn reproducer(&self, row: &NightRow, night: &Path) -> String {
+        let first = row.findings.iter().find(|it| !it.known);
+        let best = first.and_then(|it| self.triaged(it)?.command(night));
+        best.filter(|_| row.outcome == RunOutcome::Invalid).unwrap_or_else(|| row.reproducer(night))
     }
 
     pub fn row(&self, label: &str) -> Option<&NightRow> {

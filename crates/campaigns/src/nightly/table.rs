@@ -6,6 +6,7 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
     self_tests,
     summary::Summary,
+    triage::{Line, Triaged},
 };
 use crate::{ledger::Skip, plural::counted};
 use report::{Form, command_lines, wrapped};
@@ -23,6 +24,10 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
         summary.findings.iter().partition(|it| it.found.known);
     for group in others {
         page.finding(group, summary, night);
+    }
+    for it in summary.continued() {
+        page.text("earlier", &format!("{} (no test showed it tonight)", it.title));
+        page.triage(it, night);
     }
     for row in summary.undecided() {
         page.undecided(row, summary, night);
@@ -66,6 +71,13 @@ pub fn ended(row: &NightRow, label: &str) -> String {
     format!("{:8}{:>4.0} s  {label}{colon}{detail}", row.outcome, row.seconds)
 }
 
+/// Returns the line about a triage that has ended.
+pub fn triaged(result: &Triaged) -> String {
+    let lines = result.lines();
+    let main = lines.iter().find(|it| it.label != "plan").map_or("", |it| &it.text);
+    format!("{:8}{:>4.0} s  {}: {main}", "triage", result.seconds, result.title)
+}
+
 struct Page {
     lines: Vec<String>,
     form: Form,
@@ -97,7 +109,26 @@ impl Page {
             if let Some(archive) = &row.archive {
                 self.text("", &format!("files: {}", night.join(archive).display()));
             }
-            self.next_steps(row, night);
+            match summary.triaged(found) {
+                Some(it) if it.reproducer.is_some() => {
+                    self.text("", row.advice.as_deref().unwrap_or_default());
+                }
+                _ => self.next_steps(row, night),
+            }
+        }
+        summary.triaged(found).into_iter().for_each(|it| self.triage(it, night));
+    }
+
+    fn triage(&mut self, result: &Triaged, night: &Path) {
+        for Line { label, text } in result.lines() {
+            self.text(label, &text);
+        }
+        if let Some(command) = result.command(night) {
+            self.lines.extend(command_lines("repeat", &command, self.form));
+        }
+        if let Some(command) = result.episode_command(night) {
+            self.text("related", "a few requests also fail, perhaps for another reason:");
+            self.lines.extend(command_lines("", &command, self.form));
         }
     }
 

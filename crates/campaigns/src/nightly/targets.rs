@@ -7,11 +7,13 @@ use super::{
 };
 use crate::{agenda::Test, ledger::Build};
 use plan::config::{Config, TargetConfig};
+use targets::survey::surveyed;
 
 /// The targets of the settings that can be read.
 #[derive(Debug)]
 pub struct Targets {
     all: Vec<Target>,
+    texts: Vec<String>,
     clients: Vec<String>,
 }
 
@@ -51,7 +53,11 @@ impl Targets {
             Some(Target { name: settings.target_name(number), number, text: text.clone(), config })
         };
         let own = settings.targets.iter().enumerate().filter(|it| !it.1.starts_with("embedded"));
-        Self { all: own.filter_map(target).collect(), clients: settings.clients.clone() }
+        Self {
+            all: own.filter_map(target).collect(),
+            texts: settings.targets.clone(),
+            clients: settings.clients.clone(),
+        }
     }
 
     /// Returns the builds with which a test would begin now.
@@ -66,6 +72,26 @@ impl Targets {
             Some(target) if programs(&target.config) == own => step.target.clone(),
             _ => format!("{} {}", cell.plan.config.target.name(), own.join(" ")),
         }
+    }
+
+    /// Returns true if the target of this name is a cluster that the tester does not start.
+    pub fn is_shared(&self, name: &str) -> bool {
+        self.all.iter().any(|it| it.name == name && !it.config.is_ours())
+    }
+
+    /// Returns tonight's build for a stored plan: that of the target with this name, or else the
+    /// one on which it would be retried. A plan for the embedded cluster keeps its defects.
+    pub fn build_for(&self, config: &Config, name: Option<&str>) -> Result<Config, String> {
+        let named = self.all.iter().find(|it| Some(&*it.name) == name);
+        let origin = named.map(|it| Origin { targets: &self.texts, number: it.number });
+        let mut build = config.clone();
+        if let Some(target) = self.retry(config, origin)?.target {
+            build.target = target.config.clone();
+        }
+        if !build.target.is_ours() {
+            return Err("only a cluster that the tester starts is triaged".into());
+        }
+        surveyed(build).map_err(|it| it.to_string())
     }
 
     /// Returns where a saved plan runs, or why it cannot.

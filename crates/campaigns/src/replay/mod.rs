@@ -19,7 +19,7 @@ pub use seeds::seeds;
 
 use crate::{
     CampaignError,
-    attempts::{Attempts, RunResult, time_max},
+    attempts::{Attempts, RunResult, Sought, time_max},
     bug_report,
     coverage::RunsCounted,
     executor::{Campaign, Executor, Task, Work},
@@ -33,6 +33,9 @@ use run::consent;
 use run_directory::{RunDirectory, shown};
 use std::{ops::RangeInclusive, path::Path};
 use targets::heal;
+
+const BRIEF: &str =
+    "checks after healing that cannot show this failure are skipped; --fail-fast=false runs them";
 
 /// The campaign of `replay --times`.
 struct Replays<'a> {
@@ -68,6 +71,9 @@ pub fn many(
             plan.kind().repetition
         }
     ));
+    if plan.execution.is_brief {
+        terminal::result(BRIEF);
+    }
     let (attempts, original) = (&Attempts::new()?, failure_of(from));
     let (coverage, likeness) = (RunsCounted::new(runs_dir), Likeness::default());
     let mut replays =
@@ -78,7 +84,7 @@ pub fn many(
     if tally.runs() > 0 {
         let lines = replays.likeness.lines(&tally, original.as_ref());
         lines.iter().for_each(terminal::result);
-        terminal::complain(bug_report::note_rate(from, plan, &lines));
+        bug_report::note_rate(from, plan, &lines);
         print_next(&ledger, &tally);
     }
     if attempts.are_interrupted() {
@@ -111,6 +117,9 @@ impl Campaign for Replays<'_> {
         }
         let run = &attempt.run;
         terminal::result(format_args!("{number:>4}: {} ({})", attempt.describe(), shown(run)));
+        if record.outcome == RunOutcome::Invalid {
+            terminal::complain(bug_report::write(run));
+        }
         let is_deterministic = self.plan.config.target.capabilities().virtual_time;
         self.likeness.add(attempt.findings(), is_deterministic.then_some(run))?;
         if let Ok(judged) = &attempt.judged {
@@ -137,6 +146,19 @@ pub(crate) fn recorded(run: &Path) -> Option<Assessment> {
     let run = RunDirectory::at(run.to_owned());
     let again = || judge::assess_run(&run, &judge::Judging::default()).ok();
     Assessment::read(&run).or_else(again)
+}
+
+/// Lets the runs of a plan on real processes end at the failure of the run in a directory, and skip
+/// the checks that cannot show it. Episodes are all replayed.
+#[doc(hidden)]
+pub fn aim(plan: &mut Plan, run: &Path) {
+    let is_real = !plan.config.target.capabilities().virtual_time;
+    if is_real
+        && !plan.kind().continues_after_failure
+        && let Some(sought) = recorded(run).as_ref().and_then(Sought::of)
+    {
+        sought.aim(plan);
+    }
 }
 
 /// Returns true if `--fail-fast` ended a run.

@@ -62,7 +62,10 @@ pub fn after_rounds(
     let from = earlier_rounds::run_of(&from);
     let (attempts, original, ledger) = (Attempts::new()?, failure_of(from), Ledger::default());
     let mut replay = Replay { plan, from, runs_dir, attempts, original, ledger, foremost: None };
-    let is_shrunk = from.ends_with(SMALLEST_PLAN);
+    // The archive of a reproducer is a run of its own smallest plan.
+    let read = |file: &str| Plan::read(&from.join(file)).ok();
+    let is_shrunk = from.ends_with(SMALLEST_PLAN)
+        || read(SMALLEST_PLAN).is_some_and(|it| Some(it) == read("plan.json"));
     let mut rates = Vec::new();
     for rounds in earlier.growing().filter(|it| !is_shrunk || it.len() == earlier.len()) {
         let rate = replay.measure(&rounds, times.unwrap_or(1))?;
@@ -76,7 +79,7 @@ pub fn after_rounds(
         terminal::result(format_args!("the failure did not recur {}", rounds.describe()));
     }
     if !rates.is_empty() {
-        terminal::complain(bug_report::note_rate(from, plan, &rates));
+        bug_report::note_rate(from, plan, &rates);
     }
     let tally = replay.ledger.tally(&Scope::default());
     if replay.attempts.are_interrupted() {
@@ -143,7 +146,7 @@ impl Replay<'_> {
                 earlier.discard();
             }
         };
-        let attempt = self.attempts.make_after(rounds, self.plan, run, self.runs_dir, review)?;
+        let attempt = self.attempts.repeat_after(rounds, self.plan, run, self.runs_dir, review)?;
         for earlier in failed {
             self.record(earlier, None);
         }

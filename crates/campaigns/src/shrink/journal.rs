@@ -1,7 +1,7 @@
 //! The journal of a shrinking: the tried plans and their results, so that an interrupted shrinking
 //! can continue.
 //!
-//! The file `journal.jsonl`, format version 4: a header line, an object with `format` ("jepsen-tikv
+//! The file `journal.jsonl`, format version 5: a header line, an object with `format` ("jepsen-tikv
 //! shrink journal"), `version`, `tool-version`, `plan-hash` (of the plan that is shrunk),
 //! `attempts-per-step` and `wanted` (the failure that every kept step must show; version 2 has
 //! classes of anomalies instead), and since version 4 the `clue` to when it happened. Then
@@ -11,12 +11,14 @@
 //! which may have failed by luck. A plan in the journal is not tried again: equal answers lead to
 //! equal steps. Version 4 adds the purposes `probe` (one attempt at suspected faults, with the
 //! `clue` of its failure) and `reference` (the rate that smaller plans are compared with).
+//! Version 5 adds the header's `focus`, and each step's `stopped-early` and `worked-ms`.
 //! If earlier rounds ran before a step's plan, its hash ends with `+` and a hash of theirs.
 //! [`crate::journal`] reads and writes the lines.
 
-use super::{clue::Clue, plan_hash::PlanText};
+use super::{clue::Clue, odds::Counts, plan_hash::PlanText};
 use crate::{
     CampaignError,
+    attempts::{Sought, sought::Focus},
     journal::{Contents, Format, Journal},
 };
 use findings::Failure;
@@ -27,7 +29,7 @@ use std::{collections::BTreeMap, marker::PhantomData, path::Path};
 
 pub const FORMAT: Format<Head, ShrinkStep> = Format {
     name: "jepsen-tikv shrink journal",
-    version: 4,
+    version: 5,
     oldest_version: 2,
     bytes_max: JOURNAL_BYTES_MAX,
     noun: "shrink journal",
@@ -51,10 +53,24 @@ pub struct Head {
     pub wanted: Failure,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     clue: Option<Clue>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    focus: Option<Focus>,
 }
 
 /// The failure that is shrunk, and when it happened.
-pub type Wanted = (Failure, Option<Clue>);
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct Wanted {
+    pub sought: Sought,
+    pub clue: Option<Clue>,
+}
+
+impl Wanted {
+    /// Returns a failure of a plan's run.
+    pub fn of(sought: Sought, plan: &Plan, run: &judge::Assessment) -> Self {
+        Self { clue: Clue::of(plan, run, &sought.failure), sought }
+    }
+}
 
 /// The purpose of trying a plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -62,7 +78,7 @@ pub type Wanted = (Failure, Option<Clue>);
 pub enum TrialPurpose {
     /// To decide if the plan is kept.
     Step,
-    /// To measure how often it fails.
+    /// To measure how often it fails on fresh clusters.
     Rate,
     /// To see in one attempt if the suspected faults are enough.
     Probe,
@@ -84,6 +100,12 @@ pub struct ShrinkStep {
     pub attempts: u32,
     /// The number of attempts that failed as wanted.
     pub failed: u32,
+    /// The number of those that ended at their failure.
+    #[serde(default)]
+    stopped_early: u32,
+    /// The time in which the clients of all attempts worked.
+    #[serde(default)]
+    worked_ms: u64,
     /// The seed of a failed attempt.
     pub seed: Option<u64>,
     /// The plan's size.
@@ -105,12 +127,27 @@ pub struct ShrinkJournal {
 
 type Steps = BTreeMap<(String, TrialPurpose), ShrinkStep>;
 
+impl ShrinkStep {
+    pub fn counts(&self) -> Counts {
+        let Self { attempts, failed, stopped_early, worked_ms, .. } = *self;
+        Counts { attempts, failed: failed.min(attempts), stopped_early, worked_ms }
+    }
+
+    pub fn add(&mut self, more: Counts) {
+        let mut sum = self.counts();
+        sum.add(more);
+        (self.attempts, self.failed) = (sum.attempts, sum.failed);
+        (self.stopped_early, self.worked_ms) = (sum.stopped_early, sum.worked_ms);
+    }
+}
+
 impl Head {
     /// The header of a new shrinking.
-    pub fn new(plan_hash: String, attempts_per_step: u32, (wanted, clue): Wanted) -> Self {
+    pub fn new(plan_hash: String, attempts_per_step: u32, Wanted { sought, clue }: Wanted) -> Self {
+        let (wanted, focus) = (sought.failure, Some(sought.focus));
         let tool_version = env!("CARGO_PKG_VERSION").into();
         let (format, version) = (FORMAT.name.into(), FORMAT.version);
-        Self { format, version, tool_version, plan_hash, attempts_per_step, wanted, clue }
+        Self { format, version, tool_version, plan_hash, attempts_per_step, wanted, clue, focus }
     }
 
     /// Checks that the journal is about this plan, with the same number of attempts; the error says
@@ -170,19 +207,17 @@ impl ShrinkJournal {
         self.plan_text.hash(plan)
     }
 
-    /// Returns the anomalies of which every kept step must show a part.
-    pub fn wanted(&self) -> &Failure {
-        &self.head.wanted
+    /// Returns the failure that every kept step must show. Earlier releases stored only its
+    /// identity, so the rest is that of the run, if it still has the same.
+    pub fn sought(&self, of_run: Option<Sought>) -> Sought {
+        let failure = self.head.wanted.clone();
+        let of_run = of_run.filter(|it| it.failure == failure).map(|it| it.focus);
+        Sought { focus: self.head.focus.clone().or(of_run).unwrap_or_default(), failure }
     }
 
     /// Returns the clue of the failure that is shrunk.
     pub fn clue(&self) -> Option<&Clue> {
         self.head.clue.as_ref()
-    }
-
-    /// Returns all steps.
-    pub fn steps(&self) -> impl Iterator<Item = &ShrinkStep> {
-        self.steps.values()
     }
 
     /// Returns the number of attempts for a plan.
@@ -200,17 +235,39 @@ impl ShrinkJournal {
         self.steps.get(&(plan_hash.to_owned(), purpose))
     }
 
+    /// Returns the runs of a plan on fresh clusters.
+    pub fn rate(&self, plan_hash: &str) -> Option<Counts> {
+        self.tried(plan_hash, TrialPurpose::Rate).map(ShrinkStep::counts)
+    }
+
     /// Returns the result of a plan that was already tried: its rate, if that was measured.
     pub fn answer(&self, plan_hash: &str) -> Option<&ShrinkStep> {
         let rate = self.tried(plan_hash, TrialPurpose::Rate);
         rate.or_else(|| self.tried(plan_hash, TrialPurpose::Step))
     }
 
-    /// Returns the failures and attempts of the plan that is shrunk, if an earlier release
-    /// measured them.
-    pub fn reference(&self) -> Option<(u32, u32)> {
-        let whole = self.tried(&self.head.plan_hash, TrialPurpose::Step)?;
-        Some((whole.failed, whole.attempts))
+    /// Returns the attempts at the plan that is shrunk, if an earlier release measured them.
+    pub fn reference(&self) -> Option<Counts> {
+        let whole = self.tried(&self.head.plan_hash, TrialPurpose::Step);
+        whole.filter(|_| self.head.focus.is_none()).map(ShrinkStep::counts)
+    }
+
+    /// Returns the next step, before its first attempt.
+    pub fn next_step(&self, plan_hash: String, purpose: TrialPurpose, plan: &Plan) -> ShrinkStep {
+        let (number, description) = (self.len() + 1, plan.describe());
+        let (attempts, failed, stopped_early, worked_ms, seed, clue) = Default::default();
+        ShrinkStep {
+            number,
+            purpose,
+            plan_hash,
+            attempts,
+            failed,
+            stopped_early,
+            worked_ms,
+            seed,
+            description,
+            clue,
+        }
     }
 
     /// Appends a step.
@@ -236,6 +293,8 @@ mod tests {
             plan_hash,
             attempts: 3,
             failed,
+            stopped_early: 0,
+            worked_ms: 0,
             seed,
             description,
             clue: None,
@@ -245,7 +304,8 @@ mod tests {
     fn open(path: &Path) -> Result<ShrinkJournal, CampaignError> {
         ShrinkJournal::open(path, FORMAT.read(path)?, "aa", 3, || {
             let failure = Failure::of(&[findings::Finding::new(findings::Kind::OldValue, "", "")]);
-            Ok((failure.expect("a failure"), None))
+            let sought = Sought { failure: failure.expect("a failure"), focus: Focus::default() };
+            Ok(Wanted { sought, clue: None })
         })
     }
 

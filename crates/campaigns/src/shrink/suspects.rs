@@ -3,7 +3,7 @@
 //! Halving a long schedule takes many long attempts. These plans are tried before that, and each
 //! takes seconds. They keep the faults' draws and all other fields of the plan. Pure.
 
-use super::clue::Clue;
+use super::{clue::Clue, leaps::LONG_MS};
 use nemesis::{Scheduled, Verb};
 use plan::Plan;
 
@@ -40,6 +40,23 @@ impl<'a> Suspects<'a> {
         let last_ms = self.begun.last().map_or(0, |it| it.begin_ms);
         let time_ms = last_ms.max(self.clue.at_ms.into()) + TAIL_MS;
         self.derived(&self.begun, time_ms)
+    }
+
+    /// Returns the plan up to well after its failure, since real processes can take longer to fail.
+    pub fn generous(&self) -> Plan {
+        let at_ms = u64::from(self.clue.at_ms);
+        let time_ms = self.cut().config.time_ms + at_ms.clamp(QUIET_MS_MAX / 2, QUIET_MS_MAX);
+        let mut faults = self.plan.faults();
+        faults.retain(|it| it.begin_ms + TAIL_MS <= time_ms);
+        self.derived(&faults, time_ms)
+    }
+
+    /// Returns the plan with only the fault that spans it, if it has one and others.
+    pub fn background(&self) -> Option<Plan> {
+        let mut it = self.begun.iter().copied().rfind(|it| it.fault.is_background())?;
+        let time_ms = (2 * u64::from(self.clue.at_ms)).clamp(LONG_MS / 2, LONG_MS * 3 / 4);
+        (it.begin_ms, it.fault.length_ms) = (0, time_ms);
+        self.smaller([self.derived(&[it], time_ms)]).pop()
     }
 
     /// Returns short plans, the most promising first. All but the last ones have few faults.

@@ -131,7 +131,7 @@ async fn until_over(
         ended = session.watch(time) => ended,
         found = fail_fast::failure(looking) => {
             session.has_failed.store(true, Ordering::Relaxed);
-            if let Some(monitor) = observers.monitor().filter(|_| session.is_failed_round()) {
+            if let Some(monitor) = observers.monitor().filter(|_| session.is_hurried()) {
                 monitor.hurry();
             }
             session.recording.nemesis_all(judge::prefix::stop_events(&found));

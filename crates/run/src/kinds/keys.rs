@@ -73,8 +73,8 @@ impl Session<'_> {
         if let Some(failure) = &failure {
             let missing = format!("after the faults {failure}");
             self.progress.line(&missing);
-            // The end of a process is in the history by itself, and a failed round hardly waited.
-            if target.lost().is_none() && !self.is_failed_round() {
+            // The end of a process is in the history by itself, and a hurried run hardly waited.
+            if target.lost().is_none() && !self.is_hurried() {
                 self.note_not_whole(missing).await;
             }
         }

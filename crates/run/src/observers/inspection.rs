@@ -125,7 +125,7 @@ impl<'a> Inspection<'a> {
             let read =
                 |start| client.scan_replicas_locally(scan(start)).map_err(|it| it.message).boxed();
             replica_comparison::compare_lagging(&read, (start, end), &patience, is_healthy()).await
-        } else if self.session.is_failed_round() {
+        } else if self.session.is_hurried() {
             let (read, within) = (pages(stage, &client, end.clone()), FAILED_ROUND_RETRIES_WITHIN);
             replica_comparison::compare_within(&read, (start, end), &patience, within).await
         } else {

@@ -48,7 +48,9 @@ impl Observer<'_> for Liveness<'_> {
 
     fn settled(&self, is_whole: bool) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            if self.session.is_failed_round() {
+            if self.session.stage.plan.execution.is_brief {
+                self.monitor.skip_background("the run only repeats a failure of another kind");
+            } else if self.session.is_hurried() {
                 self.monitor.skip_background("the round had already failed");
             } else if is_whole {
                 self.session.progress.phase("waiting for background work", None);

@@ -78,11 +78,14 @@ pub(crate) fn compares_replicas(plan: &Plan) -> bool {
     target.capabilities().is_inspectable()
         && plan.kind().runs_workload()
         && shape.stores.min(shape.replicas) > 1
+        && !plan.execution.is_brief
 }
 
 /// Returns true if a run of this plan ends with an audit. Only a round promises its results.
 pub(crate) fn is_audited(plan: &Plan) -> bool {
-    plan.config.target.capabilities().controls_tikv() && plan.kind().runs_workload()
+    plan.config.target.capabilities().controls_tikv()
+        && plan.kind().runs_workload()
+        && !plan.execution.is_brief
 }
 
 /// Returns true for a search of administration that gives orders, and so promises their audit.

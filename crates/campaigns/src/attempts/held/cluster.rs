@@ -4,7 +4,7 @@
 //! nothing went wrong, without the earlier keys. Rounds are meant to meet what earlier rounds left:
 //! their keys stay, and crashed servers are restarted.
 
-use super::{logs::Logs, trees};
+use super::{Reuse, logs::Logs, trees};
 use crate::CampaignError;
 use checker::Validity;
 use findings::{Kind, Severity};
@@ -20,7 +20,7 @@ use std::{collections::BTreeSet, path::Path, sync::Arc, time::Duration};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 
 /// The number of ordinary runs on one cluster, because regions that were split stay.
-const RUNS_MAX: usize = 10;
+pub(super) const RUNS_MAX: usize = 10;
 /// A cluster whose data, logs and earlier rounds take more than this gets no further round.
 const BYTES_MAX: u64 = 4 << 30;
 /// The time in which a cluster must be whole again; a new one is whole sooner than that.
@@ -118,8 +118,10 @@ impl Held {
     }
 
     /// Returns true if a run whose faults were healed has left nothing that could fail the next one.
-    pub fn survives(&self, plan: &Plan, judged: &Assessment) -> bool {
-        let is_sound = if self.is_long_lived {
+    pub fn survives(&self, plan: &Plan, judged: &Assessment, reuse: Option<Reuse>) -> bool {
+        let is_sound = if let Some(reuse) = reuse {
+            reuse.allows(judged) && self.target.lost_processes().is_empty()
+        } else if self.is_long_lived {
             let is_damage = |it: &findings::Finding| {
                 matches!(it.severity, Severity::WrongData | Severity::Stall)
                     || it.kind == Kind::Unhealthy && self.target.lost_processes().is_empty()

@@ -10,7 +10,7 @@ mod planned;
 mod plans;
 mod probes;
 #[cfg(test)]
-mod round_tests;
+pub(crate) mod round_tests;
 mod rounds;
 mod stalls;
 mod summary;

@@ -18,6 +18,12 @@ fn rounds(space: &Space, clusters: u64) -> Vec<Plan> {
     rounds.take((clusters * PER_CLUSTER) as usize).map(|it| plan_of(&it, space)).collect()
 }
 
+/// Returns the first rounds of each kind of cluster, for other tests.
+pub(crate) fn some_rounds() -> Vec<Plan> {
+    let all = rounds(&space(BinariesConfig::default()), 4);
+    all.chunks(PER_CLUSTER as usize).flat_map(|it| it[..6].to_vec()).collect()
+}
+
 #[test]
 fn the_rounds_of_a_cluster_can_share_it_and_be_read_again() {
     for api_version in [None, Some(ApiVersion::V1), Some(ApiVersion::V2)] {

@@ -3,6 +3,7 @@ use crate::nightly::{
     journal::{NightHeader, NightJournal},
     outcome::{Found, Measurements},
     self_tests::trusted,
+    triage::Reproducer,
 };
 use std::path::PathBuf;
 
@@ -68,6 +69,12 @@ pub fn with_text(text: &str) -> Summary {
     bad.findings = vec![Found { identity, title, reason, ..Found::default() }];
     let mut summary = summary(vec![bad]);
     summary.findings[0].last_seen = Some(text.into());
+    let reproducer =
+        Reproducer { archive: text.into(), plan: text.into(), ..Reproducer::default() };
+    let (identity, title, error) = (text.into(), text.into(), Some(text.into()));
+    let triaged = Triaged { identity, title, error, ..Triaged::default() };
+    let earlier = Triaged { identity: format!("{text} before"), ..triaged.clone() };
+    summary.triage = vec![triaged, Triaged { reproducer: Some(reproducer), ..earlier }];
     summary.began = text.into();
     let reasons = [Skip::NoTime, Skip::Unusable(text.into()), Skip::Impossible(text.into())];
     summary.skipped = reasons.map(|it| skipped(text, it)).into();

@@ -17,12 +17,12 @@ mod shapes;
 mod times;
 
 use cluster::read_mode::ReadMode;
-use episode_search::Shrinker;
+use episode_search::{Shrinker, runs};
 use in_turn::InTurn;
 use nemesis::Verb;
 use plan::{
     Plan,
-    config::{ApiVersion, Config, Distribution, OperationWeights, TransactionConfig},
+    config::{ApiVersion, Config, Distribution, OperationWeights, Servers, TransactionConfig},
     kind::Reduction,
 };
 use proptest::strategy::ValueTree;
@@ -84,6 +84,14 @@ impl PlanPart {
         Self::Transactions,
         Self::Settings,
     ];
+
+    /// Returns true if what remains of this part says much about a bug.
+    pub fn is_telling(self) -> bool {
+        matches!(
+            self,
+            Self::Faults | Self::Operations | Self::Replicas | Self::Stores | Self::Transactions
+        )
+    }
 
     /// Returns the tree of plans that are simpler than this one in this part.
     pub fn tree(self, plan: &Plan) -> PlanTree {
@@ -169,7 +177,7 @@ fn usual(plan: &Plan, set: impl Fn(&mut Config)) -> PlanTree {
     Box::new(Listed::new(plan, is_simpler.then_some(usual).into_iter().collect()))
 }
 
-/// Returns plans without GC, without all optional features of transactions, and without each.
+/// Returns plans without GC, without optional features, and without options of the protocol.
 fn plainer_transactions(plan: &Plan) -> Vec<Plan> {
     let without = |remove: &dyn Fn(&mut TransactionConfig)| {
         let mut plainer = plan.clone();
@@ -179,6 +187,13 @@ fn plainer_transactions(plan: &Plan) -> Vec<Plan> {
     let mut plans = vec![without(&|it| it.gc = false), without(&|it| it.features.clear())];
     let features = &plan.config.workload.transactions.features;
     plans.extend(features.iter().map(|feature| without(&|it| _ = it.features.remove(feature))));
+    plans.extend([without(&|it| it.one_pc = false), without(&|it| it.async_commit = false)]);
+    plans.extend(runs(plan.txn_options.len()).map(|run| {
+        let (mut plainer, mut options) = (plan.clone(), Vec::from_iter(&plan.txn_options));
+        options.drain(run);
+        plainer.txn_options = options.into_iter().copied().collect();
+        plainer
+    }));
     plans.retain(|plainer| plainer != plan);
     plans.dedup();
     plans
@@ -234,9 +249,12 @@ fn with_replicas(plan: &Plan, replicas: u32) -> Plan {
     simpler
 }
 
-fn with_stores(plan: &Plan, stores: u32) -> Plan {
+pub fn with_stores(plan: &Plan, stores: u32) -> Plan {
     let mut simpler = plan.clone();
     simpler.config.cluster.stores = stores;
+    if let Some(settings) = simpler.config.target.settings_mut() {
+        settings.retain(|it| !matches!(it.servers(), Servers::Store(number) if number > stores));
+    }
     simpler
 }
 

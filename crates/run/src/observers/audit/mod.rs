@@ -109,7 +109,7 @@ impl<'a> Audit<'a> {
         };
         let timers = &Timers { timing, stale_peer_ms: stage.cluster.stale_peer_ms().await };
         recording.nemesis_all(Record::Timers(timers.clone().into()).events());
-        if self.session.is_failed_round() {
+        if self.session.is_hurried() {
             for part in Part::ALL {
                 self.skip(part, "the round had already failed");
             }
@@ -260,7 +260,7 @@ impl<'a> Audit<'a> {
 impl Observer<'_> for Audit<'_> {
     fn settled(&self, is_whole: bool) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            let is_due = is_whole || self.session.is_failed_round();
+            let is_due = is_whole || self.session.is_hurried();
             if is_due && self.session.stage.cluster.lost().is_none() {
                 self.carry_out().await;
             }

@@ -1,6 +1,13 @@
-//! An attempt at a round that follows earlier ones on the same cluster.
+//! The one way in which `replay`, `shrink`, `bisect` and the triage of `nightly` repeat a plan.
+//!
+//! Starting a cluster takes longer than most attempts, so they share one as far as [`Reuse`] allows.
+//! [`super::Sought`] lets each end at its failure, and skip the checks that cannot show it.
 
-use super::{Attempt, Attempts, held::HeldCluster};
+use super::{
+    Attempt, Attempts, RunResult,
+    held::{HeldCluster, Reuse},
+    time_max,
+};
 use crate::{
     CampaignError,
     earlier_rounds::{EarlierRound, EarlierRounds},
@@ -11,9 +18,22 @@ use std::path::Path;
 use targets::local_cluster::ClusterFile;
 
 impl Attempts {
+    /// Runs a plan in the directory `run`, on the cluster of the last attempt if it may.
+    pub(crate) fn repeat(
+        &self,
+        held: &mut HeldCluster,
+        reuse: Reuse,
+        plan: &Plan,
+        run: RunDirectory,
+    ) -> Result<RunResult, CampaignError> {
+        held.choose(plan, reuse);
+        let output = run.output();
+        self.execute(plan, Some(held), run, output, time_max(plan))
+    }
+
     /// Runs earlier rounds on a new cluster, and then `last` in the directory `run`. `review` gets
     /// the number and the attempt of each earlier round, and keeps or removes its files.
-    pub(crate) fn make_after(
+    pub(crate) fn repeat_after(
         &self,
         earlier: &EarlierRounds,
         last: &Plan,
@@ -21,9 +41,6 @@ impl Attempts {
         runs_dir: &Path,
         mut review: impl FnMut(u16, Attempt),
     ) -> Result<Attempt, CampaignError> {
-        if earlier.is_empty() {
-            return self.make_in(run, last, None);
-        }
         let (mut held, mut cluster) = (HeldCluster::default(), None);
         let mut execute = |files, plan: &Plan| {
             let attempt = self.make_in(files, plan, Some(&mut held))?;

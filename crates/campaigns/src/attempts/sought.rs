@@ -1,0 +1,141 @@
+//! [`Sought`]: the failure that attempts are meant to show again, and what they can skip for it.
+
+use super::Attempt;
+use crate::replay::failed_fast;
+use checker::Validity;
+use findings::{Failure, Finding, Kind, Severity, Standing, standing};
+use judge::Assessment;
+use plan::Plan;
+use serde::{Deserialize, Serialize};
+
+/// A failure that has been seen.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub(crate) struct Sought {
+    pub failure: Failure,
+    pub focus: Focus,
+}
+
+/// What a run says about its failure, beyond its identity. The default assumes nothing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub(crate) struct Focus {
+    cause: Cause,
+    /// True if another failure came first, at which `--fail-fast` would stop.
+    runs_to_end: bool,
+    /// True if the clients' history or a crash during their work showed it.
+    is_brief: bool,
+}
+
+/// Known bugs can look like any other, so they do not stand in for a new one, or for each other.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Cause {
+    #[default]
+    Any,
+    New,
+    Registered(String),
+}
+
+impl Sought {
+    /// Returns the failure of a run; `None` if it did not fail.
+    pub fn of(run: &Assessment) -> Option<Self> {
+        Self::among(run, run.findings())
+    }
+
+    /// Returns one of a run's bugs, by the identity that the ledger gives it.
+    pub fn named(run: &Assessment, identity: &str) -> Option<Self> {
+        let is_it = |it: &&Finding| registered(it).unwrap_or(&it.identity) == identity;
+        let own: Vec<_> = run.findings().iter().filter(is_it).cloned().collect();
+        // The other anomalies of its history are its symptoms, and any of them may show next time.
+        let all = Self::of(run).filter(|it| own.iter().all(|own| it.is(own)));
+        let are_symptoms = own.iter().all(|it| it.check == judge::OPERATIONS);
+        all.filter(|_| are_symptoms && !own.is_empty()).or_else(|| Self::among(run, &own))
+    }
+
+    fn among(run: &Assessment, findings: &[Finding]) -> Option<Self> {
+        let failure = Failure::of(findings)?;
+        let first = findings::ranked(findings).into_iter().next()?;
+        let cause = registered(first).cloned().map_or(Cause::New, Cause::Registered);
+        let mut it = Self { failure, focus: Focus { cause, ..Focus::default() } };
+        let stops = |own: &&Finding| {
+            own.severity.is_failure() && (own.known.is_none() || it.is_registered())
+        };
+        let (own, others): (Vec<_>, Vec<_>) =
+            run.findings().iter().filter(stops).partition(|own| it.is(own));
+        let first_ns = own.iter().filter_map(|it| it.at_ns).min().unwrap_or(u64::MAX);
+        let is_earlier = |it: &&Finding| {
+            it.check == judge::OPERATIONS || it.at_ns.is_some_and(|ns| ns < first_ns)
+        };
+        it.focus.runs_to_end = !failed_fast(run) && others.iter().any(is_earlier);
+        it.focus.is_brief = own.iter().all(|it| shows_while_clients_work(it, run));
+        Some(it)
+    }
+
+    /// Lets a plan end at this failure, and skip what cannot show it. A simulation skips nothing,
+    /// because its history must repeat exactly.
+    pub fn aim(&self, plan: &mut Plan) {
+        let is_real = !plan.config.target.capabilities().virtual_time;
+        plan.execution.fail_fast = !self.focus.runs_to_end;
+        plan.execution.stops_at_known = self.is_registered();
+        plan.execution.is_brief = self.focus.is_brief && is_real && plan.kind().runs_workload();
+    }
+
+    fn is_registered(&self) -> bool {
+        matches!(self.focus.cause, Cause::Registered(_))
+    }
+
+    /// Returns true if a finding is this failure again.
+    pub fn is(&self, finding: &Finding) -> bool {
+        let is_alike = || self.failure.recurs_in(std::slice::from_ref(finding));
+        match &self.focus.cause {
+            Cause::Any => is_alike(),
+            Cause::New => is_alike() && registered(finding).is_none(),
+            Cause::Registered(bug) => {
+                registered(finding) == Some(bug) && finding.severity.is_failure()
+            }
+        }
+    }
+
+    /// Returns true if a finding of any test has the same cause, and not only the same kind.
+    pub fn has_cause_of(&self, finding: &Finding) -> bool {
+        let has_signature = finding.kind == Kind::Crash && finding.detail().is_some();
+        self.is(finding) && (has_signature || self.is_registered())
+    }
+
+    pub fn is_shown_by(&self, attempt: &Attempt) -> bool {
+        attempt.findings().iter().any(|it| self.is(it))
+    }
+
+    /// Returns what an attempt says about it. One that failed otherwise may have stopped before it
+    /// could show, so it says nothing.
+    pub fn answer(&self, attempt: &Attempt) -> Validity {
+        let Ok(judged) = &attempt.judged else { return Validity::Unknown };
+        let findings = judged.findings();
+        let is_whole = judged.ended_early().is_none() && !self.failure.recurs_in(findings);
+        match standing(findings) {
+            _ if self.is_shown_by(attempt) => Validity::Invalid,
+            Standing::Valid | Standing::Known if is_whole => Validity::Valid,
+            _ => Validity::Unknown,
+        }
+    }
+}
+
+fn registered(finding: &Finding) -> Option<&String> {
+    finding.known.as_ref().or(finding.cause.as_ref())
+}
+
+fn shows_while_clients_work(finding: &Finding, run: &Assessment) -> bool {
+    match finding.kind {
+        Kind::ReplicaDivergence | Kind::Episode => false,
+        // The checks after healing may have caused any other crash.
+        Kind::Crash => failed_fast(run),
+        _ => {
+            finding.severity == Severity::WrongData
+                && ![judge::audit::NAME, judge::admin::NAME].contains(&&*finding.check)
+        }
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

@@ -1,0 +1,91 @@
+use super::*;
+use plan::config::Config;
+use run_directory::RunDirectory;
+
+pub fn found(kind: Kind, check: &str, detail: &str) -> Finding {
+    let mut it = Finding::new(kind, "", "").distinguished_by(detail);
+    it.check = check.into();
+    it
+}
+
+pub fn run_with(findings: &[Finding]) -> Assessment {
+    let mut run = Assessment::of_nothing("a reason");
+    run.details.findings = findings.to_vec();
+    run
+}
+
+fn attempt(findings: &[Finding]) -> Attempt {
+    let run = RunDirectory::at("run".into());
+    Attempt { run, judged: Ok(run_with(findings)), troubles: Vec::new() }
+}
+
+fn known(finding: &Finding, bug: &str) -> Finding {
+    let mut it = finding.clone();
+    it.known = Some(bug.into());
+    it
+}
+
+fn aimed(findings: &[Finding]) -> plan::Execution {
+    let mut plan = Plan::draw(Config::default()).expect("a plan");
+    Sought::of(&run_with(findings)).expect("a failure").aim(&mut plan);
+    plan.execution
+}
+
+#[test]
+fn a_known_bug_neither_stands_in_for_a_new_one_nor_clears_it() {
+    let stale = found(Kind::OldValue, judge::OPERATIONS, "a");
+    let sought = Sought::of(&run_with(std::slice::from_ref(&stale))).expect("a failure");
+    let answer = |findings: &[Finding]| sought.answer(&attempt(findings));
+    assert_eq!(answer(std::slice::from_ref(&stale)), Validity::Invalid);
+    assert_eq!(answer(&[]), Validity::Valid);
+    assert_eq!(answer(&[known(&found(Kind::Stall, "", "b"), "other")]), Validity::Valid);
+    for other in [known(&stale, "bug"), found(Kind::Crash, "", "b"), found(Kind::Vacuous, "", "")] {
+        assert_eq!(answer(&[other]), Validity::Unknown);
+    }
+}
+
+#[test]
+fn only_a_signature_or_a_registered_name_proves_the_same_cause() {
+    let (stale, crash) = (found(Kind::OldValue, "", "a"), found(Kind::Crash, "", "at a.rs:1"));
+    let has_cause = |first: &Finding, again: &Finding| {
+        Sought::of(&run_with(std::slice::from_ref(first))).expect("a failure").has_cause_of(again)
+    };
+    assert!(has_cause(&crash, &crash) && !has_cause(&crash, &found(Kind::Crash, "", "b")));
+    assert!(!has_cause(&stale, &stale));
+    let episode = found(Kind::Episode, "", "wrong read");
+    assert!(has_cause(&known(&stale, "bug"), &known(&episode, "bug")));
+    assert!(!has_cause(&known(&stale, "bug"), &known(&stale, "other")));
+}
+
+#[test]
+fn no_check_is_skipped_that_could_show_the_failure() {
+    assert!(aimed(&[found(Kind::OldValue, judge::OPERATIONS, "a")]).is_brief);
+    for (kind, check) in [
+        (Kind::ReplicaDivergence, ""),
+        (Kind::Violation, judge::audit::NAME),
+        (Kind::Stall, ""),
+        (Kind::Crash, ""),
+    ] {
+        assert!(!aimed(&[found(kind, check, "a")]).is_brief, "{kind:?}");
+    }
+}
+
+#[test]
+fn a_run_goes_on_past_a_lesser_failure_that_came_first() {
+    let diverged = found(Kind::ReplicaDivergence, "", "a").at(Some(9));
+    let stall = |at_ns| found(Kind::Stall, "", "a").at(Some(at_ns));
+    assert!(!aimed(&[diverged.clone(), stall(1)]).fail_fast);
+    assert!(aimed(&[diverged.clone(), stall(10)]).fail_fast);
+    assert!(aimed(&[diverged, known(&stall(1), "bug")]).fail_fast);
+}
+
+#[test]
+fn a_crash_beside_wrong_data_is_sought_by_itself() {
+    let all = [found(Kind::OldValue, judge::OPERATIONS, "a"), found(Kind::Crash, "", "b")];
+    let is_each = |identity: &str| {
+        Sought::named(&run_with(&all), identity).map(|it| all.each_ref().map(|own| it.is(own)))
+    };
+    assert_eq!(is_each("crash/b"), Some([false, true]));
+    assert_eq!(is_each("old-value/a"), Some([true, false]));
+    assert_eq!(is_each("another"), None);
+}

@@ -1,0 +1,79 @@
+//! The baseline of a nightly run: a build that is thought good, on which each reproducer also runs.
+
+use super::result::OnBaseline;
+use crate::{
+    attempts::{Sought, held::Reuse},
+    nightly::matrix::{ReadPlan, words},
+    shrink::{Runner, Stop},
+    statistics::{Comparison, FAILURES, Runs},
+};
+use checker::Validity;
+use plan::{Plan, config::Config};
+use std::{path::Path, time::Duration};
+use targets::survey::surveyed;
+
+/// The most runs of one reproducer.
+const RUNS_MAX: u32 = 40;
+
+/// Returns the programs of a baseline, or says why it cannot be used. It is a target as in the
+/// settings, or a version as `bisect` takes it: a directory of programs, or a release for tiup.
+pub fn read(text: &str, read: ReadPlan<'_>) -> Result<Config, String> {
+    let (text, folder) = (text.trim(), Path::new(text.trim()));
+    let is_kind = ["embedded", "binaries", "playground", "attach", "simulated"]
+        .contains(&text.split_whitespace().next().unwrap_or_default());
+    let is_release = text.strip_prefix('v').is_some_and(|it| it.starts_with(char::is_numeric));
+    let target = match () {
+        () if is_kind => words(text).map_err(|it| it.to_string())?,
+        () if folder.is_dir() => {
+            let flag = |name| format!("--{name}={}", folder.join(name).display());
+            vec!["binaries".into(), flag("tikv-server"), flag("pd-server")]
+        }
+        () if is_release => vec!["binaries".into(), format!("--version={text}")],
+        () => return Err("it is neither a target, a directory nor a release such as v8.5.7".into()),
+    };
+    let test = ["test", "--nemesis=none", "--target"].map(String::from);
+    let config = read(&[&test[..], &target].concat())?.config;
+    if !config.target.is_ours() {
+        return Err("it must be a cluster that the tester starts".into());
+    }
+    surveyed(config).map_err(|it| it.to_string())
+}
+
+/// Runs a reproducer on the runner's build until the answer is clear. `own` are its runs on the
+/// build that has the bug. Only an interrupt is an error.
+pub fn compare(
+    runner: &mut Runner,
+    plan: &Plan,
+    sought: &Sought,
+    own: Runs,
+) -> Result<OnBaseline, Stop> {
+    let (mut runs, mut reason) = (Runs::default(), None);
+    // Without a rate, only a failure there can decide.
+    let runs_max = if own.failed < FAILURES { own.all().max(FAILURES) } else { RUNS_MAX };
+    let answer = loop {
+        if let Some(answer) = own.compare(runs, runs_max) {
+            break answer;
+        }
+        match runner.run(plan, Reuse::AfterPass, Duration::ZERO).map(|it| it.attempt) {
+            Ok(attempt) => {
+                let answer = sought.answer(&attempt);
+                runs.add(answer);
+                if answer == Validity::Unknown {
+                    reason = Some(format!("a run there: {}", attempt.describe()));
+                }
+                attempt.discard();
+            }
+            Err(Stop::Interrupted) => return Err(Stop::Interrupted),
+            Err(Stop::TimeIsOver) => {
+                reason = Some("no time was left".into());
+                break Comparison::Undecided;
+            }
+            Err(Stop::Failure(error)) => {
+                reason = reason.or_else(|| Some(error.to_string()));
+                break Comparison::Undecided;
+            }
+        }
+    };
+    let reason = reason.unwrap_or_else(|| "the reproducer fails too rarely to tell".into());
+    Ok(OnBaseline { answer, runs, reason: (answer == Comparison::Undecided).then_some(reason) })
+}

@@ -1,0 +1,220 @@
+//! Finds a small reproducer for each new failure of a nightly run, and runs it on the baseline.
+//!
+//! The `queue` chooses the bugs and their time. The `course` of each continues its case from earlier
+//! nights (`cases`), and leaves `files` and a `result`. No result is a row of the ledger, and no
+//! error leaves this module, so the verdict does not depend on either.
+
+mod baseline;
+mod cases;
+mod course;
+mod files;
+mod queue;
+mod result;
+
+pub use result::{Line, Reproducer, Triaged};
+
+use super::{
+    folders, journal::NightJournal, matrix::ReadPlan, outcome::NightRow, targets::Targets,
+};
+use crate::{
+    CampaignError,
+    ledger::Build,
+    shrink::{Deadline, Runner, Stop},
+};
+use cases::{Case, Cases};
+use course::{Best, Course};
+use files::Files;
+use plan::{Plan, config::Config};
+use queue::Shown;
+use run_directory::RunDirectory;
+use std::{
+    io::Write,
+    panic::{AssertUnwindSafe, catch_unwind},
+    path::{Path, PathBuf},
+    time::{Duration, Instant},
+};
+
+/// The triage of one nightly run.
+#[derive(Debug)]
+pub struct Triage {
+    night: PathBuf,
+    cases: Cases,
+    /// The cases that earlier nightly runs have not finished.
+    unfinished: Vec<Case>,
+    baseline: Option<Config>,
+}
+
+/// A bug whose turn it is.
+#[derive(Debug)]
+pub struct Due {
+    /// Its result before the first attempt.
+    pub first: Triaged,
+    /// The run that showed it tonight, and the saved plans that did.
+    row: Option<NightRow>,
+    saved: Vec<String>,
+    pub time: Duration,
+}
+
+impl Triage {
+    pub fn new(night: &Path) -> Self {
+        let cases = Cases::of(night.parent().unwrap_or(night));
+        let mut unfinished = cases.with_saved_plans();
+        unfinished.retain(|it| !it.is_finished);
+        Self { night: night.to_owned(), cases, unfinished, baseline: None }
+    }
+
+    /// Takes the user's baseline. The error says why it is left out.
+    pub fn set_baseline(&mut self, text: &str, read: ReadPlan<'_>) -> Result<(), String> {
+        let unusable = |why| format!("the baseline {text:?} is left out: {why}");
+        self.baseline = Some(baseline::read(text, read).map_err(unusable)?);
+        Ok(())
+    }
+
+    /// Returns the time that the tests should leave. A matrix may need all of its own to pass.
+    pub fn reserved_ms(&self, journal: &NightJournal, targets: &Targets) -> u64 {
+        let settings = &journal.header.settings;
+        let continues = settings.sweep == Some(true) && !self.continued(journal).is_empty();
+        let is_needed = continues || !Self::shown(journal, targets).is_empty();
+        if is_needed { queue::left_ms(settings.budget.ms, &journal.triaged) } else { 0 }
+    }
+
+    /// Returns the next bug, even if nothing is left of the time limit: its case is begun anyway.
+    pub fn next(&self, journal: &NightJournal, targets: &Targets, left_ms: u64) -> Option<Due> {
+        let limit_ms = journal.header.settings.budget.ms;
+        if queue::left_ms(limit_ms, &[]) == 0 {
+            return None;
+        }
+        let (shown, mut continued) = (Self::shown(journal, targets), self.continued(journal));
+        continued.retain(|case| shown.iter().all(|it| it.bug.identity != case.identity));
+        let left_ms = left_ms.min(queue::left_ms(limit_ms, &journal.triaged));
+        let time_ms = queue::first_ms(left_ms, shown.len() + continued.len());
+        let time = Duration::from_millis(if time_ms < queue::TIME_MS_MIN { 0 } else { time_ms });
+        let first = |identity: &String, title: &String| Triaged {
+            label: format!("triage.{}", cases::key(identity)),
+            identity: identity.clone(),
+            title: title.clone(),
+            ..Triaged::default()
+        };
+        let Some(Shown { bug, row }) = shown.first() else {
+            let case = continued.first().filter(|_| !time.is_zero())?;
+            let first = first(&case.identity, &case.title);
+            return Some(Due { first, row: None, saved: Vec::new(), time });
+        };
+        let own =
+            || journal.rows.iter().filter(|it| it.findings.iter().any(|it| it.is_same_bug(bug)));
+        let saved = self
+            .cases
+            .saved(|label, name| own().any(|it| it.label == label || it.plan_name() == name));
+        Some(Due {
+            first: first(&bug.identity, &bug.title),
+            row: Some((*row).clone()),
+            saved,
+            time,
+        })
+    }
+
+    /// Repeating a failure dozens of times is nothing that the owner of a cluster has agreed to.
+    fn shown<'a>(journal: &'a NightJournal, targets: &Targets) -> Vec<Shown<'a>> {
+        let rows = journal.rows.iter().filter(|it| !targets.is_shared(&it.step.target));
+        let mut all = queue::shown(rows);
+        all.retain(|it| journal.triaged.iter().all(|done| done.identity != it.bug.identity));
+        all
+    }
+
+    fn continued(&self, journal: &NightJournal) -> Vec<&Case> {
+        let is_open = |it: &&Case| journal.triaged.iter().all(|done| done.identity != it.identity);
+        self.unfinished.iter().filter(is_open).collect()
+    }
+
+    /// Works on a bug. Returns `None` if the nightly run was interrupted.
+    pub fn run(&self, due: &Due, targets: &Targets) -> Option<Triaged> {
+        let (began, mut result) = (Instant::now(), due.first.clone());
+        let ended = catch_unwind(AssertUnwindSafe(|| self.work(due, targets, &mut result)));
+        result.error = match ended {
+            Ok(Ok(()) | Err(Stop::TimeIsOver)) => None,
+            Ok(Err(Stop::Interrupted)) => return None,
+            Ok(Err(Stop::Failure(error))) => Some(error.to_string()),
+            Err(_) => Some("the tester failed, which is a bug".into()),
+        };
+        Some(Triaged { seconds: began.elapsed().as_secs_f64(), ..result })
+    }
+
+    fn work(&self, due: &Due, targets: &Targets, result: &mut Triaged) -> Result<(), Stop> {
+        let deadline = Deadline::within(Some(due.time));
+        let mut case = self.open(due)?;
+        if due.time.is_zero() {
+            return Ok(());
+        }
+        let folder = folders::run(&self.night, &result.label)?;
+        let _ = std::fs::remove_dir_all(&folder);
+        let mut output = std::fs::create_dir_all(&folder)
+            .and_then(|()| std::fs::File::create_new(folder.join("output.txt")))
+            .map_err(CampaignError::Io)?;
+        let say = &mut |line: &str| _ = writeln!(output, "{}", terminal::escaped(line));
+        let runner = &mut Runner::new(folder, deadline)?;
+        let baseline = self.baseline.as_ref();
+        let mut resume = |case: &mut Case, result: &mut Triaged| {
+            let first = Plan::read(&case.plan())?.config;
+            let build = targets.build_for(&first, due.row.as_ref().map(|it| &*it.step.target));
+            runner.build = Some(build.map_err(CampaignError::Unsuited)?);
+            let best = Course { case, runner, baseline, say, result }.resume();
+            result.tries = runner.effort.attempts;
+            best
+        };
+        let mut best = resume(&mut case, result);
+        let is_lost = |it: &Best| case.has_reproducer && it.evidence.is_none();
+        if matches!(&best, Err(Stop::Failure(_))) || best.as_ref().is_ok_and(is_lost) {
+            // Tonight's failure may be another bug of the same kind.
+            let Some(row) = &due.row else {
+                (case.is_finished, result.finished) = (true, true);
+                case.write()?;
+                return best.map(drop);
+            };
+            case = self.begin(due, row)?;
+            best = resume(&mut case, result);
+        }
+        let mut best = best?;
+        let ended = Course { case: &mut case, runner, baseline, say, result }.run(&mut best);
+        if ended.is_err() {
+            result.tries = runner.effort.attempts;
+        }
+        result.finished = case.is_finished;
+        case.write()?;
+        if let Some(build) =
+            runner.build.as_ref().filter(|_| !matches!(ended, Err(Stop::Interrupted)))
+        {
+            let plan = runner.on_its_build(&best.plan)?;
+            result.replay_flags = plan.config.named_words();
+            if plan.execution.fail_fast && plan.kind().runs_workload() {
+                result.replay_flags.insert(0, "--fail-fast".into());
+            }
+            let own = || Build::all_of(&plan.config, plan.config.target.name());
+            let builds = &due.row.as_ref().map_or_else(own, |it| it.builds.clone());
+            let (night, shown_by) = (&self.night, due.row.as_ref());
+            Files { night, case: &case, build, builds, shown_by }.keep(&best, &plan, result)?;
+        }
+        ended
+    }
+
+    /// Returns the bug's case. One that has come to nothing is begun anew from tonight's run.
+    fn open(&self, due: &Due) -> Result<Case, CampaignError> {
+        let earlier = self.cases.read(&due.first.identity);
+        match (earlier.filter(|it| it.has_reproducer || !it.is_finished), &due.row) {
+            (Some(mut case), _) => {
+                let new = due.saved.iter().filter(|it| !case.saved.contains(it));
+                case.saved.extend(new.cloned().collect::<Vec<_>>());
+                case.write().map(|()| case)
+            }
+            (None, Some(row)) => self.begin(due, row),
+            (None, None) => Err(CampaignError::Unsuited("its files are gone".into())),
+        }
+    }
+
+    fn begin(&self, due: &Due, row: &NightRow) -> Result<Case, CampaignError> {
+        let run = row.run.as_ref().and_then(|it| folders::inside(&self.night, it));
+        let bug = row.findings.iter().find(|it| it.identity == due.first.identity);
+        let (run, bug) =
+            run.zip(bug).ok_or_else(|| CampaignError::Unsuited("its run is gone".into()))?;
+        self.cases.begin(bug, &RunDirectory::at(run), due.saved.clone())
+    }
+}

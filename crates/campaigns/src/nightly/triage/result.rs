@@ -1,0 +1,177 @@
+//! [`Triaged`]: what a nightly run has learnt about one bug, as its journal and summary have it.
+
+use crate::{
+    nightly::outcome::replay,
+    plural::counted,
+    statistics::{Comparison, Runs},
+};
+use serde::{Deserialize, Serialize};
+use std::path::Path;
+
+/// The triage of one bug in one nightly run.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Triaged {
+    /// The name of its step.
+    pub label: String,
+    /// The bug, as among the findings.
+    pub identity: String,
+    pub title: String,
+    /// False if the next nightly run continues it.
+    pub finished: bool,
+    /// The attempts on tonight's build, and whether any showed the bug.
+    pub tries: u32,
+    pub recurred: bool,
+    pub reproducer: Option<Reproducer>,
+    /// The plan of an episode that also fails with its options, relative to the night's directory.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub episode: Option<String>,
+    /// The flags with which `replay` repeats those two.
+    pub replay_flags: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub baseline: Option<OnBaseline>,
+    /// Why it could not go on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+    pub seconds: f64,
+    /// How long the nightly run had lasted when it ended.
+    pub ended_after_s: f64,
+}
+
+/// A plan that has failed on a fresh cluster of tonight's build.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Reproducer {
+    /// The archive of a failed run of it, relative to the night's directory.
+    pub archive: String,
+    /// Its size in words.
+    pub plan: String,
+    pub faults: usize,
+    pub clients: u32,
+    /// Its runs on fresh clusters.
+    pub runs: Runs,
+    /// The mean time of those that failed, from the start of the cluster to the verdict.
+    pub seconds: f64,
+}
+
+/// The runs of a reproducer on the baseline.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct OnBaseline {
+    pub answer: Comparison,
+    pub runs: Runs,
+    /// Why it is undecided.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+}
+
+/// A line about a bug's triage.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Line {
+    pub label: &'static str,
+    pub text: String,
+}
+
+impl Triaged {
+    /// Returns the command of its reproducer, where `night` is the folder of the nightly run.
+    pub fn command(&self, night: &Path) -> Option<String> {
+        let Reproducer { archive, runs, .. } = self.reproducer.as_ref()?;
+        let mut flags = self.replay_flags.clone();
+        if runs.failed < runs.all() {
+            // So many runs show it with a probability of 95 %.
+            let times = runs.all().saturating_mul(3).div_ceil(runs.failed.max(1));
+            flags.splice(0..0, ["--times".into(), times.to_string()]);
+        }
+        Some(replay(&night.join(archive), &flags))
+    }
+
+    pub fn episode_command(&self, night: &Path) -> Option<String> {
+        Some(replay(&night.join(self.episode.as_ref()?), &self.replay_flags))
+    }
+
+    /// Returns its results in words.
+    pub fn lines(&self) -> Vec<Line> {
+        let line = |label, text| Line { label, text };
+        let mut lines = Vec::new();
+        if let Some(it) = &self.reproducer {
+            lines.extend([line("plan", it.plan.clone()), line("rate", it.rate())]);
+        } else if self.recurred {
+            let tries = tries(self.tries);
+            lines
+                .push(line("rate", format!("recurred in {tries}, but not yet on a fresh cluster")));
+        } else if self.tries > 0 {
+            lines.push(line("rate", format!("did not recur in {}", tries(self.tries))));
+        }
+        lines.extend(self.baseline.iter().map(|it| line("baseline", it.sentence())));
+        let state = match &self.error {
+            Some(error) => format!("stopped: {error}"),
+            None if self.finished => return lines,
+            None if self.tries == 0 => "no time was left; the next nightly run begins it".into(),
+            None => "the next nightly run continues it".into(),
+        };
+        lines.push(line("triage", state));
+        lines
+    }
+}
+
+impl Reproducer {
+    pub fn rate(&self) -> String {
+        let (failed, runs) = (self.runs.failed, counted(self.runs.all(), "run"));
+        format!("fails in {failed} of {runs} on fresh clusters, after about {:.0} s", self.seconds)
+    }
+}
+
+impl OnBaseline {
+    pub fn sentence(&self) -> String {
+        let Runs { valid, failed, unknown } = self.runs;
+        let runs = counted(self.runs.all(), "run");
+        let counts = match (failed, unknown) {
+            _ if self.runs.all() == 0 => "it did not run there".to_owned(),
+            (1.., _) => format!("it failed there in {failed} of {runs}"),
+            (_, 0) => format!("it passed there in {valid} of {runs}"),
+            _ => format!("it passed there in {valid} of {runs}, and the others decided nothing"),
+        };
+        let answer = match self.answer {
+            Comparison::Regression => "regression",
+            Comparison::AlsoInBaseline => "also in the baseline",
+            Comparison::Undecided => "undecided",
+        };
+        let reason = self.reason.as_ref().map(|it| format!("; {it}")).unwrap_or_default();
+        format!("{answer}: {counts}{reason}")
+    }
+}
+
+fn tries(number: u32) -> String {
+    format!("{number} {}", if number == 1 { "try" } else { "tries" })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn text(it: &Triaged) -> String {
+        let lines = it.lines().into_iter().map(|it| format!("{}: {}", it.label, it.text));
+        lines.collect::<Vec<_>>().join("\n")
+    }
+
+    #[test]
+    fn a_failure_that_does_not_recur_has_its_tries_and_no_command() {
+        let mut it = Triaged::default();
+        assert_eq!(text(&it), "triage: no time was left; the next nightly run begins it");
+        (it.tries, it.finished) = (12, true);
+        assert_eq!(text(&it), "rate: did not recur in 12 tries");
+        assert_eq!(it.command(Path::new("night")), None);
+    }
+
+    #[test]
+    fn a_reproducer_that_can_pass_is_run_often_enough() {
+        let command = |valid| {
+            let runs = Runs { valid, failed: 3, unknown: 0 };
+            let reproducer =
+                Some(Reproducer { archive: "a.zip".into(), runs, ..Default::default() });
+            Triaged { reproducer, ..Triaged::default() }.command(Path::new("night"))
+        };
+        assert_eq!(command(0).as_deref(), Some("jepsen-tikv replay night/a.zip"));
+        assert_eq!(command(3).as_deref(), Some("jepsen-tikv replay night/a.zip --times 6"));
+    }
+}

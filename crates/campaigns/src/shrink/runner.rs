@@ -1,0 +1,180 @@
+//! Makes attempts until a deadline, and measures what they cost.
+
+use super::{deadline::Deadline, odds::Counts};
+use crate::{
+    CampaignError,
+    attempts::{
+        Attempt, Attempts, Sought,
+        held::{HeldCluster, Reuse},
+        on_build,
+    },
+    earlier_rounds::EarlierRounds,
+    replay::failed_fast,
+};
+use checker::Validity;
+use plan::{Plan, config::Config};
+use run_directory::RunDirectory;
+use std::{
+    path::PathBuf,
+    time::{Duration, Instant},
+};
+
+/// The number of attempts in a row that cannot be executed before the search gives up.
+const NOT_CARRIED_OUT_MAX: u32 = 5;
+
+/// Runs plans until the deadline.
+#[derive(Debug)]
+pub struct Runner {
+    held: HeldCluster,
+    attempts: Attempts,
+    runs_dir: PathBuf,
+    pub deadline: Deadline,
+    /// The rounds that run before each plan.
+    pub earlier: EarlierRounds,
+    /// The build on which plans run, if it is not the one that they name.
+    pub build: Option<Config>,
+    /// The time that attempts leave for what follows them.
+    pub spare: Duration,
+    pub effort: Effort,
+    not_carried_out: u32,
+}
+
+/// The attempts that came to their end.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Effort {
+    pub attempts: u32,
+    pub took: Duration,
+    /// The part of that in which clients worked.
+    pub worked: Duration,
+}
+
+/// An attempt that came to its end.
+#[derive(Debug)]
+pub struct Tried {
+    pub attempt: Attempt,
+    pub took: Duration,
+    worked_ms: u64,
+}
+
+/// The reason why no further plan is tried.
+#[derive(Debug)]
+pub enum Stop {
+    /// The user interrupted the search.
+    Interrupted,
+    /// The time is over.
+    TimeIsOver,
+    /// An attempt could not be made.
+    Failure(CampaignError),
+}
+
+impl<E: Into<CampaignError>> From<E> for Stop {
+    fn from(error: E) -> Self {
+        Self::Failure(error.into())
+    }
+}
+
+impl Tried {
+    pub fn counts(&self, sought: &Sought) -> Counts {
+        let has_failed = sought.is_shown_by(&self.attempt);
+        let stopped_early =
+            (has_failed && self.attempt.judged.as_ref().is_ok_and(failed_fast)).into();
+        Counts { attempts: 1, failed: has_failed.into(), stopped_early, worked_ms: self.worked_ms }
+    }
+}
+
+impl Runner {
+    pub fn new(runs_dir: PathBuf, deadline: Deadline) -> Result<Self, CampaignError> {
+        let attempts = Attempts::within(deadline.left())?;
+        let (held, earlier, build, spare, effort, not_carried_out) = Default::default();
+        Ok(Self {
+            held,
+            attempts,
+            runs_dir,
+            deadline,
+            earlier,
+            build,
+            spare,
+            effort,
+            not_carried_out,
+        })
+    }
+
+    fn stop(&self) -> Option<Stop> {
+        let stop = if self.deadline.has_passed() { Stop::TimeIsOver } else { Stop::Interrupted };
+        self.attempts.are_interrupted().then_some(stop)
+    }
+
+    /// Returns a plan as it runs.
+    pub fn on_its_build(&self, plan: &Plan) -> Result<Plan, CampaignError> {
+        let Some(build) = &self.build else { return Ok(plan.clone()) };
+        on_build(plan, build).map_err(CampaignError::Unsuited)
+    }
+
+    /// Runs a plan, if it can come to its end and leave `spare` more than the usual time.
+    pub fn run(&mut self, plan: &Plan, reuse: Reuse, spare: Duration) -> Result<Tried, Stop> {
+        let plan = &self.on_its_build(plan)?;
+        let is_fresh = !self.earlier.is_empty() || !self.held.can_serve(plan, reuse);
+        let earlier = self.earlier.plans().map(|it| self.deadline.cost(it, true));
+        let cost = earlier.sum::<Duration>() + self.deadline.cost(plan, is_fresh);
+        if !self.deadline.allows(cost + spare + self.spare) {
+            return Err(self.stop().unwrap_or(Stop::TimeIsOver));
+        }
+        self.run_anyway(plan, reuse)
+    }
+
+    /// Runs a plan on its own build until it ends or the time is over.
+    pub fn run_anyway(&mut self, plan: &Plan, reuse: Reuse) -> Result<Tried, Stop> {
+        if let Some(stop) = self.stop() {
+            return Err(stop);
+        }
+        let (began, run) =
+            (Instant::now(), RunDirectory::create_apart(&self.runs_dir, &plan.config.name)?);
+        let is_fresh = !self.held.can_serve(plan, reuse);
+        let attempt = if self.earlier.is_empty() {
+            self.attempts.repeat(&mut self.held, reuse, plan, run.clone()).map(|it| it.attempt)
+        } else {
+            self.held = HeldCluster::default();
+            let discard = |_, earlier: Attempt| earlier.discard();
+            self.attempts.repeat_after(&self.earlier, plan, run.clone(), &self.runs_dir, discard)
+        };
+        // An attempt that ended early says nothing about the plan.
+        if let Some(stop) = self.stop()
+            && !attempt.as_ref().is_ok_and(|it| it.validity() == Validity::Invalid)
+        {
+            let _ = std::fs::remove_dir_all(run.path());
+            return Err(stop);
+        }
+        let (attempt, took) = (attempt?, began.elapsed());
+        let own_ms = self.worked_ms(plan, &attempt)?;
+        if self.earlier.is_empty() && attempt.judged.is_ok() {
+            self.deadline.measured(took.saturating_sub(Duration::from_millis(own_ms)), is_fresh);
+        }
+        let worked_ms = own_ms + self.earlier.plans().map(|it| it.config.time_ms).sum::<u64>();
+        self.effort.attempts += 1;
+        self.effort.took += took;
+        self.effort.worked += Duration::from_millis(worked_ms).min(took);
+        Ok(Tried { attempt, took, worked_ms })
+    }
+
+    /// Returns how long the clients worked, or an error once too many attempts did not run.
+    fn worked_ms(&mut self, plan: &Plan, attempt: &Attempt) -> Result<u64, CampaignError> {
+        match &attempt.judged {
+            Ok(judged) => {
+                self.not_carried_out = 0;
+                let all_ms = judged.ended_ns().map_or(u64::MAX, |it| it / 1_000_000);
+                Ok(judged.ended_early().map_or(plan.config.time_ms.min(all_ms), |it| it.after_ms))
+            }
+            Err(_) if self.not_carried_out + 1 < NOT_CARRIED_OUT_MAX => {
+                self.not_carried_out += 1;
+                Ok(0)
+            }
+            Err(reason) => {
+                self.not_carried_out = 0;
+                Err(CampaignError::NotCarriedOut(format!(
+                    "{NOT_CARRIED_OUT_MAX} consecutive attempts failed to run, the last one at {}: {reason}",
+                    attempt.run.path().display()
+                )))
+            }
+        }
+    }
+}
