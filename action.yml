@@ -11,6 +11,11 @@ inputs:
       `binaries --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Empty = the embedded cluster, which is not TiKV.
       tiup is installed if a target needs it.
     default: ""
+  baseline:
+    description: >-
+      A build that is thought good, on which each new failure's reproducer also runs: a release such as
+      `v8.5.7`, a directory with tikv-server and pd-server, or a target
+    default: ""
   time:
     description: How long each run of a matrix lasts. Setting it replaces the default search with the matrix
     default: ""
@@ -108,8 +113,10 @@ runs:
       shell: bash
       env:
         CONFIG: ${{ steps.settings.outputs.config }}
+        BASELINE: ${{ inputs.baseline }}
       run: |
-        if grep -sqE "^[^#]*(--version|[\"'] *playground)" "$CONFIG" && ! command -v tiup; then
+        needs_tiup="^[^#]*(--version|[\"'] *playground|baseline *= *[\"']v[0-9])"
+        if grep -sqE "$needs_tiup" "$CONFIG" - <<< "baseline = '$BASELINE'" && ! command -v tiup; then
           folder="${TIUP_HOME:-$HOME/.tiup}/bin"
           [ -x "$folder/tiup" ] || curl --proto '=https' --tlsv1.2 -sSf --retry 3 https://tiup-mirrors.pingcap.com/install.sh | sh
           echo "$folder" >> "$GITHUB_PATH"
@@ -131,6 +138,7 @@ runs:
       env:
         CONFIG: ${{ steps.settings.outputs.config }}
         BUDGET: ${{ inputs.budget }}
+        BASELINE: ${{ inputs.baseline }}
         SEED: ${{ inputs.seed }}
         FLAGS: ${{ inputs.flags }}
         OUT: ${{ inputs.out }}
@@ -138,7 +146,7 @@ runs:
         set -f
         # A cancellation or timeout signals only this shell: SIGINT, SIGTERM 7.5 s later, and then SIGKILL.
         trap 'signalled=1; kill $! || true' INT TERM
-        jepsen-tikv nightly --config "$CONFIG" --budget "$BUDGET" --out "$OUT" --github-annotations ${SEED:+--seed "$SEED"} $FLAGS &
+        jepsen-tikv nightly --config "$CONFIG" --budget "$BUDGET" --out "$OUT" --github-annotations ${SEED:+--seed "$SEED"} ${BASELINE:+--baseline "$BASELINE"} $FLAGS &
         # A signal also ends `wait`.
         while signalled='' code=0; wait $! || code=$?; [ -n "$signalled" ]; do :; done
         echo "code=$code" >> "$GITHUB_OUTPUT"

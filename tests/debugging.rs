@@ -2,6 +2,7 @@
 
 mod listing;
 mod rounds;
+mod triage;
 
 use crate::place::{Place, history_lines, judgement};
 use plan::Plan;

@@ -82,6 +82,16 @@ fn the_action_installs_tiup_only_for_a_target_that_needs_it() {
 }
 
 #[test]
+fn the_action_passes_its_baseline_on_as_one_word() {
+    for (baseline, code) in [("v8.5.7", 0), ("binaries --tikv-server a --pd-server b", USAGE)] {
+        let mut runner = runner_with("printf '<%s>' \"$@\"; command -v tiup || exit 64");
+        runner.mock("curl", "echo 'install -D /bin/true ~/.tiup/bin/tiup'");
+        assert_eq!(runner.action(&[("baseline", baseline)]), code, "{}", runner.log);
+        assert!(runner.log.contains(&format!("<--baseline><{baseline}>")), "{}", runner.log);
+    }
+}
+
+#[test]
 fn a_workflow_reports_its_own_run_and_never_the_cached_one() {
     for (steps, opens_issue) in caching_jobs().iter().zip([true, false]) {
         for (tester, code, summary, issue) in

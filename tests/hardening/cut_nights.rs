@@ -21,7 +21,7 @@ const FAULTY: &str = "embedded --defect failed-cas-writes";
 fn begin(place: &Place, target: &str, seconds: u32) -> Child {
     let load = "register --stores 3 --concurrency 4 --rate 60 --keys 3 --operations get=1,cas=1";
     let settings = format!(
-        "budget = 1200\ntime = {seconds}\ntargets = ['{target}']\nworkloads = ['{load}']\nnemeses = ['none']\n\
+        "budget = 1200\ntriage = false\ntime = {seconds}\ntargets = ['{target}']\nworkloads = ['{load}']\nnemeses = ['none']\n\
          profiles = ['fast']\nclients = ['direct', 'tikv-client']\n\
          [[known-issues]]\nname = 'ours'\ncrash = 'another bug'"
     );

@@ -126,6 +126,25 @@ fn every_job_ends_with_unbroken_rounds_that_get_most_of_the_time() {
 }
 
 #[test]
+fn time_for_triage_is_taken_from_probes_and_rounds_and_given_back() {
+    let Nightly { header, matrix, .. } = Nightly::new(15, 1);
+    let new = || agenda((&header, &[]), &matrix, (&[], Path::new("none")), &read);
+    let run = |agenda: &mut Agenda, rows| Forecast::of(agenda, &header, rows).expect("rows").rows;
+    let mut agenda = new();
+    agenda.reserve(300_000);
+    let before = run(&mut agenda, Vec::new());
+    assert!((500_000..=600_000).contains(&clock_ms(&before)), "{}", clock_ms(&before));
+    agenda.reserve(0);
+    let after = run(&mut agenda, before);
+    assert!(clock_ms(&after) > 800_000, "{}", clock_ms(&after));
+
+    let mut agenda = new();
+    agenda.reserve(header.settings.budget.ms);
+    let roles = run(&mut agenda, Vec::new()).into_iter().map(|it| it.step.role);
+    assert_eq!(Vec::from_iter(roles), [Role::SelfTest, Role::StandardTest]);
+}
+
+#[test]
 fn the_first_hour_has_every_kind_of_search() {
     let ran = labels(&Nightly::new(60, 1).run(1, &[]).rows);
     for probe in ["interleaved-leaders", "read-paths", "raw-sequences", "admin", "raft-faults"] {

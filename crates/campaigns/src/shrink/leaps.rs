@@ -6,9 +6,10 @@ use super::trees::with_stores;
 use nemesis::Scheduled;
 use plan::{Plan, config::ReplicaRead};
 use script::TransactionOption;
+use workload::Workload;
 
 /// The most clients and keys of a small load.
-pub const CLIENTS: u32 = 4;
+const CLIENTS: u32 = 4;
 const KEYS: u64 = 8;
 /// A plan is not lengthened beyond this, so that it ends within a minute with its cluster's start.
 pub const LONG_MS: u64 = 40_000;
@@ -21,7 +22,7 @@ pub const CLUSTER: &[Edit] = &[fewest_stores, one_pd, default_settings, ordinary
 /// The same for a plan without faults.
 pub const ONE_STORE: &[Edit] = &[one_store, one_pd, default_settings, ordinary];
 /// Few clients meet as often as many did if they work faster, and on fewer keys.
-pub const LOAD: &[Edit] = &[few_clients, few_keys];
+pub const LOAD: &[Edit] = &[contended_keys, few_clients, few_keys];
 pub const OPTIONS: &[Edit] = &[without_observers, without_protocol_options, plain_requests];
 
 /// Returns a plan with those of the edits that leave it valid.
@@ -40,7 +41,7 @@ pub fn without_faults(plan: &Plan, time_ms: u64) -> [Plan; 2] {
     calm.set_faults(&[]);
     calm.name_its_faults();
     calm.config.time_ms = time_ms;
-    let least = [ONE_STORE, &[few_keys]].concat();
+    let least = [ONE_STORE, &[contended_keys, few_keys]].concat();
     [edited(&calm, &least), edited(&calm, &[fewest_stores, one_pd])]
 }
 
@@ -90,6 +91,22 @@ fn ordinary(plan: &mut Plan) {
     plan.leave_rounds();
 }
 
+/// Gives all clients of the standard test the work of the few that send every kind of operation.
+fn contended_keys(plan: &mut Plan) {
+    if plan.has_contended_keys() {
+        plan.config = Workload::contended(&plan.config);
+    }
+}
+
+/// For a load that has to be larger than [`CLIENTS`].
+pub fn half_the_clients(plan: &mut Plan) {
+    let workload = &mut plan.config.workload;
+    if workload.concurrency > 2 * CLIENTS {
+        workload.concurrency /= 2;
+        workload.idle_clients /= 2;
+    }
+}
+
 fn few_clients(plan: &mut Plan) {
     let has_faults = plan.fault_count() > 0;
     let workload = &mut plan.config.workload;
@@ -136,6 +153,17 @@ mod tests {
             assert!(!least.is_round() && least.fault_count() + calm.fault_count() == 0);
             assert_eq!(calm.config.workload, round.config.workload);
             assert_eq!(edited(&round, LOAD).config.workload.concurrency, CLIENTS);
+        }
+    }
+
+    #[test]
+    fn a_small_standard_test_keeps_every_kind_of_operation() {
+        let mut config = plan::config::Config::default();
+        config.nemesis.faults = vec!["pause-two".into()];
+        let standard = Plan::draw_standard(config, true).expect("a plan");
+        let [least, _] = without_faults(&standard, 10_000);
+        for small in [least, edited(&standard, LOAD)] {
+            assert_eq!(small.config.workload.name, plan::config::WorkloadName::Register);
         }
     }
 

@@ -221,6 +221,7 @@ impl Search<'_> {
             for edit in groups.into_iter().filter(|it| !it.1).flat_map(|it| it.0) {
                 self.leap(&[*edit])?;
             }
+            self.leap(&[leaps::half_the_clients])?;
             if let Some(episode) = episodes::search(&mut self.trial, &self.best, self.folder)?
                 && self
                     .trial
@@ -242,8 +243,7 @@ impl Search<'_> {
         if self.depth == Depth::Smallest {
             return self.simplify_all(&parts);
         }
-        let has_many_clients = self.best.config.workload.concurrency > leaps::CLIENTS;
-        parts.retain(|it| it.is_telling() || *it == PlanPart::Clients && has_many_clients);
+        parts.retain(|it| it.is_telling());
         parts.into_iter().try_for_each(|part| self.simplify(part))
     }
 

@@ -70,7 +70,7 @@ pub fn with_text(text: &str) -> Summary {
     let mut summary = summary(vec![bad]);
     summary.findings[0].last_seen = Some(text.into());
     let reproducer =
-        Reproducer { archive: text.into(), plan: text.into(), ..Reproducer::default() };
+        Reproducer { archive: "a.zip".into(), plan: text.into(), ..Reproducer::default() };
     let (identity, title, error) = (text.into(), text.into(), Some(text.into()));
     let triaged = Triaged { identity, title, error, ..Triaged::default() };
     let earlier = Triaged { identity: format!("{text} before"), ..triaged.clone() };

@@ -3,12 +3,16 @@
 use super::result::OnBaseline;
 use crate::{
     attempts::{Sought, held::Reuse},
+    ledger::{Build, Program},
     nightly::matrix::{ReadPlan, words},
     shrink::{Runner, Stop},
     statistics::{Comparison, FAILURES, Runs},
 };
 use checker::Validity;
-use plan::{Plan, config::Config};
+use plan::{
+    Plan,
+    config::{Config, TargetConfig},
+};
 use std::{path::Path, time::Duration};
 use targets::survey::surveyed;
 
@@ -36,7 +40,19 @@ pub fn read(text: &str, read: ReadPlan<'_>) -> Result<Config, String> {
     if !config.target.is_ours() {
         return Err("it must be a cluster that the tester starts".into());
     }
-    surveyed(config).map_err(|it| it.to_string())
+    let config = surveyed(config).map_err(|it| it.to_string())?;
+    if let TargetConfig::Binaries(_) = config.target
+        && let Some(mute) = servers(&config).find(|it| it.version.is_empty())
+    {
+        return Err(format!("{} does not start: it prints no version", mute.name()));
+    }
+    Ok(config)
+}
+
+/// Returns the builds of a baseline's servers.
+pub fn servers(baseline: &Config) -> impl Iterator<Item = Build> {
+    let all = Build::all_of(baseline, "the baseline").into_iter();
+    all.filter(|it| matches!(it.program, Program::Tikv | Program::Pd))
 }
 
 /// Runs a reproducer on the runner's build until the answer is clear. `own` are its runs on the
@@ -75,5 +91,6 @@ pub fn compare(
         }
     };
     let reason = reason.unwrap_or_else(|| "the reproducer fails too rarely to tell".into());
-    Ok(OnBaseline { answer, runs, reason: (answer == Comparison::Undecided).then_some(reason) })
+    let reason = (answer == Comparison::Undecided).then_some(reason);
+    Ok(OnBaseline { answer, runs, reason, builds: runner.build.iter().flat_map(servers).collect() })
 }

@@ -172,8 +172,9 @@ impl Course<'_> {
 
     fn compare(&mut self, best: &Best, baseline: &Config) -> Result<OnBaseline, Stop> {
         if best.evidence.is_none() {
-            let reason = Some("there is no reproducer".into());
-            return Ok(OnBaseline { answer: Comparison::Undecided, runs: Runs::default(), reason });
+            let (reason, (runs, builds)) =
+                (Some("there is no reproducer".into()), Default::default());
+            return Ok(OnBaseline { answer: Comparison::Undecided, runs, reason, builds });
         }
         let own = self.runner.build.replace(baseline.clone());
         self.runner.earlier = best.earlier.clone();

@@ -39,7 +39,8 @@ impl Files<'_> {
         let reproducer = best.reproducer(self.below(&archive));
         let mut facts = vec![reproducer.rate()];
         facts.extend(result.baseline.iter().map(|it| format!("baseline: {}", it.sentence())));
-        facts.extend(self.builds.iter().map(ToString::to_string));
+        let of_baseline = result.baseline.iter().flat_map(|it| &it.builds);
+        facts.extend(self.builds.iter().chain(of_baseline).map(ToString::to_string));
         bug_report::write(&evidence.run)?;
         bug_report::note_smallest(evidence.run.path(), plan, &best.earlier, &facts)?;
         let with = Triaged { reproducer: Some(reproducer), ..result.clone() };

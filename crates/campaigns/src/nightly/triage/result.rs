@@ -1,6 +1,7 @@
 //! [`Triaged`]: what a nightly run has learnt about one bug, as its journal and summary have it.
 
 use crate::{
+    ledger::Build,
     nightly::outcome::replay,
     plural::counted,
     statistics::{Comparison, Runs},
@@ -63,6 +64,9 @@ pub struct OnBaseline {
     /// Why it is undecided.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
+    /// The servers on which it ran.
+    #[serde(default)]
+    pub builds: Vec<Build>,
 }
 
 /// A line about a bug's triage.
