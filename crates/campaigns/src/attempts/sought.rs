@@ -25,6 +25,10 @@ pub(crate) struct Focus {
     runs_to_end: bool,
     /// True if the clients' history or a crash during their work showed it.
     is_brief: bool,
+    /// True if any anomaly of transactions counts. One bug gives several kinds, and a run on real
+    /// TiKV ends at whichever comes first.
+    #[serde(default)]
+    is_any_anomaly: bool,
 }
 
 /// Known bugs can look like any other, so they do not stand in for a new one, or for each other.
@@ -57,7 +61,8 @@ impl Sought {
         let failure = Failure::of(findings)?;
         let first = findings::ranked(findings).into_iter().next()?;
         let cause = registered(first).cloned().map_or(Cause::New, Cause::Registered);
-        let mut it = Self { failure, focus: Focus { cause, ..Focus::default() } };
+        let is_any_anomaly = first.kind == Kind::Isolation && !run.versions().is_empty();
+        let mut it = Self { failure, focus: Focus { cause, is_any_anomaly, ..Focus::default() } };
         let stops = |own: &&Finding| {
             own.severity.is_failure() && (own.known.is_none() || it.is_registered())
         };
@@ -87,14 +92,19 @@ impl Sought {
 
     /// Returns true if a finding is this failure again.
     pub fn is(&self, finding: &Finding) -> bool {
-        let is_alike = || self.failure.recurs_in(std::slice::from_ref(finding));
         match &self.focus.cause {
-            Cause::Any => is_alike(),
-            Cause::New => is_alike() && registered(finding).is_none(),
+            Cause::Any => self.is_like(finding),
+            Cause::New => self.is_like(finding) && registered(finding).is_none(),
             Cause::Registered(bug) => {
                 registered(finding) == Some(bug) && finding.severity.is_failure()
             }
         }
+    }
+
+    fn is_like(&self, finding: &Finding) -> bool {
+        let is_anomaly = finding.kind == Kind::Isolation && finding.severity.is_failure();
+        self.failure.recurs_in(std::slice::from_ref(finding))
+            || self.focus.is_any_anomaly && is_anomaly
     }
 
     /// Returns true if a finding of any test has the same cause, and not only the same kind.
@@ -112,7 +122,8 @@ impl Sought {
     pub fn answer(&self, attempt: &Attempt) -> Validity {
         let Ok(judged) = &attempt.judged else { return Validity::Unknown };
         let findings = judged.findings();
-        let is_whole = judged.ended_early().is_none() && !self.failure.recurs_in(findings);
+        let is_whole =
+            judged.ended_early().is_none() && !findings.iter().any(|it| self.is_like(it));
         match standing(findings) {
             _ if self.is_shown_by(attempt) => Validity::Invalid,
             Standing::Valid | Standing::Known if is_whole => Validity::Valid,

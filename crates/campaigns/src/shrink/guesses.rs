@@ -49,9 +49,12 @@ pub fn on_processes(plan: &Plan, clue: Option<&Clue>, passes: u32) -> Vec<Guess>
     numbered(all, passes)
 }
 
-/// The plans to try after a long one has failed again, with a new clue.
+/// The plans to try after a long one has failed again, with a new clue. Short plans with its load
+/// have passed already, so most of these have a denser one.
 pub fn narrower(plan: &Plan, clue: &Clue) -> Vec<Guess> {
-    numbered(Suspects::new(plan, clue).short().into_iter().take(LIKELY).collect(), 1)
+    let short = Suspects::new(plan, clue).short();
+    let dense = short.iter().take(LIKELY - 1).map(|it| leaps::edited(it, &[leaps::few_keys]));
+    numbered(dense.chain(short.first().cloned()).collect(), 1)
 }
 
 fn numbered(all: Vec<Plan>, passes: u32) -> Vec<Guess> {

@@ -34,7 +34,7 @@ pub fn edited(plan: &Plan, edits: &[Edit]) -> Plan {
     })
 }
 
-/// Returns plans of this length without faults: the simplest of all, and one that keeps the load,
+/// Returns plans of this length without faults: the simplest of all, and one that keeps the clients,
 /// the replicas and the settings.
 pub fn without_faults(plan: &Plan, time_ms: u64) -> [Plan; 2] {
     let mut calm = plan.clone();
@@ -42,7 +42,7 @@ pub fn without_faults(plan: &Plan, time_ms: u64) -> [Plan; 2] {
     calm.name_its_faults();
     calm.config.time_ms = time_ms;
     let least = [ONE_STORE, &[contended_keys, few_keys]].concat();
-    [edited(&calm, &least), edited(&calm, &[fewest_stores, one_pd])]
+    [edited(&calm, &least), edited(&calm, &[fewest_stores, one_pd, few_keys])]
 }
 
 /// Returns a plan that repeats its faults for as long as it may. It ends at its failure, so this
@@ -116,7 +116,8 @@ fn few_clients(plan: &mut Plan) {
     }
 }
 
-fn few_keys(plan: &mut Plan) {
+/// Rounds have a light load, under which most races are rare.
+pub fn few_keys(plan: &mut Plan) {
     let workload = &mut plan.config.workload;
     (workload.keys, workload.rate) = (workload.keys.min(KEYS), None);
 }
@@ -151,7 +152,7 @@ mod tests {
             assert_eq!([cluster.stores, cluster.pds, calm.config.cluster.stores], [1, 1, 3]);
             assert!(target.settings().is_empty() && target.stress_groups().is_empty());
             assert!(!least.is_round() && least.fault_count() + calm.fault_count() == 0);
-            assert_eq!(calm.config.workload, round.config.workload);
+            assert_eq!(calm.config.workload.replica_read, round.config.workload.replica_read);
             assert_eq!(edited(&round, LOAD).config.workload.concurrency, CLIENTS);
         }
     }

@@ -33,10 +33,16 @@ pub struct Runner {
     pub earlier: EarlierRounds,
     /// The build on which plans run, if it is not the one that they name.
     pub build: Option<Config>,
-    /// The time that attempts leave for what follows them.
-    pub spare: Duration,
+    pub spare: Spare,
     pub effort: Effort,
     not_carried_out: u32,
+}
+
+/// The time that attempts leave for runs of their result on another build.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Spare {
+    pub runs: u32,
+    pub time_max: Duration,
 }
 
 /// The attempts that came to their end.
@@ -115,8 +121,11 @@ impl Runner {
         let plan = &self.on_its_build(plan)?;
         let is_fresh = !self.earlier.is_empty() || !self.held.can_serve(plan, reuse);
         let earlier = self.earlier.plans().map(|it| self.deadline.cost(it, true));
-        let cost = earlier.sum::<Duration>() + self.deadline.cost(plan, is_fresh);
-        if !self.deadline.allows(cost + spare + self.spare) {
+        let earlier: Duration = earlier.sum();
+        // The checks that are not skipped take about as long as the start of a cluster.
+        let passing = earlier + self.deadline.cost(plan, !plan.execution.is_brief);
+        let spare = spare + passing.saturating_mul(self.spare.runs).min(self.spare.time_max);
+        if !self.deadline.allows(earlier + self.deadline.cost(plan, is_fresh) + spare) {
             return Err(self.stop().unwrap_or(Stop::TimeIsOver));
         }
         self.run_anyway(plan, reuse)

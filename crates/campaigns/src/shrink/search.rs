@@ -205,8 +205,8 @@ impl Search<'_> {
 
     fn simplify_real(&mut self) -> Result<(), Stop> {
         if self.best.kind().has_schedule {
-            let has_cluster = self.leap(leaps::CLUSTER)?;
             let has_load = self.leap(leaps::LOAD)?;
+            let has_cluster = self.leap(leaps::CLUSTER)?;
             self.simplify(PlanPart::Faults)?;
             self.keep(self.of_ample_length(self.best.clone()))?;
             if self.best.fault_count() == 0 {

@@ -45,6 +45,18 @@ fn a_known_bug_neither_stands_in_for_a_new_one_nor_clears_it() {
 }
 
 #[test]
+fn on_real_tikv_any_new_anomaly_of_transactions_counts() {
+    let [lost, skew] = ["lost-update", "missed-commit"].map(|it| found(Kind::Isolation, "", it));
+    let mut run = run_with(&[lost]);
+    assert!(!Sought::of(&run).expect("a failure").is(&skew));
+    let version = serde_json::json!([{"component": "tikv", "version": "8.5.7", "commit": ""}]);
+    run.judgement.versions = serde_json::from_value(version).expect("a version");
+    let sought = Sought::of(&run).expect("a failure");
+    assert!(sought.is(&skew) && !sought.is(&known(&skew, "bug")));
+    assert!(!sought.is(&found(Kind::OldValue, "", "a")));
+}
+
+#[test]
 fn only_a_signature_or_a_registered_name_proves_the_same_cause() {
     let (stale, crash) = (found(Kind::OldValue, "", "a"), found(Kind::Crash, "", "at a.rs:1"));
     let has_cause = |first: &Finding, again: &Finding| {

@@ -12,7 +12,7 @@ use crate::{
     CampaignError,
     attempts::{Attempt, held::Reuse},
     earlier_rounds::{EarlierRounds, SMALLEST_PLAN},
-    shrink::{Confirmed, Depth, JOURNAL, Runner, Search, ShrinkJournal, Stop, Trial},
+    shrink::{Confirmed, Depth, JOURNAL, Runner, Search, ShrinkJournal, Spare, Stop, Trial},
     statistics::{Comparison, FAILURES, Runs},
 };
 use plan::{Plan, config::Config, kind::Reduction};
@@ -20,10 +20,12 @@ use std::{path::Path, time::Duration};
 
 const ATTEMPTS_PER_STEP: u32 = 3;
 /// The runs on fresh clusters that confirm a step, and the most that measure the last one's rate.
-const CONFIRMING_RUNS: u32 = 4;
+const CONFIRMING_RUNS: u32 = 3;
 const RATE_RUNS_MAX: u32 = 10;
-/// The baseline gets this part of the time.
-const BASELINE_DIVISOR: u32 = 4;
+/// An earlier night's reproducer is given up after so many runs that pass.
+const RECHECKS: u32 = 5;
+/// The baseline gets time for so many runs, which clear it of a reproducer that nearly always fails.
+const BASELINE_RUNS: u32 = 6;
 
 /// The work on a case.
 pub struct Course<'a> {
@@ -73,6 +75,7 @@ impl Best {
         Reproducer {
             archive,
             plan: plan.describe() + &rounds,
+            shows: self.evidence.as_ref().map(Attempt::failures_in_short).unwrap_or_default(),
             faults: plan.fault_count(),
             clients: if plan.kind().runs_workload() { plan.config.workload.concurrency } else { 1 },
             runs,
@@ -95,25 +98,26 @@ impl Course<'_> {
             return Ok(Best::read(&self.case.plan(), self.case)?);
         }
         let mut best = Best::read(&self.case.folder.join(SMALLEST_PLAN), self.case)?;
-        self.measure(&mut best, 1, CONFIRMING_RUNS + 1)?;
+        self.measure(&mut best, 1, RECHECKS)?;
         Ok(best)
     }
 
     /// Goes as far as the time allows.
     pub fn run(&mut self, best: &mut Best) -> Result<(), Stop> {
         if self.baseline.is_some() {
-            self.runner.spare = self.runner.deadline.left().unwrap_or_default() / BASELINE_DIVISOR;
+            let time_max = self.runner.deadline.left().unwrap_or_default() / 3;
+            self.runner.spare = Spare { runs: BASELINE_RUNS, time_max };
         }
         let reduction = best.plan.kind().reduction;
         let can_shrink = matches!(reduction, Reduction::OfSchedule | Reduction::OfEpisodes(_));
         if can_shrink && !self.case.is_searched {
             self.case.is_searched = in_time(self.shrink(best))?;
         }
-        self.runner.spare = Duration::ZERO;
         let mut is_finished = self.case.is_searched || !can_shrink;
         if self.result.recurred || !can_shrink {
             is_finished &= in_time(self.measure(best, FAILURES, RATE_RUNS_MAX))?;
         }
+        self.runner.spare = Spare::default();
         self.case.has_reproducer = best.evidence.is_some();
         if self.case.has_reproducer {
             best.earlier.write_smallest(&self.case.folder, &best.plan)?;

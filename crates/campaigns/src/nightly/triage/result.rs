@@ -47,6 +47,8 @@ pub struct Reproducer {
     pub archive: String,
     /// Its size in words.
     pub plan: String,
+    /// The failures of the archived run, which may have other names than the first one's.
+    pub shows: String,
     pub faults: usize,
     pub clients: u32,
     /// Its runs on fresh clusters.
@@ -98,7 +100,13 @@ impl Triaged {
         let line = |label, text| Line { label, text };
         let mut lines = Vec::new();
         if let Some(it) = &self.reproducer {
-            lines.extend([line("plan", it.plan.clone()), line("rate", it.rate())]);
+            let is_renamed = !it.shows.is_empty() && !it.shows.contains(&self.title);
+            let name = if is_renamed {
+                format!(", the last time with {}", it.shows)
+            } else {
+                String::new()
+            };
+            lines.extend([line("plan", it.plan.clone()), line("rate", it.rate() + &name)]);
         } else if self.recurred {
             let tries = tries(self.tries);
             lines
