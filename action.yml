@@ -172,6 +172,7 @@ runs:
       with:
         name: ${{ inputs.artifact }}
         path: |
+          ${{ steps.results.outputs.folder }}/index.html
           ${{ steps.results.outputs.folder }}/junit.xml
           ${{ steps.results.outputs.folder }}/summary.json
           ${{ steps.results.outputs.folder }}/summary.md

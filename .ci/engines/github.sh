@@ -12,21 +12,28 @@ check_manual_workflow() {
   echo "targets = [\"$target\"]" >>settings.toml
   replace workflow.yml $'targets: |\n            '"$target" "config: $PWD/settings.toml"
 
-  night 1 "a failure is uploaded"
-  build_servers servers faulty
-  exits 1 run_workflow 1
-  has_failure store/artifacts/1/night NEW
-
-  night 2 "the cache tells that it failed before"
-  exits 1 run_workflow 2
-  has_failure store/artifacts/2/night again
-  summary_has store/artifacts/2/night 'any(.rows[]; .kind == "earlier-failure" and .outcome == "invalid")'
-
-  night 3 "a fixed build passes the saved plans"
+  night 1 "a correct build passes"
   build_servers servers correct
-  exits 0 run_workflow 3
-  summary_has store/artifacts/3/night 'any(.rows[]; .kind == "earlier-failure" and .outcome == "valid")'
-  summary_has store/artifacts/3/night '[.trend[].outcome] == ["invalid", "invalid", "valid"]'
+  exits 0 run_workflow 1
+  summary_has store/artifacts/1/night '.bugs == []'
+
+  night 2 "a failure is uploaded with its reproducer"
+  build_servers servers faulty
+  exits 1 run_workflow 2
+  has_failure store/artifacts/2/night NEW
+  summary_has store/artifacts/2/night 'all(.bugs[]; .state == "new") and any(.triage[]; .reproducer != null)'
+
+  night 3 "the cache tells that it failed before"
+  exits 1 run_workflow 3
+  has_failure store/artifacts/3/night ongoing
+  summary_has store/artifacts/3/night 'any(.rows[]; .kind == "earlier-failure" and .outcome == "invalid")'
+
+  night 4 "a fixed build passes the saved plans and the reproducer"
+  build_servers servers correct
+  exits 0 run_workflow 4
+  summary_has store/artifacts/4/night 'any(.rows[]; .kind == "earlier-failure" and .outcome == "valid")'
+  summary_has store/artifacts/4/night 'any(.bugs[]; .title == "failed CAS applied" and .state == "fixed")'
+  summary_has store/artifacts/4/night '[.trend[].outcome] == ["valid", "invalid", "invalid", "valid"]'
 }
 
 check_github_shards() {

@@ -60,11 +60,12 @@ summary_has() {
   jq --exit-status "$2" "$1/summary.json" >/dev/null || wrong "$1/summary.json is missing, or fails: $2"
 }
 
-# has_failure FOLDER NEW|again: the folder has the summaries, JUnit and readable archives of a failure.
+# has_failure FOLDER NEW|ongoing: the folder has the summaries, JUnit and readable archives of a failure.
 has_failure() {
   local archive
   summary_has "$1" '.["exit-code"] == 1 and (.findings | length) > 0'
-  summary_has "$1" "any(.findings[]; .[\"last-seen\"] != null) == (\"$2\" == \"again\")"
+  summary_has "$1" "any(.findings[]; .[\"last-seen\"] != null) == (\"$2\" == \"ongoing\")"
+  grep -qF 'failed CAS applied' "$1/index.html" || [[ $1 = */shard-* ]] || wrong "$1/index.html has no failure"
   grep -qE "(^|\| )$2 +failed CAS applied" "$log" || wrong "the output has no row $2"
   grep -q 'failed CAS applied' "$1/summary.md" || wrong "$1/summary.md has no failure"
   grep -q '<failure' "$1/junit.xml" || wrong "$1/junit.xml has no failure"

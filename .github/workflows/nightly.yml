@@ -109,6 +109,7 @@ jobs:
         with:
           name: night-${{ matrix.target }}
           path: |
+            nights/latest/index.html
             nights/latest/summary.json
             nights/latest/summary.md
             nights/latest/junit.xml
@@ -125,17 +126,49 @@ jobs:
         with:
           path: nights
           key: nights-${{ matrix.target }}-${{ github.run_id }}-${{ github.run_attempt }}
-      - name: Issue
-        # A job that times out counts as cancelled.
-        if: (failure() || cancelled()) && github.event_name == 'schedule'
+      - name: Issues
+        if: always() && github.event_name == 'schedule'
         env:
           GH_TOKEN: ${{ github.token }}
-          TITLE: "Night on ${{ matrix.target }} ended with exit code ${{ steps.night.outputs.code || 'unknown' }}"
+          TARGET: ${{ matrix.target }}
+          CODE: ${{ steps.night.outputs.code || 'unknown' }}
           RUN: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
         run: |
-          cp nights/latest/summary.md issue.md || echo "The run wrote no summary; see the job's log." > issue.md
-          printf '\nArtifacts: %s\n' "$RUN" >> issue.md
-          gh issue create --repo "$GITHUB_REPOSITORY" --title "$TITLE" --body-file issue.md
+          export GH_REPO=$GITHUB_REPOSITORY
+          # keep KEY TITLE open|closed FILE: gives the issue with this key in its title a state and a text.
+          keep() {
+            local mark="[$TARGET $1]" found
+            { head -c 62000 "$4" && printf '\nArtifacts: %s\n' "$RUN"; } > issue.md
+            found=$(MARK=$mark gh issue list --state all --search "\"$1\" in:title" --json number,state,title \
+              --jq 'map(select(.title | endswith(env.MARK)))[0] // empty | "\(.number) \(.state)"')
+            if [[ ! $found =~ ^[0-9] ]]; then
+              [ "$3" = closed ] || gh issue create --title "${2:0:120} $mark" --body-file issue.md
+              return
+            fi
+            [ "${found#* } $3" = "CLOSED closed" ] || gh issue edit "${found% *}" --body-file issue.md
+            case "${found#* } $3" in
+            "OPEN closed") gh issue close "${found% *}" ;;
+            "CLOSED open") gh issue reopen "${found% *}" ;;
+            esac
+          }
+          night=nights/latest explained=''
+          for file in "$night"/issues/*.md; do
+            [ -e "$file" ] || continue
+            key=$(basename "$file" .md)
+            bug=$(jq --arg key "$key" '.bugs[] | select(.key == $key)' "$night/summary.json")
+            case $(jq --raw-output .state <<< "$bug") in
+            fixed) keep "$key" "" closed "$file" ;;
+            new | back | ongoing) keep "$key" "$(jq --raw-output .title <<< "$bug")" open "$file" && explained=yes ;;
+            esac
+          done
+          # One more issue is for a job whose exit code those bugs do not explain.
+          summary=$night/summary.md
+          if [ ! -e "$summary" ]; then
+            summary=none.md
+            echo "The run wrote no summary; see the job's log." > "$summary"
+          fi
+          case $CODE$explained in 0 | 0yes | 1yes | 3yes) state=closed ;; *) state=open ;; esac
+          keep job "The nightly job has no verdict" "$state" "$summary"
 
   # Every fault, workload and read mode on the stable release (docs/real-tikv.md).
   real-binaries:

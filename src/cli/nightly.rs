@@ -105,7 +105,7 @@ impl NightlyArgs {
         let (out, runs_dir) = (self.out.clone(), self.runs_dir.clone());
         let target =
             self.target.text.clone().filter(|_| self.target.is_typed || self.config.is_none());
-        let ChosenSettings { mut settings, fixed, jobs, triage, baseline } =
+        let ChosenSettings { mut settings, fixed, jobs, triage, baseline, disk_limit } =
             NightSettings::all_chosen(self.config.as_deref(), target)?;
         if let Some(ms) = self.budget {
             settings.budget = Span { ms };
@@ -118,6 +118,7 @@ impl NightlyArgs {
         options.jobs = self.jobs.map(usize::from).or(jobs).unwrap_or(1);
         options.triage = triage.unwrap_or(true);
         options.baseline = self.baseline.clone().or(baseline).filter(|it| !it.trim().is_empty());
+        options.disk_limit = disk_limit;
         options.dry_run = self.dry_run;
         options.has_chosen = self.config.is_some() || self.budget.is_some();
         options.seed = self.seed;

@@ -9,7 +9,7 @@ use std::{ops::RangeInclusive, path::PathBuf};
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ReportArgs {
-    /// A run directory, or any history that `check` takes
+    /// A run directory, any history that `check` takes, or the directory of nightly runs
     #[arg(default_value = "runs/latest")]
     pub run: PathBuf,
     /// Open it in a browser, at the selected key, clients, store and time

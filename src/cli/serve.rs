@@ -14,7 +14,7 @@ const PORT: u16 = 8484;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ServeArgs {
-    /// The directory that contains the runs
+    /// The directory that contains the runs, or that of nightly runs
     #[arg(value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
     /// The port; 0 picks a free one

@@ -24,6 +24,10 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     if args.lists() {
         return listing::command(args);
     }
+    if let Some(night) = campaigns::nightly::night_at(&args.run) {
+        show(&campaigns::nightly::write_page(&night)?, None, args);
+        return Ok(Exit::Valid);
+    }
     let focus = &focus(args);
     let Some(run) = named_run::whole_run(&args.run) else {
         let (path, judged) = write_for_history(args, focus)?;

@@ -79,6 +79,48 @@ fn a_failure_gets_a_small_reproducer_and_is_compared_with_the_baseline() {
 
 #[test]
 #[ignore = "long: has nightly runs"]
+fn a_bug_is_new_then_ongoing_then_fixed() {
+    let place = Place::new();
+    let on = |target: &str, code| {
+        let more = format!("targets = ['{target}']\nnemeses = ['none']\nclients = ['direct']");
+        let (said, summary) = night(&place, "30m", &more, code);
+        let page = fs::read_to_string(place.at("nights/latest/index.html")).expect("a page");
+        let answer = said.lines().find(|it| it.starts_with("VALID") || it.starts_with("FAILED"));
+        let answer = answer.expect(&said)[9..].to_owned();
+        assert!(page.contains(&format!(": {answer}</strong>")), "{answer}");
+        (answer, summary)
+    };
+    let faulty = "embedded --defect failed-cas-writes";
+    assert_eq!(on("embedded", 0).0, "no new bug");
+    assert_eq!(on(faulty, 1).0, "1 new bug");
+    assert_eq!(on(faulty, 1).0, "1 ongoing bug");
+
+    fs::create_dir(place.at("nights/2000")).expect("made");
+    fs::write(place.at("nights/2000/journal.jsonl"), "somebody else's\n").expect("written");
+    let (answer, summary) = on("embedded", 0);
+    assert_eq!(answer, "no new bug, 1 fixed");
+    assert_eq!(
+        summary["notes"],
+        json!(["skipped the night 2000: its files are damaged or foreign"])
+    );
+    let (_, later) = on("embedded", 0);
+    let retry = later["rows"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .find(|it| it["label"].to_string().contains("again."));
+    assert_eq!(retry.expect("the saved plan")["step"]["role"], "probe", "{later}");
+
+    let page = place.expect("report nights", 0);
+    let page = fs::read_to_string(place.at(page.trim())).expect("a page");
+    assert!(
+        page.contains(">fixed</span> <b>failed CAS applied") && page.contains("href=\"../2"),
+        "{page}"
+    );
+}
+
+#[test]
+#[ignore = "long: has nightly runs"]
 fn a_failure_that_does_not_recur_still_fails_the_job() {
     let place = Place::new();
     // It reports swaps as failed, but only on the first cluster that it meets.

@@ -246,3 +246,57 @@ fn the_list_is_filtered_and_sorted_and_follows_the_folder() {
     let complaints = browser.complaints(&home);
     assert!(complaints.is_empty(), "{complaints:?}");
 }
+
+/// Returns a folder with the merge of one night, which has a failure and its archive.
+fn nights(place: &std::path::Path) -> std::path::PathBuf {
+    let journal = include_str!("../../fuzz/seeds/journal/nightly.jsonl");
+    let archive = journal.split("\"archive\":\"").nth(1).and_then(|it| it.split('"').next());
+    let archive = place.join("shard").join(archive.expect("a failed run"));
+    std::fs::create_dir_all(archive.parent().expect("a folder")).expect("made");
+    std::fs::write(place.join("shard/journal.jsonl"), journal).expect("written");
+    std::fs::write(archive.with_extension("html"), "its report").expect("written");
+    std::fs::write(archive, "zip").expect("written");
+    let merged = tester().args(["nightly", "merge", "shard"]).current_dir(place).output();
+    assert_eq!(merged.expect("it runs").status.code(), Some(1));
+    place.join("nights")
+}
+
+#[test]
+fn a_folder_of_nights_leads_to_its_page_and_only_to_the_files_of_that() {
+    let place = tempfile::tempdir().expect("a directory");
+    let server = Server::start(&nights(place.path()));
+    let name = std::fs::read_link(place.path().join("nights/latest")).expect("a link");
+    let night = format!("/nights/{}", name.display());
+    let (status, head, _) = server.get("/");
+    assert!(status == 307 && head.contains(&format!("{}/index.html", &night[1..]).to_lowercase()));
+    let page = String::from_utf8_lossy(&server.get(&format!("{night}/index.html")).2).into_owned();
+    let link = page.split("<a href=\"").nth(1).and_then(|it| it.split('"').next()).expect(&page);
+    let (status, head, _) = server.get(&format!("{night}/{link}"));
+    assert!(status == 200 && head.contains("text/html") && head.contains("sandbox"), "{head}");
+    for path in
+        ["journal.jsonl", "failing/../journal.jsonl", "failing/../../../shard/journal.jsonl"]
+    {
+        assert_eq!(server.get(&format!("{night}/{path}")).0, 404, "{path}");
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium and npm"]
+fn the_page_of_nights_has_its_answer_on_the_first_screen() {
+    let place = tempfile::tempdir().expect("a directory");
+    let page =
+        std::fs::canonicalize(nights(place.path()).join("latest/index.html")).expect("a page");
+    let (mut browser, url) = (Browser::start(), format!("file://{}", page.display()));
+    for (width, is_dark) in [(400, true), (1400, false)] {
+        browser.open(&url, width, is_dark);
+        axe::assert_accessible(&mut browser, "nights");
+        look_at(&mut browser, "nights", width, &url);
+    }
+    assert_eq!(
+        browser.evaluate("document.querySelector('.verdict strong').innerText"),
+        "Failed: 1 new bug"
+    );
+    let bottom =
+        browser.evaluate("document.querySelector('.bug[open]').getBoundingClientRect().bottom");
+    assert!(bottom.as_f64().is_some_and(|it| it < 900.0), "{bottom}");
+}

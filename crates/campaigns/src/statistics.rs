@@ -14,6 +14,9 @@ pub const FAILURES: u32 = 3;
 /// A build is given up once so many of its runs have no verdict, unless any has one.
 const UNDECIDED_MAX: u32 = 5;
 
+/// The number of builds among which a fix shares the chance of a wrong answer.
+const LATER_BUILDS: u32 = 20;
+
 /// The runs on one build.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Runs {
@@ -55,6 +58,14 @@ impl Runs {
     pub fn valid_needed(self, decisions: u32) -> u32 {
         let rate = f64::from(self.failed) / f64::from(self.valid + self.failed) / 2.0;
         ((ERROR_PROBABILITY_MAX / f64::from(decisions)).ln() / (1.0 - rate).ln()).ceil() as u32
+    }
+
+    /// Compares the runs on a later build with these. A bug that stays has a chance to be called
+    /// fixed on every build, so that takes more runs. `None` if it needs more.
+    pub fn is_fixed(self, later: Self, runs_max: u32) -> Option<bool> {
+        let is_proven = self.failed >= FAILURES && later.valid >= self.valid_needed(LATER_BUILDS);
+        let is_over = later.all() >= runs_max || later.cannot_be_judged(runs_max);
+        (later.failed > 0 || is_proven || is_over).then_some(is_proven && later.failed == 0)
     }
 
     /// Compares a baseline's runs with these of a bad build. `None` if it needs more runs.
@@ -111,6 +122,34 @@ mod tests {
                 assert!(20 * wrong < wrong + right, "{rate}, {baseline}: {wrong} and {right}");
             }
         }
+    }
+
+    /// Each bug lives for up to twenty builds, and a fifth of all builds do not start.
+    #[test]
+    fn under_five_percent_of_the_fixes_are_wrong() {
+        let mut random = StdRng::seed_from_u64(1);
+        let (mut right, mut wrong) = (0, 0);
+        for _ in 0..2_000 {
+            let (rate, builds) = (random.random_range(0.15..1.0), random.random_range(1..20));
+            let mut own = Runs::default();
+            while own.failed < FAILURES && own.all() < 10 {
+                own.add(if random.random_bool(rate) { Validity::Invalid } else { Validity::Valid });
+            }
+            let fixed_on = (0..builds + 5).find(|build| {
+                let (starts, mut later) = (random.random_bool(0.8), Runs::default());
+                while own.is_fixed(later, 60).is_none() {
+                    later.add(match *build < builds && random.random_bool(rate) {
+                        _ if !starts || random.random_bool(0.1) => Validity::Unknown,
+                        true => Validity::Invalid,
+                        false => Validity::Valid,
+                    });
+                }
+                own.is_fixed(later, 60) == Some(true)
+            });
+            *if fixed_on >= Some(builds) { &mut right } else { &mut wrong } +=
+                u32::from(fixed_on.is_some());
+        }
+        assert!(right > 1_400 && 20 * wrong < right + wrong, "{wrong} and {right}");
     }
 
     #[test]

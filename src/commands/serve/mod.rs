@@ -8,6 +8,7 @@
 
 mod comparison;
 mod inside;
+mod nights;
 mod responses;
 mod routes;
 mod row;

@@ -2,7 +2,8 @@
 //!
 //! | address | response |
 //! |---|---|
-//! | `/` | the list |
+//! | `/` | the list, or in a folder of nights a redirect to the last one's page |
+//! | `/nights/NIGHT/FILE` | a night's `index.html`, drawn on request, or a file that it links to |
 //! | `/runs.json` | the list as data; polled every other second, with the known version as an `ETag` |
 //! | `/runs/RUN/` | a run: facts and files |
 //! | `/runs/RUN/report.html` | its report; drawn on request if there is none |
@@ -17,6 +18,7 @@
 use super::{
     comparison,
     inside::inside,
+    nights,
     responses::{self, failed, missing},
     row,
     runs::Runs,
@@ -47,6 +49,7 @@ pub fn pages(runs: Arc<Runs>, addr: SocketAddr) -> Router {
         .route("/runs/{*path}", get(of_run))
         .route("/archive/{*id}", get(zip))
         .route("/panels/{*id}", get(panels))
+        .route("/nights/{*path}", get(of_night))
         .route("/compare", get(compare))
         .fallback(|| async { missing() })
         .with_state(runs);
@@ -54,7 +57,14 @@ pub fn pages(runs: Arc<Runs>, addr: SocketAddr) -> Router {
 }
 
 async fn list(State(runs): State<Arc<Runs>>) -> Response {
-    responses::page(templates::list(runs.root()))
+    let list = move || {
+        nights::last(runs.root()).unwrap_or_else(|| responses::page(templates::list(runs.root())))
+    };
+    blocking(list).await
+}
+
+async fn of_night(State(runs): State<Arc<Runs>>, Path(path): Path<String>) -> Response {
+    blocking(move || nights::file(runs.root(), &path).unwrap_or_else(missing)).await
 }
 
 async fn rows(State(runs): State<Arc<Runs>>, headers: HeaderMap) -> Response {

@@ -9,7 +9,7 @@ mod cluster;
 pub(crate) mod folder;
 mod logs;
 mod reuse;
-mod trees;
+pub(crate) mod trees;
 
 pub(crate) use self::reuse::Reuse;
 use self::{cluster::Held, folder::ClustersFolder, reuse::Repeated};

@@ -79,6 +79,7 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
         jobs: 1,
         triage: true,
         baseline: None,
+        disk_limit: None,
     };
     nightly::run(&options, &planning(args.read_flags))
 }

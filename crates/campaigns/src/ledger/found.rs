@@ -15,6 +15,11 @@ pub struct Found {
     pub identity: String,
     pub title: String,
     pub reason: String,
+    /// The parts of that: why its example is wrong, and where the evidence points.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub what: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
     /// True if it is excused.
     pub known: bool,
     /// Earlier releases did not store it.
@@ -29,6 +34,16 @@ pub struct Found {
 }
 
 impl Found {
+    /// Returns the bug of a failed run from a release that stored none.
+    pub fn unnamed(label: &str, title: &str, reason: &str) -> Self {
+        Self {
+            identity: label.into(),
+            title: title.into(),
+            reason: reason.into(),
+            ..Self::default()
+        }
+    }
+
     pub fn is_same_bug(&self, other: &Self) -> bool {
         self.identity == other.identity && self.known == other.known
     }
@@ -57,6 +72,8 @@ impl Found {
         Self {
             identity: name.unwrap_or(&finding.identity).clone(),
             title: title.unwrap_or_else(|| finding.name.clone()),
+            what: example.as_ref().map(|it| it.sentence.clone()),
+            why: example.as_ref().map(|it| it.conclusion.clone()).filter(|it| !it.is_empty()),
             reason: example.map_or_else(|| finding.sentence.clone(), |it| it.in_one_line()),
             known: finding.known.is_some(),
             severity: Some(finding.severity),

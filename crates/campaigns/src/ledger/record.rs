@@ -140,8 +140,7 @@ impl Record {
     /// Gives a failed run a bug, if its file is from a release that stored none.
     pub fn with_some_bug(mut self, title: &str) -> Self {
         if self.outcome == RunOutcome::Invalid && self.bugs.iter().all(|it| it.known) {
-            let (identity, reason) = (self.label.clone(), self.reason.clone());
-            self.bugs.push(Found { identity, title: title.into(), reason, ..Found::default() });
+            self.bugs.push(Found::unnamed(&self.label, title, &self.reason));
         }
         self
     }

@@ -2,17 +2,19 @@
 //! issues, and the matrix with its rounds.
 
 use super::{
+    bugs::{self, Life, State},
     earlier::{Earlier, PastNight},
     failing_plans::{FailingPlan, FailingPlans},
     journal::NightHeader,
     matrix::{self, Matrix, ReadPlan},
-    outcome::NightRow,
+    outcome::{NightRow, RunOutcome},
     swept,
     targets::{Origin, Targets},
 };
 use crate::{
     CampaignError,
     agenda::{Agenda, Cut, Limit, Test, Tests},
+    attempts::on_build,
     ledger::{Role, Skip, Skipped, Step},
 };
 use plan::{Plan, config::TargetConfig};
@@ -44,13 +46,17 @@ impl Sources<'_> {
         };
         let (mut all, mut skipped) =
             (swept::fixes(settings, &header.fixed, header.seed, read)?, Vec::new());
-        let mut saved = self.failing.all();
+        let (mut saved, bugs) = (self.failing.all(), bugs::of(self.past));
         saved.sort_by_cached_key(|it| earlier.last_pass(&it.label()));
         for plan in saved.iter().filter(|it| self.is_due(it)) {
+            if self.is_fixed(plan, &bugs) {
+                all.push(self.retry(plan, true));
+                continue;
+            }
             tests
                 .unresolved
                 .extend(earlier.last_pass(&plan.label()).is_none().then(|| plan.label()));
-            all.push(self.retry(plan));
+            all.push(self.retry(plan, false));
         }
         let mut known = matrix::known_tests(settings, header.seed, read)?;
         let is_declared = |step: &Step| {
@@ -79,8 +85,21 @@ impl Sources<'_> {
         !self.rows.iter().any(|row| row.plan_name() == saved.first_run() || row.label == label)
     }
 
-    /// Returns the replay of a saved plan on the target that showed its failure.
-    fn retry(&self, saved: &FailingPlan) -> Result<Test, Skipped> {
+    /// Returns true if all bugs of a saved plan's last failure are fixed.
+    fn is_fixed(&self, saved: &FailingPlan, bugs: &[Life]) -> bool {
+        let (label, mut rows) = (saved.label(), self.past.iter().flat_map(|it| &it.rows));
+        let is_own = |it: &NightRow| it.label == label || it.plan_name() == saved.first_run();
+        let last =
+            rows.rfind(|it| it.outcome >= RunOutcome::Invalid && !it.never_started && is_own(it));
+        let new: Vec<_> = last.iter().flat_map(|it| &it.findings).filter(|it| !it.known).collect();
+        let is_fixed =
+            |bug| bugs.iter().filter(|it| it.has(bug)).all(|it| it.state == State::Fixed);
+        !new.is_empty() && new.into_iter().all(is_fixed)
+    }
+
+    /// Returns the replay of a saved plan on the target that showed its failure. That of a fixed bug
+    /// takes its turn among the probes.
+    fn retry(&self, saved: &FailingPlan, is_fixed: bool) -> Result<Test, Skipped> {
         let first = self.past.iter().find_map(|night| {
             Some((night, night.rows.iter().find(|row| row.plan_name() == saved.first_run())?))
         });
@@ -100,6 +119,14 @@ impl Sources<'_> {
         let mut plan = Plan::read(&saved.path).map_err(|it| unusable(it.to_string()))?;
         let retry = self.targets.retry(&plan.config, origin).map_err(unusable)?;
         let target = retry.target.map_or("", |it| &it.name);
+        let defects = origin.and_then(|it| self.targets.defects_after(it));
+        if is_fixed || defects.is_some() {
+            let build = self.targets.build_for(&plan.config, origin).map_err(unusable)?;
+            let mut plan = on_build(&plan, &build).map_err(unusable)?;
+            plan.execution.fail_fast = self.header.settings.fails_fast(&plan);
+            let role = if is_fixed { Role::Probe { name: saved.label() } } else { step.role };
+            return Ok(Test::of_plan(saved.label(), Step::new(role, target), plan));
+        }
         // The replay reads the file, and takes from the flags all but a playground's version.
         if let Some(own) =
             retry.target.filter(|it| !matches!(it.config, TargetConfig::Playground(_)))

@@ -1,11 +1,12 @@
-//! Annotations for GitHub's workflows: one line on stdout for each run that was not valid.
+//! Annotations for GitHub's workflows: a line on stdout for the counts, one for each bug, and one for
+//! each run without a verdict.
 //!
 //! In: a [`Summary`]. Out: lines `::error title=…::…`. GitHub shows ten of each kind for a step, so
 //! the worst come first.
 
 use super::{
+    bugs::Card,
     outcome::{NightRow, RunOutcome, StepReason},
-    self_tests::was_retried,
     summary::Summary,
 };
 use std::path::Path;
@@ -13,29 +14,36 @@ use terminal::escaped;
 
 /// Returns the lines.
 pub fn lines(summary: &Summary) -> Vec<String> {
-    let mut rows: Vec<&NightRow> = summary
-        .rows
-        .iter()
-        .filter(|row| row.outcome > RunOutcome::Known && !was_retried(row, &summary.rows))
-        .collect();
+    let mut rows = Vec::from_iter(summary.undecided());
     rows.sort_by_key(|row| std::cmp::Reverse(row.outcome));
-    rows.into_iter().map(|row| line(row, summary)).collect()
+    let counts = line("notice", &summary.answer(), &summary.counts());
+    let bugs = summary.cards(Path::new("")).map(|it| of_bug(&it));
+    bugs.chain(rows.into_iter().map(of_row)).chain([counts]).collect()
 }
 
-fn line(row: &NightRow, summary: &Summary) -> String {
-    let level = if row.outcome == RunOutcome::Unknown { "warning" } else { "error" };
-    let verb = match row.outcome {
-        RunOutcome::Crash => "ended with an",
-        RunOutcome::Invalid => "has",
-        _ => "is",
+fn of_bug(Card { life, lines, command, row, .. }: &Card<'_>) -> String {
+    let level = match row {
+        Some(_) => "error",
+        None if life.state.has_shown() => "warning",
+        None => "notice",
     };
-    let title = property(&match row.kind {
-        StepReason::NotTested => "jepsen-tikv: too little was tested".into(),
-        _ => format!("jepsen-tikv: {} {verb} {}", row.label, row.outcome),
-    });
-    let text = format!("{}\n{}", row.reasons.join("\n"), summary.reproducer(row, Path::new("")));
-    let message = message(text.trim_end());
-    format!("::{level} title={title}::{message}")
+    let lines = lines.iter().map(|it| format!("{}: {}", it.label, it.text));
+    let text: Vec<_> = lines.chain(command.clone()).collect();
+    line(level, &format!("{} ({})", life.found.title, life.state.word()), &text.join("\n"))
+}
+
+fn of_row(row: &NightRow) -> String {
+    let (level, title) = match (row.kind, row.outcome) {
+        (StepReason::NotTested, _) => ("warning", "too little was tested".into()),
+        (_, RunOutcome::Crash) => ("error", format!("{} ended with an error", row.label)),
+        (_, outcome) => ("warning", format!("{} is {outcome}", row.label)),
+    };
+    line(level, &title, &format!("{}\n{}", row.reasons.join("\n"), row.reproducer(Path::new(""))))
+}
+
+fn line(level: &str, title: &str, text: &str) -> String {
+    let title = property(&format!("jepsen-tikv: {title}"));
+    format!("::{level} title={title}::{}", message(text.trim_end()))
 }
 
 /// Escapes the characters that would end a message or that the log would not show.
@@ -50,16 +58,19 @@ fn property(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::{
-        super::summary::tests::{HOSTILE, assert_shows_everything, hostile, row, summary},
+        super::summary::tests::{assert_shows_everything, hostile, row, summary},
         *,
     };
 
     #[test]
     fn a_reason_that_a_terminal_would_obey_stays_in_its_annotation() {
         let lines = lines(&hostile());
-        assert_eq!(lines.len(), 1, "{lines:?}");
-        assert!(lines[0].starts_with("::error title=jepsen-tikv%3A k"), "{lines:?}");
-        assert_eq!(lines[0].matches("::").count(), 2 + HOSTILE.matches("::").count() * 2);
+        assert_eq!(lines.len(), 2, "{lines:?}");
+        let (title, _) = lines[0][2..].split_once("::").expect("a message");
+        assert!(
+            title.starts_with("error title=jepsen-tikv%3A k") && title.ends_with("(ongoing)"),
+            "{title}"
+        );
         assert_shows_everything(&lines[0]);
         assert!(!lines[0].contains('\n'));
     }
@@ -72,11 +83,13 @@ mod tests {
             row("bad", StepReason::Matrix, RunOutcome::Invalid, Some(1)),
         ]));
         assert_eq!(
-            lines,
+            lines[..2],
             [
-                "::error title=jepsen-tikv%3A bad has failed::a | <reason>%0Ajepsen-tikv test --name bad",
+                "::error title=jepsen-tikv%3A failed run (new)::what: a | <reason>%0Atonight: in 1 run: bad%0Ajepsen-tikv test --name bad",
                 "::warning title=jepsen-tikv%3A odd is unknown::a | <reason>%0Ajepsen-tikv test --name odd",
             ]
         );
+        let counts = "::notice title=jepsen-tikv%3A 1 new bug::3 runs: 1 valid, 1 unknown, 1 failed; 1 did not fit";
+        assert!(lines.last().is_some_and(|it| it.starts_with(counts)), "{lines:?}");
     }
 }

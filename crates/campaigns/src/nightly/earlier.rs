@@ -7,7 +7,8 @@ use super::{
     nights::JOURNAL,
     outcome::{NightRow, RunOutcome, SelfTested, StepReason},
     settings::NightSettings,
-    summary::Summary,
+    summary::{self, Summary},
+    triage::Triaged,
 };
 use crate::ledger::Build;
 use std::{
@@ -21,35 +22,65 @@ const NIGHTS_MAX: usize = 400;
 /// An earlier nightly run, whether or not it came to its end.
 #[derive(Debug, Clone, Default)]
 pub struct PastNight {
+    /// The name of its directory.
+    pub name: String,
     pub began: String,
     pub outcome: RunOutcome,
     pub settings: NightSettings,
     pub rows: Vec<NightRow>,
+    pub triage: Vec<Triaged>,
 }
 
 impl PastNight {
     /// Reads the folders of nightly runs, which are sorted oldest first.
     pub fn all(nights: &[PathBuf]) -> Vec<Self> {
-        nights[nights.len().saturating_sub(NIGHTS_MAX)..]
-            .iter()
-            .filter_map(|it| Self::read(it))
-            .collect()
+        Self::all_or_damaged(nights).0
+    }
+
+    /// The same, with a sentence about each that has a file which cannot be read.
+    pub fn all_or_damaged(nights: &[PathBuf]) -> (Vec<Self>, Vec<String>) {
+        let (mut all, mut damaged) = (Vec::new(), Vec::new());
+        for folder in &nights[nights.len().saturating_sub(NIGHTS_MAX)..] {
+            let (summary, name) = (Summary::read(folder), name_of(folder));
+            let is_damaged =
+                summary.is_none() && folder.join(summary::FILE).symlink_metadata().is_ok();
+            let night = Self::of(folder, summary);
+            match &night {
+                None => damaged
+                    .push(format!("skipped the night {name}: its files are damaged or foreign")),
+                Some(_) if is_damaged => {
+                    damaged.push(format!(
+                        "skipped {name}/{}, which is damaged or foreign",
+                        summary::FILE
+                    ));
+                }
+                Some(_) => {}
+            }
+            all.extend(night);
+        }
+        (all, damaged)
     }
 
     /// A killed job's summary can be behind its journal, and earlier releases then wrote none.
-    pub fn read(night: &Path) -> Option<Self> {
-        let summary = Summary::read(night);
+    fn of(night: &Path, summary: Option<Summary>) -> Option<Self> {
+        let name = name_of(night);
         let journal = || NightJournal::open_quietly(&night.join(JOURNAL));
         let Some(journal) =
             summary.as_ref().is_none_or(|it| it.over.is_none()).then(journal).flatten()
         else {
-            let Summary { began, outcome, settings, rows, .. } = summary?;
-            return Some(Self { began, outcome, settings, rows });
+            let Summary { began, outcome, settings, rows, triage, .. } = summary?;
+            return Some(Self { name, began, outcome, settings, rows, triage });
         };
         let rows = journal.rows_so_far();
         let outcome = rows.iter().map(|it| it.outcome).fold(RunOutcome::Unknown, Ord::max);
-        Some(Self { began: journal.header.began, outcome, settings: journal.header.settings, rows })
+        let NightJournal { header, triaged: triage, .. } = journal;
+        Some(Self { name, began: header.began, outcome, settings: header.settings, rows, triage })
     }
+}
+
+/// Returns the name of a night's directory.
+pub fn name_of(night: &Path) -> String {
+    night.file_name().unwrap_or_default().display().to_string()
 }
 
 /// The steps of earlier nightly runs.

@@ -11,6 +11,7 @@ use super::{
 use crate::{CampaignError, bug_report};
 use run_directory::{RunDirectory, run_archive};
 use std::{
+    collections::BTreeSet,
     path::{Path, PathBuf},
     sync::{Mutex, PoisonError},
 };
@@ -23,6 +24,8 @@ pub struct Evidence {
     /// True if files of valid runs stay.
     pub keep_all: bool,
     retention: Mutex<Retention>,
+    /// The identities of the bugs that have their pages.
+    shown: Mutex<BTreeSet<String>>,
 }
 
 impl Evidence {
@@ -32,6 +35,7 @@ impl Evidence {
             failing: FailingPlans::of(night.parent().unwrap_or(night)),
             keep_all: journal.header.settings.keep == Keep::All,
             retention: Retention::after(&journal.rows).into(),
+            shown: Mutex::default(),
         }
     }
 
@@ -63,6 +67,14 @@ impl Evidence {
         }
         let archive = folders::archive(&self.night, &row.label)?;
         run_archive::write(&run, &row.command, &archive)?;
+        // The page links to the first run of each bug.
+        let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
+        if row.findings.iter().filter(|it| !it.known && shown.insert(it.identity.clone())).count()
+            > 0
+        {
+            folders::copy_pages(run.path(), &archive);
+        }
+        drop(shown);
         row.archive = Some(self.below(&archive));
         record(row)
     }

@@ -5,11 +5,32 @@
 //! directory is created, deleted or copied.
 
 use crate::CampaignError;
-use run_directory::file_name;
+use run_directory::{
+    file_name,
+    plain_file::{self, Fresh},
+};
 use std::{
     fs, io,
     path::{Component, Path, PathBuf},
 };
+
+/// The files of a run that a browser can open, each with the extension that it gets beside the archive.
+pub const PAGES: [(&str, &str); 2] = [("html", "report.html"), ("md", "bug-report.md")];
+
+/// Puts those beside a run's archive, as far as the run has them.
+pub fn copy_pages(run: &Path, archive: &Path) {
+    for (extension, name) in PAGES {
+        let _ = plain_file::open(&run.join(name))
+            .and_then(|it| copy(it, &archive.with_extension(extension)));
+    }
+}
+
+/// Writes a file whole or not at all.
+pub fn copy(mut source: fs::File, to: &Path) -> io::Result<()> {
+    let mut copied = Fresh::next_to(to)?;
+    io::copy(&mut source, &mut copied)?;
+    copied.keep(to)
+}
 
 /// Returns the folder for the run of a step, and creates its parent.
 pub fn run(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
@@ -19,6 +40,11 @@ pub fn run(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
 /// Returns the path for the archive of a step, and creates its parent.
 pub fn archive(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
     Ok(failing(night)?.join(format!("{}.zip", file_name::of(label))))
+}
+
+/// Returns the path for the text of a bug's issue, and creates its parent.
+pub fn issue(night: &Path, key: &str) -> Result<PathBuf, CampaignError> {
+    Ok(subfolder(night, "issues")?.join(format!("{}.md", file_name::of(key))))
 }
 
 /// Returns the folder of the files that CI keeps, and creates it.

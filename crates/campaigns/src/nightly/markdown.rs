@@ -3,12 +3,12 @@
 //! In: a [`Summary`]. Out: Markdown. Decides nothing.
 
 use super::{
-    found::Group,
+    bugs::{Card, Life, State},
     known::TimesShown,
     outcome::NightRow,
     self_tests,
     summary::{Summary, Trend},
-    triage::{Line, Triaged},
+    triage::Line,
 };
 use crate::{
     ledger::Skip,
@@ -20,6 +20,8 @@ use std::{fmt::Write as _, path::Path};
 
 /// The length of the longest list that is not folded.
 const LISTED_MAX: usize = 20;
+/// GitHub takes 65,536 characters, and a workflow adds a few.
+const ISSUE_BYTES_MAX: usize = 60_000;
 
 /// Returns the file's contents.
 pub fn text(summary: &Summary) -> String {
@@ -63,14 +65,7 @@ fn headline(summary: &Summary) -> String {
 
 /// Returns the number of runs for each outcome.
 pub fn tally(summary: &Summary) -> String {
-    let skipped = summary.skipped_by_reason().into_iter();
-    // The other reasons have text of their own, and a line each.
-    let plain =
-        skipped.filter(|(reason, _)| !matches!(reason, Skip::Unusable(_) | Skip::Impossible(_)));
-    let left = plain
-        .map(|(reason, labels)| format!("; {} {reason}", labels.len()))
-        .collect::<Vec<_>>()
-        .concat();
+    let left = summary.left_out();
     let faults = summary.rows.iter().filter_map(|row| Some(row.measured?.faults));
     let faults = match faults.fold(0, u64::saturating_add) {
         0 => String::new(),
@@ -145,78 +140,72 @@ fn warnings(summary: &Summary, text: &mut String) {
 }
 
 fn failures(summary: &Summary, text: &mut String) {
-    let labels = |runs: &[String]| {
-        runs.iter().map(|it| inline(&summary.short_label(it))).collect::<Vec<_>>().join(", ")
-    };
-    let seen = |group: &Group| {
-        let first = if group.found.known { "first seen" } else { "new" };
-        group.last_seen.as_deref().map_or(first.into(), |it| format!("last seen {}", inline(it)))
-    };
-    let (known, others): (Vec<&Group>, Vec<_>) =
-        summary.findings.iter().partition(|it| it.found.known);
-    for group @ Group { found, runs, .. } in others {
-        let _ = writeln!(text, "## {} ({})\n", inline(&found.title), seen(group));
-        let _ = writeln!(text, "- {}\n- Shown by {}", inline(&found.reason), labels(runs));
-        let triaged = summary.triaged(found);
-        triaged.into_iter().for_each(|it| triage(it, text));
-        let row = runs.first().and_then(|it| summary.row(it));
-        let best = triaged.and_then(|it| it.command(Path::new("")));
-        next_steps(best.or_else(|| Some(row?.reproducer(Path::new("")))), row, text);
-        triaged.into_iter().for_each(|it| episode(it, text));
-    }
-    for it in summary.continued() {
-        let _ = writeln!(text, "## {} (no test showed it tonight)\n", inline(&it.title));
-        triage(it, text);
-        next_steps(it.command(Path::new("")), None, text);
+    for card in summary.cards(Path::new("")) {
+        let _ =
+            writeln!(text, "## {} ({})\n", inline(&card.life.found.title), card.life.state.word());
+        bug(&card, text);
     }
     for row in summary.undecided().filter(|it| !it.is_tolerated()) {
         let _ = writeln!(text, "## {}: {}\n", inline(&row.label), row.outcome);
         for reason in row.reasons.iter().take(3) {
             let _ = writeln!(text, "- {}", inline(reason));
         }
-        next_steps(Some(row.reproducer(Path::new(""))), Some(row), text);
+        next_steps(&row.reproducer(Path::new("")), Some(row), text);
     }
-    if !known.is_empty() {
-        text.push_str("## Known bugs\n\n");
-        for it in known {
-            let _ = writeln!(
-                text,
-                "- {} ({}), in {}",
-                inline(&it.found.title),
-                seen(it),
-                labels(&it.runs)
-            );
-        }
-        text.push('\n');
-    }
-}
-
-fn triage(result: &Triaged, text: &mut String) {
-    for Line { label, text: sentence } in result.lines() {
-        let _ =
-            writeln!(text, "- {}{}: {}", label[..1].to_uppercase(), &label[1..], inline(&sentence));
+    let known = |it: &Life| {
+        let seen = if it.state == State::New { "first seen" } else { "seen before" };
+        format!("{} ({seen})", inline(&it.found.title))
+    };
+    let lists = [
+        ("Known bugs", summary.known().map(known).collect::<Vec<_>>()),
+        (
+            "Not seen tonight, which proves nothing",
+            summary.not_seen().map(|it| inline(&it.found.title)).collect(),
+        ),
+    ];
+    for (title, entries) in lists.into_iter().filter(|it| !it.1.is_empty()) {
+        let _ = writeln!(text, "- {}\n", listed(title, &entries, ", "));
     }
 }
 
-fn episode(result: &Triaged, text: &mut String) {
-    if let Some(command) = result.episode_command(Path::new("")) {
-        let command = literal(&command, Place::Block);
+/// Returns the text of a bug's issue, within the size that GitHub accepts.
+pub fn issue(card: &Card<'_>, summary: &Summary) -> String {
+    let mut text = format!(
+        "As of {}, this bug is **{}**.\n\n",
+        inline(&summary.began),
+        card.life.state.word()
+    );
+    bug(card, &mut text);
+    builds(summary, &mut text);
+    if text.len() > ISSUE_BYTES_MAX {
+        let end = text[..text.floor_char_boundary(ISSUE_BYTES_MAX)].rfind('\n').unwrap_or_default();
+        text.replace_range(end.., "\n\nThe rest is in the artifact's `index.html`.\n");
+    }
+    text
+}
+
+fn bug(Card { lines, command, related, row, .. }: &Card<'_>, text: &mut String) {
+    for Line { label, text: sentence } in lines {
+        let _ = writeln!(text, "- {label}: {}", inline(sentence));
+    }
+    next_steps(command.as_deref().unwrap_or_default(), *row, text);
+    if let Some(command) = related.as_ref().map(|it| literal(it, Place::Block)) {
         let _ =
             writeln!(text, "A few requests also fail, perhaps for another reason:\n\n{command}\n");
     }
 }
 
-fn next_steps(command: Option<String>, row: Option<&NightRow>, text: &mut String) {
+fn next_steps(command: &str, row: Option<&NightRow>, text: &mut String) {
     text.push('\n');
-    if let Some(command) = command.filter(|it| !it.is_empty()) {
-        let _ = writeln!(text, "To reproduce:\n\n{}\n", literal(&command, Place::Block));
+    if !command.is_empty() {
+        let _ = writeln!(text, "To reproduce:\n\n{}\n", literal(command, Place::Block));
     }
     let Some(row) = row else { return };
     text.extend(row.advice.iter().map(|it| inline(it) + "\n\n"));
     if let Some(archive) = &row.archive {
         let _ = writeln!(
             text,
-            "To investigate, pass {} to `jepsen-tikv check`, `report` or `replay`.\n",
+            "To investigate, open `index.html`, or pass {} to `jepsen-tikv check`.\n",
             inline(archive)
         );
     }
@@ -376,7 +365,7 @@ mod tests {
             row("good", StepReason::Matrix, RunOutcome::Valid, Some(0)),
             row("bad", StepReason::Matrix, RunOutcome::Invalid, Some(1)),
         ]));
-        assert!(text.contains(": failed: 1 new bug; 2 of 3 plans ran\n"), "{text}");
+        assert!(text.contains(": failed: 1 new bug\n"), "{text}");
         assert!(text.contains("2 runs: 1 valid, 1 failed; 1 did not fit"));
         assert!(
             text.contains(" New plans took 25 of 38 s (67 %), and their clients ran for 20 s."),

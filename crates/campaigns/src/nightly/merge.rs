@@ -31,11 +31,8 @@ use crate::{
 use histories::Shard;
 use jiff::Timestamp;
 use run_directory::latest::follow;
-use run_directory::plain_file::{self, Fresh};
-use std::{
-    io,
-    path::{Path, PathBuf},
-};
+use run_directory::plain_file;
+use std::path::{Path, PathBuf};
 use terminal::complain;
 
 /// The options of a merge.
@@ -135,7 +132,8 @@ pub(super) fn merged(
     let lacking = lacking(parts, &counted, &excluded);
     adopt_all(&mut counted, &nights, &night)?;
     keep_plans(&excluded, &nights);
-    let (skipped, past) = (left_out::all(&counted, &mut matrix), nights.past(&night));
+    let skipped = left_out::all(&counted, &mut matrix);
+    let (past, mut notes) = nights.past_or_damaged(&night);
     matrix.least_tried_first(journal.header.seed, &Earlier::of(&past).tried);
     let journals: Vec<&NightJournal> = counted.iter().map(|shard| &shard.journal).collect();
     for label in journals.iter().flat_map(|journal| &journal.interrupted) {
@@ -149,7 +147,7 @@ pub(super) fn merged(
     }
     journal.is_over()?;
     let unnamed = excluded.iter().filter(|it| !stands_for_missing(it, parts, &counted));
-    let mut notes: Vec<_> = unnamed.map(|it| format!("left out: {}", it.sentence())).collect();
+    notes.extend(unnamed.map(|it| format!("left out: {}", it.sentence())));
     if !counted.is_empty() && counted.iter().all(|it| it.is_old_at(now)) {
         notes.push(format!(
             "these shards are over 12 hours old: they began at {}",
@@ -241,15 +239,14 @@ fn adopt_triage(shards: &[ShardNight], night: &Path) -> Vec<Triaged> {
 /// Copies a file that a shard's journal names, and returns the path of the copy in the night.
 fn copied(file: &str, from: &Path, to: &Path, night: &Path) -> Option<String> {
     let file = folders::inside(from, file)?;
-    let copy = || {
-        let mut source = plain_file::open(&file)?;
-        let mut copied = Fresh::next_to(to)?;
-        io::copy(&mut source, &mut copied)?;
-        copied.keep(to)
-    };
-    if let Err(error) = copy() {
+    if let Err(error) = plain_file::open(&file).and_then(|it| folders::copy(it, to)) {
         terminal::note(format_args!("cannot copy {}: {error}", file.display()));
         return None;
+    }
+    for extension in folders::PAGES.map(|it| it.0) {
+        let page = file.with_extension(extension);
+        let _ =
+            plain_file::open(&page).and_then(|it| folders::copy(it, &to.with_extension(extension)));
     }
     Some(to.strip_prefix(night).ok()?.display().to_string())
 }

@@ -2,7 +2,7 @@
 //! night.
 //!
 //! In: flags, `nightly.toml`, and the results of earlier nights. Out: a table, one exit code, and
-//! in the night's folder `summary.json`, `summary.md`, `junit.xml` and an archive of every run that
+//! in the night's folder `index.html`, `summary.json`, `summary.md`, `junit.xml` and an archive of every run that
 //! was not valid. The order: the self-test, because a tester that catches nothing tonight must call
 //! nothing valid; then what the agenda hands out, and the triage of what failed. A failure does not
 //! end the night. Every step is in the journal first, so that the same command continues after a reboot.
@@ -12,7 +12,9 @@ mod agenda;
 mod agenda_tests;
 mod annotations;
 mod blame;
+mod bugs;
 mod classify;
+mod disk_limit;
 mod dry_run;
 mod earlier;
 mod evidence;
@@ -35,6 +37,7 @@ mod merge;
 mod night;
 mod nights;
 mod outcome;
+mod page;
 mod released;
 mod results;
 mod retention;
@@ -56,6 +59,8 @@ mod triage;
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::{Merging, Nightly, command, known_crashes, merge};
 pub use merge::{MergeOptions, merge_shards};
+#[doc(hidden)]
+pub use page::{night_at, page_of, write_page};
 #[doc(hidden)]
 pub use settings::ChosenSettings;
 pub use settings::{NightSettings, Span};
@@ -128,6 +133,9 @@ pub struct NightlyOptions {
     /// The target on which each reproducer also runs.
     #[doc(hidden)]
     pub baseline: Option<String>,
+    /// The bytes above which old nights lose their runs and archives.
+    #[doc(hidden)]
+    pub disk_limit: Option<u64>,
 }
 
 impl NightlyOptions {
@@ -154,6 +162,7 @@ impl NightlyOptions {
             jobs: 1,
             triage: true,
             baseline: None,
+            disk_limit: None,
         }
     }
 
@@ -195,7 +204,7 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     let self_tested = SelfTested::of_this_binary(header.settings.self_test_extent());
     let reused =
         self_tested.as_ref().and_then(|it| earlier.reusable(it)).filter(|_| rows.is_empty());
-    let triage = triage(args, &mut results, read);
+    let triage = triage(args, &mut results, &targets, read);
     results = Results { matrix, skipped, crowding, ..results };
     results.write()?;
     // Each plan says whether it fails fast.
@@ -219,13 +228,18 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     let ended = night.run(executor);
     progress.finish();
     ended?;
-    night.conclude(args.github_annotations)
+    night.conclude(args.github_annotations, args.disk_limit)
 }
 
 /// Prepares the triage. A baseline that cannot be used is left out, with a warning now and a note in
 /// the summary.
-fn triage(args: &NightlyOptions, results: &mut Results, read: ReadPlan<'_>) -> Option<Triage> {
-    let mut triage = args.triage.then(|| Triage::new(&results.folder));
+fn triage(
+    args: &NightlyOptions,
+    results: &mut Results,
+    targets: &Targets,
+    read: ReadPlan<'_>,
+) -> Option<Triage> {
+    let mut triage = args.triage.then(|| Triage::new(&results.folder, targets));
     let used = args.baseline.as_ref().map_or(Ok(()), |text| match &mut triage {
         Some(it) => it.set_baseline(text, read),
         None => Err("the baseline is left out, because the settings have triage = false".into()),

@@ -195,10 +195,15 @@ impl<'a> Night<'a> {
     }
 
     /// Writes the outputs and prints the table.
-    pub fn conclude(self, annotate: bool) -> Result<CommandEnd, CampaignError> {
+    pub fn conclude(
+        self,
+        annotate: bool,
+        bytes_max: Option<u64>,
+    ) -> Result<CommandEnd, CampaignError> {
         let mut results = lock(self.results);
         if !self.steps.children.are_interrupted() {
             results.journal.is_over()?;
+            bytes_max.into_iter().for_each(|it| results.limit_disk(it));
         }
         let summary = results.publish(annotate)?;
         if summary.over.is_none() {

@@ -86,10 +86,16 @@ impl Nights {
     }
 
     /// Reads the nights before this one, oldest first.
+    #[cfg(test)]
     pub fn past(&self, night: &Path) -> Vec<PastNight> {
+        self.past_or_damaged(night).0
+    }
+
+    /// Reads the nights before this one, oldest first, and names the files that it had to skip.
+    pub fn past_or_damaged(&self, night: &Path) -> (Vec<PastNight>, Vec<String>) {
         let before: Vec<_> =
             self.all().into_iter().filter(|it| it.file_name() < night.file_name()).collect();
-        PastNight::all(&before)
+        PastNight::all_or_damaged(&before)
     }
 
     /// Returns the last night, if it was interrupted.

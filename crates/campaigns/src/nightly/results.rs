@@ -4,12 +4,14 @@
 //! interrupted until it is over. So whenever the process is killed, they have all that it had found.
 
 use super::{
-    annotations,
+    annotations, disk_limit,
     earlier::PastNight,
+    folders,
     journal::NightJournal,
     junit, markdown,
     matrix::Matrix,
     outcome::NightRow,
+    page,
     self_tests::{believed, trusted},
     shown,
     summary::{self, Summary},
@@ -77,12 +79,31 @@ impl Results {
         write_whole(&self.folder.join(summary::FILE), &summary.to_json()?)?;
         write_whole(&self.folder.join("summary.md"), markdown::text(&summary).as_bytes())?;
         write_whole(&self.folder.join("junit.xml"), junit::xml(&summary)?.as_bytes())?;
+        let tonight = summary.as_past(&self.folder);
+        let past = self.past.iter().filter(|it| it.began < tonight.began);
+        let html = page::html(&summary, &Vec::from_iter(past.chain([&tonight])), &self.folder);
+        write_whole(&self.folder.join(page::FILE), html.as_bytes())?;
         Ok(summary)
+    }
+
+    /// Removes the files of old nights that exceed a limit.
+    pub fn limit_disk(&mut self, bytes_max: u64) {
+        self.notes.extend(disk_limit::enforce(&self.folder, &Summary::of(self).bugs, bytes_max));
+    }
+
+    /// Writes a file for each bug that has news, from which a workflow keeps its issue up to date.
+    fn write_issues(&self, summary: &Summary) -> Result<(), CampaignError> {
+        for card in summary.cards(Path::new("")) {
+            let file = folders::issue(&self.folder, &card.life.key)?;
+            write_whole(&file, markdown::issue(&card, summary).as_bytes())?;
+        }
+        Ok(())
     }
 
     /// Writes the files, and prints the table.
     pub fn publish(&self, annotate: bool) -> Result<Summary, CampaignError> {
         let (summary, night) = (self.write()?, shown(&self.folder));
+        self.write_issues(&summary)?;
         for line in table::lines(&summary, Path::new(&night), report::Form::of_stdout()) {
             terminal::prepared(&line);
         }

@@ -28,6 +28,7 @@ const JOBS: &str = "jobs";
 /// The keys of the triage, which changes no verdict and so may differ too.
 const TRIAGE: &str = "triage";
 const BASELINE: &str = "baseline";
+const DISK_LIMIT: &str = "disk-limit";
 
 /// Every cell, and every probe of every target, has its plan before the first one runs.
 const CELLS_MAX: usize = 5_000;
@@ -165,6 +166,8 @@ pub struct ChosenSettings {
     pub jobs: Option<usize>,
     pub triage: Option<bool>,
     pub baseline: Option<String>,
+    /// In bytes.
+    pub disk_limit: Option<u64>,
 }
 
 impl Default for NightSettings {
@@ -251,6 +254,7 @@ impl NightSettings {
             settings,
             fixed,
             jobs: file.remove(JOBS).and_then(|it| it.try_into().ok()),
+            disk_limit: file.remove(DISK_LIMIT).and_then(|it| units::size_bytes(it.as_str()?)),
             triage: file.remove(TRIAGE).and_then(|it| it.try_into().ok()),
             baseline: file.remove(BASELINE).and_then(|it| it.try_into().ok()),
         })
@@ -269,6 +273,13 @@ impl NightSettings {
             if let Some(baseline) = file.get_mut().remove(BASELINE) {
                 String::deserialize(toml::de::ValueDeserializer::from(baseline))?;
             }
+            if let Some(size) = file.get_mut().remove(DISK_LIMIT) {
+                let size = String::deserialize(toml::de::ValueDeserializer::from(size))?;
+                if units::is_bare(&size) || units::size_bytes(&size).is_none() {
+                    let reason = format!("disk-limit is {size:?}: use a size such as \"20GiB\"");
+                    return Err(<toml::de::Error as serde::de::Error>::custom(reason));
+                }
+            }
             if let Some(jobs) = file.get_mut().remove(JOBS) {
                 let jobs = i64::deserialize(toml::de::ValueDeserializer::from(jobs))?;
                 if !usize::try_from(jobs).is_ok_and(|it| (1..=JOBS_MAX).contains(&it)) {
@@ -284,9 +295,9 @@ impl NightSettings {
             });
             // The derived list of keys ends with `sweep`, and lacks those that were removed above.
             let message = error.message();
-            let others = message
-                .ends_with(", `sweep`")
-                .then(|| format!(", `{FIXED}`, `{JOBS}`, `{TRIAGE}`, `{BASELINE}`"));
+            let others = message.ends_with(", `sweep`").then(|| {
+                format!(", `{FIXED}`, `{JOBS}`, `{TRIAGE}`, `{BASELINE}`, `{DISK_LIMIT}`")
+            });
             format!("{line}: {message}{}", others.unwrap_or_default())
         })
     }

@@ -35,7 +35,7 @@ pub fn begin(
             reject_other_settings(args, &journal.header, &shown(&folder))?;
         }
         let mut results = Results::new(folder, journal, args.exit_codes);
-        results.past = nights.past(&results.folder);
+        (results.past, results.notes) = nights.past_or_damaged(&results.folder);
         let cut_short = results.journal.interrupted.clone();
         let recorded = leftovers::record_failures(&mut results);
         terminal::complain(leftovers::remove_data(&results.folder, cut_short.iter()));
@@ -56,7 +56,8 @@ pub fn begin(
         if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
     note.iter().for_each(terminal::note);
     terminal::result(format_args!("seed {seed}{shard}, nightly run {}", shown(&folder)));
-    let (past, notes) = (nights.past(&folder), Vec::from_iter(note));
+    let (past, mut notes) = nights.past_or_damaged(&folder);
+    notes.extend(note);
     let results = Results { past, notes, ..Results::new(folder, journal, args.exit_codes) };
     results.write().map(|_| results)
 }

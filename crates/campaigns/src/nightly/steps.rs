@@ -82,9 +82,10 @@ impl Due {
     }
 }
 
-/// Returns true if a test can share a cluster with others. A saved plan is replayed on a new one.
+/// Returns true if a test can share a cluster with others. The file of a saved plan is replayed on a new one.
 fn is_held(Test { step, cell }: &Test) -> bool {
-    cell.plan.config.target.is_ours() && !matches!(step.role, Role::EarlierFailure { .. })
+    let is_replay = matches!(step.role, Role::EarlierFailure { .. }) && !cell.is_probe();
+    cell.plan.config.target.is_ours() && !is_replay
 }
 
 impl Steps<'_> {

@@ -9,6 +9,7 @@
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
 //! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `step` (`role`, `target`), `builds`, `command`, `replay-flags`, `advice`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `ended-after-s`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `never-started`, `undecided-audit`, `findings`, `warnings`, `lacks`, `requests`, `self-tested` |
 //! | `findings` | the distinct bugs: `identity`, `title`, `reason`, `known`, `severity`, `runs`, `last-seen` |
+//! | `bugs` | the life of each bug over the stored nights ([`Life`]), and `name`, the night's directory |
 //! | `triage` | what was learnt about each new bug ([`Triaged`]) |
 //! | `builds` | the programs of all runs: `program`, `of`, `version`, `commit`, `sha256` |
 //! | `notes` | sentences about the night as a whole |
@@ -23,7 +24,8 @@
 //! In: the [`Results`]. Out: the file, and the data for the other outputs.
 
 use super::{
-    earlier::PastNight,
+    bugs::{self, Card, Life, State},
+    earlier::{PastNight, name_of},
     found::{self, Group},
     goals,
     known::{self, TimesShown},
@@ -37,7 +39,7 @@ use super::{
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
-    ledger::{Build, Doubt, Found, Role, Scope, Skip, Skipped, Tally},
+    ledger::{Build, Doubt, Role, Scope, Skip, Skipped, Tally},
     plural::counted,
     warnings::Warnings,
 };
@@ -84,6 +86,12 @@ pub struct Summary {
     /// The distinct bugs of all rows.
     #[serde(default)]
     pub findings: Vec<Group>,
+    /// The name of its directory, by which the bugs refer to it.
+    #[serde(default)]
+    pub name: String,
+    /// The bugs of all stored nights.
+    #[serde(default)]
+    pub bugs: Vec<Life>,
     /// The bugs that were triaged, among them those that only earlier nights showed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub triage: Vec<Triaged>,
@@ -194,6 +202,8 @@ impl Summary {
             shard: header.shard,
             rows,
             findings: Vec::new(),
+            name: name_of(&results.folder),
+            bugs: Vec::new(),
             triage: journal.triaged.clone(),
             fixed: header.fixed.clone(),
             builds: journal.builds().listed(),
@@ -209,17 +219,25 @@ impl Summary {
             has_rounds: !matrix.rounds.is_empty(),
             tally,
         };
-        let Self { began, settings, rows, .. } = summary.clone();
-        let tonight = PastNight { began, outcome, settings, rows };
+        let tonight = summary.as_past(&results.folder);
         let earlier = results.past.iter().filter(|night| night.began < tonight.began);
         let nights: Vec<&PastNight> = earlier.chain([&tonight]).collect();
         let rows: Vec<_> =
             nights.iter().map(|it| (it.began.as_str(), it.rows.as_slice())).collect();
         summary.known_issues = known::counted(&summary.settings, &rows);
         summary.findings = found::dated(&summary.tally.bugs, &rows[..rows.len() - 1], *codes);
+        summary.bugs = bugs::of(nights.iter().copied());
         let recent = &nights[nights.len().saturating_sub(TREND_NIGHTS)..];
         summary.trend = recent.iter().map(|it| Trend::of(it)).collect();
         summary
+    }
+
+    /// Returns it as later nights see it.
+    pub fn as_past(&self, folder: &Path) -> PastNight {
+        let name = if self.name.is_empty() { name_of(folder) } else { self.name.clone() };
+        let (began, settings) = (self.began.clone(), self.settings.clone());
+        let (rows, triage) = (self.rows.clone(), self.triage.clone());
+        PastNight { name, began, outcome: self.outcome, settings, rows, triage }
     }
 
     /// Reads the summary of a night, if it has one of this version.
@@ -251,22 +269,79 @@ impl Summary {
         ending(&self.rows, &self.tally, codes).1
     }
 
-    /// Returns what was found, and how much was tested, in one line.
+    /// Returns what was found, in one line.
     pub fn answer(&self) -> String {
-        let known = self.findings.iter().filter(|it| it.found.known).count();
-        let new =
-            self.findings.iter().filter(|it| !it.found.known && it.last_seen.is_none()).count();
-        let again = self.findings.len() - known - new;
-        let mut parts = vec![match (new, self.outcome) {
-            (0, RunOutcome::Unknown | RunOutcome::Crash) => "not everything could be tested".into(),
-            (0, _) => "no new bug".into(),
-            _ => counted(new, "new bug"),
-        }];
-        parts.extend((again > 0).then(|| format!("{again} seen before")));
-        parts.extend((known > 0).then(|| counted(known, "known bug")));
+        let (known, others): (Vec<&Life>, Vec<_>) =
+            self.bugs.iter().filter(|it| it.is_news_of(&self.name)).partition(|it| it.found.known);
+        let count = |state| others.iter().filter(|it| it.state == state).count();
+        let mut parts = Vec::new();
+        if matches!(self.outcome, RunOutcome::Unknown | RunOutcome::Crash) {
+            parts.push("not everything could be tested".into());
+        }
+        let names = [
+            (State::New, "new bug"),
+            (State::Back, "returned bug"),
+            (State::Ongoing, "ongoing bug"),
+        ];
+        parts.extend(
+            names.into_iter().filter(|it| count(it.0) > 0).map(|it| counted(count(it.0), it.1)),
+        );
+        if parts.is_empty() {
+            parts.push("no new bug".into());
+        }
+        parts.extend((count(State::Fixed) > 0).then(|| format!("{} fixed", count(State::Fixed))));
+        parts.extend((!known.is_empty()).then(|| counted(known.len(), "known bug")));
         let warnings = self.warnings(Path::new("")).0.len();
         parts.extend((warnings > 0).then(|| counted(warnings, "warning")));
-        parts.join(", ") + &self.cells_ran().map(|it| format!("; {it}")).unwrap_or_default()
+        parts.join(", ")
+    }
+
+    /// Returns the number of runs with each outcome, and of the steps that were left out.
+    pub fn counts(&self) -> String {
+        let runs = || self.rows.iter().filter(|it| it.kind.is_run());
+        let count = |outcome| runs().filter(|it| it.outcome == outcome).count();
+        let shown =
+            RunOutcome::ALL.into_iter().filter(|it| *it == RunOutcome::Valid || count(*it) > 0);
+        let outcomes: Vec<_> = shown.map(|it| format!("{} {it}", count(it))).collect();
+        format!("{}: {}{}", counted(runs().count(), "run"), outcomes.join(", "), self.left_out())
+    }
+
+    /// Returns the end of that line. The other reasons have text of their own, and a line each.
+    pub fn left_out(&self) -> String {
+        let skipped = self.skipped_by_reason().into_iter();
+        let plain = skipped.filter(|it| !matches!(it.0, Skip::Unusable(_) | Skip::Impossible(_)));
+        plain
+            .map(|(reason, labels)| format!("; {} {reason}", labels.len()))
+            .collect::<Vec<_>>()
+            .concat()
+    }
+
+    /// Returns the known bugs that showed tonight.
+    pub fn known(&self) -> impl Iterator<Item = &Life> {
+        self.bugs.iter().filter(|it| it.found.known && it.state.has_shown())
+    }
+
+    /// Returns the open bugs that did not.
+    pub fn not_seen(&self) -> impl Iterator<Item = &Life> {
+        self.bugs.iter().filter(|it| it.is_open() && !it.state.has_shown())
+    }
+
+    pub fn is_embedded(&self) -> bool {
+        self.settings.targets.iter().all(|it| it.starts_with("embedded"))
+    }
+
+    /// Returns the bugs that are not excused and that this night has something to say about.
+    pub fn cards<'a>(&'a self, night: &'a Path) -> impl Iterator<Item = Card<'a>> {
+        let is_triaged = |life: &Life| {
+            self.triage.iter().any(|it| !it.is_another_bug && it.identity == life.found.identity)
+        };
+        let has_news =
+            move |it: &&Life| it.is_news_of(&self.name) || it.is_open() && is_triaged(it);
+        self.bugs
+            .iter()
+            .filter(|it| !it.found.known)
+            .filter(has_news)
+            .map(|it| Card::of(it, self, night))
     }
 
     /// Returns the distinct warnings, each with an archive in the folder `night`.
@@ -320,22 +395,11 @@ impl Summary {
             .filter(|it| !it.outcome.is_verdict() && !self_tests::was_retried(it, &self.rows))
     }
 
-    /// Returns the triage of a bug.
-    pub fn triaged(&self, bug: &Found) -> Option<&Triaged> {
-        self.triage.iter().find(|it| it.identity == bug.identity && !bug.known)
-    }
-
-    /// Returns the triage of bugs that no run showed tonight.
-    pub fn continued(&self) -> impl Iterator<Item = &Triaged> {
-        let is_shown =
-            |it: &Triaged| self.findings.iter().any(|own| self.triaged(&own.found) == Some(it));
-        self.triage.iter().filter(move |it| !is_shown(it))
-    }
-
     /// Returns the best command that repeats a row's failure, where `night` is the folder of the files.
     pub fn reproducer(&self, row: &NightRow, night: &Path) -> String {
         let first = row.findings.iter().find(|it| !it.known);
-        let best = first.and_then(|it| self.triaged(it)?.command(night));
+        let own = |it: &&Triaged| first.is_some_and(|bug| it.shows(&bug.identity));
+        let best = self.triage.iter().filter(own).find_map(|it| it.command(night));
         best.filter(|_| row.outcome == RunOutcome::Invalid).unwrap_or_else(|| row.reproducer(night))
     }
 
@@ -350,7 +414,7 @@ impl Summary {
 }
 
 impl Trend {
-    fn of(night: &PastNight) -> Self {
+    pub fn of(night: &PastNight) -> Self {
         let rows = night.rows.iter().filter(|row| row.kind == StepReason::Matrix);
         let measured: Vec<_> = rows.clone().filter_map(|row| row.measured).collect();
         let median = |mut values: Vec<f64>| {

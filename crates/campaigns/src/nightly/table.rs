@@ -1,10 +1,10 @@
 //! The result of a nightly run on stdout, grouped by finding. In: a [`Summary`]. Out: lines.
 
 use super::{
-    found::Group,
+    bugs::{Card, Life, State},
     markdown,
     outcome::{NightRow, RunOutcome, StepReason},
-    self_tests,
+    page, self_tests,
     summary::Summary,
     triage::{Line, Triaged},
 };
@@ -12,23 +12,13 @@ use crate::{ledger::Skip, plural::counted};
 use report::{Form, command_lines, wrapped};
 use std::path::Path;
 
-/// The number of runs that are named for one finding.
-const NAMED_MAX: usize = 4;
-
 /// Returns the lines, escaped and wrapped. `night` is the folder of the nightly run.
 pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     let mut page = Page { lines: vec![String::new()], form };
     let so_far = if summary.over.is_none() { "interrupted; so far: " } else { "" };
     page.text(&summary.outcome.word().to_uppercase(), &format!("{so_far}{}", summary.answer()));
-    let (known, others): (Vec<&Group>, Vec<_>) =
-        summary.findings.iter().partition(|it| it.found.known);
-    for group in others {
-        page.finding(group, summary, night);
-    }
-    for it in summary.continued() {
-        page.text("earlier", &format!("{} (no test showed it tonight)", it.title));
-        page.triage(it, night);
-    }
+    page.text("runs", &markdown::tally(summary));
+    summary.cards(night).for_each(|it| page.bug(&it, night));
     for row in summary.undecided() {
         page.undecided(row, summary, night);
     }
@@ -43,20 +33,21 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
         page.text("note", sentence);
     }
     let is_first = summary.trend.len() < 2;
-    let name = |it: &&Group| match it.last_seen {
-        None if !is_first => format!("{} (first seen)", it.found.title),
+    let name = |it: &Life| match it.state {
+        State::New if !is_first => format!("{} (first seen)", it.found.title),
         _ => it.found.title.clone(),
     };
-    page.text("known", &known.iter().map(name).collect::<Vec<_>>().join(", "));
-    page.text("runs", &markdown::tally(summary));
+    page.text("known", &summary.known().map(name).collect::<Vec<_>>().join(", "));
+    page.text("not seen", &summary.not_seen().map(name).collect::<Vec<_>>().join(", "));
     page.text("time", &markdown::time_spent(summary));
     page.text("rounds", &markdown::rounds_ran(summary).unwrap_or_default());
     for (number, build) in summary.builds.iter().enumerate() {
         page.text(if number == 0 { "builds" } else { "" }, &build.to_string());
     }
-    if summary.settings.targets.iter().all(|it| it.starts_with("embedded")) {
+    if summary.is_embedded() {
         page.text("target", "the embedded cluster, which is not TiKV; use --target binaries");
     }
+    page.text("page", &night.join(page::FILE).display().to_string());
     page.lines
 }
 
@@ -91,45 +82,23 @@ impl Page {
         self.lines.extend(lines.map(|(label, line)| format!("{label:<9}{line}")));
     }
 
-    fn finding(
-        &mut self,
-        Group { found, runs, last_seen }: &Group,
-        summary: &Summary,
-        night: &Path,
-    ) {
-        match last_seen {
-            None => self.text("NEW", &found.title),
-            Some(began) => self.text("again", &format!("{} (last seen {began})", found.title)),
+    fn bug(&mut self, Card { life, lines, command, related, row }: &Card<'_>, night: &Path) {
+        let word = life.state.word();
+        let is_urgent = matches!(life.state, State::New | State::Back);
+        self.text(&if is_urgent { word.to_uppercase() } else { word.into() }, &life.found.title);
+        for Line { label, text } in lines {
+            self.text(label, text);
         }
-        self.text("", &found.reason);
-        let named = runs.iter().take(NAMED_MAX).map(|it| summary.short_label(it));
-        let named: Vec<_> = named.chain((runs.len() > NAMED_MAX).then(|| "…".into())).collect();
-        self.text("", &format!("in {}: {}", counted(runs.len(), "run"), named.join(", ")));
-        if let Some(row) = runs.first().and_then(|it| summary.row(it)) {
-            if let Some(archive) = &row.archive {
-                self.text("", &format!("files: {}", night.join(archive).display()));
-            }
-            match summary.triaged(found) {
-                Some(it) if it.reproducer.is_some() => {
-                    self.text("", row.advice.as_deref().unwrap_or_default());
-                }
-                _ => self.next_steps(row, night),
-            }
+        if let Some(archive) = row.and_then(|it| it.archive.as_ref()) {
+            self.text("files", &night.join(archive).display().to_string());
         }
-        summary.triaged(found).into_iter().for_each(|it| self.triage(it, night));
-    }
-
-    fn triage(&mut self, result: &Triaged, night: &Path) {
-        for Line { label, text } in result.lines() {
-            self.text(label, &text);
-        }
-        if let Some(command) = result.command(night) {
-            self.lines.extend(command_lines("repeat", &command, self.form));
-        }
-        if let Some(command) = result.episode_command(night) {
+        self.lines.extend(command.iter().flat_map(|it| command_lines("repeat", it, self.form)));
+        if let Some(command) = related {
             self.text("related", "a few requests also fail, perhaps for another reason:");
-            self.lines.extend(command_lines("", &command, self.form));
+            self.lines.extend(command_lines("", command, self.form));
         }
+        self.text("", row.and_then(|it| it.advice.as_deref()).unwrap_or_default());
+        self.lines.push(String::new());
     }
 
     fn next_steps(&mut self, row: &NightRow, night: &Path) {
@@ -165,13 +134,12 @@ mod tests {
     }
 
     #[test]
-    fn the_headline_says_how_much_of_the_matrix_was_run() {
+    fn the_counts_follow_the_headline() {
         let passed = row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0));
-        let mut night =
-            summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
-        assert!(text(&night).starts_with("\nVALID    no new bug; 1 of 2 plans ran\n"));
-        night.skipped.clear();
-        assert!(text(&night).starts_with("\nVALID    no new bug\n"));
+        let night = summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
+        let start =
+            "\nVALID    no new bug\nruns     1 run: 1 valid; 1 did not fit in the time limit.\n";
+        assert!(text(&night).starts_with(start), "{}", text(&night));
     }
 
     #[test]

@@ -6,13 +6,14 @@ use super::{
     settings::NightSettings,
 };
 use crate::{agenda::Test, ledger::Build};
-use plan::config::{Config, TargetConfig};
+use plan::config::{Config, DefectSpec, TargetConfig};
 use targets::survey::surveyed;
 
 /// The targets of the settings that can be read.
 #[derive(Debug)]
 pub struct Targets {
     all: Vec<Target>,
+    embedded: Vec<Target>,
     texts: Vec<String>,
     clients: Vec<String>,
 }
@@ -24,6 +25,7 @@ pub struct Target {
     number: usize,
     text: String,
     pub config: TargetConfig,
+    defects: Vec<DefectSpec>,
 }
 
 /// The target on which a plan first failed, among those of that nightly run.
@@ -49,15 +51,14 @@ impl Targets {
                 read(&words(&format!("test --nemesis none --target {text} {more}")).ok()?).ok()
             };
             // Some flags after a target fit only a workload with transactions.
-            let config = plan("").or_else(|| plan("--workload bank"))?.config.target;
-            Some(Target { name: settings.target_name(number), number, text: text.clone(), config })
+            let Config { target: config, cluster, .. } =
+                plan("").or_else(|| plan("--workload bank"))?.config;
+            let (name, text) = (settings.target_name(number), text.clone());
+            Some(Target { name, number, text, config, defects: cluster.defects })
         };
-        let own = settings.targets.iter().enumerate().filter(|it| !it.1.starts_with("embedded"));
-        Self {
-            all: own.filter_map(target).collect(),
-            texts: settings.targets.clone(),
-            clients: settings.clients.clone(),
-        }
+        let all = settings.targets.iter().enumerate().filter_map(target);
+        let (embedded, all) = all.partition(|it: &Target| it.text.starts_with("embedded"));
+        Self { all, embedded, texts: settings.targets.clone(), clients: settings.clients.clone() }
     }
 
     /// Returns the builds with which a test would begin now.
@@ -79,14 +80,33 @@ impl Targets {
         self.all.iter().any(|it| it.name == name && !it.config.is_ours())
     }
 
-    /// Returns tonight's build for a stored plan: that of the target with this name, or else the
-    /// one on which it would be retried. A plan for the embedded cluster keeps its defects.
-    pub fn build_for(&self, config: &Config, name: Option<&str>) -> Result<Config, String> {
-        let named = self.all.iter().find(|it| Some(&*it.name) == name);
-        let origin = named.map(|it| Origin { targets: &self.texts, number: it.number });
+    /// Returns the place of tonight's target with this name.
+    pub fn origin(&self, name: &str) -> Option<Origin<'_>> {
+        let named = self.all.iter().chain(&self.embedded).find(|it| it.name == name);
+        let number = named.map(|it| it.number).or((self.texts.len() == 1).then_some(0))?;
+        Some(Origin { targets: &self.texts, number })
+    }
+
+    /// The defects of an embedded target are its build. Returns those of its successor, if it had any
+    /// and is gone.
+    pub fn defects_after(&self, origin: Origin<'_>) -> Option<Vec<DefectSpec>> {
+        let was = origin.targets.get(origin.number)?;
+        if !was.starts_with("embedded") || !was.contains("--defect") || self.texts.contains(was) {
+            return None;
+        }
+        let new: Vec<_> =
+            self.embedded.iter().filter(|it| !origin.targets.contains(&it.text)).collect();
+        let successor = new.iter().find(|it| new.len() == 1 || it.number == origin.number)?;
+        Some(successor.defects.clone())
+    }
+
+    /// Returns tonight's build for a stored plan: that of the target on which it would be retried.
+    pub fn build_for(&self, config: &Config, origin: Option<Origin<'_>>) -> Result<Config, String> {
         let mut build = config.clone();
         if let Some(target) = self.retry(config, origin)?.target {
             build.target = target.config.clone();
+        } else if let Some(defects) = origin.and_then(|it| self.defects_after(it)) {
+            build.cluster.defects = defects;
         }
         if !build.target.is_ours() {
             return Err("only a cluster that the tester starts is triaged".into());

@@ -33,16 +33,8 @@ pub struct Runner {
     pub earlier: EarlierRounds,
     /// The build on which plans run, if it is not the one that they name.
     pub build: Option<Config>,
-    pub spare: Spare,
     pub effort: Effort,
     not_carried_out: u32,
-}
-
-/// The time that attempts leave for runs of their result on another build.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct Spare {
-    pub runs: u32,
-    pub time_max: Duration,
 }
 
 /// The attempts that came to their end.
@@ -91,18 +83,8 @@ impl Tried {
 impl Runner {
     pub fn new(runs_dir: PathBuf, deadline: Deadline) -> Result<Self, CampaignError> {
         let attempts = Attempts::within(deadline.left())?;
-        let (held, earlier, build, spare, effort, not_carried_out) = Default::default();
-        Ok(Self {
-            held,
-            attempts,
-            runs_dir,
-            deadline,
-            earlier,
-            build,
-            spare,
-            effort,
-            not_carried_out,
-        })
+        let (held, earlier, build, effort, not_carried_out) = Default::default();
+        Ok(Self { held, attempts, runs_dir, deadline, earlier, build, effort, not_carried_out })
     }
 
     fn stop(&self) -> Option<Stop> {
@@ -116,16 +98,17 @@ impl Runner {
         on_build(plan, build).map_err(CampaignError::Unsuited)
     }
 
-    /// Runs a plan, if it can come to its end and leave `spare` more than the usual time.
+    /// Returns the time of an attempt that passes, with its earlier rounds.
+    pub fn cost(&self, plan: &Plan, is_fresh: bool) -> Duration {
+        let earlier = self.earlier.plans().map(|it| self.deadline.cost(it, true));
+        earlier.sum::<Duration>() + self.deadline.cost(plan, is_fresh)
+    }
+
+    /// Runs a plan, if it can come to its end and leave the time `spare`.
     pub fn run(&mut self, plan: &Plan, reuse: Reuse, spare: Duration) -> Result<Tried, Stop> {
         let plan = &self.on_its_build(plan)?;
         let is_fresh = !self.earlier.is_empty() || !self.held.can_serve(plan, reuse);
-        let earlier = self.earlier.plans().map(|it| self.deadline.cost(it, true));
-        let earlier: Duration = earlier.sum();
-        // The checks that are not skipped take about as long as the start of a cluster.
-        let passing = earlier + self.deadline.cost(plan, !plan.execution.is_brief);
-        let spare = spare + passing.saturating_mul(self.spare.runs).min(self.spare.time_max);
-        if !self.deadline.allows(earlier + self.deadline.cost(plan, is_fresh) + spare) {
+        if !self.deadline.allows(self.cost(plan, is_fresh) + spare) {
             return Err(self.stop().unwrap_or(Stop::TimeIsOver));
         }
         self.run_anyway(plan, reuse)

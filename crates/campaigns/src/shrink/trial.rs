@@ -13,6 +13,7 @@ use super::{
     journal::{ShrinkJournal, ShrinkStep, TrialPurpose},
     odds::{Counts, Reference},
     runner::{Runner, Stop},
+    suspects::FEW,
 };
 use crate::{
     CampaignError,
@@ -40,8 +41,10 @@ pub struct Trial<'a> {
     /// The last failed attempt of the current step, and of the last plan that was kept.
     failed: Option<Evidence>,
     kept: Option<Evidence>,
-    /// The most time that the steps leave for the confirmation.
-    spare_max: Duration,
+    /// The number of runs of the result on another build, for which the steps leave time.
+    pub later_runs: u32,
+    /// The time that was left at the beginning.
+    time: Duration,
     /// Takes a line about each step.
     pub say: &'a mut dyn FnMut(&str),
 }
@@ -95,7 +98,7 @@ impl<'a> Trial<'a> {
         say: &'a mut dyn FnMut(&str),
     ) -> Self {
         let reference = journal.reference().map(Reference::of).unwrap_or_default();
-        let spare_max = runner.deadline.left().unwrap_or_default() / 3;
+        let time = runner.deadline.left().unwrap_or_default();
         let (has_recurred, confirming, failed, kept) = Default::default();
         Self {
             journal,
@@ -106,7 +109,8 @@ impl<'a> Trial<'a> {
             confirming,
             failed,
             kept,
-            spare_max,
+            later_runs: 0,
+            time,
             say,
         }
     }
@@ -299,8 +303,13 @@ impl<'a> Trial<'a> {
         let worked = Duration::from_millis(worked_ms.unwrap_or(plan.config.time_ms));
         let each = self.runner.deadline.overhead(true) + worked;
         // The last of them begins only if it could run to its end.
-        let last = self.runner.deadline.cost(plan, true);
-        (each.saturating_mul(CONFIRMING_RUNS - 1) + last).min(self.spare_max)
+        let last = self.runner.cost(plan, true);
+        let own = (each.saturating_mul(CONFIRMING_RUNS - 1) + last).min(self.time / 3);
+        // The checks that are not skipped take about as long as the start of a cluster.
+        let passing = self.runner.cost(plan, !plan.execution.is_brief);
+        let is_small = plan.fault_count() <= FEW && self.reference.counts().is_some();
+        let later_runs = if is_small { self.later_runs } else { 0 };
+        own + passing.saturating_mul(later_runs).min(self.time * 2 / 5)
     }
 }
 

@@ -20,7 +20,7 @@ pub(super) fn link(from: &Path, to: &Path) -> io::Result<()> {
 }
 
 /// The space that a folder takes on its disk.
-pub(super) fn bytes(folder: &Path) -> u64 {
+pub(crate) fn bytes(folder: &Path) -> u64 {
     let of_entry = |entry: fs::DirEntry| match entry.metadata() {
         Ok(it) if it.is_dir() => bytes(&entry.path()),
         Ok(it) => it.blocks() * 512,

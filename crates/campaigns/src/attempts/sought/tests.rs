@@ -45,6 +45,7 @@ fn a_known_bug_neither_stands_in_for_a_new_one_nor_clears_it() {
 }
 
 #[test]
+#[expect(deprecated, reason = "nothing else sets the versions")]
 fn on_real_tikv_any_new_anomaly_of_transactions_counts() {
     let [lost, skew] = ["lost-update", "missed-commit"].map(|it| found(Kind::Isolation, "", it));
     let mut run = run_with(&[lost]);

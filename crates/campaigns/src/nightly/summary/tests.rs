@@ -75,6 +75,9 @@ pub fn with_text(text: &str) -> Summary {
     let triaged = Triaged { identity, title, error, ..Triaged::default() };
     let earlier = Triaged { identity: format!("{text} before"), ..triaged.clone() };
     summary.triage = vec![triaged, Triaged { reproducer: Some(reproducer), ..earlier }];
+    let life = &mut summary.bugs[0];
+    (life.state, life.first.began, life.first.build) = (State::Ongoing, text.into(), text.into());
+    life.symptoms.insert(format!("{text} before"), text.into());
     summary.began = text.into();
     let reasons = [Skip::NoTime, Skip::Unusable(text.into()), Skip::Impossible(text.into())];
     summary.skipped = reasons.map(|it| skipped(text, it)).into();

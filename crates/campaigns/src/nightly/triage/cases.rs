@@ -10,8 +10,9 @@ use crate::{
     attempts::Sought,
     earlier_rounds::EarlierRounds,
     ledger::Found,
-    nightly::failing_plans::FailingPlans,
+    nightly::{failing_plans::FailingPlans, targets::Origin},
     shrink::{Wanted, episodes},
+    statistics::Runs,
 };
 use findings::Subject;
 use judge::Assessment;
@@ -44,6 +45,19 @@ pub struct Case {
     pub saved: Vec<String>,
     /// True once the smallest plan has failed on a fresh cluster.
     pub has_reproducer: bool,
+    /// The runs of that plan when it last failed, and the programs that they had.
+    #[serde(default)]
+    pub runs: Runs,
+    #[serde(default)]
+    pub failed_on: String,
+    /// True if it has since passed often enough on another build.
+    #[serde(default)]
+    pub is_fixed: bool,
+    /// The targets of the night that began it, and the place of its own among them.
+    #[serde(default)]
+    targets: Vec<String>,
+    #[serde(default)]
+    target: Option<usize>,
     /// True once there is no further step to try.
     pub is_searched: bool,
     /// True if no later nightly run has anything to add, unless it shows the bug.
@@ -113,6 +127,7 @@ impl Cases {
         bug: &Found,
         run: &RunDirectory,
         saved: Vec<String>,
+        origin: Option<Origin<'_>>,
     ) -> Result<Case, CampaignError> {
         let lacks = || CampaignError::Unexpected("its run has no verdict with this failure".into());
         let judged = Assessment::read(run).ok_or_else(lacks)?;
@@ -134,6 +149,11 @@ impl Cases {
             wanted: Wanted::of(sought, &plan, &judged),
             saved,
             has_reproducer: false,
+            runs: Runs::default(),
+            failed_on: String::new(),
+            is_fixed: false,
+            targets: origin.map(|it| it.targets.to_vec()).unwrap_or_default(),
+            target: origin.map(|it| it.number),
             is_searched: false,
             is_finished: false,
             folder,
@@ -155,6 +175,10 @@ impl Cases {
 impl Case {
     pub fn write(&self) -> Result<(), CampaignError> {
         Ok(write_whole(&self.folder.join(FILE), &serde_json::to_vec_pretty(self)?)?)
+    }
+
+    pub fn origin(&self) -> Option<Origin<'_>> {
+        Some(Origin { targets: &self.targets, number: self.target? })
     }
 
     /// The file of the plan that failed first.

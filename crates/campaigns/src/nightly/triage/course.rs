@@ -12,18 +12,20 @@ use crate::{
     CampaignError,
     attempts::{Attempt, held::Reuse},
     earlier_rounds::{EarlierRounds, SMALLEST_PLAN},
-    shrink::{Confirmed, Depth, JOURNAL, Runner, Search, ShrinkJournal, Spare, Stop, Trial},
+    shrink::{Confirmed, Depth, JOURNAL, Runner, Search, ShrinkJournal, Stop, Trial},
     statistics::{Comparison, FAILURES, Runs},
 };
 use plan::{Plan, config::Config, kind::Reduction};
-use std::{path::Path, time::Duration};
+use std::{collections::BTreeSet, path::Path, time::Duration};
 
 const ATTEMPTS_PER_STEP: u32 = 3;
 /// The runs on fresh clusters that confirm a step, and the most that measure the last one's rate.
 const CONFIRMING_RUNS: u32 = 3;
 const RATE_RUNS_MAX: u32 = 10;
-/// An earlier night's reproducer is given up after so many runs that pass.
-const RECHECKS: u32 = 5;
+/// The fewest and the most runs that pass before an earlier night's reproducer is given up.
+const RECHECKS: [u32; 2] = [5, 20];
+/// The most runs in one night that are to prove a fix.
+const FIX_RUNS_MAX: u32 = 60;
 /// The baseline gets time for so many runs, which clear it of a reproducer that nearly always fails.
 const BASELINE_RUNS: u32 = 6;
 
@@ -98,16 +100,32 @@ impl Course<'_> {
             return Ok(Best::read(&self.case.plan(), self.case)?);
         }
         let mut best = Best::read(&self.case.folder.join(SMALLEST_PLAN), self.case)?;
-        self.measure(&mut best, 1, RECHECKS)?;
+        let own = self.case.runs;
+        let most = if own.failed > 0 { own.valid_needed(1) } else { 0 };
+        self.measure(&mut best, 1, most.clamp(RECHECKS[0], RECHECKS[1]))?;
         Ok(best)
+    }
+
+    /// Runs the reproducer until it fails, or has passed often enough to prove a fix. Returns true
+    /// if it failed.
+    pub fn look_for_fix(&mut self) -> Result<bool, Stop> {
+        let best = Best::read(&self.case.folder.join(SMALLEST_PLAN), self.case)?;
+        self.runner.earlier = best.earlier;
+        let mut runs = Runs::default();
+        while self.case.runs.is_fixed(runs, FIX_RUNS_MAX).is_none() {
+            let attempt = self.runner.run(&best.plan, Reuse::AfterPass, Duration::ZERO)?.attempt;
+            (self.say)(&format!("the reproducer: {}", attempt.describe()));
+            runs.add(self.case.wanted.sought.answer(&attempt));
+            attempt.discard();
+            self.result.passed = Some(runs).filter(|it| it.failed == 0);
+        }
+        self.case.is_fixed = self.case.runs.is_fixed(runs, FIX_RUNS_MAX) == Some(true);
+        (self.result.fixed, self.result.recurred) = (self.case.is_fixed, runs.failed > 0);
+        Ok(runs.failed > 0)
     }
 
     /// Goes as far as the time allows.
     pub fn run(&mut self, best: &mut Best) -> Result<(), Stop> {
-        if self.baseline.is_some() {
-            let time_max = self.runner.deadline.left().unwrap_or_default() / 3;
-            self.runner.spare = Spare { runs: BASELINE_RUNS, time_max };
-        }
         let reduction = best.plan.kind().reduction;
         let can_shrink = matches!(reduction, Reduction::OfSchedule | Reduction::OfEpisodes(_));
         if can_shrink && !self.case.is_searched {
@@ -117,9 +135,12 @@ impl Course<'_> {
         if self.result.recurred || !can_shrink {
             is_finished &= in_time(self.measure(best, FAILURES, RATE_RUNS_MAX))?;
         }
-        self.runner.spare = Spare::default();
         self.case.has_reproducer = best.evidence.is_some();
-        if self.case.has_reproducer {
+        if let Some(evidence) = &best.evidence {
+            let new = findings::bugs(evidence.findings()).filter(|it| it.is_new_failure());
+            let identities = new.map(|it| it.cause.as_ref().unwrap_or(&it.identity).clone());
+            self.result.symptoms = identities.collect::<BTreeSet<_>>().into_iter().collect();
+            (self.case.runs, self.case.is_fixed) = (best.runs(), false);
             best.earlier.write_smallest(&self.case.folder, &best.plan)?;
         }
         self.result.tries = self.runner.effort.attempts;
@@ -138,7 +159,8 @@ impl Course<'_> {
         let journal =
             ShrinkJournal::of_plan(&folder.join(JOURNAL), &first.plan, ATTEMPTS_PER_STEP, begin)?;
         self.runner.earlier = first.earlier;
-        let trial = Trial::new(self.runner, journal, wanted.sought.clone(), self.say);
+        let mut trial = Trial::new(self.runner, journal, wanted.sought.clone(), self.say);
+        trial.later_runs = if self.baseline.is_some() { BASELINE_RUNS } else { 0 };
         let mut search = Search { trial, best: first.plan, folder, depth: Depth::Small };
         let ended = search.run(CONFIRMING_RUNS);
         let Search { mut trial, best: plan, .. } = search;

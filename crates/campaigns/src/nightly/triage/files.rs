@@ -49,6 +49,7 @@ impl Files<'_> {
             &with.command(Path::new("")).unwrap_or_default(),
             &archive,
         )?;
+        folders::copy_pages(evidence.run.path(), &archive);
         *result = with;
         let episode = episodes::read(&self.case.episode(), self.build);
         if let Some(episode) = episode.filter(|_| plan.kind().has_schedule) {
@@ -65,6 +66,7 @@ impl Files<'_> {
         if let Some((run, archive)) = inside(&row.run).zip(inside(&row.archive))
             && bug_report::note_smallest(&run, plan, &best.earlier, &facts)?.is_some()
         {
+            folders::copy_pages(&run, &archive);
             run_archive::pack(&RunDirectory::at(run), &archive)?;
         }
         Ok(())

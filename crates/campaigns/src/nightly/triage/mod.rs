@@ -5,12 +5,14 @@
 //! error leaves this module, so the verdict does not depend on either.
 
 mod baseline;
+mod builds;
 mod cases;
 mod course;
 mod files;
 mod queue;
 mod result;
 
+pub use cases::key;
 pub use result::{Line, Reproducer, Triaged};
 
 use super::{
@@ -21,10 +23,11 @@ use crate::{
     ledger::Build,
     shrink::{Deadline, Runner, Stop},
 };
+use builds::{build_for, build_name, may_be_fixed, programs};
 use cases::{Case, Cases};
 use course::{Best, Course};
 use files::Files;
-use plan::{Plan, config::Config};
+use plan::config::Config;
 use queue::Shown;
 use run_directory::RunDirectory;
 use std::{
@@ -39,7 +42,7 @@ use std::{
 pub struct Triage {
     night: PathBuf,
     cases: Cases,
-    /// The cases that earlier nightly runs have not finished.
+    /// The cases that earlier nightly runs have not finished, or that tonight's build may have fixed.
     unfinished: Vec<Case>,
     baseline: Option<Config>,
 }
@@ -56,10 +59,10 @@ pub struct Due {
 }
 
 impl Triage {
-    pub fn new(night: &Path) -> Self {
+    pub fn new(night: &Path, targets: &Targets) -> Self {
         let cases = Cases::of(night.parent().unwrap_or(night));
         let mut unfinished = cases.with_saved_plans();
-        unfinished.retain(|it| !it.is_finished);
+        unfinished.retain(|it| !it.is_fixed && (!it.is_finished || may_be_fixed(it, targets)));
         Self { night: night.to_owned(), cases, unfinished, baseline: None }
     }
 
@@ -117,12 +120,12 @@ impl Triage {
     fn shown<'a>(journal: &'a NightJournal, targets: &Targets) -> Vec<Shown<'a>> {
         let rows = journal.rows.iter().filter(|it| !targets.is_shared(&it.step.target));
         let mut all = queue::shown(rows);
-        all.retain(|it| journal.triaged.iter().all(|done| done.identity != it.bug.identity));
+        all.retain(|it| journal.triaged.iter().all(|done| !done.shows(&it.bug.identity)));
         all
     }
 
     fn continued(&self, journal: &NightJournal) -> Vec<&Case> {
-        let is_open = |it: &&Case| journal.triaged.iter().all(|done| done.identity != it.identity);
+        let is_open = |it: &&Case| journal.triaged.iter().all(|done| !done.shows(&it.identity));
         self.unfinished.iter().filter(is_open).collect()
     }
 
@@ -141,7 +144,7 @@ impl Triage {
 
     fn work(&self, due: &Due, targets: &Targets, result: &mut Triaged) -> Result<(), Stop> {
         let deadline = Deadline::within(Some(due.time));
-        let mut case = self.open(due)?;
+        let mut case = self.open(due, targets)?;
         if due.time.is_zero() {
             return Ok(());
         }
@@ -151,53 +154,81 @@ impl Triage {
             .and_then(|()| std::fs::File::create_new(folder.join("output.txt")))
             .map_err(CampaignError::Io)?;
         let say = &mut |line: &str| _ = writeln!(output, "{}", terminal::escaped(line));
-        let runner = &mut Runner::new(folder, deadline)?;
-        let baseline = self.baseline.as_ref();
-        let mut resume = |case: &mut Case, result: &mut Triaged| {
-            let first = Plan::read(&case.plan())?.config;
-            let build = targets.build_for(&first, due.row.as_ref().map(|it| &*it.step.target));
-            runner.build = Some(build.map_err(CampaignError::Unsuited)?);
-            let best = Course { case, runner, baseline, say, result }.resume();
-            result.tries = runner.effort.attempts;
-            best
-        };
-        let mut best = resume(&mut case, result);
-        let is_lost = |it: &Best| case.has_reproducer && it.evidence.is_none();
-        if matches!(&best, Err(Stop::Failure(_))) || best.as_ref().is_ok_and(is_lost) {
-            // Tonight's failure may be another bug of the same kind.
-            let Some(row) = &due.row else {
-                (case.is_finished, result.finished) = (true, true);
-                case.write()?;
-                return best.map(drop);
-            };
-            case = self.begin(due, row)?;
-            best = resume(&mut case, result);
-        }
-        let mut best = best?;
-        let ended = Course { case: &mut case, runner, baseline, say, result }.run(&mut best);
-        if ended.is_err() {
-            result.tries = runner.effort.attempts;
-        }
-        result.finished = case.is_finished;
-        case.write()?;
-        if let Some(build) =
-            runner.build.as_ref().filter(|_| !matches!(ended, Err(Stop::Interrupted)))
-        {
-            let plan = runner.on_its_build(&best.plan)?;
-            result.replay_flags = plan.config.named_words();
-            if plan.execution.fail_fast && plan.kind().runs_workload() {
-                result.replay_flags.insert(0, "--fail-fast".into());
+        let (runner, baseline) = (&mut Runner::new(folder, deadline)?, self.baseline.as_ref());
+        let mut course = Course { case: &mut case, runner, baseline, say, result };
+        let ended = self.resume(due, targets, &mut course).and_then(|best| {
+            let Some(mut best) = best else { return Ok(()) };
+            let ended = course.run(&mut best);
+            if !matches!(ended, Err(Stop::Interrupted)) {
+                self.keep(due, &best, &mut course)?;
             }
-            let own = || Build::all_of(&plan.config, plan.config.target.name());
-            let builds = &due.row.as_ref().map_or_else(own, |it| it.builds.clone());
-            let (night, shown_by) = (&self.night, due.row.as_ref());
-            Files { night, case: &case, build, builds, shown_by }.keep(&best, &plan, result)?;
+            ended
+        });
+        if result.baseline.is_none() {
+            result.tries = runner.effort.attempts;
         }
+        result.finished = case.is_finished && ended.is_ok();
+        case.write()?;
         ended
     }
 
+    /// Returns the plan to go on from; `None` if tonight's build does not have the bug.
+    fn resume(
+        &self,
+        due: &Due,
+        targets: &Targets,
+        course: &mut Course<'_>,
+    ) -> Result<Option<Best>, Stop> {
+        let origin = due.row.as_ref().and_then(|it| targets.origin(&it.step.target));
+        let set_build = |course: &mut Course<'_>| {
+            let build = build_for(course.case, origin, targets)?;
+            course.result.build = build_name(&build);
+            course.runner.build = Some(build);
+            Ok::<_, Stop>(())
+        };
+        let Some(row) = &due.row else {
+            set_build(course)?;
+            let best = if may_be_fixed(course.case, targets) && !course.look_for_fix()? {
+                None
+            } else {
+                Some(course.resume()?)
+                    .filter(|it| !course.case.has_reproducer || it.evidence.is_some())
+            };
+            course.case.is_finished |= best.is_none();
+            return Ok(best);
+        };
+        match set_build(course).and_then(|()| course.resume()) {
+            Ok(best) if course.case.has_reproducer && best.evidence.is_none() => {
+                course.result.is_another_bug = true;
+            }
+            // Its files are damaged.
+            Err(Stop::Failure(_)) => {}
+            resumed => return resumed.map(Some),
+        }
+        *course.case = self.begin(due, row, targets)?;
+        set_build(course)?;
+        course.resume().map(Some)
+    }
+
+    fn keep(&self, due: &Due, best: &Best, course: &mut Course<'_>) -> Result<(), CampaignError> {
+        let Course { case, runner, result, .. } = course;
+        let Some(build) = runner.build.as_ref().filter(|_| best.evidence.is_some()) else {
+            return Ok(());
+        };
+        case.failed_on = programs(build);
+        let plan = runner.on_its_build(&best.plan)?;
+        result.replay_flags = plan.config.named_words();
+        if plan.execution.fail_fast && plan.kind().runs_workload() {
+            result.replay_flags.insert(0, "--fail-fast".into());
+        }
+        let own = || Build::all_of(&plan.config, plan.config.target.name());
+        let builds = &due.row.as_ref().map_or_else(own, |it| it.builds.clone());
+        Files { night: &self.night, case, build, builds, shown_by: due.row.as_ref() }
+            .keep(best, &plan, result)
+    }
+
     /// Returns the bug's case. One that has come to nothing is begun anew from tonight's run.
-    fn open(&self, due: &Due) -> Result<Case, CampaignError> {
+    fn open(&self, due: &Due, targets: &Targets) -> Result<Case, CampaignError> {
         let earlier = self.cases.read(&due.first.identity);
         match (earlier.filter(|it| it.has_reproducer || !it.is_finished), &due.row) {
             (Some(mut case), _) => {
@@ -205,16 +236,21 @@ impl Triage {
                 case.saved.extend(new.cloned().collect::<Vec<_>>());
                 case.write().map(|()| case)
             }
-            (None, Some(row)) => self.begin(due, row),
+            (None, Some(row)) => self.begin(due, row, targets),
             (None, None) => Err(CampaignError::Unsuited("its files are gone".into())),
         }
     }
 
-    fn begin(&self, due: &Due, row: &NightRow) -> Result<Case, CampaignError> {
+    fn begin(&self, due: &Due, row: &NightRow, targets: &Targets) -> Result<Case, CampaignError> {
         let run = row.run.as_ref().and_then(|it| folders::inside(&self.night, it));
         let bug = row.findings.iter().find(|it| it.identity == due.first.identity);
         let (run, bug) =
             run.zip(bug).ok_or_else(|| CampaignError::Unsuited("its run is gone".into()))?;
-        self.cases.begin(bug, &RunDirectory::at(run), due.saved.clone())
+        self.cases.begin(
+            bug,
+            &RunDirectory::at(run),
+            due.saved.clone(),
+            targets.origin(&row.step.target),
+        )
     }
 }

@@ -23,7 +23,17 @@ pub struct Triaged {
     /// The attempts on tonight's build, and whether any showed the bug.
     pub tries: u32,
     pub recurred: bool,
+    /// That build in words.
+    pub build: String,
     pub reproducer: Option<Reproducer>,
+    /// The identities of the failures that the reproducer's run showed together.
+    pub symptoms: Vec<String>,
+    /// The runs of an earlier night's reproducer, if none of them failed, and whether they prove a fix.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub passed: Option<Runs>,
+    pub fixed: bool,
+    /// True if a test showed a failure of this kind although that reproducer passed.
+    pub is_another_bug: bool,
     /// The plan of an episode that also fails with its options, relative to the night's directory.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub episode: Option<String>,
@@ -95,8 +105,13 @@ impl Triaged {
         Some(replay(&night.join(self.episode.as_ref()?), &self.replay_flags))
     }
 
+    /// Returns true if it is about the failure with this identity.
+    pub fn shows(&self, identity: &str) -> bool {
+        self.identity == identity || self.symptoms.iter().any(|it| it == identity)
+    }
+
     /// Returns its results in words.
-    pub fn lines(&self) -> Vec<Line> {
+    pub fn measured(&self) -> Vec<Line> {
         let line = |label, text| Line { label, text };
         let mut lines = Vec::new();
         if let Some(it) = &self.reproducer {
@@ -107,6 +122,13 @@ impl Triaged {
                 String::new()
             };
             lines.extend([line("plan", it.plan.clone()), line("rate", it.rate() + &name)]);
+        } else if let Some(runs) = self.passed {
+            let proof = if self.fixed { "so it is fixed" } else { "too few to call it fixed" };
+            let all = counted(runs.all(), "run");
+            lines.push(line(
+                "rate",
+                format!("its reproducer passed {} of {all}, {proof}", runs.valid),
+            ));
         } else if self.recurred {
             let tries = tries(self.tries);
             lines
@@ -115,13 +137,19 @@ impl Triaged {
             lines.push(line("rate", format!("did not recur in {}", tries(self.tries))));
         }
         lines.extend(self.baseline.iter().map(|it| line("baseline", it.sentence())));
+        lines
+    }
+
+    /// The same, and what is left to do.
+    pub fn lines(&self) -> Vec<Line> {
+        let mut lines = self.measured();
         let state = match &self.error {
             Some(error) => format!("stopped: {error}"),
             None if self.finished => return lines,
             None if self.tries == 0 => "no time was left; the next nightly run begins it".into(),
             None => "the next nightly run continues it".into(),
         };
-        lines.push(line("triage", state));
+        lines.push(Line { label: "triage", text: state });
         lines
     }
 }

@@ -1,0 +1,34 @@
+//! The pages of a folder of nightly runs, and the files that they link to.
+
+use super::{inside::inside, responses, templates::encoded};
+use axum::response::{IntoResponse, Redirect, Response};
+use campaigns::nightly::{night_at, page_of};
+use run_directory::plain_file;
+use std::{io, path::Path};
+
+const PAGE: &str = "index.html";
+
+/// Leads to the page of the last night, if the folder has nights.
+pub fn last(root: &Path) -> Option<Response> {
+    let night = night_at(root).filter(|it| it.parent() == Some(root))?;
+    let name = encoded(night.file_name()?.to_str()?);
+    Some(Redirect::temporary(&format!("nights/{name}/{PAGE}")).into_response())
+}
+
+/// Answers with a night's page, or with a file among those that CI keeps.
+pub fn file(root: &Path, path: &str) -> Option<Response> {
+    let (name, rest) = path.split_once('/')?;
+    let night = inside(root, name).filter(|it| night_at(it).as_ref() == Some(it))?;
+    if rest == PAGE {
+        return Some(page_of(&night).map_or_else(responses::failed, responses::page));
+    }
+    let file = inside(&night, rest).filter(|_| rest.starts_with("failing/"))?;
+    // A copy of a run's report may run its scripts, as the original does.
+    let kind = match file.extension()?.to_str()? {
+        "html" => "report.html",
+        "md" => "bug-report.txt",
+        _ => rest,
+    };
+    let mut opened = plain_file::open(&file).ok()?;
+    Some(responses::file(kind, responses::streamed(move |to| io::copy(&mut opened, to).map(drop))))
+}
