@@ -294,7 +294,8 @@ fn summaries_count_rounds_apart_and_show_warnings() {
     let warned = NightRow { warnings, archive: Some("a.zip".into()), ..valid("round-2.binaries") };
     let night = summary(vec![valid("gc.binaries"), valid("round-1.binaries"), warned]);
     assert_eq!(night.exit_code, 0);
-    assert_eq!(night.answer(), "no new bug, 1 warning; 2 rounds and 1 of 2 plans ran");
+    assert_eq!(night.answer(), "no new bug, 1 warning");
+    assert_eq!(night.cells_ran().as_deref(), Some("2 rounds and 1 of 2 plans ran"));
     assert!(markdown::text(&night).contains("\n2 rounds took 25 s (67 %).\n"));
     let table = table::lines(&night, Path::new("night"), report::Form::of_stdout()).join("\n");
     assert!(table.contains("in 1 run, first night/a.zip"), "{table}");
