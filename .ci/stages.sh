@@ -34,7 +34,7 @@ stage_format() { cargo fmt --all --check -- --color never; }
 stage_scripts() {
   from_apt shellcheck:shellcheck pyflakes3:pyflakes3 mypy:mypy
   shellcheck -ax .ci/run .ci/manual-workflow.sh .ci/engines/{run,server.sh} \
-    .cargo/runner bench/pages/run bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
+    .cargo/runner bench/nights bench/pages/run bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
   shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
 
   pyflakes3 tests/releases/record.py

@@ -25,6 +25,7 @@ fn in_simulation_it_finds_defects_of_reads_writes_snapshots_and_membership() {
         "commit-without-majority",
         "no-failover",
         "cas-race",
+        "stale-cas",
         "failed-cas-writes",
     ] {
         let (code, output) = place.run(&format!("{MAIN} --defect {defect} --fail-fast"));

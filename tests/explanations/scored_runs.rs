@@ -21,6 +21,9 @@ pub(super) fn flags(defect: AnyDefect) -> String {
         AnyDefect::Later(LaterDefect::NoFailover) => {
             [SLOW, "--nemesis pause-until-failover --time 20"]
         }
+        AnyDefect::Later(LaterDefect::StaleCas) => {
+            ["--stores 3 --keys 30 --rate 100 --concurrency 8", "--nemesis pause-two --time 20"]
+        }
     }
     .join(" ")
 }

@@ -12,6 +12,8 @@ pub enum LaterDefect {
     CommitWithoutMajority,
     /// A follower starts no election when its leader goes silent.
     NoFailover,
+    /// A leader answers a CAS that finds another value without confirming that it still leads.
+    StaleCas,
 }
 
 /// Any value of `--defect`.
@@ -34,6 +36,7 @@ impl LaterDefect {
         match self {
             Self::CommitWithoutMajority => "commit-without-majority",
             Self::NoFailover => "no-failover",
+            Self::StaleCas => "stale-cas",
         }
     }
 
@@ -44,6 +47,9 @@ impl LaterDefect {
             }
             Self::NoFailover => {
                 "followers start no election when their leader goes silent, so its regions do not serve until it returns"
+            }
+            Self::StaleCas => {
+                "a leader fails a compare-and-swap from its own copy, without confirming its leadership, so a deposed leader returns a stale value"
             }
         }
     }

@@ -200,6 +200,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     rows.extend(crate::observers::totals(&judged.details));
     rows.extend(measurements(judged, room.columns, extent));
     rows.extend(crate::pauses::majority(judged));
+    rows.extend(crate::pauses::former_leaders(judged));
     rows.extend(crate::pauses::key_counts(judged));
     rows.extend(transactions::promise(judged));
     rows.extend(internals::rows(judged, extent));

@@ -17,7 +17,8 @@ use std::collections::BTreeMap;
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;
 /// The checks whose coverage other rows show.
-const SHOWN_ELSEWHERE: [&str; 24] = [
+const SHOWN_ELSEWHERE: [&str; 25] = [
+    judge::former_leaders::NAME,
     judge::audit::NAME,
     judge::majority::NAME,
     "operations",

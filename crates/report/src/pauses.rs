@@ -45,6 +45,24 @@ pub(crate) fn majority(judged: &Assessment) -> Option<EndingRow> {
     judged.findings().iter().all(|it| it.check != name).then(|| EndingRow::prose(name, summary))
 }
 
+/// Says which operations of a passing run met a paused leader that had been replaced.
+pub(crate) fn former_leaders(judged: &Assessment) -> Option<EndingRow> {
+    use judge::former_leaders::{NAME, OPERATIONS};
+    let check = judged.details.checks.iter().find(|it| it.check == NAME)?;
+    let names = |were_sent| -> Vec<String> {
+        let chosen =
+            OPERATIONS.into_iter().filter(|it| check.covered.contains_key(*it) == were_sent);
+        chosen.map(String::from).collect()
+    };
+    let requests = counted(check.covered.values().sum(), "request");
+    let lacking = match names(false) {
+        all_met if all_met.is_empty() => String::new(),
+        others => format!("; not tested there: {}", others.join(", ")),
+    };
+    let text = format!("{requests} reached a former leader: {}{lacking}", names(true).join(", "));
+    (judged.validity() == Validity::Valid).then(|| EndingRow::prose("deposed", text))
+}
+
 /// Names the parts of the standard test that a passing run with `pause-two` lacks.
 pub(crate) fn limits(judged: &Assessment) -> Option<EndingRow> {
     let is_pair = |it: Fault| it.is(Verb::Pause, Who::TwoFollowers);

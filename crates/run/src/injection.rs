@@ -16,6 +16,7 @@ use nemesis::{Limits, NemesisReport, Observer, PauseHooks, Region, StoreId, abil
 use plan::{config::ClientName, key_range::CountedRange};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
+use workload::Workload;
 
 /// The requests that each idle client sends to a paused leader.
 const REQUESTS_EACH: u32 = 6;
@@ -35,10 +36,11 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
         let is_program = plan.config.workload.client == ClientName::Command;
         let clients = plan.is_standard_test().then(|| {
             let (cluster, config) = (Arc::clone(&self.cluster), plan.config.clone());
+            let atomic = Workload::contended(&config);
+            let connect =
+                move |is_atomic| cluster.direct_library(if is_atomic { &atomic } else { &config });
             Arc::new(PauseClients {
-                chasers: plan
-                    .has_chasers()
-                    .then(|| Chasers::new(workers, move || cluster.direct_library(&config))),
+                chasers: plan.has_chasers().then(|| Chasers::new(workers, connect)),
                 old_routes: OldRoutes::new(workers, if is_program { 1 } else { REQUESTS_EACH }),
                 counted_pause: plan.counted_pause(),
                 range: self.counted_range(),

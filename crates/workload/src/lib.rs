@@ -64,7 +64,7 @@ const KEYS_SEEN: u64 = 10_000;
 /// About one for each contending client, so that their operations often meet.
 const CONTENDED_KEYS: u64 = 4;
 /// So many that a deleted one stays absent for several seconds.
-const SPARE_KEYS: u32 = 64;
+const SPARE_KEYS: u32 = 96;
 
 /// The next thing that a client asks.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -380,6 +380,13 @@ impl Generator {
     /// A number between `least` and `most`, both included: the idle time of a client.
     pub fn between(&mut self, least: u64, most: u64) -> u64 {
         self.random.random_range(least..=most)
+    }
+
+    /// A value that no other request writes.
+    #[doc(hidden)]
+    pub fn fresh_value(&mut self, client: ClientId) -> Value {
+        self.values.serve(client);
+        self.values.fresh()
     }
 
     /// The first write of a key, for the load.

@@ -438,7 +438,10 @@ fn retirement(plan: &Plan, file: &Path) -> String {
         [] => String::new(),
         all => format!(", which itself injects --defect {},", all.join(",")),
     };
-    format!("The saved plan{injects} runs until its bug is fixed or you delete {}", super::shown(file))
+    format!(
+        "The saved plan{injects} runs until its bug is fixed or you delete {}",
+        super::shown(file)
+    )
 }
 
 #[cfg(test)]

@@ -259,6 +259,7 @@ pub fn of_any(defect: AnyDefect) -> AnyTrial {
         AnyDefect::Released(defect) => return of(defect).any(),
         AnyDefect::Later(LaterDefect::CommitWithoutMajority) => HALF_PAUSED,
         AnyDefect::Later(LaterDefect::NoFailover) => FAILOVER,
+        AnyDefect::Later(LaterDefect::StaleCas) => STANDARD,
     };
     AnyTrial { defect, plan, quick: true }
 }
@@ -270,6 +271,6 @@ mod tests {
     #[test]
     fn the_quick_half_is_about_a_half() {
         let quick = AnyDefect::every().filter(|defect| of_any(*defect).quick).count();
-        assert_eq!(quick, 13);
+        assert_eq!(quick, 14);
     }
 }

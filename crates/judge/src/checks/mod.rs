@@ -9,6 +9,7 @@ pub(crate) mod exits;
 pub(crate) mod expiry;
 #[cfg(test)]
 mod figures;
+pub mod former_leaders;
 pub(crate) mod guarantees;
 pub(crate) mod operations;
 pub(crate) mod paused_count;
@@ -30,6 +31,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(operations::CHECK),
         Box::new(expiry::ExpiryCheck::of(header)),
         Box::new(crate::majority::MajorityCheck::of(header, history)),
+        Box::new(former_leaders::FormerLeaders::default()),
         Box::new(exits::ExitCheck::default()),
         Box::new(guarantees::SCENARIO),
         Box::new(guarantees::RECOVERY),

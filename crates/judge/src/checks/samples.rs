@@ -252,6 +252,7 @@ fn made() -> Vec<Sample> {
         sample("processes", no_header(), &[], exit(900, "crash", "an assertion failed")),
         sample("suspensions", no_header(), &[], none()),
         sample("majority", no_header(), &[], crate::majority::tests::Case::default().events()),
+        sample("former-leaders", no_header(), &[], none()),
         sample("fail-fast", no_header(), &[], none()),
         // `endless_calls::tests` has its violations.
         sample("client-calls", no_header(), &[], none()),

@@ -6,8 +6,15 @@ use proptest::{collection::vec, prelude::*, test_runner::RngSeed};
 use std::{collections::BTreeSet, path::Path};
 
 /// The checks that find what happens, and have no evidence to demand.
-const WITHOUT_EVIDENCE: [&str; 6] =
-    ["operations", "majority", "processes", "client-calls", "suspensions", "fail-fast"];
+const WITHOUT_EVIDENCE: [&str; 7] = [
+    "operations",
+    "majority",
+    "former-leaders",
+    "processes",
+    "client-calls",
+    "suspensions",
+    "fail-fast",
+];
 
 pub(super) fn complete(sample: &Sample) -> Run {
     sample.complete.clone().with(&sample.others)

@@ -22,8 +22,8 @@ impl Access {
     }
 }
 
-/// Visits the keys whose regions an operation must reach to succeed. Of a range, that is its start.
-/// A CAS counts as a write, although it only reads if it does not swap.
+/// Visits the keys whose regions an operation must reach to succeed. Of a range, that is the key
+/// at which it begins. A CAS counts as a write, although it only reads if it does not swap.
 pub(super) fn visit(operation: OperationRef<'_>, mut visit: impl FnMut(&[u8], Access)) {
     let other = match operation {
         OperationRef::Get { key } => return visit(key, Access::Read),
@@ -46,7 +46,14 @@ pub(super) fn visit(operation: OperationRef<'_>, mut visit: impl FnMut(&[u8], Ac
             }
         }
         Operation::BatchPut { pairs } => pairs.iter().for_each(|(key, _)| visit(key, access)),
-        Operation::Scan { reverse: true, .. } | Operation::Scan { limit: 0, .. } => {}
+        Operation::Scan { limit: 0, .. } => {}
+        // Other ranges have no last key, and the limit may end the scan before it reaches the start.
+        Operation::Scan { reverse: true, start, end, .. } => {
+            let last = end.as_ref().and_then(|it| it.strip_suffix(&[0]));
+            if let Some(last) = last.filter(|it| *it >= &start[..]) {
+                visit(last, access);
+            }
+        }
         Operation::Scan { start, end, .. } | Operation::DeleteRange { start, end } => {
             if end.as_ref().is_none_or(|end| start < end) {
                 visit(start, access);

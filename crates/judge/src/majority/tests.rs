@@ -121,6 +121,18 @@ fn a_write_must_lie_wholly_within_the_outage_and_the_region() {
 }
 
 #[test]
+fn a_scan_counts_for_the_region_in_which_it_begins() {
+    let scan = |start: &str, end: &str, reverse: bool| {
+        let range = json!({ "start": start, "end": end, "limit": 1, "reverse": reverse, "key_only": false });
+        of_requests(pair(220, &0.into(), "scan", &Value::Null, [range, json!([["m", "v"]])]))
+    };
+    assert_eq!(scan("m", "z", false), Some(Failed));
+    assert_eq!(scan("a", "m\0", true), Some(Failed));
+    assert_eq!(scan("m", "z\0", true), None);
+    assert_eq!(scan("m", "z", true), None);
+}
+
+#[test]
 fn each_half_needs_a_majority_and_learners_do_not_count() {
     let paused = |members: &Value, stores: &[u64]| {
         let faults = down("pause", stores, &json!({}));

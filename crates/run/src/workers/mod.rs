@@ -7,6 +7,7 @@
 //! such clients still send to an old leader after others have moved on, and wait until it answers
 //! again.
 
+mod chase_requests;
 mod chasers;
 mod expiry;
 mod old_routes;

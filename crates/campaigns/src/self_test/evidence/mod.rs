@@ -190,6 +190,11 @@ pub fn of_any(defect: AnyDefect) -> Accepted {
             reason: "a majority of its voters is running and connected, so it only lacks an election",
             shown: Shown::Stall(liveness::Check::Failover),
         },
+        AnyDefect::Later(LaterDefect::StaleCas) => Accepted {
+            evidence: "a CAS returned a stale value after a paused leader was resumed; the newer write was acknowledged while that leader was paused",
+            reason: "only a leader that was deposed while paused lacks exactly these writes, and its other reads are correct",
+            shown: Shown::By(|it| served_when_deposed(it, |it| it.observer.call == CallKind::Cas)),
+        },
     }
 }
 

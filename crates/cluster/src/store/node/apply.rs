@@ -356,6 +356,20 @@ impl Peer {
         }
         Action::CompareAndSwap(swap)
     }
+
+    /// The defect stale-cas: the response to a swap that finds another value in this leader's copy.
+    /// That is correct as long as it still leads.
+    pub(super) fn fail_early(&self, action: &Action, shared: &mut Shared) -> Option<StoreResponse> {
+        let Action::CompareAndSwap(swap) = action else { return None };
+        let (log, data) = (&self.raw.raft.raft_log, &self.raw.store().data);
+        let is_current = self.raw.raft.commit_to_current_term() && log.applied == log.committed;
+        let previous = data.get(&swap.key, shared.now.unix_s()).map(|it| it.value.clone());
+        (self.is_leader() && is_current && previous != swap.expected).then(|| {
+            let read = Act::UnconfirmedRead { region: self.region().id, applied: log.applied };
+            shared.out.deviate(read, self.region());
+            respond(RequestKind::CompareAndSwap, Applied::Swap { succeeded: false, previous })
+        })
+    }
 }
 
 fn respond(kind: RequestKind, applied: Applied) -> StoreResponse {

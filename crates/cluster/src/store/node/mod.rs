@@ -34,7 +34,7 @@ mod stale_reads;
 mod tests;
 pub mod transactions;
 
-use crate::{api_version::ApiVersion, defects::Defect};
+use crate::{api_version::ApiVersion, defects::Defect, later_defects::LaterDefect};
 use command::RegionRecord;
 use deviations::Act;
 use disk::{Batch, StoredRegion};
@@ -152,7 +152,10 @@ impl Node {
     pub fn step(&mut self, now: Now, inputs: impl IntoIterator<Item = Input>) -> Outputs {
         let before = std::mem::replace(&mut self.shared.now, now);
         let defects = &self.shared.config.defects;
-        if defects.has(Defect::StaleRead) || defects.has(Defect::LongLease) {
+        if defects.has(Defect::StaleRead)
+            || defects.has(Defect::LongLease)
+            || defects.has_later(LaterDefect::StaleCas)
+        {
             for input in self.requests_first(before, inputs) {
                 self.take_in(input);
             }

@@ -12,7 +12,7 @@ use super::{
     region_errors::{self, Refusal},
     requests::{RequestKind, StoreRequest, StoreResponse},
 };
-use crate::defects::Defect;
+use crate::{defects::Defect, later_defects::LaterDefect};
 use prost::Message as _;
 use proto::kvrpcpb::RawPutResponse;
 use raft::eraftpb::{Entry, Message, MessageType};
@@ -52,6 +52,12 @@ impl Peer {
         };
         if shared.config.defects.has(Defect::CasRace) {
             action = self.compare_early(action, shared);
+        }
+        if shared.config.defects.has_later(LaterDefect::StaleCas)
+            && let Some(response) = self.fail_early(&action, shared)
+        {
+            shared.reply(request_id, response);
+            return;
         }
         let waiting = self.proposals.len() + self.fresh_writes.len();
         let encoded = if shared.disk_full && !request.frees_room() {
