@@ -21,4 +21,4 @@ if [ -d nights ] && [ ! -e "$out" ]; then
   mv "$copy" "$out"
 fi
 # The signal above ends the run under way, and heals.
-exec jepsen-tikv nightly --target binaries --budget 1h --seed "$SEED" --shard "$SLURM_ARRAY_TASK_ID/${SHARDS:-10}" --out "$out"
+exec jepsen-tikv nightly --target binaries --time-limit 1h --seed "$SEED" --shard "$SLURM_ARRAY_TASK_ID/${SHARDS:-10}" --out "$out"

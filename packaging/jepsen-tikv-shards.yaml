@@ -41,7 +41,7 @@ spec:
           args:
             - |
               trap 'kill $!; wait; exit 143' TERM
-              jepsen-tikv nightly --target binaries --budget 1h --seed "$SEED" --shard "$((JOB_COMPLETION_INDEX + 1))/10" --out "/nights/$SEED/$JOB_COMPLETION_INDEX" &
+              jepsen-tikv nightly --target binaries --time-limit 1h --seed "$SEED" --shard "$((JOB_COMPLETION_INDEX + 1))/10" --out "/nights/$SEED/$JOB_COMPLETION_INDEX" &
               wait $!
           env:
             # Another number for each nightly run.

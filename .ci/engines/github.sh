@@ -41,7 +41,7 @@ check_github_shards() {
   cp "$repository/.github/workflows/shards.yml" workflow.yml
   replace workflow.yml '[1, 2, 3, 4, 5, 6, 7, 8, 9, 10]' '[1, 2]'
   # An hour has room for the reproducers of known bugs, which take minutes.
-  replace workflow.yml "--budget \"\$BUDGET\"" '--budget 30m'
+  replace workflow.yml "--time-limit \"\$BUDGET\"" '--time-limit 30m'
   replace workflow.yml '}}/10 ' "}}/2 --config $PWD/settings.toml "
 
   night 1 "the failures of both shards are merged"

@@ -6,7 +6,7 @@ check_slurm_shards() {
   start_slurm
   cat_settings >settings.toml
   cp "$repository/packaging/jepsen-tikv-shards.sbatch" shards.sbatch
-  replace shards.sbatch '--budget 1h' '--budget 30m --config settings.toml'
+  replace shards.sbatch '--time-limit 1h' '--time-limit 30m --config settings.toml'
   mkdir bin
   ln -s "$tester" bin/jepsen-tikv
 

@@ -97,7 +97,7 @@ jobs:
           rm -f nights/latest
           # A cancellation or timeout signals only this shell, which also ends `wait`.
           trap 'signalled=1; kill $! || true' INT TERM
-          jepsen-tikv nightly --config ${{ matrix.settings }} --budget "$BUDGET" --out nights --fresh --github-annotations ${SEED:+--seed "$SEED"} &
+          jepsen-tikv nightly --config ${{ matrix.settings }} --time-limit "$BUDGET" --out nights --fresh --github-annotations ${SEED:+--seed "$SEED"} &
           while signalled='' code=0; wait $! || code=$?; [ -n "$signalled" ]; do :; done
           echo "code=$code" >> "$GITHUB_OUTPUT"
           exit "$code"
@@ -131,7 +131,7 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           TARGET: ${{ matrix.target }}
-          CODE: ${{ steps.night.outputs.code || 'unknown' }}
+          CODE: ${{ steps.night.outputs.code }}
           RUN: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
         run: |
           export GH_REPO=$GITHUB_REPOSITORY

@@ -69,7 +69,7 @@ jobs:
           # If this machine fails early, it must not hand in the last night.
           rm -f nights/latest
           # A cancellation or timeout signals only this process.
-          exec jepsen-tikv nightly --target binaries --version "$TIKV_VERSION" --budget "$BUDGET" --seed "$SEED" --shard ${{ matrix.shard }}/10 --out nights --runs-dir nights --fresh
+          exec jepsen-tikv nightly --target binaries --version "$TIKV_VERSION" --time-limit "$BUDGET" --seed "$SEED" --shard ${{ matrix.shard }}/10 --out nights --runs-dir nights --fresh
       - uses: actions/upload-artifact@v7
         if: always() && steps.night.outcome != 'skipped'
         with:

@@ -21,11 +21,12 @@ const GROUPS: [(&str, &[&str]); 5] = [
 ];
 
 /// The commands that `-h` and `--help` show. They include all that the guides use.
-const COMMON: [&str; 15] = [
+const COMMON: [&str; 16] = [
     "test",
     "simulate",
     "replay",
     "report",
+    "serve",
     "check",
     "minimize",
     "export",

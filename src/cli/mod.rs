@@ -48,6 +48,7 @@ mod shape;
 mod shell;
 mod shrink;
 mod simulate;
+mod spellings;
 mod suggested;
 mod target;
 mod target_check;
@@ -346,7 +347,11 @@ fn parse_with<T: Into<OsString> + Clone>(
     }
     let unparsed = command.clone();
     let refused = |error: clap::Error| {
-        if error.use_stderr() { usage_failure(&unparsed, &arguments, error) } else { error.exit() }
+        if error.use_stderr() {
+            return usage_failure(&unparsed, &arguments, error);
+        }
+        let shown = spellings::one_each(unparsed.clone()).try_get_matches_from(&arguments).err();
+        shown.filter(|it| !it.use_stderr()).unwrap_or(error).exit()
     };
     let matches = command.try_get_matches_from_mut(&arguments).map_err(refused)?;
     if let Some(("simulate", matches)) = matches.subcommand()

@@ -18,7 +18,7 @@ pub struct NightlyArgs {
     /// The subcommand, if it is not a night that is wanted.
     #[command(subcommand)]
     pub command: Option<NightlyCommand>,
-    /// File of runs and settings (docs/nightly.md) [default: the sweep on the target]
+    /// File of runs and settings (docs/nightly.md) [default: built-in tests]
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
     /// Total time limit, including the self-test except with --shard (seconds, or with a unit: 10m,
@@ -51,8 +51,10 @@ pub struct NightlyArgs {
     /// appears (docs/track-record.md)
     #[arg(long, value_name = "BUGS", value_delimiter = ',')]
     pub fixed: Vec<String>,
-    /// A build that is thought good, on which each new failure's reproducer also runs: a directory
-    /// with tikv-server and pd-server, a release (v8.5.7), or a target as in --config
+    /// A good build, on which each new failure's reproducer also runs
+    ///
+    /// It is a directory with tikv-server and pd-server, a release (v8.5.7), or a target as in
+    /// --config.
     #[arg(long, value_name = "TARGET")]
     pub baseline: Option<String>,
     /// List the runs that would fit in the time limit, and run nothing

@@ -2,7 +2,10 @@
 //!
 //! In: a shell's name, or a folder. Out: a script on stdout; pages on stdout or in the folder.
 
-use super::defaults::{self, leaked};
+use super::{
+    defaults::{self, leaked},
+    spellings,
+};
 use crate::failure::{Exit, Failure};
 use clap::{Args, Command};
 use clap_complete::Shell;
@@ -53,13 +56,14 @@ impl ManArgs {
     pub fn run(&self) -> Result<Exit, Failure> {
         let Some(folder) = &self.out else {
             let mut page = Vec::new();
-            clap_mangen::Man::new(defaults::command())
+            clap_mangen::Man::new(spellings::one_each(defaults::command()))
                 .render(&mut page)
                 .map_err(Failure::software)?;
             return to_stdout(&page);
         };
-        let written = std::fs::create_dir_all(folder)
-            .and_then(|()| clap_mangen::generate_to(defaults::command(), folder));
+        let written = std::fs::create_dir_all(folder).and_then(|()| {
+            clap_mangen::generate_to(spellings::one_each(defaults::command()), folder)
+        });
         written.map_err(|error| {
             Failure::target_or_disk(format!("cannot write pages to {}: {error}", folder.display()))
         })?;

@@ -20,7 +20,7 @@ fn night(place: &Place, limit: &str, more: &str, code: i32) -> (String, Value) {
 
 fn only_case(place: &Place) -> std::path::PathBuf {
     let cases = fs::read_dir(place.at("nights/failing-plans/triage")).expect("a folder");
-    let [case] = &Vec::from_iter(cases.flatten())[..] else { panic!("one bug") };
+    let [case] = &cases.flatten().collect::<Vec<_>>()[..] else { panic!("one bug") };
     case.path()
 }
 
@@ -79,7 +79,7 @@ fn a_failure_gets_a_small_reproducer_and_is_compared_with_the_baseline() {
 
 #[test]
 #[ignore = "long: has nightly runs"]
-fn a_bug_is_new_then_ongoing_then_fixed() {
+fn a_bug_is_new_then_ongoing_then_fixed_and_can_come_back() {
     let place = Place::new();
     let on = |target: &str, code| {
         let more = format!("targets = ['{target}']\nnemeses = ['none']\nclients = ['direct']");
@@ -117,6 +117,9 @@ fn a_bug_is_new_then_ongoing_then_fixed() {
         page.contains(">fixed</span> <b>failed CAS applied") && page.contains("href=\"../2"),
         "{page}"
     );
+
+    assert_eq!(on(faulty, 1).0, "1 returned bug");
+    assert_eq!(on("embedded", 0).0, "no new bug, 1 fixed");
 }
 
 #[test]

@@ -45,7 +45,7 @@ pub(crate) fn majority(judged: &Assessment) -> Option<EndingRow> {
     judged.findings().iter().all(|it| it.check != name).then(|| EndingRow::prose(name, summary))
 }
 
-/// Says which operations of a passing run met a paused leader that had been replaced.
+/// Says which operations of a passing standard test met a paused leader that had been replaced.
 pub(crate) fn former_leaders(judged: &Assessment) -> Option<EndingRow> {
     use judge::former_leaders::{NAME, OPERATIONS};
     let check = judged.details.checks.iter().find(|it| it.check == NAME)?;
@@ -60,7 +60,9 @@ pub(crate) fn former_leaders(judged: &Assessment) -> Option<EndingRow> {
         others => format!("; not tested there: {}", others.join(", ")),
     };
     let text = format!("{requests} reached a former leader: {}{lacking}", names(true).join(", "));
-    (judged.validity() == Validity::Valid).then(|| EndingRow::prose("deposed", text))
+    let is_standard_test = judged.details.checks.iter().any(|it| it.check == PAUSED_COUNT);
+    (is_standard_test && judged.validity() == Validity::Valid)
+        .then(|| EndingRow::prose("deposed", text))
 }
 
 /// Names the parts of the standard test that a passing run with `pause-two` lacks.

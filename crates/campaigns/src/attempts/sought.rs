@@ -1,7 +1,6 @@
 //! [`Sought`]: the failure that attempts are meant to show again, and what they can skip for it.
 
 use super::Attempt;
-use crate::replay::failed_fast;
 use checker::Validity;
 use findings::{Failure, Finding, Kind, Severity, Standing, standing};
 use judge::Assessment;
@@ -146,6 +145,11 @@ fn shows_while_clients_work(finding: &Finding, run: &Assessment) -> bool {
                 && ![judge::audit::NAME, judge::admin::NAME].contains(&&*finding.check)
         }
     }
+}
+
+/// Returns true if `--fail-fast` ended a run.
+pub fn failed_fast(run: &Assessment) -> bool {
+    run.ended_early().is_some_and(judge::ended_early::EndedEarly::is_at_violation)
 }
 
 #[cfg(test)]

@@ -141,7 +141,7 @@ fn time_for_triage_is_taken_from_probes_and_rounds_and_given_back() {
     let mut agenda = new();
     agenda.reserve(header.settings.budget.ms);
     let roles = run(&mut agenda, Vec::new()).into_iter().map(|it| it.step.role);
-    assert_eq!(Vec::from_iter(roles), [Role::SelfTest, Role::StandardTest]);
+    assert_eq!(roles.collect::<Vec<_>>(), [Role::SelfTest, Role::StandardTest]);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use terminal::escaped;
 
 /// Returns the lines.
 pub fn lines(summary: &Summary) -> Vec<String> {
-    let mut rows = Vec::from_iter(summary.undecided());
+    let mut rows: Vec<_> = summary.undecided().collect();
     rows.sort_by_key(|row| std::cmp::Reverse(row.outcome));
     let counts = line("notice", &summary.answer(), &summary.counts());
     let bugs = summary.cards(Path::new("")).map(|it| of_bug(&it));

@@ -54,7 +54,7 @@ impl Evidence {
         let mut retention = self.retention.lock().unwrap_or_else(PoisonError::into_inner);
         let kept = retention.add(row);
         // Under the lock, two jobs cannot keep plans that differ only in their seeds.
-        if kept.is_repeated && run.plan().is_file() {
+        if kept.is_repeated && run.plan().is_file() && !self.failing.are_repeated_by(&row.label) {
             self.failing.keep(&run.plan(), &row.plan_name(), row.outcome)?;
         }
         drop(retention);

@@ -1,7 +1,7 @@
 //! The plans that failed in some night, which the next nights try first.
 //!
 //! A folder with a plan.json for each failure, named after the run and its seed. A plan stays until
-//! its file is deleted by hand: one success says little about a fault that needs luck to show. A
+//! its file is deleted by hand, because one success says little about a bug that needs luck. A
 //! plan that differs from a kept one only in its seed, and in what is drawn from that, is not kept.
 //! Otherwise a failure of every night would fill the nights. Crashes have names of their own, so
 //! that a crash of the tester, or a full disk, is no reason to leave out a broken promise.
@@ -78,6 +78,11 @@ impl FailingPlans {
             .collect();
         plans.sort_by(|(one, a), (other, b)| other.cmp(one).then_with(|| a.name.cmp(&b.name)));
         plans.into_iter().map(|(_, plan)| plan).collect()
+    }
+
+    /// Returns true if the step with this label repeats one of them, whose file stands for its run.
+    pub fn are_repeated_by(&self, label: &str) -> bool {
+        self.all().iter().any(|it| it.label() == label)
     }
 
     /// Keeps a plan under a name. An existing plan stays unchanged, and stands for others like it.

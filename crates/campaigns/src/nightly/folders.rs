@@ -14,6 +14,8 @@ use std::{
     path::{Component, Path, PathBuf},
 };
 
+const ISSUES: &str = "issues";
+
 /// The files of a run that a browser can open, each with the extension that it gets beside the archive.
 pub const PAGES: [(&str, &str); 2] = [("html", "report.html"), ("md", "bug-report.md")];
 
@@ -44,7 +46,12 @@ pub fn archive(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
 
 /// Returns the path for the text of a bug's issue, and creates its parent.
 pub fn issue(night: &Path, key: &str) -> Result<PathBuf, CampaignError> {
-    Ok(subfolder(night, "issues")?.join(format!("{}.md", file_name::of(key))))
+    Ok(subfolder(night, ISSUES)?.join(format!("{}.md", file_name::of(key))))
+}
+
+/// Removes the texts of all issues. A link is removed, and not followed.
+pub fn remove_issues(night: &Path) {
+    let _ = fs::remove_dir_all(night.join(ISSUES));
 }
 
 /// Returns the folder of the files that CI keeps, and creates it.

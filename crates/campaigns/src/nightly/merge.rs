@@ -202,6 +202,7 @@ fn keep_plans(excluded: &[Excluded], nights: &Nights) {
 fn keep_plan(row: &NightRow, from: &Path, retention: &mut Retention, failing: &FailingPlans) {
     let run = row.run.as_ref().and_then(|run| folders::inside(from, run));
     if retention.add(row).is_repeated
+        && !failing.are_repeated_by(&row.label)
         && let Some(plan) = run.map(|run| run.join("plan.json")).filter(|plan| plan.is_file())
     {
         complain(failing.keep(&plan, &row.plan_name(), row.outcome));

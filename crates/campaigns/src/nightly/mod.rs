@@ -240,6 +240,7 @@ fn triage(
     read: ReadPlan<'_>,
 ) -> Option<Triage> {
     let mut triage = args.triage.then(|| Triage::new(&results.folder, targets));
+    results.notes.extend(triage.iter().flat_map(Triage::damaged));
     let used = args.baseline.as_ref().map_or(Ok(()), |text| match &mut triage {
         Some(it) => it.set_baseline(text, read),
         None => Err("the baseline is left out, because the settings have triage = false".into()),

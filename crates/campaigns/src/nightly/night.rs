@@ -203,7 +203,9 @@ impl<'a> Night<'a> {
         let mut results = lock(self.results);
         if !self.steps.children.are_interrupted() {
             results.journal.is_over()?;
-            bytes_max.into_iter().for_each(|it| results.limit_disk(it));
+            if let Some(bytes_max) = bytes_max {
+                results.limit_disk(bytes_max);
+            }
         }
         let summary = results.publish(annotate)?;
         if summary.over.is_none() {

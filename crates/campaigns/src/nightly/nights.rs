@@ -5,8 +5,9 @@
 //! `DIR/lock`.
 
 use super::{
-    earlier::PastNight,
+    earlier::{PastNight, name_of},
     journal::{NightHeader, NightJournal},
+    summary::{self, Summary},
 };
 use crate::CampaignError;
 use run_directory::{latest, plain_file};
@@ -34,6 +35,18 @@ pub fn all_in(folder: &Path) -> Vec<PathBuf> {
     let mut nights: Vec<PathBuf> = nights.filter(|night| night.join(JOURNAL).is_file()).collect();
     nights.sort();
     nights
+}
+
+/// Returns a sentence about each directory that has no journal, and a summary that cannot be read.
+fn foreign_in(folder: &Path) -> Vec<String> {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|it| it.path());
+    let is_foreign = |it: &PathBuf| {
+        !it.join(JOURNAL).exists() && it.join(summary::FILE).exists() && Summary::read(it).is_none()
+    };
+    let sentence = |it: PathBuf| format!("skipped {}, which is no nightly run", name_of(&it));
+    let mut all: Vec<_> = entries.filter(is_foreign).map(sentence).collect();
+    all.sort();
+    all
 }
 
 impl Nights {
@@ -95,7 +108,8 @@ impl Nights {
     pub fn past_or_damaged(&self, night: &Path) -> (Vec<PastNight>, Vec<String>) {
         let before: Vec<_> =
             self.all().into_iter().filter(|it| it.file_name() < night.file_name()).collect();
-        PastNight::all_or_damaged(&before)
+        let (all, damaged) = PastNight::all_or_damaged(&before);
+        (all, [damaged, foreign_in(&self.path)].concat())
     }
 
     /// Returns the last night, if it was interrupted.

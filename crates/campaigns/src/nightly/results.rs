@@ -81,7 +81,7 @@ impl Results {
         write_whole(&self.folder.join("junit.xml"), junit::xml(&summary)?.as_bytes())?;
         let tonight = summary.as_past(&self.folder);
         let past = self.past.iter().filter(|it| it.began < tonight.began);
-        let html = page::html(&summary, &Vec::from_iter(past.chain([&tonight])), &self.folder);
+        let html = page::html(&summary, &past.chain([&tonight]).collect::<Vec<_>>(), &self.folder);
         write_whole(&self.folder.join(page::FILE), html.as_bytes())?;
         Ok(summary)
     }
@@ -93,6 +93,8 @@ impl Results {
 
     /// Writes a file for each bug that has news, from which a workflow keeps its issue up to date.
     fn write_issues(&self, summary: &Summary) -> Result<(), CampaignError> {
+        // Those of an interrupted try may no longer be true.
+        folders::remove_issues(&self.folder);
         for card in summary.cards(Path::new("")) {
             let file = folders::issue(&self.folder, &card.life.key)?;
             write_whole(&file, markdown::issue(&card, summary).as_bytes())?;

@@ -101,7 +101,7 @@ pub struct Summary {
     /// The programs of all rows.
     #[serde(default)]
     pub builds: Vec<Build>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub notes: Vec<String>,
     /// The steps that did not run, each with its reason.
     #[serde(default)]

@@ -97,7 +97,7 @@ impl Page {
             self.text("related", "a few requests also fail, perhaps for another reason:");
             self.lines.extend(command_lines("", command, self.form));
         }
-        self.text("", row.and_then(|it| it.advice.as_deref()).unwrap_or_default());
+        self.text("note", row.and_then(|it| it.advice.as_deref()).unwrap_or_default());
         self.lines.push(String::new());
     }
 

@@ -9,11 +9,12 @@ mod likeness;
 mod rounds;
 mod seeds;
 
+#[doc(hidden)]
+pub use crate::attempts::sought::failed_fast;
 pub use crate::compat::Rate;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::shown_by;
 pub(crate) use likeness::Likeness;
-#[doc(hidden)]
 pub use rounds::after_rounds;
 pub use seeds::seeds;
 
@@ -27,7 +28,7 @@ use crate::{
     next::Next,
 };
 use findings::Failure;
-use judge::{Assessment, RunVerdict, ended_early::EndedEarly};
+use judge::{Assessment, RunVerdict};
 use plan::Plan;
 use run::consent;
 use run_directory::{RunDirectory, shown};
@@ -159,11 +160,6 @@ pub fn aim(plan: &mut Plan, run: &Path) {
     {
         sought.aim(plan);
     }
-}
-
-/// Returns true if `--fail-fast` ended a run.
-pub fn failed_fast(run: &Assessment) -> bool {
-    run.ended_early().is_some_and(EndedEarly::is_at_violation)
 }
 
 /// Returns true if a run failed, but only by known bugs. Repeating it is then about those.

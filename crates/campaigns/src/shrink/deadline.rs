@@ -70,7 +70,7 @@ mod tests {
         let plan = Plan::draw(Config { time_ms: 1_000_000, ..Config::default() }).expect("a plan");
         let mut deadline = Deadline::within(Some(Duration::from_hours(1)));
         let fit = |it: Deadline, is_fresh| {
-            (1..).take_while(|count| it.allows(it.cost(&plan, is_fresh) * *count)).count()
+            (1..10).take_while(|count| it.allows(it.cost(&plan, is_fresh) * *count)).count()
         };
         assert_eq!(fit(deadline, true), 3);
         deadline.measured(Duration::from_mins(40), true);

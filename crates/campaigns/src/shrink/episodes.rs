@@ -31,36 +31,41 @@ pub fn search(trial: &mut Trial<'_>, like: &Plan, folder: &Path) -> Result<Optio
     let (hash, file) = (trial.hash(&search)?, folder.join(FILE));
     let is_same = match trial.journal.tried(&hash, TrialPurpose::Probe) {
         Some(step) => step.failed > 0,
-        None => {
-            let spare = trial.time_to_confirm(like) + SHRINKING;
-            let attempt = trial.runner.run(&search, Reuse::Never, spare)?.attempt;
-            let all = attempt.findings();
-            let mut episodes = all.iter().filter_map(|it| Some((number(it)?, it)));
-            let same = episodes.clone().find(|(_, it)| {
-                // A store's exit is a finding of its own, whose signature the episode's repeats.
-                let is_its_crash = |exit: &Finding| exit.detail() == it.detail();
-                trial.sought.has_cause_of(it)
-                    || all.iter().any(|exit| trial.sought.has_cause_of(exit) && is_its_crash(exit))
-            });
-            let found = same.or_else(|| episodes.find(|it| it.1.is_new_failure()));
-            if let Some((number, _)) = found {
-                write_whole(&file, &Plan::read(&attempt.run.episode(number))?.to_json()?)?;
-            }
-            let result = match (same, found) {
-                (Some(_), _) => "an episode has the same cause, kept",
-                (_, Some(_)) => "an episode fails too, but may have another cause",
-                _ => "no episode fails",
-            };
-            let mut step = trial.journal.next_step(hash, TrialPurpose::Probe, &search);
-            (step.attempts, step.failed) = (1, same.is_some().into());
-            attempt.discard();
-            trial.record(&step, "", result)?;
-            step.failed > 0
-        }
+        None => run(trial, &search, like, &file)?,
     };
-    let mut episode = is_same.then(|| read(&file, &like.config)).flatten();
-    episode.iter_mut().for_each(|it| trial.sought.aim(it));
-    Ok(episode)
+    let Some(mut episode) = is_same.then(|| read(&file, &like.config)).flatten() else {
+        return Ok(None);
+    };
+    trial.sought.aim(&mut episode);
+    Ok(Some(episode))
+}
+
+/// Runs the search, and writes a failing episode to `file`. Returns true if it has the same cause.
+fn run(trial: &mut Trial<'_>, search: &Plan, like: &Plan, file: &Path) -> Result<bool, Stop> {
+    let spare = trial.time_to_confirm(like) + SHRINKING;
+    let attempt = trial.runner.run(search, Reuse::Never, spare)?.attempt;
+    let all = attempt.findings();
+    let mut episodes = all.iter().filter_map(|it| Some((number(it)?, it)));
+    let same = episodes.clone().find(|(_, it)| {
+        // A store's exit is a finding of its own, whose signature the episode's repeats.
+        let is_its_crash = |exit: &Finding| exit.detail() == it.detail();
+        trial.sought.has_cause_of(it)
+            || all.iter().any(|exit| trial.sought.has_cause_of(exit) && is_its_crash(exit))
+    });
+    let found = same.or_else(|| episodes.find(|it| it.1.is_new_failure()));
+    if let Some((number, _)) = found {
+        write_whole(file, &Plan::read(&attempt.run.episode(number))?.to_json()?)?;
+    }
+    let result = match (same, found) {
+        (Some(_), _) => "an episode has the same cause, kept",
+        (_, Some(_)) => "an episode fails too, but may have another cause",
+        _ => "no episode fails",
+    };
+    let mut step = trial.journal.next_step(trial.hash(search)?, TrialPurpose::Probe, search);
+    (step.attempts, step.failed) = (1, same.is_some().into());
+    attempt.discard();
+    trial.record(&step, "", result)?;
+    Ok(step.failed > 0)
 }
 
 /// Reads an episode's file, which may be somebody else's, with the programs of `build`.

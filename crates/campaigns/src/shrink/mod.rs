@@ -127,7 +127,9 @@ fn end(
         Some(Stop::TimeIsOver) if now == before => {
             Ok(format!("no step fits into the time limit; raise --for and {resume}"))
         }
-        Some(Stop::TimeIsOver) => Ok(format!("time limit reached after {steps}; {resume}")),
+        Some(Stop::TimeIsOver) => {
+            Ok(format!("after {steps}, the next might exceed the time limit; {resume}"))
+        }
         None => Ok(format!("{steps}, nothing more can be removed")),
     }
 }

@@ -101,6 +101,9 @@ pub fn result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Camp
     }
     terminal::result(format_args!("smallest plan: {}", shown_path(file)));
     print(&format!("it has {}", best.describe()));
+    if best.fault_count() == 0 && best.kind().has_schedule && !target.virtual_time {
+        print("with --fail-fast it ends at its failure, so its length is only an upper limit");
+    }
     if !earlier.is_empty() {
         let folder = earlier_rounds::SMALLEST_ROUNDS;
         print(&format!("it runs {}, from {folder}/ beside it", earlier.describe()));

@@ -3,7 +3,11 @@
 
 use super::{Life, Moment, State};
 use crate::{
-    nightly::{outcome::NightRow, summary::Summary, triage::Line},
+    nightly::{
+        outcome::NightRow,
+        summary::Summary,
+        triage::{Line, Triaged},
+    },
     plural::counted,
 };
 use std::path::Path;
@@ -57,7 +61,7 @@ impl<'a> Card<'a> {
             );
         }
         card.add_history();
-        card.lines.extend(triaged.filter(|it| !it.fixed).into_iter().flat_map(|it| it.lines()));
+        card.lines.extend(triaged.filter(|it| !it.fixed).into_iter().flat_map(Triaged::lines));
         let of_row = || row.map(|it| it.reproducer(night)).filter(|it| !it.is_empty());
         card.command = triaged.and_then(|it| it.command(night)).or_else(of_row);
         card.related = triaged.and_then(|it| it.episode_command(night));

@@ -73,7 +73,7 @@ fn failures_that_one_reproducer_shows_are_one_bug() {
     assert_eq!(states(&joined), ["c new", "a ongoing"]);
     joined.push(night(3, &[], vec![passed("b", true)]));
     assert_eq!(states(&joined), ["c not seen", "a fixed"]);
-    assert_eq!(Vec::from_iter(of(&joined)[1].symptoms.keys()), ["b"]);
+    assert_eq!(of(&joined)[1].symptoms.keys().collect::<Vec<_>>(), ["b"]);
 }
 
 #[test]

@@ -45,9 +45,13 @@ fn card(life: &Life, summary: &Summary, folder: &Path) -> Markup {
         it.result.command(Path::new(&at.link))
     });
     let of_reproducer = life.triage.iter().filter_map(|it| {
-        Some(("reproducer", files(place(&it.night), &it.result.reproducer.as_ref()?.archive)))
+        Some((
+            "reproducer",
+            files(place(&it.night).as_ref(), &it.result.reproducer.as_ref()?.archive),
+        ))
     });
-    let of_run = life.evidence.iter().map(|it| ("last run", files(place(&it.night), &it.archive)));
+    let of_run =
+        life.evidence.iter().map(|it| ("last run", files(place(&it.night).as_ref(), &it.archive)));
     html! {
         details.bug open[is_open] {
             summary { span.(class) { (life.state.word()) } " " b { (life.found.title) } }
@@ -87,15 +91,15 @@ fn is_plain(path: &str) -> bool {
     !path.is_empty() && path.chars().all(|it| it.is_ascii_alphanumeric() || "-_.+=@/".contains(it))
 }
 
-fn files(place: Option<Place>, archive: &str) -> Markup {
+fn files(place: Option<&Place>, archive: &str) -> Markup {
     let link = |extension: &str| {
         let file = Path::new(archive).with_extension(extension).display().to_string();
-        let place = place.as_ref().filter(|_| is_plain(&file))?;
+        let place = place.filter(|_| is_plain(&file))?;
         folders::inside(&place.folder, &file).filter(|it| it.is_file())?;
         Some(format!("{}{file}", place.link))
     };
     let links: Vec<_> = FILES.iter().filter_map(|(it, name)| Some((link(it)?, name))).collect();
-    let is_earlier = place.as_ref().is_some_and(|it| !it.link.is_empty());
+    let is_earlier = place.is_some_and(|it| !it.link.is_empty());
     html! {
         @for (href, name) in &links { a href=(href) { (name) } " " }
         @if link("zip").is_none() {

@@ -67,11 +67,13 @@ pub fn tests_by_nights(nights: &[&PastNight]) -> Markup {
         let (class, sign) = mark(outcome);
         html! { td.(class) title={ (outcome.word()) (of) } { (sign) } }
     };
+    let day = |night: &PastNight| night.began.get(5..10).unwrap_or("?").to_owned();
+    let has_times = shown.windows(2).any(|it| day(it[0]) == day(it[1]));
     let table = html! {
         table.grid {
             thead { tr {
                 th scope="col" { "test" }
-                @for it in &shown { th scope="col" title=(it.began) { (it.began.get(5..10).unwrap_or("?")) } }
+                @for it in &shown { th scope="col" title=(it.began) { (day(it)) @if has_times { br; (it.began.get(11..16).unwrap_or("?")) } } }
             } }
             tbody {
                 tr { th scope="row" { "whole night" } @for it in &shown { (cell(it.outcome, "")) } }

@@ -28,7 +28,8 @@ pub const FILE: &str = "index.html";
 /// Returns the page. `nights` ends with the summary's own, whose files are in `folder`.
 pub fn html(summary: &Summary, nights: &[&PastNight], folder: &Path) -> String {
     let title = format!("Nightly run of {}", summary.began);
-    let below = html! { "Seed " (summary.seed) ", after " (counted(nights.len().saturating_sub(1), "earlier night")) };
+    let earlier = nights.len().saturating_sub(1);
+    let below = html! { "Seed " (summary.seed) @if earlier > 0 { ", after " (counted(earlier, "earlier night")) } };
     let body = html! {
         main {
             (parts::header(&title, &below))

@@ -33,6 +33,6 @@ fn only_a_file_that_exists_has_a_link() {
     let page = html(&summary, &nights.each_ref(), &folder.path().join("night-0003"));
     let links = page.split("<a href=\"").skip(1).filter_map(|it| it.split('"').next());
     let expected = ["failing/new.html", "failing/new.zip", "../night-0002/failing/kept.zip"];
-    assert_eq!(Vec::from_iter(links), expected);
+    assert_eq!(links.collect::<Vec<_>>(), expected);
     assert_eq!(page.matches("The archive is gone.").count(), 1);
 }

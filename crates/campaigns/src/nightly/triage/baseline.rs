@@ -35,8 +35,8 @@ pub fn read(text: &str, read: ReadPlan<'_>) -> Result<Config, String> {
         () if is_release => vec!["binaries".into(), format!("--version={text}")],
         () => return Err("it is neither a target, a directory nor a release such as v8.5.7".into()),
     };
-    let test = ["test", "--nemesis=none", "--target"].map(String::from);
-    let config = read(&[&test[..], &target].concat())?.config;
+    let command = ["test", "--nemesis=none", "--target"].map(String::from);
+    let config = read(&[&command[..], &target].concat())?.config;
     if !config.target.is_ours() {
         return Err("it must be a cluster that the tester starts".into());
     }

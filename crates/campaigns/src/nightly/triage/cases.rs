@@ -24,6 +24,7 @@ use run_directory::{
 };
 use serde::{Deserialize, Serialize};
 use std::{
+    collections::BTreeSet,
     fs, io,
     path::{Path, PathBuf},
 };
@@ -35,6 +36,7 @@ const FILE: &str = "case.json";
 /// The triage of one bug.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(clippy::struct_excessive_bools, reason = "they are the fields of a file")]
 pub struct Case {
     format: String,
     version: u32,
@@ -98,6 +100,16 @@ impl Cases {
         let case: Case = plain_file::json(&folder.join(FILE), SMALL_BYTES_MAX).ok()?;
         let is_ours = case.format == FORMAT && case.version == VERSION;
         (is_ours && folder.ends_with(key(&case.identity))).then_some(Case { folder, ..case })
+    }
+
+    /// Returns a sentence about each case that cannot be read.
+    pub fn damaged(&self) -> Vec<String> {
+        let entries = fs::read_dir(&self.folder).into_iter().flatten().flatten();
+        let damaged = entries.filter(|it| self.read_folder(it.path()).is_none());
+        let name = |it: fs::DirEntry| it.file_name().display().to_string();
+        let sentence =
+            |name| format!("skipped the triage {name}: its files are damaged or foreign");
+        damaged.map(name).collect::<BTreeSet<_>>().into_iter().map(sentence).collect()
     }
 
     /// Returns the cases that have a saved plan. Deleting the last of those also removes its case.

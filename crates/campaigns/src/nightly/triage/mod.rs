@@ -66,6 +66,11 @@ impl Triage {
         Self { night: night.to_owned(), cases, unfinished, baseline: None }
     }
 
+    /// Returns a sentence about each case of an earlier night that cannot be continued.
+    pub fn damaged(&self) -> Vec<String> {
+        self.cases.damaged()
+    }
+
     /// Takes the user's baseline. The error says why it is left out.
     pub fn set_baseline(&mut self, text: &str, read: ReadPlan<'_>) -> Result<(), String> {
         let unusable = |why| format!("the baseline {text:?} is left out: {why}");
@@ -201,8 +206,9 @@ impl Triage {
             Ok(best) if course.case.has_reproducer && best.evidence.is_none() => {
                 course.result.is_another_bug = true;
             }
-            // Its files are damaged.
-            Err(Stop::Failure(_)) => {}
+            Err(Stop::Failure(error)) => {
+                course.result.begun_anew = course.case.has_reproducer.then(|| error.to_string());
+            }
             resumed => return resumed.map(Some),
         }
         *course.case = self.begin(due, row, targets)?;

@@ -1,7 +1,7 @@
 //! [`Triaged`]: what a nightly run has learnt about one bug, as its journal and summary have it.
 
 use crate::{
-    ledger::Build,
+    ledger::{Build, Program},
     nightly::outcome::replay,
     plural::counted,
     statistics::{Comparison, Runs},
@@ -12,6 +12,7 @@ use std::path::Path;
 /// The triage of one bug in one nightly run.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are the fields of a file")]
 pub struct Triaged {
     /// The name of its step.
     pub label: String,
@@ -41,6 +42,9 @@ pub struct Triaged {
     pub replay_flags: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub baseline: Option<OnBaseline>,
+    /// Why the earlier nights' work on it could not be used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub begun_anew: Option<String>,
     /// Why it could not go on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
@@ -143,6 +147,8 @@ impl Triaged {
     /// The same, and what is left to do.
     pub fn lines(&self) -> Vec<Line> {
         let mut lines = self.measured();
+        let anew = |why| Line { label: "triage", text: format!("begun anew: {why}") };
+        lines.extend(self.begun_anew.as_ref().map(anew));
         let state = match &self.error {
             Some(error) => format!("stopped: {error}"),
             None if self.finished => return lines,
@@ -177,7 +183,9 @@ impl OnBaseline {
             Comparison::Undecided => "undecided",
         };
         let reason = self.reason.as_ref().map(|it| format!("; {it}")).unwrap_or_default();
-        format!("{answer}: {counts}{reason}")
+        let tikv = self.builds.iter().find(|it| it.program == Program::Tikv);
+        let build = tikv.map(|it| format!(" · TiKV {}", it.identity())).unwrap_or_default();
+        format!("{answer}: {counts}{reason}{build}")
     }
 }
 
