@@ -32,12 +32,37 @@ const SIMULATED: &str = "simulate --nemesis pause-overlap --time 20 --keys 500 -
 /// The flags of a run in which a majority is paused. It serves a live page.
 const WATCHED: &str = "test --nemesis pause-two --replicas 3 --nemesis-interval 4 --pause-ms-min 8000 --pause-ms-max 9000 --time 60 --keys 500 --seed 3 --live";
 
+/// The settings of a short nightly run, apart from its target.
+const NIGHT: &str = "time = 8
+self-test = 'short'
+baseline = 'embedded'
+workloads = ['register']
+nemeses = ['pause-leader', 'kill-one']
+profiles = ['fast']
+clients = ['direct']
+";
+
 fn main() {
     let folder = PathBuf::from(std::env::args_os().nth(1).expect("a folder for the pictures"));
-    for take in [report, list, live] {
+    for take in [nights, report, list, live] {
         let runs = tempfile::tempdir().expect("a directory");
         take(&mut Browser::start(), runs.path(), &folder);
     }
+}
+
+/// A night that passes, and one with a new bug.
+fn nights(browser: &mut Browser, runs: &Path, folder: &Path) {
+    for (target, code) in [("embedded", 0), ("embedded --defect failed-cas-writes", 1)] {
+        let settings = format!("{NIGHT}targets = ['{target}']");
+        std::fs::write(runs.join("nightly.toml"), settings).expect("written");
+        let mut night = place::tester();
+        let ended =
+            night.args(["-q", "nightly", "--config", "nightly.toml"]).current_dir(runs).status();
+        assert_eq!(ended.expect("it starts").code(), Some(code));
+    }
+    let page = std::fs::canonicalize(runs.join("nights/latest/index.html")).expect("a page");
+    browser.open(&format!("file://{}", page.display()), 1400, false);
+    browser.clip("main", 1400, 900, &folder.join("nights.png"));
 }
 
 fn report(browser: &mut Browser, runs: &Path, folder: &Path) {

@@ -10,7 +10,8 @@ mod scored_runs;
 use crate::place::Place;
 use serde_json::Value;
 
-const LOST: &str = "simulate --defect forgetful-snapshot --fail-fast --keys 200 --time 50 --seed 24";
+const LOST: &str =
+    "simulate --defect forgetful-snapshot --fail-fast --keys 200 --time 50 --seed 24";
 
 fn explanations(verdict: &str) -> Vec<Value> {
     let verdict: Value = serde_json::from_str(verdict).expect("a verdict");

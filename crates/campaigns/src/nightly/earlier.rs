@@ -68,7 +68,11 @@ impl PastNight {
         let Some(journal) =
             summary.as_ref().is_none_or(|it| it.over.is_none()).then(journal).flatten()
         else {
-            let Summary { began, outcome, settings, rows, triage, .. } = summary?;
+            let Summary { began, outcome, settings, mut rows, triage, .. } = summary?;
+            // They are most of a row's memory, and only their own night reports them.
+            for row in &mut rows {
+                row.requests = Vec::new();
+            }
             return Some(Self { name, began, outcome, settings, rows, triage });
         };
         let rows = journal.rows_so_far();

@@ -242,7 +242,9 @@ impl Summary {
 
     /// Reads the summary of a night, if it has one of this version.
     pub fn read(night: &Path) -> Option<Self> {
-        let mut it: Self = plain_file::json(&night.join(FILE), SMALL_BYTES_MAX).ok()?;
+        // A slice is parsed several times as fast as a reader, and there are hundreds of nights.
+        let text = plain_file::read(&night.join(FILE), SMALL_BYTES_MAX).ok()?;
+        let mut it: Self = serde_json::from_slice(&text).ok()?;
         for row in &mut it.rows {
             released::complete(row, &it.settings);
         }
@@ -350,8 +352,12 @@ impl Summary {
         rows.sort_by_key(|row| row.archive.is_none());
         for row in rows {
             let archive = row.archive.as_ref().map(|it| night.join(it).display().to_string());
+            // A round that has failed is not audited.
+            let is_news = |it: &Doubt| {
+                row.outcome != RunOutcome::Invalid || !matches!(it, Doubt::UndecidedAudit(_))
+            };
             let (kept, others): (Vec<_>, Vec<_>) =
-                row.doubts().into_iter().partition(Doubt::needs_files);
+                row.doubts().into_iter().filter(is_news).partition(Doubt::needs_files);
             all.add(&kept, archive.as_ref().unwrap_or(&row.label));
             all.add(&others, &row.label);
         }
