@@ -30,6 +30,9 @@ const DIGITS_SHOWN: usize = 12;
 
 /// The files that were read, each in the version that it then had.
 static READ: Mutex<Vec<(Stamp, Build)>> = Mutex::new(Vec::new());
+/// The servers that were asked for their versions. A wrapped program is not, although the same file
+/// may be another target's server.
+static ASKED: Mutex<Vec<Build>> = Mutex::new(Vec::new());
 
 static TESTER: LazyLock<Build> = LazyLock::new(|| Build {
     program: Program::Tester,
@@ -130,7 +133,7 @@ impl Build {
 
     /// Returns the wrapped program at a path, if it can be read.
     fn of_wrapped(path: &Path) -> Option<Self> {
-        let build = read(path, || plain_file::open(path), Default::default)?;
+        let build = read(path, || plain_file::open(path))?;
         Some(Self { of: path.display().to_string(), program: Program::Wrapped, ..build })
     }
 
@@ -165,12 +168,19 @@ impl fmt::Display for Build {
 }
 
 fn server(program: Program, word: &Path) -> Build {
-    let build = held(word, || {
-        let printed = blocking(async { configuration_check::version(word).await.ok() });
-        let field = |name| field(printed.as_deref().unwrap_or_default(), name);
-        (field("Release Version:"), field("Git Commit Hash:"))
-    });
-    Build { program, ..build }
+    let (own, mut asked) =
+        (Build { of: word.display().to_string(), program, ..held(word) }, lock(&ASKED));
+    let is_same =
+        |it: &&Build| !own.sha256.is_empty() && (&it.of, &it.sha256) == (&own.of, &own.sha256);
+    if let Some(earlier) = asked.iter().find(is_same) {
+        return Build { program, ..earlier.clone() };
+    }
+    let printed = blocking(async { configuration_check::version(word).await.ok() });
+    let field = |name| field(printed.as_deref().unwrap_or_default(), name);
+    let build =
+        Build { version: field("Release Version:"), commit: field("Git Commit Hash:"), ..own };
+    asked.push(build.clone());
+    build
 }
 
 /// Returns the programs that the scripts among a configuration's programs name.
@@ -198,37 +208,26 @@ fn client(config: &Config) -> Vec<Build> {
     if words.iter().any(is_own) {
         words.retain(is_own);
     }
-    let build = |of: String| Build {
-        program: Program::Client,
-        of: of.clone(),
-        ..held(of.as_ref(), Default::default)
-    };
+    let build =
+        |of: String| Build { program: Program::Client, of: of.clone(), ..held(of.as_ref()) };
     words.into_iter().map(build).collect()
 }
 
-/// `ask` returns the version and the commit. A program that cannot be read may still be executable.
-fn held(word: &Path, ask: impl Fn() -> (String, String)) -> Build {
+/// A program that cannot be read may still be executable.
+fn held(word: &Path) -> Build {
     let own = match programs::content(word) {
-        Some(path) => read(&path, || File::open(&path), &ask),
-        None => read(word, || plain_file::open(word), &ask),
+        Some(path) => read(&path, || File::open(&path)),
+        None => read(word, || plain_file::open(word)),
     };
-    own.unwrap_or_else(|| {
-        let (version, commit) = ask();
-        Build { version, commit, ..Build::default() }
-    })
+    own.unwrap_or_default()
 }
 
-fn read(
-    path: &Path,
-    open: impl FnOnce() -> io::Result<File>,
-    ask: impl FnOnce() -> (String, String),
-) -> Option<Build> {
+fn read(path: &Path, open: impl FnOnce() -> io::Result<File>) -> Option<Build> {
     let (stamp, mut all) = (Stamp::of(path).ok()?, lock(&READ));
     if let Some((_, build)) = all.iter().find(|it| it.0 == stamp) {
         return Some(build.clone());
     }
-    let (sha256, (version, commit)) = (open().and_then(sha256).ok()?, ask());
-    let build = Build { version, commit, sha256, ..Build::default() };
+    let build = Build { sha256: open().and_then(sha256).ok()?, ..Build::default() };
     all.push((stamp, build.clone()));
     Some(build)
 }
@@ -278,5 +277,18 @@ mod tests {
         let printed = "TiKV\nRelease Version:   8.5.7\nGit Commit Hash:   Unknown git hash\n";
         let fields = ["Release Version:", "Git Commit Hash:"].map(|it| field(printed, it));
         assert_eq!(fields, ["8.5.7", ""]);
+    }
+
+    #[test]
+    fn a_file_that_is_both_a_server_and_wrapped_has_its_version_only_as_the_server() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("server");
+        let script =
+            "printf '#!/bin/sh\\necho Release Version: 8.5.7\\n' >\"$0\" && chmod +x \"$0\"";
+        let written = std::process::Command::new("sh").args(["-c", script]).arg(&path).status();
+        assert!(written.expect("a shell").success());
+        let wrapped = Build::of_wrapped(&path);
+        assert_eq!(server(Program::Tikv, &path).version, "8.5.7");
+        assert_eq!(Build::of_wrapped(&path), wrapped);
     }
 }

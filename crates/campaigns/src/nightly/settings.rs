@@ -406,7 +406,8 @@ impl NightSettings {
             Role::Cell { values } if values.len() == self.axes().len() => {
                 let varying = values.iter().zip(self.axes()).filter(|(_, axis)| axis.1.len() > 1);
                 let name = varying.map(|(value, _)| &**value).collect::<Vec<_>>().join(".");
-                return if name.is_empty() { label.clone() } else { name };
+                // A matrix of one test is named by its workload and its faults.
+                return if name.is_empty() { values[..2].join(".") } else { name };
             }
             Role::StandardTest => STANDARD_TEST.into(),
             Role::Probe { name } => name.clone(),

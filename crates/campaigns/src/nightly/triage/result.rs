@@ -184,7 +184,7 @@ impl OnBaseline {
         };
         let reason = self.reason.as_ref().map(|it| format!("; {it}")).unwrap_or_default();
         let tikv = self.builds.iter().find(|it| it.program == Program::Tikv);
-        let build = tikv.map(|it| format!(" · TiKV {}", it.identity())).unwrap_or_default();
+        let build = tikv.map(|it| format!(" · TiKV {}", it.version)).unwrap_or_default();
         format!("{answer}: {counts}{reason}{build}")
     }
 }
