@@ -9,6 +9,8 @@ const CLEAN_UP_MAX: Duration = Duration::from_secs(15);
 const OVERHEAD: Duration = Duration::from_secs(4);
 /// The same with the start of the cluster.
 const FRESH_OVERHEAD: Duration = Duration::from_secs(10);
+/// The usual time of listed episodes. Their plan has the time of the search that found them.
+const EPISODE: Duration = Duration::from_secs(5);
 
 /// The end of all attempts.
 #[derive(Debug, Clone, Copy)]
@@ -46,7 +48,9 @@ impl Deadline {
         if plan.config.target.capabilities().virtual_time {
             return Duration::ZERO;
         }
-        self.overhead(is_fresh) + Duration::from_millis(plan.config.time_ms)
+        let planned = Duration::from_millis(plan.config.time_ms);
+        let is_listed = (plan.kind().lists_episodes)(plan);
+        self.overhead(is_fresh) + if is_listed { planned.min(EPISODE) } else { planned }
     }
 
     pub fn allows(self, cost: Duration) -> bool {

@@ -144,7 +144,7 @@ impl Course<'_> {
             best.earlier.write_smallest(&self.case.folder, &best.plan)?;
         }
         self.result.tries = self.runner.effort.attempts;
-        if let Some(baseline) = self.baseline {
+        if let Some(baseline) = self.baseline.filter(|_| self.result.tries > 0) {
             self.result.baseline = Some(self.compare(best, baseline)?);
         }
         self.case.is_finished = is_finished;
