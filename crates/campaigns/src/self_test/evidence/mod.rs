@@ -191,15 +191,27 @@ pub fn of_any(defect: AnyDefect) -> Accepted {
             shown: Shown::Stall(liveness::Check::Failover),
         },
         AnyDefect::Later(LaterDefect::StaleCas) => Accepted {
-            evidence: "a CAS returned a stale value after a paused leader was resumed; the newer write was acknowledged while that leader was paused",
-            reason: "only a leader that was deposed while paused lacks exactly these writes, and its other reads are correct",
-            shown: Shown::By(|it| served_when_deposed(it, |it| it.observer.call == CallKind::Cas)),
+            evidence: "a CAS returned a stale value, and a deposed leader served it",
+            reason: "a CAS goes through the log, so only one that skips it can succeed on a deposed leader",
+            shown: Shown::By(stale_cas),
         },
     }
 }
 
 fn wrong_data(judged: &Assessment) -> impl Iterator<Item = &findings::Finding> {
     judged.findings().iter().filter(|it| it.severity == Severity::WrongData)
+}
+
+/// The checker takes a CAS that did not swap for a get, so only the explanation names it.
+fn stale_cas(judged: &Assessment) -> Option<String> {
+    let is_from_deposed = |it: &explain::Step| {
+        it.part == explain::Part::FirstWrong
+            && it.server.is_some_and(|it| it.role == Some(timeline::Role::StaleLeader))
+    };
+    let explanations = judged.explanations();
+    let mut of_cas = explanations.iter().filter(|it| it.operations.contains("cas"));
+    let shown = of_cas.find(|it| it.example.iter().any(is_from_deposed))?;
+    Some(format!("{}: {}", shown.headline, shown.sentence))
 }
 
 fn only_without_majority(judged: &Assessment) -> Option<String> {
