@@ -46,6 +46,8 @@ impl DirectClient {
                 Ok(found) => found,
                 // It would be refused for ever.
                 Err(error) if spoken_api(&error.message).is_some() => return Err(error),
+                // No other store would be asked.
+                Err(error) if self.pinned.is_some() => return Err(error),
                 Err(_) => {
                     tokio::time::sleep(Duration::from_millis(wait_ms)).await;
                     wait_ms = (wait_ms * 2).min(WAIT_MS_MAX);
