@@ -71,6 +71,12 @@ const ROWS: &[Row] = &[
         steps: "",
         effect: &["Prewrite", "tidb → ok"],
     },
+    Row {
+        option: TransactionOption::Deadlines,
+        clients: &["optimistic write:a"],
+        steps: "",
+        effect: &["Prewrite", "deadline → "],
+    },
 ];
 
 impl Row {
@@ -112,7 +118,8 @@ fn each_takes_effect_and_is_valid() {
 #[test]
 fn each_has_an_episode() {
     let mut options = TransactionOption::ALL.to_vec();
-    // The effects of `client-go` are its bugs, which `plans` expects.
-    options.retain(|it| !it.is_embedded() && *it != TransactionOption::ClientGo);
+    // The effects of `client-go` are its bugs, which `plans` expects. It also has range deletes, and the
+    // probes have short waits.
+    options.retain(|it| !it.is_embedded() && !it.is_load() && *it != TransactionOption::ClientGo);
     super::assert_covered(&options, ROWS.iter().map(|it| it.option));
 }

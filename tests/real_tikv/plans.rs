@@ -46,7 +46,10 @@ plans! {
     lookup_lock_panic
     memory_engine_blocks_restart
     memory_lock_after_gc
+    memory_lock_after_range_delete
     online_duration_truncated
+    open_range_delete
+    open_reverse_scan
     overlapped_rollback
     pd_drops_evictions
     pd_drops_unmatched_rule
@@ -60,6 +63,7 @@ plans! {
     profiling_sample_panic
     range_delete_drops_files
     range_delete_old_versions
+    range_delete_stops_safe_ts
     raw_cf_panic
     reflushed_value
     repeated_shared_lock

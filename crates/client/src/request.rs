@@ -50,6 +50,10 @@ pub trait RawKv: Send + Sync {
     /// Lets each later transaction use a random subset of these options.
     fn use_options(&self, _options: &Options) {}
 
+    /// Records its later requests for locks in this log. Only the direct client does.
+    #[doc(hidden)]
+    fn log_waits(&self, _log: &Arc<crate::direct::WaitLog>) {}
+
     /// Sends some later raw operations in another form that must have the same result: scans as
     /// `RawBatchScan`, and batches with a repeated key. Only the direct client does.
     fn vary_requests(&self) {}

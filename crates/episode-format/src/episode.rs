@@ -51,6 +51,10 @@ pub struct Episode {
     #[serde(default, skip_serializing_if = "is_default")]
     #[doc(hidden)]
     pub ends_with_gc: bool,
+    /// A range delete that ends the episode, in place of the resolution of its locks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub range_delete: Option<RangeDelete>,
     /// With read paths, the keys of each region are in a table of this shape.
     #[serde(default, skip_serializing_if = "is_default")]
     #[doc(hidden)]
@@ -59,6 +63,23 @@ pub struct Episode {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]
     pub afterwards: Vec<PathRead>,
+}
+
+/// The delete of some keys with all their versions and locks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct RangeDelete {
+    /// The first key. The range has the later ones with the same entry in `regions`.
+    pub from: KeyName,
+    /// The first of those that it excludes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<KeyName>,
+    /// True if each store gets `UnsafeDestroyRange`, instead of the leader `DeleteRange`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub destroys: bool,
+    /// True if a `DeleteRange` has no end, so that it also reaches the cluster's last region.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_open: bool,
 }
 
 /// A key of an episode: a letter.
@@ -344,6 +365,10 @@ impl Episode {
         };
         self.regions.remove(removed.index());
         self.index.take_if(|key| !keeps(key));
+        self.range_delete.take_if(|it| {
+            it.until.take_if(|key| !keeps(key));
+            !keeps(&mut it.from)
+        });
         self.steps.retain_mut(|step| step.key_mut().is_none_or(keeps));
         self.afterwards.retain_mut(|read| keeps(&mut read.key));
         for client in self.earlier.iter_mut().chain(&mut self.clients) {
@@ -368,7 +393,8 @@ impl Episode {
             let implied = client.statements.iter().filter_map(|it| it.op.option());
             client.options.iter().copied().chain(implied).collect::<Vec<_>>()
         };
-        self.earlier.iter().chain(&self.clients).flat_map(of_client).collect()
+        let of_end = self.range_delete.map(|_| TransactionOption::RangeDeletes);
+        self.earlier.iter().chain(&self.clients).flat_map(of_client).chain(of_end).collect()
     }
 
     /// Returns true if it moves leaders, which needs a second store.
@@ -419,6 +445,7 @@ impl Episode {
             return Err("key a cannot be its own index".into());
         }
         let mut keys = Vec::from_iter(self.index);
+        keys.extend(self.range_delete.iter().flat_map(|it| [it.from].into_iter().chain(it.until)));
         self.table.check()?;
         within("reads afterwards", self.afterwards.len(), (0, AFTERWARDS_MAX))?;
         keys.extend(self.afterwards.iter().map(|read| read.key));

@@ -33,4 +33,6 @@ pub use finding::{Finding, FindingReport, Totals};
 pub use known::{KNOWN_BUGS, KnownBug};
 pub use search::{Goal, Observer, run};
 pub use sequence::SequenceRow;
+#[doc(hidden)]
+pub use testbed::RangeRequest;
 pub use testbed::{Abilities, CallId, ClusterEvent, Job, News, Patience, Testbed, Trouble};

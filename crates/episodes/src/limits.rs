@@ -48,6 +48,7 @@ fn entries(trace: &Trace) -> usize {
             call.request.keys.len() + call.request.transactions.len() + response.sum::<usize>()
         }
         Event::SafeTs(keys, then) | Event::Untracked(keys, then) => keys.len() + size(then),
+        Event::RangeDeleted(it) => it.keys.len() + size(&it.after),
         Event::Collected(before, after) => size(before) + size(after),
         _ => 0,
     };

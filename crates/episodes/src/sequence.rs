@@ -95,6 +95,17 @@ pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
                     safe_ts.iter().map(|(key, ts)| format!("{key} {ts}")).collect();
                 remark(format!("safe-ts advances: {}", of_keys.join(", ")))
             }
+            Event::RangeDeleted(it) => {
+                let keys: Vec<String> = it.keys.iter().map(ToString::to_string).collect();
+                let end = if it.is_open { " no_upper_bound" } else { "" };
+                let request = format!("{} {}{end}", it.method(), keys.join(" "));
+                let response = it.error.clone().unwrap_or_else(|| "ok".into());
+                SequenceRow {
+                    request,
+                    response,
+                    ..remark("the records below are from before it".into())
+                }
+            }
             Event::Collected(..) => {
                 remark("GC advances its safe point, and the stores compact".into())
             }

@@ -40,6 +40,10 @@ pub(crate) fn smaller(episode: &Episode) -> Vec<Episode> {
     (0..steps).for_each(|at| add(&|it| simplify_step(&mut it.steps[at])));
     add(&|it| it.index = None);
     add(&|it| it.ends_with_gc = false);
+    add(&|it| it.range_delete = None);
+    add(&|it| it.range_delete.iter_mut().for_each(|it| it.is_open = false));
+    add(&|it| it.range_delete.iter_mut().for_each(|it| it.destroys = false));
+    add(&|it| it.range_delete.iter_mut().for_each(|it| it.until = None));
     for client in clients {
         for option in &episode.clients[client].options {
             add(&|it| _ = it.clients[client].options.remove(option));

@@ -88,6 +88,17 @@ pub enum ClusterEvent {
     Compact,
 }
 
+/// The delete of a range within one lane.
+#[doc(hidden)]
+#[derive(Debug, Clone)]
+pub struct RangeRequest {
+    pub range: std::ops::Range<Key>,
+    /// True for `UnsafeDestroyRange`.
+    pub destroys: bool,
+    /// True if the cluster's last region also gets a request, without an end.
+    pub is_open: bool,
+}
+
 /// Why an episode could not go on.
 #[derive(Debug, Clone, thiserror::Error)]
 #[non_exhaustive]
@@ -136,6 +147,12 @@ pub trait Testbed {
     fn change(&mut self, event: ClusterEvent) -> Result<(), Trouble>;
     /// Reads the MVCC records of keys.
     fn records(&mut self, keys: &[Key]) -> Result<Vec<MvccInfo>, Trouble>;
+    /// Deletes a range with its versions and locks, if the abilities have `range-deletes`. Returns
+    /// the first refusal of a store.
+    #[doc(hidden)]
+    fn delete_range(&mut self, _request: RangeRequest) -> Result<Option<String>, Trouble> {
+        Err(Trouble::Other("the testbed cannot delete a range".into()))
+    }
     /// The number of locks that hold back the resolved timestamp of the key's region, if known.
     fn tracked_locks(&mut self, key: &Key) -> Result<Option<u64>, Trouble>;
     /// Has the stores advance their resolved timestamps. Returns the safe-ts of each key's region.

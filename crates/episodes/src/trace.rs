@@ -15,6 +15,10 @@ pub(crate) const MAX_TS: u64 = 999_999_999;
 pub(crate) const IN_MEMORY: &str = "from memory";
 /// The client that writes every key once more, after safe-ts was inspected.
 pub(crate) const LAST_WRITER: &str = "writer";
+/// The region error of a request that a store abandoned at its deadline.
+pub(crate) const DEADLINE_EXCEEDED: &str = "DeadlineExceeded";
+/// A store checks the epoch first, so a client that routes correctly never gets this region error.
+pub(crate) const KEY_NOT_IN_REGION: &str = "KeyNotInRegion";
 /// The flaw of a flashback that TiDB would have left unfinished.
 pub(crate) const LEFT_CLOSED: &str = "a region reported FlashbackNotPrepared, and stayed closed";
 
@@ -57,6 +61,9 @@ named! {
         PassesLocks = "resolved_locks",
         ReadsThroughLocks = "committed_locks",
         Tidb = "tidb",
+        NoStart = "no_lower_bound",
+        NoEnd = "no_upper_bound",
+        Deadline = "deadline",
     }
 }
 
@@ -194,6 +201,24 @@ pub(crate) enum Event {
     Subscribed(Option<KeyName>, bool),
     /// A round of GC, with the records before and after it.
     Collected(Records, Records),
+    /// The end of an episode whose `records` are those before it.
+    RangeDeleted(Box<RangeDeleted>),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct RangeDeleted {
+    /// The keys in the range.
+    pub(crate) keys: BTreeSet<KeyName>,
+    pub(crate) destroys: bool,
+    pub(crate) is_open: bool,
+    pub(crate) error: Option<String>,
+    pub(crate) after: Records,
+}
+
+impl RangeDeleted {
+    pub(crate) fn method(&self) -> &'static str {
+        if self.destroys { "UnsafeDestroyRange" } else { "DeleteRange" }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -391,6 +416,14 @@ impl Trace {
         })
     }
 
+    /// The range delete that ended it, with its index among the events.
+    pub(crate) fn range_delete(&self) -> Option<(usize, &RangeDeleted)> {
+        self.events.iter().enumerate().rev().find_map(|(index, event)| match event {
+            Event::RangeDeleted(it) => Some((index, &**it)),
+            _ => None,
+        })
+    }
+
     /// Returns true if what it says about safe-ts is inferred from the stores' counts of locks.
     pub(crate) fn is_inferred(&self) -> bool {
         self.tracked.values().any(Option::is_none)
@@ -466,6 +499,7 @@ impl Trace {
                     safe_ts.values_mut().for_each(&mut *visit);
                     of_records(records, visit);
                 }
+                Event::RangeDeleted(it) => of_records(&mut it.after, visit),
                 Event::Collected(before, after) => {
                     of_records(before, visit);
                     of_records(after, visit);

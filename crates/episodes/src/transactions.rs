@@ -99,11 +99,16 @@ impl Keys {
     }
 
     /// The keys in a range whose bounds have no keyspace or the same one. The end is exclusive.
+    /// An empty bound stands for that of the other one's lane.
     pub(crate) fn between(&self, start: &[u8], end: &[u8]) -> Vec<KeyName> {
         let keyspace = proto::keys::KeyMode::Transactional.prefix();
         let [start, end] = [start, end].map(|it| it.strip_prefix(&keyspace).unwrap_or(it));
         let keys = self.all().into_iter().enumerate();
-        let inside = keys.filter(|(_, key)| (start..end).contains(&&key[..]));
+        let inside = keys.filter(|(index, key)| match (start, end) {
+            ([], _) => end.starts_with(&self.prefixes[*index]) && key[..] < *end,
+            (_, []) => start.starts_with(&self.prefixes[*index]) && key[..] >= *start,
+            _ => (start..end).contains(&&key[..]),
+        });
         inside.map(|(index, _)| KeyName::at(index)).collect()
     }
 

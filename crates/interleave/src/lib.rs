@@ -21,6 +21,8 @@ mod programs;
 mod raw;
 mod stores;
 mod testbed;
+#[cfg(test)]
+mod variety;
 
 #[doc(hidden)]
 pub use admin::{Ports, run as run_admin};

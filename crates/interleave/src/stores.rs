@@ -154,7 +154,7 @@ impl Stores {
             let response = self.send(call).await?;
             let Some(error) = region_error(&response) else { return Ok(response) };
             let is_early = error.max_timestamp_not_synced.is_some()
-                || error.server_is_busy.is_some()
+                || error.server_is_busy.is_some_and(|it| !it.reason.contains("deadline"))
                 || error.read_index_not_ready.is_some()
                 || error.region_not_initialized.is_some()
                 || error.not_leader.is_some_and(|it| it.leader.is_none());

@@ -8,7 +8,9 @@ use crate::{
     stores::{POLL, TSO},
 };
 use bytes::Bytes;
-use episodes::{Abilities, CallId, ClusterEvent, Job, News, Patience, Testbed, Trouble};
+use episodes::{
+    Abilities, CallId, ClusterEvent, Job, News, Patience, RangeRequest, Testbed, Trouble,
+};
 use histories::{Event, Key};
 use proto::unreleased::kvrpcpb::MvccInfo;
 use std::{
@@ -208,6 +210,10 @@ impl Testbed for GatedTestbed<'_> {
 
     fn records(&mut self, keys: &[Key]) -> Result<Vec<MvccInfo>, Trouble> {
         self.cluster.runtime.block_on(self.cluster.records(keys))
+    }
+
+    fn delete_range(&mut self, request: RangeRequest) -> Result<Option<String>, Trouble> {
+        self.cluster.runtime.clone().block_on(self.cluster.delete_range(request))
     }
 
     fn tracked_locks(&mut self, key: &Key) -> Result<Option<u64>, Trouble> {

@@ -60,6 +60,10 @@ pub struct Details {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit: Option<crate::audit::Audit>,
+    /// The warnings about waits for locks, and the hang of a lock manager.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lock_waits: Option<crate::lock_waits::LockWaits>,
     /// What the concurrent clients of read paths did and found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub read_paths: Option<ObserverReport>,

@@ -17,7 +17,7 @@ pub(crate) use premises::{Claim, Premise, absence};
 
 use crate::{Assessment, Details, ended_early::Why, traffic::awake::Suspensions};
 use findings::{
-    Finding, Kind,
+    Finding, Kind, Severity,
     excuse::{Excuse, Ground},
 };
 use histories::Header;
@@ -48,6 +48,7 @@ impl Stage<'_> {
 
     /// Matches the findings of all checks with known bugs, and updates the checks' own reports.
     pub fn finish(&self, operations: &Operations<'_>, details: &mut Details) {
+        dismiss_after_hang(details);
         known_bugs::mark(self, operations, details);
         let reports = [&mut details.raft_faults, &mut details.read_paths, &mut details.change_feed];
         for report in reports.into_iter().flatten() {
@@ -76,6 +77,20 @@ fn dismiss(kind: Kind, evidence: &str, details: &mut Details) {
     for finding in std::mem::take(&mut details.findings) {
         let excuse = (finding.kind == kind).then(|| Ground::EarlyEnd.dismisses(evidence));
         file(finding, excuse, details);
+    }
+}
+
+/// A hung store stops its regions and ends the run. So what stalls or is missing from then on says
+/// nothing more, while an earlier stall still counts.
+fn dismiss_after_hang(details: &mut Details) {
+    let Some(hang) = details.lock_waits.as_ref().and_then(|it| it.hang) else { return };
+    let evidence =
+        format!("store-{} hung after {}", hang.store, liveness::seconds(hang.since_ns / 1_000_000));
+    for finding in std::mem::take(&mut details.findings) {
+        let follows = matches!(finding.severity, Severity::Stall | Severity::Undecided)
+            && (finding.check != crate::lock_waits::NAME || finding.kind == Kind::MissingEvidence)
+            && finding.at_ns.is_none_or(|at_ns| at_ns >= hang.since_ns);
+        file(finding, follows.then(|| Ground::OtherFinding.dismisses(&evidence)), details);
     }
 }
 

@@ -109,9 +109,9 @@ pub use reading::{
 
 pub use change_feed::UNREADABLE_FEED;
 pub use checks::client;
-#[doc(hidden)]
-pub use checks::former_leaders;
 pub use checks::operations::{NAME as OPERATIONS, findings as findings_of_operations, kind_of};
+#[doc(hidden)]
+pub use checks::{former_leaders, lock_waits, range_deletes};
 #[expect(deprecated, reason = "their released paths")]
 pub use compat::{anomalies, judge, judge_watched, of_run, read_verdict};
 

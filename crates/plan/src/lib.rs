@@ -166,10 +166,11 @@ const PROMPT_GC: [&str; 2] = ["gc.enable-compaction-filter=false", "gc.ratio-thr
 /// Returns true if replicas hold the same bytes at the same log index, as TiKV's consistency check
 /// assumes. Each replica drops expired values and old versions when it compacts, and deleting a
 /// range removes files from under the snapshot that is being hashed.
-fn replicas_stay_identical(workload: &WorkloadConfig) -> bool {
+fn replicas_stay_identical(workload: &WorkloadConfig, options: &script::Options) -> bool {
     let mut weights = workload.operations.iter().flat_map(OperationWeights::weights);
     !workload.has_ttl()
         && !workload.transactions.gc
+        && !options.contains(&script::TransactionOption::RangeDeletes)
         && !weights.any(|(name, weight)| name == OperationName::DeleteRange && weight > 0)
 }
 
@@ -317,7 +318,8 @@ impl Plan {
             let hastens_feed = self.change_feed && !self.is_round();
             binaries.consistency_check = self.kind().runs_workload()
                 && self.liveness.idle_regions == 0
-                && (self.is_round() || replicas_stay_identical(&config.workload));
+                && (self.is_round()
+                    || replicas_stay_identical(&config.workload, &self.txn_options));
             // The bounds of liveness follow from PD's timers, and the user's may conflict with these.
             let hastens_pd = !self.kind().allows_liveness
                 && config.cluster.pds == 1

@@ -43,7 +43,7 @@ impl Plan {
     pub fn ends_consistency_checks(&self) -> bool {
         self.is_round()
             && matches!(self.config.target, TargetConfig::Binaries(_))
-            && !replicas_stay_identical(&self.config.workload)
+            && !replicas_stay_identical(&self.config.workload, &self.txn_options)
     }
 
     /// Adds an operator to a round.

@@ -4,9 +4,12 @@ use crate::{Plan, PlanError, config::ClientName};
 use script::TransactionOption;
 
 impl Plan {
-    /// The options that its target and its kind of run can have.
+    /// The options that its target and its kind of run can have, without those that add a load.
     pub fn all_txn_options(&self) -> impl Iterator<Item = TransactionOption> {
-        TransactionOption::ALL.iter().copied().filter(|it| self.txn_obstacle(*it).is_none())
+        TransactionOption::ALL
+            .iter()
+            .copied()
+            .filter(|it| !it.is_load() && self.txn_obstacle(*it).is_none())
     }
 
     fn txn_obstacle(&self, option: TransactionOption) -> Option<String> {
@@ -15,6 +18,20 @@ impl Plan {
             return Some(format!(
                 "the embedded cluster lacks --txn-options {name}: use it with real TiKV"
             ));
+        }
+        let is_intrusive = option.is_load() || option == TransactionOption::OpenBounds;
+        if is_intrusive && self.config.target.capabilities().shared {
+            let risk = match option {
+                TransactionOption::ShortWaits => "hang a store",
+                TransactionOption::RangeDeletes => "delete files on the stores",
+                _ => "read other applications' keys",
+            };
+            return Some(format!(
+                "--txn-options {name} can {risk}, so it needs a cluster that the tester starts"
+            ));
+        }
+        if option.is_load() && self.config.workload.client != ClientName::Direct {
+            return Some(format!("--txn-options {name} needs --client direct"));
         }
         let why = "needs --interleave, which can tell client-go's bugs from TiKV's";
         (option == TransactionOption::ClientGo && !self.kind().schedules_transactions)

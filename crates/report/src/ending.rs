@@ -198,6 +198,8 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         return rows;
     }
     rows.extend(crate::observers::totals(&judged.details));
+    let waits = judged.details.lock_waits.iter().flat_map(|it| it.warnings.clone());
+    rows.extend(labelled("warning", waits.collect()));
     rows.extend(measurements(judged, room.columns, extent));
     rows.extend(crate::pauses::majority(judged));
     rows.extend(crate::pauses::former_leaders(judged));

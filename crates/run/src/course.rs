@@ -217,6 +217,7 @@ impl Course<'_> {
             recorder,
             in_force,
             has_failed: false.into(),
+            hung: tokio::sync::watch::Sender::new(None),
         }
     }
 }

@@ -33,14 +33,17 @@ pub(crate) struct Session<'a> {
     pub in_force: Arc<Mutex<Vec<String>>>,
     /// True once `--fail-fast` has found a failure.
     pub has_failed: AtomicBool,
+    /// The store whose lock manager has hung.
+    pub hung: tokio::sync::watch::Sender<Option<u64>>,
 }
 
 impl Session<'_> {
     /// A round or a brief run that has failed does not wait out further bounds, which would cost its
-    /// search minutes.
+    /// search minutes. Nor does a run with a hung store.
     pub fn is_hurried(&self) -> bool {
         let plan = self.stage.plan;
         (plan.is_round() || plan.execution.is_brief) && self.has_failed.load(Ordering::Relaxed)
+            || self.hung.borrow().is_some()
     }
 
     /// The time for which a step after the faults waits for servers that do not respond.

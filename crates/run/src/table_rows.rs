@@ -67,6 +67,10 @@ impl RawKv for Rows {
         self.0.use_options(options);
     }
 
+    fn log_waits(&self, log: &Arc<client::direct::WaitLog>) {
+        self.0.log_waits(log);
+    }
+
     fn begin<'a>(
         &'a self,
         mode: Mode,

@@ -10,7 +10,7 @@ use plan::{
     Plan,
     config::{Config, TransactionFeature, value_name},
 };
-use script::{Options, Support, TransactionOption};
+use script::{Options, Support, TransactionOption, TransactionOption::RangeDeletes};
 
 /// Returns the plan's options that no store lacks, and that may be sent.
 pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {
@@ -63,7 +63,7 @@ pub(crate) fn effects(
         }
     }
     // Which options apply depends on the workload, so they count together.
-    if !plan.txn_options.is_empty() && plan.kind().runs_workload() {
+    if plan.txn_options.iter().any(|it| *it != RangeDeletes) && plan.kind().runs_workload() {
         let times = |option: &TransactionOption| count(TransactionEffect::Used(*option));
         let used: Vec<&str> =
             plan.txn_options.iter().filter(|it| times(it) > 0).map(|it| it.name()).collect();
@@ -80,6 +80,7 @@ pub(crate) fn effects(
 /// Returns the events that count the uses of each option that the plan asks for.
 pub(crate) fn option_events(plan: &Plan, libraries: &Libraries) -> Vec<What> {
     let (mut options, it) = (plan.txn_options.clone(), &plan.config.workload.transactions);
+    options.remove(&RangeDeletes);
     options.extend(it.async_commit.then_some(TransactionOption::AsyncCommit));
     options.extend(it.one_pc.then_some(TransactionOption::OnePc));
     if options.is_empty() || !plan.kind().runs_workload() {

@@ -2,6 +2,8 @@
 //!
 //! Pure data, shared by those that generate transactions and the clients that execute them.
 
+#[doc(hidden)]
+pub mod evidence;
 mod options;
 mod support;
 

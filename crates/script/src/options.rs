@@ -73,6 +73,20 @@ options! {
     FollowerReads = "follower-reads", true: "The first attempt of a read goes to a follower";
     Tidb = "tidb", false: "Requests name TiDB as their origin";
     ClientGo = "client-go", false: "Follow client-go even where it is unsafe";
+    MixedLocks = "mixed-locks", true: "Consecutive locking reads, inserts and writes share one lock request";
+    SmallBatches = "small-batches", true: "A region's keys are sent in several concurrent requests";
+    OpenBounds = "open-bounds", true: "Scans are sent without their far bound";
+    Deadlines = "deadlines", false: "Requests have deadlines so short that stores abandon some";
+    ShortWaits = "short-waits", false: "Waits for locks often expire, and are checked; this can hang a store";
+    RangeDeletes = "range-deletes", false: "Ranges of other keys are deleted with their versions and locks";
+}
+
+impl TransactionOption {
+    /// Returns true if it adds a load of its own, so that `all` does not stand for it.
+    #[doc(hidden)]
+    pub fn is_load(self) -> bool {
+        matches!(self, Self::ShortWaits | Self::RangeDeletes)
+    }
 }
 
 impl Release {

@@ -45,17 +45,27 @@ impl Feature {
         use TransactionOption as O;
         match self {
             Self::Transactions(option) => match option {
-                O::BatchLocks | O::NewLockTs | O::StatementRetries | O::Tidb | O::ClientGo => {
-                    &["3.0.0"]
-                }
-                O::AsyncCommit | O::OnePc | O::Causal | O::FollowerReads => &["5.0.0"],
-                O::LockWaits => &["5.1.0"],
+                O::BatchLocks
+                | O::NewLockTs
+                | O::StatementRetries
+                | O::Tidb
+                | O::ClientGo
+                | O::SmallBatches
+                | O::OpenBounds => &["3.0.0"],
+                O::AsyncCommit
+                | O::OnePc
+                | O::Causal
+                | O::FollowerReads
+                | O::MixedLocks
+                | O::RangeDeletes => &["5.0.0"],
+                O::LockWaits | O::ShortWaits => &["5.1.0"],
                 O::Assertions | O::CheckTsReads => &["6.0.0"],
                 O::LockIfExists | O::LazyInserts => &["6.3.0"],
                 // 7.0 grants such locks, but its prewrite cannot tell them from a late request's.
                 O::FairLocking => &["7.1.0"],
                 O::RegionResolve => &["7.6.0"],
-                O::Pipelined => &["8.1.0"],
+                // Before that, some requests report their deadline as an error of the transaction.
+                O::Pipelined | O::Deadlines => &["8.1.0"],
                 // 9.0.0-beta.1 is a year older than 8.5.6, and panics on a shared lock.
                 O::SharedLocks | O::CommitTsReads => &["8.5.6", "9.0.0-beta.2"],
             },

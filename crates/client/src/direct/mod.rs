@@ -56,6 +56,8 @@ use std::sync::{
     atomic::{AtomicUsize, Ordering},
 };
 use std::time::Duration;
+#[doc(hidden)]
+pub use transactions::WaitLog;
 pub use transactions::{
     Abandoning, DirectTransactions, LATE_BY_MAX, TransactionEffect, TransactionFeatures,
 };

@@ -39,6 +39,12 @@ impl DirectClient {
         call.map_ok(|it: StoreSafeTs| it.safe_ts).boxed()
     }
 
+    /// Waits for a store's list of the requests that wait for a lock.
+    #[doc(hidden)]
+    pub fn list_waiters(&self, store: u64) -> BoxFuture<'_, Result<(), ClientError>> {
+        self.ask_store(store, "/tikvpb.Tikv/GetLockWaitInfo", ()).boxed()
+    }
+
     /// A replica's safe-ts and, on the leader, the number of locks that hold it back.
     #[doc(hidden)]
     pub fn read_progress(

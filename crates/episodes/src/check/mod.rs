@@ -6,6 +6,7 @@
 
 mod commits;
 mod progress;
+mod range_delete;
 mod responses;
 mod subject;
 #[cfg(test)]
@@ -47,6 +48,7 @@ named! {
         SafeTsTooNew = "safe-ts passed a commit",
         ChangedByGc = "value changed by GC",
         WrongFlashback = "wrong flashback",
+        WrongRangeDelete = "wrong range delete",
         Anomaly = "isolation anomaly",
         WrongFeed = "wrong change feed",
         Crash = "server crash",
@@ -58,6 +60,7 @@ named! {
         SafeTsStops = "safe-ts stops",
         OrphanValue = "orphaned value",
         PessimisticLockAfterGc = "pessimistic lock left by GC",
+        LockAfterRangeDelete = "pessimistic lock left by a range delete",
         TrackedLock = "leaked resolver entry",
     }
 }
@@ -92,6 +95,7 @@ pub(crate) fn violations(trace: &Trace) -> Vec<Violation> {
     found.extend(commits::violations(trace, &versions));
     found.extend(responses::violations(trace, &versions));
     found.extend(progress::violations(trace));
+    found.extend(range_delete::violations(trace));
     found.extend(trace.anomaly.clone().map(|sentence| {
         let transactions = trace.anomalous_clients.iter().map(|it| trace.clients[*it].start_ts);
         let subject = Subject::of(transactions, trace.anomalous_keys.iter().copied());
@@ -153,6 +157,9 @@ impl Symptom {
             Self::ChangedByGc => "GC keeps the newest version of a key",
             Self::WrongFlashback => {
                 "after a flashback, every key has its value of the chosen timestamp"
+            }
+            Self::WrongRangeDelete | Self::LockAfterRangeDelete => {
+                "a range delete removes every version and lock in its range, and none outside"
             }
             Self::Anomaly => "transactions satisfy snapshot isolation",
             Self::WrongFeed => {

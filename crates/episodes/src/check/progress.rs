@@ -3,7 +3,9 @@
 use super::{Subject, Symptom, Violation, subject};
 use crate::{
     episode::Kind,
-    trace::{Call, End, Event, Flag, KeyError, KeyOp, Method, Records, Trace, Ts},
+    trace::{
+        Call, End, Event, Flag, KEY_NOT_IN_REGION, KeyError, KeyOp, Method, Records, Trace, Ts,
+    },
 };
 use std::rc::Rc;
 
@@ -67,7 +69,13 @@ fn of_errors(trace: &Trace) -> Vec<Violation> {
                 && matches!(client.end, End::Failed(_))
                 && it.name == "PrimaryMismatch"
         };
-        let Some(error) = errors.find(|it| !is_expected(trace, event, call, it) || is_of_gc(it))
+        let region_error = call.heard().and_then(|it| it.region_error.clone());
+        let misrouted = region_error
+            .filter(|it| it == KEY_NOT_IN_REGION)
+            .map(|name| KeyError { name, ..KeyError::default() });
+        let Some(error) = errors
+            .find(|it| !is_expected(trace, event, call, it) || is_of_gc(it))
+            .or(misrouted.as_ref())
         else {
             continue;
         };
@@ -86,7 +94,7 @@ fn of_errors(trace: &Trace) -> Vec<Violation> {
 /// past one of its `obstacles`.
 fn of_leftovers(trace: &Trace, obstacles: &Rc<subject::Transactions>) -> Vec<Violation> {
     // A resolver that was stopped to avoid a crash has not tried.
-    let has_tried = !trace.is_resolver_stopped();
+    let has_tried = !trace.is_resolver_stopped() && trace.range_delete().is_none();
     let each = |records: &'_ Records| {
         let all = records.iter().flat_map(|(key, all)| all.iter().map(|it| (*key, it.clone())));
         all.collect::<Vec<_>>()

@@ -8,6 +8,7 @@ mod causes;
 mod crashes;
 mod locks;
 mod outcomes;
+mod ranges;
 mod read_paths;
 mod scope;
 #[cfg(test)]
@@ -17,9 +18,9 @@ use crate::{
     check::{
         Symptom::{
             self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, FeedStops, GcFails,
-            LostCommit, OrphanValue, PessimisticLockAfterGc, SafeTsStops, SafeTsTooNew,
-            StuckClient, TornCommit, TrackedLock, UnexpectedError, UnresolvableLock, WrongFeed,
-            WrongRead,
+            LockAfterRangeDelete, LostCommit, OrphanValue, PessimisticLockAfterGc, SafeTsStops,
+            SafeTsTooNew, StuckClient, TornCommit, TrackedLock, UnexpectedError, UnresolvableLock,
+            WrongFeed, WrongRead,
         },
         Violation,
     },
@@ -215,6 +216,30 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         cause: cause_of("scan-mvcc-panic"),
         symptoms: &[Crash],
         scopes: crashes::scans_mvcc_of_shared_lock,
+    },
+    KnownBug {
+        name: "range-delete-stops-safe-ts",
+        cause: cause_of("range-delete-stops-safe-ts"),
+        symptoms: &[SafeTsStops, TrackedLock],
+        scopes: ranges::deletes_a_tracked_lock,
+    },
+    KnownBug {
+        name: "memory-lock-after-range-delete",
+        cause: cause_of("memory-lock-after-range-delete"),
+        symptoms: &[LockAfterRangeDelete],
+        scopes: ranges::deletes_over_a_memory_lock,
+    },
+    KnownBug {
+        name: "open-range-delete",
+        cause: cause_of("open-range-delete"),
+        symptoms: &[UnexpectedError],
+        scopes: ranges::deletes_without_an_end,
+    },
+    KnownBug {
+        name: "open-reverse-scan",
+        cause: cause_of("open-reverse-scan"),
+        symptoms: &[WrongRead, UnexpectedError],
+        scopes: ranges::scans_back_from_the_end,
     },
 ];
 

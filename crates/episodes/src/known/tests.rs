@@ -118,7 +118,9 @@ impl Recording {
             }
             OrphanValue => trace["records"][key] = record(None, 0),
             PessimisticLockAfterGc => trace["left_by_gc"][key] = record(Some("PessimisticLock"), 0),
-            ChangedByGc | WrongFlashback | Crash => unreachable!("no other test has {symptom:?}"),
+            ChangedByGc | WrongFlashback | Crash | WrongRangeDelete | LockAfterRangeDelete => {
+                unreachable!("no other test has {symptom:?}")
+            }
         }
     }
 
@@ -134,6 +136,31 @@ impl Recording {
         let reports = self.finding().reports().expect("a valid trace");
         reports.into_iter().map(|it| (it.symptom, it.known)).collect()
     }
+}
+
+/// The symptoms of known bugs that `violate` can add.
+fn addable_symptoms() -> BTreeSet<Symptom> {
+    let all = KNOWN_BUGS.iter().flat_map(|bug| bug.symptoms).copied();
+    all.filter(|it| !matches!(it, Crash | LockAfterRangeDelete)).collect()
+}
+
+#[test]
+fn a_range_delete_must_remove_the_records_in_its_range_and_no_others() {
+    let with = |before: Value, after: Value| {
+        let mut recording = Recording::of("range-delete-stops-safe-ts").with_key_e(true);
+        recording.0["trace"]["records"]["e"] = before;
+        let events = recording.0["trace"]["events"].as_array_mut().expect("events");
+        events.last_mut().expect("the delete")["range-deleted"]["after"] = after;
+        recording.unexplained()
+    };
+    let record = |op, commit_ts| json!([{"op": op, "start_ts": LATE, "commit_ts": commit_ts}]);
+    let put = record("Put", LATE + 1);
+    assert_eq!(with(put.clone(), json!({"a": [], "e": put})), []);
+    assert_eq!(with(put.clone(), json!({"a": [], "e": []})), [WrongRangeDelete]);
+    assert_eq!(with(json!([]), json!({"a": put})), [WrongRangeDelete]);
+    assert_eq!(with(json!([]), json!({"a": record("Put", 0)})), [WrongRangeDelete]);
+    // No request of the recording took such a lock.
+    assert_eq!(with(json!([]), json!({"a": record("PessimisticLock", 0)})), [LockAfterRangeDelete]);
 }
 
 #[test]
@@ -157,10 +184,13 @@ fn each_bug_explains_all_of_the_recording_of_its_plan() {
 
 #[test]
 fn no_bug_explains_a_violation_on_another_key() {
-    let symptoms = KNOWN_BUGS.iter().flat_map(|bug| bug.symptoms).filter(|it| **it != Crash);
-    for &symptom in symptoms.collect::<BTreeSet<_>>() {
+    for symptom in addable_symptoms() {
         for bug in KNOWN_BUGS {
             let mut recording = Recording::of(bug.name).with_key_e(false);
+            // Nobody tries to resolve the locks of an episode that ends with a range delete.
+            if symptom == UnresolvableLock && recording.finding().trace.range_delete().is_some() {
+                continue;
+            }
             recording.0["trace"]["has_ended_before_crash"] = true.into();
             if bug.name == "flashback-lock-panic" {
                 // It crashed after a commit, whose record an episode that ended would have.
@@ -304,7 +334,7 @@ fn a_symptom_without_its_cause_is_not_known() {
     call_of(&mut unlocked, "PessimisticLock")["response"] = Value::Null;
     assert_eq!(unlocked.unexplained(), [UnexpectedError]);
 
-    // Without events these have no symptom. The last four have a test of their own below.
+    // Without events these have no symptom. Those of read paths have a test of their own below.
     let is_seen_in_events = |name| {
         matches!(
             name,
@@ -316,6 +346,9 @@ fn a_symptom_without_its_cause_is_not_known() {
                 | "early-log-checkpoint"
                 | "cached-weak-read"
                 | "reverse-check-ts"
+                | "memory-lock-after-range-delete"
+                | "open-range-delete"
+                | "open-reverse-scan"
         )
     };
     for bug in KNOWN_BUGS.iter().filter(|bug| !is_seen_in_events(bug.name)) {

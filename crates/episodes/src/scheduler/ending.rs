@@ -35,6 +35,9 @@ impl Scheduler<'_> {
         self.receive_all(true)?;
 
         let mut records = self.records()?;
+        if let Some(delete) = self.range_delete() {
+            return self.delete_range(delete, records);
+        }
         // The records do not show the pessimistic locks in a leader's memory.
         let is_left = |it: &Event| {
             *it == Event::AllDied
@@ -168,7 +171,7 @@ impl Scheduler<'_> {
     }
 
     /// Looks for regions whose resolved timestamp is held back although no key is locked.
-    fn inspect_safe_ts(&mut self) -> Result<(), Trouble> {
+    pub(super) fn inspect_safe_ts(&mut self) -> Result<(), Trouble> {
         if !self.bed.abilities().shows_safe_ts() {
             return Ok(());
         }

@@ -7,6 +7,7 @@ mod cluster;
 mod ending;
 mod feed;
 mod known_locks;
+mod range_delete;
 mod requests;
 mod tables;
 

@@ -39,6 +39,7 @@ impl Collection {
         let (phase, records) =
             (self.episodes % PERIOD, |it: &Executed| it.trace.records.values().flatten().count());
         if phase < PERIOD - DELAY {
+            let valid = valid.filter(|it| it.trace.range_delete().is_none());
             self.waiting.extend(valid.filter(|it| records(it) > it.trace.records.len()));
         }
         let event = match phase {

@@ -6,8 +6,8 @@
 
 use crate::{
     episode::{
-        CLIENTS_MAX, Client, Episode, KEYS_MAX, KeyName, Kind, LANES, Op, STATEMENTS_MAX,
-        Statement, Step,
+        CLIENTS_MAX, Client, Episode, KEYS_MAX, KeyName, Kind, LANES, Op, RangeDelete,
+        STATEMENTS_MAX, Statement, Step,
     },
     testbed::Abilities,
 };
@@ -67,7 +67,8 @@ struct Draft {
 
 /// Episodes without steps, except that they may skip a timestamp.
 pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> + use<> {
-    swarms(abilities).prop_flat_map(|swarm| {
+    let deletes_ranges = abilities.options.contains(&TransactionOption::RangeDeletes);
+    swarms(abilities).prop_flat_map(move |swarm| {
         let regions =
             select(vec![vec![0], vec![0, LANES - 1], vec![0, LANES - 1], (0..LANES).collect()]);
         // The last lane has another store than the others, if there are two.
@@ -76,9 +77,11 @@ pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> 
             let swarm = swarm.clone();
             move |count| vec(drafts(&swarm), count)
         });
-        (regions, drafts, pasts(&swarm), weighted(0.8), weighted(0.5)).prop_map(
-            move |(regions, drafts, past, skips, ends_with_gc)| {
-                let mut episode = Episode { regions, ends_with_gc, ..Episode::default() };
+        let deletes = if deletes_ranges { range_deletes().boxed() } else { Just(None).boxed() };
+        (regions, drafts, pasts(&swarm), weighted(0.8), weighted(0.5), deletes).prop_map(
+            move |(regions, drafts, past, skips, ends_with_gc, range_delete)| {
+                let mut episode =
+                    Episode { regions, ends_with_gc, range_delete, ..Episode::default() };
                 name_keys(&mut episode, &swarm, drafts);
                 add_past(&mut episode, past);
                 // Otherwise the first client starts at the timestamp of the last commit.
@@ -92,11 +95,21 @@ pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> 
     })
 }
 
+/// Few episodes have one, because its locks are not resolved, and their lanes need new regions.
+fn range_deletes() -> impl Strategy<Value = Option<RangeDelete>> {
+    let until = proptest::option::weighted(0.4, (1..KEYS_MAX).prop_map(KeyName::at));
+    let from = select(vec![0, 0, 0, 1]).prop_map(KeyName::at);
+    let all = (from, until, weighted(0.4), weighted(0.1));
+    let delete = |(from, until, destroys, is_open)| RangeDelete { from, until, destroys, is_open };
+    proptest::option::weighted(0.06, all.prop_map(delete))
+}
+
 fn swarms(abilities: &Abilities) -> impl Strategy<Value = Swarm> + use<> {
     let is_possible = |op: &Op| op.option().is_none_or(|it| abilities.options.contains(&it));
     let all = OPS.into_iter().filter(is_possible).map(Focus::Op).chain([Focus::Index; 3]);
     // Statements bring these options with them.
-    let is_free = |it: &TransactionOption| OPS.iter().all(|op| op.option() != Some(*it));
+    let is_free =
+        |it: &TransactionOption| !it.is_load() && OPS.iter().all(|op| op.option() != Some(*it));
     let options = abilities.options.iter().copied().filter(is_free).collect();
     let options = subset(options, |option| match option {
         TransactionOption::ClientGo => 1.0,
@@ -308,7 +321,12 @@ mod tests {
 
     #[test]
     fn episodes_are_within_the_bounds_and_use_exactly_the_given_options() {
-        for options in [TransactionOption::ALL, &TransactionOption::ALL[..3]] {
+        let all: Vec<_> = TransactionOption::ALL
+            .iter()
+            .copied()
+            .filter(|it| *it != TransactionOption::ShortWaits)
+            .collect();
+        for options in [&all, &TransactionOption::ALL[..3]] {
             assert!(generated(options).all(|episode| episode.check().is_ok()));
             let used: script::Options = generated(options).flat_map(|it| it.options()).collect();
             assert_eq!(used, options.iter().copied().collect());

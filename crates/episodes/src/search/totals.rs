@@ -5,7 +5,7 @@ use crate::{
     finding::Totals,
     scheduler::{Completion, Executed},
     testbed::Abilities,
-    trace::{Call, Event, IN_MEMORY, Records, Ts},
+    trace::{Call, DEADLINE_EXCEEDED, Event, IN_MEMORY, Records, Ts},
 };
 use read_paths::ReadPath;
 use script::TransactionOption;
@@ -86,6 +86,14 @@ pub(super) fn count_event(totals: &mut Totals, event: &Event) {
         Event::Call(call) if call.errors().any(|error| error.name == "Deadlock") => {
             ("deadlocks", 1)
         }
+        Event::Call(call)
+            if call
+                .response
+                .iter()
+                .any(|it| it.region_error.as_deref() == Some(DEADLINE_EXCEEDED)) =>
+        {
+            ("deadlines exceeded", 1)
+        }
         Event::Call(call) if call.is_late => ("late requests", 1),
         Event::Call(call) => match call.fate {
             Fate::ResponseLost => ("lost responses", 1),
@@ -103,6 +111,7 @@ pub(super) fn count_event(totals: &mut Totals, event: &Event) {
         Event::Collected(before, after) => {
             ("records collected", size(before).saturating_sub(size(after)))
         }
+        Event::RangeDeleted(_) => ("range deletes", 1),
         Event::AllDied => ("deaths of all clients", 1),
         Event::Ended(_) | Event::Wait(_) | Event::Untracked(..) => return,
     };
@@ -124,6 +133,8 @@ pub(super) fn shortfall(totals: &Totals) -> Option<String> {
 /// Names what a search on this testbed leaves out.
 pub(super) fn untested(abilities: &Abilities) -> Vec<String> {
     let options = TransactionOption::ALL.iter().filter(|it| !abilities.options.contains(it));
+    // An episode chooses for itself which waits expire.
+    let options = options.filter(|it| **it != TransactionOption::ShortWaits);
     let events = [
         (abilities.has_followers, "leader transfers (one store)"),
         (abilities.has_failpoints, "held requests (no failpoints)"),

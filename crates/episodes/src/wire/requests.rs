@@ -12,6 +12,9 @@ use proto::unreleased::kvrpcpb::{
 };
 use std::collections::BTreeSet;
 
+/// A longer deadline never passes within an episode.
+const SHORT_MS: u64 = 1_000;
+
 /// Decodes the request of a gRPC method. Returns `None` if it is not a transactional one.
 #[expect(clippy::too_many_lines, reason = "one arm for each method")]
 pub(crate) fn request(method: &str, message: &[u8], keys: &Keys) -> Option<Request> {
@@ -42,8 +45,11 @@ pub(crate) fn request(method: &str, message: &[u8], keys: &Keys) -> Option<Reque
             } else {
                 (&it.start_key, &it.end_key)
             };
-            new(Method::Scan, in_range(low, high), it.context, [(Ts::Read, it.version)])
-                .with([(Flag::Reverse, it.reverse)])
+            new(Method::Scan, in_range(low, high), it.context, [(Ts::Read, it.version)]).with([
+                (Flag::Reverse, it.reverse),
+                (Flag::NoStart, low.is_empty()),
+                (Flag::NoEnd, high.is_empty()),
+            ])
         }
         "KvScanLock" => {
             let it = kv::ScanLockRequest::decode(message).ok()?;
@@ -185,6 +191,7 @@ fn new<const N: usize>(
         (Flag::CheckTs, context.isolation_level() == IsolationLevel::RcCheckTs),
         (Flag::PassesLocks, !context.resolved_locks.is_empty()),
         (Flag::ReadsThroughLocks, !context.committed_locks.is_empty()),
+        (Flag::Deadline, (1..SHORT_MS).contains(&context.max_execution_duration_ms)),
         (Flag::Tidb, context.request_origin() == RequestOrigin::TiDb),
     ])
 }

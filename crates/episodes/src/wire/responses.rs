@@ -241,7 +241,11 @@ fn region_error(error: &errorpb::Error) -> &'static str {
         _ if error.not_leader.is_some() => "NotLeader",
         _ if error.epoch_not_match.is_some() => "EpochNotMatch",
         _ if error.region_not_found.is_some() => "RegionNotFound",
+        _ if error.key_not_in_region.is_some() => crate::trace::KEY_NOT_IN_REGION,
         _ if error.stale_command.is_some() => "StaleCommand",
+        _ if error.server_is_busy.as_ref().is_some_and(|it| it.reason.contains("deadline")) => {
+            crate::trace::DEADLINE_EXCEEDED
+        }
         _ => "RegionError",
     }
 }

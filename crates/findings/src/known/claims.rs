@@ -122,4 +122,9 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ),
     ("pd-resets-split-bucket", Search, Special("the split-bucket scheduler")),
     ("pd-stale-controller-config", Search, NotCounted("Only a listing is wrong")),
+    ("lock-waiter-deadlock", Reading, Defaults("fair locking, and waits that expire on a hot key")),
+    ("range-delete-stops-safe-ts", Reading, Special("client-go's `DeleteRange` over a lock")),
+    ("memory-lock-after-range-delete", Reading, NotCounted("The lock expires like any other")),
+    ("open-range-delete", Reading, Special("client-go's `DeleteRange` without an end")),
+    ("open-reverse-scan", Reading, Special("client-go's `IterReverse` without a bound")),
 ];

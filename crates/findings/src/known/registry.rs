@@ -780,6 +780,59 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         matcher: TRACED,
         ..BLANK
     },
+    KnownBug {
+        name: "lock-waiter-deadlock",
+        meaning: "A store stops serving a contended key, and soon all writes, until it is restarted",
+        cause: "A woken fair waiter that meets a new lock waits for its timeout's error, while it \
+                holds the queue that the timeout needs",
+        severity: Stall,
+        affected: tikv_from("7.0.0"),
+        upstream: Some("https://github.com/tikv/tikv/issues/20074"),
+        workaround: Some("Turn off fair locking: set tidb_pessimistic_txn_fair_locking to OFF"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "range-delete-stops-safe-ts",
+        meaning: "A region's safe-ts stops after a range delete has removed a lock",
+        cause: "The resolved-ts observer ignores range deletes, and keeps waiting for their locks",
+        severity: Stall,
+        affected: tikv_from("5.1.0"),
+        workaround: Some("Resolve the locks of a range before deleting it, as TiDB's GC does"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "memory-lock-after-range-delete",
+        meaning: "A pessimistic lock outlives the range delete of its key",
+        cause: "A range delete clears the lock column family, but not the leader's locks in memory",
+        severity: Leak,
+        affected: tikv_from("6.0.0"),
+        matcher: OF_MEMORY_LOCKS,
+        ..BLANK
+    },
+    KnownBug {
+        name: "open-range-delete",
+        meaning: "A transactional range delete without an end fails in the last region",
+        cause: "The store encodes the empty end as a key, which then lies before the start",
+        severity: Stall,
+        affected: TIKV,
+        upstream: Some("https://github.com/tikv/client-go/issues/428"),
+        workaround: Some("Give DeleteRange an end beyond all keys"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "open-reverse-scan",
+        meaning: "A transactional reverse scan without an upper bound returns nothing, or fails",
+        cause: "The store encodes the empty bound as a key, which lies before all others",
+        severity: WrongData,
+        affected: TIKV,
+        upstream: Some("https://github.com/tikv/client-go/issues/1781"),
+        workaround: Some("Give IterReverse a bound beyond all keys"),
+        matcher: TRACED,
+        ..BLANK
+    },
 ];
 
 /// Returns the cause of a registered bug. In a constant, an unknown name fails the build.

@@ -147,7 +147,12 @@ fn every_report_agrees_with_the_track_record() {
             let is_unreleased = bug.affected.since == Some("9.0.0");
             assert_eq!(was_run, name != "feed-lock-panic" && !is_unreleased, "{name}");
             assert!(versions.contains("from source"), "{name}");
-            let races = ["merged-gets", "pd-heartbeat-reverts-store", "destroy-races-with-split"];
+            let races = [
+                "merged-gets",
+                "pd-heartbeat-reverts-store",
+                "destroy-races-with-split",
+                "lock-waiter-deadlock",
+            ];
             let has_plan = !races.contains(&name);
             assert_eq!(report.contains(&format!("docs/plans/{name}.json")), has_plan);
         }

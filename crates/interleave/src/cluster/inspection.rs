@@ -35,7 +35,7 @@ const STALE_READ_LEAD: Duration = Duration::from_millis(250);
 const FOLLOW_WITHIN: Duration = Duration::from_millis(200);
 
 impl Cluster {
-    fn context(&self, route: &Route) -> Context {
+    pub(super) fn context(&self, route: &Route) -> Context {
         Context {
             region_id: route.region.id,
             region_epoch: route.region.region_epoch,

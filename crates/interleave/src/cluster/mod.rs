@@ -5,6 +5,7 @@
 mod exits;
 mod feed;
 mod inspection;
+mod range_delete;
 mod regions;
 mod tables;
 

@@ -10,7 +10,7 @@ mod client;
 mod files;
 mod link;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod wave;
 
 use crate::{

@@ -1,12 +1,15 @@
 //! The steps that the embedded cluster lacks, on responses that TiKV gave.
 
 use super::{
-    client::{Client, Record},
+    client::{Client, Record, Task},
     link::Link,
     wave::run_own_steps,
 };
-use crate::stores::{Route, locked};
-use episodes::raw::{RawFinding, Response, Sequence, Trace};
+use crate::{
+    gate::Call,
+    stores::{Route, locked},
+};
+use episodes::raw::{RawFinding, Response, Sequence, Step, Trace, Verb};
 use prost::Message;
 use proto::{
     errorpb,
@@ -21,9 +24,10 @@ type Responses = VecDeque<(&'static str, Vec<u8>)>;
 const NOW: u64 = 77;
 
 struct Recorded {
-    responses: Mutex<Responses>,
+    /// Without any, every response is empty.
+    responses: Option<Mutex<Responses>>,
     /// The last message of each request.
-    requests: Mutex<Vec<Vec<u8>>>,
+    requests: Mutex<Vec<Call>>,
 }
 
 impl Link for Recorded {
@@ -35,10 +39,19 @@ impl Link for Recorded {
     }
 
     fn call(&self, _: u64, method: &str, mut request: Vec<Vec<u8>>) -> Result<Vec<Vec<u8>>, Error> {
-        let (name, response) =
-            locked(&self.responses).pop_front().ok_or(Error::unavailable("silence"))?;
-        assert_eq!(method.rsplit('/').next(), Some(name));
-        locked(&self.requests).extend(request.pop());
+        let mut response = Vec::new();
+        if let Some(responses) = &self.responses {
+            let name;
+            (name, response) =
+                locked(responses).pop_front().ok_or(Error::unavailable("silence"))?;
+            assert_eq!(method.rsplit('/').next(), Some(name));
+        }
+        let call = |message: Vec<u8>| Call {
+            address: String::new(),
+            path: method.into(),
+            message: message.into(),
+        };
+        locked(&self.requests).extend(request.pop().map(call));
         Ok(vec![response])
     }
 
@@ -53,12 +66,26 @@ impl Link for Recorded {
     fn pause(&self) {}
 
     fn split(&self, _: &[Vec<u8>]) -> Result<(), Error> {
-        unreachable!()
+        Ok(())
     }
 
     fn merge(&self, _: &[u8]) -> Result<(), Error> {
-        unreachable!()
+        Ok(())
     }
+}
+
+/// The requests of a sequence's plain calls, if the stores have no data.
+pub(crate) fn requests_of(sequence: &Sequence) -> Vec<Call> {
+    let (link, record) = (Recorded { responses: None, requests: Mutex::default() }, Record::new(0));
+    let client = Client::new(&link, sequence, &record);
+    let is_plain = |verb: Verb| {
+        !verb.is_shared() && !matches!(verb, Verb::Import | Verb::Backup | Verb::Restore)
+    };
+    for (at, step) in sequence.steps.iter().enumerate().filter(|it| is_plain(it.1.verb)) {
+        let step = &Step { times: 1, ..step.clone() };
+        let _ = client.execute(Task { at, client: 0, step });
+    }
+    std::mem::take(&mut locked(&link.requests))
 }
 
 struct Outcome {
@@ -82,8 +109,10 @@ fn execute(edit: impl FnOnce(&mut Responses)) -> Outcome {
     let lines = lines.map(|it| it.split_once(' ').unwrap_or((it, "")));
     let mut responses = lines.map(|(name, it)| (name, hex::decode(it).expect(name))).collect();
     edit(&mut responses);
-    let (link, record) =
-        (Recorded { responses: Mutex::new(responses), requests: Mutex::default() }, Record::new(0));
+    let (link, record) = (
+        Recorded { responses: Some(Mutex::new(responses)), requests: Mutex::default() },
+        Record::new(0),
+    );
     let result = run_own_steps(&mut [(&Client::new(&link, &sequence, &record), 0)]);
     let trace = record.finish();
     let finding = json!({
@@ -92,7 +121,12 @@ fn execute(edit: impl FnOnce(&mut Responses)) -> Outcome {
     });
     let reports = serde_json::from_value::<RawFinding>(finding).expect("a finding").reports();
     let symptoms = reports.expect("reports").into_iter().map(|it| it.symptom).collect();
-    Outcome { result, trace, symptoms, requests: locked(&link.requests).clone() }
+    Outcome {
+        result,
+        trace,
+        symptoms,
+        requests: locked(&link.requests).iter().map(|it| it.message.to_vec()).collect(),
+    }
 }
 
 #[test]

@@ -11,8 +11,10 @@ pub(crate) mod expiry;
 mod figures;
 pub mod former_leaders;
 pub(crate) mod guarantees;
+pub mod lock_waits;
 pub(crate) mod operations;
 pub(crate) mod paused_count;
+pub mod range_deletes;
 #[cfg(test)]
 pub(crate) mod samples;
 #[cfg(test)]
@@ -48,6 +50,8 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(crate::admin::AdminCheck::of(header)),
         Box::new(observers::ReportFinder::of_raft_faults(header)),
         Box::new(observers::ReportFinder::of_read_paths(header)),
+        Box::new(range_deletes::RangeDeleteCheck::default()),
+        Box::new(lock_waits::LockWaitCheck::default()),
         Box::new(progress::LivenessCheck::default()),
         Box::new(crate::audit::AuditCheck::default()),
         Box::new(client::ClientCheck::default()),

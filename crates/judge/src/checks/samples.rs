@@ -322,6 +322,8 @@ fn made() -> Vec<Sample> {
         Sample { complete: liveness(), ..sample("liveness", no_header(), &[], stall()) },
         change_feed(),
         crate::audit::tests::sample(),
+        super::lock_waits::tests::sample(),
+        super::range_deletes::tests::sample(),
         sample(
             "end",
             json!({ "records-end": true }),

@@ -111,6 +111,8 @@ fn of_reason(reason: &str, judgement: &Judgement) -> Finding {
             crate::majority::NAME,
             crate::audit::NAME,
             crate::admin::NAME,
+            crate::lock_waits::NAME,
+            crate::range_deletes::NAME,
         ],
     ) {
         let mut finding = observers::violation(name, sentence.into());

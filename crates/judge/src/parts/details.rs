@@ -19,6 +19,7 @@ pub(super) fn add(whole: &mut Details, part: &Details, shift: Shift) {
     whole.excessive_drift = whole.excessive_drift.max(part.excessive_drift);
     whole.requested_faults.clone_from(&part.requested_faults);
     whole.audit.clone_from(&part.audit);
+    whole.lock_waits.clone_from(&part.lock_waits);
     crate::requests::add_part(&mut whole.requests, &part.requests, shift.part);
     if let Some(keys) = part.auxiliary_keys {
         whole.auxiliary_keys = Some(keys.and(whole.auxiliary_keys.unwrap_or_default()));

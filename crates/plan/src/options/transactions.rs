@@ -10,6 +10,7 @@ use crate::{
     config::{ClientName, Config, ReplicaRead, WorkloadName, value_name},
 };
 use findings::Topic;
+use script::TransactionOption;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -90,11 +91,15 @@ fn features(option: &Declaration, plan: &Plan) -> Vec<Goal> {
 }
 
 fn protocol_options(option: &Declaration, plan: &Plan) -> Vec<Goal> {
-    let are_named = plan.all_txn_options().any(|it| !plan.txn_options.contains(&it));
+    // In the plans of earlier releases, `all` stood for fewer.
+    let mut all = plan.all_txn_options().filter(|it| *it <= TransactionOption::ClientGo);
+    let are_named = all.any(|it| !plan.txn_options.contains(&it));
     let goal = |name: &str| {
         Goal::setting(format!("{} {name}", option.flag), Evidence::Option(name.into()))
     };
-    plan.txn_options.iter().map(|it| goal(it.name()).required_if(are_named)).collect()
+    // Range deletes have a client of their own, whose check requires them.
+    let drawn = plan.txn_options.iter().filter(|it| **it != TransactionOption::RangeDeletes);
+    drawn.map(|it| goal(it.name()).required_if(are_named || it.is_load())).collect()
 }
 
 fn read_paths(_: &Declaration, plan: &Plan) -> Vec<Goal> {

@@ -127,6 +127,7 @@ async fn until_over(
     looking: Option<&FailFast>,
     stop: &watch::Sender<bool>,
 ) -> Result<(Ending, Duration), RunError> {
+    let mut hung = session.hung.subscribe();
     let ended = tokio::select! {
         ended = session.watch(time) => ended,
         found = fail_fast::failure(looking) => {
@@ -138,6 +139,12 @@ async fn until_over(
             session.announce(&format!("found {}: ending the run early", fail_fast::describe(&found)));
             session.lines(began);
             Ok(Ending::Early(Why::BrokenPromise))
+        }
+        Ok(Some(store)) = hung.wait_for(Option::is_some).map(|it| it.map(|it| *it)) => {
+            observers.monitor().iter().for_each(|it| it.hurry());
+            session.announce(&format!("ending the run early, because the lock manager of store-{store} has hung"));
+            session.lines(began);
+            Ok(Ending::InTime)
         }
         Some(flaw) = observers.futile(session.stage.plan) => {
             session.announce(&format!("ending the run early, because no bound can be tested: {flaw}"));

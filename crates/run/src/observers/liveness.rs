@@ -51,7 +51,7 @@ impl Observer<'_> for Liveness<'_> {
             if self.session.stage.plan.execution.is_brief {
                 self.monitor.skip_background("the run only repeats a failure of another kind");
             } else if self.session.is_hurried() {
-                self.monitor.skip_background("the round had already failed");
+                self.monitor.skip_background("the run had already failed");
             } else if is_whole {
                 self.session.progress.phase("waiting for background work", None);
                 self.monitor.await_background(self.session.stage).await;

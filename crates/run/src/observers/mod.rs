@@ -8,7 +8,9 @@ mod change_feed;
 pub(crate) mod cluster_samples;
 pub(crate) mod inspection;
 mod liveness;
+mod lock_waits;
 mod path_readers;
+mod range_deletes;
 pub(crate) mod timestamps;
 
 use crate::{
@@ -98,6 +100,7 @@ impl<'a> Observers<'a> {
         let paths = path_readers::ReadPaths::new(session, monitor.clone());
         let audit = audit::Audit::begin(session, monitor.clone()).boxed().await;
         let operator = admin::Operator::begin(session).boxed().await;
+        let waits = lock_waits::LockWaits::begin(session).boxed().await;
         let memberships = if memberships::are_needed(session.stage.plan) {
             let timing = match &monitor {
                 Some(monitor) => monitor.timing(),
@@ -117,6 +120,8 @@ impl<'a> Observers<'a> {
         Ok(Self { all: Vec::new(), monitor, memberships: memberships.clone(), listeners }
             .with(memberships)
             .with(Some(samples))
+            .with(waits)
+            .with(range_deletes::RangeDeleter::new(session))
             .with(liveness)
             .with(feed)
             .with(Some(paths))

@@ -42,6 +42,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             idle_op_timeout: self.idle_op_timeout(),
             rate: self.plan.config.workload.rate,
             has_lulls: self.plan.config.target.needs_idle_regions(),
+            are_in_step: self.plan.txn_options.contains(&script::TransactionOption::ShortWaits),
             load_batch: self.load_batch(),
             backs_off: self.plan.has_chasers() && self.plan.config.workload.rate.is_none(),
             served: Arc::default(),
@@ -102,7 +103,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     }
 
     /// The deadline of an idle client's operation, which outlasts any pause.
-    pub(super) fn idle_op_timeout(&self) -> Duration {
+    pub(crate) fn idle_op_timeout(&self) -> Duration {
         let beyond_pause_ms = self.plan.config.nemesis.pause_ms_max + IDLE_BEYOND_PAUSE_MS;
         Duration::from_millis(self.plan.config.workload.op_timeout_ms.max(beyond_pause_ms))
     }

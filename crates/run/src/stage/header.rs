@@ -4,6 +4,7 @@ use super::{ClusterUnderTest, Stage};
 use histories::{Header, jsonl::Text};
 use judge::{promises, requests};
 use plan::{Plan, config::ReplicaRead, key_range::CountedRange};
+use script::TransactionOption;
 use targets::lacks::{Lack, Subject};
 use workload::Workload;
 
@@ -120,7 +121,12 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let asks_followers =
             matches!(config.workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
                 && !self.workload.is_transactional();
+        let options =
+            crate::transaction_features::options(self.plan, &self.cluster.server_builds());
+        let has = |option| options.contains(&option) && self.plan.kind().runs_workload();
         for (field, is_promised) in [
+            (judge::lock_waits::NAME, has(TransactionOption::ShortWaits)),
+            (judge::range_deletes::NAME, has(TransactionOption::RangeDeletes)),
             (judge::FOLLOWER_READS, asks_followers && config.target.capabilities().real_tikv),
             (judge::audit::NAME, is_audited(self.plan) && self.plan.is_round()),
             (judge::audit::NAME, gives_orders(self.plan)),

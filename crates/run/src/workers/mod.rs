@@ -131,6 +131,8 @@ pub struct Workers {
     pub rate: Option<u64>,
     /// True if the busy clients all pause now and then, so that regions can hibernate.
     pub has_lulls: bool,
+    /// True if all busy clients take their turns at once, so that they contend at any rate.
+    pub are_in_step: bool,
     /// The number of keys that one operation of the load writes; 1 for transactions.
     pub load_batch: usize,
     /// The workload and library of every third busy client, if the plan has contended keys.
@@ -290,7 +292,7 @@ impl Workers {
                 continue;
             }
             let late = match &mut pace {
-                Some(pace) if contended.is_some() => {
+                Some(pace) if contended.is_some() || self.are_in_step => {
                     pace.wait_in_step(self.recording.now_ns()).await
                 }
                 Some(pace) => pace.wait().await,

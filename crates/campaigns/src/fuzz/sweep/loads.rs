@@ -4,9 +4,13 @@ use plan::config::{
     OperationName::{
         self, BatchDelete, BatchGet, BatchPut, Cas, Delete, DeleteRange, Get, Put, PutTtl, Scan,
     },
-    ReplicaRead, WorkloadName,
+    ReplicaRead, TransactionMode, WorkloadName,
 };
 use plan::kind::{self, Kind};
+use script::TransactionOption::{
+    self, Deadlines, FairLocking, LockIfExists, MixedLocks, RangeDeletes, ShortWaits,
+    StatementRetries,
+};
 
 /// A workload and its clients.
 #[derive(Debug, Clone, Copy)]
@@ -27,13 +31,14 @@ pub struct Load {
     pub replica_read: ReplicaRead,
     /// True for the transport `BatchCommands`.
     pub batch: bool,
-    /// True if no transaction is pessimistic.
-    pub is_optimistic: bool,
+    pub mode: TransactionMode,
     pub async_commit: bool,
     /// True for 1PC wherever async commit is used.
     pub one_phase: bool,
     /// True for all of `--txn-features` and `--txn-options`.
     pub features: bool,
+    /// Further options, on real TiKV.
+    pub options: &'static [TransactionOption],
     /// The most steps of a transaction; `None` for the default.
     pub length_max: Option<u32>,
     pub read_staleness_ms: u32,
@@ -71,10 +76,11 @@ pub const RAW_CONTENDED: Load = Load {
     rate: None,
     replica_read: ReplicaRead::Leader,
     batch: true,
-    is_optimistic: false,
+    mode: TransactionMode::Both,
     async_commit: false,
     one_phase: true,
     features: false,
+    options: &[],
     length_max: None,
     read_staleness_ms: 0,
     gc: false,
@@ -316,7 +322,7 @@ pub const ASYNC_NEW_LEADERS: Load = Load {
     keys: 2,
     busy_clients: 5,
     rate: Some(30),
-    is_optimistic: true,
+    mode: TransactionMode::Optimistic,
     delays: &["scheduler_start_execute=50%sleep(120)"],
     ..ASYNC_OVERTAKEN
 };
@@ -366,7 +372,35 @@ pub const STALE_READS: Load = Load {
     ..LISTS
 };
 
-pub const COLLECTED: Load = Load { gc: true, regions: 4, keys: 150, ..ROWS };
+pub const COLLECTED: Load =
+    Load { gc: true, regions: 4, keys: 150, options: &[RangeDeletes], ..ROWS };
+
+/// Few rows and all options, so that a request for several locks meets every kind of record.
+pub const FEW_ROWS: Load =
+    Load { keys: 6, regions: 1, busy_clients: 10, mode: TransactionMode::Pessimistic, ..TWO_PHASE };
+
+/// Dozens of fair and ordinary waiters. They can deadlock, and one that inserts can fail.
+pub const HOT_ROWS: Load = Load {
+    regions: 2,
+    busy_clients: 24,
+    async_commit: true,
+    features: false,
+    options: &[ShortWaits, FairLocking, Deadlines, MixedLocks, StatementRetries, LockIfExists],
+    ..FEW_ROWS
+};
+
+/// The keys are free between the bursts, so no later release wakes a waiter that was forgotten.
+pub const BURSTS_ON_ROWS: Load = Load { keys: 3, rate: Some(16), ..HOT_ROWS };
+
+/// One key changes hands as often as it can. More waiters would take the CPU time that this needs.
+pub const HOT_KEY: Load = Load {
+    workload: WorkloadName::Counter,
+    keys: 1,
+    busy_clients: 12,
+    features: false,
+    options: &[ShortWaits, FairLocking],
+    ..FEW_ROWS
+};
 
 pub const COUNTERS: Load = Load { workload: WorkloadName::Counter, keys: 4, ..LISTS };
 

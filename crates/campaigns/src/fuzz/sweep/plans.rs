@@ -15,8 +15,8 @@ use plan::{
     Plan, PlanError, Request, can_suffer,
     config::{
         ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
-        OperationName, OperationWeights, ReplicaRead, TransactionConfig, TransactionMode,
-        Transport, WorkloadConfig, WorkloadName,
+        OperationName, OperationWeights, ReplicaRead, TransactionConfig, Transport, WorkloadConfig,
+        WorkloadName,
     },
     fits_clients, fits_cluster,
     options::Given,
@@ -195,6 +195,8 @@ impl Step {
             Some("the target has none of the read paths of TiDB and BR")
         } else if !is_real && ABOUT_DELAYS.contains(name) {
             Some("only real TiKV has threads that can be delayed")
+        } else if !is_real && is_fixed && load.options.contains(&TransactionOption::ShortWaits) {
+            Some("only real TiKV lets requests wait for locks")
         } else if !is_real && self.setup.stress.contains(&"hibernation") {
             Some("only real TiKV has regions that hibernate")
         } else {
@@ -326,7 +328,12 @@ impl Step {
             given.set("liveness", false);
         }
         let options = TransactionOption::ALL.iter().filter(|it| is_real || it.is_embedded());
-        let options = options.filter(|it| load.features && !OWN_CHOICES.contains(it));
+        let options = options.filter(|it| {
+            load.options.contains(it) || load.features && !it.is_load() && !OWN_CHOICES.contains(it)
+        });
+        let options = options.filter(|it| {
+            !(config.target.capabilities().shared && **it == TransactionOption::OpenBounds)
+        });
         given.set("txn-options", options.collect::<Vec<_>>());
         let mut request = Request::of(given);
         request.kind = Some(load.kind);
@@ -418,15 +425,13 @@ fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
 
 fn workload(load: &Load, space: &Space) -> WorkloadConfig {
     let mut transactions = TransactionConfig {
+        mode: load.mode,
         async_commit: load.async_commit,
         one_pc: load.async_commit && load.one_phase,
         read_staleness_ms: load.read_staleness_ms,
         gc: load.gc,
         ..TransactionConfig::default()
     };
-    if load.is_optimistic {
-        transactions.mode = TransactionMode::Optimistic;
-    }
     transactions.length_max = load.length_max.unwrap_or(transactions.length_max);
     if load.features {
         transactions.features = transactions.possible_features(&space.target);

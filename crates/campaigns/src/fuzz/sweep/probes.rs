@@ -197,6 +197,13 @@ pub const FIRST_PASS: &[Batch] = &[
     },
     Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
+        probes: &[
+            probe("few-rows", 10, loads::FEW_ROWS, ""),
+            probe("hot-rows", 20, loads::HOT_ROWS, ""),
+        ],
+    },
+    Batch {
+        setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("read-paths", 180, loads::INTERLEAVED_TABLES, "")],
     },
     Batch {
@@ -221,6 +228,19 @@ pub const FIRST_PASS: &[Batch] = &[
         probes: &[probe("interleaved-leaders", 90, loads::INTERLEAVED, "")],
     },
     Batch { setup: RAFT, probes: &[probe("raft-faults", 60, loads::RAFT_ATOMIC, "")] },
+    // Waiters are woken so soon that they often meet the next lock. A known bug ends this cluster.
+    Batch {
+        setup: Setup {
+            stores: 1,
+            stress: &[],
+            settings: &["pessimistic-txn.wake-up-delay-duration=1ms"],
+            ..SMALL
+        },
+        probes: &[
+            probe("bursts-on-rows", 30, loads::BURSTS_ON_ROWS, ""),
+            probe("hot-key", 60, loads::HOT_KEY, ""),
+        ],
+    },
     Batch { setup: RAFT, probes: &[probe("raft-transactions", 40, loads::RAFT_TRANSACTIONS, "")] },
     Batch {
         setup: Setup { pds: 3, ..SMALL },

@@ -11,6 +11,7 @@ use nemesis::{Capability, Confirmation, Family, FaultSpec, Verb};
 use plan::config::{ApiVersion, ReplicaRead, WorkloadName};
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
+use script::TransactionOption;
 
 /// The name under which `--probe` and the summaries know all rounds.
 pub const NAME: &str = "rounds";
@@ -23,6 +24,8 @@ pub const LONG_SECONDS: u64 = 85;
 /// The first round with GC ends TiKV's consistency check, which alone sees a damaged replica before
 /// churn removes it. So a cluster with both kinds of keys begins with this many rounds without GC.
 pub const WITHOUT_GC: u64 = 10;
+/// The rounds with hot keys. A known bug can hang a store in them, which ends its cluster.
+const HOT_ROUNDS: [u64; 3] = [7, 16, PER_CLUSTER];
 
 /// These replace the values of stress groups that are too harsh for churn.
 pub const MILDER_STRESS: [&str; 2] = [
@@ -95,6 +98,14 @@ impl Keys {
             Self::Raw => false,
         };
         let gc = may_collect && random.random_ratio(1, 4);
+        if !is_raw && HOT_ROUNDS.contains(&round) {
+            return Load {
+                keys: pick(&[3, 6], random),
+                idle_clients: 2,
+                rate: Some(20),
+                ..loads::HOT_ROWS
+            };
+        }
         let load = if is_raw { Self::raw(gc, random) } else { self.transactional(gc, random) };
         Load {
             regions: 4,
@@ -146,6 +157,8 @@ impl Keys {
             // With a long deadline, a transaction outlives a failover, but holds back GC.
             op_timeout_ms: if gc || random.random_ratio(1, 5) { 2_000 } else { 6_000 },
             gc,
+            // Like GC, range deletes end TiKV's consistency check.
+            options: if gc { &[TransactionOption::RangeDeletes] } else { &[] },
             // The next write of a key hides a damaged replica from all but historical reads, and
             // churn may remove that replica before it ever leads.
             read_staleness_ms: pick(&[0, 0, 2_000, if gc { 2_000 } else { 6_000 }], random),

@@ -91,6 +91,7 @@ calls! {
     KvCheckTxnStatus: CheckTxnStatusRequest -> CheckTxnStatusResponse, Resolver;
     KvCheckSecondaryLocks: CheckSecondaryLocksRequest -> CheckSecondaryLocksResponse, Resolver;
     KvResolveLock: ResolveLockRequest -> ResolveLockResponse, Resolver;
+    KvDeleteRange: DeleteRangeRequest -> DeleteRangeResponse, Resolver;
 }
 
 /// Waits longer each time.
@@ -164,8 +165,19 @@ impl Session {
         tokio::spawn(timeout(within, work(Self::new(&self.client, self.options.clone()))));
     }
 
-    /// Groups keys by region, as soon as PD responds.
-    pub(super) async fn batches(&self, keys: &[Key]) -> Vec<(Route, Vec<Key>)> {
+    /// Divides keys into those of one request each, as soon as PD responds.
+    pub(super) async fn batches(&self, keys: &[Key]) -> Vec<Vec<Key>> {
+        let mut batches = Vec::new();
+        for (_, mut keys) in self.by_region(keys).await {
+            // client-go does this with the keys that exceed 16 KiB.
+            let is_divided = keys.len() > 1 && self.uses(TransactionOption::SmallBatches);
+            let rest = is_divided.then(|| keys.split_off(keys.len().div_ceil(2)));
+            batches.extend([keys].into_iter().chain(rest));
+        }
+        batches
+    }
+
+    pub(super) async fn by_region(&self, keys: &[Key]) -> Vec<(Route, Vec<Key>)> {
         let located: Vec<(Key, &Key)> = keys.iter().map(|key| (keys::encoded(key), key)).collect();
         let mut backoff = Backoff::default();
         loop {
@@ -185,7 +197,7 @@ impl Session {
         mut request: impl FnMut() -> C,
     ) -> Option<C::Answer> {
         loop {
-            let [(route, _)] = &self.batches(keys).await[..] else { return None };
+            let [(route, _)] = &self.by_region(keys).await[..] else { return None };
             let mut request = request();
             let context = request.context();
             if tries.has_failed {
@@ -211,7 +223,7 @@ impl Session {
         request: &'a (impl Fn(&[Key]) -> C + Sync),
     ) -> BoxFuture<'a, Vec<(Vec<Key>, C::Answer)>> {
         Box::pin(async move {
-            let ask = async |(_, part): (Route, Vec<Key>)| match self
+            let ask = async |part: Vec<Key>| match self
                 .ask_batch(&part, &mut Tries::default(), || request(&part))
                 .await
             {
@@ -253,6 +265,11 @@ impl Session {
         if self.uses(TransactionOption::Tidb) {
             request.context().set_request_origin(RequestOrigin::TiDb);
         }
+        if self.has(TransactionOption::Deadlines) {
+            let short = (!request.context().is_retry_request).then(|| features.short_deadline());
+            let deadline = short.flatten().unwrap_or(options.rpc_timeout);
+            request.context().max_execution_duration_ms = deadline.as_millis() as u64;
+        }
         let Context { stale_read: is_stale, replica_read: is_replica_read, .. } =
             *request.context();
         let only_followers = is_replica_read && client.options.replica_read != ReadFrom::Any;
@@ -265,8 +282,13 @@ impl Session {
             let context = request.context();
             (context.region_id, context.region_epoch) = (region.region_id, region.region_epoch);
             (context.peer, context.api_version) = (region.peer, region.api_version);
-            let sending: BoxFuture<'static, _> =
-                Box::pin(unary::call::<C, C::Answer>(connection, C::PATH, request));
+            let send = |request| -> BoxFuture<'static, _> {
+                Box::pin(unary::call::<C, C::Answer>(connection, C::PATH, request))
+            };
+            let sending = match self.client.logger.get() {
+                Some(logger) => logger.around(peer.store_id, request, send),
+                None => send(request),
+            };
             let Some(late) = late else { return sending.await };
             // As on a real network, the sender cannot tell what became of the request: it times
             // out and retries. The request keeps its store and its region's epoch.
@@ -282,7 +304,11 @@ impl Session {
             pending().await
         };
         let refusal = |answer: &mut C::Answer| {
-            C::region_error(answer).map(|error| Refusal::Region(Box::new(error)))
+            let error = C::region_error(answer)?;
+            if error.server_is_busy.as_ref().is_some_and(|it| it.reason.contains("deadline")) {
+                self.uses(TransactionOption::Deadlines);
+            }
+            Some(Refusal::Region(Box::new(error)))
         };
         let attempt = client.attempt_over(peer, is_replica_read, route, &self.log, ask, refusal);
         let within = late.map_or(options.rpc_timeout, |late| late.timeout);

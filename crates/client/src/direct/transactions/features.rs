@@ -17,6 +17,8 @@ use std::{
 pub const LATE_BY_MAX: Duration = Duration::from_secs(2);
 /// The TTL of the locks of a transaction that stalls or sends heartbeats.
 pub(super) const SHORT_TTL: Duration = Duration::from_millis(150);
+const SHORT_WAIT_MS_MAX: u64 = 40;
+const SCRIPT_DEADLINE: Duration = Duration::from_millis(12);
 
 /// The optional behaviour of the direct client's transactions.
 #[expect(clippy::struct_excessive_bools, reason = "each is an independent switch")]
@@ -99,7 +101,8 @@ impl Features {
     /// Draws the options of one transaction.
     pub(super) fn options(&self) -> Options {
         let mut options = locked(&self.options).clone();
-        options.retain(|_| self.chance(40));
+        let percent = |it| if it == TransactionOption::ShortWaits { 80 } else { 40 };
+        options.retain(|it| self.chance(percent(*it)));
         if self.enabled.fair_locking && self.chance(50) {
             options.insert(TransactionOption::FairLocking);
         }
@@ -156,6 +159,20 @@ impl Features {
             1 => Late { delay: self.millis(10..=300), timeout: soon },
             _ => Late { delay: self.millis(300..=LATE_BY_MAX.as_millis() as u64), timeout: soon },
         })
+    }
+
+    /// Draws the timeout of a short wait. Some outlast the store's delay before it wakes all waiters.
+    pub(super) fn short_wait(&self) -> Duration {
+        self.millis(1..=if self.chance(50) { SHORT_WAIT_MS_MAX / 3 } else { SHORT_WAIT_MS_MAX })
+    }
+
+    /// Draws a deadline that a store often misses, or none. That of a script is always the same,
+    /// and passes only while the request is held.
+    pub(super) fn short_deadline(&self) -> Option<Duration> {
+        if !locked(&self.options).contains(&TransactionOption::Deadlines) {
+            return Some(SCRIPT_DEADLINE);
+        }
+        self.chance(40).then(|| self.millis(1..=3))
     }
 
     pub(super) fn count(&self, effect: TransactionEffect) {

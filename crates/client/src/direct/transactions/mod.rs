@@ -22,11 +22,13 @@ mod locks;
 mod pessimistic;
 mod pipelined;
 mod prewrite;
+mod range_delete;
 mod ranges;
 mod reads;
 mod relay;
 mod scan;
 mod statements;
+mod wait_log;
 
 use super::DirectClient;
 use crate::{
@@ -50,7 +52,7 @@ use reads::Snapshot;
 use script::{Options, Script, TransactionOption};
 use std::{
     sync::{
-        Arc, Weak,
+        Arc, OnceLock, Weak,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
@@ -59,6 +61,8 @@ use tokio::{
     task::JoinSet,
     time::{Instant, timeout_at},
 };
+#[doc(hidden)]
+pub use wait_log::WaitLog;
 
 /// The time for which locks outlast their transaction, so that none expires under it.
 const LOCKS_OUTLAST: Duration = Duration::from_secs(1);
@@ -76,6 +80,7 @@ pub struct DirectTransactions {
     abandoning: Arc<Abandoning>,
     features: Arc<Features>,
     decided: locks::DecidedTransactions,
+    logger: OnceLock<wait_log::Logger>,
     /// For background tasks.
     itself: Weak<Self>,
 }
@@ -130,6 +135,7 @@ impl DirectTransactions {
             abandoning,
             features: Arc::new(Features::new(features)),
             decided: locks::DecidedTransactions::default(),
+            logger: OnceLock::new(),
             itself: itself.clone(),
         })
     }
@@ -206,6 +212,10 @@ impl RawKv for Arc<DirectTransactions> {
 
     fn use_options(&self, options: &Options) {
         self.features.allow(options);
+    }
+
+    fn log_waits(&self, log: &Arc<WaitLog>) {
+        self.logger.get_or_init(|| wait_log::Logger::new(log));
     }
 
     fn execute<'a>(&'a self, request: &'a Operation, timeout: Duration) -> BoxFuture<'a, Reply> {

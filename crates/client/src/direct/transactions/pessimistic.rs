@@ -20,7 +20,7 @@ use proto::unreleased::kvrpcpb::{
     Assertion, Mutation, Op, PessimisticLockKeyResultType as ResultType, PessimisticLockRequest,
     PessimisticLockResponse, PessimisticLockWakeUpMode, PessimisticRollbackRequest,
 };
-use script::TransactionOption;
+use script::{TransactionOption, evidence::WAIT_MS_MAX};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A script's statement fails after this many attempts. A workload's has a deadline instead.
@@ -54,6 +54,10 @@ pub(super) struct Locking {
     pub(super) newest_ts: u64,
     /// Every key for which a lock was requested.
     pub(super) requested: BTreeSet<Key>,
+    /// The keys of this statement that must have no value, whatever the purpose of the others is.
+    inserted: BTreeSet<Key>,
+    /// The values of the keys that were locked ahead of their statements.
+    pub(super) ahead: BTreeMap<Key, Option<Value>>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -87,6 +91,13 @@ impl Open {
         if is_new && self.session.uses(TransactionOption::NewLockTs) {
             self.for_update_ts = self.session.client.timestamp().await;
         }
+        while is_new
+            && purpose != Purpose::Share
+            && self.has_short_waits()
+            && self.session.client.features.chance(70)
+        {
+            self.lock_in_vain(keys).await?;
+        }
         loop {
             let error = match self.attempt(keys, purpose).await {
                 Ok(granted) => {
@@ -109,6 +120,64 @@ impl Open {
             }
             self.retry_statement().await;
         }
+    }
+
+    /// Locks the keys of several statements in one request, as TiDB does for several rows.
+    pub(super) async fn lock_together(
+        &mut self,
+        mut purposes: BTreeMap<Key, Purpose>,
+    ) -> Result<(), ClientError> {
+        purposes.retain(|key, _| self.buffer.get(key).is_none_or(|it| it.op().is_none()));
+        if purposes.len() < 2 || !self.session.uses(TransactionOption::MixedLocks) {
+            return Ok(());
+        }
+        let reads = purposes.values().any(|it| *it == Purpose::Read);
+        let keys: Vec<Key> = purposes.keys().cloned().collect();
+        purposes.retain(|_, it| *it == Purpose::Insert);
+        self.locking.inserted = purposes.into_keys().collect();
+        let mut values =
+            self.lock(&keys, if reads { Purpose::Read } else { Purpose::Write }).await?;
+        for key in std::mem::take(&mut self.locking.inserted) {
+            self.buffer.entry(key.clone()).or_default().must_be_absent = true;
+            values.entry(key).or_default();
+        }
+        self.locking.ahead.extend(values);
+        Ok(())
+    }
+
+    fn has_short_waits(&self) -> bool {
+        self.pace != Pace::ClientGo && self.session.has(TransactionOption::ShortWaits)
+    }
+
+    /// Takes locks and releases them at once, as a statement does that fails and is retried.
+    async fn lock_in_vain(&mut self, keys: &[Key]) -> Result<(), ClientError> {
+        let is_new = |key: &&Key| {
+            let Locking { current, previous, .. } = &self.locking;
+            self.lock_on(key).is_none()
+                && !current.contains_key(*key)
+                && !previous.contains_key(*key)
+        };
+        let keys: BTreeSet<Key> = keys.iter().filter(is_new).cloned().collect();
+        let keys = Vec::from_iter(keys);
+        let Some(first) = keys.first() else { return Ok(()) };
+        let is_fair = self.session.has(TransactionOption::FairLocking) && keys.len() == 1;
+        let primary = self.primary.clone();
+        self.primary.get_or_insert_with(|| first.clone());
+        self.for_update_ts = self.for_update_ts.max(self.start_ts);
+        let granted = self.request_locks(&keys, Purpose::Write, is_fair).await;
+        self.primary = primary;
+        match granted {
+            Ok(granted) => {
+                let newest = granted.values().map(|it| it.at);
+                self.locking.newest_ts = newest.fold(self.locking.newest_ts, u64::max);
+            }
+            Err(Failure::Fatal(error)) => return Err(error),
+            Err(Failure::Conflict(_) | Failure::Busy(_)) => {}
+        }
+        let up_to = self.for_update_ts.max(self.locking.newest_ts);
+        self.session.unlock(&keys, self.start_ts, up_to).await;
+        self.for_update_ts = self.session.client.timestamp().await.max(self.locking.newest_ts);
+        Ok(())
     }
 
     /// Locks keys for a statement that is then retried, whether that succeeds or not.
@@ -255,10 +324,12 @@ impl Open {
         is_fair: bool,
     ) -> Result<BTreeMap<Key, Granted>, Failure> {
         let session = &self.session;
+        let usual = session.client.options.rpc_timeout.as_millis() as i64 / 2;
         let wait_timeout = match self.pace {
             Pace::ClientGo if session.uses(TransactionOption::LockWaits) => SCRIPT_WAIT_MS,
             Pace::ClientGo => -1,
-            _ => session.client.options.rpc_timeout.as_millis() as i64 / 2,
+            _ if session.client.logger.get().is_some() => usual.min(WAIT_MS_MAX as i64),
+            _ => usual,
         };
         let has_locks = self.buffer.values().any(|entry| entry.lock.is_some())
             || !self.locking.current.is_empty()
@@ -316,15 +387,21 @@ impl Open {
     ) -> Result<BTreeMap<Key, Granted>, Failure> {
         let op =
             if purpose == Purpose::Share { Op::SharedPessimisticLock } else { Op::PessimisticLock };
-        let assertion =
-            if purpose == Purpose::Insert { Assertion::NotExist } else { Assertion::None };
-        let mutation = |key: &Key| Mutation {
+        let is_inserted = |key| purpose == Purpose::Insert || self.locking.inserted.contains(key);
+        let mutation = |key| Mutation {
             op: op.into(),
-            key: key.clone(),
-            assertion: assertion.into(),
+            key: Key::clone(key),
+            assertion: if is_inserted(key) { Assertion::NotExist } else { Assertion::None }.into(),
             ..Default::default()
         };
+        let features = &self.session.client.features;
+        let is_brief = self.has_short_waits() && self.session.uses(TransactionOption::ShortWaits);
         let request = || PessimisticLockRequest {
+            wait_timeout: if is_brief {
+                features.short_wait().as_millis() as i64
+            } else {
+                common.wait_timeout
+            },
             mutations: keys.iter().map(mutation).collect(),
             lock_ttl: self.lock_ttl_ms(MANAGED_TTL),
             ..common.clone()
@@ -344,6 +421,10 @@ impl Open {
                 response.results.iter().any(|it| it.r#type() == ResultType::LockResultFailed);
             if response.errors.is_empty() && !has_failed {
                 return Ok(granted(keys, common, response));
+            }
+            // client-go does not ask about a lock that has just changed hands.
+            if is_brief && features.chance(95) {
+                continue;
             }
             let locks = locks_in(&response.errors);
             let resolved = self.session.resolve(&locks, Resolver::Writer(0)).await;
@@ -389,7 +470,7 @@ impl Session {
         keys: &[Key],
         primary: &Key,
     ) -> (Option<Vec<Key>>, Vec<Vec<Key>>) {
-        let mut batches: Vec<_> = self.batches(keys).await.into_iter().map(|it| it.1).collect();
+        let mut batches = self.batches(keys).await;
         let first = batches.iter().position(|batch| batch.contains(primary));
         (first.map(|index| batches.remove(index)), batches)
     }

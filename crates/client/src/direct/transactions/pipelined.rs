@@ -75,7 +75,7 @@ impl Open {
     fn flush_regions<'a>(&'a self, keys: &'a [Key]) -> BoxFuture<'a, Result<(), ClientError>> {
         Box::pin(async move {
             let batches = self.session.batches(keys).await;
-            try_join_all(batches.iter().map(|(_, keys)| self.flush_batch(keys))).await.map(drop)
+            try_join_all(batches.iter().map(|keys| self.flush_batch(keys))).await.map(drop)
         })
     }
 
@@ -191,7 +191,7 @@ impl Session {
     /// Tells the stores of a key's region the status of a transaction, once and without checking.
     pub(super) async fn broadcast(&self, key: &Key, status: TxnStatus) {
         const PATH: &str = "/tikvpb.Tikv/BroadcastTxnStatus";
-        let batches = self.batches(std::slice::from_ref(key)).await;
+        let batches = self.by_region(std::slice::from_ref(key)).await;
         for peer in batches.iter().flat_map(|(route, _)| &route.region.peers) {
             let Ok(store) = self.client.client.store(peer.store_id).await else { continue };
             let request = BroadcastTxnStatusRequest { context: None, txn_status: vec![status] };

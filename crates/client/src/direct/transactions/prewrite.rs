@@ -96,8 +96,7 @@ impl Open {
             let batches = self.session.batches(keys).await;
             let are_several = batches.len() > 1;
             locked(progress).request.try_one_pc &= !are_several;
-            let batches =
-                batches.iter().map(|(_, keys)| self.prewrite_batch(keys, tries, progress));
+            let batches = batches.iter().map(|keys| self.prewrite_batch(keys, tries, progress));
             let result = try_join_all(batches).await.map(drop);
             locked(progress).is_cancelled |= result.is_err() && are_several;
             result

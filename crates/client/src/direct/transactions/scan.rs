@@ -4,20 +4,24 @@ use super::{
     Backoff, Open,
     buffer::Change,
     calls::Session,
+    features::Pace,
     locks::{Resolver, locks_in},
     reads::Snapshot,
     refused,
 };
-use crate::ClientError;
+use crate::{ApiVersion, ClientError};
 use histories::{Key, Scan, Value};
 use proto::{
     keys::{decoded_bound, encoded},
-    unreleased::kvrpcpb::ScanRequest,
+    unreleased::kvrpcpb::{KvPair, ScanRequest},
 };
+use script::TransactionOption;
 use std::collections::BTreeMap;
 
 /// The most pairs in one response.
 const PAGE: usize = 256;
+/// The same without a far bound, where most are of no use. It exceeds the keys of an episode.
+const OPEN_PAGE: usize = 8;
 
 impl Open {
     /// Scans the snapshot, with the transaction's own writes on top of it.
@@ -28,7 +32,7 @@ impl Open {
         let own = own.filter(in_range);
         // Each of the transaction's own deletes may hide a stored pair.
         let wanted = limit.saturating_add(own.clone().count());
-        let mut pairs = self.session.scan(scan, wanted, &mut self.snapshot).await?;
+        let mut pairs = self.session.scan(scan, wanted, self.pace, &mut self.snapshot).await?;
         for (key, change) in own {
             match change {
                 Change::Put(value) => {
@@ -55,6 +59,7 @@ impl Session {
         &self,
         scan: &Scan,
         wanted: usize,
+        pace: Pace,
         snapshot: &mut Snapshot,
     ) -> Result<BTreeMap<Key, Value>, ClientError> {
         // The part of the range that is still to be read.
@@ -74,12 +79,29 @@ impl Session {
             let from = decoded_bound(route.start()).max(low.clone());
             let until =
                 route.end().map_or(high.clone(), |end| decoded_bound(end).min(high.clone()));
-            let (start_key, end_key) = if scan.reverse { (&until, &from) } else { (&from, &until) };
-            let limit = PAGE.min(wanted - found.len());
+            let (near, far) = if scan.reverse { (&until, &from) } else { (&from, &until) };
+            // A trace of an episode must show which keys a request covers.
+            let is_last = if scan.reverse { from == low } else { until == high };
+            let is_open = is_first_try
+                && (is_last || pace != Pace::ClientGo)
+                && self.client.options.api_version != ApiVersion::V2
+                && self.uses(TransactionOption::OpenBounds);
+            let (start_key, end_key) = match is_open {
+                // client-go can also leave out the upper bound of a reverse scan.
+                true if scan.reverse
+                    && until == scan.end
+                    && self.has(TransactionOption::ClientGo) =>
+                {
+                    (Key::new(), far.clone())
+                }
+                true => (near.clone(), Key::new()),
+                false => (near.clone(), far.clone()),
+            };
+            let limit = (wanted - found.len()).min(if is_open { OPEN_PAGE } else { PAGE });
             let request = ScanRequest {
                 context: Some(snapshot.context(std::mem::take(&mut is_first_try))),
-                start_key: start_key.clone(),
-                end_key: end_key.clone(),
+                start_key,
+                end_key,
                 limit: limit as u32,
                 version: snapshot.ts,
                 reverse: scan.reverse,
@@ -95,11 +117,24 @@ impl Session {
                 if locks.is_empty() {
                     return Err(refused(error));
                 }
-                if self.resolve(&locks, Resolver::Writer(snapshot.ts)).await?.is_blocked {
+                // Without a bound it may be any key's, so the scan is first repeated with one.
+                if !is_open && self.resolve(&locks, Resolver::Writer(snapshot.ts)).await?.is_blocked
+                {
                     backoff.wait().await;
                 }
                 continue;
             }
+            let is_full = response.pairs.len() >= limit;
+            let is_beyond = |it: &KvPair| {
+                let key = it
+                    .error
+                    .as_ref()
+                    .and_then(|it| it.locked.as_ref())
+                    .map_or(&it.key, |it| &it.key);
+                is_open && !key.is_empty() && if scan.reverse { *key < low } else { *key >= high }
+            };
+            let beyond = response.pairs.iter().position(is_beyond);
+            response.pairs.truncate(beyond.unwrap_or(usize::MAX));
             for pair in &mut response.pairs {
                 let Some(error) = &pair.error else {
                     found.insert(pair.key.clone(), std::mem::take(&mut pair.value));
@@ -108,7 +143,7 @@ impl Session {
                 pair.key.clone_from(&error.locked.as_ref().ok_or_else(|| refused(error))?.key);
                 found.extend(self.read(std::slice::from_ref(&pair.key), snapshot).await?);
             }
-            let last = response.pairs.last().filter(|_| response.pairs.len() >= limit);
+            let last = response.pairs.last().filter(|_| is_full && beyond.is_none());
             match (last, scan.reverse) {
                 (Some(last), true) => high.clone_from(&last.key),
                 (Some(last), false) => low = [&last.key[..], &[0]].concat(),

@@ -37,6 +37,11 @@ impl Open {
                 rest = &rest[reads.len()..];
                 continue;
             }
+            if self.mode == Mode::Pessimistic && self.session.has(TransactionOption::MixedLocks) {
+                // The first use of a key decides.
+                let uses: Vec<_> = rest.iter().map_while(locked_key).collect();
+                self.lock_together(uses.into_iter().rev().collect()).await?;
+            }
             let mut writes: Vec<Key> = rest.iter().map_while(written_key).cloned().collect();
             writes.retain(|key| self.written(key).is_none());
             let is_batch = writes.len() > 1 && self.mode == Mode::Pessimistic;
@@ -139,6 +144,9 @@ impl Open {
             self.lock_one(key, Purpose::Write).await?;
             return Ok(value);
         }
+        if let Some(value) = self.locking.ahead.get(key) {
+            return Ok(value.clone());
+        }
         let keys = std::slice::from_ref(key);
         if let Some(value) = self.lock(keys, Purpose::Read).await?.remove(key) {
             return Ok(value);
@@ -221,6 +229,17 @@ fn written_key(statement: &Statement) -> Option<&Key> {
         Statement::Step(Step::Write(key, _) | Step::Delete(key)) => Some(key),
         _ => None,
     }
+}
+
+fn locked_key(statement: &Statement) -> Option<(Key, Purpose)> {
+    let Statement::Step(step) = statement else { return None };
+    let purpose = match step {
+        Step::ReadLocked(_) | Step::Append(..) => Purpose::Read,
+        Step::Insert(..) => Purpose::Insert,
+        Step::Write(..) | Step::Delete(_) | Step::Lock(_) => Purpose::Write,
+        _ => return None,
+    };
+    Some((step.key().clone(), purpose))
 }
 
 fn prefixed(statement: Statement) -> Statement {

@@ -2,7 +2,6 @@
 
 use super::{KNOWN_BUGS, Recording, Symptom, Symptom::*, call_of, symptoms};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
 
 impl Recording {
     fn events(&mut self) -> &mut Vec<Value> {
@@ -32,14 +31,17 @@ fn is_indistinguishable(bug: &str, symptom: Symptom, key: &str) -> bool {
             | ("prewrite-after-commit", WrongFeed | FeedStops, "b")
             | ("value-after-rollback", FeedStops, "c")
             | ("feed-overlapped-rollback" | "flushed-lock-over-write", FeedStops, "b")
-            | ("overlapped-rollback" | "flushed-lock-over-write", SafeTsStops | TrackedLock, _)
+            | (
+                "overlapped-rollback" | "flushed-lock-over-write" | "range-delete-stops-safe-ts",
+                SafeTsStops | TrackedLock,
+                _
+            )
     )
 }
 
 #[test]
 fn no_bug_explains_a_violation_of_another_transaction_on_its_own_keys() {
-    let all = KNOWN_BUGS.iter().flat_map(|bug| bug.symptoms).filter(|it| **it != Crash);
-    let all: BTreeSet<Symptom> = all.copied().collect();
+    let all = super::addable_symptoms();
     let (mut cases, mut excused) = (0, Vec::new());
     for bug in KNOWN_BUGS.iter().filter(|bug| bug.symptoms != [Crash]) {
         let original = Recording::of(bug.name);

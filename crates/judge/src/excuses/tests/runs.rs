@@ -113,6 +113,7 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
     let mut run = match bug.name {
         "leader-read-behind-follower" => lagging_leader(),
         "merged-gets" => crate::known::tests::merged_gets(),
+        "lock-waiter-deadlock" => Run::default().with(&crate::lock_waits::tests::known_hang()),
         "tikv-client-scans" => stock_scan(),
         "destroy-races-with-split" => {
             missing_region("churn", &["raftstore/src/store/fsm/peer.rs:1"])

@@ -55,6 +55,7 @@ impl<'a> Range<'a> {
         let workers = Workers {
             workload: self.workload.clone(),
             has_lulls: false,
+            are_in_step: false,
             ..self.shared.workers.clone()
         };
         let (stop, is_busy) = (self.shared.stop.subscribe(), self.is_busy.subscribe());

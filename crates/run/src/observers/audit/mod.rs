@@ -111,7 +111,7 @@ impl<'a> Audit<'a> {
         recording.nemesis_all(Record::Timers(timers.clone().into()).events());
         if self.session.is_hurried() {
             for part in Part::ALL {
-                self.skip(part, "the round had already failed");
+                self.skip(part, "the run had already failed");
             }
             return;
         }

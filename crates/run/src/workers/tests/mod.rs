@@ -157,6 +157,7 @@ fn bench(
     )
     .expect("a history");
     let workers = Workers {
+        are_in_step: false,
         contended: None,
         served: Arc::default(),
         quiet_until_ns: Arc::default(),

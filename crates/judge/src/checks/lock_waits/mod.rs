@@ -1,0 +1,201 @@
+//! Checks what TiKV promises about waiting for locks, from the requests that clients recorded.
+//!
+//! - A store that serves a key also ends each wait for it (`overdue`).
+//! - A reported deadlock needs a cycle of waits (`deadlocks`).
+//! - A waiter that sleeps on a free key is a warning (`sleepers`).
+//! - A lock manager that does not respond while its store does has hung (`overdue`).
+//!
+//! A request is judged once all that were open beside it have ended, and forgotten soon after. So
+//! memory does not grow with the length of a run.
+
+mod deadlocks;
+mod overdue;
+mod recent;
+mod sleepers;
+#[cfg(test)]
+pub(crate) mod tests;
+
+use crate::{
+    Details,
+    check::{Check, Facts, Found, Outcome, announced, missing},
+    excuses::{Claim, Premise},
+    traffic::Window,
+};
+use findings::Finding;
+use histories::{EventRef, FaultEvent, Header, What, WhatRef};
+use recent::Recent;
+use script::evidence::{Hang, KEPT_OPEN_MS, LockRecord, Release, Wait, WaitEnd};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The name of the check, of its events, and of the header field that promises them.
+pub const NAME: &str = "lock-waits";
+const MS: u64 = 1_000_000;
+/// Every request that was sent this long ago is in the history.
+const SETTLED_NS: u64 = (KEPT_OPEN_MS + 4_000) * MS;
+const JUDGED_EVERY_NS: u64 = SETTLED_NS / 2;
+/// The number of findings with one name that are kept.
+const FINDINGS_MAX: usize = 3;
+
+/// What the check adds to a verdict besides its findings.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct LockWaits {
+    /// What TiKV should not do, but does not rule out.
+    pub warnings: Vec<String>,
+    /// The hang that ended the run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hang: Option<Hang>,
+}
+
+/// Returns the events that store a record.
+pub fn events(record: &LockRecord) -> [What; 2] {
+    let event = |value| FaultEvent::read(NAME.to_owned(), value);
+    let value = serde_json::to_value(record).unwrap_or_default();
+    [What::FaultInvoke(event(serde_json::json!({}))), What::FaultComplete(event(value))]
+}
+
+/// The result for one request.
+enum Judged {
+    Correct,
+    /// The evidence does not suffice.
+    Unchecked,
+    Warning {
+        name: &'static str,
+        example: String,
+    },
+    Wrong(Box<Finding>),
+}
+
+struct Warning {
+    times: u64,
+    first: String,
+}
+
+#[derive(Default)]
+pub(crate) struct LockWaitCheck {
+    waits: Vec<Wait>,
+    releases: Vec<Release>,
+    /// The requests that ended before this time have been judged.
+    judged_ns: u64,
+    /// The newest transaction of which a request was forgotten.
+    forgotten_ts: u64,
+    is_complete: bool,
+    hang: Option<Hang>,
+    claims: Vec<(Finding, Window)>,
+    warnings: BTreeMap<&'static str, Warning>,
+    counts: BTreeMap<&'static str, u64>,
+}
+
+impl LockWaitCheck {
+    /// Judges the requests that ended before a time.
+    fn judge(&mut self, until_ns: u64) {
+        let recent = Recent::new(&self.waits, &self.releases, self.forgotten_ts);
+        let due = self.judged_ns..until_ns;
+        for wait in self.waits.iter().filter(|it| due.contains(&it.request.ended_ns)) {
+            let (counted_as, judged) = match &wait.end {
+                // The hang is the one finding for its store.
+                _ if self.hang.is_some_and(|it| overdue::follows(it, wait)) => continue,
+                _ if overdue::is_late(wait) => ("late", overdue::judge(wait, &recent)),
+                WaitEnd::Deadlock(cycle) => ("deadlocks", deadlocks::judge(wait, cycle, &recent)),
+                WaitEnd::Locked { .. } => ("expired", sleepers::judge(wait, &recent)),
+                WaitEnd::Granted => ("granted", Judged::Correct),
+                WaitEnd::Refused => ("refused", Judged::Correct),
+                WaitEnd::Failed | WaitEnd::Open => continue,
+            };
+            let is_checked = !matches!(judged, Judged::Unchecked);
+            *self.counts.entry(if is_checked { counted_as } else { "unchecked" }).or_default() += 1;
+            match judged {
+                Judged::Correct | Judged::Unchecked => {}
+                Judged::Warning { name, example } => {
+                    self.warnings
+                        .entry(name)
+                        .or_insert(Warning { times: 0, first: example })
+                        .times += 1;
+                }
+                Judged::Wrong(finding) => {
+                    let like = self.claims.iter().filter(|it| it.0.name == finding.name).count();
+                    let (begin_ns, end_ns) = (wait.request.sent_ns, wait.request.ended_ns);
+                    self.claims.extend(
+                        (like < FINDINGS_MAX).then_some((*finding, Window { begin_ns, end_ns })),
+                    );
+                }
+            }
+        }
+        self.judged_ns = until_ns;
+    }
+
+    /// Forgets the requests that cannot have been open beside one that is still to be judged.
+    fn forget(&mut self) {
+        let since_ns = self.judged_ns.saturating_sub(SETTLED_NS);
+        let old = self.waits.extract_if(.., |it| it.request.ended_ns < since_ns);
+        self.forgotten_ts = old.map(|it| it.request.start_ts).fold(self.forgotten_ts, u64::max);
+        self.releases.retain(|it| it.request.ended_ns >= since_ns);
+    }
+}
+
+impl Check for LockWaitCheck {
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, NAME, "requests for locks")
+    }
+
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        let WhatRef::FaultComplete(it) = event.what else { return Ok(()) };
+        if it.step.name() != NAME {
+            return Ok(());
+        }
+        let record = LockRecord::deserialize(it.value())
+            .map_err(|error| format!("event {}: {NAME}: {error}", event.index))?;
+        self.waits.extend(record.waits);
+        self.releases.extend(record.releases);
+        self.is_complete |= record.is_last;
+        self.hang = self.hang.or(record.hang);
+        let settled_ns = event.time_ns.saturating_sub(SETTLED_NS);
+        // The cause of a hang is found from the requests around it.
+        if self.hang.is_none() && settled_ns >= self.judged_ns.saturating_add(JUDGED_EVERY_NS) {
+            self.judge(settled_ns);
+            self.forget();
+        }
+        Ok(())
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(Found(NAME, self.claims.iter().map(|it| it.0.clone()).collect())))
+    }
+
+    fn finish(mut self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+        if self.obliged(facts.header).is_none() && self.waits.is_empty() && self.hang.is_none() {
+            return Outcome::default();
+        }
+        let mut outcome = Outcome::default();
+        if self.is_complete {
+            self.judge(u64::MAX);
+        } else {
+            outcome.findings.push(missing("the record of the requests for locks is cut short"));
+        }
+        let recent = Recent::new(&self.waits, &self.releases, self.forgotten_ts);
+        outcome.findings.extend(self.hang.map(|it| overdue::of_hang(it, &recent)));
+        let claim = |(finding, window)| Claim::new(finding, [Premise::Awake(window)]);
+        outcome.claims = self.claims.into_iter().map(claim).collect();
+        let warning = |(name, Warning { times, first })| match times {
+            1 => format!("{name}: {first}"),
+            _ => format!("{name}, {times} times; first, {first}"),
+        };
+        let warnings = self.warnings.into_iter().map(warning).collect();
+        details.lock_waits = Some(LockWaits { warnings, hang: self.hang });
+        self.counts.into_iter().fold(outcome, |all, (name, count)| all.covering(name, count))
+    }
+}
+
+/// A time on the history's clock.
+fn at(ns: u64) -> String {
+    format!("{:.3} s", ns as f64 / 1e9)
+}

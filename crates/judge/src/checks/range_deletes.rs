@@ -1,0 +1,128 @@
+//! A transactional range delete removes every version and lock inside its range, and nothing outside.
+
+use crate::{
+    Details,
+    check::{Check, Facts, Found as FoundSoFar, Outcome, announced},
+    observers::violation,
+};
+use findings::Finding;
+use histories::{EventRef, FaultEvent, Header, What, WhatRef};
+use script::evidence::{DeletedRange, Found, KeyAfterwards};
+use serde::Deserialize;
+
+/// The name of the check, of its events, and of the header field that promises them.
+pub const NAME: &str = "range-deletes";
+const FINDINGS_MAX: usize = 3;
+
+/// Returns the events that store one range delete.
+pub fn events(deleted: &DeletedRange) -> [What; 2] {
+    let event = |value| FaultEvent::read(NAME.to_owned(), value);
+    let value = serde_json::to_value(deleted).unwrap_or_default();
+    [What::FaultInvoke(event(serde_json::json!({}))), What::FaultComplete(event(value))]
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct RangeDeleteCheck {
+    ranges: u64,
+    locks: u64,
+    findings: Vec<Finding>,
+}
+
+/// Says what is wrong with a range delete.
+fn flaw(DeletedRange { start, end, error, keys }: &DeletedRange) -> Option<String> {
+    let of_key = |KeyAfterwards { key, written, found, .. }: &KeyAfterwards| {
+        Some(match (found, (start..end).contains(&key)) {
+            (Found::Nothing, true) => return None,
+            (Found::Value(it), false) if it == written => return None,
+            (Found::Value(_), true) => format!("left a value in {key}"),
+            (Found::Lock, true) => format!("left a lock on {key}"),
+            (Found::Error(error), _) => format!("left {key} unreadable: {error}"),
+            (_, false) => format!("changed {key}, which lies outside"),
+        })
+    };
+    let flaw = error.as_ref().map(|it| format!("was refused: {it}"));
+    let flaw = flaw.or_else(|| keys.iter().find_map(of_key))?;
+    Some(format!("the delete of the range from {start} to {end} {flaw}"))
+}
+
+impl Check for RangeDeleteCheck {
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, NAME, "a completed range delete")
+    }
+
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        if let WhatRef::FaultComplete(it) = event.what
+            && it.step.name() == NAME
+        {
+            let deleted = DeletedRange::deserialize(it.value())
+                .map_err(|error| format!("event {}: {NAME}: {error}", event.index))?;
+            self.ranges += 1;
+            self.locks += deleted.keys.iter().filter(|it| it.was_locked).count() as u64;
+            let flaw = flaw(&deleted).filter(|_| self.findings.len() < FINDINGS_MAX);
+            self.findings
+                .extend(flaw.map(|it| violation("wrong range delete", it).at(Some(event.time_ns))));
+        }
+        Ok(())
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(FoundSoFar(NAME, self.findings.clone())))
+    }
+
+    fn finish(self: Box<Self>, _: &Facts<'_>, _: &mut Details) -> Outcome {
+        Outcome::of(self.findings)
+            .covering("ranges", self.ranges)
+            .covering("locks in them", self.locks)
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::NAME;
+    use crate::{
+        RunVerdict::{Invalid, Valid},
+        checks::samples::{Run, Sample, nemesis, traffic},
+    };
+    use serde_json::{Value, json};
+
+    /// The range has only the key b.
+    fn deleted(at_s: u64, key: &str, found: &Value) -> Vec<Value> {
+        let keys = json!([{ "key": key, "written": "v", "was-locked": true, "found": found }]);
+        nemesis(at_s, NAME, json!({ "start": "b", "end": "c", "keys": keys }))
+    }
+
+    pub(crate) fn sample() -> Sample {
+        let complete = Run::new(json!({ NAME: true }), &[&deleted(85, "b", &json!("nothing"))]);
+        Sample {
+            check: NAME,
+            complete,
+            others: traffic(),
+            violation: deleted(86, "b", &json!("lock")),
+        }
+    }
+
+    #[test]
+    fn only_the_keys_inside_a_range_lose_their_values() {
+        let (kept, nothing) = (json!({ "value": "v" }), json!("nothing"));
+        for (key, found, verdict) in [
+            ("b", &nothing, Valid),
+            ("b", &kept, Invalid),
+            ("b", &json!({ "error": "DefaultNotFound" }), Invalid),
+            ("a", &kept, Valid),
+            ("c", &kept, Valid),
+            ("c", &nothing, Invalid),
+            ("a", &json!({ "value": "w" }), Invalid),
+        ] {
+            let assessed = Run::new(json!({}), &[&traffic(), &deleted(9, key, found)]).assess();
+            assert_eq!(assessed.verdict(), verdict, "{key} {found}");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! Records the clients' requests for locks, and watches each store's lock manager.
+//!
+//! A lock manager has hung if it does not list its waiters while the store keeps responding on the
+//! same connection. No fault has that effect, and such a store never recovers, so the run then ends.
+
+use super::{Observer, Step};
+use crate::{session::Session, transaction_features};
+use client::{DirectClient, direct::WaitLog};
+use futures::{
+    FutureExt,
+    future::{BoxFuture, join, join_all, ok},
+};
+use judge::lock_waits::events;
+use script::{
+    TransactionOption,
+    evidence::{Hang, LockRecord},
+};
+use std::{convert::Infallible, sync::Arc, time::Duration};
+use tokio::time::{sleep, timeout};
+
+const RECORDED_EVERY: Duration = Duration::from_millis(250);
+const ASKED_EVERY: Duration = Duration::from_millis(500);
+const PROMPT: Duration = Duration::from_secs(1);
+/// A lock manager has hung once its store has given this many prompt responses without it.
+const RESPONSES: u32 = 20;
+/// A store that responds to nothing is left to the liveness checks.
+const LAST_LOOK_WITHIN: Duration = Duration::from_secs(20);
+
+pub(super) struct LockWaits<'a> {
+    session: &'a Session<'a>,
+    log: Arc<WaitLog>,
+    client: DirectClient,
+    stores: Vec<u64>,
+}
+
+impl<'a> LockWaits<'a> {
+    /// Begins to record, if the plan has short waits.
+    pub async fn begin(session: &'a Session<'a>) -> Option<Self> {
+        let Session { stage, recording, workers, .. } = *session;
+        let options = transaction_features::options(stage.plan, &stage.cluster.builds());
+        options.get(&TransactionOption::ShortWaits)?;
+        let clock = recording.clock();
+        let log = WaitLog::new(move || clock.now_ns());
+        for library in workers.libraries.lone.iter().chain([&workers.libraries.busy]) {
+            library.log_waits(&log);
+        }
+        let stores = stage.cluster.pd().tikv_stores().await.unwrap_or_default();
+        let stores = stores.iter().map(|it| it.id).collect();
+        Some(Self { session, log, client: stage.direct_library(), stores })
+    }
+
+    /// Asks a store for its waiters once, and records its hang if it has one.
+    #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
+    async fn look_at(&self, store: u64) {
+        let Session { recording, hung, .. } = self.session;
+        let since_ns = recording.now_ns();
+        let responds_otherwise = async {
+            let mut responses = 0;
+            while responses < RESPONSES {
+                sleep(ASKED_EVERY).await;
+                let response = timeout(PROMPT, self.client.store_safe_ts(store)).await;
+                match response {
+                    Ok(Ok(_)) => responses += 1,
+                    // The next request would take another connection.
+                    Ok(Err(_)) => return false,
+                    Err(_) => {}
+                }
+            }
+            true
+        };
+        let has_hung = tokio::select! {
+            _ = self.client.list_waiters(store) => false,
+            it = responds_otherwise => it,
+        };
+        if has_hung && hung.borrow().is_none() {
+            let hang = Hang { store, since_ns, until_ns: recording.now_ns(), responses: RESPONSES };
+            recording.nemesis_all(events(&LockRecord { hang: Some(hang), ..self.log.take() }));
+            hung.send_replace(Some(store));
+        }
+    }
+}
+
+impl<'a> Observer<'a> for LockWaits<'a> {
+    fn background(&self) -> BoxFuture<'_, Infallible> {
+        let watch = async |store: &u64| -> Infallible {
+            loop {
+                self.look_at(*store).await;
+                sleep(ASKED_EVERY).await;
+            }
+        };
+        let record = async {
+            loop {
+                sleep(RECORDED_EVERY).await;
+                let record = self.log.take();
+                if !record.waits.is_empty() || !record.releases.is_empty() {
+                    self.session.recording.nemesis_all(events(&record));
+                }
+            }
+        };
+        join(record, join_all(self.stores.iter().map(watch))).map(|it| it.0).boxed()
+    }
+
+    /// A hang in the last seconds of the workload must not pass on to the next run.
+    fn settled(&self, _is_whole: bool) -> BoxFuture<'_, ()> {
+        let stores = self.stores.iter().filter(|_| self.session.hung.borrow().is_none());
+        timeout(LAST_LOOK_WITHIN, join_all(stores.map(|it| self.look_at(*it)))).map(drop).boxed()
+    }
+
+    fn finish(self: Box<Self>) -> Step<'a> {
+        self.session.recording.nemesis_all(events(&self.log.take_last()));
+        ok(()).boxed()
+    }
+}
