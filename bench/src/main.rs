@@ -6,6 +6,7 @@
 
 mod change_feed;
 mod child;
+mod contention;
 mod engine;
 mod explaining;
 mod files;
@@ -126,7 +127,7 @@ enum Command {
         #[arg(long, default_value_t = 5)]
         repetitions: u32,
     },
-    /// `jepsen-tikv check` on ten times the puts of a raw change feed, and ten times the faults
+    /// `jepsen-tikv check` on ten times the puts of a raw change feed, faults, lock waits and range deletes
     Scaling {
         /// The binary to measure [default: jepsen-tikv in this program's directory]
         #[arg(long)]

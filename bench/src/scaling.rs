@@ -1,7 +1,7 @@
-//! The growth of two checks' CPU time with ten times the input.
+//! The growth of some checks' CPU time with ten times the input.
 //!
 //! The raw change feed has ten keys, and a subscriber that is away for a tenth of the puts. The
-//! liveness check gets pauses of a leader with four outages each. Both runs are correct.
+//! liveness check gets pauses of a leader with four outages each. All runs are correct.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use crate::AnyError;
 use crate::child::time;
+use crate::contention::{write_range_deletes, write_waits};
 use crate::files::{check, medians};
 
 const KEYS: u64 = 10;
@@ -22,14 +23,19 @@ const OUTAGES_PER_FAULT: u64 = 4;
 const SECOND: u64 = 1_000_000_000;
 
 /// Prints the CPU time of `check` for so many puts and faults, and for ten times as many.
+/// There are as many requests for locks as puts, and as many range deletes as faults.
 pub fn print(program: &Path, puts: u64, faults: u64, repetitions: u32) -> Result<(), AnyError> {
     type Generate = fn(&Path, u64) -> io::Result<()>;
     let directory = tempfile::tempdir()?;
     let history = directory.path().join("history.jsonl");
     println!("| input | size | CPU | with ten times the size | ratio |");
     println!("|---|---|---|---|---|");
-    let cases: [(&str, u64, Generate); 2] =
-        [("puts of a raw feed", puts, write_raw_feed), ("faults", faults, write_faults)];
+    let cases: [(&str, u64, Generate); 4] = [
+        ("puts of a raw feed", puts, write_raw_feed),
+        ("faults", faults, write_faults),
+        ("requests for locks", puts, write_waits),
+        ("range deletes", faults, write_range_deletes),
+    ];
     for (name, size, generate) in cases {
         let measure = |size| {
             generate(directory.path(), size)?;
