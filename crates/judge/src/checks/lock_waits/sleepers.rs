@@ -6,8 +6,11 @@
 use super::{Judged, MS, at, recent::Recent};
 use script::evidence::{Release, Sent, Wait, WaitEnd};
 
-/// A store wakes all waiters 20 ms after a release, unless it is configured otherwise.
-const WOKEN_WITHIN_NS: u64 = 300 * MS;
+/// A store wakes all waiters 20 ms after a release, unless it is configured otherwise. This must
+/// stay well below the usual timeout of a wait, which is 250 ms.
+const WOKEN_WITHIN_NS: u64 = 150 * MS;
+/// A store that reports a timeout later than this may have been paused.
+const PUNCTUAL_WITHIN_NS: u64 = 50 * MS;
 
 pub(super) fn judge<'a>(wait: &'a Wait, recent: &Recent<'a>) -> Judged {
     let WaitEnd::Locked { key, holder, for_update_ts } = &wait.end else { return Judged::Correct };
@@ -15,7 +18,7 @@ pub(super) fn judge<'a>(wait: &'a Wait, recent: &Recent<'a>) -> Judged {
     // The response may have been slow, but the store's timer began after the request was sent.
     let slept_until_ns = wait.due_ns().min(ended_ns);
     let is_early = |ns: u64| ns.saturating_add(WOKEN_WITHIN_NS) <= slept_until_ns;
-    if !is_early(sent_ns) {
+    if !is_early(sent_ns) || ended_ns - slept_until_ns > PUNCTUAL_WITHIN_NS {
         return Judged::Correct;
     }
     let frees_key = |Release { request: it, for_update_ts: up_to }: &&Release| {

@@ -97,7 +97,10 @@ fn a_waiter_that_sleeps_on_a_free_key_is_a_warning() {
     assert_eq!(with(&[], 5_100..5_110, None), (Valid, 1));
     assert_eq!(with(&[], 5_100..5_110, Some(9)), (Valid, 1));
     assert_eq!(with(&[], 5_100..5_110, Some(8)), (Valid, 0), "the lock is newer");
-    assert_eq!(with(&[], 5_800..5_810, None), (Valid, 0), "it was free only briefly");
+    assert_eq!(with(&[], 5_900..5_910, None), (Valid, 0), "it was free only briefly");
+    let release = json!({ "request": sent(2, "a", 5_100..5_110) });
+    let late = wait(1, "a", 5_000..7_000, locked.clone());
+    assert_eq!(result(&[late], &[release]), (Valid, 0), "the store may have been paused");
     for taker in [2, 3] {
         let taken = wait(taker, "a", 5_050..5_120, "granted");
         assert_eq!(with(&[taken], 5_100..5_110, None), (Valid, 0), "{taker} has the lock");
