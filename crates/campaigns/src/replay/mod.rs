@@ -9,12 +9,12 @@ mod likeness;
 mod rounds;
 mod seeds;
 
-#[doc(hidden)]
 pub use crate::attempts::sought::failed_fast;
 pub use crate::compat::Rate;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::shown_by;
 pub(crate) use likeness::Likeness;
+#[doc(hidden)]
 pub use rounds::after_rounds;
 pub use seeds::seeds;
 
