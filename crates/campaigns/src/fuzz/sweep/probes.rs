@@ -203,16 +203,16 @@ pub const FIRST_PASS: &[Batch] = &[
         ],
     },
     Batch {
+        setup: Setup { stores: 5, ..SMALL },
+        probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
+    },
+    Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("read-paths", 180, loads::INTERLEAVED_TABLES, "")],
     },
     Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("raw-sequences", 120, loads::RAW_SEQUENCES, "")],
-    },
-    Batch {
-        setup: Setup { stores: 5, ..SMALL },
-        probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
     },
     // A known bug ends this cluster.
     Batch {
