@@ -39,7 +39,7 @@ const ROWS: [Row; 3] = [
 pub fn print(files: &[PathBuf], operations: u64, repetitions: u32) -> Result<(), AnyError> {
     println!("| history | CPU | with explanations | added | growth |");
     println!("|---|---|---|---|---|");
-    let mut holds = true;
+    let (mut holds, mut grows_linearly) = (true, true);
     let mut row = |name: String, file: &Path, smaller: Option<f64>| {
         let [without, with] = measure(file, repetitions)?;
         let (share, growth) = (with / without - 1.0, smaller.map(|it| with / it));
@@ -54,7 +54,13 @@ pub fn print(files: &[PathBuf], operations: u64, repetitions: u32) -> Result<(),
         Ok::<_, AnyError>(with)
     };
     for file in files {
-        row(file.display().to_string(), file, None)?;
+        let seconds = row(file.display().to_string(), file, None)?;
+        let directory = tempfile::tempdir()?;
+        if let Some(copy) = with_longer_logs(file, directory.path())? {
+            let [_, with] = measure(&copy, repetitions)?;
+            grows_linearly &= with / seconds <= 10.0 * GROWTH_MAX;
+            println!("| with ten times the logs | | {} | | {:.1} |", time(with), with / seconds);
+        }
     }
     let directory = tempfile::tempdir()?;
     let file = directory.path().join("history.jsonl");
@@ -65,7 +71,27 @@ pub fn print(files: &[PathBuf], operations: u64, repetitions: u32) -> Result<(),
             smaller = Some(row(format!("{size} operations, {}", it.name), &file, smaller)?);
         }
     }
-    if holds { Ok(()) } else { Err("explaining adds more than half, or grows too fast".into()) }
+    if holds && grows_linearly {
+        Ok(())
+    } else {
+        Err("explaining adds more than half, or grows too fast".into())
+    }
+}
+
+/// Copies the run of a history with each line of its logs ten times. Returns the copy's history.
+fn with_longer_logs(history: &Path, to: &Path) -> Result<Option<PathBuf>, AnyError> {
+    let (Some(run), Some(name)) = (history.parent(), history.file_name()) else { return Ok(None) };
+    let Ok(logs) = std::fs::read_dir(run.join("logs")) else { return Ok(None) };
+    for file in std::fs::read_dir(run)?.flatten().filter(|it| it.path().is_file()) {
+        std::fs::copy(file.path(), to.join(file.file_name()))?;
+    }
+    std::fs::create_dir(to.join("logs"))?;
+    for log in logs.flatten().filter(|it| it.file_type().is_ok_and(|it| it.is_file())) {
+        let text = std::fs::read(log.path())?;
+        let lines = text.split_inclusive(|it| *it == b'\n').flat_map(|it| it.repeat(10));
+        std::fs::write(to.join("logs").join(log.file_name()), lines.collect::<Vec<u8>>())?;
+    }
+    Ok(Some(to.join(name)))
 }
 
 /// The median CPU time without explanations and with them.

@@ -144,7 +144,7 @@ enum Command {
     },
     /// Checking invalid histories with and without explanations; fails if they cost too much
     Explaining {
-        /// Histories to measure instead of generated ones; a run's logs are read too
+        /// Histories to measure instead of generated ones; a run is measured with ten times its logs too
         files: Vec<PathBuf>,
         /// Operations of the smaller histories
         #[arg(long, default_value_t = 50_000)]

@@ -10,13 +10,14 @@ use crate::call::NEVER;
 
 /// An operation to be drawn.
 #[derive(Debug, Clone)]
-pub(crate) struct Drawn {
-    pub(crate) caller: String,
-    pub(crate) label: String,
-    pub(crate) invoke: u64,
-    /// The time of the return; [`NEVER`] if the outcome is unknown.
-    pub(crate) finish: u64,
-    pub(crate) is_marked: bool,
+#[doc(hidden)]
+pub struct Drawn {
+    pub caller: String,
+    pub label: String,
+    pub invoke: u64,
+    /// The time of the return; `u64::MAX` if the outcome is unknown.
+    pub finish: u64,
+    pub is_marked: bool,
 }
 
 /// Draws the operations, which are in the order of invocation.

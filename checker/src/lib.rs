@@ -68,3 +68,5 @@ pub use verdict::{
     OlderState, OperationCounts, Participant, Searched, Stretch, Timestamps, TransactionsVerdict,
     Undecided, Validity, Verdict,
 };
+#[doc(hidden)]
+pub use {lanes::Drawn, transactions::draw_transactions};

@@ -6,6 +6,7 @@ mod facts;
 mod protocol;
 mod score;
 mod scored_runs;
+mod troubles;
 
 use crate::place::Place;
 use serde_json::Value;

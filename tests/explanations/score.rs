@@ -16,6 +16,12 @@ use std::{collections::BTreeSet, env, fs, path::Path};
 /// The defects that are scored by default: of a reader, a writer, a copy and a transaction.
 const QUICK: &str = "stale-read,ack-before-commit,key-lost-in-split,conflict-unchecked";
 
+/// These add a request without a majority, and a stall.
+const OF_OTHER_KINDS: &str = "commit-without-majority,no-failover";
+/// The failures that have no wrong read. All of these in a run are graded.
+const OTHER_KINDS: [&str; 5] =
+    ["diverged-replicas", "violation", "stall", "not-recovered", "crash"];
+
 const OF_PD: &str = "timestamps-go-back";
 
 /// How the first explanation of a run compares with the truth.
@@ -61,8 +67,9 @@ fn recorded(place: &Place, folder: &Path, defect: AnyDefect, seed: u64) -> Vec<M
 /// The stores that misbehaved on the example's key: in one of its responses, by damaging the data
 /// between its write and its wrong response, or by damaging Raft's state at any earlier time.
 fn at_fault(explanation: &Value, truth: &[Misbehaviour]) -> BTreeSet<u64> {
-    let (Some(_), Some(key)) = (step(explanation, "first-wrong"), explanation["key"].as_str())
-    else {
+    let is_of_read = !OTHER_KINDS.contains(&text(&explanation["name"]));
+    let wrong = step(explanation, "first-wrong").filter(|_| is_of_read);
+    let (Some(_), Some(key)) = (wrong, explanation["key"].as_str()) else {
         return truth.iter().map(|it| it.store).collect();
     };
     let steps = explanation["example"].as_array().expect("steps");
@@ -91,12 +98,30 @@ fn at_fault(explanation: &Value, truth: &[Misbehaviour]) -> BTreeSet<u64> {
     involved.map(|it| it.store).collect()
 }
 
-fn grade(place: &Place, folder: &Path, truth: &[Misbehaviour]) -> Grade {
+/// The grades of a run's failures.
+#[derive(Default)]
+struct Graded {
+    /// That of the first, if it has a wrong read, or that the run passed.
+    first: Option<Grade>,
+    /// Those of the other kinds, with their names.
+    others: Vec<(String, Grade)>,
+}
+
+fn graded(place: &Place, folder: &Path, truth: &[Misbehaviour]) -> Graded {
     let checked = place.command("-q check --json").arg(folder).output().expect("run");
     if matches!(checked.status.code(), Some(0 | 2)) {
-        return Grade::Passed;
+        return Graded { first: Some(Grade::Passed), ..Graded::default() };
     }
-    let it = &explanations(&String::from_utf8_lossy(&checked.stdout))[0];
+    let all = explanations(&String::from_utf8_lossy(&checked.stdout));
+    let is_other = |it: &&Value| OTHER_KINDS.contains(&text(&it["name"]));
+    let others = all.iter().filter(is_other);
+    Graded {
+        first: all.first().filter(|it| !is_other(it)).map(|it| grade(it, folder, truth)),
+        others: others.map(|it| (text(&it["name"]).into(), grade(it, folder, truth))).collect(),
+    }
+}
+
+fn grade(it: &Value, folder: &Path, truth: &[Misbehaviour]) -> Grade {
     let guilty = at_fault(it, truth);
     let suspects = it["suspects"].as_array().into_iter().flatten().chain([&it["store"]]);
     let suspects: BTreeSet<u64> = suspects.filter_map(Value::as_u64).collect();
@@ -118,7 +143,9 @@ fn why_names_the_store_at_fault_and_no_innocent_one() {
     use Grade::{Blameless, Innocent, Named, Passed, Silent, Suspected};
     let place = Place::new();
     let seeds = env::var("SCORE_SEEDS").ok().map(|it| it.parse::<u64>().expect("a number"));
-    let chosen = env::var("SCORE_DEFECTS").ok().or_else(|| seeds.is_none().then(|| QUICK.into()));
+    let chosen = env::var("SCORE_DEFECTS")
+        .ok()
+        .or_else(|| seeds.is_none().then(|| format!("{QUICK},{OF_OTHER_KINDS}")));
     let is_chosen = |it: &AnyDefect| {
         chosen.as_ref().is_none_or(|all| all.split(',').any(|name| name == it.name()))
     };
@@ -130,16 +157,25 @@ fn why_names_the_store_at_fault_and_no_innocent_one() {
         counts
     };
     println!("named, suspected, silent, innocent, blameless, passed");
-    let mut all = Vec::new();
+    let (mut all, mut others) = (Vec::new(), Vec::new());
     for defect in AnyDefect::every().filter(is_chosen) {
         let first = all.len();
         for seed in 1..=seeds.unwrap_or(2) {
             let folder = runs.join(format!("{}-{seed}", defect.name()));
-            all.push(grade(&place, &folder, &recorded(&place, &folder, defect, seed)));
+            let run = graded(&place, &folder, &recorded(&place, &folder, defect, seed));
+            all.extend(run.first);
+            others.extend(run.others);
         }
         row(defect.name(), &all[first..]);
     }
     let [named, suspected, silent, innocent, ..] = row("all", &all);
     let failed = named + suspected + silent + innocent;
+    let of_kind = |name| others.iter().filter(move |it| it.0 == name).map(|it| it.1);
+    let kinds = OTHER_KINDS.map(|name| row(name, &of_kind(name).collect::<Vec<_>>()));
     assert!(named > 0 && named * 10 >= failed * 9 && innocent * 100 <= failed);
+    // A stall often leaves two suspects, since either of two voters may have failed to act.
+    let [named, suspected, innocent] =
+        [0, 1, 3].map(|at| kinds.iter().map(|it| it[at]).sum::<usize>());
+    assert!((named + suspected) * 10 >= others.len() * 9 && innocent * 100 <= others.len());
+    assert!(seeds.is_some() || named > 0 && suspected > 0);
 }

@@ -138,6 +138,13 @@ pub enum Blame {
 }
 
 impl KeyTrace<'_> {
+    /// The bytes of a state, if it is a value.
+    #[doc(hidden)]
+    pub fn value(&self, state: State) -> Option<&[u8]> {
+        let State::Value(id) = state else { return None };
+        self.values.get(id as usize).copied()
+    }
+
     /// A state as people read it: without padding, and abbreviated if it is long.
     pub fn name(&self, state: State) -> String {
         match state {

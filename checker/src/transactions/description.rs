@@ -58,18 +58,21 @@ pub(super) fn counterexample(
         about: marked.map(|at| event(at as usize)),
         operations: order.iter().map(|at| event(*at)).collect(),
         may_be_smaller,
-        drawing: drawing(&drawn.collect::<Vec<_>>()),
+        drawing: draw_transactions(&drawn.collect::<Vec<_>>()),
         explained: Vec::new(),
         events: part.events(),
     }
 }
 
 /// The transactions side by side, with their steps; below them if there is no room.
-fn drawing(drawn: &[Drawn]) -> Vec<String> {
+#[doc(hidden)]
+pub fn draw_transactions(drawn: &[Drawn]) -> Vec<String> {
     let named = |label: &dyn Fn(usize, &str) -> String| {
         let drawn = (1..).zip(drawn);
         let drawn = drawn.map(|(at, it)| Drawn { label: label(at, &it.label), ..it.clone() });
-        lanes::draw(&drawn.collect::<Vec<_>>())
+        let mut drawn: Vec<Drawn> = drawn.collect();
+        drawn.sort_by_key(|it| it.invoke);
+        lanes::draw(&drawn)
     };
     let whole = named(&|at, steps| format!("T{at}: {steps}"));
     if whole.iter().all(|line| line.chars().count() <= WIDTH_MAX) {

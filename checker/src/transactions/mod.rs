@@ -39,6 +39,8 @@ mod timeline;
 mod timestamps;
 mod versions;
 
+pub use description::draw_transactions;
+
 use std::cell::Cell;
 use std::collections::BTreeSet;
 

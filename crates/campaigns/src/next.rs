@@ -1,5 +1,6 @@
 //! The `next` row that ends every failure: the commands that lead towards its cause.
 
+use explain::Explanation;
 use judge::{Assessment, counterexamples};
 use plan::{Plan, kind::Reduction};
 use report::Form;
@@ -7,8 +8,8 @@ use run_directory::{RunDirectory, shown_path};
 use std::{collections::BTreeSet, path::Path};
 use terminal::shell::shell_word;
 
-/// The faults are listed for this many seconds before a failure that has no counterexample.
-const BEFORE_S: u64 = 30;
+/// Events are listed from at most this long before a failure began.
+const BEFORE_NS: u64 = 30_000_000_000;
 /// The number of clients that a command selects.
 const CLIENTS_MAX: usize = 8;
 
@@ -51,10 +52,9 @@ impl Next {
             // The older value may have been written long before the rest of the example.
             let recent = it.example.iter().skip((it.example.len() > 2).into());
             let recent = recent.map(|it| it.invoke_ns);
-            let from_ms =
-                recent.chain(it.trigger().map(|it| it.at_ns)).fold(to_ns, u64::min) / 1_000_000;
-            let [from, to] =
-                [from_ms, to_ns / 1_000_000].map(|ms| format!("{}.{:03}", ms / 1_000, ms % 1_000));
+            let recent = recent.chain(it.trigger().map(|it| it.at_ns)).chain(it.since_ns);
+            let from_ms = recent.fold(to_ns, u64::min) / 1_000_000;
+            let [from, to] = [from_ms, to_ns / 1_000_000].map(seconds);
             let (run, key) = (path_word(run.path()), shell_word(&key.to_string()));
             let joint = if key.trim_start_matches('\'').starts_with('-') { '=' } else { ' ' };
             let clients = clients_flag(&it.example.iter().filter_map(|it| it.client).collect());
@@ -72,13 +72,12 @@ impl Next {
             return self.list(&file);
         }
         let run = path_word(run.path());
-        match first.at_ns.filter(|_| !assessment.faults().is_empty()) {
-            Some(at_ns) => {
-                let to = at_ns.div_ceil(1_000_000_000);
-                let during = format!("--during {}..{to}", to.saturating_sub(BEFORE_S));
-                let arguments = format!("report {run} --client nemesis {during}");
-                self.step("List the faults before the failure:", &arguments)
-            }
+        let own = explanations.iter().find(|it| it.findings.contains(&first.identity));
+        match own.filter(|it| !it.events.is_empty()).and_then(selection) {
+            Some(flags) => self.step(
+                "List the events that led to it, or add --open to step through them:",
+                &format!("report {run} {flags}"),
+            ),
             None => self.step("Read the evidence in the report:", &format!("report {run} --open")),
         }
     }
@@ -131,6 +130,30 @@ impl Next {
             }
         }
     }
+}
+
+fn seconds(ms: u64) -> String {
+    format!("{}.{:03}", ms / 1_000, ms % 1_000)
+}
+
+/// Selects the events of a failure without a key, and its example. A stall is listed until it has
+/// begun, since nothing happens afterwards.
+fn selection(it: &Explanation) -> Option<String> {
+    let since_ns = it.since_ns.or(it.at_ns)?;
+    let step = it.example.first();
+    let times = it.events.iter().map(|it| it.at_ns).filter(|ns| Some(*ns) <= it.at_ns);
+    let recent = times.clone().filter(|ns| ns.saturating_add(BEFORE_NS) >= since_ns).min();
+    let from_ns =
+        it.trigger().map(|it| it.at_ns).or(recent).map_or(since_ns, |ns| ns.min(since_ns));
+    let end_ns = if it.until_ns.is_some() { step.and_then(|it| it.finish_ns) } else { it.at_ns };
+    let to_ns = times.chain(end_ns).fold(since_ns, u64::max);
+    let client =
+        step.and_then(|it| it.client).map_or_else(|| "nemesis".into(), |it| it.to_string());
+    let store =
+        it.store.filter(|own| step.is_none_or(|it| it.server.is_some_and(|it| it.store == *own)));
+    let store = store.map(|it| format!(" --store {it}")).unwrap_or_default();
+    let [from, to] = [from_ns, to_ns].map(|ns| seconds(ns / 1_000_000));
+    Some(format!("--client {client}{store} --during {from}..{to}"))
 }
 
 /// Selects the clients of an example, if it is a conflict between a few.

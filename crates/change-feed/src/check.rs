@@ -232,14 +232,14 @@ impl Checker {
         let of_key = self.versions.entry(key.0.clone()).or_default();
         // A late prewrite can repeat a version, below the resolved timestamp and with another old value.
         let is_late = commit_ts <= subscription.resolved;
+        if let Some(value) = value.as_ref().filter(|_| !self.writes.untimed.is_empty()) {
+            self.writes.untimed.remove(&(key.0.clone(), value.0.clone()));
+        }
         if is_late && !of_key.contains_key(&commit_ts) {
             let sentence =
                 format!("{}, after its resolved timestamp {}", what(), subscription.resolved);
             let subject = Subject { resolved_ts: Some(subscription.resolved), ..subject() };
             return self.checked.violated("late change", subject, sentence);
-        }
-        if let Some(value) = value.as_ref().filter(|_| !self.writes.untimed.is_empty()) {
-            self.writes.untimed.remove(&(key.0.clone(), value.0.clone()));
         }
         let known = of_key.entry(commit_ts).or_insert(Version { value, old_values: Vec::new() });
         if !is_late

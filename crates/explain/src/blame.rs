@@ -13,6 +13,9 @@ use crate::{
 use std::collections::BTreeSet;
 use timeline::{Campaign, Event, Kind, Outcome, Role};
 
+/// The beginning of a conclusion that names nothing.
+pub(crate) const NOWHERE: &str = "the evidence points to no store or event";
+
 /// The stores of which one is at fault.
 pub(crate) struct Blame<'a> {
     pub stores: BTreeSet<u64>,
@@ -271,27 +274,19 @@ pub(crate) fn is_conclusive(scene: &Scene<'_>, it: &Sighting<'_>, is_loss: bool)
         .is_none_or(|it| it.store().is_some())
 }
 
-/// Names the store whose response failed the majority check, if the client recorded it.
-pub(crate) fn without_majority(scene: &Scene<'_>, to: &mut Explanation) {
-    let timeline = scene.case.timeline;
-    let ended = timeline
-        .operations()
-        .iter()
-        .filter(|it| it.outcome == Outcome::Ok && it.finish_ns == to.at_ns);
-    let responses = ended.filter_map(|it| timeline.first_response(it));
-    let stores: BTreeSet<u64> =
-        responses.filter(|it| Some(it.1) == to.region).map(|it| it.0).collect();
-    if let (Some(store), 1) = (stores.first(), stores.len()) {
-        to.store = Some(*store);
-        to.conclusion =
-            format!("the evidence points to store-{store}, which responded without a majority");
-    }
-}
-
 /// "store-1 or store-2".
 pub(crate) fn either(stores: impl IntoIterator<Item = u64>) -> String {
-    let names: Vec<String> = stores.into_iter().map(|it| format!("store-{it}")).collect();
-    words::listed(&names).replace(" and ", " or ")
+    words::stores(stores).replace(" and ", " or ")
+}
+
+/// Names one store, or several suspects. `reason` continues the sentence.
+pub(crate) fn point(to: &mut Explanation, stores: &BTreeSet<u64>, reason: &str) {
+    let only = stores.first().copied().filter(|_| stores.len() == 1);
+    (to.store, to.suspects) = (only, stores.iter().copied().filter(|_| only.is_none()).collect());
+    to.conclusion = match stores.len() {
+        0 => format!("{NOWHERE}: {reason}"),
+        _ => format!("the evidence points to {}: {reason}", either(stores.iter().copied())),
+    };
 }
 
 /// Adds the store of a response that may be the wrong one instead of the example's.

@@ -1,12 +1,14 @@
 //! The row `why?`: the stores that [`Blame`] leaves, and the event that sets their responses apart.
 
 use crate::{
-    blame::{Blame, Ground, either},
+    blame::{Blame, Ground, NOWHERE, either},
     circumstance::{Circumstance, Circumstances, Fact, Side},
     scene::{Scene, Sighting},
     words::{self, moment},
 };
 use timeline::{Event, Role};
+
+pub(crate) const NO_EVENT: &str = "; no event stands out";
 
 /// The evidence about an example.
 pub(crate) struct Conclusion<'a, 'b> {
@@ -69,7 +71,7 @@ impl Conclusion<'_, '_> {
                 "acknowledged a write that no other store is seen to have".into()
             }
             Ground::Sole if self.example.write.is_some() => {
-                format!("received the write and {served}; no event stands out")
+                format!("received the write and {served}{NO_EVENT}")
             }
             Ground::Replicated(store) => {
                 format!("{served}; the write was replicated, since store-{store} returned it")
@@ -77,7 +79,7 @@ impl Conclusion<'_, '_> {
             Ground::HandedOver => {
                 format!("{served}; the write's leader had passed its log on in a transfer")
             }
-            _ => format!("{served}; no event stands out"),
+            _ => format!("{served}{NO_EVENT}"),
         }
     }
 
@@ -90,11 +92,11 @@ impl Conclusion<'_, '_> {
         } else {
             "the history does not say which store responded"
         };
-        format!("the evidence points to no store or event: {reason}")
+        format!("{NOWHERE}: {reason}")
     }
 }
 
-fn dated(event: &Event) -> String {
+pub(crate) fn dated(event: &Event) -> String {
     format!("{} at {}", event.text, moment(event.at_ns))
 }
 

@@ -3,7 +3,7 @@
 use crate::{
     circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight, predicate},
     scene::{SECOND_NS, Scene, Sighting},
-    words::count,
+    words::{count, counted},
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,6 +20,8 @@ pub(crate) struct Tally {
     pub reads: usize,
     /// The number of cases from which the reads were taken.
     total: usize,
+    /// The number of wrong responses, if several can repeat one case.
+    wrong_responses: Option<usize>,
     /// The operations of the reads. A scan or a batch reads many keys.
     responses: BTreeSet<u64>,
     with: BTreeMap<Circumstance, Occurrences>,
@@ -42,6 +44,7 @@ pub(crate) struct Difference {
     wrong: (usize, usize),
     correct: (usize, usize),
     total: usize,
+    wrong_responses: Option<usize>,
     responses: usize,
     is_one_event: bool,
 }
@@ -73,6 +76,11 @@ impl Tally {
     /// Notes that the reads are a sample of this many cases.
     pub fn among(self, total: usize) -> Self {
         Self { total, ..self }
+    }
+
+    /// Notes how many responses show the cases. As on the page, each key of a batch or scan is one.
+    pub fn shown_by(self, responses: usize) -> Self {
+        Self { wrong_responses: Some(responses), ..self }
     }
 
     pub fn share(&self, circumstance: Circumstance) -> f64 {
@@ -112,6 +120,7 @@ impl Tally {
             circumstance,
             wrong: (own.reads, self.reads),
             total: self.total,
+            wrong_responses: self.wrong_responses,
             responses: self.responses.len(),
             is_one_event: circumstance.0.weight() == Weight::Event && own.occasions.len() == 1,
             correct: (correct.with(circumstance), correct.comparable(circumstance)),
@@ -168,6 +177,17 @@ impl Difference {
             [self.wrong.0, self.wrong.1, self.total].map(|it| count(it as u64));
         let part = if some == all { format!("all {all}") } else { format!("{some} of {all}") };
         let cases = match self.wrong.1 {
+            2.. if self.wrong_responses.is_some() => {
+                let all = self.wrong_responses.unwrap_or_default();
+                let shared = match self.responses {
+                    _ if self.is_one_event => ", which share one event".into(),
+                    number if number < self.wrong.1 => {
+                        format!(", from {}", counted(number, "operation"))
+                    }
+                    _ => String::new(),
+                };
+                format!("in {part} cases among {}{shared}, ", counted(all, "wrong response"))
+            }
             sampled if sampled < self.total => format!("in {part} cases sampled from {total}, "),
             1 => String::new(),
             _ if self.is_one_event => format!("in {part} cases, which share one event, "),
@@ -196,7 +216,7 @@ mod tests {
         let occasions = (0..occasions).map(|it| (None, it)).collect();
         let with = Occurrences { reads: with, operations: (0..with as u64).collect(), occasions };
         let responses = (0..reads as u64).collect();
-        Tally { reads, total: 0, responses, with: [(FROM_STORE, with)].into() }
+        Tally { reads, responses, with: [(FROM_STORE, with)].into(), ..Tally::default() }
     }
 
     #[test]
@@ -233,7 +253,7 @@ mod tests {
         let of = |all: &[(Circumstance, usize)], reads| {
             let own = |with: usize| tally(with, reads, with as u64).with.remove(&FROM_STORE);
             let with = all.iter().filter_map(|(it, with)| Some((*it, own(*with)?))).collect();
-            Tally { reads, total: 0, responses: (0..reads as u64).collect(), with }
+            Tally { reads, responses: (0..reads as u64).collect(), with, ..Tally::default() }
         };
         let wrong = of(&[(prompt, 200)], 200);
         assert!(wrong.against(&of(&[(prompt, 160), (concurrent, 240)], 400)).is_empty());

@@ -1,64 +1,85 @@
-//! Explains replicas that hold different data. The copy that differs from most is compared with the
-//! others as if it had been read at the end of the run.
+//! Explains replicas that hold different data. The history decides which copies are wrong
+//! ([`Copies`]). They are compared with the others as if they had been read at the end of the run.
 
 use crate::{
-    Explanation, Part, Server, Step,
-    circumstance::{Fact, Side},
+    Evidence, Exit, Explanation, blame,
+    circumstance::{Fact, REWRITES, Side},
+    conclusion::dated,
     contrast::Tally,
-    evidence, label,
+    copies::{Copies, shown},
+    crash, evidence,
     scene::{Request, Scene, Sighting, spread},
-    spans::before,
-    words::{counted, listed},
+    words::{counted, listed, stores},
 };
-use checker::trace::{Access, KeyTrace};
 use findings::Kind;
-use histories::fault::{ExitKind, ReplicaDifference, ReplicaEntry};
+use histories::fault::{ReplicaComparison, ReplicaDifference, ReplicaEntry};
 use std::collections::{BTreeMap, BTreeSet};
-use timeline::Responder;
+use timeline::{Event, Responder, Role};
 
 const NAMED_MAX: usize = 3;
 const COMPARED_MAX: usize = 400;
-const VALUE_MAX: usize = 24;
+/// The number of a wrong replica's events that the conclusion names.
+const EVENTS_MAX: usize = 3;
 
 pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     let case = scene.case;
-    let finding = case.others.iter().find(|it| it.kind == Kind::ReplicaDivergence)?;
-    let mut explanation = Explanation {
+    let own = || case.troubles.iter().filter(|it| it.finding.kind == Kind::ReplicaDivergence);
+    let finding = own().next()?.finding;
+    let mut it = Explanation {
         name: "diverged-replicas".into(),
         headline: finding.sentence.clone(),
         findings: [finding.identity.clone()].into(),
         sentence: finding.sentence.clone(),
+        details: own().flat_map(|it| it.details.clone()).collect(),
         ..Explanation::default()
     };
-    let exit = case.exits.iter().find(|it| it.diagnosis.kind == ExitKind::Divergence);
+    let exit = own().find_map(|it| match &it.evidence {
+        Evidence::Exit(exit) => Some(exit),
+        _ => None,
+    });
     match (case.comparison.filter(|it| !it.differences.is_empty()), exit) {
-        (Some(it), _) => {
-            explanation.headline =
-                format!("replicas differ on {}", counted(it.differing_keys as usize, "key"));
-            of_keys(scene, &mut explanation, &it.differences, exit.map(|it| it.at_ns));
-        }
-        (None, Some(exit)) => {
-            let unread = case.comparison.iter().flat_map(|it| &it.not_compared);
-            let why = match (case.comparison, unread.min_by_key(|it| it.store != exit.store)) {
-                (None, _) => "the run did not compare the replicas".into(),
-                (_, Some(it)) => format!("its copy could not be read ({})", it.reason),
-                (_, None) => "the copies that were left at the end agree".into(),
-            };
-            explanation.headline = format!("{} found diverged replicas", exit.process);
-            explanation.sentence = format!(
-                "{}'s copy has another checksum than its leader's; no key can be named, because {why}",
-                exit.process
-            );
-            explanation.region = exit.region();
-            before(scene, &mut explanation, exit.store, 0..=exit.at_ns);
-        }
+        (Some(comparison), _) => of_keys(scene, &mut it, comparison),
+        (None, Some(exit)) => of_checksum(scene, &mut it, exit),
         (None, None) => {}
     }
-    Some(explanation)
+    Some(it)
 }
 
-/// The stores that have each state of a key, the fewest first.
-fn copies(difference: &ReplicaDifference) -> Vec<(String, Vec<u64>)> {
+/// TiKV's consistency check crashes a follower whose checksum is not its leader's.
+fn of_checksum(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
+    let case = scene.case;
+    let unread = case.comparison.iter().flat_map(|it| &it.not_compared);
+    let why = match (case.comparison, unread.min_by_key(|it| it.store != exit.store)) {
+        (None, _) => "the run did not compare the replicas".into(),
+        (_, Some(it)) => format!("its copy could not be read ({})", it.reason),
+        (_, None) => "the copies that were left at the end agree".into(),
+    };
+    to.headline = format!("{} found diverged replicas", exit.process);
+    to.sentence = format!(
+        "{}'s copy has another checksum than its leader's; no key can be named, because {why}",
+        exit.process
+    );
+    crash::add(scene, to, exit);
+    // The check's time says nothing about the divergence's.
+    to.events.iter_mut().for_each(|it| it.is_trigger = false);
+    let crashed = case.timeline.events().iter().find(|it| {
+        it.kind == timeline::Kind::Crashed
+            && it.store == exit.store
+            && Some(it.at_ns) >= to.since_ns
+    });
+    let mut leaders =
+        case.timeline.leaders(crashed.map_or(exit.at_ns, |it| it.at_ns).saturating_sub(1));
+    let leader = leaders.find(|it| Some(it.0) == to.region && it.2 == Role::Leader).map(|it| it.1);
+    let suspects =
+        exit.store.into_iter().chain(exit.others.iter().copied()).chain(leader).collect();
+    let leader = leader.map(|it| format!(", store-{it},")).unwrap_or_default();
+    let reason =
+        format!("a checksum does not show whether the leader{leader} or a follower is wrong");
+    blame::point(to, &suspects, &reason);
+}
+
+/// `a on store-1, but nothing on store-4 and store-5`, with the rarest state first.
+fn states(difference: &ReplicaDifference) -> String {
     let mut copies: Vec<(&ReplicaEntry, Vec<u64>)> = Vec::new();
     for (store, entry) in &difference.replicas {
         match copies.iter_mut().find(|it| it.0 == entry) {
@@ -67,146 +88,159 @@ fn copies(difference: &ReplicaDifference) -> Vec<(String, Vec<u64>)> {
         }
     }
     copies.sort_by_key(|it| (it.1.len(), it.1.contains(&difference.leader)));
-    let named = |entry: &ReplicaEntry| match entry {
-        ReplicaEntry::Absent => "nothing".to_owned(),
-        ReplicaEntry::Value(it) => {
-            format!("{:.VALUE_MAX$}", it.to_string().trim_end_matches(['.', '…']))
-        }
-        ReplicaEntry::Locked(start_ts) => format!("a lock of transaction {start_ts}"),
-    };
-    copies.into_iter().map(|(entry, stores)| (named(entry), stores)).collect()
+    let each =
+        copies.into_iter().map(|(entry, all)| format!("{} on {}", shown(entry), stores(all)));
+    each.collect::<Vec<_>>().join(", but ")
 }
 
-fn last_write<'a>(trace: &'a KeyTrace<'_>) -> Option<&'a Access> {
-    trace.accesses.iter().rfind(|it| it.wrote.is_some() && !it.has_failed && it.finish_ns.is_some())
-}
-
-fn of_keys(
-    scene: &Scene<'_>,
-    to: &mut Explanation,
-    all: &[ReplicaDifference],
-    noticed_ns: Option<u64>,
-) {
-    let (case, first) = (scene.case, &all[0]);
-    let holds = |(state, stores): (String, Vec<u64>)| {
-        format!(
-            "{state} on {}",
-            listed(&stores.iter().map(|it| format!("store-{it}")).collect::<Vec<_>>())
-        )
-    };
-    let states: Vec<String> = copies(first).into_iter().map(holds).collect();
-    to.sentence = format!("the key holds {}", states.join(", but "));
-    to.key = Some(first.key.clone());
-    let others =
-        all[1..].iter().take(NAMED_MAX - 1).map(|it| it.key.to_string()).collect::<Vec<_>>();
+fn of_keys<'a>(scene: &Scene<'a>, to: &mut Explanation, comparison: &'a ReplicaComparison) {
+    let case = scene.case;
+    let traces: BTreeMap<&[u8], _> = case.traces.iter().map(|it| (it.key, it)).collect();
+    let all = comparison.differences.iter();
+    let all: Vec<_> =
+        all.map(|it| Copies::of(scene, traces.get(&it.key.0[..]).copied(), it)).collect();
+    // The example has the commonest wrong copies.
+    let alike = |it: &Copies<'_>| all.iter().filter(|other| other.wrong == it.wrong).count();
+    let rank = |it: &&Copies<'_>| (it.wrong.is_empty(), std::cmp::Reverse(alike(it)));
+    let Some(example) = all.iter().min_by_key(rank) else { return };
+    let ReplicaDifference { key, region, replicas, .. } = example.difference;
+    to.headline =
+        format!("replicas differ on {}", counted(comparison.differing_keys as usize, "key"));
+    to.sentence = format!("the key holds {}", states(example.difference));
+    (to.key, to.region, to.at_ns) = (Some(key.clone()), Some(*region), case.ended_ns);
+    to.example = example.last.iter().map(|it| it.0.clone()).collect();
+    let others = all.iter().map(|it| &it.difference.key).filter(|it| *it != key);
+    let others: Vec<_> = others.take(NAMED_MAX - 1).map(ToString::to_string).collect();
     to.also.extend(
         (!others.is_empty()).then(|| format!("they differ on {} as well", listed(&others))),
     );
 
-    let traces: BTreeMap<&[u8], _> = case.traces.iter().map(|it| (it.key, it)).collect();
-    let written = |key: &[u8]| traces.get(key).and_then(|it| Some((*it, last_write(it)?)));
-    // The history knows the right copy even if most replicas are wrong.
-    let odd = |it: &ReplicaDifference| {
-        let right = written(&it.key.0).and_then(|(trace, it)| Some(trace.name(it.wrote?)));
-        Some(copies(it).into_iter().find(|copy| Some(&copy.0) != right.as_ref())?.1[0])
+    let elsewhere = all.iter().flat_map(|it| &it.wrong).filter(|it| !example.wrong.contains(it));
+    let elsewhere = stores(elsewhere.copied().collect::<BTreeSet<_>>());
+    to.also.extend((!elsewhere.is_empty()).then(|| format!("other keys are wrong on {elsewhere}")));
+
+    let Some(end_ns) = case.ended_ns.filter(|_| !case.timeline.operations().is_empty()) else {
+        return;
     };
-    let ended_ns = case.timeline.operations().last().map(|it| it.invoke_ns);
-    let (Some(store), Some(end_ns)) = (odd(first), noticed_ns.or(ended_ns)) else { return };
-    let sighting = |key, store, region| {
-        let by = Responder {
-            store,
-            region: Some(region),
-            role: None,
-            term: None,
-            inferred: false,
-            alternative: None,
-        };
-        let read = Request {
-            operation: 0,
-            name: "scan",
-            invoke_ns: end_ns,
-            end_ns,
-            is_acknowledged: false,
-            error: None,
-            by: Some(by),
-        };
-        Sighting {
-            key,
-            read,
-            write: written(key).map(|it| scene.access(key, it.1)),
-            confirmed: None,
+    let sighting = |it: &Copies<'a>, store| read_at(end_ns, it, store);
+    if let [store] = example.wrong[..] {
+        let wrong = all.iter().filter_map(|it| Some(sighting(it, *it.wrong.first()?)));
+        let wrong = Tally::of(scene, wrong).among(comparison.differing_keys as usize);
+        let correct = agreeing(scene, comparison, example.difference, end_ns);
+        compare(scene, to, &sighting(example, store), &wrong, &correct);
+        // Of several events, only a pattern can single one out.
+        let is_only = since_write(scene, &sighting(example, store), store).len() == 1;
+        if to.store == Some(store) && to.trigger().is_some() && (is_only || !to.pattern.is_empty())
+        {
+            return;
         }
-    };
-    let wrong = Tally::of(
-        scene,
-        all.iter().filter_map(|it| Some(sighting(&it.key.0, odd(it)?, it.region))),
-    )
-    .among(case.comparison.map_or(0, |it| it.differing_keys as usize));
-    let differing: BTreeSet<&[u8]> = all.iter().map(|it| &it.key.0[..]).collect();
-    // Only the first differences are listed, so later keys are not known to agree.
-    let is_cut = case.comparison.is_some_and(|it| it.differing_keys > all.len() as u64);
-    let agrees =
-        |key: &&[u8]| !differing.contains(key) && (!is_cut || Some(key) < differing.last());
-    let agreeing: Vec<&[u8]> = traces.keys().copied().filter(agrees).collect();
-    let stores = first.replicas.iter().map(|it| it.0).cycle();
-    let correct = spread(&agreeing, COMPARED_MAX).zip(stores);
-    let correct = Tally::of(scene, correct.map(|(key, store)| sighting(key, store, first.region)));
-    let example = sighting(&first.key.0, store, first.region);
-    if let (Some((trace, access)), Some(request)) = (written(&first.key.0), &example.write) {
-        let Access { operation, client, invoke_ns, finish_ns, .. } = *access;
-        let (text, server) =
-            (label(trace, access, request.name), request.by.as_ref().map(Server::from));
-        to.example = vec![Step {
-            part: Part::LastWrite,
-            operation,
-            client,
-            text,
-            invoke_ns,
-            finish_ns,
-            server,
-        }];
     }
-    let mut differences = wrong.against(&correct);
+    if example.wrong.is_empty() {
+        let all: BTreeSet<u64> = replicas.iter().map(|it| it.0).collect();
+        let since = sighting(example, example.difference.leader);
+        let events = all.iter().flat_map(|it| since_write(scene, &since, *it)).collect();
+        evidence::list(to, None, Vec::new(), events);
+        return blame::point(to, &all, "the history does not show which copy is right");
+    }
+    of_wrong_copies(scene, to, &sighting(example, example.wrong[0]), &example.wrong);
+}
+
+/// Says what happened to the wrong copies since the write.
+fn of_wrong_copies(scene: &Scene<'_>, to: &mut Explanation, example: &Sighting<'_>, wrong: &[u64]) {
+    let events: BTreeMap<u64, Vec<&Event>> =
+        wrong.iter().map(|it| (*it, since_write(scene, example, *it))).collect();
+    // A copy that came in a snapshot from another wrong one is no fault of its store.
+    let is_inherited = |store: &u64| {
+        let snapshot = events[store].iter().rfind(|it| it.kind == timeline::Kind::SnapshotApplied);
+        snapshot.and_then(|it| it.other).is_some_and(|it| it != *store && wrong.contains(&it))
+    };
+    let mut origins: BTreeSet<u64> = wrong.iter().copied().filter(|it| !is_inherited(it)).collect();
+    if origins.is_empty() {
+        origins.extend(wrong);
+    }
+    let latest = |store| &events[store][events[store].len().saturating_sub(EVENTS_MAX)..];
+    let deeds = origins.iter().map(|store| match latest(store) {
+        [] => format!("store-{store} had no restart, snapshot, split or merge"),
+        all => {
+            format!("store-{store} {}", listed(&all.iter().map(|it| dated(it)).collect::<Vec<_>>()))
+        }
+    });
+    let (copy, is) = if wrong.len() == 1 { ("copy", "is") } else { ("copies", "are") };
+    let since = deeds.collect::<Vec<_>>().join("; ");
+    let lead = format!("the {copy} of {} {is} wrong", stores(wrong.iter().copied()));
+    let cited: Vec<&Event> = origins.iter().flat_map(latest).copied().collect();
+    blame::point(to, &origins, "");
+    to.conclusion = format!("{lead} by the history; since the write, {since}");
+    let faults = std::mem::take(&mut to.faults);
+    evidence::list(to, None, cited, events.values().flatten().copied().collect());
+    to.faults.extend(faults);
+}
+
+/// The events that can have changed a store's copy since the example's write, in order of time.
+fn since_write<'a>(scene: &Scene<'a>, example: &Sighting<'_>, store: u64) -> Vec<&'a Event> {
+    use timeline::Kind::{Crashed, Killed};
+    let span = example.write.as_ref().map_or(0, |it| it.invoke_ns)..=example.read.end_ns;
+    let kinds = REWRITES.into_iter().chain([Killed, Crashed]);
+    let mut all: Vec<&Event> = kinds
+        .flat_map(|kind| scene.possible_events((store, kind), span.clone(), example))
+        .collect();
+    all.sort_by_key(|it| it.at_ns);
+    // A crash is both logged and noticed, and a merge has an event for each of its regions.
+    all.dedup_by_key(|it| it.kind);
+    all
+}
+
+/// The comparison's read of one replica.
+fn read_at<'a>(end_ns: u64, copies: &Copies<'a>, store: u64) -> Sighting<'a> {
+    let ReplicaDifference { key, region, .. } = copies.difference;
+    let write = copies.last.as_ref().map(|it| it.1.clone());
+    Sighting { key: &key.0, read: scan(end_ns, store, *region), write, confirmed: None }
+}
+
+fn scan<'a>(end_ns: u64, store: u64, region: u64) -> Request<'a> {
+    let (region, alternative) = (Some(region), None);
+    let by =
+        Some(Responder { store, region, role: None, term: None, inferred: false, alternative });
+    let (name, error) = ("scan", None);
+    Request { operation: 0, name, invoke_ns: end_ns, end_ns, is_acknowledged: false, error, by }
+}
+
+/// Samples the keys on which the replicas agree.
+fn agreeing(
+    scene: &Scene<'_>,
+    comparison: &ReplicaComparison,
+    like: &ReplicaDifference,
+    end_ns: u64,
+) -> Tally {
+    let differing: BTreeSet<&[u8]> =
+        comparison.differences.iter().map(|it| &it.key.0[..]).collect();
+    // Only the first differences are listed, so later keys are not known to agree.
+    let is_cut = comparison.differing_keys > comparison.differences.len() as u64;
+    let agrees =
+        |key: &[u8]| !differing.contains(key) && (!is_cut || Some(&key) < differing.last());
+    let mut traces: Vec<_> = scene.case.traces.iter().filter(|it| agrees(it.key)).collect();
+    traces.sort_by_key(|it| it.key);
+    let stores = like.replicas.iter().map(|it| it.0).cycle();
+    let sightings = spread(&traces, COMPARED_MAX).zip(stores).map(|(trace, store)| {
+        let mut writes = trace.accesses.iter().filter(|it| it.wrote.is_some() && !it.has_failed);
+        let write = writes.rfind(|it| it.finish_ns.is_some()).map(|it| scene.access(trace.key, it));
+        Sighting { key: trace.key, read: scan(end_ns, store, like.region), write, confirmed: None }
+    });
+    Tally::of(scene, sightings)
+}
+
+fn compare(
+    scene: &Scene<'_>,
+    to: &mut Explanation,
+    example: &Sighting<'_>,
+    wrong: &Tally,
+    correct: &Tally,
+) {
+    let mut differences = wrong.against(correct);
     differences.retain(|it| {
         !matches!(it.circumstance, (Fact::After(_) | Fact::Prompt | Fact::Concurrent, Side::Read))
     });
     let (differences, nouns) = (&differences, ["wrong value", "missing write"]);
-    let comparison = evidence::Comparison {
-        differences,
-        wrong: &wrong,
-        correct: &correct,
-        nouns,
-        is_loss: true,
-    };
-    evidence::add(scene, to, &example, &comparison);
-    if written(&first.key.0).is_none() {
-        for other in tied(first) {
-            crate::blame::widen(to, other);
-        }
-    }
-    if to.trigger().is_none() && to.suspects.is_empty() && to.store == Some(store) {
-        to.conclusion = format!("the evidence points to store-{store}'s copy, but to no event");
-    }
-}
-
-/// Returns all stores if no state of the key is more common than another. A leader can be wrong too.
-fn tied(difference: &ReplicaDifference) -> Vec<u64> {
-    let all = copies(difference);
-    let is_tie = all.iter().all(|it| it.1.len() == all[0].1.len());
-    all.into_iter().filter(|_| is_tie).flat_map(|it| it.1).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use histories::jsonl::Text;
-
-    #[test]
-    fn one_copy_does_not_outvote_another() {
-        let replicas = vec![(4, ReplicaEntry::Locked(7)), (5, ReplicaEntry::Absent)];
-        let mut it = ReplicaDifference { region: 1, key: Text(vec![]), leader: 5, replicas };
-        assert_eq!(tied(&it), [4, 5]);
-        it.replicas.push((6, ReplicaEntry::Absent));
-        assert!(tied(&it).is_empty());
-    }
+    let comparison = evidence::Comparison { differences, wrong, correct, nouns, is_loss: true };
+    evidence::add(scene, to, example, &comparison);
 }

@@ -4,7 +4,7 @@ use findings::Severity;
 use histories::jsonl::Text;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
-use timeline::{Event, Kind, LogRef, RegionChange, Responder, Role};
+use timeline::{Event, Kind, LogRef, RegionChange, Repetition, Responder, Role};
 
 /// One failure, with all its symptoms.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -12,6 +12,8 @@ use timeline::{Event, Kind, LogRef, RegionChange, Responder, Role};
 pub struct Explanation {
     /// A fixed term, such as `lost-keys`.
     pub name: String,
+    /// What a user would call it, such as `no failover`. Earlier releases stored none.
+    pub plain_name: String,
     /// Its effect on the verdict.
     pub severity: Severity,
     /// What happened, such as `24 keys were lost`.
@@ -28,6 +30,17 @@ pub struct Explanation {
     pub sentence: String,
     /// When it first showed.
     pub at_ns: Option<u64>,
+    /// When the trouble began, as far as the evidence goes.
+    pub since_ns: Option<u64>,
+    /// When a stall ended, or the run gave up on it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until_ns: Option<u64>,
+    /// What its check reports besides, such as a bound or a crash's message.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub details: Vec<Detail>,
+    /// What the suspects kept logging during a stall, but not before.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub repeated: Vec<Repetition>,
     /// The example's key.
     pub key: Option<Text>,
     /// The example's region.
@@ -66,6 +79,7 @@ impl Default for Explanation {
     fn default() -> Self {
         Self {
             name: String::new(),
+            plain_name: String::new(),
             severity: Severity::WrongData,
             headline: String::new(),
             keys: 0,
@@ -74,6 +88,10 @@ impl Default for Explanation {
             findings: BTreeSet::new(),
             sentence: String::new(),
             at_ns: None,
+            since_ns: None,
+            until_ns: None,
+            details: Vec::new(),
+            repeated: Vec::new(),
             key: None,
             region: None,
             example: Vec::new(),
@@ -101,9 +119,14 @@ impl Explanation {
 
     /// Its name in words, if that replaces the checker's names for its findings.
     pub fn title(&self) -> Option<String> {
-        let is_renamed = self.wrong().is_some() && !self.is_of_transactions();
+        let is_renamed = self.is_of_responses() && !self.is_of_transactions();
         let words = self.name.replace('-', " ").replace("non ", "non-").replace("cas", "CAS");
         is_renamed.then_some(words)
+    }
+
+    /// Returns true if the checker of operations found its example wrong.
+    pub fn is_of_responses(&self) -> bool {
+        self.wrong().is_some() && self.name != findings::Kind::Violation.id()
     }
 
     /// Returns true if it is about anomalies of transactions.
@@ -130,6 +153,55 @@ impl Explanation {
         let rule = self.protocol.rule.as_ref().map(|it| format!("; {}", it.statement));
         let rule = rule.unwrap_or_default();
         format!("{key}{}{served}{rule}{conclusion}", self.sentence)
+    }
+}
+
+/// A line of a check's own evidence.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Detail {
+    pub kind: DetailKind,
+    pub text: String,
+}
+
+/// What a detail is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum DetailKind {
+    /// The bound that was exceeded, and its derivation.
+    Bound,
+    /// What PD or a store responded.
+    Reported,
+    /// A crash's message, its places in the source and the log, its recurrence, and its repair.
+    Crash,
+    Source,
+    Again,
+    Repair,
+    /// The end of a client program's output.
+    Stderr,
+    /// The voters that were running.
+    Voters,
+    #[serde(other)]
+    Other,
+}
+
+impl DetailKind {
+    pub fn of(self, text: impl Into<String>) -> Detail {
+        Detail { kind: self, text: text.into() }
+    }
+
+    /// The label of its row.
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Bound => "bound",
+            Self::Reported => "reported",
+            Self::Crash => "crash",
+            Self::Source => "source",
+            Self::Again => "again",
+            Self::Repair => "repair",
+            Self::Stderr => "stderr",
+            Self::Voters => "voters",
+            Self::Other => "evidence",
+        }
     }
 }
 

@@ -1,11 +1,13 @@
 //! Explains a violation of the change feed: the write, and what its subscription sent.
 
 use crate::{
-    Explanation, Server, Step, Timestamps,
+    Explanation, Server, Step, Timestamps, blame,
     scene::{SECOND_NS, Scene},
     spans,
 };
 use histories::jsonl::Text;
+use std::collections::BTreeSet;
+use timeline::Kind;
 
 /// A feed's record has no times, so the events of this much time after the write are listed.
 const AFTER_NS: u64 = 3 * SECOND_NS;
@@ -41,6 +43,42 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, feed: &FeedEvidence) 
         let end_ns = write.finish_ns.unwrap_or(write.invoke_ns);
         spans::before(scene, to, None, write.invoke_ns..=end_ns.saturating_add(AFTER_NS));
         (to.key, to.at_ns) = (Some(key.clone()), Some(end_ns));
+        blame_leaders(scene, to, &key.0, server.map(|it| it.store));
     }
     to.protocol.timestamps = timestamps;
+}
+
+/// Only a leader serves a subscription, but the record does not say which one, or when.
+fn blame_leaders(scene: &Scene<'_>, to: &mut Explanation, key: &[u8], writer: Option<u64>) {
+    let timeline = scene.case.timeline;
+    let (Some(writer), Some(lineage)) = (writer, timeline.lineage(key)) else { return };
+    let later = timeline.events().iter().filter(|it| {
+        it.kind == Kind::Elected
+            && it.at_ns >= to.example[0].invoke_ns
+            && (to.region.is_none() || it.region == to.region)
+            && lineage.concerns(it)
+    });
+    let leaders: BTreeSet<u64> = later.filter_map(|it| it.store).chain([writer]).collect();
+    let reason = match leaders.len() {
+        1 => "it took the write, and no other store led the region afterwards",
+        _ => {
+            "each led the region since the write, and the feed does not record which one served it"
+        }
+    };
+    blame::point(to, &leaders, reason);
+}
+
+/// A change that came late was also missing when it was due. That is one failure.
+pub(crate) fn join(all: &mut Vec<Explanation>) {
+    let write = |it: &Explanation| Some((it.key.clone()?, it.example.first()?.operation));
+    let find = |name: &str| {
+        all.iter().position(|it| it.plain_name == name && !it.protocol.feed.is_empty())
+    };
+    if let Some((late, missed)) = find("late change").zip(find("missed change"))
+        && write(&all[late]).is_some_and(|it| Some(it) == write(&all[missed]))
+    {
+        let findings = all[missed].findings.clone();
+        all[late].findings.extend(findings);
+        all.remove(missed);
+    }
 }

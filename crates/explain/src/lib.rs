@@ -10,12 +10,15 @@ mod blame;
 mod circumstance;
 mod conclusion;
 mod contrast;
+mod copies;
+mod crash;
 mod divergence;
 mod evidence;
 mod example;
 mod explanation;
 mod feed;
 mod key_events;
+mod majority;
 mod naming;
 mod other_checks;
 mod protocol;
@@ -23,19 +26,22 @@ mod replication;
 mod responses;
 mod scene;
 mod spans;
+mod stall;
 mod symptom;
 mod transactions;
+mod trouble;
 pub mod words;
 
 pub use example::label;
-pub use explanation::{Explanation, Happening, Part, Server, Step};
+pub use explanation::{Detail, DetailKind, Explanation, Happening, Part, Server, Step};
 pub use feed::FeedEvidence;
-pub use protocol::{BrokenRule, Protocol, Timestamp, Timestamps, WrongTransaction};
+pub use protocol::{BrokenRule, Further, Protocol, Timestamp, Timestamps, WrongTransaction};
 pub use transactions::TransactionLog;
+pub use trouble::{Awaited, Evidence, Exit, Served, Stall, Trouble};
 
 use checker::{Verdict, trace::KeyTrace};
 use findings::Finding;
-use histories::fault::{ExitDiagnosis, ReplicaComparison};
+use histories::fault::ReplicaComparison;
 use timeline::Timeline;
 
 /// Everything that an explanation may use.
@@ -44,38 +50,21 @@ pub struct Case<'a> {
     /// The findings about the clients' operations.
     pub anomalies: Vec<&'a Finding>,
     /// The findings of all other checks.
-    pub others: Vec<&'a Finding>,
+    pub troubles: Vec<Trouble<'a>>,
     /// The checker's results.
     pub checked: &'a Verdict,
     /// The invalid keys, and valid ones to compare them with. Empty without the history.
     pub traces: &'a [KeyTrace<'a>],
     /// The transactions. Empty without the history.
     pub transactions: &'a TransactionLog,
-    /// The evidence for the violations of the change feed.
-    pub feeds: &'a [FeedEvidence],
     /// What the cluster went through.
     pub timeline: &'a Timeline,
     /// False if the history's times are only the order of its lines.
     pub has_clock: bool,
-    /// The servers that crashed.
-    pub exits: Vec<Exit<'a>>,
     /// The comparison of replicas after healing.
     pub comparison: Option<&'a ReplicaComparison>,
-    /// The times of PD's last correct timestamp and of its first wrong one.
-    pub wrong_timestamp_ns: Option<(u64, u64)>,
-}
-
-/// A server's crash.
-#[derive(Debug)]
-pub struct Exit<'a> {
-    /// The name of its process.
-    pub process: &'a str,
-    /// Its store, unless it is a PD.
-    pub store: Option<u64>,
-    /// When it was noticed.
-    pub at_ns: u64,
-    /// The server's own record.
-    pub diagnosis: &'a ExitDiagnosis,
+    /// When the run ended, which is just after that comparison.
+    pub ended_ns: Option<u64>,
 }
 
 /// Returns one explanation for each failure, the gravest first.
@@ -98,17 +87,38 @@ pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
                 let key = diverged.key.map(|key| format!(", such as {key}")).unwrap_or_default();
                 same.also.push(format!("{}{key}: {}", diverged.headline, diverged.sentence));
                 same.findings.extend(diverged.findings);
+                same.details.extend(diverged.details);
             }
             None => all.push(diverged),
         }
     }
     all.extend(other_checks::explain(scene, &all));
+    feed::join(&mut all);
     // An episode shows the very requests behind the anomaly that it left in the history.
     all.sort_by_key(|it| (it.severity, it.name != findings::Kind::Episode.id()));
     for it in &mut all {
         it.gaps.splice(..0, case.timeline.gaps().iter().cloned());
+        complete(case, it);
     }
     all
+}
+
+/// Gives a failure the name, the beginning and the conclusion that its own module left open.
+fn complete(case: &Case<'_>, it: &mut Explanation) {
+    if it.plain_name.is_empty() {
+        it.plain_name = it.title().unwrap_or_else(|| it.name.replace('-', " "));
+    }
+    // The older value may have been written long before the rest of the example.
+    let recent = it.example.iter().skip((it.example.len() > 2).into()).map(|it| it.invoke_ns);
+    let first_ns = recent.chain(it.trigger().map(|it| it.at_ns)).chain(it.at_ns).min();
+    it.since_ns = it.since_ns.or(first_ns);
+    let was_read = !case.timeline.operations().is_empty() || !case.timeline.events().is_empty();
+    if !was_read && it.wrong().is_none() && it.store.is_none() {
+        it.conclusion.clear();
+    } else if it.conclusion.is_empty() {
+        it.conclusion =
+            format!("{}: its check does not record which server caused it", blame::NOWHERE);
+    }
 }
 
 /// Joins the explanations of a history's shards. A failure has the keys of all shards, and the

@@ -1,25 +1,38 @@
-//! Explains the failures that have no wrong read to compare: crashes, stalls and other violations.
+//! Explains the failures that have no wrong read to compare, each in the way that its evidence allows.
 
 use crate::{
-    Exit, Explanation,
+    Explanation, crash, feed, majority,
     scene::{SECOND_NS, Scene},
     spans::{before, blame_pd},
+    stall,
+    trouble::{Evidence, Trouble},
     words::counted,
 };
 use checker::Validity;
-use findings::{Finding, Kind, Subject};
+use findings::{Finding, Kind};
 use std::collections::BTreeSet;
 
 /// The events of this much time before a finding are listed.
-const BEFORE_NS: u64 = 30 * SECOND_NS;
+pub(crate) const BEFORE_NS: u64 = 30 * SECOND_NS;
 /// The most failures that are explained. `findings` has all.
 const FAILURES_MAX: usize = 50;
+/// The most findings of the same bug that a failure names besides its example.
+const ALIKE_MAX: usize = 2;
 
 /// Explains the findings that the `explained` failures do not cover.
 pub(crate) fn explain(scene: &Scene<'_>, explained: &[Explanation]) -> Vec<Explanation> {
     let mut seen: BTreeSet<&String> = explained.iter().flat_map(|it| &it.findings).collect();
-    let findings = scene.case.others.iter().filter(|it| seen.insert(&it.identity));
-    findings.take(FAILURES_MAX).map(|it| of_finding(scene, it)).collect()
+    let all = &scene.case.troubles;
+    let first = all.iter().filter(|it| seen.insert(&it.finding.identity));
+    let with_alike = |trouble: &Trouble<'_>| {
+        let mut it = of_trouble(scene, trouble);
+        let alike = all.iter().map(|it| it.finding).filter(|it| {
+            it.identity == trouble.finding.identity && it.sentence != trouble.finding.sentence
+        });
+        it.also.extend(alike.take(ALIKE_MAX).map(|it| it.sentence.clone()));
+        it
+    };
+    first.take(FAILURES_MAX).map(with_alike).collect()
 }
 
 /// Explains impossible responses, and invalid keys in which no response could be singled out.
@@ -68,12 +81,57 @@ pub(crate) fn unnamed_anomalies(scene: &Scene<'_>, explained: &[Explanation]) ->
 }
 
 fn of_finding(scene: &Scene<'_>, finding: &Finding) -> Explanation {
+    let (plain_name, evidence) = (finding.name.clone(), Evidence::None);
+    let (sentence, region, details) = Default::default();
+    of_trouble(scene, &Trouble { finding, plain_name, sentence, region, details, evidence })
+}
+
+fn of_trouble(scene: &Scene<'_>, trouble: &Trouble<'_>) -> Explanation {
+    let finding = trouble.finding;
+    let mut it = Explanation {
+        name: finding.kind.id(),
+        plain_name: trouble.plain_name.clone(),
+        severity: finding.severity,
+        headline: headline(trouble),
+        findings: [finding.identity.clone()].into(),
+        sentence: trouble.sentence.as_ref().unwrap_or(&finding.sentence).clone(),
+        region: trouble.region,
+        at_ns: finding.at_ns.filter(|_| finding.kind != Kind::Episode),
+        details: trouble.details.clone(),
+        ..Explanation::default()
+    };
+    match &trouble.evidence {
+        Evidence::Stall(stall) => stall::add(scene, &mut it, stall),
+        Evidence::Exit(exit) => crash::add(scene, &mut it, exit),
+        Evidence::Served(served) => majority::add(scene, &mut it, served),
+        Evidence::Feed(feed) => feed::add(scene, &mut it, feed),
+        Evidence::Timestamps { correct_ns, wrong_ns } => {
+            it.name = "timestamps-went-back".into();
+            blame_pd(scene, &mut it, *correct_ns..=*wrong_ns);
+        }
+        Evidence::Client => {
+            add_last_events(scene, &mut it);
+            it.conclusion = "the evidence points to the client under test, not to a server".into();
+        }
+        Evidence::None if finding.kind == Kind::Episode => {
+            it.conclusion = "the episode's requests show the cause".into();
+        }
+        Evidence::None => add_last_events(scene, &mut it),
+    }
+    it
+}
+
+fn add_last_events(scene: &Scene<'_>, to: &mut Explanation) {
+    if let Some(at_ns) = to.at_ns {
+        before(scene, to, None, at_ns.saturating_sub(BEFORE_NS)..=at_ns);
+    }
+}
+
+fn headline(Trouble { finding, evidence, .. }: &Trouble<'_>) -> String {
     let Finding { kind, name, sentence, .. } = finding;
-    let is_own = |it: &&Exit<'_>| *kind == Kind::Crash && Some(it.at_ns) == finding.at_ns;
-    let exit = scene.case.exits.iter().find(is_own);
-    let headline = match (kind, exit) {
-        (_, Some(it)) => format!("{} {}", it.process, it.diagnosis.kind.predicate()),
-        (Kind::Crash, None) if finding.check == "client" => "the client program crashed".into(),
+    match (kind, evidence) {
+        (_, Evidence::Exit(it)) => format!("{} {}", it.process, it.diagnosis.kind.predicate()),
+        (Kind::Crash, Evidence::Client) => "the client program crashed".into(),
         (Kind::Violation | Kind::Episode, _) => format!("{name}: {sentence}"),
         (Kind::Scenario, _) => "the scenario violated a guarantee".into(),
         (Kind::Timestamps, _) => "timestamps from PD went backwards or repeated".into(),
@@ -83,44 +141,5 @@ fn of_finding(scene: &Scene<'_>, finding: &Finding) -> Explanation {
         }
         (Kind::Stall, _) => sentence.clone(),
         _ => name.clone(),
-    };
-    let mut explanation = Explanation {
-        name: kind.id(),
-        severity: finding.severity,
-        headline,
-        findings: [finding.identity.clone()].into(),
-        sentence: sentence.clone(),
-        region: match finding.subject {
-            Some(Subject::Region(id)) => Some(id),
-            _ => exit.and_then(Exit::region),
-        },
-        ..Explanation::default()
-    };
-    if let (Kind::Timestamps, Some((correct_ns, wrong_ns))) = (kind, scene.case.wrong_timestamp_ns)
-    {
-        explanation.name = "timestamps-went-back".into();
-        blame_pd(scene, &mut explanation, correct_ns..=wrong_ns);
-    } else if let Some(at_ns) = finding.at_ns.filter(|_| *kind != Kind::Episode) {
-        before(
-            scene,
-            &mut explanation,
-            exit.and_then(|it| it.store),
-            at_ns.saturating_sub(BEFORE_NS)..=at_ns,
-        );
-    }
-    if finding.check == "majority" {
-        crate::blame::without_majority(scene, &mut explanation);
-    }
-    let mut feeds = scene.case.feeds.iter().filter(|_| finding.check == "change-feed");
-    if let Some(it) = feeds.find(|it| it.name == *name) {
-        crate::feed::add(scene, &mut explanation, it);
-    }
-    explanation
-}
-
-impl Exit<'_> {
-    /// The region in TiKV's tag of a peer, as in `[region 6] 7 hash at 533 not correct`.
-    pub(crate) fn region(&self) -> Option<u64> {
-        self.diagnosis.message.as_ref()?.split_once("[region ")?.1.split_once(']')?.0.parse().ok()
     }
 }

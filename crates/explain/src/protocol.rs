@@ -16,6 +16,9 @@ pub struct Protocol {
     /// The position of the example among the checker's ranked anomalies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub anomaly: Option<usize>,
+    /// The example's transactions that the anomaly lacks. They are numbered after its own.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub further: Vec<Further>,
     /// The timestamps of the example.
     #[serde(skip_serializing_if = "Timestamps::is_empty")]
     pub timestamps: Timestamps,
@@ -25,6 +28,15 @@ pub struct Protocol {
     /// What the subscription did. The last step is the wrong one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub feed: Vec<String>,
+}
+
+/// A transaction that an explanation adds to an anomaly.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Further {
+    /// The index of the event that invoked it.
+    pub operation: u64,
+    /// Its steps that concern the others.
+    pub text: String,
 }
 
 /// A rule, and how the example breaks it.

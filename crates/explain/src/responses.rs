@@ -147,7 +147,8 @@ impl<'a> Group<'a> {
     fn of(scene: &Scene<'a>, mut incidents: Vec<(Symptom, Incident<'a>)>, correct: &Tally) -> Self {
         incidents.sort_by_key(|(_, it)| it.first().finish_ns);
         let tally = Tally::of(scene, spread(&incidents, WRONG_MAX).map(|it| it.1.sighting(scene)));
-        let tally = tally.among(incidents.len());
+        let responses = incidents.iter().map(|it| it.1.responses.len()).sum();
+        let tally = tally.among(incidents.len()).shown_by(responses);
         let reads = spread(&incidents, WRONG_MAX).flat_map(|(_, it)| {
             spread(&it.responses, 4)
                 .map(|at| scene.access(it.trace.key, &it.trace.accesses[*at]).name)

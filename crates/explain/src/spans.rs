@@ -29,7 +29,7 @@ pub(crate) fn before(
 
 /// Blames PD. The span includes the requests for a timestamp and for a later one that was too low.
 pub(crate) fn blame_pd(scene: &Scene<'_>, to: &mut Explanation, span: RangeInclusive<u64>) {
-    to.at_ns = Some(*span.end());
+    (to.since_ns, to.at_ns) = (Some(*span.start()), Some(*span.end()));
     let events = evidence::during(scene, span, |it| it.kind == timeline::Kind::Pd);
     let latest = &events[events.len().saturating_sub(PD_EVENTS_MAX)..];
     let latest: Vec<String> = latest.iter().map(ToString::to_string).collect();

@@ -1,6 +1,6 @@
 //! Numbers, times and lists as people read them.
 
-use timeline::Role;
+use timeline::{Repetition, Role};
 
 /// A count in groups of three digits.
 pub fn count(number: u64) -> String {
@@ -36,6 +36,18 @@ pub fn listed(things: &[String]) -> String {
         [only] => only.clone(),
         [first @ .., last] => format!("{} and {last}", first.join(", ")),
     }
+}
+
+/// "store-1, store-2 and store-3".
+pub fn stores(all: impl IntoIterator<Item = u64>) -> String {
+    listed(&all.into_iter().map(|it| format!("store-{it}")).collect::<Vec<_>>())
+}
+
+/// What a server kept logging.
+pub fn repetition(it: &Repetition) -> String {
+    let about = it.region.map(|id| format!(" for region {id}")).unwrap_or_default();
+    let (times, since) = (count(it.times), moment(it.since_ns));
+    format!("{} logged {times} times{about}, from {since} on: \"{}\"", it.server, it.log.text)
 }
 
 /// A replica's role.

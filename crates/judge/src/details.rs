@@ -79,6 +79,9 @@ pub struct Details {
     /// The evidence for those violations, which their explanations store.
     #[serde(skip)]
     pub(crate) feed_evidence: Vec<explain::FeedEvidence>,
+    /// The same for the requests that succeeded without a majority.
+    #[serde(skip)]
+    pub(crate) served: Vec<explain::Served>,
     /// The drift of clocks, if it exceeded what leases tolerate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub excessive_drift: Option<crate::clock_drift::ExcessiveDrift>,

@@ -153,13 +153,13 @@ fn kind(operation: OperationRef<'_>) -> String {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use crate::{Assessment, Judging, RunVerdict, assess_file};
     use std::fmt::Write;
 
     /// Judges a run in which client 0 scans and each scan ends after its deadline of a second,
     /// while client 1 puts all the time. `faults` are the first lines.
-    fn judged(client: &str, scans: u64, faults: &[&str]) -> Assessment {
+    pub fn judged(client: &str, scans: u64, faults: &[&str]) -> Assessment {
         let mut text = format!(
             r#"{{"format":"jepsen-tikv history","version":1,"client":"{client}","op-timeout-ms":1000}}"#
         );

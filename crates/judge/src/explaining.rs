@@ -6,8 +6,8 @@
 pub use crate::opening::Input;
 use crate::{Assessment, JudgeError, OPERATIONS, opening};
 use checker::{Collector, History, KeyVerdict, Validity, Verdict, trace::KeyTrace};
-use explain::{Case, Exit, Explanation, TransactionLog};
-use findings::{Finding, Severity};
+use explain::{Case, Explanation, TransactionLog};
+use findings::{Finding, Kind, Severity};
 use histories::{Attempt, EventRef, Header, Key, OperationRef, Process, WhatRef};
 use run_directory::RunDirectory;
 use std::{borrow::Cow, collections::BTreeSet, path::Path};
@@ -149,12 +149,14 @@ pub(crate) fn add(
     gathered.transactions.is_two_phase = is_two_phase(header);
     gathered.transactions.has_initial_value = input.1.initial.is_some();
     let history = whole.unwrap_or_default();
+    let files = run_of(input.0);
     let (traces, timeline) =
-        (history.brief_traces(&keys), gathered.recording.finish(run_of(input.0).as_ref()));
+        (history.brief_traces(&keys), gathered.recording.finish(files.as_ref()));
     run.details.explanations =
-        explain::explain(&run.case(&traces, &gathered.transactions, &timeline));
+        explain::explain(&run.case(&traces, &gathered.transactions, &timeline, files.as_ref()));
     crate::counterexamples::aligned::align(run, &history, &traces, &input.1.options);
     crate::counterexamples::marks::move_to_wrong_transactions(run);
+    crate::counterexamples::further::draw(run);
     timeline
 }
 
@@ -189,10 +191,27 @@ fn traced_keys<'a>(checked: &'a Verdict, differing: &BTreeSet<&Key>) -> Vec<&'a 
 impl Assessment {
     /// One explanation for each failure. A verdict that stores none is explained by its findings.
     pub fn explanations(&self) -> Cow<'_, [Explanation]> {
-        if !self.details.explanations.is_empty() || self.failure().is_none() {
-            return Cow::Borrowed(&self.details.explanations);
+        let stored = &self.details.explanations;
+        let is_current = !stored.is_empty() && stored.iter().all(|it| !it.plain_name.is_empty());
+        if is_current || self.failure().is_none() {
+            return Cow::Borrowed(stored);
         }
-        explain::explain(&self.case(&[], &TransactionLog::default(), &Timeline::default())).into()
+        let (transactions, timeline) = (TransactionLog::default(), Timeline::default());
+        let fresh = explain::explain(&self.case(&[], &transactions, &timeline, None));
+        if stored.is_empty() {
+            return fresh.into();
+        }
+        // An earlier release kept a check's own evidence only in its findings.
+        let upgraded = |it: &Explanation| {
+            let own = fresh.iter().find(|own| own.name == it.name && own.findings == it.findings);
+            let plain_name = it.title().or(own.map(|it| it.plain_name.clone()));
+            Explanation {
+                plain_name: plain_name.unwrap_or_else(|| it.name.replace('-', " ")),
+                details: own.map(|it| it.details.clone()).unwrap_or_default(),
+                ..it.clone()
+            }
+        };
+        stored.iter().map(upgraded).collect()
     }
 
     /// The names of the failures, such as `lost keys`. They are the same for runs that fail alike.
@@ -209,10 +228,11 @@ impl Assessment {
         titles
     }
 
-    /// The explanation of a finding, if it has an example.
-    pub fn example_of(&self, finding: &Finding) -> Option<Explanation> {
-        let has = |it: &&Explanation| it.key.is_some() && it.findings.contains(&finding.identity);
-        self.explanations().iter().find(has).cloned()
+    /// The explanation of a finding. An episode explains itself.
+    pub fn explanation_of(&self, finding: &Finding) -> Option<Explanation> {
+        let all = self.explanations();
+        let own = all.iter().filter(|it| it.findings.contains(&finding.identity));
+        own.min_by_key(|it| it.key.is_none()).filter(|_| finding.kind != Kind::Episode).cloned()
     }
 
     /// One line for each failure with an example, then one for each other finding.
@@ -241,31 +261,20 @@ impl Assessment {
         traces: &'a [KeyTrace<'a>],
         transactions: &'a TransactionLog,
         timeline: &'a Timeline,
+        files: Option<&RunDirectory>,
     ) -> Case<'a> {
         let failures = self.findings().iter().filter(|it| it.severity.is_failure());
         let (anomalies, others) = failures.partition(|it| it.check == OPERATIONS);
-        let exits = self.crashes().iter().map(|it| {
-            let own = self.ended_by_themselves().iter().find(|own| own.process == it.process);
-            Exit {
-                process: &it.process,
-                store: own.and_then(|it| it.store),
-                at_ns: it.at_ns,
-                diagnosis: &it.diagnosis,
-            }
-        });
-        let timestamp = self.timestamps().and_then(|it| it.examples.first());
         Case {
             anomalies,
-            others,
+            troubles: crate::troubles::of(self, others, timeline, files),
             checked: self.checked(),
             traces,
             transactions,
-            feeds: &self.details.feed_evidence,
             timeline,
             has_clock: self.has_clock(),
-            exits: exits.collect(),
             comparison: self.replica_comparison(),
-            wrong_timestamp_ns: timestamp.map(|it| (it.earlier.0, it.given.1)),
+            ended_ns: self.ended_ns(),
         }
     }
 }

@@ -112,6 +112,12 @@ impl FaultSeen {
         some_of(names, self.stores.len(), STORES_SHOWN_MAX)
     }
 
+    /// Its name, which calls its store what all other output does.
+    #[doc(hidden)]
+    pub fn shown_name(&self) -> String {
+        histories::fault::shown_name(&self.name, self.stores.iter().copied())
+    }
+
     /// The readable effects, limited to the first few.
     pub fn effects_shown(&self) -> Vec<String> {
         some_of(self.effects.iter().cloned(), self.effects.len(), EFFECTS_SHOWN_MAX)

@@ -1,5 +1,6 @@
 //! What a history shows of known bugs: the circumstances of its run, and their mechanisms.
 
+pub(crate) mod busy_store;
 pub(crate) mod destroyed_peer;
 pub(crate) mod lagging_leader;
 pub(crate) mod merged_gets;

@@ -82,6 +82,7 @@ pub mod timestamps;
 pub mod traffic;
 pub mod transaction_evidence;
 pub mod transactions;
+mod troubles;
 mod vacuity;
 pub mod versions;
 

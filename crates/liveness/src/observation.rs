@@ -192,6 +192,18 @@ impl Setup {
     }
 }
 
+impl Bound {
+    /// Its length and its derivation.
+    #[doc(hidden)]
+    pub fn describe(&self, check: Check) -> String {
+        if check.is_of_service() {
+            return self.derivation.clone();
+        }
+        let joint = if self.derivation == FAILOVER_MAX { ", from" } else { " =" };
+        format!("{}{joint} {}", crate::seconds(self.ms), self.derivation)
+    }
+}
+
 impl Unchecked {
     /// A check and what prevented it.
     pub fn new(check: Check, cause: String) -> Self {

@@ -120,6 +120,7 @@ impl Issued {
             voters: Vec::new(),
             begin_ns: it.window.0,
             length_ms: it.length_ms(),
+            outage_ns: None,
             sentence: format!(
                 "PD issued no timestamp for {}, although {up}",
                 seconds(it.length_ms())

@@ -97,6 +97,10 @@ pub struct Violation {
     pub begin_ns: u64,
     /// Its length.
     pub length_ms: u64,
+    /// The beginning and end of the region's whole outage, of which a bound may cover only a part.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outage_ns: Option<[u64; 2]>,
     /// What did not happen.
     pub sentence: String,
     /// The bound.

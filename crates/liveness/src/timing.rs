@@ -140,6 +140,29 @@ impl Check {
             Self::Latency => "latency",
         }
     }
+
+    /// What a user would call its failure.
+    #[doc(hidden)]
+    pub fn failure_name(self) -> &'static str {
+        match self {
+            Self::Failover => "no failover",
+            Self::Isolation => "outage of an unaffected region",
+            Self::Service => "region does not serve",
+            Self::Replicas => "replicas do not recover",
+            Self::Operators => "operator does not end",
+            Self::Busy => "store stays busy",
+            Self::SelfRepair => "lost replicas are not replaced",
+            Self::Timestamps => "PD issues no timestamps",
+            Self::Locks => "locks are not resolved",
+            Self::SafeTs => "safe-ts stays behind",
+            Self::Gc => "GC safe point stays behind",
+            Self::PdFailover => "no failover of PD",
+            Self::Requests => "request gets no response",
+            Self::CatchUp => "replica stays behind",
+            Self::Throughput => "throughput too low",
+            Self::Latency => "latency too high",
+        }
+    }
 }
 
 impl Timing {

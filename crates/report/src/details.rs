@@ -76,7 +76,7 @@ fn fault(judged: &Assessment, fault: &FaultJudged) -> String {
         "fault {}: {}{stores} from {:.1} s to {:.1} s: {effect}; longest gap in service {}, \
          {} succeeded during it",
         seen.fault,
-        seen.name,
+        seen.shown_name(),
         seen.begin_ns as f64 / 1e9,
         seen.end_ns as f64 / 1e9,
         gap_length(worst_gap(judged, fault)).replace(JOINT, " "),

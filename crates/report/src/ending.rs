@@ -5,7 +5,7 @@
 //! the same assessment gives the same rows. It decides nothing.
 
 use super::{
-    crashes, failures, faults,
+    failures, faults,
     figures::{about, count, counted, listed},
     frame::{self, EndingRow, Form, JOINT, Tone, cut, labelled, lines},
     interleavings, internals,
@@ -129,17 +129,16 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         && interleavings::headline(episodes, judged).is_some()
     {
         // New failures come first, whichever check found them.
-        let (is_new, mut others) = (Finding::is_new_failure, Vec::new());
+        let is_new = Finding::is_new_failure;
         let has_new_episode = judged.details.of_kind(Kind::Episode).any(is_new);
-        let has_anomaly =
-            judged.findings().iter().any(|it| it.check == judge::OPERATIONS && is_new(it));
         // The replay of one episode has its anomaly in the history too.
-        if has_anomaly && (!has_new_episode || episodes.findings.len() != 1) {
-            others.extend(failures::rows(judged, room.drawing));
-        }
-        if judged.details.of_kind(Kind::Crash).any(is_new) {
-            others.extend(crashes::rows(judged));
-        }
+        let is_repeated = has_new_episode && episodes.findings.len() == 1;
+        let is_own = |it: &&Finding| {
+            is_new(it) && (it.kind == Kind::Crash || it.check == judge::OPERATIONS && !is_repeated)
+        };
+        let mut others = failures::rows(judged, room.drawing, |it| {
+            judged.findings().iter().filter(is_own).any(|own| it.findings.contains(&own.identity))
+        });
         if !has_new_episode {
             rows.append(&mut others);
         }
@@ -147,7 +146,9 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         rows.extend(
             interleavings::findings(episodes, around, room.columns).into_iter().chain(others),
         );
-        rows.extend(reasons(judged, "also"));
+        rows.extend(reasons(judged, "also", |it| {
+            matches!(it.kind, Kind::Crash | Kind::Stall | Kind::Violation | Kind::ReplicaDivergence)
+        }));
         rows.extend(context(judged).chain(interleavings::totals(episodes)));
         rows.extend(lost_changes(judged));
         rows.extend(judged.details.audit.iter().flat_map(crate::audit::rows));
@@ -158,11 +159,6 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     let liveness = judged.details.liveness.as_ref();
     rows.extend(liveness.into_iter().flat_map(progress::warnings));
     rows.extend(crate::clock_drift::row(&judged.details));
-    // A wrong response matters more than a crash that accompanies it.
-    let mut crashes = crashes::rows(judged);
-    if judged.details.severity() != Some(Severity::WrongData) {
-        rows.append(&mut crashes);
-    }
     rows.extend(context(judged));
     if !judged.shard().is_whole() {
         let shard = judged.shard();
@@ -171,25 +167,23 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         );
         rows.push(EndingRow::prose("shard", text));
     }
-    let stalls = liveness.map(|it| progress::violations(it, judged.details.unscheduled_faults()));
-    let stalls = stalls.unwrap_or_default();
+    let is_explained = |it: &Finding| it.severity.is_failure();
     match judged.validity() {
         Validity::Invalid => {
-            let mut causes = failures::rows(judged, room.drawing);
-            causes.extend(stalls);
-            let is_first = causes.is_empty() && judged.crashes().is_empty();
-            rows.extend(causes.into_iter().chain(crashes));
-            rows.extend(reasons(judged, if is_first { "what" } else { "also" }));
+            rows.extend(failures::rows(judged, room.drawing, |_| true));
+            // The anomalies explain a broken invariant, but do not state it.
+            let is_alone = |it: &Finding| it.kind == Kind::Invariant && judged.has(Kind::Isolation);
+            rows.extend(reasons(judged, "also", |it| is_explained(it) && !is_alone(it)));
         }
         Validity::Unknown => {
-            rows.extend(reasons(judged, "why?").into_iter().chain(stalls));
+            rows.extend(reasons(judged, "why?", is_explained));
+            rows.extend(liveness.into_iter().flat_map(progress::doubtful));
             let remedy = remedy(judged, around).filter(|_| !is_all_skipped(judged));
             rows.extend(remedy.map(|text| EndingRow::prose("do", text)));
         }
         Validity::Valid => {}
     }
-    rows.extend(crate::observers::findings(judged));
-    rows.extend(failures::evidence_of_others(judged, room.drawing));
+    rows.extend(crate::observers::context(judged));
     rows.extend(crate::known::rows(&judged.details));
     rows.extend(labelled("seen", experiment(judged)));
     // How much was tested does not matter once a response was wrong or a server crashed.
@@ -209,11 +203,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     rows.extend(judged.details.audit.iter().flat_map(crate::audit::rows));
     rows.extend(lost_changes(judged));
     let allowed = judged.checked().transactions.iter().flat_map(|it| &it.allowed);
-    let allowed: Vec<String> = allowed.map(|anomaly| anomaly.kind.to_string()).collect();
-    if !allowed.is_empty() {
-        let text = format!("{} occurred, which is allowed; --details shows it", listed(&allowed));
-        rows.push(EndingRow::prose("note", text));
-    }
+    rows.extend(transactions::allowed_note(allowed.map(|it| it.kind).collect()));
     rows.extend(crate::pauses::limits(judged));
     rows.extend(judge::suspensions::warning(judged).map(|it| EndingRow::prose("warning", it)));
     rows.extend(labelled("note", judged.details.assumed.clone()));
@@ -524,14 +514,21 @@ fn is_scenario_result(it: &Finding) -> bool {
 }
 
 /// Returns the findings that have no rows of their own.
-fn reasons(judged: &Assessment, label: &'static str) -> Vec<EndingRow> {
+fn reasons(
+    judged: &Assessment,
+    label: &'static str,
+    has_rows: impl Fn(&Finding) -> bool,
+) -> Vec<EndingRow> {
     let is_invalid = judged.validity() == Validity::Invalid;
     let is_listed = |it: &&Finding| match it.kind {
         _ if it.check == judge::OPERATIONS || it.severity == Severity::Leak => it.part.is_some(),
-        Kind::Crash | Kind::Exit | Kind::ReplicaDivergence | Kind::Stall | Kind::Interrupted => {
-            false
+        Kind::Violation | Kind::Episode if it.part.is_some() => true,
+        _ if has_rows(it) => false,
+        Kind::Exit | Kind::Episode | Kind::Interrupted => false,
+        // The stall says what the cluster lacked.
+        Kind::Unhealthy if judged.has(Kind::Stall) => {
+            judged.not_whole().is_some_and(|it| !it.paused.is_empty())
         }
-        Kind::Violation | Kind::Episode => it.part.is_some(),
         Kind::Vacuous => !is_invalid,
         Kind::MissingEvidence => !has_new_grave_failure(judged),
         _ => !is_scenario_result(it),

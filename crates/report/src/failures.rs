@@ -7,15 +7,17 @@ use crate::{
     transactions,
 };
 use checker::Counterexample;
-use explain::{Explanation, Happening, Part, Step};
+use explain::{Explanation, Happening, Part, Step, words::repetition};
 use findings::{Kind, Severity};
 use judge::{
     Assessment,
     counterexamples::{places, size_note},
 };
 
-/// The number of further failures that are named, and of gaps in the evidence.
+/// The number of further failures in the headline, and of gaps in the evidence.
 const OTHERS_MAX: usize = 2;
+/// The number of further failures that get a row.
+const LISTED_MAX: usize = 4;
 /// The number of splits and merges that are listed.
 const REGION_CHANGES_MAX: usize = 5;
 const SENTENCE_MAX: usize = 400;
@@ -35,42 +37,39 @@ pub(crate) fn headline(judged: &Assessment) -> String {
     if parts.is_empty() { "a guarantee was violated".into() } else { parts.join("; ") }
 }
 
-/// Returns false if the failure's own check has rows that say what happened, as a crash does.
-fn is_about_data(it: &Explanation) -> bool {
-    let kinds = [Kind::Isolation, Kind::Contradiction, Kind::ReplicaDivergence];
-    let is_one = |identity: &String| kinds.iter().any(|kind| identity.starts_with(&kind.id()));
-    let is_of_feed = !it.protocol.feed.is_empty() && it.severity == Severity::WrongData;
-    it.key.is_some() || is_of_feed || it.findings.iter().any(is_one)
-}
-
-/// Returns true if [`rows`] shows the explanation of a feed's finding.
-pub(crate) fn shows_feed(judged: &Assessment, identity: &str) -> bool {
+/// The first failure that `is_shown` in full, and the others in a row each.
+pub(crate) fn rows(
+    judged: &Assessment,
+    room: usize,
+    is_shown: impl Fn(&Explanation) -> bool,
+) -> Vec<EndingRow> {
     let all = judged.explanations();
-    let mut shown = all.iter().filter(|it| is_about_data(it)).take(1 + OTHERS_MAX);
-    shown.any(|it| !it.protocol.feed.is_empty() && it.findings.contains(identity))
-}
-
-/// The first failure with wrong data in full, and the others in a row each.
-pub(crate) fn rows(judged: &Assessment, room: usize) -> Vec<EndingRow> {
-    let all = judged.explanations();
-    let mut all = all.iter().filter(|it| is_about_data(it));
+    // An episode has its own table.
+    let mut all = all.iter().filter(|it| it.name != Kind::Episode.id() && is_shown(it));
     let mut rows = all.next().map(|it| in_full(judged, it, room)).unwrap_or_default();
-    let brief = |it: &Explanation| {
-        cut(&format!("{}, as on {}", it.headline, it.in_one_line()), SENTENCE_MAX)
-    };
-    let others = all
-        .take(OTHERS_MAX)
-        .map(|it| if it.example.is_empty() { it.in_one_line() } else { brief(it) });
-    rows.extend(labelled("also", others.collect()));
+    for it in all.by_ref().take(LISTED_MAX) {
+        let text = match (&it.key, it.headline.contains(&it.sentence)) {
+            (Some(_), false) => format!("{}, as on {}", it.headline, it.in_one_line()),
+            (None, false) if it.until_ns.is_some() || it.details.is_empty() => it.in_one_line(),
+            _ if it.store.is_some() => format!("{}; {}", it.headline, it.conclusion),
+            _ => it.headline.clone(),
+        };
+        rows.push(EndingRow::prose("also", cut(&text, SENTENCE_MAX)));
+        rows.extend(details(it).into_iter().filter(|_| it.severity == Severity::Crash));
+    }
+    if let more @ 1.. = all.count() {
+        rows.push(EndingRow::prose("also", format!("{more} more, in verdict.json")));
+    }
     rows
 }
 
-/// The evidence of the first failure, if [`rows`] has not shown any.
-pub(crate) fn evidence_of_others(judged: &Assessment, room: usize) -> Vec<EndingRow> {
-    let all = judged.explanations();
-    let first = all.first().filter(|_| !all.iter().any(is_about_data));
-    let rows = first.map(|it| [crate::protocol::rows(&it.protocol), evidence(judged, it, room)]);
-    rows.unwrap_or_default().concat()
+/// A check's own evidence, with a label for each kind.
+fn details(it: &Explanation) -> Vec<EndingRow> {
+    let kinds = it.details.chunk_by(|a, b| a.kind == b.kind);
+    let rows = kinds.flat_map(|all| {
+        labelled(all[0].kind.label(), all.iter().map(|it| it.text.clone()).collect())
+    });
+    rows.collect()
 }
 
 /// The summary's lines for the failure that a counterexample shows, if it is the example of one.
@@ -97,20 +96,30 @@ fn counterexample<'a>(judged: &'a Assessment, it: &Explanation) -> Option<&'a Co
     if it.is_of_transactions() {
         return Some(&transactions::example(judged, &it.protocol)?.counterexample);
     }
-    if !it.protocol.feed.is_empty() {
+    if !it.protocol.feed.is_empty() || it.name == Kind::Violation.id() {
         return None;
     }
     checked.keys.iter().find(|key| Some(&key.key) == it.key.as_ref())?.counterexample.as_ref()
 }
 
-pub(crate) fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow> {
-    let mut rows = vec![EndingRow::prose("what", cut(&it.sentence, SENTENCE_MAX))];
+fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow> {
+    // A crash's own rows say what happened, and a scenario's are `seen`.
+    let is_said = it.name == Kind::Scenario.id()
+        || it.name == Kind::Crash.id() && it.sentence.contains(&it.headline);
+    let what = (!is_said).then(|| EndingRow::prose("what", cut(&it.sentence, SENTENCE_MAX)));
+    let mut rows = Vec::from_iter(what);
     let found = counterexample(judged, it);
     if it.is_of_transactions() {
         rows.extend(transactions::drawing(judged, &it.protocol, room));
     }
     let region = it.region.map(|id| format!(", region {id}")).unwrap_or_default();
     rows.extend(it.key.iter().map(|key| EndingRow::prose("example", format!("key {key}{region}"))));
+    if it.key.is_none() && !it.example.is_empty() && !it.is_of_transactions() {
+        rows.push(EndingRow::prose(
+            "example",
+            format!("a request{}", region.replacen(',', " to", 1)),
+        ));
+    }
     rows.extend(steps(judged, it, room));
     if let Some(found) = found {
         // Without a simple contradiction, it takes the whole counterexample to show the violation.
@@ -124,6 +133,7 @@ pub(crate) fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec
             places(found, judged.places()).into_iter().chain(size_note(found).map(str::to_owned));
         rows.extend(notes.map(|note| EndingRow::prose("", note)));
     }
+    rows.extend(details(it));
     rows.extend(crate::protocol::rows(&it.protocol));
     rows.extend(region_changes(judged, it));
     rows.extend(evidence(judged, it, room));
@@ -159,6 +169,11 @@ fn evidence(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow
     if let Some(first) = rows.first_mut() {
         *first = first.clone().labelled("events");
     }
+    let repeated = it
+        .repeated
+        .iter()
+        .map(|it| format!("{} ({}:{})", repetition(it), it.log.file, it.log.line));
+    rows.extend(labelled("log", repeated.collect()));
     rows.extend(labelled("pattern", it.pattern.clone()));
     rows.extend((!it.conclusion.is_empty()).then(|| EndingRow::prose("why?", &it.conclusion)));
     let mut gaps: Vec<String> = it.gaps.iter().take(OTHERS_MAX).cloned().collect();

@@ -30,15 +30,15 @@ fn is_setting(judged: &Assessment, fault: &FaultJudged) -> bool {
 }
 
 /// Returns the confirmed faults of each kind, in the order of the kinds' longest gaps.
-fn kinds(judged: &Assessment) -> Vec<(&str, Vec<&FaultJudged>)> {
-    let mut kinds: Vec<(&str, Vec<&FaultJudged>)> = Vec::new();
+fn kinds(judged: &Assessment) -> Vec<(String, Vec<&FaultJudged>)> {
+    let mut kinds: Vec<(String, Vec<&FaultJudged>)> = Vec::new();
     // A file may have as many names as faults.
     let mut places = BTreeMap::new();
     for fault in judged.confirmed_faults().filter(|fault| !is_setting(judged, fault)) {
         let step = fault.seen.steps.first().filter(|_| !judged.scenario().is_empty());
         // A step of an experiment bears the experiment's name.
-        let name = step.map_or(fault.seen.name.as_str(), |step| step.f.name());
-        let place = *places.entry(name).or_insert(kinds.len());
+        let name = step.map_or_else(|| fault.seen.shown_name(), |step| step.f.name().into());
+        let place = *places.entry(name.clone()).or_insert(kinds.len());
         if place == kinds.len() {
             kinds.push((name, Vec::new()));
         }
@@ -93,7 +93,7 @@ pub fn table(judged: &Assessment, room: usize) -> Vec<String> {
 }
 
 /// Returns the number of faults of the kinds without a row, if there are any.
-fn others(kinds: &[(&str, Vec<&FaultJudged>)]) -> Option<String> {
+fn others(kinds: &[(String, Vec<&FaultJudged>)]) -> Option<String> {
     let others = kinds.get(ROWS_MAX..).filter(|others| !others.is_empty())?;
     let faults = others.iter().map(|(_, faults)| faults.len() as u64).sum();
     let kinds = counted(others.len() as u64, "other kind");
@@ -110,10 +110,11 @@ pub fn summary(judged: &Assessment) -> Vec<String> {
         let each = each.chain(others(&kinds));
         let gaps = kinds.iter().flat_map(|(_, faults)| faults).map(|it| worst_gap(judged, it));
         let longest = gaps.max_by_key(|it| it.length_ns).map(gap_length).unwrap_or_default();
-        lines.push(format!(
-            "{} · longest{JOINT}gap{JOINT}in{JOINT}service{JOINT}{longest}",
-            each.collect::<Vec<_>>().join(", ")
-        ));
+        let longest = format!(" · longest{JOINT}gap{JOINT}in{JOINT}service{JOINT}{longest}");
+        // The clients see an outage's ends at other times than the probes, whose length is stated.
+        let is_stated =
+            judged.details.of_kind(findings::Kind::Stall).any(|it| it.subject.is_some());
+        lines.push(each.collect::<Vec<_>>().join(", ") + if is_stated { "" } else { &longest });
     }
     let churn = kinds.iter().filter(|(_, faults)| is_churn(faults));
     lines.extend(churn.map(|(kind, faults)| format!("{kind}: {}", effect(faults))));
@@ -143,7 +144,10 @@ pub(crate) fn untested(judged: &Assessment) -> Option<String> {
     let untested: BTreeSet<&str> = untested.map(|it| &*it.name).collect();
     let named = |mut all: Vec<(&str, u64)>, why: &str| {
         all.retain(|it| it.1 > 0 && !untested.contains(it.0));
-        let names = all.iter().take(ROWS_MAX).map(|it| format!("{}{JOINT}×{}", it.0, count(it.1)));
+        let names = all
+            .iter()
+            .take(ROWS_MAX)
+            .map(|it| format!("{}{JOINT}×{}", shown_name(judged, it.0), count(it.1)));
         let names = names.chain((all.len() > ROWS_MAX).then(|| "…".into())).collect::<Vec<_>>();
         (!names.is_empty()).then(|| format!("{}: {why}", names.join(", ")))
     };
@@ -153,6 +157,18 @@ pub(crate) fn untested(judged: &Assessment) -> Option<String> {
     let stores = never_led(judged).filter(|_| judged.validity() == Validity::Valid);
     parts.extend(stores.map(|stores| format!("as leader: {stores}")));
     (!parts.is_empty()).then(|| parts.join(" · "))
+}
+
+/// The name of a requested fault. Only TiKV's stores have other ids than their order of start.
+pub(crate) fn shown_name(judged: &Assessment, name: &str) -> String {
+    let own = judged.faults().iter().find(|it| it.seen.name == name && !it.seen.stores.is_empty());
+    match own {
+        Some(it) => it.seen.shown_name(),
+        None if judged.versions().iter().any(|it| it.component.eq_ignore_ascii_case("tikv")) => {
+            histories::fault::name_by_order(name)
+        }
+        None => name.to_owned(),
+    }
 }
 
 /// Returns the stores that never led when a fault began, if the run has faults that test the

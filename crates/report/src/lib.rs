@@ -6,7 +6,6 @@
 mod audit;
 mod clock_drift;
 mod compat;
-mod crashes;
 mod details;
 mod ending;
 mod error;

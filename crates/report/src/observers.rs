@@ -1,5 +1,5 @@
 //! The rows of checks that have no file of their own here, such as the Raft proxy and the change
-//! feed. A new check gets its rows from its findings and coverage alone.
+//! feed. A new check gets its row from its coverage alone.
 
 use crate::{
     figures::count,
@@ -45,27 +45,17 @@ const SHOWN_ELSEWHERE: [&str; 25] = [
     READ_PATHS,
 ];
 
-/// The worst finding with its evidence, and the others in a row each.
-pub(crate) fn findings(judged: &Assessment) -> Vec<EndingRow> {
-    let stalls = judged
-        .details
-        .of_kind(Kind::Stall)
-        .filter(|it| it.check != LIVENESS || judged.details.liveness.is_none());
-    let found = judged.details.of_kind(Kind::Violation);
-    let found = found.filter(|it| !crate::failures::shows_feed(judged, &it.identity));
-    let found = found.map(|it| ("what", it));
-    let found = found.chain(stalls.map(|it| ("stuck", it)));
-    let found = found.map(|(label, it)| (label, &it.name, &it.sentence, &it.evidence));
-    let context =
-        judged.details.observers().flat_map(|(_, report)| &report.findings).filter(|it| {
-            it.kind == ObserverFindingKind::Context && judged.validity() != Validity::Valid
-        });
-    let all = found.chain(context.map(|it| ("context", &it.name, &it.sentence, &it.evidence)));
+/// What an observer saw around a failure that another check found: the first in full.
+pub(crate) fn context(judged: &Assessment) -> Vec<EndingRow> {
+    let all = judged.details.observers().flat_map(|(_, report)| &report.findings);
+    let all = all.filter(|it| it.kind == ObserverFindingKind::Context);
     let mut rows = Vec::new();
-    for (at, (label, name, sentence, evidence)) in all.take(LISTED_MAX).enumerate() {
-        let label = if at == 0 { label } else { "also" };
-        rows.push(EndingRow::prose(label, format!("{name}: {sentence}")));
-        rows.extend(evidence.iter().filter(|_| at == 0).map(|line| EndingRow::prose("", line)));
+    for (at, it) in
+        all.take(LISTED_MAX).enumerate().filter(|_| judged.validity() != Validity::Valid)
+    {
+        let label = if at == 0 { "context" } else { "also" };
+        rows.push(EndingRow::prose(label, format!("{}: {}", it.name, it.sentence)));
+        rows.extend(it.evidence.iter().filter(|_| at == 0).map(|line| EndingRow::prose("", line)));
     }
     rows
 }

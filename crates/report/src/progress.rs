@@ -6,9 +6,9 @@ use crate::{
     frame::{EndingRow, labelled},
 };
 use findings::{Status, Topic};
-use liveness::{Bound, Eviction, Liveness, Spread, Violation, seconds};
+use liveness::{Eviction, Liveness, Spread, Violation, seconds};
 
-/// The reason behind the verdict, if a bound was exceeded.
+/// The reason behind an unknown verdict, if a bound was exceeded.
 pub(crate) fn headline(it: &Liveness) -> Option<String> {
     let first = it.violations.first()?;
     Some(match first.doubt {
@@ -20,32 +20,22 @@ pub(crate) fn headline(it: &Liveness) -> Option<String> {
     })
 }
 
-/// The first violation in full, and the others in a row each. None lists `unscheduled` faults.
-pub(crate) fn violations(it: &Liveness, unscheduled: Option<&str>) -> Vec<EndingRow> {
-    let Some((first, others)) = it.violations.split_first() else { return Vec::new() };
-    let Violation { check, sentence, begin_ns, bound, faults, reports, doubt, .. } = first;
-    // Below a certain violation, the doubtful ones are listed with their doubts.
-    let others = others.iter().filter(|it| doubt.is_some() || it.doubt.is_none());
-    let also = |it: &Violation| {
-        EndingRow::prose("also", format!("{}: {}", it.check.name(), it.describe()))
+/// The first exceeded bound of a run that is unknown. It is no failure, so it has no explanation.
+pub(crate) fn doubtful(it: &Liveness) -> Vec<EndingRow> {
+    let Some(Violation { check, sentence, begin_ns, bound, reports, .. }) = it.violations.first()
+    else {
+        return Vec::new();
     };
-    if check.is_of_service() {
-        let own = [("missed", sentence), ("bound", &bound.derivation)];
-        let own = own.map(|(label, text)| EndingRow::prose(label, text));
-        return own.into_iter().chain(others.map(also)).collect();
-    }
-    let unlisted = unscheduled.map_or_else(|| "no fault".into(), |it| format!("or after {it}"));
-    let mut rows = vec![
+    let mut rows = vec![if check.is_of_service() {
+        EndingRow::prose("missed", sentence)
+    } else {
         EndingRow::prose(
-            if doubt.is_some() { "stuck?" } else { "stuck" },
+            "stuck?",
             format!("{}: from {} on, {sentence}", check.name(), about(*begin_ns)),
-        ),
-        EndingRow::prose("bound", derived(bound)),
-        EndingRow::prose("during", if faults.is_empty() { unlisted } else { faults.join(", ") }),
-    ];
-    let labels = std::iter::once("reported").chain(std::iter::repeat(""));
-    rows.extend(labels.zip(reports).map(|(label, report)| EndingRow::prose(label, report)));
-    rows.extend(others.map(also));
+        )
+    }];
+    rows.push(EndingRow::prose("bound", bound.describe(*check)));
+    rows.extend(labelled("reported", reports.clone()));
     rows
 }
 
@@ -139,9 +129,4 @@ fn recovery_bound(it: &Liveness) -> String {
     let ms = it.recovery_bound.ms;
     let is_longer = it.recovery().is_some_and(|it| it.worst_ms > ms);
     format!("bound {}{}", seconds(ms), if is_longer { " without progress" } else { "" })
-}
-
-fn derived(bound: &Bound) -> String {
-    let joint = if crate::stored_text::is_from_flag(bound) { ", from" } else { " =" };
-    format!("{}{joint} {}", seconds(bound.ms), bound.derivation)
 }

@@ -20,9 +20,8 @@ const IN_USE: &str = "in use";
 
 /// Returns the rows `passed`, `failed` and `untested`.
 pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
-    let details = &judged.details;
-    let with =
-        |status| details.requests.iter().filter(move |it| it.result == status && !is_bystander(it));
+    let (details, requests) = (&judged.details, shown(judged));
+    let with = |status| requests.iter().filter(move |it| it.result == status && !is_bystander(it));
     // The rows `faults` and `liveness` name these.
     let has_own_row = |it: &Requested| match it.topic {
         Topic::Fault => details.unscheduled_faults().is_none() && details.interleavings.is_none(),
@@ -50,6 +49,16 @@ pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
         rows.push(EndingRow::prose(IN_USE, names(&others, usize::MAX)));
     }
     rows
+}
+
+/// The requests, where a fault calls its store what all other output does.
+fn shown(judged: &Assessment) -> Vec<Requested> {
+    let mut all = judged.details.requests.clone();
+    // An unknown verdict's reasons find a request by its name.
+    for it in all.iter_mut().filter(|it| it.topic == Topic::Fault && is_news(it, &judged.details)) {
+        it.name = crate::faults::shown_name(judged, &it.name);
+    }
+    all
 }
 
 /// Returns false for an untested request that is among the reasons of an unknown verdict, and for a

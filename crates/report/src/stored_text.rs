@@ -14,8 +14,3 @@ pub(crate) fn is_failpoint(mode: &histories::fault::ModeEffect) -> bool {
 pub(crate) fn has_timed_out(request: &episodes::SequenceRow) -> bool {
     request.remark.ends_with("times out")
 }
-
-/// Returns true if the user set a bound, which then has no derivation.
-pub(crate) fn is_from_flag(bound: &liveness::Bound) -> bool {
-    bound.derivation == "--failover-max"
-}

@@ -6,10 +6,10 @@ mod evidence;
 pub mod tables;
 
 use super::{
-    figures::counted,
+    figures::{counted, listed},
     frame::{EndingRow, JOINT, MARK, cut},
 };
-use checker::{Anomalous, TransactionsVerdict};
+use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
 use explain::Protocol;
 use judge::{Assessment, counterexamples::cycle_line_with};
 
@@ -80,6 +80,19 @@ fn with_names(line: &str, of: &Protocol) -> String {
 pub fn records(judged: &Assessment, of: &Protocol) -> Vec<EndingRow> {
     let known = example(judged, of).and_then(|it| judged.evidence_for(it));
     known.map(|it| evidence::tables(it, &of.timestamps)).unwrap_or_default()
+}
+
+/// Returns the row on the kinds of anomaly that occurred, and break no promise.
+pub fn allowed_note(kinds: Vec<AnomalyKind>) -> Option<EndingRow> {
+    let why =
+        match kinds.iter().find(|it| matches!(it, AnomalyKind::ReadSkew | AnomalyKind::LostUpdate))
+        {
+            Some(_) => " because a pessimistic lock sees the latest value instead of the snapshot",
+            None => "",
+        };
+    let names: Vec<String> = kinds.into_iter().map(|it| it.to_string()).collect();
+    let text = format!("{} occurred, which is allowed{why}; --details shows it", listed(&names));
+    (!names.is_empty()).then(|| EndingRow::prose("note", text))
 }
 
 /// Returns the note on an anomaly that breaks no promise.

@@ -3,7 +3,8 @@
 //!
 //! In: PD's view of stores and regions. Out: the first missing part, in words. Pure.
 
-use client::pd_http::{PdRegion, PdStore};
+use client::pd_http::{PdPeer, PdRegion, PdStore};
+use std::collections::BTreeSet;
 
 /// The first missing part; `None` = the cluster is whole.
 pub fn missing(
@@ -68,15 +69,23 @@ pub fn missing_of(region: &PdRegion, replicas: u64) -> Option<String> {
         return Some(format!("region {} has {voters} of {replicas} voters", region.id));
     }
     if !region.learner_stores().is_empty() || !region.pending_peers.is_empty() {
-        return Some(format!("region {} has a replica that is not yet up to date", region.id));
+        let on = on_stores(region.pending_peers.iter());
+        return Some(format!("region {} has a replica that is not yet up to date{on}", region.id));
     }
     region.leader_store().is_none().then(|| format!("region {} has no leader", region.id))
+}
+
+/// Names the stores of lagging replicas, if there are any: ` (on store-4, store-6)`.
+pub(crate) fn on_stores<'a>(peers: impl Iterator<Item = &'a PdPeer>) -> String {
+    let stores: BTreeSet<u64> = peers.map(|it| it.store_id).collect();
+    let names: Vec<String> = stores.iter().map(|it| format!("store-{it}")).collect();
+    if names.is_empty() { String::new() } else { format!(" (on {})", names.join(", ")) }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use client::pd_http::{Epoch, PdPeer, PeerRole};
+    use client::pd_http::{Epoch, PeerRole};
 
     fn store(id: u64, state: &str) -> PdStore {
         PdStore {

@@ -32,13 +32,15 @@ pub use clock::SIMULATED_EPOCH_MS;
 pub use event::{Campaign, Event, Kind, LogRef};
 pub use lineage::{Lineage, RegionChange};
 pub use logs::{
-    Line, LogEntry, format_line, visit_fatal_lines, visit_logged_events, visit_logs,
-    visit_logs_during,
+    Line, LogEntry, Repetition, format_line, repetitions, visit_fatal_lines, visit_logged_events,
+    visit_logs, visit_logs_during,
 };
 pub use recording::{Operation, Outcome, Recording};
 pub use responder::Responder;
 pub use samples::{RegionBounds, SampleLines};
 pub use state::Role;
+
+use std::ops::RangeInclusive;
 
 /// A millisecond in nanoseconds, which is also the resolution of the times in logs.
 const MS: u64 = 1_000_000;
@@ -54,6 +56,8 @@ pub struct Timeline {
     state: state::ClusterState,
     routes: routes::Routes,
     gaps: Vec<String>,
+    /// The stores whose logs were read to their end, and state facts.
+    logged: std::collections::BTreeSet<u64>,
     uncertainty_ns: u64,
 }
 
@@ -98,6 +102,23 @@ impl Timeline {
     /// Returns true if the store was paused or dead.
     pub fn is_down(&self, store: u64, at_ns: u64) -> bool {
         self.state.process(store, at_ns) != state::Process::Running
+    }
+
+    /// Returns whether a replica sought votes in a span of time, if its whole log was read.
+    pub fn has_campaigned(
+        &self,
+        store: u64,
+        region: u64,
+        during: &RangeInclusive<u64>,
+    ) -> Option<bool> {
+        let beliefs = self.state.regions.get(&region).and_then(|it| it.replicas.get(&store));
+        let is_candidate = |it: &state::Belief| matches!(it, Some((Role::Candidate, _)));
+        let has = beliefs.is_some_and(|all| {
+            let mut later =
+                all.after(*during.start()).iter().take_while(|it| it.0 <= *during.end());
+            all.at(*during.start()).is_some_and(is_candidate) || later.any(|it| is_candidate(&it.1))
+        });
+        (has || self.logged.contains(&store)).then_some(has)
     }
 
     /// The stores that logged two votes in a term. One that was killed in between may not have sent

@@ -9,7 +9,10 @@ use proto::keys::KeyMode;
 use run_directory::RunDirectory;
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
-use std::{collections::HashMap, ops::Range};
+use std::{
+    collections::{BTreeSet, HashMap},
+    ops::Range,
+};
 
 /// The number of keys whose regions are remembered from attempts.
 const SERVED_KEYS_MAX: usize = 100_000;
@@ -141,7 +144,7 @@ impl Recording {
         let Self { operations, attempts, served, faults, .. } = self;
         let Faults { mut facts, requests, skews, silences, gap, .. } = faults.finish();
         let mut gaps = Vec::from_iter(gap);
-        let mut uncertainty_ns = 0;
+        let (mut uncertainty_ns, mut whole) = (0, BTreeSet::new());
         if let Some(run) = run {
             let samples = Samples::read(run);
             let (mut logged, offsets) =
@@ -162,6 +165,8 @@ impl Recording {
                     "the logs' clocks are uncertain by {ms} ms, as is the order of closer events"
                 ));
             }
+            let stores = logged.facts.iter().filter_map(|it| it.store);
+            whole.extend(stores.filter(|it| logged.whole.contains(it)));
             facts.append(&mut logged.facts);
             facts.extend(samples.facts);
             gaps.extend(samples.gap);
@@ -180,7 +185,17 @@ impl Recording {
             gaps.push(format!("the run's files have {others} more gaps"));
         }
         let routes = Routes::of(&operations, &events);
-        Timeline { events, operations, attempts, keys, state, routes, gaps, uncertainty_ns }
+        Timeline {
+            events,
+            operations,
+            attempts,
+            keys,
+            state,
+            routes,
+            gaps,
+            logged: whole,
+            uncertainty_ns,
+        }
     }
 
     fn keep(&mut self, request: OperationRef<'_>, attempts: &[Attempt]) -> Range<u32> {

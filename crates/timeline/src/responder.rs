@@ -78,6 +78,11 @@ impl Timeline {
         Some((attempt.store, attempt.region?))
     }
 
+    /// The store of an operation's last attempt on a region, if the client recorded one.
+    pub fn last_asked(&self, operation: &Operation, region: u64) -> Option<u64> {
+        Some(self.attempts_of(operation).iter().rfind(|it| it.region == Some(region))?.store)
+    }
+
     fn attempts_of(&self, operation: &Operation) -> &[StoreAttempt] {
         let range = operation.attempts.start as usize..operation.attempts.end as usize;
         self.attempts.get(range).unwrap_or_default()

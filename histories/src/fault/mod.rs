@@ -15,12 +15,15 @@ mod key_bounds;
 mod mode_effect;
 mod replica_comparison;
 mod server_activity;
+mod shown_name;
 mod step;
 
 pub use diagnosis::{ExitDiagnosis, ExitKind};
 pub use mode_effect::ModeEffect;
 pub use replica_comparison::{NotCompared, ReplicaComparison, ReplicaDifference, ReplicaEntry};
 pub use server_activity::ServerActivity;
+#[doc(hidden)]
+pub use shown_name::{name_by_order, shown_name};
 pub use step::{FaultStep, StepKind};
 
 use crate::event::What;

@@ -27,13 +27,15 @@ pub(super) enum Mark {
     State { key: Key, found: Option<String>, expected: String, is_certain: bool },
     /// Its transaction broke a rule, or may be the wrong one of an anomaly.
     Anomaly { text: String, is_certain: bool },
+    /// Not a mark of a wrong response, but its transaction's name in the example.
+    Named(String),
 }
 
 impl Mark {
     pub fn key(&self) -> Option<&[u8]> {
         match self {
             Self::State { key, .. } => Some(key),
-            Self::Anomaly { .. } => None,
+            Self::Anomaly { .. } | Self::Named(_) => None,
         }
     }
 
@@ -42,7 +44,12 @@ impl Mark {
             self,
             Self::State { is_certain: false, .. } | Self::Anomaly { is_certain: false, .. }
         );
-        Note { kind: if is_doubtful { "WRONG?" } else { "WRONG" }, text: self.describe(names_key) }
+        let kind = match self {
+            Self::Named(_) => "note",
+            _ if is_doubtful => "WRONG?",
+            _ => "WRONG",
+        };
+        Note { kind, text: self.describe(names_key) }
     }
 
     fn describe(&self, names_key: bool) -> String {
@@ -50,7 +57,9 @@ impl Mark {
             Self::State { key, found: Some(found), expected, .. } if names_key => {
                 format!("{} = {found}, {expected}", Text(key.clone()))
             }
-            Self::State { expected: text, .. } | Self::Anomaly { text, .. } => text.clone(),
+            Self::State { expected: text, .. } | Self::Anomaly { text, .. } | Self::Named(text) => {
+                text.clone()
+            }
         }
     }
 }
@@ -90,6 +99,7 @@ impl Evidence {
         };
         let marked = judged.ok().and_then(|it| {
             evidence.mark_transactions(&it);
+            evidence.mark_examples(&it);
             evidence.mark_keys(&it, args, key)
         });
         if marked.is_none() {
@@ -98,6 +108,22 @@ impl Evidence {
             );
         }
         evidence
+    }
+
+    /// Marks the responses that other checks found wrong, and names the example's transactions.
+    fn mark_examples(&mut self, judged: &Assessment) {
+        for it in judged.explanations().iter() {
+            if let Some(step) = it.wrong().filter(|_| !it.is_of_responses()) {
+                let details = it.details.iter().take(1).map(|it| format!(": {}", it.text));
+                let text = it.plain_name.clone() + &details.collect::<String>();
+                let mark = Mark::Anomaly { text, is_certain: true };
+                self.marks.entry(step.operation).or_default().push(mark);
+            }
+            for step in it.example.iter().filter(|_| it.protocol.rule.is_some()) {
+                let mark = Mark::Named(step.text.clone());
+                self.marks.entry(step.operation).or_default().insert(0, mark);
+            }
+        }
     }
 
     fn mark_transactions(&mut self, judged: &Assessment) {

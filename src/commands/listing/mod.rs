@@ -41,7 +41,9 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
             return Ok(Exit::Valid);
         }
     };
-    let only_faults = !args.client.is_empty() && args.client.iter().all(|it| it.number.is_none());
+    let only_faults = !args.client.is_empty()
+        && args.client.iter().all(|it| it.number.is_none())
+        && args.store.is_none();
     let Evidence { timeline, marks, gaps } =
         if only_faults { Evidence::default() } else { Evidence::gather(args, key.as_ref()) };
     let from_ns = args.during.as_ref().map_or(0, |it| it.start().saturating_mul(NS_PER_MS));
@@ -111,6 +113,7 @@ impl Listing<'_> {
                 && self.words.key.as_ref().is_none_or(|key| cluster::concerns(timeline, it, key));
             if is_selected && !cluster::is_step_of_nemesis(it) {
                 self.has_inferred |= it.inferred;
+                self.has_match |= self.args.client.iter().any(|it| it.number.is_none());
                 cluster::list(it, &mut self.rows);
             }
         }

@@ -9,6 +9,8 @@ use histories::{
 
 /// The number of items shown of a batch, a scan or a list.
 pub(super) const ITEMS_MAX: usize = 8;
+/// A longer transaction is reduced to its steps on the selected key.
+const STEPS_MAX: usize = 6;
 /// The number of characters shown of a value.
 const VALUE_CHARS_MAX: usize = 40;
 
@@ -29,6 +31,9 @@ impl Words {
             What::Invoke(it) => ("invoke", self.request(&it)?),
             What::Complete(it, Outcome::Fail) => ("fail", self.request(&it)?),
             What::Complete(it, Outcome::Info) => ("info", self.request(&it)?),
+            What::Complete(Operation::Transaction(it), Outcome::Ok(Answer::Committed(answer))) => {
+                ("ok", format!("txn {}", self.steps(it.steps_seen(Some(&answer)))?))
+            }
             What::Complete(it, Outcome::Ok(answer)) => {
                 let request = self.request(&it)?;
                 let response = self.response(&answer).map(|it| format!(" → {it}"));
@@ -78,14 +83,23 @@ impl Words {
                 format!("{} limit {limit}", self.range(start, end.as_ref())?)
             }
             Operation::DeleteRange { start, end } => self.range(start, end.as_ref())?,
-            // A transaction makes sense only as a whole.
-            Operation::Transaction(it) => {
-                it.steps.iter().find_map(|step| self.step(step))?;
-                let steps = it.steps.iter().filter_map(|step| Self { key: None }.step(step));
-                steps.collect::<Vec<_>>().join(", ")
-            }
+            Operation::Transaction(it) => self.steps(it.steps_seen(None))?,
         };
         Some(format!("{} {arguments}", operation.name()))
+    }
+
+    /// A transaction makes sense only as a whole, unless it has too many steps to read.
+    fn steps<'a>(&self, all: impl Iterator<Item = (&'a Step, Option<&'a Seen>)>) -> Option<String> {
+        let all: Vec<_> = all.collect();
+        all.iter().find_map(|it| self.step(it.0))?;
+        let words = if all.len() > STEPS_MAX { self } else { &Self { key: None } };
+        let shown = all.iter().filter_map(|(step, saw)| {
+            Some(words.step(step)? + &saw.map(|it| format!(" → {}", seen(it))).unwrap_or_default())
+        });
+        let mut shown: Vec<String> = shown.collect();
+        let others = all.len() - shown.len();
+        shown.extend((others > 0).then(|| format!("and {others} more on other keys")));
+        Some(shown.join(", "))
     }
 
     fn pairs(&self, pairs: &[(Key, Vec<u8>)]) -> Option<String> {
@@ -94,7 +108,7 @@ impl Words {
 
     fn response(&self, answer: &Answer) -> Option<String> {
         let found = match answer {
-            Answer::Done | Answer::Cas { swapped: true, .. } => return None,
+            Answer::Done | Answer::Cas { swapped: true, .. } | Answer::Committed(_) => return None,
             Answer::Got(it) => Some(value(it.as_deref())),
             Answer::Cas { previous, .. } => {
                 Some(format!("not swapped, found {}", value(previous.as_deref())))
@@ -105,8 +119,6 @@ impl Words {
             }
             Answer::Scanned(pairs) => self.pairs(pairs),
             Answer::ScannedKeys(keys) => items(keys.iter().filter_map(|it| self.key(it))),
-            Answer::Committed(it) if it.seen.is_empty() => return None,
-            Answer::Committed(it) => Some(it.seen.iter().map(seen).collect::<Vec<_>>().join(", ")),
         };
         Some(
             found.unwrap_or_else(|| {
@@ -174,7 +186,8 @@ fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
     let region = fields["region"].as_u64().filter(|_| !unit.is_empty());
     let region = region.map(|it| format!("in region {it}"));
     let words = [Some(action), items(stores)].into_iter().chain(ends).chain([region]).flatten();
-    let kind = step.get(field::NAME).map(|it| format!(" ({it})")).unwrap_or_default();
+    let kind = step.get(field::NAME).map(|it| format!(" ({})", step.shown_name(it)));
+    let kind = kind.unwrap_or_default();
     (step.step != histories::FaultStep::LeaderMoved)
         .then(|| format!("fault {number}{kind}: {}", words.collect::<Vec<_>>().join(" ")))
 }

@@ -66,15 +66,21 @@ impl Found {
     }
 
     fn of(finding: &Finding, judged: &Assessment) -> Self {
-        let (name, example) = (registered_name(finding), judged.example_of(finding));
-        let title = name.cloned().or_else(|| example.as_ref()?.title());
+        let (name, example) = (registered_name(finding), judged.explanation_of(finding));
+        // The anomalies of transactions are one failure, and their first is no name for the others.
+        let named = example.as_ref().filter(|it| {
+            it.title().is_some() || it.findings.len() == 1 && finding.check != judge::OPERATIONS
+        });
+        let title = name.cloned().or_else(|| Some(named?.plain_name.clone()));
         let end_ns = judged.ended_ns().unwrap_or_default();
         Self {
             identity: name.unwrap_or(&finding.identity).clone(),
             title: title.unwrap_or_else(|| finding.name.clone()),
             what: example.as_ref().map(|it| it.sentence.clone()),
             why: example.as_ref().map(|it| it.conclusion.clone()).filter(|it| !it.is_empty()),
-            reason: example.map_or_else(|| finding.sentence.clone(), |it| it.in_one_line()),
+            reason: example
+                .filter(|it| it.key.is_some())
+                .map_or_else(|| finding.sentence.clone(), |it| it.in_one_line()),
             known: finding.known.is_some(),
             severity: Some(finding.severity),
             command: String::new(),

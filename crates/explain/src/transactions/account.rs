@@ -3,13 +3,14 @@
 use super::{
     log::{ABSENT, Read, Txn, Via},
     rules::{Breach, Rule, issued_ts},
-    versions::Versions,
+    versions::{Source, Versions},
 };
 use crate::{BrokenRule, Timestamps, words::length};
 use histories::{Mode, jsonl::Text};
 
 /// The bits of a timestamp below its milliseconds.
 const LOGICAL_BITS: u32 = 18;
+const STEPS_MAX: usize = 4;
 
 pub(super) struct Account<'a> {
     versions: &'a Versions<'a>,
@@ -46,6 +47,37 @@ impl<'a> Account<'a> {
             timestamps(txn).map(|(name, ts)| format!("{name} {}", self.ts(Some(ts)))).collect();
         let colon = if all.is_empty() { "" } else { ": " };
         format!("{}{note}{colon}{}", self.name(number), all.join(", "))
+    }
+
+    /// A transaction's reads of what the others wrote, and its steps on the example's key.
+    pub fn steps(&self, number: usize, key: Option<usize>) -> String {
+        let txn = &self.versions.log.all[number];
+        let reads = txn.reads.iter().filter_map(|it| {
+            let source = self.versions.source(it.state).and_then(Source::txn);
+            let found = match source.filter(|it| self.shown.contains(it)) {
+                Some(source) => format!("{}'s version", self.name(source)),
+                None if Some(it.state.key) != key => return None,
+                None if it.state.value == ABSENT => "nothing".into(),
+                None => "another version".into(),
+            };
+            Some(format!("read {} → {found}", self.key(it.state.key)))
+        });
+        let is_shared = |key: usize| {
+            let others = self.shown.iter().filter(|it| **it != number);
+            let mut reads = others.flat_map(|it| &self.versions.log.all[*it].reads);
+            reads.any(|it| txn.written(key).is_some_and(|own| own.state == it.state))
+        };
+        let writes = txn
+            .writes
+            .iter()
+            .map(|it| it.state.key)
+            .filter(|it| Some(*it) == key || is_shared(*it));
+        let all: Vec<String> = reads
+            .chain(writes.map(|it| format!("write {}", self.key(it))))
+            .take(STEPS_MAX)
+            .collect();
+        let steps = if all.is_empty() { "other keys".into() } else { all.join(" · ") };
+        if txn.has_failed { steps + " (failed)" } else { steps }
     }
 
     pub fn rule(&self, breach: &Breach) -> BrokenRule {

@@ -6,18 +6,22 @@ use super::{
     versions::Versions,
 };
 use crate::{
-    Explanation, blame,
+    Evidence, Explanation, Happening, Trouble, blame,
+    conclusion::{NO_EVENT, dated},
     contrast::Tally,
-    evidence,
-    scene::{Request, Scene, Sighting, spread},
+    evidence, other_checks,
+    scene::{Request, SECOND_NS, Scene, Sighting, spread},
     spans,
+    words::{length, listed},
 };
 use std::collections::BTreeSet;
-use timeline::{Responder, Role};
+use timeline::{Event, Kind, Responder, Role};
 
 /// The numbers of breaches and of correct transactions that are compared.
 const WRONG_MAX: usize = 1_000;
 const CORRECT_MAX: usize = 400;
+/// An election this shortly before the transactions is worth naming.
+const FAILOVER_NS: u64 = 2 * SECOND_NS;
 
 pub(super) fn add(
     scene: &Scene<'_>,
@@ -40,8 +44,8 @@ pub(super) fn add(
     let is_earlier = |it: &Breach| {
         it.rule == Rule::TimestampsWentBack && versions.log.all[it.wrong].invoke_ns < end_ns
     };
-    let doubts_pd =
-        all.iter().any(is_earlier) || scene.case.wrong_timestamp_ns.is_some_and(|it| it.0 < end_ns);
+    let went_back = |it: &Trouble<'_>| matches!(it.evidence, Evidence::Timestamps { correct_ns, .. } if correct_ns < end_ns);
+    let doubts_pd = all.iter().any(is_earlier) || scene.case.troubles.iter().any(went_back);
     let is_of_pd = match example.rule {
         Rule::CommitBeforeStart | Rule::CommitBelowRead => versions.log.is_two_phase,
         rule => rule == Rule::TimestampsWentBack,
@@ -68,7 +72,7 @@ fn nowhere(scene: &Scene<'_>, to: &mut Explanation, why: &str) {
         to.region = to.key.as_ref().and_then(|it| scene.case.timeline.region_of(&it.0, to_ns));
         spans::before(scene, to, None, from_ns..=to_ns);
     }
-    to.conclusion = format!("the evidence points to no store or event: {why}");
+    to.conclusion = format!("{}: {why}", blame::NOWHERE);
 }
 
 fn of_stores(
@@ -119,6 +123,49 @@ fn of_stores(
             to.events.iter_mut().for_each(|it| it.is_trigger = false);
         }
     }
+    if to.trigger().is_none() {
+        add_failover(scene, to, &own);
+    }
+}
+
+/// Locks and commits outlive a leader, so a failure may need a failover that preceded its own
+/// transactions. One run cannot show that, so the events are listed and none is the trigger.
+fn add_failover(scene: &Scene<'_>, to: &mut Explanation, own: &Sighting<'_>) {
+    let begun_ns = own.write.iter().map(|it| it.invoke_ns).fold(own.read.invoke_ns, u64::min);
+    let span = begun_ns.saturating_sub(FAILOVER_NS)..=own.read.end_ns;
+    let elections =
+        evidence::during(scene, span, |it| it.kind == Kind::Elected && scene.concerns(it, own));
+    let Some(election) = elections.last().filter(|it| it.at_ns < begun_ns) else { return };
+    let has_led = |it: &Event| {
+        let replica = it.store.zip(election.region).filter(|_| it.region.is_none());
+        let role = replica.and_then(|(store, region)| {
+            scene.case.timeline.role(store, region, it.at_ns.saturating_sub(1))
+        });
+        matches!(it.kind, Kind::Killed | Kind::Paused | Kind::Crashed | Kind::Disturbed)
+            && role.is_some_and(|it| it.0 == Role::Leader)
+    };
+    let span = election.at_ns.saturating_sub(other_checks::BEFORE_NS)..=election.at_ns;
+    let is_timeout = election.campaign != Some(timeline::Campaign::Transfer);
+    let mut cited =
+        Vec::from_iter(evidence::during(scene, span, has_led).pop().filter(|_| is_timeout));
+    let faults = cited.iter().map(|it| format!("store-{} {}", it.store.unwrap_or(0), dated(it)));
+    let faults =
+        (!cited.is_empty()).then(|| format!(", after {}", listed(&faults.collect::<Vec<_>>())));
+    let (leader, earlier) = (election.store.unwrap_or(0), length(begun_ns - election.at_ns));
+    to.conclusion = format!(
+        "{}; store-{leader} had been elected {earlier} earlier{}",
+        to.conclusion.trim_end_matches(NO_EVENT),
+        faults.unwrap_or_default()
+    );
+    cited.push(election);
+    let known = std::mem::take(&mut to.events);
+    let new = cited.into_iter().map(|it| Happening::of(it, false, to.region));
+    to.events = new
+        .filter(|it| known.iter().all(|own| (own.at_ns, own.kind) != (it.at_ns, it.kind)))
+        .collect();
+    to.events.extend(known);
+    to.events.sort_by_key(|it| it.at_ns);
+    to.since_ns = to.events.first().map(|it| it.at_ns);
 }
 
 /// A new leader must learn its predecessor's max-ts, so its election matters even in one case.
@@ -126,10 +173,8 @@ fn note_succession(to: &mut Explanation, read: &Request<'_>) {
     let earlier = read.certain_store().filter(|_| read.role() == Some(Role::Leader));
     if let Some((store, earlier)) = to.store.zip(earlier).filter(|it| it.0 != it.1)
         && to.trigger().is_none()
-        && let Some(election) = to
-            .events
-            .iter_mut()
-            .rfind(|it| it.kind == timeline::Kind::Elected && it.store == Some(store))
+        && let Some(election) =
+            to.events.iter_mut().rfind(|it| it.kind == Kind::Elected && it.store == Some(store))
     {
         election.is_trigger = true;
         to.conclusion = format!(
@@ -210,7 +255,7 @@ pub(super) fn request<'a>(
 
 /// An even sample of the transactions without a breach, each paired like one of this rule: with the
 /// writer that it read from, or the one before its commit.
-fn correct(versions: &Versions<'_>, rule: Rule, breaches: &[Breach]) -> Vec<Breach> {
+pub(super) fn correct(versions: &Versions<'_>, rule: Rule, breaches: &[Breach]) -> Vec<Breach> {
     let wrong: BTreeSet<usize> = breaches.iter().map(|it| it.wrong).collect();
     let fits =
         |it: &Txn| if rule.is_of_commit() { it.commit_ts.is_some() } else { !it.reads.is_empty() };

@@ -3,9 +3,11 @@
 //! Steps mean what they mean to the checker. A value is kept as its hash, and a list as that of its
 //! last element, because TiKV stores a list as one value that each append replaces.
 
+use crate::copies;
 use histories::{
     Answer, AnswerRef, Attempt, Committed, EventRef, Key, Mode, Operation, OperationRef,
     OutcomeRef, Process, Scan, Seen, Step, Transaction, Value, WhatRef,
+    fault::{ReplicaDifference, ReplicaEntry},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -133,6 +135,30 @@ impl TransactionLog {
             }
             _ => {}
         }
+    }
+
+    /// The writes of a key on which replicas differ. None if later transactions are unknown.
+    pub(crate) fn writes_of(&self, difference: &ReplicaDifference) -> Vec<copies::Write> {
+        let Some(key) = self.keys.get(&difference.key.0).filter(|_| !self.is_cut) else {
+            return Vec::new();
+        };
+        let copies = difference.replicas.iter().map(|it| match &it.1 {
+            ReplicaEntry::Absent => Some(ABSENT),
+            ReplicaEntry::Value(it) => Some(hash(Some(&it.0))),
+            ReplicaEntry::Locked(_) => None,
+        });
+        let copies: Vec<Option<u64>> = copies.collect();
+        let write = |txn: &Txn| {
+            let Write { state, is_append } = *txn.written(*key)?;
+            Some(copies::Write {
+                operation: txn.event,
+                invoke_ns: txn.invoke_ns,
+                acknowledged_ns: txn.acknowledged_ns,
+                is_delete: state.value == ABSENT,
+                leaves: copies.iter().map(|it| *it == Some(state.value) && !is_append).collect(),
+            })
+        };
+        self.all.iter().filter(|it| !it.has_failed).filter_map(write).collect()
     }
 
     /// The number of the transaction that an event invoked.

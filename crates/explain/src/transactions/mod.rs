@@ -5,6 +5,7 @@
 //! every breach of the protocol in the [`log`], [`account`] describes the one behind a counterexample,
 //! and [`cause`] looks for its store.
 
+mod aborted;
 mod account;
 mod cause;
 mod log;
@@ -18,7 +19,7 @@ mod versions;
 pub use log::TransactionLog;
 
 use crate::{
-    Explanation, Part, Server, Step, WrongTransaction,
+    Explanation, Further, Part, Server, Step, WrongTransaction,
     scene::Scene,
     words::{count, counted, listed},
 };
@@ -55,7 +56,9 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     let found = &anomaly.counterexample;
     let shown: Option<Vec<usize>> = found.operations.iter().map(|it| log.find(*it)).collect();
     let Some(mut shown) = shown else { return Some(it) };
-    let involved = breach.map(Breach::involved).unwrap_or_default();
+    let mut involved = breach.map(Breach::involved).unwrap_or_default();
+    let aborted = breach.and_then(|it| aborted::find(scene, versions, it, &breaches));
+    involved.extend(aborted.as_ref().map(|it| it.txn));
     shown.extend(involved.difference(&shown.iter().copied().collect()));
 
     let account = Account::of(versions, shown);
@@ -64,11 +67,16 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     it.sentence = account.timestamps.shorten(&found.sentence);
     it.example = steps(scene, &account, anomaly, breach, it.key.as_ref());
     it.protocol.anomaly = Some(place);
+    let further = account.shown[found.operations.len()..].iter();
+    let further = further
+        .map(|txn| Further { operation: log.all[*txn].event, text: account.steps(*txn, key) });
+    it.protocol.further = further.collect();
     it.protocol.rule = breach.map(|it| account.rule(it));
     let marked = breach.into_iter().chain(behind.into_iter().flatten()).chain(&breaches);
     it.protocol.wrong_transactions = wrong_transactions(log, marked);
     it.protocol.timestamps = account.timestamps;
     cause::add(scene, versions, &mut it, breach, &breaches);
+    it.pattern.extend(aborted.map(|it| it.pattern));
     add_counts(log, &mut it, breach, &breaches);
     Some(it)
 }
@@ -77,7 +85,8 @@ fn named(scene: &Scene<'_>, verdict: &TransactionsVerdict, first: &Anomalous) ->
     let mut seen = BTreeSet::new();
     let kinds = verdict.ranked().into_iter().filter(|it| seen.insert(it.kind));
     let titles: Vec<String> = kinds.map(|it| verdict.title(it.kind)).collect();
-    let findings = scene.case.anomalies.iter().chain(&scene.case.others);
+    let findings = scene.case.troubles.iter().map(|it| it.finding);
+    let findings = scene.case.anomalies.iter().copied().chain(findings);
     let findings = findings.filter(|it| matches!(it.kind, Kind::Isolation | Kind::Invariant));
     let among = counted(verdict.committed as usize, "transaction");
     Explanation {

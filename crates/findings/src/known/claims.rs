@@ -72,7 +72,11 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("follower-read-index-panic", Search, Special("replica reads")),
     ("entry-cache-warm-up-panic", Search, NotCounted("Only in debug builds")),
     ("leader-read-behind-follower", Unrecorded, Special("raw replica reads")),
-    ("busy-store-after-merge", Search, NotCounted("Seen once, and its cause is unconfirmed")),
+    (
+        "busy-store-after-merge",
+        Search,
+        NotCounted("It ends by itself, and needs a store with few regions"),
+    ),
     ("pd-leveldb-manifest", Search, Defaults("a power failure soon after a restart")),
     ("cas-beside-plain-puts", Unrecorded, MISUSE),
     ("lease-longer-than-election", Unrecorded, MISUSE),

@@ -362,10 +362,11 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     KnownBug {
         name: "busy-store-after-merge",
         meaning: "A restarted store keeps reporting that it is busy, and gets no leaders",
-        cause: "A learner missed its removal, and its region was then merged away, so it \
-                never catches up (resembles tikv#15919)",
+        cause: "A learner that missed its removal never hears from a leader, and the store waits \
+                five minutes for it to catch up (resembles tikv#15919)",
         severity: Stall,
         affected: TIKV,
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {

@@ -112,6 +112,11 @@ impl Check for AuditCheck {
         for recorded in &self.reports {
             audit.took_ms = recorded.at_ns.saturating_sub(self.began_ns) / NS_PER_MS;
             let (Report { part, seen, .. }, name) = (&recorded.report, recorded.report.part.name());
+            if let Seen::Polled { left, .. } = seen {
+                audit
+                    .stale_stores
+                    .extend(left.iter().filter_map(|it| it.discrepancy.stale_store()));
+            }
             match seen {
                 Seen::Polled { count, left } if left.is_empty() => {
                     audit.passed.insert(*part, *count);

@@ -77,6 +77,15 @@ pub struct Discrepancy {
     pub sentence: String,
 }
 
+impl Discrepancy {
+    /// Its store, if that runs an initialised peer which PD does not list. Only the sentence records
+    /// whether the peer is initialised.
+    pub(super) fn stale_store(&self) -> Option<u64> {
+        let is_stale = matches!(self.flaw, Flaw::StrayReplica | Flaw::OrphanReplica);
+        self.store.filter(|_| is_stale && !self.sentence.contains("uninitialised"))
+    }
+}
+
 /// A discrepancy, and the time for which every poll showed it unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

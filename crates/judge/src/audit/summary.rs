@@ -16,4 +16,7 @@ pub struct Audit {
     pub notes: Vec<String>,
     /// True if a round's audit ended with a discrepancy.
     pub has_discrepancy: bool,
+    /// The stores that run an initialised peer which PD does not list.
+    #[serde(skip)]
+    pub stale_stores: Vec<u64>,
 }

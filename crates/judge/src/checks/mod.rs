@@ -8,6 +8,8 @@ pub(crate) mod end;
 pub(crate) mod exits;
 pub(crate) mod expiry;
 #[cfg(test)]
+mod explained;
+#[cfg(test)]
 mod figures;
 pub mod former_leaders;
 pub(crate) mod guarantees;

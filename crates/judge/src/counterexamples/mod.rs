@@ -11,6 +11,7 @@
 
 pub(crate) mod aligned;
 mod faults;
+pub(crate) mod further;
 pub(crate) mod marks;
 
 #[expect(deprecated, reason = "their released paths")]

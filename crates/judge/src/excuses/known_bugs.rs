@@ -43,6 +43,7 @@ pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, details: &mut
         }
     }
     trace_replayed(details);
+    crate::known::busy_store::trace(details);
     if run.merges_gets {
         operations.trace_merged_gets(&mut details.findings);
     }

@@ -179,8 +179,9 @@ impl Check for MajorityCheck {
         Some(Box::new(crate::check::Found(NAME, self.findings())))
     }
 
-    fn finish(mut self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(mut self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
         self.confirm_earlier_run();
+        details.served = self.examples();
         self.outcome(facts)
     }
 }

@@ -12,7 +12,14 @@ use crate::{
 };
 use explain::words::{counted, moment};
 use findings::{Finding, Requested, Status, Subject, Topic};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The first of `count` violations.
+struct First<'a> {
+    trial: &'a Trial,
+    served: &'a Served,
+    count: usize,
+}
 
 impl MajorityCheck {
     /// Returns true if the outages that began in time for a request, and `last`, take the majority.
@@ -50,17 +57,43 @@ impl MajorityCheck {
             )
     }
 
-    /// One finding for all writes, and one for all reads.
-    pub(super) fn findings(&self) -> Vec<Finding> {
-        let of = |access| {
+    /// The first proven violation among the writes, and among the reads.
+    fn firsts(&self) -> impl Iterator<Item = First<'_>> {
+        Access::ALL.into_iter().filter_map(|access| {
             let all =
                 self.trials.iter().flat_map(|trial| trial.served.iter().map(move |it| (trial, it)));
             let proven =
                 all.filter(|(trial, it)| it.request.access == access && self.is_proven(trial, it));
-            let (trial, first) = proven.clone().min_by_key(|(_, it)| it.end_ns)?;
-            Some(self.finding(trial, first, proven.count()))
+            let (trial, served) = proven.clone().min_by_key(|(_, it)| it.end_ns)?;
+            Some(First { trial, served, count: proven.count() })
+        })
+    }
+
+    /// One finding for all writes, and one for all reads.
+    pub(super) fn findings(&self) -> Vec<Finding> {
+        self.firsts().map(|it| self.finding(it.trial, it.served, it.count)).collect()
+    }
+
+    /// The first request of each finding.
+    pub(super) fn examples(&self) -> Vec<explain::Served> {
+        let example = |First { trial, served, count }: First<'_>| {
+            let Served { request: Request { key, begin_ns, .. }, client, end_ns, .. } = served;
+            let members = &self.epochs.all[trial.epoch].members;
+            let voters: BTreeSet<u64> = members.halves().flatten().copied().collect();
+            let outages = self.outages.of(&trial.outages);
+            let down = outages.filter(|it| it.begin_ns < *begin_ns && it.end_ns > *end_ns);
+            explain::Served {
+                identity: self.finding(trial, served, count).identity,
+                client: histories::import::number_in_file(*client),
+                key: key.clone(),
+                begin_ns: *begin_ns,
+                end_ns: *end_ns,
+                since_ns: trial.since_ns,
+                voters: voters.into_iter().collect(),
+                down: down.filter_map(Outage::store).collect(),
+            }
         };
-        Access::ALL.into_iter().filter_map(of).collect()
+        self.firsts().map(example).collect()
     }
 
     fn finding(&self, trial: &Trial, first: &Served, count: usize) -> Finding {

@@ -100,6 +100,7 @@ impl Checker {
             voters: voters.into_iter().collect(),
             begin_ns: window.0,
             length_ms,
+            outage_ns: Some([outage.begin_ns, outage.end_ns]),
             sentence: format!(
                 "region {} did not serve for {}, although {although}",
                 outage.region,
@@ -123,6 +124,7 @@ impl Checker {
             voters: Vec::new(),
             begin_ns,
             length_ms: wait.stalled_ms,
+            outage_ns: None,
             sentence: format!("after {} without progress, {missing}", seconds(wait.stalled_ms)),
             bound,
             faults: lost.map(|it| self.impairments.describe(it)).collect(),

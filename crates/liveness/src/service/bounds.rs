@@ -199,6 +199,7 @@ impl<'a> Experiment<'a> {
             voters: Vec::new(),
             begin_ns: fault.begin_ns,
             length_ms,
+            outage_ns: None,
             sentence: format!("{}: {worst}{course}, and was {outcome} after {length}", fault.name),
             bound: Bound {
                 ms: self.bounds.recovery_max_ms.unwrap_or(0),

@@ -288,7 +288,7 @@ fn fault_row(judged: &Assessment, fault: &FaultJudged) -> Vec<String> {
         .map_or_else(|| "–".to_owned(), |ns| format!("{:.0}", ns as f64 / 1e6));
     vec![
         seen.fault.to_string(),
-        seen.name.clone(),
+        seen.shown_name(),
         stores,
         format!("{:.2}", seen.begin_ns as f64 / 1e9),
         format!("{:.2}", seen.end_ns.saturating_sub(seen.begin_ns) as f64 / 1e9),

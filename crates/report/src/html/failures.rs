@@ -6,7 +6,7 @@ use super::link;
 use crate::{failures::mark, times::Times};
 use explain::{
     Explanation, Happening, Step,
-    words::{counted, moment},
+    words::{counted, moment, repetition},
 };
 use judge::Assessment;
 use maud::{Markup, html};
@@ -19,7 +19,11 @@ const UNFOLDED_MAX: usize = 5;
 /// Returns true if the first explanation says all that the summary would.
 pub fn replace_summary(judged: &Assessment) -> bool {
     judged.details.interleavings.is_none()
-        && judged.explanations().first().is_some_and(|it| !it.example.is_empty())
+        && judged.explanations().first().is_some_and(has_evidence)
+}
+
+fn has_evidence(it: &Explanation) -> bool {
+    !it.example.is_empty() || !it.events.is_empty()
 }
 
 /// What went wrong first, and why.
@@ -35,7 +39,7 @@ pub fn first(judged: &Assessment) -> Markup {
 pub fn others(judged: &Assessment) -> Markup {
     let all = judged.explanations();
     let others = all.iter().skip(replace_summary(judged).into()).take(SHOWN_MAX);
-    html! { @for it in others.filter(|it| !it.example.is_empty() || !it.events.is_empty()) {
+    html! { @for it in others.filter(|it| has_evidence(it)) {
         details { summary { "Evidence: " (it.headline) } (gist(it)) (failure(judged, it)) }
     } }
 }
@@ -63,6 +67,10 @@ pub fn failure(judged: &Assessment, it: &Explanation) -> Markup {
                 p { "Key " code { (key) } @if let Some(id) = it.region { ", region " (id) } }
             }
             ol.example { @for step in &it.example { (linked.step(step, mark(it, step))) } }
+            @for all in it.details.chunk_by(|a, b| a.kind == b.kind) { p {
+                b { (capitalized(all[0].kind.label())) ": " }
+                @for (at, detail) in all.iter().enumerate() { @if at > 0 { br; } (detail.text) }
+            } }
             (super::protocol::html(&it.protocol))
             @if !it.region_changes.is_empty() { (region_changes(it)) }
             @if !it.also.is_empty() { p { b { "Also: " } (it.also.join("; ")) "." } }
@@ -71,9 +79,16 @@ pub fn failure(judged: &Assessment, it: &Explanation) -> Markup {
         div {
             ol.happenings { @for event in &it.events { (linked.event(event)) } }
             @if it.more_events > 0 { p { "and " (counted(it.more_events as usize, "more event")) } }
+            @for line in &it.repeated {
+                p { b { "Log: " } (repetition(line)) " " code.dim { (line.log.file) ":" (line.log.line) } }
+            }
             @if !it.gaps.is_empty() { p { b { "Missing: " } (it.gaps.join("; ")) "." } }
         }
     } }
+}
+
+fn capitalized(label: &str) -> String {
+    label[..1].to_uppercase() + &label[1..]
 }
 
 fn region_changes(it: &Explanation) -> Markup {

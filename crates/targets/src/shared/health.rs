@@ -3,6 +3,7 @@
 //! Only what our operations depend on counts: the voters of our regions, and their stores. Other
 //! regions and stores, TiFlash and other learners may be in any state.
 
+use crate::wholeness::on_stores;
 use client::{
     PdHttp, PdHttpError,
     pd_http::{PdPeer, PdRegion, PeerRole},
@@ -50,12 +51,13 @@ pub fn uncovered(regions: &[PdRegion], (start, end): &(Key, Key)) -> Option<Stri
 fn unsettled(region: &PdRegion) -> Option<String> {
     let is_joint =
         |it: &PdPeer| matches!(it.role, PeerRole::IncomingVoter | PeerRole::DemotingVoter);
+    let lagging = || region.pending_peers.iter().filter(|it| it.role != PeerRole::Learner);
     let problem = if region.leader.is_none() {
         "has no leader"
     } else if region.peers.iter().any(is_joint) {
         "is changing its voters"
-    } else if region.pending_peers.iter().any(|peer| peer.role != PeerRole::Learner) {
-        "has a replica that is not yet up to date"
+    } else if lagging().next().is_some() {
+        &format!("has a replica that is not yet up to date{}", on_stores(lagging()))
     } else {
         return None;
     };

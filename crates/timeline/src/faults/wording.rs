@@ -40,7 +40,7 @@ pub(super) fn of_step(line: &FaultEvent, has_store: bool) -> (Kind, String) {
         }
     };
     match line.get(field::NAME).filter(|it| it != "stall") {
-        Some(name) => (kind, format!("{text} ({})", cut(&name))),
+        Some(name) => (kind, format!("{text} ({})", cut(&line.shown_name(name)))),
         None => (kind, text),
     }
 }

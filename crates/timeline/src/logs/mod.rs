@@ -8,10 +8,12 @@ mod files;
 mod line;
 mod messages;
 mod region_text;
+mod repetition;
 
 pub(crate) use facts::facts;
 pub use facts::visit_logged_events;
 pub use line::{Line, format_line};
+pub use repetition::{Repetition, repetitions};
 
 use crate::samples;
 use line::Times;

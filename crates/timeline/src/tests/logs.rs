@@ -207,3 +207,24 @@ fn a_vote_is_unsafe_only_if_the_log_shows_that_the_candidate_was_behind() {
     }
     assert_eq!(run.timeline().unsafe_voters(REGION, 8).collect::<Vec<_>>(), [1, 2]);
 }
+
+#[test]
+fn only_a_message_that_is_new_and_lasts_counts_as_repeated() {
+    let run = Run::new();
+    for ms in (0..60_000).step_by(500) {
+        for (message, from_ms, to_ms) in [
+            ("routine", 0, 60_000),
+            ("refused", 18_000, 60_000),
+            ("brief", 21_000, 26_000),
+            ("earlier", 2_000, 19_000),
+        ] {
+            if (from_ms..to_ms).contains(&ms) {
+                run.log("store-2", ms, &format!("{message} at index {ms}"));
+            }
+        }
+    }
+    let found = crate::repetitions(&run.files(), &(20_000 * MS..=60_000 * MS));
+    let [it] = &found[..] else { panic!("{found:?}") };
+    assert_eq!((it.store, it.region, it.times), (Some(2), Some(REGION), 84));
+    assert_eq!((it.since_ns, &*it.log.text), (18_000 * MS, "refused at index 18000"));
+}

@@ -114,6 +114,7 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
         "leader-read-behind-follower" => lagging_leader(),
         "merged-gets" => crate::known::tests::merged_gets(),
         "lock-waiter-deadlock" => Run::default().with(&crate::lock_waits::tests::known_hang()),
+        "busy-store-after-merge" => crate::known::busy_store::tests::busy(6, "peer 9"),
         "tikv-client-scans" => stock_scan(),
         "destroy-races-with-split" => {
             missing_region("churn", &["raftstore/src/store/fsm/peer.rs:1"])

@@ -3,6 +3,7 @@
 //! A list that is too long keeps the items nearest to the time that matters most.
 
 use explain::words::{count, moment, role};
+use histories::StepKind;
 use judge::Assessment;
 use run_directory::RunDirectory;
 use serde_json::{Value, json};
@@ -28,8 +29,12 @@ pub fn describe(
     }
     let faults = limits.nearest("faults", judged.faults().iter(), |it| it.seen.begin_ns);
     let faults = faults.iter().map(|it| &it.seen).map(|it| {
-        let stores: Vec<_> = it.store_names().into_iter().take(STORES_MAX).collect();
-        json!({ "from": it.begin_ns, "to": it.end_ns, "name": it.name, "stores": stores })
+        // The steps of a fault may take down different stores, so the page lists those that are down.
+        let mut steps = it.steps.iter().filter(|it| it.f.kind() == StepKind::Hurts);
+        let most =
+            if steps.all(|step| step.stores.len() >= it.stores.len()) { STORES_MAX } else { 0 };
+        let stores: Vec<_> = it.store_names().into_iter().take(most).collect();
+        json!({ "from": it.begin_ns, "to": it.end_ns, "name": it.shown_name(), "stores": stores })
     });
     let events = limits.nearest("events", timeline.events().iter(), |it| it.at_ns);
     let events = events.iter().map(|it| {
@@ -96,6 +101,7 @@ impl Limits {
     fn logs(&mut self, run: &RunDirectory, judged: &Assessment) -> Vec<Value> {
         let failures = judged.explanations();
         let cited = failures.iter().flat_map(|it| &it.events).flat_map(|it| &it.log);
+        let cited = cited.chain(failures.iter().flat_map(|it| &it.repeated).map(|it| &it.log));
         let cited: BTreeSet<_> = cited.map(|it| (it.line, &*it.file)).collect();
         let (mut kept, mut all) = (BinaryHeap::new(), 0);
         timeline::visit_logs(run, |it| {

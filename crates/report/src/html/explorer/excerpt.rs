@@ -41,7 +41,11 @@ impl Excerpt {
 
     pub(super) fn within(limit: u64, judged: &Assessment, focus: &Focus) -> Self {
         let (failures, operations) = (judged.explanations(), judged.operation_count());
-        let times: Vec<u64> = failures.iter().filter_map(|it| it.at_ns).take(WINDOWS_MAX).collect();
+        let times: Vec<u64> = failures
+            .iter()
+            .filter_map(|it| it.until_ns.and(it.since_ns).or(it.at_ns))
+            .take(WINDOWS_MAX)
+            .collect();
         let pace_ns = judged.ended_ns().unwrap_or(0) / operations.max(1);
         let width_ns = pace_ns.saturating_mul(limit / WINDOWS_DIVISOR);
         let half_ns = width_ns / 2 / times.len().max(1) as u64;

@@ -67,6 +67,8 @@ fn failures(judged: &Assessment) -> Vec<Value> {
             rules.map(|it| json!({ "event": it.operation, "or": it.or, "text": it.statement }));
         let timestamps = it.protocol.timestamps.named().map(|it| json!([it.value, it.name]));
         json!({ "headline": it.headline, "at": it.at_ns, "example": example,
+            "since": it.since_ns.filter(|_| !it.is_of_responses()), "until": it.until_ns.or(it.at_ns),
+            "region": it.region, "note": it.details.first().map(|it| &it.text),
             "feed": it.protocol.feed, "rules": rules.collect::<Vec<_>>(),
             "timestamps": timestamps.collect::<Vec<_>>(),
             "events": events.collect::<Vec<_>>(),
@@ -79,16 +81,23 @@ fn failures(judged: &Assessment) -> Vec<Value> {
 /// The anomalies of transactions, and the responses that contradict their own requests.
 fn anomalies(judged: &Assessment) -> Vec<Value> {
     let checked = judged.checked();
+    let failures = judged.explanations();
     let of_transactions =
-        checked.transactions.iter().flat_map(TransactionsVerdict::ranked).map(|it| {
-            let involved = judged.evidence_for(it).map_or(&[][..], |known| &known.transactions);
-            let edges = it.cycle.iter().map(|edge| {
-                json!({ "from": edge.from, "to": edge.to, "label": edge_label(edge, involved),
+        checked.transactions.iter().flat_map(TransactionsVerdict::ranked).enumerate().map(
+            |(at, it)| {
+                let own = failures.iter().filter(|it| it.protocol.anomaly == Some(at));
+                let further = own.flat_map(|it| &it.protocol.further).map(|it| &it.operation);
+                let operations: Vec<_> =
+                    it.counterexample.operations.iter().chain(further).collect();
+                let involved = judged.evidence_for(it).map_or(&[][..], |known| &known.transactions);
+                let edges = it.cycle.iter().map(|edge| {
+                    json!({ "from": edge.from, "to": edge.to, "label": edge_label(edge, involved),
                 "key": edge.key.as_ref().map(|key| words::key(&key.0)) })
-            });
-            json!({ "title": title_in(checked, it.kind), "sentence": it.counterexample.sentence,
-            "operations": it.counterexample.operations, "edges": edges.collect::<Vec<_>>() })
-        });
+                });
+                json!({ "title": title_in(checked, it.kind), "sentence": it.counterexample.sentence,
+            "operations": operations, "edges": edges.collect::<Vec<_>>() })
+            },
+        );
     let contradictions = checked.contradictions.iter().take(cluster::ITEMS_MAX).map(|it| {
         json!({ "title": "impossible response", "sentence": it.sentence,
             "operations": [it.event], "edges": [] })

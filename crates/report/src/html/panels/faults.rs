@@ -50,7 +50,7 @@ fn label(judged: &Assessment, fault: &judge::FaultJudged) -> String {
     let of = if stores.is_empty() { String::new() } else { format!(" of {}", stores.join(", ")) };
     format!(
         "{}{of}, gap {:.0} ms",
-        fault.seen.name,
+        fault.seen.shown_name(),
         worst_gap(judged, fault).length_ns as f64 / 1e6
     )
 }

@@ -16,7 +16,7 @@ const MARKS_MAX: usize = 100;
 /// Returns the moment at which each failure first showed, as a line across all panels.
 pub fn marks(judged: &Assessment) -> Vec<Value> {
     let all = judged.explanations();
-    let timed = all.iter().filter_map(|it| Some((it.at_ns?, it.name.replace('-', " "))));
+    let timed = all.iter().filter_map(|it| Some((it.at_ns?, it.plain_name.clone())));
     let mut marks: Vec<_> = timed.take(MARKS_MAX).collect();
     marks.sort();
     marks

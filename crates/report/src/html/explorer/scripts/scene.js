@@ -36,15 +36,16 @@ export class Scene {
         : partition(accesses, it => run.op[it] < this.op);
     const near = this.op < 0 ? (accesses[this.position] ?? accesses.at(-1)) : this.access;
     const served = near === undefined ? null : run.serverOf(near).region;
-    this.region = this.event?.region ?? idOf(view.region) ?? served;
+    const failed = run.head.failures.find(it => this.op < 0 && it.since === this.at);
+    this.region = this.event?.region ?? idOf(view.region) ?? failed?.region ?? served;
     this.anomaly = run.head.anomalies.find(it => it.operations.includes(run.event[this.op]));
     this.store = (this.op < 0 ? this.event : run.serverOf(this.access))?.store;
     /** The failure whose example or events have the step. */
     this.failure = run.head.failures.find(it =>
       this.op < 0
-        ? it.at === this.at || it.events.some(event => event.at === this.at)
+        ? [it.at, it.since, ...it.events.map(event => event.at)].includes(this.at)
         : it.example.includes(run.event[this.op]) &&
-          (this.anomaly || it.key === run.keyOf(this.access)),
+          (this.anomaly || it.key === null || it.key === run.keyOf(this.access)),
     );
     /** The accesses that explain the one under the cursor. */
     this.related = this.op < 0 ? [] : this.findRelated();
@@ -156,13 +157,29 @@ function withOpening(run, view) {
   if (!failure) return run.violations.length > 0 ? view : { ...view, ...afterLoad(run) };
   const isOfKey = !run.head.anomalies.some(it => it.operations.includes(failure.wrong ?? -1));
   const key = (isOfKey && failure.key) || "";
+  const whole = wholeOf(run, failure);
   if (failure.wrong === null && failure.example.length > 0) {
-    return { ...view, key, op: String(failure.example.at(-1)) };
+    return { ...view, ...whole, key, op: String(failure.example.at(-1)) };
   }
-  if (failure.wrong === null) return { ...view, key, at: timeField(run, failure.at ?? 0) };
+  if (failure.wrong === null) {
+    return { ...view, ...whole, key, at: timeField(run, failure.since ?? failure.at ?? 0) };
+  }
   const op = run.opOf(failure.wrong);
   const part = isOfKey ? "" : String(run.accessesOf(op).indexOf(run.accessOn(op, failure.key)));
-  return { ...view, key, op: String(failure.wrong), part };
+  return { ...view, ...whole, key, op: String(failure.wrong), part };
+}
+
+/**
+ * The region and the time of a failure that lasted, from its cause to its end.
+ * @param {Run} run @param {import("./types.js").Failure} failure @returns {View}
+ */
+function wholeOf(run, { since, until, region, key, events }) {
+  if (since === null || until === null) return {};
+  const first = Math.min(since, events.find(it => it.isCause)?.at ?? since);
+  const margin = Math.max(until - first, 1e9) * 0.08;
+  const [from, to] = [first - margin, until + 2 * margin].map(it => timeField(run, Math.max(it, 0)));
+  const isServed = run.head.servers.some(it => it.region === region);
+  return { from, to, region: key === null && region !== null && isServed ? String(region) : "" };
 }
 
 /** @param {Run} run @returns {View} */
@@ -198,6 +215,8 @@ function accessOfView(selected, view, time) {
     const cited = run.citedStep(op);
     return cited !== undefined && selected.passes(cited) ? cited : selected.accessOf(op);
   }
+  // An operation that happens to run at a failure's moment has no part in it.
+  if (time !== null && run.head.failures.some(it => it.wrong === null && [it.since, it.at].includes(time))) return -1;
   if (time !== null) {
     // A time that was copied from a listing is rounded to a microsecond.
     const slack = run.head.hasClock ? 501 : 0.5;

@@ -41,12 +41,16 @@ function circumstances({ run, at, op, failure }) {
   const until = op < 0 ? at : run.finish(op);
   const active = run.head.faults.filter(it => it.from <= until && at <= it.to).slice(0, PARTS_MAX);
   const failures = run.head.failures.filter(
-    it => it.wrong === null && (it.at === at || (op >= 0 && it === failure)),
+    it =>
+      (it.wrong === null || it.since !== null) &&
+      (op < 0 ? [it.at, it.since].includes(at) : it === failure),
   );
+  const down = run.cluster.stores.filter(it => run.cluster.stateAt(it, null, at).process !== "running");
   return [
     fact("Faults", [...new Set(active.map(it => [it.name, ...it.stores].join(" ")))].join("; ")),
+    fact("Not running", down.map(it => `store-${it}`).join(", ")),
     fact("Feed", ...(failure?.feed ?? []).map(it => tag("div", it))),
-    fact("Failure", failures.map(it => it.headline).join("; ")),
+    fact("Failure", failures.flatMap(it => [it.headline, it.note ?? []].flat()).join("; ")),
   ];
 }
 

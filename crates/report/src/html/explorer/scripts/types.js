@@ -22,6 +22,7 @@
 /**
  * These name an operation by its event in the history. An edge's ends count from 1.
  * @typedef {{headline: string, at: ?number, key: ?string, wrong: ?number,
+ *   since: ?number, until: ?number, region: ?number, note: ?string,
  *   example: number[], events: {at: number, id: string, text: string, isCause: boolean}[],
  *   feed: string[], rules: {event: number, or: ?number, text: string}[],
  *   timestamps: [value: string, name: string][]}} Failure

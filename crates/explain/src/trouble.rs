@@ -1,0 +1,96 @@
+//! A finding of any check but that of the operations, with the evidence that its check collected.
+
+use crate::{Detail, FeedEvidence};
+use findings::Finding;
+use histories::{fault::ExitDiagnosis, jsonl::Text};
+use timeline::Repetition;
+
+/// A finding, and what is known about it.
+#[derive(Debug)]
+pub struct Trouble<'a> {
+    pub finding: &'a Finding,
+    /// What a user would call it, such as `no failover`.
+    pub plain_name: String,
+    /// What happened, if that is more than the finding's sentence.
+    pub sentence: Option<String>,
+    pub region: Option<u64>,
+    /// What its check reports besides.
+    pub details: Vec<Detail>,
+    pub evidence: Evidence<'a>,
+}
+
+/// The ways to find a cause. Each has a module.
+#[derive(Debug)]
+pub enum Evidence<'a> {
+    /// Something did not happen in time.
+    Stall(Stall),
+    /// A server crashed.
+    Exit(Exit<'a>),
+    /// A request succeeded without a majority.
+    Served(&'a Served),
+    /// The change feed broke a guarantee.
+    Feed(&'a FeedEvidence),
+    /// PD's last correct timestamp and its first wrong one had these times.
+    Timestamps { correct_ns: u64, wrong_ns: u64 },
+    /// The client under test failed by itself.
+    Client,
+    /// The finding has nothing but its time, if that.
+    None,
+}
+
+/// A time without progress.
+#[derive(Debug)]
+pub struct Stall {
+    pub awaited: Awaited,
+    /// The stores that the check waited for, if it knows them.
+    pub stores: Vec<u64>,
+    pub since_ns: u64,
+    pub until_ns: u64,
+    /// What the servers kept logging meanwhile.
+    pub repeated: Vec<Repetition>,
+}
+
+/// What had to make progress.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Awaited {
+    /// A region had to serve.
+    Region,
+    /// A replica had to follow its leader.
+    Replica,
+    /// A store had to do something by itself.
+    Store,
+    Pd,
+    /// Any server may be the cause.
+    Cluster,
+}
+
+/// A server's crash.
+#[derive(Debug)]
+pub struct Exit<'a> {
+    /// The name of its process.
+    pub process: &'a str,
+    /// Its store, unless it is a PD.
+    pub store: Option<u64>,
+    /// When it was noticed.
+    pub at_ns: u64,
+    /// The server's own record.
+    pub diagnosis: &'a ExitDiagnosis,
+    /// The other stores that crashed in the same way.
+    pub others: Vec<u64>,
+}
+
+/// The first request that succeeded although its region had no majority.
+#[derive(Debug, Clone)]
+pub struct Served {
+    /// The identity of its finding.
+    pub identity: String,
+    pub client: i64,
+    pub key: Text,
+    pub begin_ns: u64,
+    pub end_ns: u64,
+    /// When the region lost its majority.
+    pub since_ns: u64,
+    pub voters: Vec<u64>,
+    /// The voters that were paused or dead throughout the request.
+    pub down: Vec<u64>,
+}

@@ -1,0 +1,43 @@
+//! Adds to the drawing of an anomaly the transactions that only its explanation needs, such as the
+//! reader that proves a broken rule.
+
+use crate::Assessment;
+use checker::Drawn;
+
+pub(crate) fn draw(run: &mut Assessment) {
+    let has_further = |it: &&explain::Explanation| !it.protocol.further.is_empty();
+    let Some(failure) = run.details.explanations.iter().find(has_further).cloned() else { return };
+    let Some(verdict) = &mut run.checked_mut().transactions else { return };
+    let Some(own) = failure.protocol.anomaly.and_then(|at| verdict.ranked().get(at).copied())
+    else {
+        return;
+    };
+    let place = verdict.anomalies.iter().position(|it| std::ptr::eq(it, own));
+    let Some(found) = place.map(|at| &mut verdict.anomalies[at].counterexample) else { return };
+    let known =
+        (1..).zip(&found.operations).map(|(number, it)| (*it, label(&found.drawing, number)));
+    let further = failure.protocol.further.iter().map(|it| (it.operation, Some(it.text.clone())));
+    let drawn = known.chain(further).map(|(operation, label)| {
+        let step = failure.example.iter().find(|it| it.operation == operation)?;
+        Some(Drawn {
+            caller: format!("client {}", step.client?),
+            label: label?,
+            invoke: step.invoke_ns,
+            finish: step.finish_ns.unwrap_or(u64::MAX),
+            is_marked: step.part == explain::Part::FirstWrong,
+        })
+    });
+    if let Some(all) = drawn.collect::<Option<Vec<_>>>() {
+        found.drawing = checker::draw_transactions(&all);
+    }
+}
+
+/// A transaction's steps, which a drawing has in its lane or in a line below.
+fn label(drawing: &[String], number: usize) -> Option<String> {
+    let (below, within) = (format!("T{number}: "), format!("├ T{number}: "));
+    let in_lane = |line: &String| {
+        let steps = line.split_once(&within)?.1.split('┤').next()?;
+        Some(steps.trim_end_matches(['✗', '→', '─', ' ']).to_owned())
+    };
+    drawing.iter().find_map(|line| line.strip_prefix(&below).map(str::to_owned).or(in_lane(line)))
+}
