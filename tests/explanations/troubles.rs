@@ -47,7 +47,7 @@ fn a_write_without_a_majority_is_marked_with_the_running_voters() {
 #[test]
 fn an_anomaly_after_a_failover_lists_the_kill_and_the_election() {
     let place = Place::new();
-    let flags = "--workload bank --nemesis kill-one --stores 3 --rate 30 --time 5 --seed 5214";
+    let flags = "--workload bank --nemesis kill-one --stores 3 --rate 30 --time 15 --seed 5214";
     let summary = place.expect(&format!("simulate --defect secondary-commits-early {flags}"), 1);
     let it = &stored(&place)[0];
     let kinds: Vec<_> =

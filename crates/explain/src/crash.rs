@@ -21,10 +21,8 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     let begun =
         &timeline.events()[..timeline.events().partition_point(|it| it.at_ns <= exit.at_ns)];
     let own = || begun.iter().rev().filter(|it| store.is_some() && it.store == store);
-    // The log dates a crash better than the tester, which notices it at its next look.
     let life = || own().take_while(|it| it.kind != Kind::Restarted);
-    let logged = life().filter(|it| it.kind == Kind::Crashed && it.log.is_some()).last();
-    let crashed_ns = logged.map_or(exit.at_ns, |it| it.at_ns);
+    let crashed_ns = logged_ns(scene, exit);
     to.region = exit.region();
     let span = crashed_ns.saturating_sub(BEFORE_NS)..=crashed_ns;
     spans::before(scene, to, store, span.clone());
@@ -32,7 +30,11 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
 
     let is_within = |it: &&Event, ns| crashed_ns.checked_sub(it.at_ns).is_some_and(|age| age <= ns);
     let of_region = |it: &Event| to.region.is_some() && it.region == to.region;
-    let of_replica = life().find(|it| of_region(it) && is_within(it, TRIGGER_NS));
+    let is_recent =
+        |it: &&Event| of_region(it) && it.kind != Kind::Operator && is_within(it, TRIGGER_NS);
+    // A replica that crashes while it applies a change never logs that, but the others do.
+    let of_others = begun.iter().rev().filter(|it| it.store.is_some()).find(is_recent);
+    let of_replica = life().find(is_recent).or(of_others);
     let is_restart = exit.diagnosis.kind == ExitKind::FailedRestart;
     let start = own().find(|it| it.kind == Kind::Restarted);
     let trigger = of_replica.or(start.filter(|it| is_restart || is_within(it, STARTUP_NS)));
@@ -47,9 +49,15 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     let (process, did) = (exit.process, exit.diagnosis.kind.predicate());
     let when = match (trigger, to.region) {
         (Some(it), _) => {
+            let other = it.store.filter(|_| it.store != store);
+            let who = other.map_or_else(|| "it".into(), |id| format!("store-{id}"));
             let place = it.region.filter(|_| !matches!(it.kind, Kind::Split | Kind::Merged));
             let place = place.map(|id| format!(" in region {id}")).unwrap_or_default();
-            format!(" {} after it {}{place}", length(crashed_ns.saturating_sub(it.at_ns)), it.text)
+            format!(
+                " {} after {who} {}{place}",
+                length(crashed_ns.saturating_sub(it.at_ns)),
+                it.text
+            )
         }
         (None, Some(region)) => format!("; no event of its replica of region {region} stands out"),
         (None, None) => "; its message names no region".into(),
@@ -57,6 +65,17 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     let others = (!exit.others.is_empty()).then(|| stores(exit.others.iter().copied()));
     let others = others.map(|it| format!("; {it} crashed in the same way")).unwrap_or_default();
     to.conclusion = format!("the evidence points to {process}, which {did}{when}{others}");
+}
+
+/// The time of a crash by its log. The tester notices it only at its next look.
+pub(crate) fn logged_ns(scene: &Scene<'_>, exit: &Exit<'_>) -> u64 {
+    let events = scene.case.timeline.events().iter().rev();
+    let own =
+        events.filter(|it| it.at_ns <= exit.at_ns && it.store.is_some() && it.store == exit.store);
+    let life = own.take_while(|it| it.kind != Kind::Restarted);
+    life.filter(|it| it.kind == Kind::Crashed && it.log.is_some())
+        .last()
+        .map_or(exit.at_ns, |it| it.at_ns)
 }
 
 impl Exit<'_> {

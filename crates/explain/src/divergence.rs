@@ -2,7 +2,7 @@
 //! ([`Copies`]). They are compared with the others as if they had been read at the end of the run.
 
 use crate::{
-    Evidence, Exit, Explanation, blame,
+    Evidence, Exit, Explanation, Happening, blame,
     circumstance::{Fact, REWRITES, Side},
     conclusion::dated,
     contrast::Tally,
@@ -38,7 +38,9 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
         _ => None,
     });
     match (case.comparison.filter(|it| !it.differences.is_empty()), exit) {
-        (Some(comparison), _) => of_keys(scene, &mut it, comparison),
+        (Some(comparison), _) => {
+            of_keys(scene, &mut it, comparison, exit.map(|it| crash::logged_ns(scene, it)))
+        }
         (None, Some(exit)) => of_checksum(scene, &mut it, exit),
         (None, None) => {}
     }
@@ -62,13 +64,7 @@ fn of_checksum(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     crash::add(scene, to, exit);
     // The check's time says nothing about the divergence's.
     to.events.iter_mut().for_each(|it| it.is_trigger = false);
-    let crashed = case.timeline.events().iter().find(|it| {
-        it.kind == timeline::Kind::Crashed
-            && it.store == exit.store
-            && Some(it.at_ns) >= to.since_ns
-    });
-    let mut leaders =
-        case.timeline.leaders(crashed.map_or(exit.at_ns, |it| it.at_ns).saturating_sub(1));
+    let mut leaders = case.timeline.leaders(crash::logged_ns(scene, exit).saturating_sub(1));
     let leader = leaders.find(|it| Some(it.0) == to.region && it.2 == Role::Leader).map(|it| it.1);
     let suspects =
         exit.store.into_iter().chain(exit.others.iter().copied()).chain(leader).collect();
@@ -93,15 +89,23 @@ fn states(difference: &ReplicaDifference) -> String {
     each.collect::<Vec<_>>().join(", but ")
 }
 
-fn of_keys<'a>(scene: &Scene<'a>, to: &mut Explanation, comparison: &'a ReplicaComparison) {
+fn of_keys<'a>(
+    scene: &Scene<'a>,
+    to: &mut Explanation,
+    comparison: &'a ReplicaComparison,
+    crashed_ns: Option<u64>,
+) {
     let case = scene.case;
     let traces: BTreeMap<&[u8], _> = case.traces.iter().map(|it| (it.key, it)).collect();
     let all = comparison.differences.iter();
     let all: Vec<_> =
         all.map(|it| Copies::of(scene, traces.get(&it.key.0[..]).copied(), it)).collect();
-    // The example has the commonest wrong copies.
+    // The example has the commonest wrong copies. A write before the first crash shows how it began.
+    let is_late = |it: &Copies<'_>| {
+        it.last.as_ref().zip(crashed_ns).is_some_and(|(write, ns)| write.0.invoke_ns > ns)
+    };
     let alike = |it: &Copies<'_>| all.iter().filter(|other| other.wrong == it.wrong).count();
-    let rank = |it: &&Copies<'_>| (it.wrong.is_empty(), std::cmp::Reverse(alike(it)));
+    let rank = |it: &&Copies<'_>| (it.wrong.is_empty(), std::cmp::Reverse(alike(it)), is_late(it));
     let Some(example) = all.iter().min_by_key(rank) else { return };
     let ReplicaDifference { key, region, replicas, .. } = example.difference;
     to.headline =
@@ -128,9 +132,12 @@ fn of_keys<'a>(scene: &Scene<'a>, to: &mut Explanation, comparison: &'a ReplicaC
         let wrong = Tally::of(scene, wrong).among(comparison.differing_keys as usize);
         let correct = agreeing(scene, comparison, example.difference, end_ns);
         compare(scene, to, &sighting(example, store), &wrong, &correct);
-        // Of several events, only a pattern can single one out.
+        // Only a pattern singles an event out, and none after a crash can have caused that.
+        let is_early = |it: &Happening| crashed_ns.is_none_or(|ns| it.at_ns < ns);
         let is_only = since_write(scene, &sighting(example, store), store).len() == 1;
-        if to.store == Some(store) && to.trigger().is_some() && (is_only || !to.pattern.is_empty())
+        if to.store == Some(store)
+            && to.trigger().is_some_and(is_early)
+            && (is_only || !to.pattern.is_empty())
         {
             return;
         }
@@ -158,19 +165,21 @@ fn of_wrong_copies(scene: &Scene<'_>, to: &mut Explanation, example: &Sighting<'
     if origins.is_empty() {
         origins.extend(wrong);
     }
-    let latest = |store| &events[store][events[store].len().saturating_sub(EVENTS_MAX)..];
-    let deeds = origins.iter().map(|store| match latest(store) {
+    let first = |store| &events[store][..events[store].len().min(EVENTS_MAX)];
+    let deeds = origins.iter().map(|store| match first(store) {
         [] => format!("store-{store} had no restart, snapshot, split or merge"),
         all => {
             format!("store-{store} {}", listed(&all.iter().map(|it| dated(it)).collect::<Vec<_>>()))
         }
     });
+    let has_more = origins.iter().any(|it| events[it].len() > EVENTS_MAX);
+    let more = if has_more { ", among other events" } else { "" };
     let (copy, is) = if wrong.len() == 1 { ("copy", "is") } else { ("copies", "are") };
     let since = deeds.collect::<Vec<_>>().join("; ");
     let lead = format!("the {copy} of {} {is} wrong", stores(wrong.iter().copied()));
-    let cited: Vec<&Event> = origins.iter().flat_map(latest).copied().collect();
+    let cited: Vec<&Event> = origins.iter().flat_map(first).copied().collect();
     blame::point(to, &origins, "");
-    to.conclusion = format!("{lead} by the history; since the write, {since}");
+    to.conclusion = format!("{lead} by the history; since the write, {since}{more}");
     let faults = std::mem::take(&mut to.faults);
     evidence::list(to, None, cited, events.values().flatten().copied().collect());
     to.faults.extend(faults);

@@ -242,11 +242,27 @@ impl<'a> Inquiry<'a, '_> {
             (_, store) => suspects.is_empty() || store.is_some_and(|it| suspects.contains(&it)),
         };
         let is_own = |it: &Repetition| region.is_some() && it.region == region;
-        // A region's trouble may be noticed late. Any other message must be as new as the stall.
+        // A lagging replica is noticed late, so its message need only follow a fault on its store.
+        let is_new = |it: &Repetition| {
+            let mut earlier =
+                self.scene.case.timeline.events().iter().take_while(|own| own.at_ns <= it.since_ns);
+            let is_fault =
+                |own: &Event| own.at_ns > 0 && own.store == it.store && own.region.is_none();
+            it.since_ns >= *self.listed_span().start()
+                || self.stall.awaited == Awaited::Replica && is_own(it) && earlier.any(is_fault)
+        };
+        let is_routine = |it: &Repetition| {
+            self.stall
+                .repeated
+                .iter()
+                .any(|other| !is_suspect(&other) && other.log.text == it.log.text)
+        };
         let is_related = |it: &&Repetition| {
-            let is_general =
-                region.is_none() && !suspects.is_empty() || it.is_warning && it.region.is_none();
-            is_own(it) || is_general && it.since_ns >= *self.listed_span().start()
+            let is_general = it.region.is_none() && it.is_warning
+                || region.is_none()
+                    && !suspects.is_empty()
+                    && (it.is_warning || it.region.is_none());
+            (is_own(it) || is_general) && is_new(it) && !is_routine(it)
         };
         let mut all: Vec<_> =
             self.stall.repeated.iter().filter(is_suspect).filter(is_related).collect();

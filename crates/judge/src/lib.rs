@@ -57,6 +57,7 @@ mod measuring;
 mod merge_tests;
 mod modes;
 pub mod mvcc;
+mod named;
 pub mod not_whole;
 pub mod observers;
 mod opening;

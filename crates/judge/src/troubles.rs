@@ -1,6 +1,6 @@
 //! Gives each finding outside the operations what its check knows about it, for [`explain`].
 
-use crate::{Assessment, crashes::ServerCrash, observers};
+use crate::{Assessment, crashes::ServerCrash, named::Named, observers};
 use explain::{
     Awaited, Detail, DetailKind, Evidence, Exit, Stall, Trouble,
     words::{counted, listed},
@@ -139,28 +139,6 @@ fn add_other_stall(to: &mut Trouble<'_>, run: &Assessment, timeline: &Timeline) 
     let stores = if awaited == Awaited::Cluster { Vec::new() } else { named.stores };
     to.evidence =
         Evidence::Stall(Stall { awaited, stores, since_ns, until_ns, repeated: Vec::new() });
-}
-
-/// The first region and the stores of a wait. A history has them only in the sentence that says
-/// what was missing.
-pub(crate) struct Named {
-    region: Option<u64>,
-    pub stores: Vec<u64>,
-}
-
-impl Named {
-    pub fn of(sentence: &str) -> Self {
-        let after = |mark: &'static str| {
-            sentence.split(mark).skip(1).filter_map(|rest| {
-                let end = rest.find(|it: char| !it.is_ascii_digit()).unwrap_or(rest.len());
-                rest[..end].parse::<u64>().ok()
-            })
-        };
-        Self {
-            region: after("region ").chain(after("region:")).next(),
-            stores: after("store-").collect(),
-        }
-    }
 }
 
 fn exit<'a>(run: &'a Assessment, crash: &'a ServerCrash) -> Exit<'a> {

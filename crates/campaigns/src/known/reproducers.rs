@@ -87,6 +87,7 @@ impl Reproducer {
             "follower-read-index-panic" => Some(Self::Probe("raw-follower-reads")),
             "entry-cache-warm-up-panic" => Some(Self::Probe("raft-faults")),
             "lock-waiter-deadlock" => Some(Self::Probe("hot-key")),
+            "busy-store-after-merge" => Some(Self::Probe("raft-api-v2")),
             "pd-heartbeat-reverts-store" => Some(Self::Probe("admin")),
             "destroy-races-with-split" => Some(Self::Probe("rounds")),
             "pd-leveldb-manifest" => plan("pd-power-failure"),

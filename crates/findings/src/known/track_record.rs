@@ -152,6 +152,7 @@ fn every_report_agrees_with_the_track_record() {
                 "pd-heartbeat-reverts-store",
                 "destroy-races-with-split",
                 "lock-waiter-deadlock",
+                "busy-store-after-merge",
             ];
             let has_plan = !races.contains(&name);
             assert_eq!(report.contains(&format!("docs/plans/{name}.json")), has_plan);

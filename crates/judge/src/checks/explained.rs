@@ -61,9 +61,18 @@ fn failed_runs() -> Vec<Assessment> {
     counter
         .header
         .extend([("transactions".into(), json!({})), ("workload".into(), "counter".into())]);
-    runs.push(counter);
+    // Four concurrent writes, and reads that see five changes.
+    let reads = ["get k=a", "get k=b", "get k=a", "get k=b", "get k=a"];
+    let mut unordered =
+        calls(&[&["put k=a", "put k=a", "put k=b", "put k=b"], &reads[..]].concat());
+    for (at, event) in unordered.events.iter_mut().take(8).enumerate() {
+        let time_s = if at % 2 == 0 { 1 } else { 20 };
+        (event["process"], event["time"]) =
+            ((at / 2 + 1).into(), (time_s * 1_000_000_000_u64).into());
+    }
+    runs.extend([counter, unordered.with(&[])]);
     let hanging = crate::endless_calls::tests::judged("tikv-client-stock", 3, &[]);
-    runs.iter().map(Run::assess).chain([hanging]).collect()
+    runs.iter().map(Run::assess).chain([hanging, crate::experiment::tests::failed()]).collect()
 }
 
 #[test]

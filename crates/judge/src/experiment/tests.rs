@@ -151,6 +151,22 @@ fn two_stores(reads_ms: &[u64], after: &[&str], late_ms: u64, waited: bool) -> V
     events
 }
 
+/// A run in which the second count lacks the extra key.
+pub(crate) fn failed() -> crate::Assessment {
+    let mut events = two_stores(&[2_500], &["k0", "k1"], 0, true);
+    events.sort_by_key(|event| event.time_ns);
+    let (file, header) = (
+        tempfile::NamedTempFile::new().expect("a file"),
+        header(&config(ScenarioName::TwoStores, true)),
+    );
+    let mut writer = histories::jsonl::Writer::new(&file, &header).expect("a header");
+    for (event, index) in events.into_iter().zip(0..) {
+        writer.write(&Event { index, ..event }).expect("written");
+    }
+    writer.finish().expect("written");
+    crate::assess_file(file.path(), &crate::Judging::default()).expect("well formed")
+}
+
 #[test]
 fn one_store_as_it_should_be() {
     let findings = judged(&config(ScenarioName::OneStore, true), one_store(10, 11));

@@ -3,7 +3,7 @@
 //! A restarted store is busy until each of its peers has heard from a leader, for up to five minutes.
 //! A learner that missed its removal never does. The audit's census shows such a peer.
 
-use crate::{Details, progress::LIVENESS, troubles::Named};
+use crate::{Details, named::Named, progress::LIVENESS};
 use findings::Kind;
 use liveness::Check;
 

@@ -42,8 +42,14 @@ impl<'a> Summary<'a> {
         terminal::result("");
         if let Some(Objection::MayHideFailure { runs }) = self.tally.objections.first() {
             let runs = crate::plural::counted(*runs, "run");
+            // A failure decides the search.
+            let label = if self.tally.verdict == findings::RunVerdict::Unknown {
+                "UNKNOWN"
+            } else {
+                "warning"
+            };
             terminal::result(format_args!(
-                "UNKNOWN  {runs} came to no verdict, and may hide a failure"
+                "{label}  {runs} came to no verdict, and may hide a failure"
             ));
         }
         self.tally.bug_lines(form).iter().for_each(|it| terminal::prepared(it));

@@ -209,6 +209,9 @@ impl Peer {
             if self.waits_for_ever(shared) {
                 // It still votes for others once the election timeout has passed.
                 self.raw.raft.election_elapsed += 1;
+                if self.raw.raft.election_elapsed == self.raw.raft.randomized_election_timeout() {
+                    shared.out.deviate(super::deviations::Act::Raft, self.region());
+                }
             } else {
                 self.raw.tick();
             }
