@@ -39,7 +39,7 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     });
     match (case.comparison.filter(|it| !it.differences.is_empty()), exit) {
         (Some(comparison), _) => {
-            of_keys(scene, &mut it, comparison, exit.map(|it| crash::logged_ns(scene, it)))
+            of_keys(scene, &mut it, comparison, exit.map(|it| crash::logged_ns(scene, it)));
         }
         (None, Some(exit)) => of_checksum(scene, &mut it, exit),
         (None, None) => {}
