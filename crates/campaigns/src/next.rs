@@ -10,6 +10,8 @@ use terminal::shell::shell_word;
 
 /// Events are listed from at most this long before a failure began.
 const BEFORE_NS: u64 = 30_000_000_000;
+/// A fault is recorded up to this long before it takes effect.
+const SIGNAL_NS: u64 = 100_000_000;
 /// The number of clients that a command selects.
 const CLIENTS_MAX: usize = 8;
 
@@ -53,7 +55,8 @@ impl Next {
             let recent = it.example.iter().skip((it.example.len() > 2).into());
             let recent = recent.map(|it| it.invoke_ns);
             let recent = recent.chain(it.trigger().map(|it| it.at_ns)).chain(it.since_ns);
-            let from_ms = recent.fold(to_ns, u64::min) / 1_000_000;
+            let lead_ns = if it.marked.is_empty() { 0 } else { SIGNAL_NS };
+            let from_ms = recent.fold(to_ns, u64::min).saturating_sub(lead_ns) / 1_000_000;
             let [from, to] = [from_ms, to_ns / 1_000_000].map(seconds);
             let (run, key) = (path_word(run.path()), shell_word(&key.to_string()));
             let joint = if key.trim_start_matches('\'').starts_with('-') { '=' } else { ' ' };
@@ -136,8 +139,8 @@ fn seconds(ms: u64) -> String {
     format!("{}.{:03}", ms / 1_000, ms % 1_000)
 }
 
-/// Selects the events of a failure without a key, and its example. A stall is listed until it has
-/// begun, since nothing happens afterwards.
+/// Selects the events of a failure without a key, and its example. A stall without one is listed
+/// until it has begun, since nothing happens afterwards.
 fn selection(it: &Explanation) -> Option<String> {
     let since_ns = it.since_ns.or(it.at_ns)?;
     let step = it.example.first();
@@ -145,15 +148,22 @@ fn selection(it: &Explanation) -> Option<String> {
     let recent = times.clone().filter(|ns| ns.saturating_add(BEFORE_NS) >= since_ns).min();
     let from_ns =
         it.trigger().map(|it| it.at_ns).or(recent).map_or(since_ns, |ns| ns.min(since_ns));
-    let end_ns = if it.until_ns.is_some() { step.and_then(|it| it.finish_ns) } else { it.at_ns };
+    let end_ns =
+        if step.is_some() { it.until_ns } else { it.at_ns.filter(|_| it.until_ns.is_none()) };
     let to_ns = times.chain(end_ns).fold(since_ns, u64::max);
-    let client =
-        step.and_then(|it| it.client).map_or_else(|| "nemesis".into(), |it| it.to_string());
-    let store =
-        it.store.filter(|own| step.is_none_or(|it| it.server.is_some_and(|it| it.store == *own)));
-    let store = store.map(|it| format!(" --store {it}")).unwrap_or_default();
-    let [from, to] = [from_ns, to_ns].map(|ns| seconds(ns / 1_000_000));
-    Some(format!("--client {client}{store} --during {from}..{to}"))
+    let [from, to] = [from_ns.saturating_sub(SIGNAL_NS), to_ns].map(|ns| seconds(ns / 1_000_000));
+    let is_own = |store: &u64| {
+        step.is_none_or(|it| it.server.is_some_and(|it| it.store == *store))
+            && it.trigger().is_none_or(|it| it.store == Some(*store))
+    };
+    let flags = match (step.and_then(|it| it.client), it.store.filter(is_own)) {
+        (Some(client), _) => format!("--client {client} "),
+        (None, Some(store)) => format!("--client nemesis --store {store} "),
+        // A crash soon follows its trigger, and the faults alone would lack that.
+        (None, None) if it.until_ns.is_none() && it.trigger().is_some() => String::new(),
+        (None, None) => "--client nemesis ".into(),
+    };
+    Some(format!("{flags}--during {from}..{to}"))
 }
 
 /// Selects the clients of an example, if it is a conflict between a few.

@@ -179,13 +179,7 @@ impl Difference {
         let cases = match self.wrong.1 {
             2.. if self.wrong_responses.is_some() => {
                 let all = self.wrong_responses.unwrap_or_default();
-                let shared = match self.responses {
-                    _ if self.is_one_event => ", which share one event".into(),
-                    number if number < self.wrong.1 => {
-                        format!(", from {}", counted(number, "operation"))
-                    }
-                    _ => String::new(),
-                };
+                let shared = if self.is_one_event { ", which share one event" } else { "" };
                 format!("in {part} cases among {}{shared}, ", counted(all, "wrong response"))
             }
             sampled if sampled < self.total => format!("in {part} cases sampled from {total}, "),

@@ -8,7 +8,7 @@ use crate::{
     words::{length, stores},
 };
 use histories::fault::ExitKind;
-use timeline::{Event, Kind};
+use timeline::{Event, Kind, Timeline};
 
 /// An event this shortly before a crash may have triggered it. An unoptimised server takes seconds
 /// to write its backtrace.
@@ -22,7 +22,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
         &timeline.events()[..timeline.events().partition_point(|it| it.at_ns <= exit.at_ns)];
     let own = || begun.iter().rev().filter(|it| store.is_some() && it.store == store);
     let life = || own().take_while(|it| it.kind != Kind::Restarted);
-    let crashed_ns = logged_ns(scene, exit);
+    let crashed_ns = exit.logged_ns(timeline);
     to.region = exit.region();
     let span = crashed_ns.saturating_sub(BEFORE_NS)..=crashed_ns;
     spans::before(scene, to, store, span.clone());
@@ -44,7 +44,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     });
     evidence::list(to, trigger, Vec::new(), events);
     to.faults = faults;
-    (to.at_ns, to.since_ns) = (Some(exit.at_ns), Some(trigger.map_or(crashed_ns, |it| it.at_ns)));
+    (to.at_ns, to.since_ns) = (Some(crashed_ns), Some(trigger.map_or(crashed_ns, |it| it.at_ns)));
 
     let (process, did) = (exit.process, exit.diagnosis.kind.predicate());
     let when = match (trigger, to.region) {
@@ -67,18 +67,17 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     to.conclusion = format!("the evidence points to {process}, which {did}{when}{others}");
 }
 
-/// The time of a crash by its log. The tester notices it only at its next look.
-pub(crate) fn logged_ns(scene: &Scene<'_>, exit: &Exit<'_>) -> u64 {
-    let events = scene.case.timeline.events().iter().rev();
-    let own =
-        events.filter(|it| it.at_ns <= exit.at_ns && it.store.is_some() && it.store == exit.store);
-    let life = own.take_while(|it| it.kind != Kind::Restarted);
-    life.filter(|it| it.kind == Kind::Crashed && it.log.is_some())
-        .last()
-        .map_or(exit.at_ns, |it| it.at_ns)
-}
-
 impl Exit<'_> {
+    /// Its time by the server's log. The tester notices it only at its next look.
+    pub fn logged_ns(&self, timeline: &Timeline) -> u64 {
+        let events = timeline.events().iter().rev();
+        let own = events
+            .filter(|it| it.at_ns <= self.at_ns && it.store.is_some() && it.store == self.store);
+        let life = own.take_while(|it| it.kind != Kind::Restarted);
+        let logged = life.filter(|it| it.kind == Kind::Crashed && it.log.is_some()).last();
+        logged.map_or(self.at_ns, |it| it.at_ns)
+    }
+
     /// The region in the message: `[region 6] 7 hash at 533 not correct`, or `region_id=6`.
     pub(crate) fn region(&self) -> Option<u64> {
         let message = self.diagnosis.message.as_ref()?;

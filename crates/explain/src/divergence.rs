@@ -39,7 +39,7 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     });
     match (case.comparison.filter(|it| !it.differences.is_empty()), exit) {
         (Some(comparison), _) => {
-            of_keys(scene, &mut it, comparison, exit.map(|it| crash::logged_ns(scene, it)));
+            of_keys(scene, &mut it, comparison, exit.map(|it| it.logged_ns(case.timeline)));
         }
         (None, Some(exit)) => of_checksum(scene, &mut it, exit),
         (None, None) => {}
@@ -64,7 +64,7 @@ fn of_checksum(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     crash::add(scene, to, exit);
     // The check's time says nothing about the divergence's.
     to.events.iter_mut().for_each(|it| it.is_trigger = false);
-    let mut leaders = case.timeline.leaders(crash::logged_ns(scene, exit).saturating_sub(1));
+    let mut leaders = case.timeline.leaders(exit.logged_ns(case.timeline).saturating_sub(1));
     let leader = leaders.find(|it| Some(it.0) == to.region && it.2 == Role::Leader).map(|it| it.1);
     let suspects =
         exit.store.into_iter().chain(exit.others.iter().copied()).chain(leader).collect();

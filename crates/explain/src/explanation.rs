@@ -41,6 +41,9 @@ pub struct Explanation {
     /// What the suspects kept logging during a stall, but not before.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub repeated: Vec<Repetition>,
+    /// The responses that another check than that of the operations found wrong, up to 1,000.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub marked: Vec<Marked>,
     /// The example's key.
     pub key: Option<Text>,
     /// The example's region.
@@ -92,6 +95,7 @@ impl Default for Explanation {
             until_ns: None,
             details: Vec::new(),
             repeated: Vec::new(),
+            marked: Vec::new(),
             key: None,
             region: None,
             example: Vec::new(),
@@ -154,6 +158,14 @@ impl Explanation {
         let rule = rule.unwrap_or_default();
         format!("{key}{}{served}{rule}{conclusion}", self.sentence)
     }
+}
+
+/// A wrong response.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Marked {
+    /// The index of the event that invoked it.
+    pub operation: u64,
+    pub key: Text,
 }
 
 /// A line of a check's own evidence.

@@ -1,13 +1,13 @@
 //! Explains a violation of the change feed: the write, and what its subscription sent.
 
 use crate::{
-    Explanation, Server, Step, Timestamps, blame,
+    Explanation, Server, Step, Timestamps, blame, evidence,
     scene::{SECOND_NS, Scene},
     spans,
 };
 use histories::jsonl::Text;
 use std::collections::BTreeSet;
-use timeline::Kind;
+use timeline::{Event, Kind};
 
 /// A feed's record has no times, so the events of this much time after the write are listed.
 const AFTER_NS: u64 = 3 * SECOND_NS;
@@ -43,6 +43,14 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, feed: &FeedEvidence) 
         let end_ns = write.finish_ns.unwrap_or(write.invoke_ns);
         spans::before(scene, to, None, write.invoke_ns..=end_ns.saturating_add(AFTER_NS));
         (to.key, to.at_ns) = (Some(key.clone()), Some(end_ns));
+        // What happened during the write comes first.
+        let (faults, region) = (std::mem::take(&mut to.faults), to.region);
+        let is_own = |it: &Event| it.region.is_none() || it.region == region;
+        let cited = evidence::during(scene, write.invoke_ns..=end_ns, is_own);
+        let all =
+            evidence::during(scene, write.invoke_ns..=end_ns.saturating_add(AFTER_NS), is_own);
+        evidence::list(to, None, cited, all);
+        to.faults = faults;
         blame_leaders(scene, to, &key.0, server.map(|it| it.store));
     }
     to.protocol.timestamps = timestamps;

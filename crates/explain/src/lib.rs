@@ -33,11 +33,11 @@ mod trouble;
 pub mod words;
 
 pub use example::label;
-pub use explanation::{Detail, DetailKind, Explanation, Happening, Part, Server, Step};
+pub use explanation::{Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step};
 pub use feed::FeedEvidence;
 pub use protocol::{BrokenRule, Further, Protocol, Timestamp, Timestamps, WrongTransaction};
 pub use transactions::TransactionLog;
-pub use trouble::{Awaited, Evidence, Exit, Served, Stall, Trouble};
+pub use trouble::{Awaited, Evidence, Exit, Served, ServedRequest, Stall, Trouble};
 
 use checker::{Verdict, trace::KeyTrace};
 use findings::Finding;

@@ -1,12 +1,14 @@
 //! Explains a request that succeeded without a majority: the request, and the voters that ran.
 
 use crate::{
-    DetailKind, Explanation, Part, Served, Server, Step, blame, evidence,
+    DetailKind, Explanation, Marked, Part, Served, Server, Step, blame, evidence,
     scene::Scene,
     words::{counted, stores},
 };
 use std::collections::BTreeSet;
 use timeline::Kind;
+
+const MARKED_MAX: usize = 1_000;
 
 pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, served: &Served) {
     let Served { client, key, begin_ns, end_ns, since_ns, voters, down, .. } = served;
@@ -21,9 +23,16 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, served: &Served) {
     (to.key, to.since_ns) = (Some(key.clone()), Some(*since_ns));
 
     let operations = scene.case.timeline.operations();
-    let begun = &operations[..operations.partition_point(|it| it.invoke_ns <= *begin_ns)];
-    let own = begun.iter().rfind(|it| it.client == *client);
-    let own = own.filter(|it| it.finish_ns.is_some_and(|ns| ns >= *end_ns));
+    let find = |client: i64, begin_ns: u64| {
+        let begun = &operations[..operations.partition_point(|it| it.invoke_ns <= begin_ns)];
+        let own = begun.iter().rfind(|it| it.client == client);
+        own.filter(|it| it.finish_ns.is_some_and(|ns| ns >= begin_ns))
+    };
+    let marked = served.all.iter().take(MARKED_MAX).filter_map(|it| {
+        Some(Marked { operation: find(it.client, it.begin_ns)?.event, key: it.key.clone() })
+    });
+    to.marked = marked.collect();
+    let own = find(*client, *begin_ns);
     let by = own.and_then(|it| scene.request(&key.0, it).by);
     if let Some(it) = own {
         to.example = vec![Step {

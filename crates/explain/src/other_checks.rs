@@ -26,7 +26,9 @@ pub(crate) fn explain(scene: &Scene<'_>, explained: &[Explanation]) -> Vec<Expla
     let first = all.iter().filter(|it| seen.insert(&it.finding.identity));
     let with_alike = |trouble: &Trouble<'_>| {
         let mut it = of_trouble(scene, trouble);
-        let alike = all.iter().map(|it| it.finding).filter(|it| {
+        // Several probes can see one outage of a region.
+        let alike = all.iter().filter(|it| it.region.is_none() || it.region != trouble.region);
+        let alike = alike.map(|it| it.finding).filter(|it| {
             it.identity == trouble.finding.identity && it.sentence != trouble.finding.sentence
         });
         it.also.extend(alike.take(ALIKE_MAX).map(|it| it.sentence.clone()));

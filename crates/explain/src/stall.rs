@@ -107,7 +107,7 @@ impl<'a> Inquiry<'a, '_> {
             Some(leader) if elections <= 1 && healthy.len() - 1 > voters.len() / 2 => (
                 [leader].into(),
                 format!(
-                    "it led region {region} and did not serve, although it could spare any one follower"
+                    "it led region {region} and did not serve, and no single follower could have blocked it"
                 ),
             ),
             Some(leader) if elections <= 1 => (

@@ -93,4 +93,14 @@ pub struct Served {
     pub voters: Vec<u64>,
     /// The voters that were paused or dead throughout the request.
     pub down: Vec<u64>,
+    /// This request, and the later ones of its finding.
+    pub all: Vec<ServedRequest>,
+}
+
+/// What finds a request in the history.
+#[derive(Debug, Clone)]
+pub struct ServedRequest {
+    pub client: i64,
+    pub key: Text,
+    pub begin_ns: u64,
 }

@@ -46,8 +46,10 @@ pub fn stores(all: impl IntoIterator<Item = u64>) -> String {
 /// What a server kept logging.
 pub fn repetition(it: &Repetition) -> String {
     let about = it.region.map(|id| format!(" for region {id}")).unwrap_or_default();
+    // Lines count as the same if only their numbers differ.
+    let like = if it.log.text.contains(|it: char| it.is_ascii_digit()) { ", first as" } else { "" };
     let (times, since) = (count(it.times), moment(it.since_ns));
-    format!("{} logged {times} times{about}, from {since} on: \"{}\"", it.server, it.log.text)
+    format!("{} logged {times} times{about}, from {since} on{like}: \"{}\"", it.server, it.log.text)
 }
 
 /// A replica's role.

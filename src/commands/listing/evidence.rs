@@ -113,11 +113,16 @@ impl Evidence {
     /// Marks the responses that other checks found wrong, and names the example's transactions.
     fn mark_examples(&mut self, judged: &Assessment) {
         for it in judged.explanations().iter() {
-            if let Some(step) = it.wrong().filter(|_| !it.is_of_responses()) {
-                let details = it.details.iter().take(1).map(|it| format!(": {}", it.text));
-                let text = it.plain_name.clone() + &details.collect::<String>();
-                let mark = Mark::Anomaly { text, is_certain: true };
-                self.marks.entry(step.operation).or_default().push(mark);
+            for operation in it.marked.iter().map(|it| &it.operation) {
+                // The details are those of the example.
+                let is_example = it.wrong().is_some_and(|it| it.operation == *operation);
+                let detail =
+                    it.details.first().filter(|_| is_example).map(|it| format!(": {}", it.text));
+                let text = it.plain_name.clone() + &detail.unwrap_or_default();
+                self.marks
+                    .entry(*operation)
+                    .or_default()
+                    .push(Mark::Anomaly { text, is_certain: true });
             }
             for step in it.example.iter().filter(|_| it.protocol.rule.is_some()) {
                 let mark = Mark::Named(step.text.clone());

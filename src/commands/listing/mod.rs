@@ -18,6 +18,7 @@ use crate::{
 use evidence::{Evidence, Mark, Marks};
 use histories::{Attempt, EventRef, Process, ReadError, WhatRef, import::number_in_file};
 use row::{Note, Row, Rows};
+use std::collections::BTreeSet;
 use timeline::{Recording, Responder, Timeline};
 use words::{ITEMS_MAX, Words};
 
@@ -63,6 +64,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
         next_event: timeline.events().partition_point(|it| it.at_ns == 0),
         timeline: timeline.without_operations(),
         open: Recording::default(),
+        operators: BTreeSet::new(),
         has_match: false,
         has_inferred: false,
     };
@@ -97,6 +99,8 @@ struct Listing<'a> {
     open: Recording,
     /// The first event of the timeline that is not yet due.
     next_event: usize,
+    /// The steps of operators that a listing of one key has shown.
+    operators: BTreeSet<String>,
     has_match: bool,
     has_inferred: bool,
 }
@@ -111,9 +115,14 @@ impl Listing<'_> {
                 && is_during(self.args, it.at_ns)
                 && self.args.store.is_none_or(|store| it.store == Some(store))
                 && self.words.key.as_ref().is_none_or(|key| cluster::concerns(timeline, it, key));
-            if is_selected && !cluster::is_step_of_nemesis(it) {
+            // PD can propose and cancel one operator a hundred times a second.
+            let mut is_new =
+                || it.kind != timeline::Kind::Operator || self.operators.insert(it.text.clone());
+            if is_selected
+                && !cluster::is_step_of_nemesis(it)
+                && (self.words.key.is_none() || is_new())
+            {
                 self.has_inferred |= it.inferred;
-                self.has_match |= self.args.client.iter().any(|it| it.number.is_none());
                 cluster::list(it, &mut self.rows);
             }
         }
@@ -130,7 +139,9 @@ impl Listing<'_> {
         let row = Row { time, process: "nemesis", kind, text: &text, ..Row::default() };
         let Process::Client(client) = event.process else {
             let names_client = args.client.iter().any(|it| it.number.is_some());
-            self.has_match |= args.key.is_none() && args.store.is_none() && !names_client;
+            self.has_match |= args.key.is_none()
+                && (args.store.is_none() || !args.client.is_empty())
+                && !names_client;
             return self.rows.add(at, row);
         };
         let marks = completed.as_ref().and_then(|it| self.marks.remove(&it.event));

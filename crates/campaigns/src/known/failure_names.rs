@@ -27,7 +27,11 @@ pub(super) fn mark(
     for finding in findings.iter_mut().filter(|it| it.known.is_none()) {
         let own = failures.iter().filter(|it| it.findings.contains(&finding.identity));
         let excuses: Option<Vec<Finding>> = own
-            .map(|it| declared.iter().find_map(|issue| excused(finding, &it.name, issue, run)))
+            .map(|it| {
+                let by =
+                    |name| declared.iter().find_map(|issue| excused(finding, name, issue, run));
+                by(&it.name).or_else(|| by(&it.plain_name).filter(|_| finding.kind == Kind::Stall))
+            })
             .collect();
         if let Some(first) = excuses.into_iter().flatten().next() {
             *finding = first;
@@ -100,6 +104,20 @@ mod tests {
             assert_eq!(known(&["lost-keys"], "get", &[issue]), expected, "{issue}");
         }
         assert_eq!(known(&[], "get", &["'lost keys'"]), [false; 3]);
+    }
+
+    #[test]
+    fn a_stall_can_be_declared_by_its_plain_name() {
+        let mut judged = Assessment::of_nothing("");
+        judged.details.findings = vec![Finding::new(Kind::Stall, "failover", "")];
+        let failure =
+            json!({ "name": "stall", "plain-name": "no failover", "findings": ["stall"] });
+        judged.details.explanations.push(serde_json::from_value(failure).expect("a failure"));
+        for (name, is_known) in [("no failover", true), ("store stays busy", false)] {
+            let issue = toml::from_str(&format!("name = 'a'\nfinding = '{name}'")).expect(name);
+            let all = marked(&judged, ClientName::Direct, &[issue], None);
+            assert_eq!(all[0].known.is_some(), is_known, "{name}");
+        }
     }
 
     #[test]

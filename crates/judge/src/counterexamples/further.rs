@@ -3,6 +3,7 @@
 
 use crate::Assessment;
 use checker::Drawn;
+use explain::Part;
 
 pub(crate) fn draw(run: &mut Assessment) {
     let has_further = |it: &&explain::Explanation| !it.protocol.further.is_empty();
@@ -24,11 +25,14 @@ pub(crate) fn draw(run: &mut Assessment) {
             label: label?,
             invoke: step.invoke_ns,
             finish: step.finish_ns.unwrap_or(u64::MAX),
-            is_marked: step.part == explain::Part::FirstWrong,
+            is_marked: matches!(step.part, Part::FirstWrong | Part::OtherSide),
         })
     });
     if let Some(all) = drawn.collect::<Option<Vec<_>>>() {
-        found.drawing = checker::draw_transactions(&all);
+        let has_sides = failure.example.iter().any(|it| it.part == Part::OtherSide);
+        let mark = if has_sides { "┤ ?" } else { "┤ ✗" };
+        let lines = checker::draw_transactions(&all).into_iter();
+        found.drawing = lines.map(|it| it.replace("┤ ✗", mark)).collect();
     }
 }
 

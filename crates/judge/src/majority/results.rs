@@ -14,11 +14,11 @@ use explain::words::{counted, moment};
 use findings::{Finding, Requested, Status, Subject, Topic};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The first of `count` violations.
+/// The first of `all` violations of one kind.
 struct First<'a> {
     trial: &'a Trial,
     served: &'a Served,
-    count: usize,
+    all: Vec<&'a Served>,
 }
 
 impl MajorityCheck {
@@ -65,25 +65,30 @@ impl MajorityCheck {
             let proven =
                 all.filter(|(trial, it)| it.request.access == access && self.is_proven(trial, it));
             let (trial, served) = proven.clone().min_by_key(|(_, it)| it.end_ns)?;
-            Some(First { trial, served, count: proven.count() })
+            Some(First { trial, served, all: proven.map(|it| it.1).collect() })
         })
     }
 
     /// One finding for all writes, and one for all reads.
     pub(super) fn findings(&self) -> Vec<Finding> {
-        self.firsts().map(|it| self.finding(it.trial, it.served, it.count)).collect()
+        self.firsts().map(|it| self.finding(it.trial, it.served, it.all.len())).collect()
     }
 
     /// The first request of each finding.
     pub(super) fn examples(&self) -> Vec<explain::Served> {
-        let example = |First { trial, served, count }: First<'_>| {
+        let request = |it: &Served| explain::ServedRequest {
+            client: histories::import::number_in_file(it.client),
+            key: it.request.key.clone(),
+            begin_ns: it.request.begin_ns,
+        };
+        let example = |First { trial, served, all }: First<'_>| {
             let Served { request: Request { key, begin_ns, .. }, client, end_ns, .. } = served;
             let members = &self.epochs.all[trial.epoch].members;
             let voters: BTreeSet<u64> = members.halves().flatten().copied().collect();
             let outages = self.outages.of(&trial.outages);
             let down = outages.filter(|it| it.begin_ns < *begin_ns && it.end_ns > *end_ns);
             explain::Served {
-                identity: self.finding(trial, served, count).identity,
+                identity: self.finding(trial, served, all.len()).identity,
                 client: histories::import::number_in_file(*client),
                 key: key.clone(),
                 begin_ns: *begin_ns,
@@ -91,6 +96,7 @@ impl MajorityCheck {
                 since_ns: trial.since_ns,
                 voters: voters.into_iter().collect(),
                 down: down.filter_map(Outage::store).collect(),
+                all: all.into_iter().map(request).collect(),
             }
         };
         self.firsts().map(example).collect()

@@ -215,7 +215,9 @@ fn blamed(judged: &Assessment) -> BTreeMap<u64, Option<Vec<u8>>> {
         let key = it.key.as_ref().filter(|_| !it.is_of_transactions());
         Some((it.wrong()?.operation, key.map(|key| key.0.clone())))
     });
-    whole.map(|event| (event, None)).chain(examples).collect()
+    let marked =
+        failures.iter().flat_map(|it| &it.marked).map(|it| (it.operation, Some(it.key.0.clone())));
+    whole.map(|event| (event, None)).chain(marked).chain(examples).collect()
 }
 
 fn code(state: State) -> i64 {

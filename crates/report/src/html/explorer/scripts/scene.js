@@ -36,7 +36,7 @@ export class Scene {
         : partition(accesses, it => run.op[it] < this.op);
     const near = this.op < 0 ? (accesses[this.position] ?? accesses.at(-1)) : this.access;
     const served = near === undefined ? null : run.serverOf(near).region;
-    const failed = run.head.failures.find(it => this.op < 0 && it.since === this.at);
+    const failed = run.head.failures.find(it => this.op < 0 && [it.since, it.at].includes(this.at));
     this.region = this.event?.region ?? idOf(view.region) ?? failed?.region ?? served;
     this.anomaly = run.head.anomalies.find(it => it.operations.includes(run.event[this.op]));
     this.store = (this.op < 0 ? this.event : run.serverOf(this.access))?.store;
@@ -162,7 +162,8 @@ function withOpening(run, view) {
     return { ...view, ...whole, key, op: String(failure.example.at(-1)) };
   }
   if (failure.wrong === null) {
-    return { ...view, ...whole, key, at: timeField(run, failure.since ?? failure.at ?? 0) };
+    const at = failure.until === failure.at ? failure.at : failure.since;
+    return { ...view, ...whole, key, at: timeField(run, at ?? failure.at ?? 0) };
   }
   const op = run.opOf(failure.wrong);
   const part = isOfKey ? "" : String(run.accessesOf(op).indexOf(run.accessOn(op, failure.key)));
@@ -177,7 +178,9 @@ function wholeOf(run, { since, until, region, key, events }) {
   if (since === null || until === null) return {};
   const first = Math.min(since, events.find(it => it.isCause)?.at ?? since);
   const margin = Math.max(until - first, 1e9) * 0.08;
-  const [from, to] = [first - margin, until + 2 * margin].map(it => timeField(run, Math.max(it, 0)));
+  const [from, to] = [first - margin, until + 2 * margin].map(it =>
+    timeField(run, Math.max(it, 0)),
+  );
   const isServed = run.head.servers.some(it => it.region === region);
   return { from, to, region: key === null && region !== null && isServed ? String(region) : "" };
 }
@@ -216,7 +219,11 @@ function accessOfView(selected, view, time) {
     return cited !== undefined && selected.passes(cited) ? cited : selected.accessOf(op);
   }
   // An operation that happens to run at a failure's moment has no part in it.
-  if (time !== null && run.head.failures.some(it => it.wrong === null && [it.since, it.at].includes(time))) return -1;
+  if (
+    time !== null &&
+    run.head.failures.some(it => it.wrong === null && [it.since, it.at].includes(time))
+  )
+    return -1;
   if (time !== null) {
     // A time that was copied from a listing is rounded to a microsecond.
     const slack = run.head.hasClock ? 501 : 0.5;

@@ -45,7 +45,9 @@ function circumstances({ run, at, op, failure }) {
       (it.wrong === null || it.since !== null) &&
       (op < 0 ? [it.at, it.since].includes(at) : it === failure),
   );
-  const down = run.cluster.stores.filter(it => run.cluster.stateAt(it, null, at).process !== "running");
+  const down = run.cluster.stores.filter(
+    it => run.cluster.stateAt(it, null, at).process !== "running",
+  );
   return [
     fact("Faults", [...new Set(active.map(it => [it.name, ...it.stores].join(" ")))].join("; ")),
     fact("Not running", down.map(it => `store-${it}`).join(", ")),
@@ -69,7 +71,10 @@ function ofMoment(scene) {
     fact("Previous", accessLink(scene, selected.accesses[position - 1] ?? -1)),
     fact("Next", accessLink(scene, selected.accesses[position] ?? -1)),
   );
-  return [tag("h3", event?.text ?? "No selected operation is running"), facts];
+  const { failure, at } = scene;
+  const own = failure?.wrong === null && [failure.since, failure.at].includes(at);
+  const title = own ? failure.headline : "No selected operation is running";
+  return [tag("h3", event?.text ?? title), facts];
 }
 
 /** @param {Scene} scene */
