@@ -101,6 +101,6 @@ fn the_other_sections_are_one_click_away_and_the_example_needs_no_script() {
     reader.browser.call("Emulation.setScriptExecutionDisabled", json!({ "value": true }));
     reader.browser.open(&url, 1400, false);
     reader.sees("main", "The explorer needs JavaScript");
-    reader.sees(".example", "✗ batch-get");
+    reader.sees(".example", "✗ get");
     assert_eq!(reader.text(".verdict"), verdict);
 }

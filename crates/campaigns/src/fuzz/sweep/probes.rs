@@ -197,10 +197,11 @@ pub const FIRST_PASS: &[Batch] = &[
     },
     Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
-        probes: &[
-            probe("few-rows", 10, loads::FEW_ROWS, ""),
-            probe("hot-rows", 20, loads::HOT_ROWS, ""),
-        ],
+        probes: &[probe("few-rows", 10, loads::FEW_ROWS, "")],
+    },
+    Batch {
+        setup: Setup { stores: 1, stress: &[], ..SMALL },
+        probes: &[probe("read-paths", 180, loads::INTERLEAVED_TABLES, "")],
     },
     Batch {
         setup: Setup { stores: 5, ..SMALL },
@@ -208,7 +209,7 @@ pub const FIRST_PASS: &[Batch] = &[
     },
     Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
-        probes: &[probe("read-paths", 180, loads::INTERLEAVED_TABLES, "")],
+        probes: &[probe("hot-rows", 20, loads::HOT_ROWS, "")],
     },
     Batch {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
