@@ -67,8 +67,9 @@ fn trouble<'a>(run: &'a Assessment, finding: &'a Finding, timeline: &Timeline) -
         }
     } else if let Some(crash) = run.crashes().iter().find(is_own) {
         let exit = exit(run, crash);
-        (it.details, it.evidence) =
-            (of_crash(crash, exit.logged_ns(timeline)), Evidence::Exit(exit));
+        let logged = ServerCrash { at_ns: exit.logged_ns(timeline), ..crash.clone() };
+        (it.sentence, it.details) = (Some(logged.reason()), of_crash(&logged));
+        it.evidence = Evidence::Exit(exit);
     } else if let Some(violation) = violations.find(|it| is_of(it, finding)) {
         add_violation(&mut it, violation);
     } else if let Some(served) = details.served.iter().find(|it| it.identity == finding.identity) {
@@ -157,14 +158,14 @@ fn exit<'a>(run: &'a Assessment, crash: &'a ServerCrash) -> Exit<'a> {
     }
 }
 
-fn of_crash(crash: &ServerCrash, at_ns: u64) -> Vec<Detail> {
+fn of_crash(crash: &ServerCrash) -> Vec<Detail> {
     let ServerCrash { process, diagnosis, .. } = crash;
     let cut = |text: &str| {
         let more = if text.chars().count() > MESSAGE_MAX { "…" } else { "" };
         format!("{text:.MESSAGE_MAX$}{more}")
     };
     let message = cut(diagnosis.message.as_deref().unwrap_or_default());
-    let seconds = at_ns as f64 / 1e9;
+    let seconds = crash.at_ns as f64 / 1e9;
     let mut all = vec![DetailKind::Crash.of(format!("{process} at {seconds:.1} s: {message}"))];
     let places = [&diagnosis.location, &crash.log, &diagnosis.logged_at];
     let places: Vec<&str> = places.into_iter().filter_map(Option::as_deref).collect();
