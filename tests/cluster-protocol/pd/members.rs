@@ -19,9 +19,10 @@ use tonic::{Status, transport::Channel};
 
 /// Three members, of which some run.
 struct Three {
-    dir: TempDir,
     members: Vec<MemberPlace>,
     running: Vec<Option<Running>>,
+    /// It is dropped last, because a running member that cannot write ends the process.
+    dir: TempDir,
 }
 
 impl Three {
@@ -31,7 +32,7 @@ impl Three {
         let dir = TempDir::new().expect("a directory");
         let starts = members.iter().map(|own| start_as(config(dir.path(), &members, own)));
         let running = futures::future::join_all(starts).await.into_iter().map(Some).collect();
-        Self { dir, members, running }
+        Self { members, running, dir }
     }
 
     async fn start_again(&mut self, index: usize) {

@@ -62,7 +62,7 @@ pub(super) fn start(
     clock: &ProcessClock,
     seen: Arc<Mutex<Seen>>,
     (orders, queue): Orders,
-    ended: oneshot::Receiver<()>,
+    mut ended: oneshot::Receiver<()>,
 ) -> io::Result<()> {
     let members = &place.config.members;
     let own = members.iter().find(|member| member.name == place.own);
@@ -105,11 +105,14 @@ pub(super) fn start(
         let queues = others.iter().map(|other| (other.id(), spawn_sender(other, &hello))).collect();
         let driver = Driver { member, disk, clock, seen, queues, waiting: BTreeMap::new() };
         tokio::select! {
-            _ = ended => {}
+            _ = &mut ended => {}
             broken = server => tracing::error!(?broken, "the PD peer server stopped"),
             error = driver.run(queue) => {
-                tracing::error!(%error, "cannot persist the Raft state; exiting");
-                std::process::exit(1);
+                // Whoever has ended this member may have removed its data.
+                if ended.try_recv() == Err(oneshot::error::TryRecvError::Empty) {
+                    tracing::error!(%error, "cannot persist the Raft state; exiting");
+                    std::process::exit(1);
+                }
             }
         }
     };
