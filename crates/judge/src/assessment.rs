@@ -173,6 +173,16 @@ impl Assessment {
         ended_ns: Option<u64>,
     }
 
+    /// The time in which clients worked, in milliseconds. A run that ends at a crash or a hang, or
+    /// after its last episode, stays below its planned time without a record of an early end.
+    #[doc(hidden)]
+    pub fn worked_ms(&self, planned_ms: u64) -> u64 {
+        let recorded_ms = self.ended_ns().map(|it| it / 1_000_000);
+        let lasted_ms = self.served().map(|it| it.demanded_ms).or(recorded_ms);
+        let at_most_ms = lasted_ms.map_or(planned_ms, |it| it.min(planned_ms));
+        self.ended_early().map_or(at_most_ms, |it| it.after_ms)
+    }
+
     /// The results of a scenario; none for any other run.
     pub fn scenario(&self) -> &[ExperimentResult] {
         &self.scenario
@@ -191,5 +201,30 @@ impl Assessment {
     /// Keys by verdict. Early releases did not count them, but listed every key.
     pub fn keys_judged(&self) -> KeysJudged {
         self.judgement.keys_judged.unwrap_or_else(|| KeysJudged::of(self.checked()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ended_early::Why;
+
+    #[test]
+    fn clients_worked_for_no_longer_than_the_history_shows() {
+        let worked = |judgement| {
+            Assessment { judgement, details: Details::default(), scenario: Vec::new() }
+                .worked_ms(60_000)
+        };
+        let lasting = |demanded_ms| Judgement {
+            served: Some(Served { demanded_ms, served_ms: 0 }),
+            ended_ns: Some(90_000_000_000),
+            ..Judgement::default()
+        };
+        assert_eq!(worked(lasting(60_020)), 60_000);
+        assert_eq!(worked(lasting(11_000)), 11_000);
+        let early = EndedEarly { after_ms: 9_000, of_ms: Some(60_000), why: Why::Interrupted };
+        assert_eq!(worked(Judgement { ended_early: Some(early), ..lasting(11_000) }), 9_000);
+        assert_eq!(worked(Judgement { ended_ns: Some(2_000_000), ..Judgement::default() }), 2);
+        assert_eq!(worked(Judgement::default()), 60_000);
     }
 }

@@ -245,6 +245,9 @@ impl PromiseFinder {
                 let total = BALANCE.saturating_mul(self.accounts.cast_signed());
                 format!("{} reads of all accounts, each with the total {total}", self.looks)
             }
+            Some(WorkloadName::Counter) if self.looks == 1 => {
+                "1 counter reflects every acknowledged increment".to_owned()
+            }
             Some(WorkloadName::Counter) => {
                 format!("{} counters reflect every acknowledged increment", self.looks)
             }

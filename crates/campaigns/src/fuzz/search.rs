@@ -245,10 +245,6 @@ impl Candidate {
         if record.outcome.is_verdict() {
             record.tested.extend(goals::tested_by(&self.plan).chain([goal]));
         }
-        if matches!(self.label, Label::Fix(_)) {
-            // Its episodes end long before its plan's time.
-            record.effort.worked = Duration::ZERO;
-        }
     }
 }
 

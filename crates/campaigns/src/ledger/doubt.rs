@@ -53,7 +53,7 @@ pub struct Skipped {
 /// The subject and the sentence of a warning or a lack.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Warning {
-    /// The part of the audit that gave it, the name of a finding, or a goal.
+    /// The part of the audit that gave it, the kind of a lock wait, the name of a finding, or a goal.
     pub name: String,
     pub sentence: String,
 }
@@ -67,6 +67,11 @@ impl Doubt {
             if warnings.iter().all(|other| other.name != name) {
                 warnings.push(Warning::new(name, sentence));
             }
+        }
+        for text in judged.details.lock_waits.iter().flat_map(|it| &it.warnings) {
+            let (name, rest) =
+                text.split_once([':', ',']).unwrap_or((judge::lock_waits::NAME, text));
+            warnings.push(Warning::new(name, rest.trim_start()));
         }
         let loss = judged.details.findings.iter().find(|it| Warning::is_one(it));
         warnings.extend(loss.map(|it| Warning::new(&it.name, &it.sentence)));
@@ -153,6 +158,16 @@ mod tests {
         judged.details.audit.get_or_insert_default().warnings =
             ["a: region 1: late", "a: region 2: late", "b: slow"].map(String::from).into();
         assert_eq!(warnings(&judged), ["a: region 1: late", "b: slow"]);
+    }
+
+    #[test]
+    fn a_run_has_one_warning_for_each_kind_of_doubtful_lock_wait() {
+        let mut judged = Assessment::of_nothing("");
+        judged.details.lock_waits.get_or_insert_default();
+        assert_eq!(Doubt::all(&judged), []);
+        judged.details.lock_waits.get_or_insert_default().warnings =
+            ["past: key a:1", "slept, 2 times; first, key a:1"].map(String::from).into();
+        assert_eq!(warnings(&judged), ["past: key a:1", "slept: 2 times; first, key a:1"]);
     }
 
     #[test]

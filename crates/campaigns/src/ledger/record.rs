@@ -230,7 +230,7 @@ impl Effort {
         for fault in judged.confirmed_faults() {
             *faults.entry(fault.seen.name.clone()).or_default() += 1;
         }
-        let worked_ms = judged.ended_early().map_or(plan.config.time_ms, |it| it.after_ms);
+        let worked_ms = judged.worked_ms(plan.config.time_ms);
         let workload = plan.kind().own_workload.unwrap_or(plan.config.workload.name.name());
         let is_decided = judged.verdict() != RunVerdict::Unknown;
         let stores = judged.versions().iter().filter(|it| it.component == "tikv");

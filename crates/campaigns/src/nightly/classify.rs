@@ -69,7 +69,7 @@ pub fn run_outcome(
 /// Returns the measurements of a run; the time of judging again is passed in.
 pub fn measure(plan: &Plan, judged: &Assessment, checked: &ChildEnd) -> Measurements {
     let counts: OutcomeCounts = judged.after_load().into_values().sum();
-    let worked_ms = judged.ended_early().map_or(plan.config.time_ms, |early| early.after_ms);
+    let worked_ms = judged.worked_ms(plan.config.time_ms);
     let under_test_s = worked_ms as f64 / 1e3;
     let gap = judged.faults().iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
     Measurements {

@@ -153,8 +153,7 @@ impl Runner {
         match &attempt.judged {
             Ok(judged) => {
                 self.not_carried_out = 0;
-                let all_ms = judged.ended_ns().map_or(u64::MAX, |it| it / 1_000_000);
-                Ok(judged.ended_early().map_or(plan.config.time_ms.min(all_ms), |it| it.after_ms))
+                Ok(judged.worked_ms(plan.config.time_ms))
             }
             Err(_) if self.not_carried_out + 1 < NOT_CARRIED_OUT_MAX => {
                 self.not_carried_out += 1;
