@@ -24,7 +24,14 @@ pub const JOURNAL: &str = "journal.jsonl";
 pub struct Nights {
     path: PathBuf,
     /// Released by the kernel, however this process ends.
-    _lock: File,
+    lock: File,
+}
+
+impl Drop for Nights {
+    fn drop(&mut self) {
+        // Closing is not enough while a child that another thread has forked holds a copy.
+        let _ = self.lock.unlock();
+    }
 }
 
 /// Lists the nights in a folder, oldest first.
@@ -59,7 +66,7 @@ impl Nights {
         let lock = plain_file::open_with(&path.join("lock"), options.create(true).append(true));
         let lock = lock.map_err(cannot)?;
         match lock.try_lock() {
-            Ok(()) => Ok(Self { path, _lock: lock }),
+            Ok(()) => Ok(Self { path, lock }),
             Err(TryLockError::WouldBlock) => Err(CampaignError::InUse(format!(
                 "another nightly run is in progress in {}: wait for it to finish, or choose another --out",
                 path.display()
@@ -143,6 +150,15 @@ mod tests {
     use super::*;
     use crate::nightly::NightSettings;
     use crate::nightly::{earlier::Earlier, matrix::Tried};
+
+    #[test]
+    fn a_copy_of_the_lock_that_a_child_holds_does_not_keep_the_folder_locked() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let nights = Nights::open(directory.path()).expect("opened");
+        let _inherited = nights.lock.try_clone().expect("copied");
+        drop(nights);
+        assert!(Nights::open(directory.path()).is_ok());
+    }
 
     #[test]
     fn the_last_night_goes_on_until_it_is_over_and_only_one_works_at_a_time() {
