@@ -72,10 +72,13 @@ fn feature_names() -> PossibleValuesParser {
 }
 
 fn option_names() -> PossibleValuesParser {
-    let names =
-        TransactionOption::ALL.iter().map(|it| PossibleValue::new(it.name()).help(it.help()));
+    let names = TransactionOption::ALL.iter().map(|it| {
+        let limit = if it.is_embedded() { "" } else { " (real TiKV)" };
+        PossibleValue::new(it.name()).help(format!("{}{limit}", it.help()))
+    });
     PossibleValuesParser::new(
-        names.chain([PossibleValue::new("all").help("All that the target has")]),
+        names.chain([PossibleValue::new("all")
+            .help("All that fit the target and the run, except short-waits and range-deletes")]),
     )
 }
 

@@ -201,9 +201,9 @@ impl<'a> Inquiry<'a, '_> {
         let stores: BTreeSet<u64> = self.stall.stores.iter().copied().collect();
         let restart = stores.iter().find_map(|it| self.last_restart(*it).pop());
         let reason = match (stores.len(), restart) {
-            (1, Some(it)) => format!("it {}, and later made no progress", dated(it)),
-            (1, None) => "it made no progress, and the run shows no restart of it".into(),
-            _ => "they made no progress".into(),
+            (1, Some(it)) => format!("it {}, and later got stuck", dated(it)),
+            (1, None) => "it got stuck, and the run shows no restart of it".into(),
+            _ => "they got stuck".into(),
         };
         Suspects { stores, reason, trigger: None }
     }

@@ -3,7 +3,11 @@
 //! In: the plan as it was asked for. Out: a line for each reason.
 //! Each subject's own code asks [`UnderTest::lack_of`], and leaves itself out.
 
-use crate::{known_crashes::is_embedded, stage::header::is_audited, transaction_features::support};
+use crate::{
+    known_crashes::is_embedded,
+    stage::header::is_audited,
+    transaction_features::{ignored_options, support},
+};
 use nemesis::{Pool, Verb};
 use plan::{
     Plan,
@@ -17,6 +21,13 @@ pub(crate) async fn announce(plan: &Plan, target: &UnderTest, progress: &Progres
     for same in target.lacks().chunk_by(|a, b| a.why == b.why) {
         let names: Vec<String> = same.iter().map(|it| it.subject.name()).collect();
         progress.line(&format!("not tested: {}: {}", names.join(", "), same[0].why));
+    }
+    let ignored: Vec<_> =
+        ignored_options(plan, &target.builds()).iter().map(|it| it.name()).collect();
+    if !ignored.is_empty() {
+        let names = ignored.join(", ");
+        progress
+            .line(&format!("not tested: --txn-options {names}: the embedded cluster lacks that"));
     }
 }
 

@@ -16,7 +16,15 @@ use script::{Options, Support, TransactionOption, TransactionOption::RangeDelete
 pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {
     let (mut options, stores) = (known_crashes::used_options(plan, builds), support(builds));
     options.retain(|option| !stores.lacks(*option));
-    options
+    &options - &ignored_options(plan, builds)
+}
+
+/// Returns the plan's options that an attached embedded cluster lacks, despite the version that it
+/// reports. It would ignore their fields, and so give responses that are wrong for TiKV.
+pub(crate) fn ignored_options(plan: &Plan, builds: &[ServerBuild]) -> Options {
+    let is_stand_in =
+        plan.config.target.capabilities().shared && known_crashes::is_embedded(builds);
+    plan.txn_options.iter().copied().filter(|it| is_stand_in && !it.is_embedded()).collect()
 }
 
 /// Returns the features of the plan's transactions.
@@ -67,7 +75,9 @@ pub(crate) fn effects(
         let times = |option: &TransactionOption| count(TransactionEffect::Used(*option));
         let used: Vec<&str> =
             plan.txn_options.iter().filter(|it| times(it) > 0).map(|it| it.name()).collect();
-        let name = format!("--txn-options {}", used.join(",")).trim_end().to_owned();
+        let asked = || plan.txn_options.iter().map(|it| it.name()).collect();
+        let named = if used.is_empty() { asked() } else { used };
+        let name = format!("--txn-options {}", named.join(","));
         effects.push(ModeEffect {
             name,
             times: plan.txn_options.iter().map(times).sum(),
@@ -122,5 +132,21 @@ mod tests {
         });
         assert_eq!(options(&plan, &builds[..1]), plan.txn_options);
         assert_eq!(options(&plan, &builds), [Pipelined].into());
+    }
+
+    #[test]
+    fn an_attached_embedded_cluster_gets_only_the_options_that_it_implements() {
+        use TransactionOption::{BatchLocks, CheckTsReads};
+        let mut plan = Plan::draw(Config::default()).expect("a plan");
+        plan.config.target = crate::fixtures::attached();
+        plan.txn_options = [BatchLocks, CheckTsReads].into();
+        let builds = |commit: &str| {
+            [
+                ServerBuild { component: "tikv", version: "8.5.0".into(), commit: commit.into() },
+                ServerBuild { component: "pd", version: "v8.5.5".into(), commit: "None".into() },
+            ]
+        };
+        assert_eq!(options(&plan, &builds("")), [BatchLocks].into());
+        assert_eq!(options(&plan, &builds("3f446cfa")), plan.txn_options);
     }
 }

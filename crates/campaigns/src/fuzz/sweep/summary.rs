@@ -124,7 +124,9 @@ impl<'a> Summary<'a> {
         }
         let is_skipped = |name: &&str| skipped.values().any(|names| names.contains(name));
         let rest = probes().filter(|name| !self.has_verdict(name) && !is_skipped(name));
-        let (undecided, not_run) = rest.partition(|name| self.has_run(name));
+        let (undecided, mut not_run): (Vec<_>, Vec<_>) = rest.partition(|name| self.has_run(name));
+        // The row `tested` counts rounds apart from probes.
+        not_run.retain(|name| *name != rounds::NAME);
         add("probes not run", not_run);
         add("probes without a verdict", undecided);
         if space.target.capabilities().build_lacks_failpoints() {

@@ -70,7 +70,7 @@ pub(super) fn of_hang(hang: Hang, recent: &Recent<'_>) -> Finding {
     };
     let first = open().filter(has_blocked_its_key).min_by_key(|it| it.request.sent_ns);
     let sentence = format!(
-        "store-{store} did not list its waiters for {}, although it responded to {responses} other requests meanwhile",
+        "the lock manager of store-{store} did not respond for {}, although the store responded to {responses} other requests meanwhile",
         seconds(until_ns.saturating_sub(since_ns) / MS)
     );
     let mut evidence =
