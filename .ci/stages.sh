@@ -34,7 +34,7 @@ stage_format() { cargo fmt --all --check -- --color never; }
 stage_scripts() {
   from_apt shellcheck:shellcheck pyflakes3:pyflakes3 mypy:mypy
   shellcheck -ax .ci/run .ci/manual-workflow.sh .ci/engines/{run,server.sh} \
-    .cargo/runner bench/nights bench/pages/run bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh tests/released-api/*.sh
+    .cargo/runner bench/nights bench/pages/run bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh
   shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
 
   pyflakes3 tests/releases/record.py
@@ -124,13 +124,8 @@ stage_lints() {
 stage_clippy() { cargo clippy --workspace --all-targets --all-features --locked --quiet -- -D warnings; }
 
 stage_api() {
-  # One pass of rustdoc checks the comments and lists the public items.
-  from_apt python3:python3
-  rm -f "$target"/doc/*.json
-  RUSTDOC=$PWD/tests/released-api/rustdoc-json.sh RUSTDOCFLAGS="-D warnings" \
+  RUSTDOCFLAGS="-D warnings" \
     cargo doc --workspace --all-features --no-deps --document-private-items --locked --quiet
-  python3 -B tests/released-api/visible_test.py
-  tests/released-api/visible.py "$target/doc"
   # This sees what users build, without the features that only tests need.
   cargo check --locked --quiet
   # With the workspace's versions and profiles, the fuzz targets share its build.

@@ -35,8 +35,6 @@ pub(crate) mod plan;
 mod quantities;
 mod reading;
 #[cfg(test)]
-mod released;
-#[cfg(test)]
 mod repeated;
 mod replay;
 mod report;

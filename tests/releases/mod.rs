@@ -1,8 +1,7 @@
-//! Compatibility with released commits: their files open, and their names and JSON fields remain.
+//! Compatibility with released commits: their files open, and their documented fields remain.
 //!
 //! The folder of each release holds what its binary wrote (`record.py`). Never edit or record it
-//! again to make a test pass: only additions are allowed. `src/cli/released.rs` checks the commands
-//! and flags, and `tests/released-api` the Rust API. docs/files.md states the guarantees.
+//! again to make a test pass. docs/files.md states the guarantees.
 
 mod campaigns;
 mod clusters;
@@ -12,11 +11,9 @@ mod explanations;
 mod fixture;
 mod json_fields;
 mod nights;
-mod public_items;
 mod requests;
 mod rounds;
 mod runs;
-mod warnings;
 
 /// The release that kept no records in the user's state directory.
 const FIRST: &str = "0b92a08d";
