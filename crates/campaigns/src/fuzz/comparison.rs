@@ -1,6 +1,6 @@
 //! Compares guided fuzzing with drawing by chance: the clusters' time until a defect is found.
 //!
-//! In: defects, and seeds, of which each is used both ways. Out: a row of docs/benchmarks.md for
+//! In: defects, and seeds, of which each is used both ways. Out: a row of a Markdown table for
 //! each defect. A run counts from its history's first event to its last, so loading, healing and
 //! counting cost time too. The failing run counts with its plan's time: the wait for a broken
 //! cluster is no part of a search. Operations are counted too, since a second holds few or many.
