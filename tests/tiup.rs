@@ -117,18 +117,18 @@ fn a_release_is_installed_once_and_then_works_offline() {
 }
 
 #[test]
-fn moving_versions_are_updated_if_the_mirror_responds() {
-    for version in ["latest", "nightly"] {
+fn a_moving_version_is_updated_or_not_tested() {
+    for target in
+        ["binaries --version latest", "binaries --version nightly", "playground --version nightly"]
+    {
         let tiup = WithTiup::new();
-        let draw = format!("plan draw --target binaries --version {version}");
+        let draw = format!("plan draw --target {target}");
         tiup.run(&draw, 0);
         tiup.run(&draw, 0);
-        assert_eq!(tiup.installations(), 4);
+        assert_eq!(tiup.installations(), 4, "{target}");
         fs::write(tiup.at("home/offline"), "").expect("written");
-        assert_snapshot!(
-            format!("offline_{version}"),
-            excerpt::message(&tiup.run(&draw, 0), "mirror")
-        );
+        let output = tiup.run(&draw, 74);
+        assert!(output.contains("cannot update tikv"), "{output}");
     }
 }
 
@@ -151,13 +151,13 @@ fn an_old_nightly_build_is_replaced_and_survives_a_failed_download() {
     assert!(is_old(), "a recent download is kept");
 
     install_old(24);
-    for (trouble, message) in [("offline", "unreachable; using"), ("flaky", "failed; using")] {
+    for trouble in ["offline", "flaky"] {
         fs::write(tiup.at("home").join(trouble), "").expect("written");
-        let output = tiup.run(draw, 0);
-        assert!(output.contains(message) && is_old(), "{output}");
+        let output = tiup.run(draw, 74);
+        assert!(output.contains("cannot update") && is_old(), "{output}");
         fs::remove_file(tiup.at("home").join(trouble)).expect("removed");
     }
-    tiup.run(draw, 0);
+    tiup.run("plan draw --target playground --version nightly", 0);
     assert!(!is_old());
     assert_eq!(fs::read_dir(tiup.at("home/components/pd")).expect("a folder").count(), 1);
 }

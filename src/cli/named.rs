@@ -111,6 +111,7 @@ impl NamedArgs {
                 })?;
                 match (&self.version, &playground.version) {
                     (Some(given), _) => {
+                        targets::tiup::update_for_playground(&playground.tiup, Some(given))?;
                         playground.version = Some(given.clone());
                         Vec::new()
                     }

@@ -151,11 +151,15 @@ impl TargetArgs {
                     upgrade_to,
                 }))
             }
-            TargetName::Playground => Ok(TargetConfig::Playground(PlaygroundConfig {
-                tiup: tiup_for("--target playground")?,
-                version: self.version.clone(),
-                region_split_size: split_size.map(size_for_tikv),
-            })),
+            TargetName::Playground => {
+                let tiup = tiup_for("--target playground")?;
+                tiup::update_for_playground(&tiup, self.version.as_deref())?;
+                Ok(TargetConfig::Playground(PlaygroundConfig {
+                    tiup,
+                    version: self.version.clone(),
+                    region_split_size: split_size.map(size_for_tikv),
+                }))
+            }
             TargetName::Attach => self.attach().map(TargetConfig::Attach),
         }
     }

@@ -34,7 +34,7 @@ pub enum Component {
 }
 
 /// Returns the binary of a version (`v8.5.4`, `nightly` or `latest`), and installs it if needed. An
-/// installed release needs no network; `nightly` and `latest` are updated if the mirror responds.
+/// installed release needs no network; `nightly` and `latest` are updated, or else it is an error.
 /// For `nightly` that is a new download, unless the last one was within the hour.
 pub fn server(tiup: &Path, component: Component, version: &str) -> Result<PathBuf, UnderTestError> {
     plan::config::TargetConfig::check_version(version)?;
@@ -57,6 +57,16 @@ pub fn server(tiup: &Path, component: Component, version: &str) -> Result<PathBu
     Ok(path)
 }
 
+/// Updates the servers of a playground's version. `tiup playground nightly` itself keeps the first
+/// build that it has downloaded.
+pub fn update_for_playground(tiup: &Path, version: Option<&str>) -> Result<(), UnderTestError> {
+    if version == Some("nightly") {
+        server(tiup, Component::Tikv, "nightly")?;
+        server(tiup, Component::Pd, "nightly")?;
+    }
+    Ok(())
+}
+
 fn install(tiup: &Path, package: &str, version: &str) -> Result<PathBuf, UnderTestError> {
     let updates = matches!(version, "latest" | "nightly");
     let locate = || run(tiup, &["--binary", package]).map(PathBuf::from);
@@ -70,9 +80,12 @@ fn install(tiup: &Path, package: &str, version: &str) -> Result<PathBuf, UnderTe
             } else {
                 run(tiup, &["install", package]).map(drop)
             };
-            if let Err(error) = result {
-                terminal::note(format_args!("{error}; using {}", path.display()));
-            }
+            result.map_err(|error| {
+                UnderTestError::Process(format!(
+                    "cannot update {package}, so the installed build may be out of date: {error}; \
+                     retry, or pass its path or a release's number instead"
+                ))
+            })?;
         }
         _ => {
             terminal::note(format_args!("installing {package} with tiup"));
