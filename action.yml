@@ -3,12 +3,12 @@ description: Tests TiKV under faults for a while, shows the summary, and keeps w
 
 inputs:
   budget:
-    description: How long the night may take, self-test included (seconds, or with a unit such as 30m)
-    default: 1h
+    description: How long the night may take, self-test included (seconds, or with a unit such as 30m). Empty = the `time-limit` of `config`, or 1h
+    default: ""
   targets:
     description: >-
       What is tested, one target a line, as after `--target` of `jepsen-tikv test`: `embedded`,
-      `binaries --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Empty = the embedded cluster, which is not TiKV.
+      `binaries --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Required, unless `config` names the targets.
       tiup is installed if a target needs it.
     default: ""
   baseline:
@@ -58,6 +58,10 @@ runs:
         RELEASES: ${{ github.server_url }}/${{ github.action_repository }}/releases
       run: |
         touch "$RUNNER_TEMP/begun"
+        if [ -n "$BINARY" ] && [ -n "$RELEASE" ]; then
+          echo "::error::give either binary or release"
+          exit 64
+        fi
         folder="$RUNNER_TEMP/jepsen-tikv"
         mkdir -p "$folder"
         if [ -n "$BINARY" ]; then
@@ -91,13 +95,19 @@ runs:
         CONFIG: ${{ inputs.config }}
         TARGETS: ${{ inputs.targets }}
         TIME: ${{ inputs.time }}
+        FLAGS: ${{ inputs.flags }}
       run: |
         if [ -n "$CONFIG" ] && [ -n "$TARGETS$TIME" ]; then
           echo "::error::give either config, or targets and time"
           exit 64
         fi
-        if [ -z "$CONFIG$TARGETS" ]; then
-          echo "::warning::without targets, this job tests the embedded cluster, which is not TiKV"
+        if [[ " $FLAGS " =~ [[:space:]]--target[[:space:]=] ]]; then
+          echo "::error::name the target in targets or config, and not in flags"
+          exit 64
+        fi
+        if [ -z "$TARGETS" ] && ! grep -sqE "^[^#=[:alnum:]]*targets[\"']?[[:space:]]*=" "$CONFIG"; then
+          echo "::error::nothing to test: give targets, or a config file that has them (embedded is the built-in cluster, which is not TiKV)"
+          exit 64
         fi
         if [ -z "$CONFIG" ]; then
           CONFIG="$RUNNER_TEMP/nightly.toml"
@@ -114,9 +124,10 @@ runs:
       env:
         CONFIG: ${{ steps.settings.outputs.config }}
         BASELINE: ${{ inputs.baseline }}
+        FLAGS: ${{ inputs.flags }}
       run: |
         needs_tiup="^[^#]*(--version|[\"'] *playground|baseline *= *[\"']v[0-9])"
-        if grep -sqE "$needs_tiup" "$CONFIG" - <<< "baseline = '$BASELINE'" && ! command -v tiup; then
+        if grep -sqE "$needs_tiup" "$CONFIG" - <<< "baseline = '$BASELINE' $FLAGS" && ! command -v tiup; then
           folder="${TIUP_HOME:-$HOME/.tiup}/bin"
           [ -x "$folder/tiup" ] || curl --proto '=https' --tlsv1.2 -sSf --retry 3 https://tiup-mirrors.pingcap.com/install.sh | sh
           echo "$folder" >> "$GITHUB_PATH"
@@ -146,7 +157,7 @@ runs:
         set -f
         # A cancellation or timeout signals only this shell: SIGINT, SIGTERM 7.5 s later, and then SIGKILL.
         trap 'signalled=1; kill $! || true' INT TERM
-        jepsen-tikv nightly --config "$CONFIG" --budget "$BUDGET" --out "$OUT" --github-annotations ${SEED:+--seed "$SEED"} ${BASELINE:+--baseline "$BASELINE"} $FLAGS &
+        jepsen-tikv nightly --config "$CONFIG" ${BUDGET:+--budget "$BUDGET"} --out "$OUT" --github-annotations ${SEED:+--seed "$SEED"} ${BASELINE:+--baseline "$BASELINE"} $FLAGS &
         # A signal also ends `wait`.
         while signalled='' code=0; wait $! || code=$?; [ -n "$signalled" ]; do :; done
         echo "code=$code" >> "$GITHUB_OUTPUT"

@@ -10,7 +10,8 @@ use std::path::{Path, PathBuf};
 use yaml_rust2::{Yaml, YamlLoader};
 
 /// Variables of workflows, and the values that the runner gives them.
-const VARIABLES: [(&str, &str); 12] = [
+const VARIABLES: [(&str, &str); 13] = [
+    ("${BUDGET:+--budget \"$BUDGET\"}", "--budget 3h"),
     ("${BASELINE:+--baseline \"$BASELINE\"}", "--baseline v8.5.7"),
     ("\"$TIKV_VERSION\"", "v8.5.7"),
     ("\"$CONFIG\"", ".github/nightly/embedded.toml"),

@@ -3,7 +3,7 @@
 //! The runner signals only the process of the step: SIGINT, then SIGTERM, and at last SIGKILL.
 
 use super::{
-    position,
+    EMBEDDED, position,
     runner::{Runner, source},
     runner_with, steps,
 };
@@ -23,7 +23,7 @@ const SUMMARIES: [&str; 3] = ["junit.xml", "summary.json", "summary.md"];
 fn cancelled_jobs(script: &str) -> Vec<Runner> {
     let tester = format!("{BEGINS}\n{script}");
     let mut action = runner_with(&tester);
-    action.action(&[]);
+    action.action(&[EMBEDDED]);
     let jobs = [("nightly", "night"), ("shards", "shard")].map(|(file, job)| {
         let steps = steps(&source(&format!(".github/workflows/{file}.yml")), job);
         let mut runner = runner_with(&tester);
@@ -54,7 +54,7 @@ fn the_tester_gets_both_signals_and_its_results_are_uploaded() {
 fn the_action_waits_for_the_exit_code_and_shows_the_summary() {
     let ends = "trap 'sleep 0.3; finish; exit 3' INT TERM; kill -INT $STEP; linger";
     let mut runner = runner_with(&format!("{BEGINS}\n{ends}"));
-    runner.action(&[]);
+    runner.action(&[EMBEDDED]);
     assert_eq!(runner.value("steps.night.outputs.code"), "3", "{}", runner.log);
     assert_eq!(runner.read("summary"), "# Interrupted\n");
 }

@@ -9,6 +9,7 @@ use runner::{Runner, source, yaml};
 use yaml_rust2::Yaml;
 
 const USAGE: i32 = 64;
+const EMBEDDED: (&str, &str) = ("targets", "embedded");
 /// A tester that finds a violation.
 const FINDS: &str = "echo \"called: $*\"; mkdir -p nights/2; ln -sfn 2 nights/latest
     echo '# Found' >nights/2/summary.md; touch -d tomorrow nights/2/summary.md; exit 1";
@@ -48,7 +49,7 @@ fn the_action_exits_like_its_run_and_shows_the_summary() {
     let inputs = [("targets", "embedded\n\nembedded --read \"lease\""), ("flags", "--fresh -q")];
     assert_eq!(runner.action(&inputs), 1, "{}", runner.log);
     assert_eq!(runner.read("summary"), "# Found\n");
-    let flags = "--budget 1h --out nights --github-annotations --fresh -q";
+    let flags = "nightly.toml --out nights --github-annotations --fresh -q";
     assert!(runner.log.contains(flags), "{}", runner.log);
     let settings = runner.read("nightly.toml");
     assert_eq!(settings, "targets = [\"embedded\",\"embedded --read \\\"lease\\\"\"]\n");
@@ -65,6 +66,32 @@ fn the_action_rejects_wrong_inputs_and_shows_no_older_summary() {
         assert!(runner.log.contains(message), "{}", runner.log);
         assert_eq!(runner.read("summary"), "");
         assert_eq!(runner.uploaded, [""; 0]);
+    }
+}
+
+#[test]
+fn the_action_requires_a_target_and_drops_no_input() {
+    for (inputs, code) in [
+        (&[][..], USAGE),
+        (&[("config", "without.toml")], USAGE),
+        (&[("config", "with.toml")], 0),
+        (&[EMBEDDED, ("flags", "--fresh --target embedded")], USAGE),
+        (&[EMBEDDED, ("release", "latest")], USAGE),
+    ] {
+        let mut runner = runner_with("echo \"called: $*\"");
+        let files = "echo '# targets = []' >without.toml; echo \"targets = ['a']\" >with.toml";
+        assert_eq!(runner.shell(files, &[]), 0);
+        assert_eq!(runner.action(inputs), code, "{inputs:?}: {}", runner.log);
+        assert_eq!(runner.log.contains("called: "), code == 0, "{}", runner.log);
+    }
+}
+
+#[test]
+fn the_action_overrides_the_time_limit_only_if_it_has_a_budget() {
+    for (budget, is_passed) in [("", false), ("30m", true)] {
+        let mut runner = runner_with("echo \"$@\"");
+        assert_eq!(runner.action(&[EMBEDDED, ("budget", budget)]), 0, "{}", runner.log);
+        assert_eq!(runner.log.contains(&format!("--budget {budget}")), is_passed, "{}", runner.log);
     }
 }
 
@@ -86,7 +113,7 @@ fn the_action_passes_its_baseline_on_as_one_word() {
     for (baseline, code) in [("v8.5.7", 0), ("binaries --tikv-server a --pd-server b", USAGE)] {
         let mut runner = runner_with("printf '<%s>' \"$@\"; command -v tiup || exit 64");
         runner.mock("curl", "echo 'install -D /bin/true ~/.tiup/bin/tiup'");
-        assert_eq!(runner.action(&[("baseline", baseline)]), code, "{}", runner.log);
+        assert_eq!(runner.action(&[EMBEDDED, ("baseline", baseline)]), code, "{}", runner.log);
         assert!(runner.log.contains(&format!("<--baseline><{baseline}>")), "{}", runner.log);
     }
 }
