@@ -10,6 +10,9 @@ use std::path::PathBuf;
 pub struct ExportArgs {
     /// A run directory, a history file, or a Jepsen or etcd test directory
     pub history: PathBuf,
+    /// That path as it was typed. It differs for an archive, which is unpacked first.
+    #[arg(skip)]
+    pub typed: PathBuf,
     /// The flags for reading the history
     #[command(flatten)]
     pub reading: ReadArgs,

@@ -9,7 +9,11 @@ use super::{
 use crate::failure::{Exit, Failure};
 use clap::{Args, Command};
 use clap_complete::Shell;
-use std::{io::Write, path::PathBuf};
+use run_directory::OutputKind;
+use std::{
+    io::Write,
+    path::{Path, PathBuf},
+};
 
 /// The argument of `completions`.
 #[derive(Debug, Args)]
@@ -61,15 +65,27 @@ impl ManArgs {
                 .map_err(Failure::software)?;
             return to_stdout(&page);
         };
-        let written = std::fs::create_dir_all(folder).and_then(|()| {
-            clap_mangen::generate_to(spellings::one_each(defaults::command()), folder)
-        });
-        written.map_err(|error| {
+        std::fs::create_dir_all(folder).map_err(|error| {
             Failure::target_or_disk(format!("cannot write pages to {}: {error}", folder.display()))
         })?;
+        let mut command = spellings::one_each(defaults::command()).disable_help_subcommand(true);
+        command.build();
+        write_pages(&command, folder)?;
         terminal::result(format_args!("wrote the manual pages to {}", folder.display()));
         Ok(Exit::Valid)
     }
+}
+
+/// Writes the manual pages of a command and its visible subcommands.
+fn write_pages(command: &Command, folder: &Path) -> Result<(), Failure> {
+    let page = clap_mangen::Man::new(command.clone());
+    let mut text = Vec::new();
+    page.render(&mut text).map_err(Failure::software)?;
+    OutputKind::ManualPage.write(&folder.join(page.get_filename()), &text, &[])?;
+    for subcommand in command.get_subcommands().filter(|subcommand| !subcommand.is_hide_set()) {
+        write_pages(subcommand, folder)?;
+    }
+    Ok(())
 }
 
 /// Offers the run directories below `runs` to the commands that take one, the newest first. Other

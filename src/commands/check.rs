@@ -14,7 +14,7 @@ use histories::Source;
 use judge::{Assessment, Judging, counterexamples, parts::kept};
 use plan::{Plan, config::shell_word};
 use report::{Output, RunContext, budget_flags};
-use run_directory::{RunDirectory, write_whole};
+use run_directory::{OutputKind, RunDirectory};
 use std::{
     collections::BTreeSet,
     env,
@@ -30,6 +30,9 @@ type Judged = Vec<(PathBuf, Assessment)>;
 pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
     if args.merge {
         return merge(args);
+    }
+    if let Some(file) = &args.proof {
+        OutputKind::Proof.check_path(file, &args.paths)?;
     }
     let pool = rayon::ThreadPoolBuilder::new()
         .num_threads(args.threads.map_or(0, usize::from))
@@ -76,13 +79,13 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
     }
     // The verdict stands even if the proof or the counterexamples cannot be written.
     if let Some((file, proof)) = proof {
-        complain(write_whole(file, &proof));
+        complain(OutputKind::Proof.write(file, &proof, &paths));
     }
     for ((path, judgement), directory) in judgements.iter().take(judged_here).zip(directories) {
         let again = || reopen(path, args.reading);
         if let Some(directory) = directory
             && let Some(number) =
-                complain(counterexamples::write_with_faults(judgement, &directory, again))
+                complain(counterexamples::write_with_faults(judgement, &directory, &paths, again))
             && args.counterexamples.is_some()
         {
             say_where(path, judgement, number, &directory, args.json);
@@ -124,7 +127,7 @@ fn next(args: &CheckArgs, path: &Path, judgement: &Assessment) -> Next {
 fn merge(args: &CheckArgs) -> Result<Exit, Failure> {
     let judgement = judge::shards::merge(&args.paths, &args.judging().options)?;
     if let Some(folder) = &args.counterexamples {
-        counterexamples::write_with_faults(&judgement, folder, || None)?;
+        counterexamples::write_with_faults(&judgement, folder, &args.paths, || None)?;
     }
     let exit = Exit::from(judgement.verdict());
     if args.json {

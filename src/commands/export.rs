@@ -16,8 +16,11 @@ use histories::{
     jsonl::Text,
 };
 use judge::counterexamples::file_name;
-use run_directory::{RunDirectory, plain_file, run_archive};
-use std::{ffi::OsStr, path::Path};
+use run_directory::{OutputKind, RunDirectory, output::EDN_MARK, run_archive};
+use std::{
+    ffi::OsStr,
+    path::{Path, PathBuf},
+};
 
 /// Exports a history.
 pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
@@ -25,7 +28,7 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
     let is_archive = |it: &&Path| it.extension().is_some_and(|end| end == "zip") && !it.is_dir();
     if let Some(file) = args.out.as_deref().filter(is_archive) {
         if let Some(run) = named_run::whole_run(&args.history) {
-            return archive(&run, file);
+            return archive(&run, file, &inputs(args));
         }
         terminal::note("only a run has an archive, so --out names a directory of EDN files");
     }
@@ -45,7 +48,7 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
     }
     match (&args.key, &args.out) {
         (Some(name), _) => one(&keys, &name.as_bytes().to_vec())?,
-        (None, Some(folder)) => all(&keys, folder)?,
+        (None, Some(folder)) => all(&keys, folder, &inputs(args))?,
         (None, None) if keys.calls.len() == 1 => {
             let only = keys.calls.keys().next().cloned().unwrap_or_default();
             one(&keys, &only)?;
@@ -67,7 +70,13 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
     Ok(Exit::Valid)
 }
 
-fn archive(run: &RunDirectory, file: &Path) -> Result<Exit, Failure> {
+/// Returns the files that the command may read, and that could be taken for earlier exports.
+fn inputs(args: &ExportArgs) -> [PathBuf; 2] {
+    [args.typed.clone(), args.history.join("history.edn")]
+}
+
+fn archive(run: &RunDirectory, file: &Path, inputs: &[PathBuf]) -> Result<Exit, Failure> {
+    OutputKind::Archive.check_path(file, inputs)?;
     file.parent().map_or(Ok(()), std::fs::create_dir_all).map_err(|error| {
         Failure::target_or_disk(format!("cannot write {}: {error}", file.display()))
     })?;
@@ -82,6 +91,7 @@ fn is_parquet(extension: &OsStr) -> bool {
 
 #[cfg(feature = "parquet")]
 fn parquet(args: &ExportArgs, history: &Path, file: &Path) -> Result<Exit, Failure> {
+    OutputKind::Parquet.check_path(file, &inputs(args))?;
     let open = if args.history.is_dir() {
         histories::source::stream_found
     } else {
@@ -120,11 +130,9 @@ fn whole(args: &ExportArgs, keys: &Keys, text: &str) -> Result<Exit, Failure> {
         return Ok(Exit::Valid);
     };
     let file = folder.join("history.edn");
-    let written =
-        std::fs::create_dir_all(folder).and_then(|()| plain_file::write(&file, text.as_bytes()));
-    written.map_err(|error| {
-        Failure::target_or_disk(format!("cannot write {}: {error}", file.display()))
-    })?;
+    create_folder(folder)?;
+    let text = format!("; {EDN_MARK} {}\n{text}", env!("CARGO_PKG_VERSION"));
+    OutputKind::Edn.write(&file, text.as_bytes(), &inputs(args))?;
     terminal::result(format_args!("wrote the transactions to {}", file.display()));
     Ok(Exit::Valid)
 }
@@ -186,23 +194,29 @@ fn one(keys: &Keys, key: &Key) -> Result<(), Failure> {
     Ok(())
 }
 
-fn all(keys: &Keys, folder: &Path) -> Result<(), Failure> {
-    let cannot = |error: std::io::Error| {
+fn create_folder(folder: &Path) -> Result<(), Failure> {
+    std::fs::create_dir_all(folder).map_err(|error| {
         Failure::target_or_disk(format!("cannot write to {}: {error}", folder.display()))
-    };
-    std::fs::create_dir_all(folder).map_err(cannot)?;
-    let mut written = 0;
+    })
+}
+
+fn all(keys: &Keys, folder: &Path, inputs: &[PathBuf]) -> Result<(), Failure> {
+    let mut files = Vec::new();
     for (number, (key, calls)) in keys.calls.iter().enumerate() {
         if keys.with_ttl.contains(key) {
             continue;
         }
         // The number distinguishes keys whose names look the same in a file's name.
-        let name = format!("{number}-{}.edn", file_name(&shown(key)));
-        plain_file::write(&folder.join(name), edn::text(&shown(key), calls).as_bytes())
-            .map_err(cannot)?;
-        written += 1;
+        let file = folder.join(format!("{number}-{}.edn", file_name(&shown(key))));
+        OutputKind::Edn.check_path(&file, inputs)?;
+        files.push((file, key, calls));
     }
-    terminal::result(format_args!("wrote {} to {}", quantity(written, "key"), folder.display()));
+    create_folder(folder)?;
+    for (file, key, calls) in &files {
+        run_directory::write_whole(file, edn::text(&shown(key), calls).as_bytes())?;
+    }
+    let written = quantity(files.len(), "key");
+    terminal::result(format_args!("wrote {written} to {}", folder.display()));
     let is_packed = |end: &OsStr| {
         ["gz", "tar", "tgz", "xz", "zip", "zst"].iter().any(|it| end.eq_ignore_ascii_case(it))
     };

@@ -20,7 +20,7 @@ use terminal::complain;
 
 /// Minimizes a history. Ends like `check`: with the code for invalid if a counterexample was found.
 pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
-    if args.output.exists() {
+    if args.output.symlink_metadata().is_ok() {
         return Err(Failure::usage(format!(
             "{} already exists: pass another --output",
             args.output.display()

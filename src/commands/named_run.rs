@@ -29,7 +29,10 @@ pub fn resolve(command: &mut Command) -> Result<(), Failure> {
         Command::Check(it) if !it.merge => it.paths.iter_mut().try_for_each(find_history),
         Command::Report(it) => find_history(&mut it.run),
         Command::Minimize(it) => find_history(&mut it.history),
-        Command::Export(it) => find_history(&mut it.history),
+        Command::Export(it) => {
+            it.typed.clone_from(&it.history);
+            find_history(&mut it.history)
+        }
         Command::Verify(it) => find_history(&mut it.history),
         Command::Replay(it) => find_plan(&mut it.run),
         Command::Shrink(it) => find_plan(&mut it.run),

@@ -25,7 +25,7 @@ use parquet::{
     },
     schema::parser::parse_message_type,
 };
-use run_directory::plain_file::Fresh;
+use run_directory::{output::PARQUET_MARK, plain_file::Fresh};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use std::{path::Path, sync::Arc};
@@ -105,7 +105,10 @@ pub fn write(source: Source, history: &Path, file: &Path) -> Result<u64, Failure
 fn written(source: Source, file: &Path) -> Result<u64, Reason> {
     let schema = Arc::new(parse_message_type(SCHEMA)?);
     let compression = Compression::ZSTD(ZstdLevel::default());
-    let properties = Arc::new(WriterProperties::builder().set_compression(compression).build());
+    let writer_name = format!("{PARQUET_MARK} {}", env!("CARGO_PKG_VERSION"));
+    let properties =
+        WriterProperties::builder().set_compression(compression).set_created_by(writer_name);
+    let properties = Arc::new(properties.build());
     let mut writer = SerializedFileWriter::new(Fresh::next_to(file)?, schema, properties)?;
     let (mut rows, mut count) = (Rows::default(), 0);
     source.visit(|event| {

@@ -10,7 +10,7 @@ use report::{
     Output, RunContext,
     html::{Focus, assessed, key_name, link, of_history_focused, write_focused},
 };
-use run_directory::{RunDirectory, write_whole};
+use run_directory::{OutputKind, RunDirectory};
 use std::{
     path::{Path, PathBuf},
     sync::OnceLock,
@@ -73,7 +73,7 @@ fn write_for_history(args: &ReportArgs, focus: &Focus) -> Result<(PathBuf, Asses
     let page = of_history_focused(&history, check::open(path, args.reading)?, &judged, focus)?;
     let name = path.file_name().unwrap_or("history".as_ref()).display();
     let file = Path::new(".").join(format!("{name}.report.html"));
-    write_whole(&file, page.as_bytes())?;
+    OutputKind::Report.write(&file, page.as_bytes(), &[history])?;
     Ok((file, judged))
 }
 

@@ -40,6 +40,7 @@ impl From<RunDirectoryError> for Failure {
         use RunDirectoryError as E;
         let exit = match error {
             E::Json(_) => Exit::Software,
+            E::OutputIsInput(_) | E::OutputIsForeign(..) => Exit::Usage,
             E::Create(..) | E::Latest(..) | E::Write(..) | E::Archive(..) => Exit::TargetOrDisk,
         };
         Self::new(exit, error)

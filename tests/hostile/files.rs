@@ -6,7 +6,7 @@ use std::{
     fs::{self, File},
     io::{BufRead, BufReader, Read, Write},
     net::TcpStream,
-    os::unix::fs::symlink,
+    os::unix::fs::{MetadataExt, symlink},
     path::{Path, PathBuf},
     process::{Child, Stdio},
     time::Duration,
@@ -142,10 +142,56 @@ fn plans_histories_and_exports_are_held_to_the_same() {
         obstacle.put(&out.join("0-k.edn"), &place.at(PRECIOUS));
         let (path, out) = (run_dir.to_str().expect("text"), out.to_str().expect("text"));
         let output = run(place.path(), &["export", path, "--out", out]);
-        assert_eq!(output.status.code(), Some(0), "{output:?}");
+        assert_eq!(output.status.code(), Some(64), "{output:?}");
         assert_untouched(&place, "export");
-        let written = fs::symlink_metadata(run_dir.join("edn/0-k.edn")).expect("there");
-        assert!(written.is_file() && written.len() > 10);
+    }
+}
+
+#[test]
+fn an_output_replaces_an_earlier_one_of_its_kind_and_nothing_else() {
+    let dir = tempfile::tempdir().expect("a directory");
+    make_run(&dir.path().join("run"));
+    let transactions = "{:process 0 :type :invoke :f :txn :value [[:append 1 1]]}\n\
+                        {:process 0 :type :ok :f :txn :value [[:append 1 1]]}\n";
+    fs::write(dir.path().join("txn.edn"), transactions).expect("written");
+    let code = |command: &str| {
+        let words: Vec<_> = command.split(' ').collect();
+        run(dir.path(), &words).status.code()
+    };
+    for (command, output, as_usual, if_foreign) in [
+        ("export run --out run.zip", "run.zip", 0, 64),
+        ("export run --out keys", "keys/0-k.edn", 0, 64),
+        ("export txn.edn --out store", "store/history.edn", 0, 64),
+        ("check run --proof proof", "proof", 1, 64),
+        ("check txn.edn --proof txn-proof", "txn-proof", 0, 64),
+        ("check run --counterexamples found", "found/counterexample-k.jsonl", 1, 1),
+        ("report run", "run/report.html", 0, 64),
+        ("report txn.edn", "txn.edn.report.html", 0, 64),
+        ("man --out man", "man/jepsen-tikv-check.1", 0, 64),
+    ] {
+        let output = dir.path().join(output);
+        assert_eq!(code(command), Some(as_usual), "{command}");
+        let first = fs::metadata(&output).expect("written").ino();
+        assert_eq!(code(command), Some(as_usual), "{command}, again");
+        assert_ne!(fs::metadata(&output).expect("written").ino(), first, "{command}, again");
+        let ours = fs::read(&output).expect("read");
+        fs::write(&output, "mine").expect("written");
+        assert_eq!(code(command), Some(if_foreign), "{command}");
+        assert_eq!(fs::read(&output).expect("read"), b"mine", "{command}");
+        fs::write(&output, ours).expect("written");
+    }
+    for (command, input) in [
+        ("export run.zip --out run.zip", "run.zip"),
+        ("export store --out store", "store/history.edn"),
+        (
+            "check found/counterexample-k.jsonl --counterexamples found",
+            "found/counterexample-k.jsonl",
+        ),
+    ] {
+        let file = || fs::metadata(dir.path().join(input)).expect("there").ino();
+        let before = file();
+        assert_ne!(code(command), Some(0), "{command}");
+        assert_eq!(file(), before, "{command}");
     }
 }
 

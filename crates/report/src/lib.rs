@@ -179,7 +179,7 @@ pub fn conclude_paged(
     let _ = std::fs::remove_file(run.refusal());
     let listed = if output.per_key { KeysListed::All } else { KeysListed::Remarkable };
     complain(judged.write(&run.verdict(), listed));
-    complain(counterexamples::write_with_faults(&judged, run.path(), || html::open(run).ok()));
+    complain(counterexamples::write_with_faults(&judged, run.path(), &[], || html::open(run).ok()));
     if has_page {
         complain(html::write_report(run, Ok(&judged)));
     }

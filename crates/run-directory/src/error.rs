@@ -14,6 +14,14 @@ pub enum RunDirectoryError {
     /// A file cannot be written.
     #[error("cannot write {0}: {1}; free up space, or choose another location")]
     Write(PathBuf, #[source] io::Error),
+    /// An output would replace an input of its command.
+    #[error("{0} is an input of this command, so it is not replaced: choose another output")]
+    OutputIsInput(PathBuf),
+    /// An output of this kind would replace something else.
+    #[error(
+        "{0} exists and is not {1} of jepsen-tikv, so it is not replaced: move it away, or choose another output"
+    )]
+    OutputIsForeign(PathBuf, &'static str),
     /// An archive cannot be written.
     #[error("cannot write {0}: {1}")]
     Archive(PathBuf, #[source] io::Error),

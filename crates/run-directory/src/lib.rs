@@ -8,6 +8,7 @@ mod error;
 pub mod file_name;
 #[doc(hidden)]
 pub mod latest;
+pub mod output;
 pub mod plain_file;
 pub mod run_archive;
 pub mod run_files;
@@ -17,6 +18,7 @@ pub mod unpacking;
 
 pub use crate::plain_file::write_whole;
 pub use error::RunDirectoryError;
+pub use output::OutputKind;
 use std::{
     io,
     path::{Path, PathBuf},

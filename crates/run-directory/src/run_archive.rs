@@ -11,6 +11,7 @@
 
 use crate::{
     RunDirectory, RunDirectoryError,
+    output::ARCHIVE_MARK,
     plain_file::{self, Fresh},
     run_files::{self, RunFile},
     write_whole,
@@ -75,6 +76,7 @@ pub fn pack(run: &RunDirectory, archive: &Path) -> Result<(), RunDirectoryError>
 /// Writes the archive to a stream while reading the files. Its entries lie in `folder`.
 pub fn stream<W: Write>(run: &Path, folder: &str, files: &[RunFile], to: W) -> io::Result<W> {
     let mut archive = ZipWriter::new_stream(to);
+    archive.set_comment(ARCHIVE_MARK)?;
     let is_local = |file: &RunFile| LEFT_OUT.iter().any(|it| Path::new(&file.name).ends_with(it));
     for file in files.iter().filter(|file| !is_local(file)) {
         // The file may be gone by now.

@@ -14,7 +14,7 @@ use crate::{
 };
 use campaigns::coverage::{CoverageMap, TargetCoverage, possible};
 use judge::coverage::{CoverageCell, Sometimes};
-use run_directory::write_whole;
+use run_directory::OutputKind;
 use std::collections::BTreeSet;
 
 /// The runs that are shown, and the combinations that can exist on their targets.
@@ -54,7 +54,7 @@ pub fn command(args: &CoverageArgs) -> Result<Exit, Failure> {
         terminal::result(line);
     }
     if let Some(path) = &args.html {
-        write_whole(path, page::html(&shown).as_bytes())?;
+        OutputKind::Coverage.write(path, page::html(&shown).as_bytes(), &[])?;
         terminal::result(format_args!("page     {}", path.display()));
     }
     Ok(Exit::Valid)

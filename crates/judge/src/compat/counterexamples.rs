@@ -25,5 +25,5 @@ pub fn title(judgement: &Judgement, kind: AnomalyKind) -> String {
 /// Writes all counterexamples into a directory, and returns their number.
 #[deprecated(note = "use `counterexamples::write_with_faults`")]
 pub fn write(judgement: &Judgement, directory: &Path) -> Result<usize, JudgeError> {
-    counterexamples::write_with_faults(&judgement.clone().into(), directory, || None)
+    counterexamples::write_with_faults(&judgement.clone().into(), directory, &[], || None)
 }

@@ -21,12 +21,12 @@ pub use faults::with_faults;
 use crate::{Assessment, JudgeError, Places, transaction_evidence::Involved};
 use checker::{Anomalous, AnomalyKind, Counterexample, Dependency, Finding, KeyVerdict, Verdict};
 use histories::{Header, Source, import::FilePosition, jsonl};
-use run_directory::plain_file::Fresh;
+use run_directory::{OutputKind, plain_file::Fresh};
 use serde_json::json;
 use std::{
     collections::BTreeSet,
     io::{self, BufWriter},
-    path::Path,
+    path::{Path, PathBuf},
 };
 
 /// The number of counterexamples drawn; the others are only in their files.
@@ -116,16 +116,19 @@ pub fn of(checked: &Verdict) -> Vec<(String, &Counterexample)> {
 }
 
 /// Writes all counterexamples into a directory, which is created if there are any, and returns their
-/// number. Each has [its faults](with_faults) from the history that `open` opens.
+/// number. Each has [its faults](with_faults) from the history that `open` opens. None replaces one
+/// of `inputs`, or a file that is no counterexample.
 pub fn write_with_faults(
     assessment: &Assessment,
     directory: &Path,
+    inputs: &[PathBuf],
     open: impl FnOnce() -> Option<Source>,
 ) -> Result<usize, JudgeError> {
     let found: Vec<_> = of(assessment.checked()).into_iter().map(|it| it.1).collect();
     for ((of, name), found) in files(assessment).iter().zip(with_faults(assessment, &found, open)) {
         std::fs::create_dir_all(directory).map_err(|error| cannot(directory, error))?;
         let path = directory.join(name);
+        OutputKind::Counterexample.check_path(&path, inputs)?;
         write_one(of, &found, assessment.places(), &path).map_err(|error| cannot(&path, error))?;
     }
     Ok(found.len())

@@ -28,7 +28,7 @@ use histories::{ReadError, ReadOptions, Source};
 use judge::{Assessment, JudgeError, chances::Chances, ended_early::EndedEarly};
 use pages::{Page, visible_data};
 use plan::Plan;
-use run_directory::{RunDirectory, write_whole};
+use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
 
 #[expect(deprecated, reason = "their released paths")]
@@ -52,7 +52,7 @@ pub fn write_focused(
     judged: Judged<'_>,
     focus: &Focus,
 ) -> Result<PathBuf, ReportError> {
-    write_whole(&run.html(), html(run, judged, focus)?.as_bytes())?;
+    OutputKind::Report.write(&run.html(), html(run, judged, focus)?.as_bytes(), &[])?;
     Ok(run.html())
 }
 
