@@ -30,6 +30,20 @@ fn a_correct_cluster_is_valid_and_a_damaged_replica_is_found() {
 }
 
 #[test]
+#[ignore = "long: a run"]
+fn an_episode_that_needs_failpoints_does_not_pass_without_them() {
+    let place = Place::new();
+    let drawn = place.run("plan draw --raft-faults --regions 2 --rate 100 --time 3 --seed 1").1;
+    let mut plan: Value = serde_json::from_str(&drawn).expect("JSON");
+    plan["raft-faults"] = serde_json::json!({"episodes": [[{"delay": ["a", 9]}, {"wait": 200}]]});
+    std::fs::write(place.at("plan.json"), plan.to_string()).expect("written");
+    place.expect("replay plan.json", 2);
+    let judged = place.judgement();
+    let names_it = |finding: &findings::Finding| finding.sentence.contains("with failpoints");
+    assert!(judged.findings().iter().any(names_it), "{:?}", judged.findings());
+}
+
+#[test]
 fn a_plan_is_rejected_in_a_simulation_and_with_a_malformed_step() {
     let (place, folder) = (Place::new(), tempfile::tempdir().expect("a directory"));
     let drawn = place.run("plan draw --raft-faults --seed 1").1;

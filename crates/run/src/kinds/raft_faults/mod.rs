@@ -20,7 +20,7 @@ use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
 use nemesis::{Observer, Pool, abilities::Kills, awake::Instant};
-use plan::raft::{PROMPT_STALE_CHECK, RaftFaults};
+use plan::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep};
 use raft_faults::{Proxy, Search, Traffic};
 use range::Range;
 use std::{
@@ -44,7 +44,7 @@ struct Shared<'a> {
     workers: &'a Workers,
     traffic: Arc<Traffic>,
     stores: Vec<u64>,
-    has_failpoints: bool,
+    delays: Delays,
     /// The failpoints that were set. One that is not reached stays for later episodes.
     delayed: Mutex<BTreeSet<String>>,
     holds: Holds,
@@ -54,6 +54,27 @@ struct Shared<'a> {
     restarts: tokio::sync::Mutex<Instant>,
     /// True once the episodes must end.
     stop: watch::Sender<bool>,
+}
+
+/// The ways in which the stores' threads can be delayed.
+struct Delays {
+    has_failpoints: bool,
+    stallable: Vec<Pool>,
+}
+
+impl Delays {
+    /// Returns what the stores lack to execute a step, if anything.
+    fn lack(&self, step: &RaftStep) -> Option<String> {
+        match step {
+            RaftStep::Delay(..) | RaftStep::HoldThreads(..) if !self.has_failpoints => {
+                Some("a build with failpoints".into())
+            }
+            RaftStep::Stall(name, ..) if !self.stallable.iter().any(|pool| pool.name() == name) => {
+                Some(format!("a thread pool {name} that the tester can stall"))
+            }
+            _ => None,
+        }
+    }
 }
 
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -97,14 +118,21 @@ impl Session<'_> {
         let (is_search, mut faults) = (faults.episodes.is_empty(), faults.clone());
         let warn =
             |why: &String| self.progress.line(&format!("warning: running without stalls: {why}"));
-        let pools = faults.stalls.then(|| target.stallable_pools().inspect_err(warn).ok());
-        let pools = pools.flatten().unwrap_or_default();
+        let lists_stalls =
+            faults.episodes.iter().flatten().any(|step| matches!(step, RaftStep::Stall(..)));
+        let pools = if faults.stalls || lists_stalls {
+            target.stallable_pools().inspect_err(warn).unwrap_or_default()
+        } else {
+            Vec::new()
+        };
+        let delays = Delays { has_failpoints, stallable: pools };
+        let lack = faults.episodes.iter().flatten().find_map(|step| delays.lack(step));
         // The embedded store has none of the stages that a hold is for.
-        faults.without_holds |= !has_failpoints && !pools.contains(&Pool::Apply);
+        faults.without_holds |= !has_failpoints && !delays.stallable.contains(&Pool::Apply);
         // Mutation reaches no more than fresh episodes do, so only a plan with a corpus gets it.
         faults.unguided |= faults.corpus.is_empty();
         let mut search = Search::new(faults, plan.config.seed);
-        if !pools.is_empty() {
+        if !delays.stallable.is_empty() {
             search.use_stalls(has_failpoints);
         }
         let shared = Shared {
@@ -113,7 +141,7 @@ impl Session<'_> {
             workers,
             traffic,
             stores: proxies.iter().map(|(store, _)| *store).collect(),
-            has_failpoints,
+            delays,
             delayed: Mutex::default(),
             search: Mutex::new(search),
             suspects: Mutex::new(Suspects::new(workloads.len())),
@@ -140,7 +168,7 @@ impl Session<'_> {
         // A step may have been cut off by a crash.
         shared.restart_crashed().await;
         target.divert_stores(BTreeMap::new());
-        shared.record_report(is_search);
+        shared.record_report(is_search, lack);
         Ok(())
     }
 }
@@ -248,14 +276,18 @@ impl Shared<'_> {
         });
     }
 
-    fn record_report(&self, is_search: bool) {
+    /// `lack` is what the plan's own episodes need and the stores do not have. A failure counts
+    /// without it, but a pass would say nothing about those episodes.
+    fn record_report(&self, is_search: bool, lack: Option<String>) {
         self.note_violations();
         let mut report = ObserverReport::default();
         report.counts =
             self.traffic.counts().into_iter().map(|(name, n)| (name.to_owned(), n)).collect();
         report.findings = std::mem::take(&mut locked(&self.suspects).findings);
-        report.vacuous =
-            why_vacuous(|it| report.counts.contains_key(it), is_search).map(Into::into);
+        report.vacuous = match lack {
+            Some(lack) => Some(format!("an episode of this plan needs {lack}")),
+            None => why_vacuous(|it| report.counts.contains_key(it), is_search).map(Into::into),
+        };
         self.session.recording.nemesis_all(report.events(RAFT_FAULTS));
     }
 }
@@ -273,7 +305,23 @@ fn why_vacuous(was_counted: impl Fn(&str) -> bool, is_search: bool) -> Option<&'
 
 #[cfg(test)]
 mod tests {
-    use super::why_vacuous;
+    use super::*;
+    use plan::raft::Role;
+
+    #[test]
+    fn a_step_needs_its_failpoint_or_its_pool() {
+        let steps = [
+            RaftStep::Split,
+            RaftStep::Delay("point".into(), 1),
+            RaftStep::HoldThreads("point".into(), Role::Leader),
+            RaftStep::Stall(Pool::Apply.name().into(), Role::Leader, 1),
+        ];
+        let lacking = |delays: Delays| steps.each_ref().map(|step| delays.lack(step).is_some());
+        let release = Delays { has_failpoints: false, stallable: vec![Pool::Apply] };
+        assert_eq!(lacking(release), [false, true, true, false]);
+        let untraceable = Delays { has_failpoints: true, stallable: Vec::new() };
+        assert_eq!(lacking(untraceable), [false, false, false, true]);
+    }
 
     #[test]
     fn a_run_needs_messages_and_an_episode_and_a_search_also_a_filter() {

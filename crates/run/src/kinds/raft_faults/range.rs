@@ -74,7 +74,9 @@ impl<'a> Range<'a> {
         let Shared { traffic, search, suspects, stop, .. } = self.shared;
         let mut is_intact = true;
         while is_intact && !*stop.borrow() {
-            let episode = locked(search).episode();
+            let mut episode = locked(search).episode();
+            // The history and the saved plans have only the steps that were executed.
+            episode.retain(|step| self.shared.delays.lack(step).is_none());
             let Some(cast) = self.cast(&episode).await else {
                 sleep(COMPARE_AGAIN).await;
                 continue;
@@ -99,7 +101,7 @@ impl<'a> Range<'a> {
     }
 
     async fn step(&self, step: &RaftStep, cast: &Cast, held: &mut Vec<Hold>) {
-        let Shared { traffic, has_failpoints, holds, stop, .. } = self.shared;
+        let Shared { traffic, holds, stop, .. } = self.shared;
         match step {
             RaftStep::Filter(filter) => traffic.filter(self.number, filter.clone(), cast.clone()),
             RaftStep::Heal => traffic.heal(self.number),
@@ -116,7 +118,7 @@ impl<'a> Range<'a> {
             RaftStep::Await(tag) => {
                 let _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await;
             }
-            RaftStep::Delay(point, ms) if *has_failpoints && !holds.uses(point) => {
+            RaftStep::Delay(point, ms) if !holds.uses(point) => {
                 let (target, point) =
                     (Arc::clone(&self.shared.session.stage.cluster), point.clone());
                 let actions = format!("{DELAYED_PASSES}*sleep({ms})");
@@ -126,12 +128,12 @@ impl<'a> Range<'a> {
                     async move { target.set_failpoint_everywhere(&point, Some(&actions)).await };
                 let _ = timeout(SET_WITHIN, tokio::spawn(set)).await;
             }
-            RaftStep::HoldThreads(point, role) if *has_failpoints => {
+            RaftStep::HoldThreads(point, role) => {
                 // A request that timed out could set the point after its release.
                 locked(&self.shared.delayed).insert(point.clone());
                 held.extend(holds.begin(cast.store(*role), point).await);
             }
-            RaftStep::Delay(..) | RaftStep::HoldThreads(..) => {}
+            RaftStep::Delay(..) => {}
             RaftStep::Stall(pool, role, ms) => {
                 let Some(pool) = nemesis::Pool::named(pool) else { return };
                 let target = Arc::clone(&self.shared.session.stage.cluster);
