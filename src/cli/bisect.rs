@@ -72,19 +72,27 @@ impl BisectArgs {
     }
 }
 
-/// Gives a version the plan's server settings, without which the failure may not occur.
+/// Gives a version all of the plan's target but its programs, since the failure may need any of it.
 fn keep_settings(version: &mut Version, original: &TargetConfig) -> Result<(), Failure> {
-    match &mut version.target {
-        TargetConfig::Binaries(binaries) => {
-            binaries.settings = original.settings().to_vec();
-            binaries.stress = original.stress().cloned();
-            binaries.failpoints = original.failpoints().to_vec();
-            binaries.upgrades = original.upgrade_to().is_some();
-            binaries.upgrade_to = original.upgrade_to().map(Path::to_owned);
+    let split_size = original.region_split_size().map(str::to_owned);
+    let needs_binaries = !original.settings().is_empty()
+        || !original.failpoints().is_empty()
+        || !original.stress_groups().is_empty();
+    match (&mut version.target, original) {
+        (TargetConfig::Binaries(binaries), TargetConfig::Binaries(planned)) => {
+            *binaries = BinariesConfig {
+                tikv_server: binaries.tikv_server.clone(),
+                pd_server: binaries.pd_server.clone(),
+                // No version names a second program, so a plan with an upgrade is rejected later.
+                upgrades: false,
+                ..planned.clone()
+            };
         }
-        _ if original.settings().is_empty()
-            && original.failpoints().is_empty()
-            && original.stress_groups().is_empty() => {}
+        (TargetConfig::Binaries(binaries), _) => binaries.region_split_size = split_size,
+        (TargetConfig::Playground(playground), _) if !needs_binaries => {
+            playground.region_split_size = split_size;
+        }
+        _ if !needs_binaries && split_size.is_none() => {}
         _ => {
             return Err(Failure::usage(format!(
                 "the plan has server settings, so {} must be a directory with tikv-server and \
@@ -129,5 +137,47 @@ fn version(line: &str) -> Result<Version, Failure> {
             "{line:?} is not a valid version: expected a directory with tikv-server and \
              pd-server, a tiup version such as v8.5.7, or embedded"
         ))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn binaries(program: &str, split_size: Option<&str>, settings: &[&str]) -> TargetConfig {
+        TargetConfig::Binaries(BinariesConfig {
+            tikv_server: program.into(),
+            pd_server: program.into(),
+            region_split_size: split_size.map(Into::into),
+            settings: settings.iter().map(|text| text.parse().expect("a setting")).collect(),
+            ..BinariesConfig::default()
+        })
+    }
+
+    fn playground(split_size: Option<&str>) -> TargetConfig {
+        let region_split_size = split_size.map(Into::into);
+        TargetConfig::Playground(PlaygroundConfig {
+            tiup: "tiup".into(),
+            version: None,
+            region_split_size,
+        })
+    }
+
+    #[test]
+    fn a_version_replaces_only_the_programs_or_is_rejected() {
+        let size = Some("1MB");
+        let new = || binaries("new", None, &[]);
+        for (planned, target, expected) in [
+            (binaries("old", size, &["a=1"]), new(), Some(binaries("new", size, &["a=1"]))),
+            (playground(size), new(), Some(binaries("new", size, &[]))),
+            (binaries("old", size, &[]), playground(None), Some(playground(size))),
+            (binaries("old", None, &["a=1"]), playground(None), None),
+            (binaries("old", size, &[]), TargetConfig::Embedded, None),
+            (binaries("old", None, &[]), TargetConfig::Embedded, Some(TargetConfig::Embedded)),
+        ] {
+            let mut version = Version { name: "v".into(), target, defects: Vec::new() };
+            let kept = keep_settings(&mut version, &planned).ok().map(|()| version.target);
+            assert_eq!(kept, expected, "{planned:?}");
+        }
     }
 }
