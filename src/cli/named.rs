@@ -15,8 +15,8 @@ use clap::Args;
 use plan::{
     Plan,
     config::{
-        Access, AttachConfig, BinariesConfig, SecurityConfig, TargetConfig, WorkloadConfig,
-        shell_word,
+        Access, AttachConfig, BinariesConfig, SecurityConfig, TargetConfig, UserCommand,
+        WorkloadConfig, shell_word,
     },
 };
 use std::path::{Path, PathBuf};
@@ -125,7 +125,7 @@ impl NamedArgs {
         if plan.kind().schedules_transactions && self.client_command.is_some() {
             let workload = &mut plan.config.workload;
             workload.client = plan::config::ClientName::Command;
-            workload.client_command.clone_from(&self.client_command);
+            workload.client_command = self.client_command.clone().map(UserCommand::from);
         }
         missing.extend(self.client(&mut plan.config.workload)?);
         plan.check_change_feed()?;
@@ -133,6 +133,12 @@ impl NamedArgs {
             return Ok(());
         }
         let flags = missing.join(" ");
+        if plan.config.require_arguments().is_err() {
+            return Err(Failure::usage(format!(
+                "a plan does not store the arguments of commands; pass the whole commands, and \
+                 the programs and hosts if you trust this plan's, as flags: {flags}"
+            )));
+        }
         let question = format!("the plan specifies programs, versions or hosts: {flags:?}");
         if consent::is_given(&question, "to use them")? {
             return Ok(());
@@ -149,12 +155,10 @@ impl NamedArgs {
                 "--client-command does not apply: this plan does not use an external client",
             )),
             (Some(given), Some(_)) => {
-                workload.client_command = Some(given.clone());
+                workload.client_command = Some(given.into());
                 Ok(None)
             }
-            (None, planned) => {
-                Ok(planned.as_ref().map(|it| format!("--client-command {}", shell_word(it))))
-            }
+            (None, planned) => Ok(planned.as_ref().map(|it| with_flag("client-command", it))),
         }
     }
 
@@ -210,10 +214,10 @@ impl NamedArgs {
         } else if let Some((flag, value)) = planned.flags().first() {
             missing.push(format!("--{flag} {}", shell_word(value)));
         }
-        let ssh: Vec<String> = self.ssh_command.split_whitespace().map(str::to_owned).collect();
+        let ssh = UserCommand::from(&self.ssh_command);
         let uses_ssh = attach.access() != Access::Local;
         if self.ssh_command == "ssh" && attach.ssh_command != ssh && uses_ssh {
-            missing.push(format!("--ssh-command {}", shell_word(&attach.ssh_command.join(" "))));
+            missing.push(with_flag("ssh-command", &attach.ssh_command));
         } else {
             attach.ssh_command = ssh;
         }
@@ -222,8 +226,8 @@ impl NamedArgs {
             (&mut attach.start_command, &self.start_command, "start-command"),
         ] {
             match (given, &planned) {
-                (None, Some(command)) => missing.push(format!("--{name} {}", shell_word(command))),
-                _ => planned.clone_from(given),
+                (None, Some(command)) => missing.push(with_flag(name, command)),
+                _ => *planned = given.clone().map(UserCommand::from),
             }
         }
         match (&self.ca, &self.cert, &self.key, &attach.security) {
@@ -278,6 +282,10 @@ impl NamedArgs {
             ))),
         }
     }
+}
+
+fn with_flag(name: &str, command: &UserCommand) -> String {
+    format!("--{name} {}", shell_word(&command.to_string()))
 }
 
 fn is_on_path(planned: &Path, name: &str) -> bool {

@@ -211,9 +211,9 @@ impl TargetArgs {
         let mut attach = AttachConfig {
             pd: self.pd.clone(),
             ssh: Vec::new(),
-            ssh_command: self.ssh_command.split_whitespace().map(str::to_owned).collect(),
-            kill_command: self.kill_command.clone(),
-            start_command: self.start_command.clone(),
+            ssh_command: self.ssh_command.clone().into(),
+            kill_command: self.kill_command.clone().map(Into::into),
+            start_command: self.start_command.clone().map(Into::into),
             allow_faults: self.allow_faults,
             allow_mixed_apis: self.allow_mixed_apis,
             keep_keys: self.keep_keys,

@@ -3,10 +3,10 @@
 //! A file may be somebody else's, so it grants no permission and opens no port. A subprocess gets
 //! the file and, from its parent, the [`Unstored`] rest. Together they are the parent's [`Plan`].
 
-use crate::{Plan, PlanError};
+use crate::{Plan, PlanError, config::UserCommand};
 use serde::{Deserialize, Serialize};
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     net::SocketAddr,
     path::{Path, PathBuf},
 };
@@ -70,6 +70,9 @@ pub struct Unstored {
     allow_mixed_apis: bool,
     #[serde(default)]
     seen_bugs: BTreeSet<String>,
+    /// The user's commands with their arguments, by flag.
+    #[serde(default)]
+    commands: BTreeMap<String, String>,
 }
 
 impl From<Execution> for Unstored {
@@ -83,7 +86,11 @@ impl Plan {
     pub fn unstored(&self) -> Unstored {
         let target = &self.config.target;
         let (allow_faults, allow_mixed_apis) = target.granted();
+        let commands = self.config.user_commands().into_iter();
         Unstored {
+            commands: commands
+                .map(|(flag, command)| (flag.into(), command.reveal().into()))
+                .collect(),
             execution: self.execution,
             upgrade_to: target.upgrade_to().map(Path::to_owned),
             allow_faults,
@@ -94,11 +101,14 @@ impl Plan {
 
     /// Reads a plan that the parent process has written, and completes it.
     pub fn read_whole(path: &Path, unstored: Unstored) -> Result<Self, PlanError> {
-        let Unstored { execution, upgrade_to, allow_faults, allow_mixed_apis, seen_bugs } =
+        let Unstored { execution, upgrade_to, allow_faults, allow_mixed_apis, seen_bugs, commands } =
             unstored;
         let mut plan = Self { execution, seen_bugs, ..Self::read(path)? };
         plan.config.target.set_upgrade_to(upgrade_to);
         plan.config.target.grant((allow_faults, allow_mixed_apis));
+        for (flag, text) in commands {
+            plan.config.restore_commands(&[(&flag, &UserCommand::from(text))]);
+        }
         Ok(plan)
     }
 }

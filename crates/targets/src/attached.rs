@@ -70,7 +70,7 @@ impl AttachedCluster {
             let stores = pd.tikv_stores().await?;
             let mut cluster =
                 Self { pd_endpoints, commands: config.commands()?, ..Self::default() };
-            let (access, ssh) = (config.access(), config.ssh_command.clone());
+            let (access, ssh) = (config.access(), config.ssh_words());
             let find = move || {
                 if let Access::Ssh { destinations, .. } = access {
                     let reached = SshStores::reach(&ssh, &destinations);

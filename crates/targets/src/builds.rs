@@ -62,7 +62,7 @@ pub enum Program {
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Build {
-    /// A server's target, a client's word in its command, or a wrapped program's path.
+    /// A server's target, a client's command and the place of a file in it, or a wrapped program's path.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub of: String,
     pub program: Program,
@@ -201,15 +201,20 @@ fn named_by_wrappers(config: &Config) -> Vec<Build> {
 
 /// An interpreter counts only if the command has no other program.
 fn client(config: &Config) -> Vec<Build> {
-    let mut words = config.workload.client_words();
-    words.retain(|it| programs::is_held(it.as_ref()));
-    let is_own =
-        |word: &String| programs::canonical(word.as_ref()).is_some_and(|it| !is_of_system(&it));
+    let Some(command) = &config.workload.client_command else { return Vec::new() };
+    let mut words: Vec<(usize, String)> = command.words().into_iter().enumerate().collect();
+    words.retain(|(_, word)| programs::is_held(word.as_ref()));
+    let is_own = |(_, word): &(usize, String)| {
+        programs::canonical(word.as_ref()).is_some_and(|it| !is_of_system(&it))
+    };
     if words.iter().any(is_own) {
         words.retain(is_own);
     }
-    let build =
-        |of: String| Build { program: Program::Client, of: of.clone(), ..held(of.as_ref()) };
+    let build = |(place, word): (usize, String)| Build {
+        program: Program::Client,
+        of: if place == 0 { word.clone() } else { format!("{command}, argument {place}") },
+        ..held(word.as_ref())
+    };
     words.into_iter().map(build).collect()
 }
 

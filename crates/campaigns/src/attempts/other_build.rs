@@ -8,6 +8,7 @@ use plan::{
 /// Returns a plan with the programs or defects of `build`, or says why it cannot have them.
 pub(crate) fn on_build(plan: &Plan, build: &Config) -> Result<Plan, String> {
     let mut plan = plan.clone();
+    plan.config.restore_commands(&build.user_commands());
     match (&mut plan.config.target, &build.target) {
         (TargetConfig::Binaries(own), TargetConfig::Binaries(other)) => {
             own.tikv_server.clone_from(&other.tikv_server);

@@ -6,7 +6,7 @@ use super::{
     settings::NightSettings,
 };
 use crate::{agenda::Test, ledger::Build};
-use plan::config::{Config, DefectSpec, TargetConfig};
+use plan::config::{Config, DefectSpec, TargetConfig, UserCommand};
 use targets::survey::surveyed;
 
 /// The targets of the settings that can be read.
@@ -40,7 +40,9 @@ pub struct Origin<'a> {
 pub struct Retry<'a> {
     /// `None` for a plan that needs no server of the user's.
     pub target: Option<&'a Target>,
-    /// The flags for what a plan may not choose: programs and hosts.
+    pub client: Option<UserCommand>,
+    /// The flags for what a plan may not choose: programs and hosts. They have the arguments of
+    /// commands, so they are only for a subprocess.
     pub flags: Vec<String>,
 }
 
@@ -103,7 +105,9 @@ impl Targets {
     /// Returns tonight's build for a stored plan: that of the target on which it would be retried.
     pub fn build_for(&self, config: &Config, origin: Option<Origin<'_>>) -> Result<Config, String> {
         let mut build = config.clone();
-        if let Some(target) = self.retry(config, origin)?.target {
+        let retry = self.retry(config, origin)?;
+        build.workload.client_command = retry.client;
+        if let Some(target) = retry.target {
             build.target = target.config.clone();
         } else if let Some(defects) = origin.and_then(|it| self.defects_after(it)) {
             build.cluster.defects = defects;
@@ -118,14 +122,23 @@ impl Targets {
     pub fn retry(&self, config: &Config, origin: Option<Origin<'_>>) -> Result<Retry<'_>, String> {
         let is_real = config.target.capabilities().real_tikv;
         let target = is_real.then(|| self.that_showed(&config.target, origin)).transpose()?;
-        let mut flags = target.map(|it| it.config.named_words()).unwrap_or_default();
-        if let Some(command) = &config.workload.client_command {
-            if !self.clients.iter().any(|text| words(text).is_ok_and(|it| it.contains(command))) {
-                return Err("its client program is not in the settings".into());
-            }
-            flags.extend(["--client-command".to_owned(), command.clone()]);
+        let mut flags =
+            target.map(|it| it.config.reveal_in(it.config.named_words())).unwrap_or_default();
+        let client = config.workload.client_command.as_ref();
+        let client = client.map(|stored| self.client_for(stored)).transpose()?;
+        if let Some(command) = &client {
+            flags.extend(["--client-command".to_owned(), command.reveal().to_owned()]);
         }
-        Ok(Retry { target, flags })
+        Ok(Retry { target, client, flags })
+    }
+
+    /// Returns the command of the settings that a stored plan had.
+    fn client_for(&self, stored: &UserCommand) -> Result<UserCommand, String> {
+        let all = self.clients.iter().chain(&self.texts).filter_map(|text| words(text).ok());
+        let command =
+            |word: String| UserCommand::from(word.trim_start_matches("--client-command="));
+        let found = all.flatten().map(command).find(|given| given == stored);
+        found.ok_or_else(|| "its client program is not in the settings".into())
     }
 
     /// A target's paths may change from night to night. So one that the earlier settings did not

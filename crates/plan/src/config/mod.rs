@@ -11,11 +11,13 @@ mod defaults;
 mod defects;
 mod failpoints;
 mod operations;
+mod private_words;
 mod settings;
 pub mod stress;
 mod target;
 mod transactions;
 mod transport;
+mod user_command;
 mod workloads;
 
 pub use access::{Access, encoding::TopologySource};
@@ -26,6 +28,9 @@ pub use defects::any_defect_named;
 pub use defects::{DefectSpec, of_name as defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
 pub use operations::{OperationName, OperationWeights, parse_weight};
+pub use private_words::{
+    ADDRESS_FLAGS, hidden_line, hidden_words, reject_credentials, without_credentials,
+};
 pub use settings::{ServerSetting, Servers, SettingError};
 pub use target::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, Offers, PlaygroundConfig, SecurityConfig,
@@ -34,6 +39,7 @@ pub use target::{
 pub use terminal::shell::shell_word;
 pub use transactions::{TransactionConfig, TransactionFeature, TransactionMode};
 pub use transport::Transport;
+pub use user_command::{COMMAND_FLAGS, UserCommand, hide_arguments};
 pub use workloads::{WorkloadName, WorkloadSpec};
 
 use crate::PlanError;
@@ -315,7 +321,8 @@ pub struct WorkloadConfig {
     pub client: ClientName,
     /// The client program's command line, if `client` is `command`. Run without a shell.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub client_command: Option<String>,
+    #[schemars(with = "Option<String>")]
+    pub client_command: Option<UserCommand>,
     /// The misbehaviour that a proxy injects; `None` = no proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lie: Option<Lie>,
@@ -378,7 +385,7 @@ impl WorkloadConfig {
 
     /// The words of the client's program; empty if there is none, or if a quote is open.
     pub fn client_words(&self) -> Vec<String> {
-        self.client_command.as_deref().and_then(shlex::split).unwrap_or_default()
+        self.client_command.as_ref().map(UserCommand::words).unwrap_or_default()
     }
 }
 
@@ -608,10 +615,10 @@ impl Config {
             );
         }
         if (workload.client == ClientName::Command) == workload.client_words().is_empty() {
-            return refuse(format!(
-                "--client-command {:?} is not a valid command: pass a program and its arguments",
-                workload.client_command.as_deref().unwrap_or_default()
-            ));
+            return refuse(
+                "--client-command is not a valid command: pass a program and its arguments, with every quote closed"
+                    .into(),
+            );
         }
         Ok(())
     }

@@ -4,7 +4,9 @@
 //! [`Offers`], against which a plan is checked before anything starts.
 
 use super::stress::Stress;
-use super::{Access, OwnFailpoint, ServerSetting, Servers, failpoints::FAILPOINTS_MAX};
+use super::{
+    Access, OwnFailpoint, ServerSetting, Servers, UserCommand, failpoints::FAILPOINTS_MAX,
+};
 use crate::PlanError;
 use nemesis::BendableClocks;
 use schemars::JsonSchema;
@@ -92,20 +94,25 @@ pub struct PlaygroundConfig {
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct AttachConfig {
     /// PD's members, `host:port`; one of them is enough.
+    #[serde(deserialize_with = "bare_addresses")]
     pub pd: Vec<String>,
     /// The ssh destinations, or another kind of access in encoded form: use [`Self::access`].
     #[serde(flatten, with = "super::access::encoding::hosts")]
     #[schemars(with = "super::access::encoding::hosts::Stored", description = "")]
     pub ssh: Vec<String>,
     /// The ssh program and its options.
-    pub ssh_command: Vec<String>,
+    #[serde(with = "super::user_command::as_words")]
+    #[schemars(with = "Vec<String>")]
+    pub ssh_command: UserCommand,
     /// The user's command that kills a store: `{store}`, `{addr}` and `{host}` stand for its id,
     /// its `host:port` and its host. Run without a shell.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub kill_command: Option<String>,
+    #[schemars(with = "Option<String>")]
+    pub kill_command: Option<UserCommand>,
     /// The user's command that restarts a killed store, with the same placeholders.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub start_command: Option<String>,
+    #[schemars(with = "Option<String>")]
+    pub start_command: Option<UserCommand>,
     /// True if the command line allowed faults; a file cannot allow them.
     #[serde(default, skip_serializing, deserialize_with = "not_allowed")]
     pub allow_faults: bool,
@@ -126,6 +133,13 @@ pub struct AttachConfig {
 /// Reads a permission as false, since a file must not give it.
 fn not_allowed<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
     bool::deserialize(deserializer).map(|_| false)
+}
+
+/// Drops the credentials that earlier releases stored.
+fn bare_addresses<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
+    let stored = Vec::<String>::deserialize(from)?;
+    let bare = |address: &String| super::private_words::bare_address("--pd", address).to_owned();
+    Ok(stored.iter().map(bare).collect())
 }
 
 /// The files for a cluster with TLS.
@@ -165,12 +179,14 @@ impl AttachConfig {
     /// The words of the commands that kill stores and start them again; `None` = there are none.
     /// Refuses one without the other, and one that names no store.
     pub fn commands(&self) -> Result<Option<[Vec<String>; 2]>, PlanError> {
-        let words = |flag: &str, command: &str| {
-            let named = ["{store}", "{addr}", "{host}"].iter().any(|it| command.contains(it));
-            let words = shlex::split(command).filter(|words| !words.is_empty() && named);
+        let words = |flag: &str, command: &UserCommand| {
+            let placeholders = ["{store}", "{addr}", "{host}"];
+            let named =
+                command.is_hidden() || placeholders.iter().any(|it| command.reveal().contains(it));
+            let words = Some(command.words()).filter(|words| !words.is_empty() && named);
             words.ok_or_else(|| {
                 PlanError::Config(format!(
-                    "{flag} {command:?} does not identify a store: include {{store}}, {{addr}} or {{host}} in the command"
+                    "{flag} does not identify a store: include {{store}}, {{addr}} or {{host}} in the command"
                 ))
             })
         };
@@ -190,7 +206,7 @@ impl AttachConfig {
         Self {
             pd: vec![pd.to_owned()],
             ssh: Vec::new(),
-            ssh_command: vec!["ssh".into()],
+            ssh_command: "ssh".into(),
             kill_command: None,
             start_command: None,
             allow_faults: false,

@@ -44,7 +44,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     trusted("--image", |plan| access(plan, "image")),
     Declaration {
         default: |_| Some(json!("ssh")),
-        ..trusted("--ssh-command", |plan| attached(plan, |it| it.ssh_command.join(" ")))
+        ..trusted("--ssh-command", |plan| attached(plan, |it| it.ssh_command.clone()))
     },
     Declaration {
         moot: |plan| {

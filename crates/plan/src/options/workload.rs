@@ -60,6 +60,11 @@ pub(super) const OPTIONS: &[Declaration] = &[
     },
     Declaration {
         needs_trust: true,
+        // Deserializing would drop the arguments.
+        set: |plan, value| {
+            plan.config.workload.client_command = value.as_str().map(Into::into);
+            Ok(())
+        },
         ..field!("--client-command", config.workload.client_command, |it, plan| {
             Goal::setting(it.flag, Evidence::Traffic).only_if(it.is_set(plan))
         })

@@ -51,7 +51,7 @@ pub use topology::TopologyError;
 /// Sets how a target is reached. An inventory also gives its PD endpoints and, unless it has some,
 /// its certificates.
 pub fn apply_access(attach: &mut AttachConfig, access: Access) -> Result<(), TopologyError> {
-    let inventory = inventory_at(&access, &attach.ssh_command)?;
+    let inventory = inventory_at(&access, &attach.ssh_words())?;
     attach.set_access(access);
     let Some(inventory) = inventory else { return Ok(()) };
     attach.pd = inventory.pd_endpoints();
@@ -83,7 +83,7 @@ fn inventory_at(
 }
 
 fn inventory_of(attach: &AttachConfig) -> Result<Option<Box<dyn Inventory>>, TopologyError> {
-    inventory_at(&attach.access(), &attach.ssh_command)
+    inventory_at(&attach.access(), &attach.ssh_words())
 }
 
 /// Parses a topology, for fuzz targets.

@@ -46,6 +46,7 @@ struct Programs {
 /// Holds the programs of a configuration, unless they are held already. Fails if the build that
 /// was held is lost.
 pub fn hold(config: &Config) -> Result<(), UnderTestError> {
+    config.require_arguments()?;
     let mut words: Vec<PathBuf> =
         config.workload.client_words().into_iter().map(PathBuf::from).collect();
     if let TargetConfig::Binaries(it) = &config.target {

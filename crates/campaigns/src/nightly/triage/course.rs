@@ -202,7 +202,11 @@ impl Course<'_> {
                 (Some("there is no reproducer".into()), Default::default());
             return Ok(OnBaseline { answer: Comparison::Undecided, runs, reason, builds });
         }
-        let own = self.runner.build.replace(baseline.clone());
+        let mut baseline = baseline.clone();
+        // A baseline has only servers.
+        baseline.workload.client_command =
+            self.runner.build.as_ref().and_then(|build| build.workload.client_command.clone());
+        let own = self.runner.build.replace(baseline);
         self.runner.earlier = best.earlier.clone();
         let result =
             baseline::compare(self.runner, &best.plan, &self.case.wanted.sought, best.runs());
