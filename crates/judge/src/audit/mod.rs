@@ -3,21 +3,27 @@
 //! In: the events of `record`. Out: findings, and an [`Audit`] for the summary.
 //!
 //! - No discrepancy fails a run unless TiKV guarantees its end, and it outlasted its bound unchanged.
-//! - No run gets a finding unless its header requires the audit, as that of a round does.
+//! - No discrepancy is a finding unless the header requires the audit, as that of a round does.
+//! - A failed snapshot is a finding in any run.
 
 mod limits;
 mod record;
+mod snapshots;
 mod summary;
 #[cfg(test)]
 pub(crate) mod tests;
 
 pub use limits::Limit;
-pub use record::{Change, Discrepancy, Flaw, Lasting, NAME, Part, Record, Report, Seen, Timers};
+pub use record::{
+    Change, Discrepancy, FailedSnapshot, Flaw, Lasting, NAME, Part, Record, Report, Seen, Timers,
+};
+pub use snapshots::FAILED_SNAPSHOT;
 pub use summary::Audit;
 
 use crate::{
     Assessment, Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
+    ended_processes::quoted,
     excuses::{Claim, Premise},
     interleavings::ADMIN_SEARCH,
     observers::violation,
@@ -27,6 +33,7 @@ use findings::{Finding, Kind, Severity, Subject, excuse::Ground};
 use histories::{EventRef, Header, WhatRef};
 use liveness::seconds;
 use serde::Deserialize;
+use snapshots::Snapshots;
 
 const NS_PER_MS: u64 = 1_000_000;
 
@@ -64,7 +71,8 @@ pub(crate) struct AuditCheck {
     timers: Option<Box<Timers>>,
     began_ns: u64,
     reports: Vec<Recorded>,
-    damage: Vec<String>,
+    snapshots: Snapshots,
+    unread_log: Option<String>,
     is_unsupported: bool,
 }
 
@@ -88,6 +96,9 @@ impl Check for AuditCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        if let WhatRef::FaultInvoke(step) | WhatRef::FaultComplete(step) = event.what {
+            self.snapshots.observe_fault(step);
+        }
         if let WhatRef::FaultComplete(it) = event.what
             && it.step.name() == NAME
         {
@@ -95,7 +106,11 @@ impl Check for AuditCheck {
             match record.map_err(|it| format!("event {}: {NAME}: {it}", event.index))? {
                 Record::Timers(timers) => (self.timers, self.began_ns) = (Some(timers), at_ns),
                 Record::Report(report) => self.reports.push(Recorded { report, at_ns }),
-                Record::Damage(sentence) => self.damage.push(sentence),
+                Record::FailedSnapshot(failed) => self.snapshots.add(failed, at_ns),
+                Record::Damage(sentence) => {
+                    self.snapshots.add(FailedSnapshot::of_sentence(&sentence), at_ns);
+                }
+                Record::UnreadLog(why) => self.unread_log = Some(why),
                 Record::Unsupported(_) => self.is_unsupported = true,
             }
         }
@@ -103,6 +118,18 @@ impl Check for AuditCheck {
     }
 
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+        let mut outcome = self.check_parts(facts, details);
+        if let Some(why) = &self.unread_log {
+            let sentence = format!("a log was not searched for failed snapshots: {}", quoted(why));
+            outcome.claims.push(gap(sentence));
+        }
+        self.snapshots.finish(&mut outcome, details);
+        outcome
+    }
+}
+
+impl AuditCheck {
+    fn check_parts(&self, facts: &Facts<'_>, details: &mut Details) -> Outcome {
         let is_required = self.obliged(facts.header).is_some();
         let Some(timers) = &self.timers else {
             let lack = || gap("the history lacks the results of the audit".into());
@@ -163,7 +190,6 @@ impl Check for AuditCheck {
         if let Some(part) = parts.iter().copied().find(is_absent).filter(|_| is_required) {
             outcome.claims.push(gap(format!("the history lacks the audit of {}", part.name())));
         }
-        audit.warnings.extend(self.damage.iter().map(|it| format!("damage: {it}")));
         details.audit = Some(audit);
         outcome
     }

@@ -1,9 +1,11 @@
 //! The `audit` events of a history, which docs/audit.md specifies.
 
+use crate::named::Named;
 use histories::{FaultEvent, What};
 use liveness::Timing;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use std::fmt;
 
 /// The name of the check, of its events, and of the header field that requires them.
 pub const NAME: &str = "audit";
@@ -15,10 +17,41 @@ pub enum Record {
     /// It precedes the reports.
     Timers(Box<Timers>),
     Report(Report),
-    /// A store has logged that its data was damaged, as this sentence says.
+    FailedSnapshot(FailedSnapshot),
+    /// A failed snapshot in a sentence, as earlier releases recorded it.
     Damage(String),
+    /// The stores' logs could not be searched for failed snapshots, for this reason.
+    UnreadLog(String),
     /// These stores are not TiKV: they are embedded ones that stand in for it.
     Unsupported(Vec<u64>),
+}
+
+/// A snapshot that a store could not apply, according to its log.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct FailedSnapshot {
+    pub store: u64,
+    pub region: u64,
+    pub error: String,
+}
+
+impl FailedSnapshot {
+    /// Reads the sentence of a [`Record::Damage`].
+    pub(super) fn of_sentence(sentence: &str) -> Self {
+        let named = Named::of(sentence);
+        Self {
+            store: named.stores.first().copied().unwrap_or_default(),
+            region: named.region.unwrap_or_default(),
+            error: sentence.split_once(": ").map_or(sentence, |(_, error)| error).to_owned(),
+        }
+    }
+}
+
+impl fmt::Display for FailedSnapshot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { store, region, error } = self;
+        write!(f, "store-{store} could not apply a snapshot of region {region}: {error}")
+    }
 }
 
 /// What the bounds follow from.

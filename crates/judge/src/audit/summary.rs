@@ -1,6 +1,6 @@
 //! [`Audit`]: the field `audit` of `verdict.json`. Failures are among the findings instead.
 
-use super::record::Part;
+use super::record::{FailedSnapshot, Part};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -16,6 +16,9 @@ pub struct Audit {
     pub notes: Vec<String>,
     /// True if a round's audit ended with a discrepancy.
     pub has_discrepancy: bool,
+    /// The snapshots that stores could not apply, whatever the cause.
+    #[serde(skip)]
+    pub failed_snapshots: Vec<FailedSnapshot>,
     /// The stores that run an initialised peer which PD does not list.
     #[serde(skip)]
     pub stale_stores: Vec<u64>,

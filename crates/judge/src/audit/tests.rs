@@ -152,10 +152,30 @@ fn a_failed_look_makes_a_round_unknown_and_an_ordinary_run_only_reports() {
 }
 
 #[test]
-fn damage_that_the_cluster_has_repaired_is_a_warning() {
-    let assessed = round(&nemesis(700, "audit", json!({ "damage": "a bad snapshot" })));
-    assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Valid, true));
-    assert_eq!(assessed.details.audit.expect("an audit").warnings, ["damage: a bad snapshot"]);
+fn a_failed_snapshot_is_a_violation_unless_a_disk_fault_or_the_machine_explains_it() {
+    let failed = |error: &str| {
+        let snapshot = json!({ "store": 4, "region": 7, "error": error });
+        nemesis(700, "audit", json!({ "failed-snapshot": snapshot }))
+    };
+    let fault = |step: &str, store: u64| nemesis(5, step, json!({ "stores": [{ "id": store }] }));
+    let released = "store-4 could not apply a snapshot of region 7: invalid checksum";
+    for (events, verdict) in [
+        (failed("invalid checksum"), Invalid),
+        (nemesis(700, "audit", json!({ "damage": released })), Invalid),
+        ([fault("disk-error", 5), failed("invalid checksum")].concat(), Invalid),
+        ([fault("disk-error", 4), failed("invalid checksum")].concat(), Valid),
+        ([fault("start-flip-bit", 5), failed("invalid checksum")].concat(), Valid),
+        (failed("No space left on device (os error 28)"), Unknown),
+    ] {
+        // An ordinary run, whose cluster was not healthy enough for the other parts.
+        let assessed = Run::default().with(&traffic()).with(&events).assess();
+        assert_eq!(assessed.verdict(), verdict, "{events:?}");
+        let audit = assessed.details.audit.expect("an audit");
+        assert_eq!((audit.failed_snapshots[0].store, audit.failed_snapshots[0].region), (4, 7));
+        assert_eq!(audit.warnings.len(), usize::from(verdict == Valid));
+    }
+    let unread = nemesis(700, "audit", json!({ "unread-log": "store-4: permission denied" }));
+    assert_eq!(round(&unread).verdict(), Unknown);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! PD replaces such a replica, so no client and no census need notice it. Only the log shows it:
 //! TiKV's metric also counts the snapshots that a removed peer cancels.
 
+use judge::audit::FailedSnapshot;
 use std::{
     fs::File,
     io::{self, BufRead, BufReader, Seek, SeekFrom},
@@ -10,50 +11,63 @@ use std::{
 };
 use targets::under_test::UnderTest;
 use timeline::Line;
+use tokio::task::JoinError;
 
 const FAILED: &str = "failed to apply snap";
 const ERROR_CHARS_MAX: usize = 300;
+/// The number of failures that are recorded for one store.
+const FAILURES_MAX: usize = 20;
 
 /// The part of a store's log that follows the beginning of the run.
 #[derive(Debug, Clone)]
 pub(super) struct LogTail {
-    store: String,
+    pub store: u64,
     path: PathBuf,
     offset: u64,
 }
 
 impl LogTail {
-    pub async fn of_stores(cluster: &UnderTest) -> Vec<Self> {
-        let file = cluster.with_local(|it, _| it.describe()).await.ok().flatten();
-        file.into_iter().flat_map(|it| it.stores).map(|it| Self::new(it.name, it.log)).collect()
+    /// Returns the present end of each store's log.
+    pub async fn of_stores(cluster: &UnderTest) -> Result<Vec<Self>, JoinError> {
+        let file = cluster.with_local(|it, _| it.describe()).await?;
+        let stores = file.into_iter().flat_map(|file| file.stores);
+        Ok(stores.filter_map(|store| Some(Self::new(store.store_id?, store.log))).collect())
     }
 
-    fn new(store: String, path: PathBuf) -> Self {
+    fn new(store: u64, path: PathBuf) -> Self {
         Self { offset: path.metadata().map_or(0, |it| it.len()), store, path }
     }
 
-    /// Describes the first failure. It blocks, and does not follow a rotation of the log.
-    pub fn damage(&self) -> io::Result<Option<String>> {
-        let mut log = BufReader::new(File::open(&self.path)?);
-        log.seek(SeekFrom::Start(self.offset))?;
-        for line in log.split(b'\n') {
-            if let Some(sentence) = self.failure(&String::from_utf8_lossy(&line?)) {
-                return Ok(Some(sentence));
-            }
-        }
-        Ok(None)
+    /// Begins where this log ended earlier. A store that has joined since is read from its start.
+    pub fn since(self, earlier: &[Self]) -> Self {
+        // A shorter file is a new one: the old one was rotated away.
+        let same = earlier.iter().find(|old| old.path == self.path && old.offset <= self.offset);
+        Self { offset: same.map_or(0, |old| old.offset), ..self }
     }
 
-    fn failure(&self, text: &str) -> Option<String> {
+    /// Returns the failures. It blocks.
+    pub fn failed_snapshots(&self) -> io::Result<Vec<FailedSnapshot>> {
+        let mut log = BufReader::new(File::open(&self.path)?);
+        log.seek(SeekFrom::Start(self.offset))?;
+        let mut all = Vec::new();
+        for line in log.split(b'\n') {
+            all.extend(self.failure(&String::from_utf8_lossy(&line?)));
+            if all.len() == FAILURES_MAX {
+                break;
+            }
+        }
+        Ok(all)
+    }
+
+    fn failure(&self, text: &str) -> Option<FailedSnapshot> {
         let line = text.contains(FAILED).then(|| Line::parse(text))??;
         let (region, error) = (line.region()?, line.field("err")?);
         // Each layer adds its place in the source, and quotes the rest.
         let error = error.rsplit("]: ").next()?.trim_end_matches(['"', '\\']);
-        (line.message().starts_with(FAILED) && error != "abort").then(|| {
-            let store = &self.store;
-            format!(
-                "{store} could not apply a snapshot of region {region}: {error:.ERROR_CHARS_MAX$}"
-            )
+        (line.message().starts_with(FAILED) && error != "abort").then(|| FailedSnapshot {
+            store: self.store,
+            region,
+            error: format!("{error:.ERROR_CHARS_MAX$}"),
         })
     }
 }
@@ -73,15 +87,16 @@ mod tests {
         };
         let corrupt = r#"[snap.rs:1146]: \\\"[snap.rs:294]: invalid checksum 7\\\""#;
         append(corrupt);
-        let tail = LogTail::new("store-4".into(), log.path().into());
+        let end = || LogTail::new(4, log.path().into());
+        let earlier = [end()];
+        let failures = |earlier: &[LogTail]| end().since(earlier).failed_snapshots().expect("read");
         append("[snap/io.rs:474]: abort");
-        assert_eq!(tail.damage().expect("read"), None);
+        assert_eq!(failures(&earlier), []);
         append(corrupt);
-        assert_eq!(
-            tail.damage().expect("read").as_deref(),
-            Some("store-4 could not apply a snapshot of region 209: invalid checksum 7")
-        );
+        let found: Vec<String> = failures(&earlier).iter().map(ToString::to_string).collect();
+        assert_eq!(found, ["store-4 could not apply a snapshot of region 209: invalid checksum 7"]);
+        assert_eq!(failures(&[]).len(), 2, "the store has joined during the run");
         drop(log);
-        assert!(tail.damage().is_err());
+        assert!(earlier[0].failed_snapshots().is_err());
     }
 }

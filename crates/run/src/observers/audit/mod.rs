@@ -51,6 +51,8 @@ const ROUND_ADVANCE_MS_MAX: u64 = 5_000;
 const BRIEF_ADVANCE_MS_MAX: u64 = 1_000;
 /// Merged regions accumulate without limit, so a census takes only this many from earlier runs.
 const RETIRED_SAMPLE: usize = 20;
+const TIMER_RETRIES: u32 = 3;
+const TIMER_RETRY_AFTER: Duration = Duration::from_millis(500);
 
 pub(super) struct Audit<'a> {
     session: &'a Session<'a>,
@@ -59,7 +61,8 @@ pub(super) struct Audit<'a> {
     retired: BTreeSet<u64>,
     /// `None` unless the run is a round.
     earlier: Option<Result<EarlierData, Failure>>,
-    logs: Vec<LogTail>,
+    /// The ends of the stores' logs before the run.
+    logs: Result<Vec<LogTail>, String>,
     left_behind: Mutex<Vec<String>>,
 }
 
@@ -89,7 +92,7 @@ impl<'a> Audit<'a> {
         let mut gone = Vec::from_iter(gone.unwrap_or_default());
         gone.shuffle(&mut rand_chacha::ChaCha8Rng::seed_from_u64(plan.config.seed));
         let retired = gone.into_iter().skip(RETIRED_SAMPLE).collect();
-        let logs = LogTail::of_stores(&session.stage.cluster).await;
+        let logs = LogTail::of_stores(&session.stage.cluster).await.map_err(|it| it.to_string());
         let mut audit =
             Self { session, monitor, retired, earlier: None, logs, left_behind: Mutex::default() };
         if let Some(rounds) = plan.rounds_prefix() {
@@ -107,7 +110,7 @@ impl<'a> Audit<'a> {
             Some(monitor) => monitor.timing(),
             None => stage.cluster.timing().await,
         };
-        let timers = &Timers { timing, stale_peer_ms: stage.cluster.stale_peer_ms().await };
+        let timers = &Timers { timing, stale_peer_ms: self.stale_peer_ms().await };
         recording.nemesis_all(Record::Timers(timers.clone().into()).events());
         if self.session.is_hurried() {
             for part in Part::ALL {
@@ -116,12 +119,11 @@ impl<'a> Audit<'a> {
             return;
         }
         let mut placement = Placement(pd);
-        let (is_listed, is_placed, (), (), ()) = tokio::join!(
+        let (is_listed, is_placed, (), ()) = tokio::join!(
             self.census(&clients, timers),
             self.poll(Part::Placement, &mut placement, timers),
             self.watermark(&clients, timers),
             self.compare_earlier_data(&clients),
-            self.report_damage(),
         );
         if stage.plan.is_round() {
             let (mut repair, mut eviction) =
@@ -131,6 +133,20 @@ impl<'a> Audit<'a> {
                 self.exercise(Part::Eviction, &mut eviction, timers, is_listed && is_placed),
             );
         }
+    }
+
+    /// Without this timer a stray replica is only a warning, so a round repeats a failed request.
+    async fn stale_peer_ms(&self) -> Option<u64> {
+        let stage = self.session.stage;
+        let retries =
+            if stage.plan.is_round() && !self.session.is_hurried() { TIMER_RETRIES } else { 0 };
+        for _ in 0..retries {
+            if let Some(ms) = stage.cluster.stale_peer_ms().await {
+                return Some(ms);
+            }
+            sleep(TIMER_RETRY_AFTER).await;
+        }
+        stage.cluster.stale_peer_ms().await
     }
 
     /// Returns false if it was taken, and did not come to rest.
@@ -156,14 +172,18 @@ impl<'a> Audit<'a> {
         }
     }
 
-    async fn report_damage(&self) {
-        for log in self.logs.clone() {
-            match spawn_blocking(move || log.damage()).await {
-                Ok(Ok(Some(it))) => self.session.recording.nemesis_all(Record::Damage(it).events()),
-                Ok(Ok(None)) => {}
-                failure => tracing::warn!(?failure, "a store's log was not searched for damage"),
+    async fn report_failed_snapshots(&self) -> Result<(), String> {
+        let Session { stage, recording, .. } = *self.session;
+        let earlier = self.logs.as_ref()?;
+        for log in LogTail::of_stores(&stage.cluster).await.map_err(|error| error.to_string())? {
+            let (store, tail) = (log.store, log.since(earlier));
+            let search = spawn_blocking(move || tail.failed_snapshots());
+            let found = search.await.unwrap_or_else(|error| Err(error.into()));
+            for failed in found.map_err(|error| format!("store-{store}: {error}"))? {
+                recording.nemesis_all(Record::FailedSnapshot(failed).events());
             }
         }
+        Ok(())
     }
 
     async fn compare_earlier_data(&self, clients: &Clients) {
@@ -263,6 +283,9 @@ impl Observer<'_> for Audit<'_> {
             let is_due = is_whole || self.session.is_hurried();
             if is_due && self.session.stage.cluster.lost().is_none() {
                 self.carry_out().await;
+            }
+            if let Err(why) = self.report_failed_snapshots().await {
+                self.session.recording.nemesis_all(Record::UnreadLog(why).events());
             }
         })
     }
