@@ -2,8 +2,10 @@
 
 pub(crate) mod busy_store;
 pub(crate) mod destroyed_peer;
+mod gets;
 pub(crate) mod lagging_leader;
 pub(crate) mod merged_gets;
+pub mod restores;
 pub(crate) mod stock_scans;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -12,7 +14,7 @@ pub(crate) mod tests;
 pub use destroyed_peer::{DESTROY_RACE, removes_replicas};
 pub use lagging_leader::FOLLOWER_READS;
 
-use crate::Assessment;
+use crate::{Assessment, observers::READ_PATHS};
 use findings::known::{self, Circumstances, REGISTRY};
 use histories::Header;
 use plan::config::{Config, Servers, TargetConfig};
@@ -83,7 +85,9 @@ pub(crate) fn circumstances(header: &Header, measured: &Assessment) -> Circumsta
 
 /// Returns true if a run may have a known bug that only its operations tell from others.
 pub(crate) fn needs_operations(header: &Header) -> bool {
-    header.fields.contains_key(FOLLOWER_READS) || has_merging_load(header)
+    header.fields.contains_key(FOLLOWER_READS)
+        || header.fields.contains_key(READ_PATHS)
+        || has_merging_load(header)
 }
 
 /// A history cannot show which gets were merged, so only a run that was made for it counts.

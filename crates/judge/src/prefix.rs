@@ -31,7 +31,7 @@ pub struct Prefix {
     finders: Finders,
     checks: Vec<Box<dyn Check>>,
     includes_known: bool,
-    /// The clients' events, if a known bug of this run is recognised by them.
+    /// The clients' events and restores, if a known bug of this run is recognised by them.
     events: Option<Vec<Event>>,
     /// When each failure of the last look was first seen, by its identity.
     suspects: BTreeMap<String, u64>,
@@ -54,7 +54,9 @@ impl Prefix {
             check.observe_attempts(event.borrowed(), &event.attempts);
         }
         self.events.take_if(|it| it.len() >= EVENTS_MAX);
-        if let Some(events) = self.events.as_mut().filter(|_| event.process != Process::Nemesis) {
+        if let Some(events) = &mut self.events
+            && (event.process != Process::Nemesis || known::restores::is_restore(event))
+        {
             events.push(event.clone());
         }
     }

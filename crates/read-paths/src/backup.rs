@@ -3,7 +3,6 @@
 use crate::{
     Error, Query, Server, Servers, Table, pairs,
     servers::{decoded, served},
-    table::Row,
     wire::{
         BackupError, BackupRequest, BackupResponse, Checksum, Cipher, DownloadRequest,
         DownloadResponse, File, ImportError, IngestRequest, IngestResponse, Local, Range, Rewrite,
@@ -25,12 +24,12 @@ struct Backup {
     files: Vec<Vec<File>>,
 }
 
-/// Returns the rows of the restored table.
-pub(crate) fn read(
+/// Returns the restored table.
+pub(crate) fn copy(
     servers: &mut dyn Servers,
     table: &Table,
     query: &Query,
-) -> Result<Vec<Row>, Error> {
+) -> Result<Table, Error> {
     let of_full = if query.since == 0 { query } else { &Query::at(query.since) };
     let full = Backup::take(servers, table, of_full)?;
     let increment = (query.since != 0).then(|| Backup::take(servers, table, query)).transpose()?;
@@ -45,7 +44,7 @@ pub(crate) fn read(
         let rewrite = rewrite(table, &copy, servers.timestamp()?);
         increment.restore(servers, &copy, &rewrite)?;
     }
-    pairs::read_copy(servers, &copy)
+    Ok(copy)
 }
 
 impl Backup {

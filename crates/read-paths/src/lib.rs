@@ -18,6 +18,7 @@ mod pairs;
 mod reader;
 mod scratch;
 mod servers;
+mod stored;
 mod table;
 #[cfg(test)]
 mod tests;

@@ -6,9 +6,7 @@
 use crate::{
     Error, Server, Servers, Table,
     backup::{ZSTD, imported, rewrite, storage},
-    pairs,
     servers::{decoded, served},
-    table::Row,
     wire::{
         AppliedSlice, ApplyRequest, ApplyResponse, CheckpointRequest, CheckpointResponse, LogFile,
         LogMetadata, LogSlice, LogTask, MetaHeader, MetaRequest, MetaResponse, RegionVersion,
@@ -87,13 +85,13 @@ impl LogBackup {
         Ok(checkpoint)
     }
 
-    /// Returns the rows of a table that was restored to this timestamp.
+    /// Returns a copy of the table, restored to this timestamp.
     pub(crate) fn restore(
         &self,
         servers: &mut dyn Servers,
         table: &Table,
         ts: u64,
-    ) -> Result<Vec<Row>, Error> {
+    ) -> Result<Table, Error> {
         let copy = table.copy(servers.new_table()?);
         let route = servers.route(&copy.key(0))?;
         let mut slices = Vec::new();
@@ -132,7 +130,7 @@ impl LogBackup {
                 servers.ask(route.leader, "/import_sstpb.ImportSST/Apply", &request)?;
             imported(response.error)?;
         }
-        pairs::read_copy(servers, &copy)
+        Ok(copy)
     }
 }
 

@@ -4,7 +4,7 @@ use crate::{
     Error, ReadOption, ReadPath, Route, Servers, Table, Via, backup,
     coprocessor::{self, Coprocessor},
     log_backup::LogBackup,
-    memory_engine, pairs,
+    memory_engine, pairs, stored,
 };
 use proto::{
     metapb::Peer,
@@ -40,6 +40,11 @@ pub struct Seen {
     pub cached_at: Option<u64>,
     /// True if the in-memory engine held the table at this timestamp.
     pub is_in_memory: bool,
+    /// In a concurrent restore, the GC fence of each row that the copy has, but hides.
+    pub gc_fences: BTreeMap<i64, u64>,
+    /// In a concurrent restore from the log, the rows that pipelined transactions still locked
+    /// after `ts`, with their start timestamps.
+    pub flushed_locks: BTreeMap<i64, u64>,
 }
 
 /// Reads tables by any path. [`Self::close`] undoes what it has set up in the cluster.
@@ -135,17 +140,28 @@ impl Reader {
             self.is_logging = true;
         }
         let least = if self.is_concurrent { query.ts } else { self.filled_ts };
+        // A lock that the checkpoint passes may be gone a moment later, so this precedes the flush.
+        let flushed_locks = if self.is_concurrent && via == Via::LogBackup {
+            servers.retry(|servers| stored::flushed_locks(servers, table))?
+        } else {
+            BTreeMap::new()
+        };
         let mut ts = query.ts;
+        let mut restored = None;
         let rows = servers.retry(|servers| match (via, &self.log) {
             (Via::KvScan, _) => table.rows(&pairs::scan(servers, table, query)?),
             (Via::Scan, _) => self.coprocessor.scan(servers, table, query),
             (Via::Lookup, _) => self.coprocessor.look_up(servers, table, query),
             (Via::Checksum, _) => coprocessor::checksum(servers, table, query),
-            (Via::Backup, _) => backup::read(servers, table, query),
+            (Via::Backup, _) => {
+                let copy = restored.insert(backup::copy(servers, table, query)?);
+                pairs::read_copy(servers, copy)
+            }
             (Via::LogBackup, None) => unreachable!("it was started above"),
             (Via::LogBackup, Some(log)) => {
                 ts = query.ts.min(LogBackup::flush(servers, table, least)?);
-                log.restore(servers, table, ts)
+                let copy = restored.insert(log.restore(servers, table, ts)?);
+                pairs::read_copy(servers, copy)
             }
         });
         let cached_at = self.coprocessor.take_hit();
@@ -153,7 +169,15 @@ impl Reader {
         let is_in_memory = self.is_labelled
             && via.path() == Some(ReadPath::Coprocessor)
             && memory_engine::holds(servers, table, query)?;
-        Ok(Seen { rows, ts, cached_at, is_in_memory })
+        let gc_fences = match restored {
+            Some(copy) if self.is_concurrent => {
+                let absent: Vec<i64> =
+                    table.named().filter(|row| !rows.contains_key(row)).collect();
+                servers.retry(|servers| stored::gc_fences(servers, &copy, &absent))?
+            }
+            _ => BTreeMap::new(),
+        };
+        Ok(Seen { rows, ts, cached_at, is_in_memory, gc_fences, flushed_locks })
     }
 
     /// Loads the tables into the in-memory engine, after evicting them if they were loaded. Returns

@@ -130,7 +130,8 @@ impl Table {
         Self { id, ..self.clone() }
     }
 
-    pub(crate) fn key(&self, handle: i64) -> Vec<u8> {
+    /// The key of a row or index entry.
+    pub fn key(&self, handle: i64) -> Vec<u8> {
         // All entries have the same sort key, so they are in the order of their handles.
         let of_index = || [&b"i"[..], &comparable(INDEX_ID), &[1], &encoded(b"k"), &[3]].concat();
         let kind = if self.layout.is_index { of_index() } else { b"r".to_vec() };

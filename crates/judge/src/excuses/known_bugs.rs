@@ -9,15 +9,16 @@ use crate::{
     crashes::signature,
     known::{
         DESTROY_RACE, FOLLOWER_READS, circumstances, destroyed_peer, lagging_leader,
-        may_merge_gets, merged_gets, stock_scans,
+        may_merge_gets, merged_gets, restores, stock_scans,
     },
+    observers::READ_PATHS,
 };
 use checker::{AnomalyKind, Options, Validity};
 use findings::{
     Finding, Kind,
     known::{self, REGISTRY},
 };
-use histories::Event;
+use histories::{Event, Header};
 use std::cell::LazyCell;
 
 /// This bug's wrong data is a safe-ts, which no transaction of a history returns.
@@ -54,6 +55,9 @@ pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, details: &mut
     if stage.header.fields.contains_key(FOLLOWER_READS) {
         operations.trace_lagging_leader(&mut details.findings);
     }
+    if stage.header.fields.contains_key(READ_PATHS) {
+        operations.trace_restores(stage.header, &mut details.findings);
+    }
     known::mark(&mut details.findings, REGISTRY, &run);
     update_episodes(details);
 }
@@ -83,6 +87,20 @@ impl Operations<'_> {
         for finding in findings.iter_mut().filter(|it| it.check == OPERATIONS) {
             if lagging_leader::EFFECTS.contains(&finding.kind) && self.is_cause(*rest) {
                 finding.cause = Some("leader-read-behind-follower".into());
+            }
+        }
+    }
+
+    fn trace_restores(&self, header: &Header, findings: &mut [Finding]) {
+        let explained =
+            LazyCell::new(|| restores::check_rest((self.events)()?, header, self.options));
+        for finding in findings {
+            if matches!(finding.kind, Kind::Isolation | Kind::Invariant)
+                && let Some(explained) = &*explained
+                && self.is_cause(Some(explained.rest))
+            {
+                finding.cause = Some(explained.bug.into());
+                finding.evidence.extend_from_slice(&explained.evidence);
             }
         }
     }

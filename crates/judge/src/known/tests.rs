@@ -7,7 +7,11 @@ use plan::config::Config;
 use serde_json::{Value, json};
 
 /// A transaction of one step between two times. Without timestamps, its outcome is unknown.
-fn transaction((from, to): (u64, u64), step: [&str; 3], timestamps: &[u64]) -> [Value; 2] {
+pub(super) fn transaction(
+    (from, to): (u64, u64),
+    step: [&str; 3],
+    timestamps: &[u64],
+) -> [Value; 2] {
     let of =
         |step: Value| json!({ "mode": "optimistic", "isolation": "snapshot", "steps": [step] });
     let invoked = of(json!([step[0], step[1], (step[0] == "w").then_some(step[2])]));

@@ -1,15 +1,19 @@
 //! One client that reads the workload's table through one path, again and again.
 
 use super::{servers::Cluster, tally::Tally};
-use crate::recording::Client;
+use crate::recording::{Client, Recording};
 use client::{Cause, ClientError, Reply, RequestOutcome};
-use histories::{Answer, Committed, Operation, Seen};
-use judge::observers::PathEnd;
+use histories::{Answer, Committed, Operation, Seen, jsonl::Text};
+use judge::{known::restores::Restore, observers::PathEnd};
 use nemesis::awake::Instant;
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 use read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
-use std::{collections::BTreeSet, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 use tokio::sync::watch;
 
 /// It rests for twice the time of its last read, within these bounds.
@@ -23,6 +27,7 @@ const CLOSE_WITHIN: Duration = Duration::from_secs(30);
 
 pub(super) struct PathClient {
     pub(super) cluster: Cluster,
+    pub(super) recording: Arc<Recording>,
     pub(super) reader: Reader,
     pub(super) table: Table,
     /// Empty for diagnostics, which return no rows.
@@ -145,6 +150,7 @@ impl PathClient {
                 self.tally.reads +=
                     u64::from(self.tally.path != ReadPath::MemoryEngine || seen.is_in_memory);
                 self.last_ts = seen.ts;
+                self.record_restore(&seen);
                 let value = |handle| Seen::Value(seen.rows.remove(&handle).flatten());
                 let seen = self.table.named().map(value).collect();
                 let committed =
@@ -158,6 +164,23 @@ impl PathClient {
             }
         };
         Reply { outcome, attempts: Vec::new() }
+    }
+
+    /// Records what a restore met of the mechanisms of known bugs, before the read itself.
+    fn record_restore(&self, seen: &read_paths::Seen) {
+        if seen.gc_fences.is_empty() && seen.flushed_locks.is_empty() {
+            return;
+        }
+        let with_keys = |rows: &BTreeMap<i64, u64>| -> Vec<(Text, u64)> {
+            rows.iter().map(|(handle, ts)| (Text(self.table.key(*handle)), *ts)).collect()
+        };
+        let restore = Restore {
+            client: self.tally.client,
+            ts: seen.ts,
+            gc_fences: with_keys(&seen.gc_fences),
+            flushed_locks: with_keys(&seen.flushed_locks),
+        };
+        self.recording.nemesis_all(restore.events());
     }
 
     fn read(&mut self, via: Via) -> Result<read_paths::Seen, Error> {

@@ -195,6 +195,7 @@ impl PathReaders {
             let fits = |via: &Via| via.path() == Some(used) && (has_lookups || *via != Via::Lookup);
             clients.push(PathClient {
                 cluster: Cluster::new(stage, &running).await.map_err(failed)?,
+                recording: Arc::clone(session.recording),
                 reader: created.concurrent(),
                 table: table.clone(),
                 vias: Via::ALL.iter().copied().filter(fits).collect(),
