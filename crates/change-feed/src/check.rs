@@ -5,6 +5,7 @@ mod ending;
 
 use crate::{
     coverage::Coverage,
+    known::{Cause, LockCache},
     record::{Record, Row},
     result::{Checked, MISSED, PHANTOM, Subject},
     subscription::Subscription,
@@ -30,6 +31,7 @@ pub struct Checker {
     /// Of the forgotten versions of each key: the first that was never delivered, and the first with a wrong old value.
     torn: HashMap<Key, u64>,
     wrong_old_values: HashMap<Key, WrongOldValue>,
+    lock_cache: LockCache,
     /// The undelivered puts that arrived with a timestamp that their subscriber had already passed.
     discarded: HashMap<(Key, Value), String>,
     /// Of the subscriptions that have ended.
@@ -44,7 +46,10 @@ pub struct Checker {
 
 #[derive(Debug)]
 struct Version {
+    start_ts: u64,
     value: Option<Text>,
+    /// The subscriptions that received it outside their initial scan.
+    live: Vec<u64>,
     /// Each old value that came with it, and the first subscription that sent it.
     old_values: Vec<(Option<Text>, u64)>,
 }
@@ -56,6 +61,7 @@ struct WrongOldValue {
     previous_ts: u64,
     subscription: u64,
     sentence: String,
+    cause: Option<Cause>,
 }
 
 impl Checker {
@@ -71,6 +77,7 @@ impl Checker {
             horizon,
             torn,
             wrong_old_values,
+            lock_cache: LockCache::default(),
             discarded: HashMap::new(),
             coverage,
             settled: None,
@@ -102,6 +109,7 @@ impl Checker {
 
     /// Drops the versions up to a timestamp, after the checks that need all versions of a key.
     pub(crate) fn forget(&mut self, horizon: u64) {
+        self.lock_cache.forget(self.horizon);
         self.horizon = horizon;
         let mut keys = BTreeSet::new();
         for ((ts, key), content) in self.writes.forget(horizon) {
@@ -116,24 +124,52 @@ impl Checker {
             keys.extend(self.versions.keys().cloned());
         }
         for key in keys {
-            let Some(versions) = self.versions.get_mut(&key) else { continue };
+            let Some(mut versions) = self.versions.remove(&key) else { continue };
             let mut last: Option<(u64, Version)> = None;
             while let Some(first) = versions.first_entry().filter(|it| *it.key() <= horizon) {
-                let (ts, Version { value, old_values }) = first.remove_entry();
-                let previous = last.as_ref().and_then(|it| it.1.value.as_ref());
-                if let Some((old, id)) = old_values.iter().find(|it| it.0.as_ref() != previous) {
-                    let (name, old, previous) =
-                        (Text(key.clone()), shown(old.as_ref()), shown(previous));
-                    let sentence = format!(
-                        "subscription {id} says that the write of {name} at {ts} replaced {old}, but it replaced {previous}"
-                    );
-                    let previous_ts = last.as_ref().map_or(self.attached.unwrap_or(0), |it| it.0);
-                    let wrong = WrongOldValue { ts, previous_ts, subscription: *id, sentence };
-                    self.wrong_old_values.entry(key.clone()).or_insert(wrong);
-                }
-                last = Some((ts, Version { value, old_values: Vec::new() }));
+                let (ts, version) = first.remove_entry();
+                self.check_old_values(&key, ts, &version, last.as_ref());
+                last = Some((ts, Version { old_values: Vec::new(), ..version }));
             }
             versions.extend(last);
+            self.versions.insert(key, versions);
+        }
+    }
+
+    /// Compares the old values that came with a version with the version before it.
+    fn check_old_values(
+        &mut self,
+        key: &Key,
+        ts: u64,
+        version: &Version,
+        before: Option<&(u64, Version)>,
+    ) {
+        let previous_ts = before.map_or(self.attached.unwrap_or(0), |(ts, _)| *ts);
+        let previous = before.and_then(|(_, before)| before.value.as_ref());
+        self.lock_cache.add_value(key, previous_ts..ts, previous);
+        // The writer's last lock lies between the two versions, and replaces the cached value if
+        // the region has a subscriber.
+        let had_subscriber = before
+            .is_some_and(|(_, before)| before.live.iter().any(|id| version.live.contains(id)));
+        for (old, id) in version.old_values.iter().filter(|(old, _)| old.as_ref() != previous) {
+            let cause = if had_subscriber {
+                None
+            } else {
+                self.lock_cache.explain(key, version.start_ts, old.as_ref())
+            };
+            // A known bug must not stand in for a new one on the same key.
+            let is_kept = |first: &WrongOldValue| first.cause.is_none() || cause.is_some();
+            if self.wrong_old_values.get(key).is_some_and(is_kept) {
+                continue;
+            }
+            let sentence = format!(
+                "subscription {id} says that the write of {} at {ts} replaced {}, but it replaced {}",
+                Text(key.clone()),
+                shown(old.as_ref()),
+                shown(previous)
+            );
+            let wrong = WrongOldValue { ts, previous_ts, subscription: *id, sentence, cause };
+            self.wrong_old_values.insert(key.clone(), wrong);
         }
     }
 
@@ -152,6 +188,9 @@ impl Checker {
             Record::Attached(ts) => {
                 self.attached = Some(ts);
                 return;
+            }
+            Record::Relocked { key, start_ts, locked_ts } => {
+                return self.lock_cache.add_lock(key.0, locked_ts, start_ts);
             }
             Record::End => return,
             Record::Ended { id, .. } => {
@@ -189,7 +228,7 @@ impl Checker {
     }
 
     fn deliver(&mut self, subscription: &mut Subscription, version: Row) {
-        let Row { key, commit_ts, value, old_value, .. } = version;
+        let Row { key, start_ts, commit_ts, value, old_value, .. } = version;
         if commit_ts <= subscription.checkpoint {
             let put = value.map(|it| (key.0, it.0));
             if let Some(put) = put.filter(|it| self.writes.untimed.contains(it)) {
@@ -241,7 +280,11 @@ impl Checker {
             let subject = Subject { resolved_ts: Some(subscription.resolved), ..subject() };
             return self.checked.violated("late change", subject, sentence);
         }
-        let known = of_key.entry(commit_ts).or_insert(Version { value, old_values: Vec::new() });
+        let version = Version { start_ts, value, live: Vec::new(), old_values: Vec::new() };
+        let known = of_key.entry(commit_ts).or_insert(version);
+        if !is_late && subscription.is_initialized {
+            known.live.push(subscription.id);
+        }
         if !is_late
             && subscription.delivered.insert((commit_ts, key.0))
             && known.old_values.iter().all(|it| it.0 != old_value)

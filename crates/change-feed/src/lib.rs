@@ -2,11 +2,13 @@
 //!
 //! `record` is the file format, `writes` collects what the clients wrote, `subscription` assembles
 //! rows into versions as TiCDC does, and `check` compares the two. `stream` bounds its memory.
-//! `coverage` tells a missed write from one that no subscription asked for.
+//! `coverage` tells a missed write from one that no subscription asked for, and `known` tells
+//! known bugs from new ones.
 //! docs/change-feed.md has the guarantees. Nothing here opens a socket or a file.
 
 mod check;
 mod coverage;
+mod known;
 mod raw;
 mod record;
 mod result;
@@ -17,6 +19,7 @@ mod tests;
 mod writes;
 
 pub use check::Checker;
+pub use known::Cause;
 pub use record::{HEADER, Record, Row, RowKind, read};
 #[doc(hidden)]
 pub use result::Subject;

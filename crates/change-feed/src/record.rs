@@ -32,6 +32,9 @@ pub enum Record {
     /// The cluster may have other users. The run's keys had no values at this timestamp, and
     /// versions up to it are those of earlier runs.
     Attached(u64),
+    /// A transaction got another pessimistic lock on a key that it had locked at `locked_ts`.
+    #[serde(rename_all = "kebab-case")]
+    Relocked { key: Text, start_ts: u64, locked_ts: u64 },
 }
 
 /// A change of one key.

@@ -1,5 +1,6 @@
 //! The result of a check: the broken guarantees, and what the record left undecided.
 
+use crate::Cause;
 use histories::{Key, Value, jsonl::Text};
 use std::collections::BTreeMap;
 
@@ -16,6 +17,8 @@ pub struct Violation {
     pub sentence: String,
     /// True if the feed stopped, and delivered nothing wrong.
     pub is_stall: bool,
+    /// The known bug whose mechanism the record shows.
+    pub cause: Option<Cause>,
     /// Where its evidence is.
     #[doc(hidden)]
     pub subject: Subject,
@@ -77,9 +80,9 @@ impl Violation {
         self.name == PHANTOM
     }
 
-    fn new(name: &'static str, subject: Subject, sentence: String) -> Self {
+    pub(crate) fn new(name: &'static str, subject: Subject, sentence: String) -> Self {
         let key = subject.key.as_ref().map(|it| Text(it.clone()).to_string());
-        Self { name, sentence, is_stall: false, subject, key, begin_ns: None }
+        Self { name, sentence, is_stall: false, cause: None, subject, key, begin_ns: None }
     }
 }
 
@@ -98,9 +101,15 @@ impl Checked {
         }
     }
 
-    pub(crate) fn stalled(&mut self, subject: Subject, sentence: String, begin_ns: Option<u64>) {
+    pub(crate) fn stalled(
+        &mut self,
+        subject: Subject,
+        sentence: String,
+        begin_ns: Option<u64>,
+        cause: Option<Cause>,
+    ) {
         let violation = Violation::new("resolved-ts stops", subject, sentence);
-        self.violations.push(Violation { is_stall: true, begin_ns, ..violation });
+        self.violations.push(Violation { is_stall: true, begin_ns, cause, ..violation });
     }
 
     /// Keeps the first reason.

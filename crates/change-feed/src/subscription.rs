@@ -28,9 +28,16 @@ pub(crate) struct Subscription {
     pub delivered: BTreeSet<(u64, Key)>,
     /// The newest raw version of each key that came before the end of the initial scan.
     pub scanned: HashMap<Key, u64>,
-    prewrites: HashMap<(Text, u64), Row>,
+    prewrites: HashMap<(Text, u64), Prewrite>,
     /// The commits that came before their prewrite, during the initial scan.
     early: Vec<Row>,
+}
+
+#[derive(Debug)]
+struct Prewrite {
+    row: Row,
+    /// The highest resolved timestamp that its lock allows.
+    holds_at: u64,
 }
 
 impl Subscription {
@@ -46,18 +53,22 @@ impl Subscription {
     /// Returns the version that a row completes. The error is a commit without a prewrite.
     pub fn assemble(&mut self, row: Row) -> Result<Option<Row>, Row> {
         let transaction = (row.key.clone(), row.start_ts);
+        // A resolved timestamp that has already passed the lock does not fall.
+        let holds_at = row.start_ts.max(self.resolved);
         match row.kind {
             RowKind::Committed => return Ok(Some(row)),
             // Older stores repeat a prewrite without its value.
             RowKind::Prewrite if row.value.as_ref().is_some_and(|it| it.0.is_empty()) => {
-                self.prewrites.entry(transaction).or_insert(row);
+                self.prewrites.entry(transaction).or_insert(Prewrite { row, holds_at });
             }
-            RowKind::Prewrite => _ = self.prewrites.insert(transaction, row),
+            RowKind::Prewrite => _ = self.prewrites.insert(transaction, Prewrite { row, holds_at }),
             RowKind::Rollback => _ = self.prewrites.remove(&transaction),
             // The initial scan may still send the prewrite, or one that this commit has replaced.
             RowKind::Commit if !self.is_initialized => self.early.push(row),
             RowKind::Commit => match self.prewrites.remove(&transaction) {
-                Some(prewrite) => return Ok(Some(Row { commit_ts: row.commit_ts, ..prewrite })),
+                Some(prewrite) => {
+                    return Ok(Some(Row { commit_ts: row.commit_ts, ..prewrite.row }));
+                }
                 None => return Err(row),
             },
         }
@@ -77,6 +88,12 @@ impl Subscription {
             self.prewrites.keys().map(|(key, start_ts)| (*start_ts, key)).collect();
         open.sort_unstable();
         open
+    }
+
+    /// The open prewrites whose lock the resolved timestamp has reached, and not passed.
+    pub fn holding_prewrites(&self) -> impl Iterator<Item = &Row> {
+        let holding = self.prewrites.values().filter(|prewrite| prewrite.holds_at == self.resolved);
+        holding.map(|prewrite| &prewrite.row)
     }
 }
 

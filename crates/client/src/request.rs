@@ -54,6 +54,9 @@ pub trait RawKv: Send + Sync {
     #[doc(hidden)]
     fn log_waits(&self, _log: &Arc<crate::direct::WaitLog>) {}
 
+    /// Adds a record to this feed whenever a transaction locks a key again. Only the direct client does.
+    fn log_relocks(&self, _feed: &Arc<crate::direct::ChangeFeed>) {}
+
     /// Sends some later raw operations in another form that must have the same result: scans as
     /// `RawBatchScan`, and batches with a repeated key. Only the direct client does.
     fn vary_requests(&self) {}

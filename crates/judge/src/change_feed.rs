@@ -138,7 +138,13 @@ fn reported(checked: Checked, may_be_cut: bool) -> (ObserverReport, Option<Findi
         let kind =
             if it.is_stall { ObserverFindingKind::Stall } else { ObserverFindingKind::Violation };
         let at_ns = it.begin_ns();
-        ObserverFinding { at_ns, ..ObserverFinding::new(kind, it.name, it.sentence, Vec::new()) }
+        let cause = it.cause.as_ref().map(|cause| cause.bug.to_owned());
+        let evidence = it.cause.into_iter().map(|cause| cause.evidence).collect();
+        ObserverFinding {
+            at_ns,
+            cause,
+            ..ObserverFinding::new(kind, it.name, it.sentence, evidence)
+        }
     };
     let report = ObserverReport {
         counts: counts.into_iter().map(|(name, n)| (name.to_owned(), n)).collect(),

@@ -64,6 +64,9 @@ pub struct ObserverFinding {
     /// When it was seen, in nanoseconds since the run's start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_ns: Option<u64>,
+    /// The registered bug whose mechanism its evidence shows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<String>,
 }
 
 /// The effect of a finding on the verdict.
@@ -87,7 +90,7 @@ impl ObserverFinding {
         sentence: String,
         evidence: Vec<String>,
     ) -> Self {
-        Self { kind, name: name.to_owned(), sentence, evidence, at_ns: None }
+        Self { kind, name: name.to_owned(), sentence, evidence, at_ns: None, cause: None }
     }
 }
 
@@ -112,13 +115,14 @@ impl ObserverReport {
             let no_exit = it.at_ns.map_or(Premise::NoExitBefore { recorded_ns }, |at_ns| {
                 Premise::ServersUp { at_ns }
             });
-            let (finding, premises) = match it.kind {
+            let (mut finding, premises) = match it.kind {
                 ObserverFindingKind::Context => return None,
                 ObserverFindingKind::Stall => {
                     (stall(Kind::Stall, name, sentence), vec![no_exit, awake(it.at_ns)])
                 }
                 ObserverFindingKind::Violation => (violation(name, sentence), Vec::new()),
             };
+            finding.cause.clone_from(&it.cause);
             Some(Claim::new(finding.at(it.at_ns).shown_by(it.evidence.clone()), premises))
         });
         Outcome { covered: self.counts.clone(), ..Outcome::claiming(claims) }

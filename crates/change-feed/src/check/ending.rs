@@ -5,8 +5,9 @@ use super::{Checker, shown};
 use crate::{
     REPEATS_OF_A_STALL,
     coverage::Keys,
+    known,
     raw::Neighbours,
-    result::{Checked, MISSED, Subject},
+    result::{Checked, MISSED, Subject, Violation},
     subscription::Subscription,
 };
 use histories::{Key, Value, jsonl::Text};
@@ -59,7 +60,15 @@ impl Checker {
         let is_stalled = |it: &&Subscription| {
             self.settled.is_some_and(|ts| it.resolved < ts) && it.repeats >= REPEATS_OF_A_STALL
         };
-        let Some(it) = self.open.values().find(is_stalled) else { return false };
+        let has_version =
+            |key: &Key, ts: u64| self.versions.get(key).is_some_and(|all| all.contains_key(&ts));
+        let cause_of = |stalled: &Subscription| known::overlapped_rollback(stalled, has_version);
+        // A known bug must not stand in for the stall of another subscription.
+        let stalled = self.open.values().filter(is_stalled);
+        let Some(it) = stalled.min_by_key(|stalled| cause_of(stalled).is_some()) else {
+            return false;
+        };
+        let known_cause = cause_of(it);
         if self.attached.is_some() && !self.has_own_resolved_ts {
             self.checked.lacks(|| {
                 format!(
@@ -86,7 +95,7 @@ impl Checker {
             record: None,
             ..it.subject()
         };
-        self.checked.stalled(subject, sentence, begin_ns);
+        self.checked.stalled(subject, sentence, begin_ns, known_cause);
         true
     }
 
@@ -117,14 +126,18 @@ impl Checker {
             return;
         }
         let wrong = self.wrong_old_values.iter().filter(|it| followed.contains(it.0));
-        let Some((key, wrong)) = wrong.min_by_key(|it| (it.1.ts, &it.1.sentence)) else { return };
+        let first =
+            wrong.min_by_key(|(_, wrong)| (wrong.cause.is_some(), wrong.ts, &wrong.sentence));
+        let Some((key, wrong)) = first else { return };
         // A version that no subscription covered may be the one that was replaced.
         if self.coverage.subscribed(key).includes(wrong.previous_ts, wrong.ts.min(resolved)) {
             let subject = Subject {
                 subscription: Some(wrong.subscription),
                 ..Subject::default().version(key, wrong.ts)
             };
-            self.checked.violated("wrong old value", subject, wrong.sentence.clone());
+            let mut violation = Violation::new("wrong old value", subject, wrong.sentence.clone());
+            violation.cause.clone_from(&wrong.cause);
+            self.checked.violations.push(violation);
         } else {
             let (key, ts) = (Text(key.clone()), wrong.ts);
             self.checked

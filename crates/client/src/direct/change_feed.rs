@@ -119,6 +119,11 @@ impl ChangeFeed {
         (self.sink)(record);
     }
 
+    /// Records that a transaction has locked a key again. The key is as its requests have it.
+    pub(super) fn record_relock(&self, key: &[u8], start_ts: u64, locked_ts: u64) {
+        self.record(Record::Relocked { key: Text(self.stripped(key)), start_ts, locked_ts });
+    }
+
     /// Follows all spans until it is dropped, and rests for `pause` after each message.
     pub fn follow<'a>(
         &'a self,

@@ -56,7 +56,7 @@ const LOGICAL_BITS: u32 = 18;
 pub(crate) struct Subscribers<'a> {
     stage: &'a Stage<'a, UnderTest>,
     terminal: &'a Progress,
-    feed: ChangeFeed,
+    feed: Arc<ChangeFeed>,
     range: (Key, Key),
     /// The oldest checkpoint of any subscription.
     first_ts: u64,
@@ -87,6 +87,11 @@ impl<'a> Subscribers<'a> {
         if stage.plan.confines_change_feed() {
             feed = feed.confined_to((&range.0, &range.1));
             feed.record(Record::Attached(first_ts));
+        }
+        let feed = Arc::new(feed);
+        let libraries = &session.workers.libraries;
+        for library in libraries.lone.iter().chain([&libraries.busy]) {
+            library.log_relocks(&feed);
         }
         let progress = FeedProgress::new([range.clone()], first_ts);
         let (terminal, is_ending) = (session.progress, watch::Sender::new(false));

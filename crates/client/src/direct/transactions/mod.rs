@@ -30,7 +30,7 @@ mod scan;
 mod statements;
 mod wait_log;
 
-use super::DirectClient;
+use super::{ChangeFeed, DirectClient};
 use crate::{
     Cause, ClientError, OpenTransaction, Operation, RawKv, ReplicaReads, Reply, ScriptClient,
     TransactionalOptions,
@@ -81,6 +81,8 @@ pub struct DirectTransactions {
     features: Arc<Features>,
     decided: locks::DecidedTransactions,
     logger: OnceLock<wait_log::Logger>,
+    /// The feed whose record gets the repeated locks. Its end must not wait for this client.
+    feed: OnceLock<Weak<ChangeFeed>>,
     /// For background tasks.
     itself: Weak<Self>,
 }
@@ -136,6 +138,7 @@ impl DirectTransactions {
             features: Arc::new(Features::new(features)),
             decided: locks::DecidedTransactions::default(),
             logger: OnceLock::new(),
+            feed: OnceLock::new(),
             itself: itself.clone(),
         })
     }
@@ -216,6 +219,10 @@ impl RawKv for Arc<DirectTransactions> {
 
     fn log_waits(&self, log: &Arc<WaitLog>) {
         self.logger.get_or_init(|| wait_log::Logger::new(log));
+    }
+
+    fn log_relocks(&self, feed: &Arc<ChangeFeed>) {
+        self.feed.get_or_init(|| Arc::downgrade(feed));
     }
 
     fn execute<'a>(&'a self, request: &'a Operation, timeout: Duration) -> BoxFuture<'a, Reply> {

@@ -9,7 +9,7 @@ use super::{
     Backoff, MANAGED_TTL, Open,
     buffer::Lock,
     calls::{Session, Tries},
-    features::{Pace, TransactionEffect},
+    features::{Pace, TransactionEffect, locked},
     locks::{Resolver, locks_in},
     refused, shown,
 };
@@ -21,7 +21,10 @@ use proto::unreleased::kvrpcpb::{
     PessimisticLockResponse, PessimisticLockWakeUpMode, PessimisticRollbackRequest,
 };
 use script::{TransactionOption, evidence::WAIT_MS_MAX};
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::{Mutex, Weak},
+};
 
 /// A script's statement fails after this many attempts. A workload's has a deadline instead.
 const ATTEMPTS_MAX: u32 = 4;
@@ -58,6 +61,8 @@ pub(super) struct Locking {
     inserted: BTreeSet<Key>,
     /// The values of the keys that were locked ahead of their statements.
     pub(super) ahead: BTreeMap<Key, Option<Value>>,
+    /// With a change feed, the timestamp of the last lock that was granted on each key.
+    granted_at: Mutex<BTreeMap<Key, u64>>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -420,7 +425,9 @@ impl Open {
             let has_failed =
                 response.results.iter().any(|it| it.r#type() == ResultType::LockResultFailed);
             if response.errors.is_empty() && !has_failed {
-                return Ok(granted(keys, common, response));
+                let granted = granted(keys, common, response);
+                self.record_relocks(&granted);
+                return Ok(granted);
             }
             // client-go does not ask about a lock that has just changed hands.
             if is_brief && features.chance(95) {
@@ -431,6 +438,18 @@ impl Open {
             if resolved.map_err(Failure::Fatal)?.is_blocked {
                 let why = format!("{} is locked", shown(&locks[0].key));
                 return Err(Failure::Busy(ClientError::new(Cause::StoreMessage, why)));
+            }
+        }
+    }
+
+    /// Records the keys that this transaction had locked before, since a store's change feed may
+    /// keep the value that they had then.
+    fn record_relocks(&self, granted: &BTreeMap<Key, Granted>) {
+        let Some(feed) = self.session.client.feed.get().and_then(Weak::upgrade) else { return };
+        let mut granted_at = locked(&self.locking.granted_at);
+        for (key, lock) in granted {
+            if let Some(locked_ts) = granted_at.insert(key.clone(), lock.at) {
+                feed.record_relock(key, self.start_ts, locked_ts);
             }
         }
     }
