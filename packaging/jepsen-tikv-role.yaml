@@ -1,6 +1,9 @@
 # The permissions of whoever runs `jepsen-tikv ... --kubernetes NAMESPACE/CLUSTER`:
 #   kubectl -n NAMESPACE apply -f packaging/jepsen-tikv-role.yaml
 #   kubectl -n NAMESPACE create rolebinding jepsen-tikv --role jepsen-tikv --user USER
+# Kills and deletions also need to see that no server's node is cordoned:
+#   kubectl create clusterrole jepsen-tikv --verb list --resource nodes
+#   kubectl create clusterrolebinding jepsen-tikv --clusterrole jepsen-tikv --user USER
 # Whoever can create pods can read the namespace's secrets and, if it admits privileged pods, become
 # root on a node.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -38,7 +38,7 @@ impl Mock {
         mock.write("container", r#""ready": true"#);
         mock.write("tester", tester);
         mock.write("version", &mock.0.expect("--version", 0));
-        for name in ["created", "applied", "log"] {
+        for name in ["created", "applied", "log", "cordoned"] {
             mock.write(name, "");
         }
         mock
@@ -128,6 +128,15 @@ fn only_a_cordoned_node_of_a_server_rules_out_deletions() {
         assert_eq!(created.contains(r#""verbs":["delete"]"#), deletes);
         assert_ne!(created.contains("is cordoned"), deletes);
     }
+}
+
+#[test]
+fn nodes_that_cannot_be_listed_rule_out_deletions() {
+    let mock = Mock::new("");
+    fs::remove_file(mock.path("cordoned")).expect("removed");
+    mock.assert_run(TEST, 0, "in the context mock");
+    let created = mock.read("created");
+    assert!(!created.contains(r#""verbs":["delete"]"#) && created.contains("to list nodes"));
 }
 
 #[test]

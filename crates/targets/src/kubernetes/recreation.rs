@@ -5,16 +5,12 @@
 
 use super::{Cluster, Pod};
 
-/// Fails with the reason if a deleted pod might stay away. Returns false if the role does not
-/// allow the check, as that of earlier releases.
-pub fn check(cluster: &Cluster, pods: &[Pod]) -> Result<bool, String> {
+/// Fails with the reason if a deleted pod might stay away.
+pub fn check(cluster: &Cluster, pods: &[Pod]) -> Result<(), String> {
     if !pods.iter().any(Pod::is_of_v2) {
-        return Ok(true);
+        return Ok(());
     }
     let resource = cluster.get(&["clusters.core.pingcap.com", &cluster.resources()[0]]);
-    if resource.as_ref().is_err_and(|why| why.contains("is forbidden")) {
-        return Ok(false);
-    }
     let resource = resource
         .map_err(|why| format!("cannot tell whether tidb-operator would recreate a pod: {why}"))?;
     let state = if resource.is_null() || !resource["metadata"]["deletionTimestamp"].is_null() {
@@ -24,7 +20,7 @@ pub fn check(cluster: &Cluster, pods: &[Pod]) -> Result<bool, String> {
     } else if resource["spec"]["suspendAction"]["suspendCompute"] == true {
         "is suspended"
     } else {
-        return Ok(true);
+        return Ok(());
     };
     Err(format!("tidb-operator recreates no pods while the Cluster {cluster} {state}"))
 }

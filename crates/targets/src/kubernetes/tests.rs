@@ -158,7 +158,7 @@ fn under_v2_a_deletion_is_rejected_if_the_operator_may_not_recreate_pods() {
         ("TiKV", r#"echo '{"spec": {"suspendAction": {"suspendCompute": true}}}'"#, false),
         ("PD", "true", false),
         ("PD", "exit 1", false),
-        ("PD", "echo basic is forbidden >&2; exit 1", true),
+        ("PD", "echo basic is forbidden >&2; exit 1", false),
     ] {
         let result = recreation::check(&cluster(kubectl), &[pod("pd", owner, &json!([]))]);
         assert_eq!(result.is_ok(), is_allowed, "{owner} {kubectl}");

@@ -29,24 +29,13 @@ impl Launcher {
         }
         let nodes: BTreeSet<_> =
             servers.iter().map(Pod::node).filter(|it| !it.is_empty()).collect();
-        // Reading nodes is optional, because no role of a namespace allows it.
-        let cordoned = ["get", "nodes", "--field-selector=spec.unschedulable=true", "-oname"];
-        let cordoned = self.cluster.run(&cordoned).unwrap_or_default();
-        let cordoned = cordoned.lines().find(|it| nodes.contains(it.trim_start_matches("node/")));
         self.note_zones(&nodes);
         let samples = [true, false].map(|pd| servers.iter().find(|it| it.is_pd() == pd));
         let rejected = || samples.into_iter().find_map(|it| self.why_not_recreated(it?));
-        let recreates = recreation::check(&self.cluster, &servers);
-        if recreates == Ok(false) {
-            terminal::note(
-                "warning: you may not read clusters.core.pingcap.com, so the tester cannot see \
-                 whether tidb-operator is paused; if it is, a deleted pod stays down",
-            );
-        }
-        let reads_v2 = recreates == Ok(true) && servers.iter().any(Pod::is_of_v2);
-        let unmanaged = recreates.err();
+        let unmanaged = recreation::check(&self.cluster, &servers).err();
+        let reads_v2 = unmanaged.is_none() && servers.iter().any(Pod::is_of_v2);
         self.cluster.why_no_deletion =
-            cordoned.map(|it| format!("{it} is cordoned")).or(unmanaged).or_else(rejected);
+            self.why_unschedulable(&nodes).or(unmanaged).or_else(rejected);
         self.cluster.reads_v2 = reads_v2;
         let agent = self.manifests(&servers, None).agent(nodes.first().unwrap_or(&"none"), true);
         let agents = match nodes.len() {
@@ -62,6 +51,18 @@ impl Launcher {
             self.cluster.why_no_agents = None;
         }
         Ok(())
+    }
+
+    /// A pod with a local volume can only return to its node, so no node may be cordoned.
+    fn why_unschedulable(&self, nodes: &BTreeSet<&str>) -> Option<String> {
+        let query = ["get", "nodes", "--field-selector=spec.unschedulable=true", "-oname"];
+        let Ok(cordoned) = self.cluster.run(&query) else {
+            let why = "the tester cannot see whether a node is cordoned: you need the permission to list nodes";
+            return Some(why.into());
+        };
+        let node =
+            cordoned.lines().find(|node| nodes.contains(node.trim_start_matches("node/")))?;
+        Some(format!("{node} is cordoned"))
     }
 
     /// Reads the zones of these nodes, if the user may.
