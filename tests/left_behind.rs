@@ -72,7 +72,7 @@ impl Attached {
         self.await_during(tester, "a pause", || self.paused() > 0);
         end_by(Signal::SIGKILL, tester);
         await_no_process(self);
-        assert!(self.paused() > 0, "nobody else resumes it");
+        assert!(self.paused() > 0, "the timer has not resumed it yet");
     }
 
     fn max_replicas(&self) -> u64 {
@@ -185,6 +185,24 @@ fn heal_restores_max_replicas_that_a_fault_raised() {
     assert_eq!((code, place.max_replicas()), (Some(0), 1), "{said}");
 }
 
+#[test]
+#[ignore = "long: runs real clusters"]
+fn only_a_run_on_the_same_cluster_heals_it_and_an_operators_setting_stays() {
+    let place = Attached::new();
+    place.http("POST", "/pd/api/v1/config", r#"{"max-replicas":1}"#);
+    let faults = HURT.replace("pause-one", "replicas,pause-one");
+    let mut tester = place.start(&format!("test ATTACH --allow-faults --time 600 {faults}"));
+    place.kill_when_paused(&mut tester);
+    let small = "--nemesis none --keys 5 --rate 20 --time 1";
+    let (_, said) = place.run(&format!("test --stores 1 --replicas 1 {small}"));
+    assert!(said.contains("left changes on an attached cluster"), "{said}");
+    assert_eq!(place.max_replicas(), 3, "{said}");
+    place.http("POST", "/pd/api/v1/config", r#"{"max-replicas":2}"#);
+    let (_, said) = outcome(&mut place.tester(&format!("plan draw ATTACH {small}")));
+    assert!(said.contains("deleted the keys") && said.contains("kept max-replicas at 2"), "{said}");
+    assert_eq!(place.max_replicas(), 2, "{said}");
+}
+
 /// The user's own commands, which kill and start stores of the foreign cluster.
 fn commands(place: &Attached) -> [String; 2] {
     ["kill", "start"].map(|act| {
@@ -291,7 +309,7 @@ fn a_host_behind_ssh_keeps_a_pause_only_while_the_tester_lives() {
 
 #[test]
 #[ignore = "long: runs real clusters, and needs root"]
-fn a_host_without_a_writable_directory_gets_a_warning_and_is_healed() {
+fn a_host_without_a_writable_directory_gets_no_pause() {
     crate::needs::root();
     let place = Attached::new();
     let ssh = over_ssh(&place);
@@ -300,13 +318,10 @@ fn a_host_without_a_writable_directory_gets_a_warning_and_is_healed() {
             format!("for it in /run /tmp /dev/shm; do mount -t tmpfs -o {options} none $it; done");
         let login = format!("#!/bin/sh\nexec unshare --mount sh -ec '{mounts}; sh -s'\n");
         fs::write(place.at("ssh"), login).expect("written");
-        let mut tester =
-            place.start(&format!("test ATTACH --allow-faults --time 600 {HURT} {ssh}"));
-        place.kill_when_paused(&mut tester);
-        let said = place.said();
-        let warning = "warning: 127.0.0.1 has no writable temporary directory";
-        assert!(said.matches(warning).count() == 1 && said.contains(cause), "{said}");
-        place.heals(&ssh);
+        let test = format!("test ATTACH --allow-faults --time 600 {HURT} {ssh}");
+        let (code, said) = outcome(&mut place.tester(&test));
+        assert_eq!(code, Some(64), "{said}");
+        assert!(said.contains("needs a writable") && said.contains(cause), "{said}");
     }
 }
 
@@ -339,7 +354,7 @@ fn heal_puts_back_what_a_killed_target_check_changed() {
     // Processes that the tester was about to resume stay paused.
     fs::write(place.at("go"), "").expect("written");
     await_no_process(&place);
-    assert!(place.paused() > 0, "nobody else resumes it");
+    assert!(place.paused() > 0, "the timer has not resumed it yet");
     place.heals(&arguments);
 }
 

@@ -404,7 +404,12 @@ impl SharedState {
             let step = FaultEvent::new(FaultStep::MaxReplicas)
                 .with(field::FROM, u64::from(wanted))
                 .with(field::TO, u64::from(initial));
-            let restore = || async { self.target.operators()?.set_max_replicas(initial).await };
+            let restore = || async {
+                match self.target.operators()?.set_max_replicas(initial).await {
+                    Err(TargetError::ChangedByOthers(_)) => Ok(()),
+                    restored => restored,
+                }
+            };
             match self.heal_step(step, restore).await {
                 Ok(()) => _ = self.want_replicas(initial),
                 Err(error) => unhealed

@@ -123,6 +123,9 @@ pub enum TargetError {
     /// The target has no such store.
     #[error("there is no store-{0}")]
     NoSuchStore(StoreId),
+    /// Another user of the cluster has changed the setting, so it was left alone.
+    #[error("{0}")]
+    ChangedByOthers(String),
     /// The target tried, and failed.
     #[error("{0}")]
     Failed(String),

@@ -77,6 +77,7 @@ impl Table {
 /// Tries every capability and prints the results.
 pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     let config = args.config()?;
+    heal::on_cluster_of(&config.target)?;
     heal::before_a_run()?;
     let can_kill = target_check_hosts::print(&config.target)?;
     let (config, skipped) = target_check_apis::survey(config)?;

@@ -6,12 +6,13 @@
 //! nothing.
 
 mod commands;
+mod local_timer;
 mod machines;
 mod ssh;
 #[cfg(test)]
 mod tests;
-mod without_timer;
 
+pub use local_timer::{LocalTimer, THIS_MACHINE};
 pub use machines::SshMachines;
 pub use ssh::SshStores;
 
@@ -26,6 +27,7 @@ use crate::{
 };
 use client::{PdHttp, Security, pd_http::PdStore};
 use futures::{FutureExt, future::BoxFuture};
+use local_timer::TimedHosts;
 use nemesis::{ProcessIdentity, ProcessState, StoreId};
 use plan::config::{Access, AttachConfig};
 use std::{
@@ -45,6 +47,8 @@ pub struct AttachedCluster {
     stores: BTreeMap<StoreId, StorePlace>,
     reported: BTreeSet<StoreId>,
     ssh: Arc<SshStores>,
+    /// The undo timer of the stores on this machine, or why they have none. `None` without such stores.
+    timer: Option<Result<Arc<LocalTimer>, String>>,
     leases: Option<Leases>,
     /// The user's commands that kill a store and start it again.
     commands: Option<[Vec<String>; 2]>,
@@ -99,6 +103,9 @@ impl AttachedCluster {
                 None
             }
         };
+        if process.is_some() {
+            self.timer.get_or_insert_with(|| LocalTimer::new().map(Arc::new));
+        }
         self.logs.extend(process.as_ref().and_then(|it| AttachedLog::of(id, it)));
         self.stores.insert(id, StorePlace { address, status: None, process });
     }
@@ -122,13 +129,32 @@ impl AttachedCluster {
         self.ssh.check(id).or_else(|| Some(self.stores.get(&id)?.process.as_ref()?.state()))
     }
 
+    /// Returns the reason why not every store can be paused, if there is one.
+    pub fn why_no_pauses(&self) -> Option<String> {
+        let here = self.timer.as_ref().and_then(|timer| timer.as_ref().err());
+        let why_no_timer =
+            here.or_else(|| self.stores.keys().find_map(|id| self.ssh.why_no_timer(*id)));
+        let helpless =
+            why_no_timer.map(|why| format!("stores could not resume without the tester on {why}"));
+        self.unknown.first().cloned().or(helpless)
+    }
+
+    /// Returns the undo timer of the stores on this machine, or why they have none.
+    pub fn timer(&self) -> Result<Arc<LocalTimer>, String> {
+        self.timer.clone().unwrap_or_else(|| Err("no store runs on this machine".into()))
+    }
+
     /// Begins a run, whose changes go into this record. Returns the stores behind ssh, if any.
     pub fn join(
         &mut self,
         record: Arc<OwnRecord>,
     ) -> Result<Option<Arc<SshStores>>, UnderTestError> {
-        self.leases = Some(Leases::begin(self.ssh.clone(), Arc::clone(&record))?);
-        self.ssh.record_in(&record);
+        let local_stores = self.stores.iter().filter(|(_, place)| place.process.is_some());
+        let addresses =
+            local_stores.map(|(id, place)| (format!("store-{id}"), place.address.clone()));
+        let local = self.timer().ok().map(|timer| (timer, addresses.collect()));
+        let hosts = TimedHosts { ssh: Arc::clone(&self.ssh), local };
+        self.leases = Some(Leases::begin(Arc::new(hosts), Arc::clone(&record))?);
         self.record = Some(record);
         Ok((!self.ssh.hosts().is_empty()).then(|| Arc::clone(&self.ssh)))
     }

@@ -3,7 +3,7 @@
 
 use crate::{
     UnderTestError,
-    host_shell::{Process, RecordedHost, Shell, in_parallel},
+    host_shell::{RecordedHost, Shell, in_parallel},
     state::OwnRecord,
 };
 use std::{
@@ -27,11 +27,6 @@ pub trait Leased: Send + Sync + std::fmt::Debug {
     /// Calls [`Shell::look`], and notes the states of the host's servers.
     fn look(&self, host: &Shell) -> Result<(), String>;
 
-    /// The servers that the tester must resume, because their host has no undo timer.
-    fn paused_without_timer(&self, _host: &Shell) -> BTreeMap<String, Process> {
-        BTreeMap::new()
-    }
-
     fn copy_logs(&self, _host: &Shell) {}
 
     /// Undoes all faults, without waiting for servers.
@@ -53,7 +48,7 @@ impl Leases {
     /// Records the hosts and begins to watch them.
     pub fn begin(servers: Arc<dyn Leased>, record: Arc<OwnRecord>) -> Result<Self, UnderTestError> {
         let hosts = servers.hosts();
-        record.note_hosts(hosts.iter().map(|it| recorded(&*servers, it)).collect())?;
+        record.note_hosts(hosts.iter().map(recorded).collect())?;
         let watch = |name: String| {
             let (servers, (stop, stopped)) = (Arc::clone(&servers), mpsc::channel());
             let thread = std::thread::Builder::new().spawn(move || {
@@ -76,19 +71,15 @@ impl Leases {
     }
 }
 
-fn recorded(
-    leased: &dyn Leased,
-    (shell, servers): &(Arc<Shell>, BTreeMap<String, String>),
-) -> RecordedHost {
-    let paused = leased.paused_without_timer(shell);
-    RecordedHost { login: shell.login.clone(), servers: servers.clone(), paused }
+fn recorded((shell, servers): &(Arc<Shell>, BTreeMap<String, String>)) -> RecordedHost {
+    RecordedHost { login: shell.login.clone(), servers: servers.clone(), paused: BTreeMap::new() }
 }
 
 impl Drop for Leases {
     fn drop(&mut self) {
         let threads: Vec<_> = self.watchers.drain(..).map(|(_stop, thread)| thread).collect();
         let left = in_parallel(&self.servers.hosts(), |host @ (shell, _)| {
-            let host = recorded(&*self.servers, host);
+            let host = recorded(host);
             let undone = host.undo_through(shell).and_then(|undone| {
                 undone.iter().for_each(terminal::note);
                 self.servers.copy_logs(shell);

@@ -2,7 +2,7 @@
 
 use crate::{
     UnderTestError,
-    attached::{AttachedCluster, SshStores},
+    attached::{AttachedCluster, LocalTimer, SshStores},
     deployment::{Deployment, Restarts},
     local_cluster::LocalCluster,
     machines::Machines,
@@ -18,6 +18,8 @@ pub(crate) struct Parts {
     /// PD's processes, disks, clocks, the network and membership, if the tester started it.
     pub local: Option<Arc<Mutex<LocalCluster>>>,
     pub remote: Option<Remote>,
+    /// For processes here that outlive the tester: what resumes them then, or why nothing does.
+    pub timer: Option<Result<Arc<LocalTimer>, String>>,
 }
 
 /// The servers that faults reach through a shell.
@@ -32,12 +34,18 @@ pub(crate) enum Remote {
 impl Parts {
     pub fn of(cluster: impl Deployment + 'static) -> Self {
         let deployment = Arc::new(Mutex::new(cluster));
-        Self { deployment, restarts: None, local: None, remote: None }
+        Self { deployment, restarts: None, local: None, remote: None, timer: None }
     }
 
     pub fn local(cluster: LocalCluster) -> Self {
         let it = Arc::new(Mutex::new(cluster));
-        Self { deployment: it.clone(), restarts: Some(it.clone()), local: Some(it), remote: None }
+        Self {
+            deployment: it.clone(),
+            restarts: Some(it.clone()),
+            local: Some(it),
+            remote: None,
+            timer: None,
+        }
     }
 
     pub fn attached(
@@ -45,7 +53,8 @@ impl Parts {
         record: Arc<OwnRecord>,
     ) -> Result<Self, UnderTestError> {
         let remote = cluster.join(record)?.map(Remote::Ssh);
+        let timer = Some(cluster.timer());
         let it = Arc::new(Mutex::new(cluster));
-        Ok(Self { deployment: it.clone(), restarts: Some(it), local: None, remote })
+        Ok(Self { deployment: it.clone(), restarts: Some(it), local: None, remote, timer })
     }
 }

@@ -59,7 +59,7 @@ impl RunningCluster {
                 config.cluster.pds = hosts.members().count() as u32;
                 Ok(hosts.why_no_pauses())
             }
-            Self::ByPorts(cluster) => Ok(cluster.unknown.first().cloned()),
+            Self::ByPorts(cluster) => Ok(cluster.why_no_pauses()),
         }
     }
 

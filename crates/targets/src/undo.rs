@@ -1,5 +1,5 @@
-//! Undoes the changes to a cluster that somebody else started: sets its `max-replicas` back,
-//! deletes our keys, and merges the regions that were split among them.
+//! Undoes the changes to a cluster that somebody else started: sets its `max-replicas` back if that
+//! still has our value, deletes our keys, and merges the regions that were split among them.
 //!
 //! In: the state before. Out: an [`Undo`] in the tester's record, on disk before anything is
 //! changed. It is carried out at the end of a run in every case, or by `heal` after a tester that
@@ -35,9 +35,12 @@ pub struct Undo {
     cluster_id: u64,
     /// `None` if we never change it: somebody else may, and what they set stays.
     max_replicas: Option<u64>,
-    /// True until a fault sets `max-replicas`. An operator's change meanwhile is not ours to undo.
+    /// True while `max-replicas` has no value of ours.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) leaves_replicas: bool,
+    leaves_replicas: bool,
+    /// The values of ours that `max-replicas` may have: two while a change is under way.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    own_replicas: Vec<u64>,
     prefix: String,
     #[serde(default, skip_serializing_if = "ApiVersion::is_default")]
     api_version: ApiVersion,
@@ -73,7 +76,8 @@ impl Undo {
             pd_endpoints: pd_endpoints.to_vec(),
             cluster_id: pd.cluster_id().await?,
             max_replicas: Some(pd.max_replicas().await?),
-            leaves_replicas: false,
+            leaves_replicas: true,
+            own_replicas: Vec::new(),
             prefix: prefix.to_owned(),
             api_version,
             ranges: Vec::new(),
@@ -90,6 +94,37 @@ impl Undo {
         let transactional = mode == KeyMode::Transactional;
         self.ranges.push(WrittenRange { transactional, boundaries_before });
         Ok(())
+    }
+
+    /// Returns true if `max-replicas` has this value from before the run, or from us.
+    pub(crate) fn expects_replicas(&self, replicas: u64) -> bool {
+        self.max_replicas.is_none_or(|before| before == replicas) || self.has_set_replicas(replicas)
+    }
+
+    fn has_set_replicas(&self, replicas: u64) -> bool {
+        if self.own_replicas.is_empty() && !self.leaves_replicas {
+            // Earlier releases did not record their value. Faults added two, and a scenario set 5.
+            return self.max_replicas.is_some_and(|before| replicas == before + 2 || replicas == 5);
+        }
+        self.own_replicas.contains(&replicas)
+    }
+
+    /// Notes the values that we have given to `max-replicas`, or are about to.
+    pub(crate) fn note_replicas(&mut self, values: &[u64]) {
+        self.own_replicas = values.to_vec();
+        self.own_replicas.retain(|value| Some(*value) != self.max_replicas);
+        self.leaves_replicas = self.own_replicas.is_empty();
+    }
+
+    /// Returns true if these are changes to the cluster of `attach`. Without the id that its PD
+    /// reports, the way to reach it decides.
+    pub(crate) fn is_of(&self, attach: &AttachConfig, cluster_id: Option<u64>) -> bool {
+        if let Some(id) = cluster_id {
+            return id == self.cluster_id;
+        }
+        let is_recorded =
+            |pd: &String| self.pd_endpoints.contains(pd) || self.attach.pd.contains(pd);
+        attach.pd.iter().any(is_recorded) || attach.location() == self.attach.location()
     }
 
     /// The range of the prefix, as regions have it.
@@ -133,7 +168,7 @@ impl Undo {
         let members = self.members(security.as_ref(), patience).await?;
         let mut done = Vec::new();
         if let Some(wanted) = self.max_replicas.filter(|_| !self.leaves_replicas) {
-            done.extend(restore_max_replicas(wanted, &members, security.as_ref()).await?);
+            done.extend(self.restore_max_replicas(wanted, &members, security.as_ref()).await?);
         }
         // A boundary does more harm than a key, so it goes even if the keys cannot be deleted.
         let deleted = self.delete_keys(&members, security.as_ref()).await;
@@ -215,31 +250,70 @@ impl Undo {
         let splits = if merged == 1 { "split" } else { "splits" };
         Ok((merged > 0).then(|| format!("merged back {merged} region {splits}")))
     }
+
+    async fn restore_max_replicas(
+        &self,
+        wanted: u64,
+        members: &[String],
+        security: Option<&Security>,
+    ) -> Result<Option<String>, UnderTestError> {
+        let pd = PdHttp::of_members(members, PD_PATIENCE, security)?;
+        let deadline = Instant::now() + PATIENCE;
+        loop {
+            let restored = match pd.max_replicas().await {
+                Ok(now) if now == wanted => return Ok(None),
+                Ok(now) if !self.has_set_replicas(now) => {
+                    return Ok(Some(format!(
+                        "kept max-replicas at {now}, which another user has set (it was {wanted})"
+                    )));
+                }
+                Ok(_) => pd.set_max_replicas(wanted).await,
+                Err(error) => Err(error),
+            };
+            match restored {
+                Ok(()) => return Ok(Some(format!("restored max-replicas to {wanted}"))),
+                Err(error) if Instant::now() >= deadline => {
+                    return Err(UnderTestError::NotUndone(format!(
+                        "max-replicas could not be restored to {wanted}: {error}"
+                    )));
+                }
+                Err(_) => tokio::time::sleep(TRY_AGAIN_AFTER).await,
+            }
+        }
+    }
 }
 
-async fn restore_max_replicas(
-    wanted: u64,
-    members: &[String],
-    security: Option<&Security>,
-) -> Result<Option<String>, UnderTestError> {
-    let pd = PdHttp::of_members(members, PD_PATIENCE, security)?;
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        let restored = match pd.max_replicas().await {
-            Ok(now) if now == wanted => return Ok(None),
-            Ok(_) => pd.set_max_replicas(wanted).await,
-            Err(error) => Err(error),
-        };
-        match restored {
-            Ok(()) => {
-                return Ok(Some(format!("restored max-replicas to {wanted}")));
-            }
-            Err(error) if Instant::now() >= deadline => {
-                return Err(UnderTestError::NotUndone(format!(
-                    "max-replicas could not be restored to {wanted}: {error}"
-                )));
-            }
-            Err(_) => tokio::time::sleep(TRY_AGAIN_AFTER).await,
-        }
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A record as an earlier release wrote it after a fault had raised `max-replicas` from 3.
+    fn released() -> Undo {
+        let record = serde_json::json!({
+            "attach": AttachConfig::local("a:1"), "pd-endpoints": ["a:1", "b:1"], "cluster-id": 7,
+            "max-replicas": 3, "prefix": "p/",
+        });
+        serde_json::from_value(record).expect("a record")
+    }
+
+    #[test]
+    fn a_value_is_ours_only_from_our_change_until_our_next_one() {
+        let mut undo = released();
+        let ours = |undo: &Undo| (1..9).filter(|n| undo.has_set_replicas(*n)).collect::<Vec<_>>();
+        assert_eq!(ours(&undo), [5]);
+        undo.note_replicas(&[3, 7]);
+        assert_eq!(ours(&undo), [7]);
+        assert!(undo.expects_replicas(3) && !undo.expects_replicas(4));
+        undo.note_replicas(&[3]);
+        assert!(ours(&undo).is_empty());
+    }
+
+    #[test]
+    fn the_id_of_a_cluster_outranks_its_address() {
+        let undo = released();
+        let same_address = AttachConfig::local("b:1");
+        let other_address = AttachConfig::local("c:1");
+        assert!(undo.is_of(&other_address, Some(7)) && !undo.is_of(&same_address, Some(8)));
+        assert!(undo.is_of(&same_address, None) && !undo.is_of(&other_address, None));
     }
 }

@@ -142,7 +142,10 @@ impl Attempts {
             write_whole(&run.plan(), &plan.to_json()?)?;
             let unstored = format!("--unstored={}", serde_json::to_string(&plan.unstored())?);
             let arguments = ["internal-run".to_owned(), run.path().display().to_string(), unstored];
-            self.children.run(&arguments, &output, time_max)?
+            let ended = self.children.run(&arguments, &output, time_max)?;
+            // The process may have been killed, and the next attempt may be on another cluster.
+            heal::on_cluster_of(target)?;
+            ended
         };
         Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })
     }

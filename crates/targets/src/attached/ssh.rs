@@ -4,12 +4,11 @@
 //! Unlike a topology's, these logins use no sudo and set no `ControlPath`, because the user's own
 //! shared connection may be the only way in without a password.
 
-use super::{addresses, host_and_port, without_timer::HostWithoutTimer};
+use super::{addresses, host_and_port};
 use crate::{
-    host_shell::{Login, Process, Shell, Transport, in_parallel, new_run},
+    host_shell::{Login, Process, Shell, Transport, new_run},
     leases::Leased,
     locks::lock,
-    state::OwnRecord,
 };
 use nemesis::{ProcessState, StoreId, shell};
 use std::{
@@ -22,7 +21,8 @@ use std::{
 pub struct SshStores {
     /// Each host, with the name and the addresses that stores may have there.
     hosts: Vec<(Arc<Shell>, String, Vec<IpAddr>)>,
-    without_timer: Vec<HostWithoutTimer>,
+    /// The reason for each host that could not resume a store by itself.
+    without_timer: BTreeMap<String, String>,
     stores: Mutex<BTreeMap<StoreId, SshStore>>,
     /// Set before the last undoing, and locked during a pause, so that none comes after it.
     pub(super) is_closed: Mutex<bool>,
@@ -41,16 +41,15 @@ pub struct SshStore {
 impl SshStores {
     /// Logs in to each host.
     pub fn reach(ssh: &[String], destinations: &[String]) -> Result<Self, String> {
-        let mut without_timer = Vec::new();
+        let mut without_timer = BTreeMap::new();
         let reach = |host: &String| {
             let transport = Transport::Exec(shell::ssh(ssh, host));
             let login = Login { host: host.clone(), transport, sudo: false, run: new_run() };
             let shell = Arc::new(Shell::new(login)?);
-            let reply = shell.call(&["try_timer_files"]).map_err(|why| {
+            let why_no_timer = shell.why_no_timer().map_err(|why| {
                 format!("ssh {why}; --ssh needs a host that ssh can log in to without a password")
             })?;
-            without_timer
-                .extend(reply.get("unwritable").map(|why| HostWithoutTimer::new(&shell, why)));
+            without_timer.extend(why_no_timer.map(|why| (host.clone(), why)));
             let name = shell::hostname(ssh, host).unwrap_or_else(|| host.clone());
             Ok((shell, name.clone(), addresses(&name)))
         };
@@ -58,11 +57,9 @@ impl SshStores {
         Ok(Self { hosts, without_timer, ..Self::default() })
     }
 
-    /// Names the undo record for the pauses that the hosts cannot record themselves.
-    pub fn record_in(&self, record: &Arc<OwnRecord>) {
-        for host in &self.without_timer {
-            host.record_in(record);
-        }
+    /// Returns the reason why a store's host could not resume it without the tester.
+    pub fn why_no_timer(&self, id: StoreId) -> Option<&String> {
+        self.without_timer.get(&self.get(id)?.shell.login.host)
     }
 
     /// Finds a store's current process. Returns false if its address is on none of the hosts.
@@ -110,17 +107,14 @@ impl SshStores {
         }
         let names: Vec<_> = stores.iter().map(|it| format!("store-{}", it.id)).collect();
         let servers: Vec<_> = names.iter().zip(stores.iter().map(|it| &it.process)).collect();
-        let states = match self.without_timer(host) {
-            Some(host) if function == "pause" => host.pause(&servers),
-            Some(host) => host.resume(&servers),
-            None => host.signal(function, servers),
-        }?;
+        if function == "pause"
+            && let Some(why) = self.without_timer.get(&host.login.host)
+        {
+            return Err(why.clone());
+        }
+        let states = host.signal(function, servers)?;
         self.note(&stores, &states);
         Ok(stores.iter().map(|it| it.id).zip(states).collect())
-    }
-
-    fn without_timer(&self, host: &Shell) -> Option<&HostWithoutTimer> {
-        self.without_timer.iter().find(|it| it.shell.login == host.login)
     }
 
     fn on(&self, host: &Shell) -> Vec<SshStore> {
@@ -151,16 +145,5 @@ impl Leased for SshStores {
         let stores = self.on(host);
         self.note(&stores, &host.look(stores.iter().map(|it| &it.process))?);
         Ok(())
-    }
-
-    fn paused_without_timer(&self, host: &Shell) -> BTreeMap<String, Process> {
-        self.without_timer(host).map(HostWithoutTimer::paused).unwrap_or_default()
-    }
-
-    fn undo_all(&self) {
-        in_parallel(&self.hosts(), |(shell, _)| match self.without_timer(shell) {
-            Some(host) => drop(host.resume(&host.paused().iter().collect::<Vec<_>>())),
-            None => drop(shell.call(&["undo_all"])),
-        });
     }
 }

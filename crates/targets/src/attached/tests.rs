@@ -1,9 +1,9 @@
-//! Tests: a store behind a mock ssh runs again however the run ends, also on a poorly equipped host.
+//! Tests: an attached store runs again however the run ends, and is not paused where it could not.
 
-use super::{AttachedCluster, SshMachines, SshStores};
+use super::{AttachedCluster, LocalTimer, SshMachines, SshStores};
 use crate::{
     deployment::StorePlace,
-    host_shell::Shell,
+    host_shell::{RecordedHost, Shell},
     locks::lock,
     machines::{Control, Machines},
     state::OwnRecord,
@@ -74,7 +74,9 @@ impl Bed {
             format!("{records} sh -s && [ ! -e '{}/lossy' ]", self.directory.path().display());
         let ssh = SshStores::reach(&["sh".into(), "-c".into(), ssh], &["127.0.0.1".into()]);
         let stores = Arc::new(ssh.expect("reached"));
-        let mut cluster = AttachedCluster { ssh: stores.clone(), ..AttachedCluster::default() };
+        let timer = Some(LocalTimer::new().map(Arc::new));
+        let mut cluster =
+            AttachedCluster { ssh: stores.clone(), timer, ..AttachedCluster::default() };
         for (id, store) in (1..).zip(&self.stores) {
             let address = format!("127.0.0.1:{}", store.port);
             let process = match id {
@@ -100,9 +102,8 @@ impl Bed {
 
 #[test]
 fn every_way_out_resumes_the_stores() {
-    let ways = ["resume", "undo", "terminate", "drop", "heal"];
-    for (way, has_timer) in ways.into_iter().flat_map(|way| [(way, true), (way, false)]) {
-        let bed = Bed::new(has_timer);
+    for way in ["resume", "undo", "terminate", "drop", "heal"] {
+        let bed = Bed::new(true);
         let (machines, own) = bed.join();
         let seen = machines.control(Control::Pause, &ALL).expect("paused");
         let seen: Vec<_> = seen.iter().map(|it| (it.pid, it.state)).collect();
@@ -125,35 +126,59 @@ fn every_way_out_resumes_the_stores() {
                 assert!(machines.control(Control::Pause, &ALL[..1]).is_err(), "{way}");
             }
         }
-        assert_eq!(bed.states(), [Running; 3], "{way}, timer: {has_timer}");
+        assert_eq!(bed.states(), [Running; 3], "{way}");
     }
 }
 
 #[test]
 fn a_pause_without_a_response_is_taken_back() {
-    for bed in [true, false].map(Bed::new) {
-        let ((machines, _own), lossy) = (bed.join(), bed.directory.path().join("lossy"));
-        fs::write(&lossy, "").expect("written");
-        assert!(machines.control(Control::Pause, &ALL).is_err());
-        fs::remove_file(lossy).expect("removed");
-        assert_eq!(bed.states(), [Running; 3]);
+    let bed = Bed::new(true);
+    let (machines, _own) = bed.join();
+    let lossy = bed.directory.path().join("lossy");
+    fs::write(&lossy, "").expect("written");
+    assert!(machines.control(Control::Pause, &ALL).is_err());
+    fs::remove_file(lossy).expect("removed");
+    assert_eq!(bed.states(), [Running; 3]);
+}
+
+#[test]
+fn a_host_without_a_timer_gets_no_pause() {
+    let bed = Bed::new(false);
+    let (machines, _own) = bed.join();
+    let why = machines.control(Control::Pause, &ALL).expect_err("refused");
+    assert!(why.contains("the undo timer needs a writable /proc"), "{why}");
+    assert_eq!(bed.states(), [Running; 3]);
+}
+
+#[test]
+fn the_timer_here_resumes_a_local_store_only_while_the_tester_has_it_paused() {
+    for is_ours in [true, false] {
+        let bed = Bed::new(true);
+        let (machines, _own) = bed.join();
+        let store = bed.stores[1].identity();
+        machines.control(Control::Pause, &ALL[1..2]).expect("paused");
+        if !is_ours {
+            machines.control(Control::Resume, &ALL[1..2]).expect("resumed");
+            store.signal(nix::sys::signal::SIGSTOP).expect("the operator pauses it");
+            store.await_state(|state| state == Paused, std::time::Duration::from_secs(5));
+        }
+        // This is what the timer does when its lease expires.
+        let left = crate::state::of_directory(bed.directory.path()).expect("a record");
+        left.record.hosts[1].undo().expect("undone");
+        assert_eq!(store.state(), if is_ours { Running } else { Paused });
     }
 }
 
 #[test]
-fn without_a_timer_the_undo_record_lists_exactly_the_paused_stores() {
-    let bed = Bed::new(false);
-    let (machines, _own) = bed.join();
-    let recorded = || {
-        let left = crate::state::of_directory(bed.directory.path()).expect("a record");
-        left.record.hosts[0].paused.keys().cloned().collect::<Vec<_>>()
-    };
-    machines.control(Control::Pause, &ALL).expect("paused");
-    assert_eq!(recorded(), ["store-1", "store-3"]);
-    machines.control(Control::Resume, &ALL[..2]).expect("resumed");
-    assert_eq!(recorded(), ["store-3"]);
-    machines.undo_now();
-    assert_eq!(recorded(), [""; 0]);
+fn a_pause_that_an_earlier_release_recorded_without_a_timer_is_healed() {
+    let store = Store::start();
+    let shell = Shell::local();
+    let found = shell.call(&["find_by_port", &store.port.to_string()]).expect("a reply");
+    let paused = found.processes().map(|process| ("store-1".to_owned(), process)).collect();
+    store.identity().signal(nix::sys::signal::SIGSTOP).expect("paused");
+    let host = RecordedHost { login: shell.login.clone(), servers: [].into(), paused };
+    assert_eq!(host.undo().expect("undone"), ["resumed store-1 on here"]);
+    assert_eq!(store.identity().state(), Running);
 }
 
 #[test]

@@ -3,13 +3,16 @@
 //!
 //! In: the records in the user's state directory. Out: the actions, in sentences. It leaves alone
 //! the processes of a living tester, and processes whose identity is not certain. Healing runs at
-//! every start, and by `jepsen-tikv heal`, which also looks for files of earlier versions and of
+//! every start, but changes an attached cluster only if the command was given that cluster.
+//! `jepsen-tikv heal` reaches all clusters, and also looks for files of earlier versions and of
 //! others (`by_hand`).
 
 mod by_hand;
 
 use crate::{
-    UnderTestError, groups,
+    UnderTestError,
+    attached::THIS_MACHINE,
+    groups,
     host_shell::RecordedHost,
     host_shell::in_parallel,
     small_disks,
@@ -19,8 +22,10 @@ use crate::{
 };
 use nemesis::{ProcessIdentity, ProcessState, Whereabouts};
 use nix::sys::signal::Signal;
+use plan::config::{AttachConfig, TargetConfig};
 use std::{
     path::{Path, PathBuf},
+    sync::Once,
     time::Duration,
 };
 
@@ -44,6 +49,29 @@ pub struct Healed {
     pub in_use: Vec<String>,
     /// Things left alone since their identity is not certain.
     pub doubtful: Vec<String>,
+    /// Attached clusters left alone since the command was not given them.
+    pub out_of_reach: Vec<String>,
+}
+
+/// The attached clusters that healing may change.
+#[derive(Debug, Clone, Copy)]
+enum Reach<'a> {
+    All,
+    None,
+    /// This one, with its id if its PD responds.
+    Only(&'a AttachConfig, Option<u64>),
+}
+
+impl Reach<'_> {
+    fn includes(self, record: &TesterRecord) -> bool {
+        match self {
+            Self::All => true,
+            Self::None => false,
+            Self::Only(attach, id) => {
+                record.attached.as_ref().is_some_and(|undo| undo.is_of(attach, id))
+            }
+        }
+    }
 }
 
 /// Carries out `jepsen-tikv heal`.
@@ -76,33 +104,60 @@ pub fn command(below: Option<&Path>) -> Result<Healed, UnderTestError> {
     Ok(healed)
 }
 
-/// Heals before something is started; prints only if there was something to heal.
+/// Heals this machine before something is started; prints only if something was left.
 pub fn before_a_run() -> Result<(), UnderTestError> {
+    static MENTIONED: Once = Once::new();
     let Some(state) = StateDirectory::find()? else { return Ok(()) };
     warn_of_unreadable(&state);
-    let healed = heal(&state, None)?;
-    for sentence in healed.done.iter().chain(&healed.failed) {
-        terminal::note(format_args!("{sentence}"));
-    }
+    let healed = heal_within(&state, None, Reach::None)?;
+    healed.done.iter().chain(&healed.failed).for_each(terminal::note);
+    MENTIONED.call_once(|| healed.out_of_reach.iter().for_each(terminal::note));
     Ok(())
 }
 
-/// Heals leftovers in a directory and below it. Prints the actions and returns the result.
+/// Heals what dead testers left on an attached cluster. Does nothing for other targets.
+pub fn on_cluster_of(target: &TargetConfig) -> Result<(), UnderTestError> {
+    let TargetConfig::Attach(attach) = target else { return Ok(()) };
+    let Some(state) = StateDirectory::find()? else { return Ok(()) };
+    if state.records()?.iter().all(|left| left.record.attached.is_none() || left.lives()) {
+        return Ok(());
+    }
+    let security = crate::security(target)?;
+    let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
+    let cluster_id = runtime.block_on(async {
+        let pd = client::PdHttp::of_members(&attach.pd, PD_ANSWERS_WITHIN, security.as_ref());
+        pd.ok()?.cluster_id().await.ok()
+    });
+    let healed = heal_within(&state, None, Reach::Only(attach, cluster_id))?;
+    healed.done.iter().chain(&healed.failed).for_each(terminal::note);
+    Ok(())
+}
+
+/// Heals this machine's leftovers in a directory and below it. Prints the actions and returns the
+/// result.
 pub fn left_in(directory: &Path) -> Result<Healed, UnderTestError> {
     let Some(state) = StateDirectory::find()? else { return Ok(Healed::default()) };
-    let healed = heal(&state, Some(directory))?;
+    let healed = heal_within(&state, Some(directory), Reach::None)?;
     healed.done.iter().for_each(terminal::note);
     Ok(healed)
 }
 
-/// Heals the leftovers of every dead tester, or only those below a directory.
+/// Heals the leftovers of every dead tester, or only those below a directory, on all clusters.
 pub fn heal(state: &StateDirectory, below: Option<&Path>) -> Result<Healed, UnderTestError> {
+    heal_within(state, below, Reach::All)
+}
+
+fn heal_within(
+    state: &StateDirectory,
+    below: Option<&Path>,
+    reach: Reach<'_>,
+) -> Result<Healed, UnderTestError> {
     let below = below.map(|below| std::fs::canonicalize(below).unwrap_or(below.to_owned()));
     let mut healed = Healed::default();
     state.tidy();
     for left in state.records()? {
         if below.as_ref().is_none_or(|below| left.record.directory.starts_with(below)) {
-            healed.heal(&left);
+            healed.heal(&left, reach);
         }
     }
     Ok(healed)
@@ -111,7 +166,7 @@ pub fn heal(state: &StateDirectory, below: Option<&Path>) -> Result<Healed, Unde
 /// Heals the leftovers of one tester, if it is dead.
 pub fn heal_record(left: &LeftRecord) -> Healed {
     let mut healed = Healed::default();
-    healed.heal(left);
+    healed.heal(left, Reach::None);
     healed
 }
 
@@ -121,7 +176,7 @@ impl Healed {
         self.failed.iter().chain(&self.in_use).chain(&self.doubtful)
     }
 
-    fn heal(&mut self, seen: &LeftRecord) {
+    fn heal(&mut self, seen: &LeftRecord, reach: Reach<'_>) {
         let lock = match seen.take() {
             Ok(Some(lock)) => lock,
             Ok(None) => {
@@ -152,12 +207,13 @@ impl Healed {
         changed.started.retain(|started| self.is_left(started, whereabouts, left));
         changed.groups = self.remove_groups(left);
         changed.mounts = self.unmount(left);
-        changed.hosts = self.undo_on_hosts(left);
-        changed.killed.retain(|killed| !self.start(killed, whereabouts, left));
-        if let Some(undo) = &record.attached
-            && self.put_back(undo, left, changed.hosts.len() < record.hosts.len())
+        if reach.includes(record) {
+            self.heal_attached(left, whereabouts, &mut changed);
+        } else if record.attached.is_some() || !record.killed.is_empty() || !record.hosts.is_empty()
         {
-            changed.attached = None;
+            self.out_of_reach.push(format!(
+                "the run of {place} left changes on an attached cluster: `jepsen-tikv heal` undoes them"
+            ));
         }
         let noted = match (changed.is_settled()
             && before == (self.failed.len(), self.doubtful.len()))
@@ -168,6 +224,24 @@ impl Healed {
             false => changed.write(&left.folder),
         };
         self.failed.extend(noted.err().map(|failure| failure.to_string()));
+    }
+
+    /// Undoes the faults and changes on an attached cluster, and removes them from `changed`.
+    fn heal_attached(
+        &mut self,
+        left: &LeftRecord,
+        whereabouts: Whereabouts,
+        changed: &mut TesterRecord,
+    ) {
+        changed.hosts = self.undo_on_hosts(left);
+        changed.killed.retain(|killed| !self.start(killed, whereabouts, left));
+        let mut reached = left.record.hosts.iter().filter(|host| !changed.hosts.contains(host));
+        let had_faults = reached.any(|host| host.login.host != THIS_MACHINE);
+        if let Some(undo) = &left.record.attached
+            && self.put_back(undo, left, had_faults)
+        {
+            changed.attached = None;
+        }
     }
 
     /// Undoes the faults that the hosts' timers have not undone yet. Returns the hosts that are left.
@@ -261,8 +335,8 @@ impl Healed {
         if whereabouts == Whereabouts::OtherContainer {
             self.doubtful.push(format!(
                 "store-{store} was not restarted, since the run of {place} was in another \
-                 container: {}",
-                terminal::shell::shell_command(start)
+                 container: its start command is in {}",
+                left.folder.join("record.json").display()
             ));
             return false;
         }

@@ -148,6 +148,12 @@ impl Shell {
         self.bytes(words).map(|bytes| Reply(String::from_utf8_lossy(&bytes).into_owned()))
     }
 
+    /// Returns the reason why the host could not undo a pause by itself, if there is one.
+    pub fn why_no_timer(&self) -> Result<Option<String>, String> {
+        let reply = self.call(&["inspect_timer"])?;
+        Ok(reply.get("no-pause").map(|why| format!("{}: {why}", self.login.host)))
+    }
+
     /// Renews the lease, and returns the states of processes.
     pub fn look<'a>(
         &self,

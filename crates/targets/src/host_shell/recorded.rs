@@ -8,14 +8,14 @@ use std::{collections::BTreeMap, time::Duration};
 /// The time in which a started server must listen.
 pub const SERVES_WITHIN: Duration = Duration::from_mins(2);
 
-/// A host on which a run may have left faults. A host with an undo timer knows which.
+/// A host on which a run may have left faults. Its undo timer knows which.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct RecordedHost {
     pub login: Login,
     /// The addresses of its servers, by name.
     pub servers: BTreeMap<String, String>,
-    /// The servers that may be paused, by name, if the host has no timer.
+    /// The servers that may be paused, by name. Only earlier releases paused without a timer.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub paused: BTreeMap<String, Process>,
 }

@@ -8,12 +8,7 @@ use super::{
     directory::{self, StateDirectory},
     record::{LOCK, Started, TesterRecord, remove},
 };
-use crate::{
-    UnderTestError,
-    host_shell::{Login, RecordedHost},
-    undo::Undo,
-    user_commands::KilledStore,
-};
+use crate::{UnderTestError, host_shell::RecordedHost, undo::Undo, user_commands::KilledStore};
 use nemesis::StoreId;
 use std::{
     fs::{DirBuilder, File, OpenOptions},
@@ -119,15 +114,6 @@ impl OwnRecord {
     /// Notes the hosts on which faults are about to be injected, or are left.
     pub(crate) fn note_hosts(&self, hosts: Vec<RecordedHost>) -> Result<(), UnderTestError> {
         self.change(|record| record.hosts = hosts)
-    }
-
-    /// Changes the entry of a host, unless all its faults have been undone.
-    pub(crate) fn change_host(
-        &self,
-        login: &Login,
-        change: impl FnMut(&mut RecordedHost),
-    ) -> Result<(), UnderTestError> {
-        self.change(|it| it.hosts.iter_mut().filter(|it| it.login == *login).for_each(change))
     }
 
     /// Notes the changes to undo; `None` = they are undone.

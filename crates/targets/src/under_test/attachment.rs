@@ -1,7 +1,7 @@
 //! What a run owes a cluster that somebody else started: limits on its faults, undoing its own
 //! changes, and a report of all others.
 
-use super::UnderTest;
+use super::{UnderTest, faults::failed};
 use crate::{
     UnderTestError,
     impact::Impact,
@@ -10,7 +10,7 @@ use crate::{
     shared::{KeyMode, pd_state::PdState},
     undo::Undo,
 };
-use nemesis::Limits;
+use nemesis::{Limits, TargetError};
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
 use std::{sync::Mutex, time::Duration};
@@ -51,7 +51,23 @@ impl UnderTest {
         self.change_undo(|undo| *undo = undo.clone().of_keys_only())
     }
 
-    pub(super) fn change_undo(&self, change: impl FnOnce(&mut Undo)) -> Result<(), UnderTestError> {
+    /// Sets `max-replicas`, unless another user of an attached cluster has set it during the run.
+    pub(super) async fn change_max_replicas(&self, to: u64) -> Result<(), TargetError> {
+        if let Some(attachment) = &self.attachment {
+            let now = self.pd.max_replicas().await.map_err(failed)?;
+            if !lock(&attachment.undo).expects_replicas(now) {
+                self.change_undo(|undo| undo.note_replicas(&[])).map_err(failed)?;
+                return Err(TargetError::ChangedByOthers(format!(
+                    "another user has set max-replicas to {now}, so it is left alone"
+                )));
+            }
+            self.change_undo(|undo| undo.note_replicas(&[now, to])).map_err(failed)?;
+        }
+        self.pd.set_max_replicas(to).await.map_err(failed)?;
+        self.change_undo(|undo| undo.note_replicas(&[to])).map_err(failed)
+    }
+
+    fn change_undo(&self, change: impl FnOnce(&mut Undo)) -> Result<(), UnderTestError> {
         let Some(Attachment { run, undo, .. }) = &self.attachment else { return Ok(()) };
         let mut undo = lock(undo);
         change(&mut undo);

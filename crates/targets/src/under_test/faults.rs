@@ -261,10 +261,7 @@ impl Operators for UnderTest {
     }
 
     fn set_max_replicas(&self, replicas: u32) -> Pending<'_, ()> {
-        Box::pin(async move {
-            self.change_undo(|undo| undo.leaves_replicas = false).map_err(failed)?;
-            self.pd.set_max_replicas(replicas.into()).await.map_err(failed)
-        })
+        Box::pin(self.change_max_replicas(replicas.into()))
     }
 
     fn transfer_pd_leader(&self) -> Pending<'_, Option<String>> {

@@ -191,6 +191,8 @@ impl UnderTest {
         run: &RunDirectory,
         range: (Key, Key),
     ) -> Result<Self, UnderTestError> {
+        let target = config.target.clone();
+        spawn_blocking(move || crate::heal::on_cluster_of(&target)).await??;
         let security = super::security(&config.target)?;
         let cluster = RunningCluster::find(attach, security.as_ref()).await?;
         let endpoints = cluster.pd_endpoints();
@@ -213,8 +215,7 @@ impl UnderTest {
         found.security = security;
         let pd = (&found.pd, found.pd_endpoints.as_slice());
         let keys = (&*config.workload.prefix, config.cluster.api_version);
-        let mut undo = Undo::begin(attach, pd, keys).await?;
-        undo.leaves_replicas = true;
+        let undo = Undo::begin(attach, pd, keys).await?;
         let (undo, before) = (Mutex::new(undo), PdState::read(&found.pd).await);
         found.attachment = Some(attachment::Attachment { run: run.clone(), undo, before });
         found.will_write(mode).await?;

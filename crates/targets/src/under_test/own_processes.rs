@@ -54,8 +54,8 @@ impl OwnProcesses {
         let processes =
             servers.iter().map(|it| self.process(*it)).collect::<Result<Vec<_>, _>>()?;
         let signalled = match how {
-            Control::Pause => self.paused.pause(&processes).map_err(|it| it.to_string())?,
-            _ => self.paused.resume(&processes).map_err(|it| it.to_string())?,
+            Control::Pause => self.pause(&processes)?,
+            _ => self.resume(&processes)?,
         };
         let observed = |(process, it): (&ProcessIdentity, Signalled)| Observed {
             pid: Some(process.pid),
@@ -63,6 +63,21 @@ impl OwnProcesses {
             signalled: Some(it.at),
         };
         Ok(processes.iter().zip(signalled).map(observed).collect())
+    }
+
+    fn pause(&self, processes: &[ProcessIdentity]) -> Result<Vec<Signalled>, String> {
+        if let Some(timer) = &self.cluster.timer {
+            timer.clone()?.arm(processes)?;
+        }
+        self.paused.pause(processes).map_err(|error| error.to_string())
+    }
+
+    fn resume(&self, processes: &[ProcessIdentity]) -> Result<Vec<Signalled>, String> {
+        let signalled = self.paused.resume(processes).map_err(|error| error.to_string())?;
+        if let Some(Ok(timer)) = &self.cluster.timer {
+            timer.disarm(processes);
+        }
+        Ok(signalled)
     }
 
     fn kill_or_start(

@@ -139,6 +139,7 @@ inspect() {
   case $program in *"$2"*) ;; *) fail "port $1 belongs to $program, not to $2-server" ;; esac
   is_at "$5" "$6" || fail "the server on port $1 of this host is not $5: check its manage_host"
   echo "process $pid $start"
+  inspect_timer
   inspect_unit
   inspect_network
   inspect_disk "$(path_flag --data-dir "$3")"

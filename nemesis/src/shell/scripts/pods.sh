@@ -44,6 +44,7 @@ inspect_container() {
   pid=$(container_listeners "$2" "$members")
   identify "${pid:-none}" || fail "no single process of the container listens on port $2"
   echo "process $pid $start"
+  inspect_timer
   if ! netns=$(netns_file); then
     why="its pod uses hostNetwork, or its namespace is not in the node's /run/netns"
   elif ! why=$(accepts 'reject with tcp reset'); then

@@ -83,9 +83,11 @@ undo_pause() { undo "pause-$1"; }
 check() { state "$2" "$3"; }
 
 # pause [SERVER PID START]...
-pause() { each arm_pause "$@" && pause_without_timer "$@"; }
+pause() { each arm_pause "$@" && each send_stop "$@" && each await_stop "$@" && each check "$@"; }
 
-pause_without_timer() { each send_stop "$@" && each await_stop "$@" && each check "$@"; }
+# The tester signals the stores on its own machine itself, and only leaves these to the timer.
+arm_resume() { arm "resume-$1" signal CONT "$2" "$3"; }
+disarm_resume() { rm -f "$dir/resume-$1.fault"; }
 
 # resume [SERVER PID START]...: works even if the faults' files are lost.
 resume() { each send_cont "$@" && each undo_pause "$@" && each check "$@"; }

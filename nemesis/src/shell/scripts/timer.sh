@@ -61,14 +61,35 @@ start_timer() {
   set -- /bin/sh "$dir/timer.sh" "$run" "$lease" timer
   # A unit outlives the login even with KillUserProcesses=yes.
   [ "$uid" = 0 ] && systemd-run --quiet -p DefaultDependencies=no "$@" 2>/dev/null && return
-  $(command -v setsid || command -v nohup) "$@" </dev/null >/dev/null 2>&1 &
+  (cd / && exec $(command -v setsid || command -v nohup) "$@") </dev/null >/dev/null 2>&1 &
 }
 
-# Prints why the timer's files cannot be written, if they cannot. It is called before any fault.
-try_timer_files() {
-  why=$({ mkdir -m 700 "$dir" && printf '%s\n' "$library" | cat >"$dir/timer.sh"; } 2>&1) ||
-    printf '%s\n' "unwritable ${dir%/*}: ${why##*: }"
-  rm -rf "$dir" 2>/dev/null || :
+logind() { busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager "$1" 2>/dev/null; }
+
+# Succeeds if systemd kills this user's processes when the login ends.
+dies_with_login() {
+  [ "$uid" != 0 ] && grep -q '/session-[^/]*\.scope' /proc/self/cgroup &&
+    [ "$(logind KillUserProcesses)" = 'b true' ] &&
+    ! logind KillExcludeUsers | grep -qF "\"$(id -un)\""
+}
+
+# Prints why no timer could undo a fault here, and fails if one could.
+why_no_timer() {
+  if dies_with_login; then
+    echo "a logout would kill the undo timer: log in as root, or set KillExcludeUsers in logind.conf"
+    return
+  fi
+  trial=$dir.$$
+  why=$({ mkdir -m 700 "$trial" && printf '%s\n' "$library" | cat >"$trial/timer.sh"; } 2>&1) ||
+    why="the undo timer needs a writable ${dir%/*} (${why##*: })"
+  rm -rf "$trial" 2>/dev/null
+  [ -n "$why" ] && printf '%s\n' "$why"
+}
+
+# Rules out every fault that needs the timer, if there can be none.
+inspect_timer() {
+  why=$(why_no_timer) || return 0
+  for fault in pause kill network disk; do printf '%s\n' "no-$fault $why"; done
 }
 
 # arm FAULT FUNCTION ARGUMENT...
