@@ -260,8 +260,8 @@ fn keys_are_said_to_be_accounted_for_only_where_they_were_counted() {
     let mut transcript = Transcript::new();
     let history = [
         r#"{"format":"jepsen-tikv history","version":1}"#,
-        r#"{"index":0,"time":1,"process":0,"type":"invoke","f":"put","key":"a","value":"1"}"#,
-        r#"{"index":1,"time":2,"process":0,"type":"ok","f":"put","key":"a","value":"1"}"#,
+        r#"{"index":0,"time":1,"process":0,"type":"invoke","f":"get","key":"a","value":null}"#,
+        r#"{"index":1,"time":2,"process":0,"type":"ok","f":"get","key":"a","value":null}"#,
     ];
     transcript.write("one.jsonl", history.join("\n") + "\n");
     transcript.run("check one.jsonl", 0);

@@ -163,15 +163,33 @@ fn sessions_keep_their_order_without_real_time() {
 #[test]
 fn a_flag_settles_reads_of_nil() {
     let lost = corpus("json/json-null-after-write.jsonl");
-    check(&lost, "--nil-reads unchecked", 0);
+    check(&lost, "--nil-reads unchecked", 2);
     let as_knossos = lost.replace("\"get\"", "\"read\"").replace("\"key\": \"pear\", ", "");
     assert_reports(&as_knossos, "", MALFORMED, "--nil-reads absent");
     check(&as_knossos, "--nil-reads absent", 1);
     let lost = edn("0 invoke write 1; 0 ok write 1; 0 invoke read nil; 0 ok read nil");
-    assert_reports(&lost, "", 0, "--nil-reads absent");
+    assert_reports(&lost, "", MALFORMED, "--nil-reads absent");
     check(&lost, "--nil-reads absent", 1);
+    assert_reports(&lost, "--nil-reads unchecked", 2, "nothing was read");
     assert_reports(&serial("0 [:w :a 1]; 0 [:r :a]"), "", MALFORMED, "without a result");
     check(&serial("0 [:write :a 1]; 0 [:read :a 1]; 0 [:read :a]"), "", 1);
+}
+
+#[test]
+fn a_verdict_holds_for_both_meanings_of_nil() {
+    let read = |value: &str| edn(&format!("0 invoke read nil; 0 ok read {value}"));
+    let write = |value: &str| edn(&format!("0 invoke write {value}; 0 ok write {value}"));
+    let valid = read("nil") + &write("1") + &read("1");
+    check(&valid, "", 0);
+    let vanished = valid + &read("nil");
+    assert_reports(&vanished, "", MALFORMED, "a read of nil decides");
+    check(&vanished, "--nil-reads unchecked", 0);
+    assert_reports(&(vanished + &write("2") + &read("1")), "", 1, "stale read");
+    assert_reports(&(read("nil") + &write("1")), "", 2, "--nil-reads absent");
+    check(&(read("nil") + &write("1")), "--nil-reads absent", 0);
+    assert_reports(&write("1"), "", 2, "nothing was read");
+    let by_session = edn("0 ok write 1; 0 ok read 1; 0 ok read nil; 1 ok write 2; 1 ok read 2");
+    assert_reports(&by_session, "", MALFORMED, "a read of nil decides");
 }
 
 #[test]

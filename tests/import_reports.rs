@@ -58,9 +58,12 @@ fn write_skew_and_unchecked_reads_are_noted() {
             assert_reports(check_corpus(&[flag, "--details"], name), 0, "write skew (G2-item)");
         }
     }
-    let text = operation("write", "1", "1") + &operation("read", "nil", "nil");
-    assert_reports(check_parts(&[], &[(&text, 1)]), 0, "VALID 1 operation on 1 key");
-    assert_reports(check_parts(&[], &[(&text, 1)]), 0, "not checked: 1 read of nil");
+    let text = operation("write", "1", "1")
+        + &operation("read", "nil", "1")
+        + &operation("read", "nil", "nil");
+    let unchecked = || check_parts(&["--nil-reads", "unchecked"], &[(&text, 1)]);
+    assert_reports(unchecked(), 0, "VALID 2 operations on 1 key");
+    assert_reports(unchecked(), 0, "not checked: 1 read of nil");
     let only_nil = operation("read", "nil", "nil");
     assert_reports(check_parts(&[], &[(&only_nil, 2)]), 2, "reads of nil assert nothing");
 }

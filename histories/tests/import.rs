@@ -12,7 +12,7 @@ fn outcomes(events: &[Event]) -> Vec<Outcome> {
 }
 
 #[test]
-fn edn_is_read_as_knossos_reads_it() {
+fn edn_has_failures_faults_and_reads_of_nil() {
     let text = "; a comment
         [{:process 0, :type :invoke, :f :cas, :value [1 2]}
          {:process :nemesis, :type :info, :f :kill, :value nil}
@@ -24,8 +24,7 @@ fn edn_is_read_as_knossos_reads_it() {
     let events: Vec<Event> =
         read_edn(text, None).events.into_iter().collect::<Result<_, _>>().expect("well-formed");
     let two = Outcome::Ok(Answer::Got(Some(b"2".to_vec())));
-    // An acknowledged read of nil took place, and asserts nothing.
-    assert_eq!(outcomes(&events), [Outcome::Fail, Outcome::Ok(Answer::Done), two]);
+    assert_eq!(outcomes(&events), [Outcome::Fail, Outcome::Ok(Answer::Got(None)), two]);
     assert_eq!(events[1].process, Process::Nemesis);
     let cas = Operation::Cas {
         key: histories::import::REGISTER.into(),

@@ -25,7 +25,7 @@ pub struct ReadArgs {
     /// What orders the operations in EDN, JSON and text logs [default: detected]
     #[arg(long, value_enum, hide_short_help = true)]
     pub order: Option<OrderName>,
-    /// What a register's read of nil or null means [default: unchecked in EDN, otherwise absent]
+    /// What a register's read of nil or null means [default: absent, unless that is ambiguous]
     #[arg(long, value_enum, value_name = "MEANING", hide_short_help = true)]
     pub nil_reads: Option<NilReadsName>,
 }

@@ -27,17 +27,36 @@ pub(crate) fn ambiguity(assumed: &Assumed, checked: &Verdict) -> Option<String> 
     if checked.validity != Validity::Invalid {
         return None;
     }
-    let all = counterexamples::of(checked);
-    let if_all = |doubt: &Option<String>, need: fn(&Counterexample) -> bool| {
-        doubt.clone().filter(|_| !all.is_empty() && all.iter().all(|(_, found)| need(found)))
-    };
-    let doubt = assumed.doubt.clone().or_else(|| if_all(&assumed.doubt_of_absence, reads_absence));
-    doubt.or_else(|| if_all(&assumed.doubt_of_ties, has_tie))
+    if assumed.doubt.is_some() {
+        assumed.doubt.clone()
+    } else if rests_on_nil(assumed, checked) {
+        assumed.doubt_of_absence.clone()
+    } else if all_need(checked, has_tie) {
+        assumed.doubt_of_ties.clone()
+    } else {
+        None
+    }
 }
 
-fn reads_absence(found: &Counterexample) -> bool {
-    let mut events = found.events.iter();
-    events.any(|it| matches!(it.what, What::Complete(_, Outcome::Ok(Answer::Got(None)))))
+/// Returns true if every violation that was found may need a read of `nil` to mean absence, and
+/// the file leaves that open.
+pub(crate) fn rests_on_nil(assumed: &Assumed, checked: &Verdict) -> bool {
+    assumed.doubt_of_absence.is_some() && all_need(checked, may_read_absence)
+}
+
+fn all_need(checked: &Verdict, need: fn(&Counterexample) -> bool) -> bool {
+    let all = counterexamples::of(checked);
+    !all.is_empty() && all.iter().all(|(_, found)| need(found))
+}
+
+/// Without real time, single reads are checked as transactions.
+fn may_read_absence(found: &Counterexample) -> bool {
+    found.events.iter().any(|event| {
+        matches!(
+            event.what,
+            What::Complete(_, Outcome::Ok(Answer::Got(None) | Answer::Committed(_)))
+        )
+    })
 }
 
 /// Returns true if an operation begins a nanosecond after one of another client ended.

@@ -29,7 +29,9 @@ use crate::{
 };
 use checker::Verdict;
 use findings::{Finding, Kind};
-use histories::{EventRef, FaultStep, Header, Process, Shard, fault::field, jsonl::Text};
+use histories::{
+    EventRef, FaultStep, Format, Header, Process, Shard, fault::field, import::Assumed, jsonl::Text,
+};
 use std::collections::BTreeMap;
 
 /// The finders of one history.
@@ -113,6 +115,11 @@ impl Finders {
             transactions: self.transactions.as_ref().map(PromiseFinder::so_far),
             ..Self::default()
         }
+    }
+
+    /// Takes into account what the responses of an imported file mean.
+    pub fn interpret(&mut self, format: Format, assumed: &Assumed) {
+        self.traffic.interpret(format, assumed);
     }
 
     pub fn finish(self, header: &Header) -> (Assessment, Traffic) {

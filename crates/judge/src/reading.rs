@@ -17,10 +17,12 @@ use crate::{
     servers, stale_or_lost,
     transaction_evidence::{self, Evidence},
 };
-use checker::{Collector, Engine, History, Model, Options, ProofLine, ReadAgain, Verdict};
+use checker::{
+    Collector, Engine, History, Model, Options, ProofLine, ReadAgain, Validity, Verdict,
+};
 use histories::{
     Attempt, EventRef, Header, Process, ReadOptions, Shard, Source, Value, WhatRef,
-    import::{Assumed, FilePositions},
+    import::{Assumed, FilePositions, NilReads},
     jsonl::Position,
 };
 use std::{
@@ -102,6 +104,7 @@ fn assess_with_timeline(
     let judging = &fitted(judging, &source);
     watch.get_or_init(|| source.position.clone());
     let header = with_target(source.header.clone(), path);
+    let format = source.format;
     let initial = judging.initial.as_ref().and_then(|initial| source.initial(initial));
     let mut collector = prepared(collector(path, judging, initial), &source, assumptions);
     let mut finders =
@@ -144,8 +147,19 @@ fn assess_with_timeline(
     let visited =
         source.visit_both(observe, |event, _| collector.observe(event).map_err(Refusal::Event));
     let (positions, assumed) = visited.map_err(|refusal| refused(path, &refusal))?;
+    finders.interpret(format, &assumed);
     let (mut measured, traffic) = finders.finish(&header);
     let (mut checked, whole) = checked(path, judging, assumptions, collector, gathered.as_mut())?;
+    if assumptions::rests_on_nil(&assumed, &checked) && can_reread(path) {
+        // Other violations may remain if reads of nil assert nothing. Those hold for both meanings.
+        let mut lenient = assumptions;
+        lenient.conventions.nil_reads = Some(NilReads::Unchecked);
+        let gathered = gathered.as_ref().map(|_| Gathered::of(path));
+        let second = assess_with_timeline((path, judging, lenient), watch, gathered)?;
+        if second.0.checked().validity == Validity::Invalid {
+            return Ok(second);
+        }
+    }
     stale_or_lost::rename(&mut checked, measured.faults(), || reopened(path, judging, assumptions));
     measured.set_checked(judging.shard, checked);
     measured.set_transaction_evidence(evidence(path, judging, measured.checked()));

@@ -67,8 +67,8 @@ fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
         reasons.push("the history has no operations".into());
     } else if ok == 0 {
         reasons.push("no operation succeeded".into());
-    } else if traffic.says_nothing() {
-        reasons.push("the only successful operations are reads that assert nothing".into());
+    } else if !traffic.has_observations() {
+        reasons.push("nothing was read that could be checked".into());
     }
     Outcome::of(reasons.into_iter().map(vacuous)).covering("successes", ok)
 }

@@ -480,9 +480,11 @@ fn remedy_for_vacuous(judged: &Assessment, logs: &str) -> String {
         "run it again without suspending the tester".to_owned()
     } else if judged.has(Kind::DoubtfulStall) {
         "run it again on a less busy machine, or with a lower --rate".to_owned()
-    } else if judged.unchecked_reads() == Some(ok) {
+    } else if judged.unchecked_reads().is_some() {
         "reads of nil assert nothing: pass --nil-reads absent if they found the key absent"
             .to_owned()
+    } else if ok > 0 && !reads_any(judged) {
+        "add reads to the workload: writes alone cannot show a violation".to_owned()
     } else if ok == 0 || uncounted && judged.ended_early().is_none() {
         format!("see {logs} for why the cluster was unavailable")
     } else if !judged.planned().is_empty() && judged.confirmed_faults().next().is_none() {
@@ -499,6 +501,12 @@ fn remedy_for_vacuous(judged: &Assessment, logs: &str) -> String {
     } else {
         "run it longer (--time), or with more operations (--rate)".to_owned()
     }
+}
+
+/// Returns true if the clients sent anything but plain writes.
+fn reads_any(judged: &Assessment) -> bool {
+    let writes = ["put", "batch-put", "delete", "batch-delete", "delete-range"];
+    judged.operations().keys().any(|name| !writes.contains(&name.as_str()))
 }
 
 /// Returns a warning for each change that PD lost without violating a guarantee.

@@ -31,13 +31,12 @@ pub(crate) fn importer(
     dialect: Dialect,
     independent: Option<bool>,
 ) -> Importer<'_> {
-    let is_json = dialect == Dialect::Json;
     let reading = Reading {
-        nil_is_absence: is_json,
+        nil_is_absence: true,
         failed_cas_observes: false,
         may_lack_invocations: true,
         has_times: true,
-        is_json,
+        dialect: Some(dialect),
         is_fixed: false,
     };
     let maps = Maps {

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::elle;
-use crate::edn::{Edn, NodeId, Tape};
+use crate::edn::{Dialect, Edn, NodeId, Tape};
 use crate::error::{MalformedReason, ReadError, excerpt};
 
 /// The points on which the formats differ.
@@ -19,8 +19,8 @@ pub(super) struct Reading {
     pub(super) may_lack_invocations: bool,
     /// Events may have times that order them.
     pub(super) has_times: bool,
-    /// The syntax is JSON, whose `null` has no conventional meaning.
-    pub(super) is_json: bool,
+    /// Set for EDN and JSON, in which a read of `nil` may also mean that its result is not known.
+    pub(super) dialect: Option<Dialect>,
     /// The format defines the order and the initial state, so no flag for them is suggested.
     pub(super) is_fixed: bool,
 }
@@ -32,7 +32,7 @@ impl Reading {
         failed_cas_observes: true,
         may_lack_invocations: false,
         has_times: false,
-        is_json: false,
+        dialect: None,
         is_fixed: false,
     };
 }

@@ -21,6 +21,8 @@ pub(super) struct Registers {
     /// True once a read of a collection is plausible for a register: one was written, or some read
     /// returned a single value.
     pub(super) is_confirmed: bool,
+    /// True once a read returned `nil`.
+    pub(super) has_read_nil: bool,
     key: Vec<u8>,
     expected: Vec<u8>,
     value: Vec<u8>,
@@ -123,6 +125,7 @@ impl Registers {
 
     fn read(&mut self, reading: Reading, value: Edn<'_>) -> Result<AnswerRef<'_>, MalformedReason> {
         if value.is_nil() {
+            self.has_read_nil = true;
             return Ok(if reading.nil_is_absence { AnswerRef::Got(None) } else { AnswerRef::Done });
         }
         if value.is_collection() && !self.is_confirmed {

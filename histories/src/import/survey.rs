@@ -4,7 +4,7 @@ use super::clock::Times;
 use super::raw::{EventType, RawEvent, RawProcess, Reading};
 use super::sessions::Listing;
 use super::{elle, independent, workloads};
-use crate::edn::Kind;
+use crate::edn::{Dialect, Kind};
 use crate::error::ReadError;
 
 /// How the events of a file are to be read.
@@ -25,7 +25,8 @@ pub(super) struct Survey {
     pub(super) empty_is_absence: bool,
     /// A number above those of all clients.
     pub(super) free_number: u64,
-    /// True if there is one register that is read with `read`, as in Knossos' histories.
+    /// True if a read of `nil` may mean that its result is not known, as in Knossos' histories: in
+    /// EDN, and in JSON with one register that is read with `read`.
     pub(super) may_be_from_knossos: bool,
 }
 
@@ -90,6 +91,13 @@ impl Survey {
             RawProcess::Number(number) => u32::try_from(number).ok(),
             RawProcess::Named | RawProcess::Missing => None,
         });
+        let empty_is_absence =
+            reading.dialect == Some(Dialect::Edn) && has_keys && is_from_porcupine(&events);
+        let may_be_from_knossos = match reading.dialect {
+            Some(Dialect::Edn) => !empty_is_absence,
+            Some(Dialect::Json) => !has_keys && requests.iter().any(|raw| raw.f == "read"),
+            None => false,
+        };
         Ok(Self {
             operations,
             lacks_invocations,
@@ -99,9 +107,9 @@ impl Survey {
             may_be_separate_logs: layout == Listing::BySession
                 && !reading.is_fixed
                 && !shows_order(&events),
-            empty_is_absence: !reading.nil_is_absence && has_keys && is_from_porcupine(&events),
+            empty_is_absence,
             free_number: numbers.max().map_or(0, |last| u64::from(last) + 1),
-            may_be_from_knossos: !has_keys && requests.iter().any(|raw| raw.f == "read"),
+            may_be_from_knossos,
         })
     }
 }

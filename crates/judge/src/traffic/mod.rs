@@ -13,8 +13,8 @@ pub use served::Served;
 
 use awake::Suspensions;
 use histories::{
-    Answer, AnswerRef, EventRef, FaultStep, OperationRef, OutcomeRef, Process, WhatRef,
-    import::INITIAL_CLIENT,
+    Answer, AnswerRef, EventRef, FaultStep, Format, OperationRef, OutcomeRef, Process, WhatRef,
+    import::Assumed, import::INITIAL_CLIENT,
 };
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
@@ -69,6 +69,10 @@ pub struct Traffic {
     by_kind: Vec<(&'static str, OutcomeCounts)>,
     /// Reads that succeeded and assert nothing, which only imported histories have.
     silent: u64,
+    /// Responses that tell something about the data, unlike the acknowledgement of a write.
+    observations: u64,
+    /// Those of them that found a key absent.
+    absences: u64,
     successes: Successes,
     /// The times of the operations that failed or have an unknown outcome.
     failures: Successes,
@@ -141,6 +145,10 @@ impl Traffic {
                 if !is_success {
                     self.failures.push(awake_ns, event.time_ns);
                 }
+                if let OutcomeRef::Ok(answer) = outcome {
+                    self.observations += u64::from(answer != AnswerRef::Done);
+                    self.absences += u64::from(answer == AnswerRef::Got(None));
+                }
                 let counts = &mut self.by_kind[kind].1;
                 match outcome {
                     // The file has such a CAS as failed, although it observed a value.
@@ -202,9 +210,21 @@ impl Traffic {
         self.by_kind.iter().copied().collect()
     }
 
-    /// Returns true if no operation succeeded that asserts anything.
-    pub fn says_nothing(&self) -> bool {
-        self.total().ok == self.silent
+    /// Corrects the number of observations for what the responses of an imported file mean.
+    pub(crate) fn interpret(&mut self, format: Format, assumed: &Assumed) {
+        if format == Format::Etcd {
+            // Even the acknowledgement of a write has a revision, which is checked.
+            self.observations = self.total().ok;
+        } else if assumed.doubt_of_absence.is_some() && self.observations == self.absences {
+            // Each of these reads may mean an unknown result.
+            self.silent += self.absences;
+            self.observations = 0;
+        }
+    }
+
+    /// Returns true if some response could have been wrong.
+    pub(crate) fn has_observations(&self) -> bool {
+        self.observations > 0
     }
 
     /// The number of successful reads that assert nothing.

@@ -36,9 +36,9 @@ impl Converter {
         }
         if self.conventions.nil_reads.is_none() {
             assumed.doubt = assumed.doubt.or_else(|| self.transactions.doubt());
-            let is_open = self.reading.is_json && self.survey.may_be_from_knossos;
+            let is_open = self.registers.has_read_nil && self.survey.may_be_from_knossos;
             assumed.doubt_of_absence = is_open.then(|| {
-                "a read of null decides the verdict: pass --nil-reads absent if it means that the \
+                "a read of nil decides the verdict: pass --nil-reads absent if it means that the \
                  register was empty, or --nil-reads unchecked if its result is not known"
                     .to_owned()
             });
