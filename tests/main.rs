@@ -73,3 +73,4 @@ mod transcript;
 mod transport;
 mod walkthrough;
 mod ways_out;
+mod ycsb;

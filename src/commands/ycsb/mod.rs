@@ -56,15 +56,16 @@ pub fn load(args: &YcsbArgs) -> Result<Exit, Failure> {
 pub fn run(args: &YcsbArgs) -> Result<Exit, Failure> {
     let (settings, tally, urgency) = super::block_on(carry_out(args, false))?;
     let Tally { absent, corrupt, .. } = tally;
-    if absent > 0 {
-        terminal::note(format_args!(
-            "note: {absent} operations hit missing records, which count as errors and are not \
-             recreated; jepsen-tikv count shows how many exist, and recordcount is {}",
-            settings.record_count
-        ));
-    }
     if corrupt > 0 {
         let sentence = format!("{corrupt} values read differ from those written");
+        return Err(Failure::new(Exit::Invalid, sentence));
+    }
+    if absent > 0 {
+        let sentence = format!(
+            "{absent} operations hit missing records, which were lost or never loaded: \
+             recordcount is {}, and jepsen-tikv count shows how many exist",
+            settings.record_count
+        );
         return Err(Failure::new(Exit::Invalid, sentence));
     }
     if urgency == Urgency::Now {

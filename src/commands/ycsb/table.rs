@@ -14,6 +14,7 @@ use client::{Answer, Operation, RawKv, RequestOutcome};
 use rand::{RngExt, distr::Alphabetic, rng};
 use run::measurement::Measurement;
 use std::{
+    collections::HashSet,
     sync::{Arc, Mutex, MutexGuard},
     time::Duration,
 };
@@ -38,10 +39,12 @@ pub struct Tally {
     pub measurement: Measurement,
     /// The number of operations that succeeded.
     pub succeeded: u64,
-    /// The number of values that differ from the computed ones (dataintegrity).
+    /// The number of values that are no rows, or differ from the computed ones (dataintegrity).
     pub corrupt: u64,
-    /// The number of records that were missing.
+    /// The number of operations that missed a record which must exist.
     pub absent: u64,
+    /// The new records whose inserts failed, and which may therefore be missing.
+    uncertain: HashSet<u64>,
     /// The last error.
     pub last_error: Option<String>,
 }
@@ -71,6 +74,9 @@ impl Table {
             RecordOperation::Insert => {
                 let record = lock(&self.records).new_record();
                 let inserted = self.insert(record).await;
+                if inserted.is_err() {
+                    self.tally().uncertain.insert(record);
+                }
                 lock(&self.records).inserted(record);
                 inserted
             }
@@ -136,10 +142,25 @@ impl Table {
     async fn get(&self, record: u64) -> Result<Columns, String> {
         let key = self.key(record);
         let Answer::Got(Some(bytes)) = self.ask(Operation::Get { key }).await? else {
-            self.tally().absent += 1;
-            return Err(format!("{} does not exist", self.shown(record)));
+            return Err(self.missing(record));
         };
-        row::decode(&bytes).map_err(|reason| format!("{}: not a row: {reason}", self.shown(record)))
+        self.decode(&self.key(record), &bytes)
+    }
+
+    /// Counts a record that was not found, and returns the error.
+    fn missing(&self, record: u64) -> String {
+        let mut tally = self.tally();
+        if !tally.uncertain.contains(&record) {
+            tally.absent += 1;
+        }
+        format!("{} does not exist", self.shown(record))
+    }
+
+    fn decode(&self, key: &[u8], value: &[u8]) -> Result<Columns, String> {
+        row::decode(value).map_err(|reason| {
+            self.tally().corrupt += 1;
+            format!("{}: not a row: {reason}", key.escape_ascii())
+        })
     }
 
     async fn put(&self, record: u64, row: &Columns) -> Result<(), String> {
@@ -159,10 +180,10 @@ impl Table {
             key_only: false,
         };
         let Answer::Scanned(pairs) = self.ask(scan).await? else { return Ok(()) };
-        pairs.iter().try_for_each(|(key, bytes)| {
-            let refuse = |reason| format!("{}: not a row: {reason}", key.escape_ascii());
-            row::decode(bytes).map(|_| ()).map_err(refuse)
-        })
+        if records > 0 && pairs.first().is_none_or(|(key, _)| *key != self.key(record)) {
+            return Err(self.missing(record));
+        }
+        pairs.iter().try_for_each(|(key, value)| self.decode(key, value).map(|_| ()))
     }
 
     async fn ask(&self, request: Operation) -> Result<Answer, String> {
