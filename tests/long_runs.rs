@@ -115,6 +115,15 @@ fn a_history_in_segments_is_judged_as_one() {
 
 #[test]
 #[ignore = "long: runs real clusters"]
+fn a_monitor_exits_with_the_result_of_its_own_parts() {
+    let (cluster, place) = (Cluster::up("--kv 1"), Place::new());
+    let monitor = format!("monitor --target attach --pd {} --concurrency 1 --parts 1", cluster.pd);
+    place.expect(&format!("{monitor} --part 12"), 0);
+    place.expect(&format!("{monitor} --part 1"), 2);
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
 fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
     let dir = tempfile::tempdir().expect("a directory");
     let run = |line: &str| {

@@ -101,6 +101,11 @@ pub fn builds(config: &Config) -> Result<Vec<ServerBuild>, UnderTestError> {
     Ok(ask_pd(config, async |pd, _| pd.builds().await.ok())?.flatten().unwrap_or_default())
 }
 
+/// Reads the id of an attached cluster.
+pub fn cluster_id(config: &Config) -> Result<Option<u64>, UnderTestError> {
+    Ok(ask_pd(config, async |pd, _| pd.cluster_id().await)?.transpose()?)
+}
+
 /// Finds the servers of an attached cluster that are down. If PD does not tell, none is accepted as
 /// down, and the gate reports them.
 pub(crate) fn outages(config: &Config) -> Result<Vec<Outage>, UnderTestError> {

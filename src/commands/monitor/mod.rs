@@ -29,7 +29,10 @@ use run::{
 use run_directory::{RunDirectory, shown, write_whole};
 use state::MonitorFolder;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
-use targets::{consent, heal, survey::surveyed};
+use targets::{
+    consent, heal,
+    survey::{self, surveyed},
+};
 use terminal::{complain, progress::Progress, shell::shell_command};
 use tokio::runtime::Runtime;
 
@@ -45,10 +48,13 @@ pub fn command(args: &MonitorArgs) -> Result<Exit, Failure> {
     let listener = SignalListener::start()?;
     // Wrong flags and addresses are reported at once, not tried for months.
     consent::obtain(&Plan::draw(surveyed(config.clone())?)?)?;
-    let folder = MonitorFolder::open(&args.dir)?;
+    let mut folder = MonitorFolder::open(&args.dir)?;
+    if let Some(id) = survey::cluster_id(&config)? {
+        folder.tie_to(id)?;
+    }
     let measured = Measured::begin(&folder, args.metrics)?;
     let progress = Progress::new();
-    let mut monitor = Monitor { folder, measured, progress, config };
+    let mut monitor = Monitor { folder, measured, progress, config, exit: Exit::Unknown };
     monitor.judge_what_was_left()?;
     let interrupt = listener.interrupt();
     let mut parts = 0;
@@ -63,7 +69,7 @@ pub fn command(args: &MonitorArgs) -> Result<Exit, Failure> {
         }
     }
     monitor.progress.finish();
-    Ok(monitor.exit())
+    Ok(monitor.exit)
 }
 
 /// Waits for the next try, or for an interrupt.
@@ -79,6 +85,8 @@ struct Monitor {
     progress: Progress,
     /// The configuration of a part, but for its seed and its keys.
     config: Config,
+    /// The exit code for the parts since this monitor started.
+    exit: Exit,
 }
 
 impl Monitor {
@@ -87,11 +95,20 @@ impl Monitor {
         let Some(left) = self.folder.part() else { return Ok(()) };
         let judged = judge::assess_run(&left, &Judging::default()).map_err(Failure::from);
         self.progress.line(&format!("part {} was cut short", self.folder.state.parts));
-        self.conclude(&left, judged, &[]).map(|_| ())
+        self.conclude(&left, judged, &[])?;
+        // Its failure is news, but its pass says nothing about the cluster today.
+        if self.exit == Exit::Valid {
+            self.exit = Exit::Unknown;
+        }
+        Ok(())
     }
 
     /// Carries out the next part. Returns its verdict; `None` if it could not be carried out.
     fn part(&mut self, interrupt: &Interrupt) -> Result<Option<Validity>, Failure> {
+        // Another cluster may have taken the address. If PD does not respond, the part fails below.
+        if let Ok(Some(id)) = survey::cluster_id(&self.config) {
+            self.folder.tie_to(id)?;
+        }
         let files = self.folder.begin()?;
         let (judged, troubles) = match self.carry_out(&files, interrupt) {
             Ok(troubles) => (
@@ -159,6 +176,9 @@ impl Monitor {
         self.folder.state.crashed += u64::from(
             judged.as_ref().is_ok_and(|it| it.details.severity() == Some(Severity::Crash)),
         );
+        if let Ok(judgement) = &judged {
+            self.exit = combined(self.exit, Exit::from(judgement.verdict()));
+        }
         self.folder.count(&word)?;
         self.measured.metrics.judged(&word, 1);
         let Some(judgement) = judged.ok().filter(|it| it.failure().is_some()) else {
@@ -177,20 +197,13 @@ impl Monitor {
         }
         Ok(validity)
     }
+}
 
-    fn exit(&self) -> Exit {
-        let state = &self.folder.state;
-        let count = |word: &str| state.verdicts.get(word).copied().unwrap_or_default();
-        if count("invalid") > state.crashed {
-            Exit::Invalid
-        } else if state.crashed > 0 {
-            Exit::Stuck
-        } else if count("valid") > 0 {
-            Exit::Valid
-        } else {
-            Exit::Unknown
-        }
-    }
+/// Returns the exit code after another part. A failure outranks a pass, and an undecided part
+/// changes nothing.
+fn combined(so_far: Exit, part: Exit) -> Exit {
+    let ranking = [Exit::Invalid, Exit::Stuck, Exit::Valid];
+    ranking.into_iter().find(|exit| [so_far, part].contains(exit)).unwrap_or(Exit::Unknown)
 }
 
 /// The metrics, which last longer than a part.

@@ -1,7 +1,7 @@
 //! A monitor's folder: its numbers, on disk after every part, and the runs that it keeps.
 //!
 //! `monitor.json`, format version 1: `{"format":"jepsen-tikv monitor","version":1,"seed":…,
-//! "parts":…,"verdicts":{"valid":…,"unknown":…,"invalid":…,"failed":…},"crashed":…}`.
+//! "cluster-id":…,"parts":…,"verdicts":{"valid":…,"unknown":…,"invalid":…,"failed":…},"crashed":…}`.
 //! `part/` is the run directory of the part in progress, `findings/NUMBER/` those of the first
 //! invalid parts. One monitor at a time holds `lock`.
 
@@ -33,6 +33,9 @@ pub struct MonitorState {
     version: u32,
     /// The seed of the first part; each further part has the next one.
     pub seed: u64,
+    /// PD's id of the cluster that the numbers describe, once a monitor has reached it.
+    #[serde(default)]
+    cluster_id: Option<u64>,
     /// The number of parts that were begun.
     pub parts: u64,
     /// The number of parts by verdict.
@@ -70,6 +73,13 @@ impl MonitorFolder {
         };
         std::fs::create_dir_all(path).map_err(cannot)?;
         let path = std::path::absolute(path).map_err(cannot)?;
+        // A monitor writes its state before any part, and deletes `part` without asking.
+        if path.join("part").exists() && !path.join("monitor.json").exists() {
+            return Err(Failure::usage(format!(
+                "{} is not a monitor's folder, and has an entry named part: choose another --dir",
+                path.display()
+            )));
+        }
         let mut options = OpenOptions::new();
         let lock = plain_file::open_with(&path.join("lock"), options.create(true).append(true));
         let lock = lock.map_err(cannot)?;
@@ -99,11 +109,28 @@ impl MonitorFolder {
                 format: FORMAT.into(),
                 version: VERSION,
                 seed: u64::from(rand::random::<u32>()),
+                cluster_id: None,
                 parts: 0,
                 verdicts: BTreeMap::new(),
                 crashed: 0,
             }),
             Err(error) => Err(refused(&error.to_string())),
+        }
+    }
+
+    /// Ties the folder to a cluster. Fails if it already belongs to another.
+    pub fn tie_to(&mut self, cluster_id: u64) -> Result<(), Failure> {
+        match self.state.cluster_id {
+            Some(own) if own == cluster_id => Ok(()),
+            Some(own) => Err(Failure::usage(format!(
+                "{} has the results of cluster {own}, but PD is that of cluster {cluster_id}: \
+                 choose another --dir",
+                self.path.display()
+            ))),
+            None => {
+                self.state.cluster_id = Some(cluster_id);
+                self.write()
+            }
         }
     }
 
@@ -185,5 +212,21 @@ mod tests {
         assert_eq!(folder.state, state);
         assert_eq!((state.parts, state.verdicts["invalid"]), (22, 21));
         assert!(folder.part().is_some(), "nobody judged it yet");
+    }
+
+    #[test]
+    fn a_folder_belongs_to_its_first_cluster() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let open = || MonitorFolder::open(directory.path()).expect("opened");
+        open().tie_to(7).expect("the first");
+        open().tie_to(7).expect("the same");
+        assert_eq!(open().tie_to(8).expect_err("another").exit, Exit::Usage);
+    }
+
+    #[test]
+    fn a_part_that_no_monitor_wrote_is_left_alone() {
+        let directory = tempfile::tempdir().expect("a directory");
+        std::fs::create_dir(directory.path().join("part")).expect("created");
+        assert_eq!(MonitorFolder::open(directory.path()).expect_err("foreign").exit, Exit::Usage);
     }
 }
