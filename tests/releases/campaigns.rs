@@ -3,7 +3,7 @@
 use super::{
     AFTER_FIRST, RELEASES,
     fixture::{Fixture, documents},
-    json_fields::assert_fields_kept,
+    json_fields::{assert_documented_kept, assert_fields_kept},
 };
 use std::fs;
 
@@ -21,7 +21,7 @@ fn an_interrupted_nightly_run_resumes_with_its_results() {
         let new_journal = fixture.text(journal);
         assert!(new_journal.starts_with(interrupted), "{release}");
         assert_eq!(new_journal.lines().count(), old_journal.lines().count(), "nothing runs again");
-        assert_fields_kept(release, &old_summary, &fixture.text(summary));
+        assert_documented_kept(release, &old_summary, &fixture.text(summary), &[]);
     }
 }
 
@@ -49,7 +49,7 @@ fn old_regressions_are_read_and_kept() {
         let new = fixture.text("runs/fuzz-regressions.jsonl");
         assert!(new.starts_with(&old), "{release}: {new}");
         let newest = documents(&new).pop().expect("a regression").to_string();
-        assert_fields_kept(release, old.lines().last().expect("a regression"), &newest);
+        assert_documented_kept(release, old.lines().last().expect("a regression"), &newest, &[]);
     }
 }
 

@@ -3,7 +3,7 @@
 use super::{
     AFTER_FIRST, FIRST, RELEASES,
     fixture::{Fixture, http_get},
-    json_fields::{assert_fields_kept, assert_metrics_kept},
+    json_fields::{assert_documented_kept, assert_fields_kept, assert_metrics_kept},
 };
 use client::{Answer, DirectClient, DirectOptions, Operation, RawKv, RequestOutcome};
 use serde_json::{Value, json};
@@ -99,7 +99,7 @@ fn an_old_cluster_starts_with_its_data_fields_and_metrics() {
         let status = cluster.status();
         let spec = fixture.json(format!("{DIRECTORY}/spec.json"));
         assert_eq!(spec["supervisor"]["pid"], status["supervisor_pid"]);
-        assert_fields_kept(release, &fixture.text("status.out"), &status.to_string());
+        assert_documented_kept(release, &fixture.text("status.out"), &status.to_string(), &[]);
         let names = |status: &serde_json::Value| -> Vec<serde_json::Value> {
             let instances = status["instances"].as_array().expect("instances").iter();
             instances.map(|it| json!([it["name"], it["store_id"]])).collect()

@@ -1,6 +1,6 @@
 //! The releases' files of interleavings, Raft faults, the change feed, liveness checks and hosts.
 
-use super::{WITH_EPISODES, fixture::Fixture, json_fields::assert_fields_kept_except};
+use super::{WITH_EPISODES, fixture::Fixture, json_fields::assert_documented_kept};
 use plan::{
     Plan,
     config::{TargetConfig, TopologySource},
@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 pub fn assert_same_verdict(fixture: &Fixture, run: &str, code: i32, old: &str) -> Value {
     let new = fixture.run(&format!("check {run} --json"), code);
     // Only a run adds the servers' log lines, not `check`.
-    assert_fields_kept_except(run, old, &new, &[".servers"]);
+    assert_documented_kept(run, old, &new, &[".servers"]);
     serde_json::from_str(&new).expect("JSON")
 }
 

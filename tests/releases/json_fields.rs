@@ -1,25 +1,45 @@
-//! Compares the output of a release with today's: fields and metrics may only be added.
+//! Compares the JSON and metrics of a release with today's. Stored data keeps all its fields, and
+//! new output those that the manual names.
 
 use super::fixture::documents;
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, fs, path::Path, sync::LazyLock};
 
 /// The fields by whose value a script selects an entry of a list: `doctor`'s, or a verdict's check.
 const ENTRY_NAMES: [&str; 2] = ["[].what", ".checks[].check"];
 
+/// The text of the manual's pages.
+static MANUAL: LazyLock<String> = LazyLock::new(|| {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs");
+    let paths = fs::read_dir(folder).expect("the manual").flatten().map(|entry| entry.path());
+    let pages = paths.filter(|path| path.extension().is_some_and(|it| it == "md"));
+    pages.map(|page| fs::read_to_string(page).expect("text")).collect()
+});
+
 /// Asserts that every field of the old JSON or JSON Lines text is in the new one, with its type.
 #[track_caller]
 pub fn assert_fields_kept(what: &str, old: &str, new: &str) {
-    assert_fields_kept_except(what, old, new, &[]);
+    assert!(!fields(old).is_empty(), "{what} has no fields");
+    let lost = lost_fields(old, new);
+    assert!(lost.is_empty(), "{what} lost these fields: {lost:#?}");
 }
 
-/// Like [`assert_fields_kept`], but ignores the paths that begin with one of these.
+/// Like [`assert_fields_kept`], for the fields that the manual names. Paths that begin with one of
+/// `ignored` are left out.
 #[track_caller]
-pub fn assert_fields_kept_except(what: &str, old: &str, new: &str, ignored: &[&str]) {
+pub fn assert_documented_kept(what: &str, old: &str, new: &str, ignored: &[&str]) {
     assert!(!fields(old).is_empty(), "{what} has no fields");
     let mut lost = lost_fields(old, new);
-    lost.retain(|field| !ignored.iter().any(|path| field.starts_with(path)));
-    assert!(lost.is_empty(), "{what} lost these fields: {lost:#?}");
+    lost.retain(|field| is_documented(field) && !ignored.iter().any(|it| field.starts_with(it)));
+    assert!(lost.is_empty(), "{what} lost these documented fields: {lost:#?}");
+}
+
+/// Returns true if the manual shows the last name of a path, as code or in JSON.
+fn is_documented(field: &str) -> bool {
+    let path = field.split([':', ' ']).next().unwrap_or_default().trim_end_matches("[]");
+    let name = path.rsplit('.').next().unwrap_or_default();
+    let spellings = [format!("`{name}`"), format!("`{name}[]"), format!("\"{name}\"")];
+    spellings.iter().any(|spelling| MANUAL.contains(spelling))
 }
 
 /// Asserts that every metric of the old Prometheus text is in the new one, with its type.
@@ -84,4 +104,10 @@ fn only_additions_pass() {
     assert_eq!(lost(r#"{"a": [{"b": 1}]}"#), [".c"]);
     assert_eq!(lost(r#"{"a": [{"b": "1"}], "c": null}"#), [".a[].b: number"]);
     assert_eq!(lost(r#"{"a": [{"renamed": 1}], "c": null}"#), [".a[].b", ".a[].b: number"]);
+}
+
+#[test]
+fn only_fields_of_the_manual_are_documented() {
+    assert!(is_documented(".findings[]: object") && is_documented(".findings[].kind: string"));
+    assert!(!is_documented(".findings[].no-such-field"));
 }

@@ -1,7 +1,8 @@
 //! The releases' folders of nightly runs: one that failed, and a later one that was interrupted.
 
 use super::{
-    WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture, json_fields::assert_fields_kept,
+    WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture,
+    json_fields::assert_documented_kept,
 };
 use serde_json::Value;
 use std::path::PathBuf;
@@ -72,7 +73,7 @@ fn the_next_nightly_run_knows_the_failures_and_trend_of_old_ones() {
             assert_eq!(fixture.text(file), old, "{release}");
         }
         let new = fixture.json("nights/latest/summary.json");
-        assert_fields_kept(release, &finished.to_string(), &new.to_string());
+        assert_documented_kept(release, &finished.to_string(), &new.to_string(), &[]);
         let trend: Vec<_> = list(&new, "trend").iter().map(|it| &it["began"]).collect();
         assert_eq!(trend, [&finished["began"], &interrupted["began"], &new["began"]]);
         let identity = &finished["findings"][0]["identity"];

@@ -1,7 +1,8 @@
 //! What the releases recorded on real TiKV: a nightly run with a round, and a run of administration.
 
 use super::{
-    WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture, json_fields::assert_fields_kept,
+    WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture,
+    json_fields::assert_documented_kept,
 };
 use plan::Plan;
 use serde_json::{Value, json};
@@ -81,6 +82,6 @@ fn the_journal_of_an_old_search_gives_the_same_summary() {
         let fields = ["kind", "outcome", "seed", "measured"];
         assert_eq!(columns(&new["rows"], &fields), columns(&old["rows"], &fields));
         assert_eq!(new["outcome"], old["outcome"]);
-        assert_fields_kept(release, &old["trend"].to_string(), &new["trend"].to_string());
+        assert_documented_kept(release, &old["trend"].to_string(), &new["trend"].to_string(), &[]);
     }
 }

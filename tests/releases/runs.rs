@@ -3,7 +3,7 @@
 use super::{
     AFTER_FIRST, FIRST, RELEASES, WITH_EXPLANATIONS,
     fixture::{Fixture, http_get},
-    json_fields::{assert_fields_kept, assert_fields_kept_except, assert_metrics_kept},
+    json_fields::{assert_documented_kept, assert_metrics_kept},
 };
 use serde_json::{Value, json};
 use std::{fs, process::Child};
@@ -51,7 +51,7 @@ fn old_runs_get_the_same_verdict_with_all_its_fields() {
         let old = fixture.text("runs/latest/verdict.json");
         let new = fixture.run("check runs/latest --json", code);
         // Only a run adds the servers' log lines, not `check`: the replay below compares them.
-        assert_fields_kept_except(fixture.release, &old, &new, &[".servers"]);
+        assert_documented_kept(fixture.release, &old, &new, &[".servers"]);
         let [old, new] = [old, new].map(|it| serde_json::from_str::<Value>(&it).expect("JSON"));
         assert_eq!(old["operations"], new["operations"], "{}", fixture.release);
         assert_eq!(old["validity"], new["validity"]);
@@ -85,7 +85,12 @@ fn old_runs_are_served_on_the_same_routes() {
         let fixture = Fixture::of(release, "real");
         let (_server, address) = Server::start(&fixture, "serve runs --port 0");
         let get = |path: &str| http_get(&address, path).unwrap_or_else(|| panic!("{path} failed"));
-        assert_fields_kept("/runs.json", &fixture.text("runs.json.out"), &get("/runs.json"));
+        assert_documented_kept(
+            "/runs.json",
+            &fixture.text("runs.json.out"),
+            &get("/runs.json"),
+            &[],
+        );
         let run = fs::read_link(fixture.at("runs/latest")).expect("a link");
         let run = run.display();
         for path in [
@@ -115,7 +120,7 @@ fn the_panels_have_the_series_of_every_release() {
         let run = fs::read_link(fixture.at("runs/latest")).expect("a link");
         let new = http_get(&address, &format!("/panels/{}", run.display())).expect("panels");
         let old = fixture.text("panels.out");
-        assert_fields_kept(release, &old, &new);
+        assert_documented_kept(release, &old, &new, &[]);
         let series = throughput(&new);
         let named = |name: &str| series.iter().find(|it| it["name"] == name).expect(name);
         for recorded in throughput(&old) {
@@ -139,7 +144,7 @@ fn assert_replay_keeps_fields(fixture: &Fixture, files: &[&str], replay: impl Fn
     assert_eq!(fixture.json("runs/latest/plan.json")["schedule"], old_plan["schedule"]);
     for (file, old) in files.iter().zip(&old) {
         let what = format!("{file} of {}", fixture.release);
-        assert_fields_kept_except(&what, old, &read(file), &REPLACED_BY_STOCK_CLIENT);
+        assert_documented_kept(&what, old, &read(file), &REPLACED_BY_STOCK_CLIENT);
     }
 }
 
@@ -155,7 +160,7 @@ fn old_simulations_replay_and_write_the_same_fields() {
             });
             if let Some(old) = old_servers {
                 let new = &fixture.json("runs/latest/verdict.json")["servers"];
-                assert_fields_kept("servers", &old.to_string(), &new.to_string());
+                assert_documented_kept("servers", &old.to_string(), &new.to_string(), &[]);
             }
         }
     }
@@ -239,6 +244,11 @@ fn old_settings_give_the_same_configuration() {
 fn doctor_prints_the_same_fields() {
     let new = Fixture::of(FIRST, "real").run("doctor --json", 0);
     for release in RELEASES {
-        assert_fields_kept(release, &Fixture::of(release, "real").text("doctor.out"), &new);
+        assert_documented_kept(
+            release,
+            &Fixture::of(release, "real").text("doctor.out"),
+            &new,
+            &[],
+        );
     }
 }
