@@ -41,6 +41,11 @@ pub(crate) struct Plain {
     pub(crate) is_compressed: bool,
 }
 
+/// Returns the plain bytes of a file that may be compressed with zstd or gzip.
+pub fn decompressed(file: std::fs::File) -> io::Result<Box<dyn BufRead + Send>> {
+    Ok(uncompressed(file)?.bytes)
+}
+
 /// Reads plain bytes of a source that may be compressed.
 pub(crate) fn uncompressed(source: impl Read + Send + 'static) -> io::Result<Plain> {
     let mut source = Peeked::new(source);

@@ -44,6 +44,7 @@ mod window;
 pub use borrowed::{AnswerRef, EventRef, OperationRef, OutcomeRef, WhatRef};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use compat::Record;
+pub use compressed::decompressed;
 pub use error::{MalformedReason, ReadError};
 pub use event::{Attempt, ClientId, Event, Header, Outcome, Process, What};
 pub use fault::{FaultEvent, FaultStep, StepKind};

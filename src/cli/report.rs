@@ -6,7 +6,7 @@ use clap::Args;
 use std::{ops::RangeInclusive, path::PathBuf};
 
 /// The flags of `report`.
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ReportArgs {
     /// A run directory, any history that `check` takes, or the directory of nightly runs

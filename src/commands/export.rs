@@ -10,6 +10,7 @@ use crate::{
     commands::{check, named_run, quantity},
     failure::{Exit, Failure},
 };
+use campaigns::redacted_run::RedactedRun;
 use histories::{
     Key, ReadError,
     export::{Keys, Splitter, edn, elle},
@@ -32,7 +33,12 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
         }
         terminal::note("only a run has an archive, so --out names a directory of EDN files");
     }
-    let path = check::history(&args.history)?;
+    let run = named_run::whole_run(&args.history);
+    let redacted = run.as_ref().map(RedactedRun::of).transpose()?;
+    let path = match redacted.as_ref().filter(|redacted| redacted.is_copy()) {
+        Some(copy) => check::history(copy.directory().path())?,
+        None => check::history(&args.history)?,
+    };
     if let Some(file) = &args.parquet {
         return parquet(args, &path, file);
     }
@@ -80,7 +86,7 @@ fn archive(run: &RunDirectory, file: &Path, inputs: &[PathBuf]) -> Result<Exit, 
     file.parent().map_or(Ok(()), std::fs::create_dir_all).map_err(|error| {
         Failure::target_or_disk(format!("cannot write {}: {error}", file.display()))
     })?;
-    run_archive::pack(run, file)?;
+    run_archive::pack(RedactedRun::with_reports(run)?.directory(), file)?;
     terminal::result(format_args!("wrote the run to {}", file.display()));
     Ok(Exit::Valid)
 }

@@ -5,6 +5,7 @@ use crate::{
     cli::ReportArgs,
     failure::{Exit, Failure},
 };
+use campaigns::redacted_run::RedactedRun;
 use judge::{Assessment, Judging};
 use report::{
     Output, RunContext,
@@ -21,28 +22,38 @@ const NS_PER_MS: u64 = 1_000_000;
 
 /// `report RUN`: writes the page, prints its path, and opens it if asked to.
 pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
+    let run = named_run::whole_run(&args.run);
+    let redacted = run.as_ref().map(RedactedRun::of).transpose()?;
+    let copy = redacted.as_ref().filter(|redacted| redacted.is_copy());
     if args.lists() {
-        return listing::command(args);
+        let path = copy.map_or(args.run.as_path(), |copy| copy.directory().path());
+        return listing::command(&ReportArgs { run: path.to_owned(), ..args.clone() });
     }
     if let Some(night) = campaigns::nightly::night_at(&args.run) {
         show(&campaigns::nightly::write_page(&night)?, None, args);
         return Ok(Exit::Valid);
     }
     let focus = &focus(args);
-    let Some(run) = named_run::whole_run(&args.run) else {
+    let Some(run) = run else {
         let (path, judged) = write_for_history(args, focus)?;
         show(&path, view(args, focus, &judged), args);
         return Ok(Exit::Valid);
     };
-    let judged = assessed(&run);
-    let path = match (write_focused(&run, judged.as_ref(), focus), &judged) {
+    let source = copy.map_or(&run, RedactedRun::directory);
+    let judged = assessed(source);
+    let written = write_focused(source, judged.as_ref(), focus).map_err(Failure::from);
+    let written = written.and_then(|page| match copy {
+        Some(copy) => keep_page(&page, copy, &run),
+        None => Ok(page),
+    });
+    let path = match (written, &judged) {
         (Ok(path), _) => path,
         (Err(failure), Ok(judgement)) => {
             // Without the page there is still the verdict to print.
             let around =
                 RunContext { run: Some(run_directory::shown(&run)), ..RunContext::default() };
             report::print_summary(judgement, &around, Output::default());
-            return Err(failure.into());
+            return Err(failure);
         }
         (written, Err(_)) => {
             complain(written);
@@ -51,6 +62,22 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     };
     show(&path, judged.as_ref().ok().and_then(|it| view(args, focus, it)), args);
     Ok(judged.map(|_| Exit::Valid)?)
+}
+
+/// Takes the page of a redacted copy, and returns where it is now. It replaces no file of the run.
+fn keep_page(page: &Path, copy: &RedactedRun, run: &RunDirectory) -> Result<PathBuf, Failure> {
+    let page = std::fs::read_to_string(page).map_err(Failure::target_or_disk)?;
+    let mut file = run.html();
+    if file.symlink_metadata().is_ok() {
+        let name = copy.directory().path().file_name().unwrap_or_default().display();
+        file = Path::new(".").join(format!("{name}.report.html"));
+        terminal::note(
+            "the run's own files, its report.html among them, have private data of an earlier \
+             release: publish only this page, or the archive that `export` writes",
+        );
+    }
+    OutputKind::Report.write(&file, copy.with_original_path(&page).as_bytes(), &[])?;
+    Ok(file)
 }
 
 /// Writes the page of a history without a run. It goes to the working directory, because the

@@ -24,6 +24,7 @@ use std::{
     },
     time::Duration,
 };
+use targets::redaction::Redaction;
 use workload::transactions::Draft;
 
 /// The time between two tries of an operation after the faults.
@@ -36,6 +37,8 @@ const FRESH_KEYS_MAX: usize = 32;
 pub struct Recording {
     clock: Clock,
     recorder: RecorderHandle,
+    /// What every event loses before anybody sees it.
+    redaction: OnceLock<Redaction>,
     /// Receives a copy of every event.
     copies: OnceLock<Sender<RecordedEvent>>,
     /// The end of the last suspension of the tester that was recorded, or the recording's start.
@@ -84,6 +87,7 @@ impl Recording {
         Arc::new(Self {
             clock,
             recorder,
+            redaction: OnceLock::new(),
             copies: OnceLock::new(),
             resumed: Mutex::new(tokio::time::Instant::now()),
             previews: crate::previews::Previews::default(),
@@ -102,6 +106,11 @@ impl Recording {
             fresh_keys: Mutex::default(),
             written_keys: Mutex::default(),
         })
+    }
+
+    /// Removes what is private from every event from now on.
+    pub(crate) fn redact(&self, redaction: Redaction) {
+        let _ = self.redaction.set(redaction);
     }
 
     /// Returns a copy of every event from now on, to the first caller. Unlike the recorder's
@@ -124,7 +133,10 @@ impl Recording {
         }
     }
 
-    fn record(&self, event: RecordedEvent) {
+    fn record(&self, mut event: RecordedEvent) {
+        if let Some(redaction) = self.redaction.get() {
+            redaction.event(&mut event);
+        }
         self.record_suspensions();
         if let Some(copies) = self.copies.get() {
             // The receiver may be gone.
@@ -427,6 +439,9 @@ impl Client {
             client::RequestOutcome::Unknown(error) => (Outcome::Info, Some(error.message)),
         };
         self.error.clone_from(&error);
+        if let Some((redaction, error)) = shared.redaction.get().zip(self.error.as_mut()) {
+            redaction.error(error);
+        }
         let clock = shared.clock;
         // A first attempt that succeeded adds nothing to the event, unless it names the store.
         let keeps_attempts =

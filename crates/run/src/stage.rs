@@ -147,12 +147,20 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
                 library.vary_requests();
             }
         }
+        let redaction = targets::redaction::Redaction::of(&self.plan.config);
         if self.plan.kind().runs_workload() {
-            libraries.prepare(self.busy_clients() as usize).await.map_err(RunError::Clients)?;
+            let prepared = libraries.prepare(self.busy_clients() as usize).await;
+            prepared.map_err(|mut error| {
+                redaction.iter().for_each(|redaction| redaction.error(&mut error));
+                RunError::Clients(error)
+            })?;
         }
         let header = self.header(self.mode_effects(&libraries).len());
         let recorder = Recorder::create(history, &header, options).map_err(RunError::NoRecorder)?;
         let recording = Recording::new(Clock::start(), recorder.handle());
+        if let Some(redaction) = redaction {
+            recording.redact(redaction);
+        }
         let workers = self.workers(&recording, libraries);
         let unhealed = course(&workers, &recorder).await?;
         recording.nemesis_all(transaction_features::option_events(self.plan, &workers.libraries));

@@ -23,6 +23,7 @@ use crate::{
     leases::{Leased, Leases},
     listening,
     locks::lock,
+    redaction::OwnKeys,
     state::OwnRecord,
 };
 use client::{PdHttp, Security, pd_http::PdStore};
@@ -142,6 +143,13 @@ impl AttachedCluster {
     /// Returns the undo timer of the stores on this machine, or why they have none.
     pub fn timer(&self) -> Result<Arc<LocalTimer>, String> {
         self.timer.clone().unwrap_or_else(|| Err("no store runs on this machine".into()))
+    }
+
+    /// Keeps all other keys out of what is taken from the stores' logs.
+    pub fn redact_logs(&mut self, keys: &OwnKeys) {
+        for log in &mut self.logs {
+            log.own_keys = Some(keys.clone());
+        }
     }
 
     /// Begins a run, whose changes go into this record. Returns the stores behind ssh, if any.

@@ -4,12 +4,15 @@
 //! In: processes. Out: `logs/store-ID.log`. A store whose command line names no log file, or whose
 //! log this user may not read, has none.
 
-use crate::exits::{Circumstances, IncarnationLog, ProcessExit};
+use crate::{
+    exits::{Circumstances, IncarnationLog, ProcessExit},
+    redaction::OwnKeys,
+};
 use nemesis::{ProcessIdentity, StoreId};
 use std::{
     ffi::OsStr,
     fs::File,
-    io::{Read, Seek, SeekFrom},
+    io::{Read, Seek, SeekFrom, Write},
     os::unix::ffi::OsStrExt,
     path::{Path, PathBuf},
 };
@@ -22,6 +25,8 @@ const BYTES_MAX: u64 = 64 << 20;
 pub struct AttachedLog {
     /// The store that writes it.
     pub store: StoreId,
+    /// The only keys that may be quoted, if others use the store too.
+    pub own_keys: Option<OwnKeys>,
     path: PathBuf,
     begun_at: u64,
 }
@@ -34,12 +39,20 @@ impl AttachedLog {
         let directory = std::fs::read_link(folder.join("cwd")).ok()?;
         let path = directory.join(OsStr::from_bytes(log_file(&command)?));
         let begun_at = std::fs::metadata(&path).ok()?.len();
-        Some(Self { store, path, begun_at })
+        Some(Self { store, own_keys: None, path, begun_at })
     }
 
     /// Diagnoses the exit of the process from the lines of the run.
     pub fn exit(&self) -> Option<ProcessExit> {
-        IncarnationLog::from_offset(&self.path, self.begun_at).diagnose(Circumstances::default())
+        let log = IncarnationLog::from_offset(&self.path, self.begun_at);
+        let mut exit = log.diagnose(Circumstances::default())?;
+        exit.log_tail = self.redacted(&exit.log_tail);
+        exit.diagnosis.message = exit.diagnosis.message.map(|message| self.redacted(&message));
+        Some(exit)
+    }
+
+    fn redacted(&self, lines: &str) -> String {
+        self.own_keys.as_ref().map_or_else(|| lines.to_owned(), |keys| keys.redact_log(lines))
     }
 
     /// Copies what was written since the run began, the end of it if it is much.
@@ -48,9 +61,15 @@ impl AttachedLog {
         let length = log.metadata()?.len();
         // A shorter file is a new one: the old one was rotated away.
         let begun_at = if length < self.begun_at { 0 } else { self.begun_at };
-        log.seek(SeekFrom::Start(begun_at.max(length.saturating_sub(BYTES_MAX))))?;
+        let from = begun_at.max(length.saturating_sub(BYTES_MAX));
+        log.seek(SeekFrom::Start(from.saturating_sub(1)))?;
+        let mut bytes = Vec::new();
+        log.take(BYTES_MAX + 1).read_to_end(&mut bytes)?;
+        let text = String::from_utf8_lossy(&bytes);
+        // The rest of a line has no labels by which its keys could be found.
+        let lines = if from == 0 { &*text } else { text.split_once('\n').unwrap_or_default().1 };
         let mut copy = File::create_new(logs.join(format!("store-{}.log", self.store)))?;
-        std::io::copy(&mut log.take(BYTES_MAX), &mut copy).map(drop)
+        copy.write_all(self.redacted(lines).as_bytes())
     }
 }
 
@@ -85,13 +104,14 @@ mod tests {
     }
 
     #[test]
-    fn only_the_lines_of_the_run_are_copied() {
+    fn only_the_lines_of_the_run_are_copied_without_foreign_keys() {
         let place = tempfile::tempdir().expect("a folder");
         let path = place.path().join("tikv.log");
-        std::fs::write(&path, "before\nduring\n").expect("written");
-        let log = AttachedLog { store: 4, path, begun_at: 7 };
+        std::fs::write(&path, "before\nduring key: alice\n").expect("written");
+        let own_keys = Some(crate::redaction::tests::own_keys());
+        let log = AttachedLog { store: 4, own_keys, path, begun_at: 7 };
         log.keep(place.path()).expect("copied");
         let copy = std::fs::read_to_string(place.path().join("store-4.log")).expect("a copy");
-        assert_eq!(copy, "during\n");
+        assert_eq!(copy, "during key: ?\n");
     }
 }

@@ -57,6 +57,7 @@ mod processor;
 #[doc(hidden)]
 pub mod programs;
 mod proxies;
+pub mod redaction;
 mod running;
 mod schedulers;
 mod server_configuration;

@@ -7,6 +7,7 @@ use crate::{
     hosts::{HostCluster, Hosts},
     machines::Machines,
     parts::{Parts, Remote},
+    redaction::OwnKeys,
     state::OwnRecord,
 };
 use client::Security;
@@ -64,14 +65,17 @@ impl RunningCluster {
     }
 
     /// Begins a run, whose changes go into this record.
-    pub fn join(self, record: Arc<OwnRecord>) -> Result<Parts, UnderTestError> {
+    pub fn join(self, record: Arc<OwnRecord>, keys: OwnKeys) -> Result<Parts, UnderTestError> {
         match self {
             Self::Listed(hosts) => {
                 let hosts = Arc::new(hosts);
-                let cluster = HostCluster::begin(Arc::clone(&hosts), record)?;
+                let cluster = HostCluster::begin(Arc::clone(&hosts), record, &keys)?;
                 Ok(Parts { remote: Some(Remote::Listed(hosts)), ..Parts::of(cluster) })
             }
-            Self::ByPorts(cluster) => Parts::attached(*cluster, record),
+            Self::ByPorts(mut cluster) => {
+                cluster.redact_logs(&keys);
+                Parts::attached(*cluster, record)
+            }
         }
     }
 }

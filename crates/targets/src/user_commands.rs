@@ -10,6 +10,7 @@ use nix::{
     sys::signal::{Signal, killpg},
     unistd::Pid,
 };
+use plan::config::hide_arguments;
 use serde::{Deserialize, Serialize};
 use std::{
     io::Read,
@@ -61,15 +62,16 @@ pub fn filled(words: &[String], store: StoreId, address: &str) -> Result<Vec<Str
 /// Carries a command out, and ends it and its children if it takes too long.
 #[expect(clippy::disallowed_methods, reason = "real processes are not simulated")]
 pub fn carry_out(words: &[String]) -> Result<(), String> {
-    let shown = words.join(" ");
     let (program, arguments) = words.split_first().ok_or("the command is empty")?;
+    // The arguments may be secret, and so may `NAME=VALUE` in place of the program.
+    let shown = program.split('=').next().unwrap_or_default();
     let mut command = Command::new(program);
     // The command may start a store.
     crate::proxies::bypass(&mut command, &[]);
     command.args(arguments).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
     // A group of its own: Ctrl-C is for the tester, which then starts the stores again.
     command.process_group(0);
-    let mut child = command.spawn().map_err(|error| format!("cannot start {program}: {error}"))?;
+    let mut child = command.spawn().map_err(|error| format!("cannot start {shown}: {error}"))?;
     let stderr = child.stderr.take();
     let (send, complaint) = std::sync::mpsc::channel();
     std::thread::spawn(move || {
@@ -97,7 +99,7 @@ pub fn carry_out(words: &[String]) -> Result<(), String> {
     }
     // A process that the command started may hold the pipe open.
     let text = complaint.recv_timeout(CONNECT_WITHIN).unwrap_or_default();
-    let text = String::from_utf8_lossy(&text);
+    let text = hide_arguments(words, &String::from_utf8_lossy(&text));
     let last = text.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("no output");
     Err(format!("`{shown}` failed ({status}): {last}"))
 }
@@ -152,8 +154,9 @@ mod tests {
     fn a_command_that_fails_says_why() {
         let run = |script: &str| carry_out(&["sh".into(), "-c".into(), script.into()]);
         assert_eq!(run("exit 0"), Ok(()));
-        let why = run("echo first >&2; echo no such unit >&2; exit 5").expect_err("failed");
-        assert!(why.contains("exit status: 5") && why.ends_with("no such unit"), "{why}");
+        let why = carry_out(&words("ls /no/such/secret")).expect_err("failed");
+        assert!(why.starts_with("`ls` failed (exit status: 2): ls: "), "{why}");
+        assert!(why.contains("<hidden>") && !why.contains("secret"), "{why}");
         let why = carry_out(&words("/no/such/program")).expect_err("failed");
         assert!(why.starts_with("cannot start /no/such/program"), "{why}");
     }

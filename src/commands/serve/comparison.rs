@@ -8,6 +8,7 @@ use super::{
     runs::Runs,
     verdict_head::{self, VerdictHead},
 };
+use campaigns::old_secrets::OldSecrets;
 use run_directory::{
     RunDirectory,
     plain_file::{self, PLAN_BYTES_MAX},
@@ -61,7 +62,8 @@ fn facts_of_run(run: &RunDirectory, id: &str) -> Vec<(String, String)> {
         let keys = judgement.keys_judged();
         add("Invalid keys", format!("{} of {}", keys.invalid, keys.total));
     }
-    let plan: Value = plain_file::json(&run.plan(), PLAN_BYTES_MAX).unwrap_or_default();
+    let mut plan: Value = plain_file::json(&run.plan(), PLAN_BYTES_MAX).unwrap_or_default();
+    OldSecrets::of_plan(&plan).hide_in_json(&mut plan);
     all.extend(flags("", &plan["config"]));
     all
 }

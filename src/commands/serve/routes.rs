@@ -31,6 +31,7 @@ use axum::{
     response::{IntoResponse, Redirect, Response},
     routing::get,
 };
+use campaigns::redacted_run::RedactedRun;
 use pages::{serving, visible_data};
 use report::html;
 use run_directory::{plain_file, run_archive, run_files};
@@ -86,15 +87,27 @@ async fn of_run(State(runs): State<Arc<Runs>>, Path(path): Path<String>) -> Resp
         let page = move || templates::run(&row::read(&run, &id), &run_files::of(run.path()));
         return blocking(move || responses::page(page())).await;
     }
-    if rest == "report.html" && !run.html().exists() {
-        let _permit = DRAWING.acquire().await;
-        let report = |html: String| responses::file("report.html", html.into());
-        return blocking(move || html::drawn(&run).map_or_else(failed, report)).await;
+    let _permit = DRAWING.acquire().await;
+    let name = rest.to_owned();
+    blocking(move || RedactedRun::with_reports(&run).map_or_else(failed, |run| file(run, &name)))
+        .await
+}
+
+fn file(redacted: RedactedRun, name: &str) -> Response {
+    let run = redacted.directory();
+    if name == "report.html" && !run.html().exists() {
+        let report =
+            |html: String| responses::file(name, redacted.with_original_path(&html).into());
+        return html::drawn(run).map_or_else(failed, report);
     }
-    let is_listed = run_files::of(run.path()).iter().any(|kept| kept.name == rest);
-    let Some(file) = inside(run.path(), rest).filter(|_| is_listed) else { return missing() };
+    let is_listed = run_files::of(run.path()).iter().any(|kept| kept.name == name);
+    let Some(file) = inside(run.path(), name).filter(|_| is_listed) else { return missing() };
     let Ok(mut opened) = plain_file::open(&file) else { return missing() };
-    responses::file(rest, responses::streamed(move |to| io::copy(&mut opened, to).map(drop)))
+    let send = move |to: &mut dyn io::Write| {
+        let _kept_until_sent = redacted;
+        io::copy(&mut opened, to).map(drop)
+    };
+    responses::file(name, responses::streamed(send))
 }
 
 async fn zip(State(runs): State<Arc<Runs>>, Path(id): Path<String>) -> Response {
@@ -102,7 +115,10 @@ async fn zip(State(runs): State<Arc<Runs>>, Path(id): Path<String>) -> Response 
     let name = id.replace('/', "-");
     let folder = name.clone();
     let body = responses::streamed(move |to| {
-        run_archive::stream(run.path(), &folder, &run_files::of(run.path()), to).map(drop)
+        let redacted =
+            RedactedRun::with_reports(&run).map_err(|error| io::Error::other(error.to_string()))?;
+        let path = redacted.directory().path();
+        run_archive::stream(path, &folder, &run_files::of(path), to).map(drop)
     });
     responses::archive(&name, body)
 }
@@ -111,7 +127,8 @@ async fn panels(State(runs): State<Arc<Runs>>, Path(id): Path<String>) -> Respon
     let Some(run) = runs.find(&id) else { return missing() };
     let _permit = DRAWING.acquire().await;
     let json = |panels: serde_json::Value| responses::json(panels.to_string(), None);
-    blocking(move || html::panels_of(&run).map_or_else(failed, json)).await
+    let draw = move |run: RedactedRun| html::panels_of(run.directory()).map_or_else(failed, json);
+    blocking(move || RedactedRun::of(&run).map_or_else(failed, draw)).await
 }
 
 #[derive(Deserialize)]

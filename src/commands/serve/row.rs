@@ -7,6 +7,7 @@ use super::{
     tail::{self, Tail},
     verdict_head::{self, VerdictHead},
 };
+use campaigns::old_secrets::OldSecrets;
 use run_directory::{
     RunDirectory,
     plain_file::{self, PLAN_BYTES_MAX},
@@ -105,13 +106,15 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
         .as_ref()
         .map(|it| it.operations.values().map(|count| count.total()).fold(0, u64::saturating_add));
     let gap = |it: &VerdictHead| it.faults.iter().map(|fault| fault.longest_gap_ns).max();
+    let secrets = OldSecrets::of_plan(&plan);
+    let says = secrets.hide_in(&says(state, torn, verdict.as_ref()));
     RunRow {
         id: id.to_owned(),
         name: name.to_owned(),
         began: stamp(began).unwrap_or_else(|| modified(run.path())),
-        reason: reason(run, state).unwrap_or_else(|| says(state, torn, verdict.as_ref())),
-        says: says(state, torn, verdict.as_ref()),
-        target: target.unwrap_or_else(|| text("target", "/config/target/kind")),
+        reason: reason(run, state).map_or_else(|| says.clone(), |reason| secrets.hide_in(&reason)),
+        says,
+        target: secrets.hide_in(&target.unwrap_or_else(|| text("target", "/config/target/kind"))),
         workload: text("workload", "/config/workload/name"),
         nemesis: text("nemesis", "/config/nemesis/faults"),
         seed: header.get("seed").or_else(|| plan.pointer("/config/seed")).and_then(Value::as_u64),

@@ -21,7 +21,10 @@ use crate::{
     ledger::{Role, Skip, Skipped, Step},
 };
 use histories::Shard;
-use plan::{Plan, config::Config};
+use plan::{
+    Plan,
+    config::{Config, hidden_line},
+};
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
@@ -221,14 +224,16 @@ fn places(lengths: &[usize]) -> Vec<Vec<usize>> {
     })
 }
 
-/// Joins the values to a label, without characters that a folder's name cannot have.
+/// Joins the values to a label, without the arguments of commands.
 pub(super) fn label(values: &[(&str, &str)]) -> String {
-    let plain = |value: &str| {
-        let words = value.split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '-' | '_')));
-        let words = words.map(|word| word.trim_matches('-')).filter(|word| !word.is_empty());
-        words.collect::<Vec<_>>().join("-")
-    };
-    values.iter().map(|(_, value)| plain(value)).collect::<Vec<_>>().join(".")
+    values.iter().map(|(_, value)| label_part(&hidden_line(value))).collect::<Vec<_>>().join(".")
+}
+
+/// Returns a text without characters that a folder's name cannot have.
+pub(crate) fn label_part(text: &str) -> String {
+    let words = text.split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '-' | '_')));
+    let words = words.map(|word| word.trim_matches('-')).filter(|word| !word.is_empty());
+    words.collect::<Vec<_>>().join("-")
 }
 
 fn cell(

@@ -60,7 +60,7 @@ impl ProgramClients {
         cluster: &mut Cluster,
         abilities: &mut Abilities,
     ) -> Result<Self, String> {
-        let (start, log) = target.client_program(plan.config.workload.client_words());
+        let (start, log) = target.client_program(&plan.config);
         let options = ProgramOptions {
             pd_endpoints: Vec::new(),
             atomic: false,

@@ -69,7 +69,8 @@ pub fn hide_arguments(words: &[String], output: &str) -> String {
         parts.push(argument.as_str());
         parts.extend(argument.split(is_separator));
         // `-pVALUE`
-        parts.extend(argument.get(2..).filter(|_| argument.starts_with('-')));
+        let is_short_option = argument.starts_with('-') && !argument.starts_with("--");
+        parts.extend(argument.get(2..).filter(|_| is_short_option));
     }
     parts.retain(|part| part.len() >= PART_BYTES_MIN && output.contains(part));
     parts.sort_by_key(|part| Reverse(part.len()));

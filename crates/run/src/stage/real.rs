@@ -51,7 +51,7 @@ impl ClusterUnderTest for UnderTest {
         let workload = &config.workload;
         let endpoints = self.client_endpoints();
         let program = || {
-            let (start, log) = self.client_program(workload.client_words());
+            let (start, log) = self.client_program(config);
             let options = ProgramOptions {
                 pd_endpoints: endpoints.clone(),
                 atomic: workload.atomic == AtomicMode::On,

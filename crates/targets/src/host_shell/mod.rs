@@ -19,6 +19,7 @@ pub use recorded::{RecordedHost, SERVES_WITHIN};
 
 use crate::locks::lock;
 use nemesis::{ProcessState, shell};
+use plan::config::hide_arguments;
 use serde::{Deserialize, Serialize};
 use std::{
     path::PathBuf,
@@ -197,10 +198,21 @@ impl Shell {
         };
         loop {
             let output = shell::output(self.command("no", sh), script.as_bytes(), PATIENCE);
-            match output.map_err(|error| error.to_string()) {
+            match output.map_err(|error| hide_arguments(self.ssh_command(), &error.to_string())) {
                 Err(why) if is_awaited(&why) => std::thread::sleep(Duration::from_secs(1)),
                 output => return output,
             }
+        }
+    }
+
+    /// The words of `--ssh-command`, which ssh may repeat in an error.
+    fn ssh_command(&self) -> &[String] {
+        match &self.login.transport {
+            Transport::Ssh(ssh) => ssh,
+            Transport::Exec(words) => {
+                words.strip_suffix(&shell::ssh(&[], &self.login.host)[..]).unwrap_or_default()
+            }
+            Transport::Local | Transport::Absent(_) => &[],
         }
     }
 

@@ -6,6 +6,7 @@ use crate::{
     deployment::{Deployment, EndedProcess, StorePlace},
     host_shell::{Shell, in_parallel},
     leases::{Leased, Leases},
+    redaction::OwnKeys,
     state::OwnRecord,
 };
 use nemesis::{ProcessIdentity, ProcessState, StoreId};
@@ -20,9 +21,13 @@ pub struct HostCluster {
 
 impl HostCluster {
     /// Records the hosts and begins to watch them.
-    pub fn begin(hosts: Arc<Hosts>, record: Arc<OwnRecord>) -> Result<Self, UnderTestError> {
+    pub fn begin(
+        hosts: Arc<Hosts>,
+        record: Arc<OwnRecord>,
+        keys: &OwnKeys,
+    ) -> Result<Self, UnderTestError> {
         let logs = record.directory().join("logs");
-        hosts.servers.iter().for_each(|server| server.keep_logs_in(&logs));
+        hosts.servers.iter().for_each(|server| server.keep_logs_in(&logs, keys));
         in_parallel(&hosts.hosts(), |(host, _)| hosts.measure_clock(host, Server::has_moved));
         Ok(Self { leases: Some(Leases::begin(hosts.clone(), record)?), hosts })
     }

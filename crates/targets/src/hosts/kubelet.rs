@@ -14,6 +14,7 @@ use crate::{
     host_shell::{Process, Reply, waiting::retried},
     kubernetes::{Cluster, ContainerLog, Pod},
     locks::lock,
+    redaction::OwnKeys,
     user_commands,
 };
 use std::{
@@ -154,8 +155,9 @@ impl LifeCycle for Kubelet {
         self.pod().is_ok_and(|pod| pod.is_none_or(|it| it.running() != Some(at.fact("container"))))
     }
 
-    fn follow_logs(&self, at: &Inspected, copy: &Path) {
-        let log = ContainerLog::from_now(&self.cluster, &self.pod, at.instance.role.name(), copy);
+    fn follow_logs(&self, at: &Inspected, copy: &Path, keys: &OwnKeys) {
+        let log =
+            ContainerLog::from_now(&self.cluster, &self.pod, at.instance.role.name(), copy, keys);
         *lock(&self.log) = terminal::complain(log);
     }
 

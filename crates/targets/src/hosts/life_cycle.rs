@@ -4,6 +4,7 @@ use super::inventory::Inspected;
 use crate::{
     exits::IncarnationLog,
     host_shell::{Process, Reply},
+    redaction::OwnKeys,
 };
 use nix::sys::signal::Signal;
 use std::path::Path;
@@ -51,8 +52,9 @@ pub trait LifeCycle: Send + Sync + std::fmt::Debug {
         false
     }
 
-    /// Makes [`Self::copy_logs`] append to this file what the server logs from now on.
-    fn follow_logs(&self, at: &Inspected, copy: &Path);
+    /// Makes [`Self::copy_logs`] append to this file what the server logs from now on, without
+    /// the keys of others.
+    fn follow_logs(&self, at: &Inspected, copy: &Path, keys: &OwnKeys);
 
     fn copy_logs(&self, at: &Inspected) -> Result<(), String>;
 }

@@ -49,7 +49,7 @@ fn restarted_despite(api_errors: usize, output: &[&str]) -> (bool, Vec<ExitKind>
     let mut inspected = pods::inspect(&cluster, &old, kubelet).expect("a server");
     inspected.instance.address = address.to_string();
     let server = Server::new((NetworkPlace::Member(1), "p-0".into()), inspected);
-    server.keep_logs_in(directory.path());
+    server.keep_logs_in(directory.path(), &crate::redaction::tests::own_keys());
     server.delete_pod().expect("deleted");
     write("errors", "error\n".repeat(api_errors));
     cluster.forget_pods();

@@ -15,6 +15,7 @@ use crate::{
         waiting::{now, retried, sleep},
     },
     locks::lock,
+    redaction::OwnKeys,
 };
 use nemesis::{NetworkPlace, ProcessState, StoreId};
 use std::{
@@ -273,10 +274,10 @@ impl Server {
     }
 
     /// Copies the logs into this directory from now on.
-    pub fn keep_logs_in(&self, directory: &Path) {
+    pub fn keep_logs_in(&self, directory: &Path, keys: &OwnKeys) {
         let path = directory.join(format!("{}.log", self.name));
         let at = self.inspected();
-        at.life_cycle.follow_logs(&at, &path);
+        at.life_cycle.follow_logs(&at, &path, keys);
         *lock(&self.logs) = Logs { incarnation: IncarnationLog::from_now(&path), path };
     }
 

@@ -8,6 +8,7 @@ use super::{
 use crate::{
     host_shell::{Process, Reply},
     locks::lock,
+    redaction::OwnKeys,
 };
 use std::{path::Path, sync::Mutex};
 
@@ -52,9 +53,9 @@ impl LifeCycle for Systemd {
         on_unit(at, &["ended"]).ok().as_ref().and_then(ending).unwrap_or(Ending::Unknown)
     }
 
-    fn follow_logs(&self, at: &Inspected, copy: &Path) {
+    fn follow_logs(&self, at: &Inspected, copy: &Path, keys: &OwnKeys) {
         let files = [("log", copy.to_owned()), ("output", copy.with_extension("output.log"))];
-        let follow = |(key, local)| LogCopy::from_mark(at.facts.get(key)?, local);
+        let follow = |(key, local)| LogCopy::from_mark(at.facts.get(key)?, local, keys);
         *lock(&self.logs) = files.into_iter().filter_map(follow).collect();
     }
 

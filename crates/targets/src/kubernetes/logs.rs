@@ -1,6 +1,7 @@
 //! Copies a container's output into the run directory, across restarts and new pods.
 
 use super::{Cluster, Pod};
+use crate::redaction::OwnKeys;
 use jiff::Timestamp;
 use std::{
     fs::OpenOptions,
@@ -14,6 +15,7 @@ pub struct ContainerLog {
     /// The node's time of the last line that was copied or skipped.
     until: Timestamp,
     copy: PathBuf,
+    keys: OwnKeys,
 }
 
 /// Splits the lines of `kubectl logs --timestamps`.
@@ -28,10 +30,11 @@ impl ContainerLog {
         pod: &str,
         container: &str,
         copy: &Path,
+        keys: &OwnKeys,
     ) -> Result<Self, String> {
         let last = cluster.run(&["logs", pod, "-c", container, "--timestamps", "--tail=1"])?;
         let until = stamped(&last).next().map_or(Timestamp::UNIX_EPOCH, |it| it.0);
-        Ok(Self { container: container.into(), until, copy: copy.into() })
+        Ok(Self { container: container.into(), until, copy: copy.into(), keys: keys.clone() })
     }
 
     /// Leaves the lines of a running successor of the container `id` for later, so that they are
@@ -55,7 +58,7 @@ impl ContainerLog {
     fn append(&mut self, text: &str) -> std::io::Result<()> {
         let (mut new, copied) = (String::new(), self.until);
         for (time, line) in stamped(text).filter(|it| it.0 > copied) {
-            new.extend([line, "\n"]);
+            new.extend([&self.keys.redact_log(line), "\n"]);
             self.until = self.until.max(time);
         }
         OpenOptions::new().create(true).append(true).open(&self.copy)?.write_all(new.as_bytes())

@@ -99,7 +99,14 @@ fn each_new_line_of_a_restarted_container_is_copied_once() {
         esac"#,
     );
     let copy = tempfile::NamedTempFile::new().expect("a file");
-    let mut log = ContainerLog::from_now(&cluster, "p-0", "pd", copy.path()).expect("a log");
+    let mut log = ContainerLog::from_now(
+        &cluster,
+        "p-0",
+        "pd",
+        copy.path(),
+        &crate::redaction::tests::own_keys(),
+    )
+    .expect("a log");
     for (id, lines) in
         [("old", "panic\n"), ("new", "panic\nstarted\n"), ("new", "panic\nstarted\n")]
     {

@@ -8,6 +8,7 @@
 //! `/metrics` less often, and backs off after failures.
 
 use super::{backoff::Backoff, prometheus, rates::Rates};
+use crate::redaction::OwnKeys;
 use client::{
     Security,
     pd_http::{PdHttp, PdHttpError, PdRegion},
@@ -45,6 +46,11 @@ pub trait Processes: Send + Sync {
 
     /// Our key range, if others use the rest of the cluster.
     fn shared_range(&self) -> Option<(Key, Key)> {
+        None
+    }
+
+    /// The keys that a sample may show, if others use the rest of the cluster.
+    fn own_keys(&self) -> Option<&OwnKeys> {
         None
     }
 }
@@ -158,8 +164,7 @@ impl Sampler {
         sample
     }
 
-    /// The regions in PD's last response, with their exact bounds.
-    #[doc(hidden)]
+    /// The regions in PD's last response. On a shared cluster, their bounds are clamped.
     pub fn regions(&self) -> &[PdRegion] {
         &self.regions
     }
@@ -175,7 +180,11 @@ impl Sampler {
         }
         let response = self.ask_pd().await;
         self.pd_backoff.record(response.is_ok(), Instant::now(), Duration::ZERO);
-        response.map_err(|error| error.to_string())
+        let keys = self.processes.as_ref().and_then(|processes| processes.own_keys());
+        response.map_err(|error| match keys {
+            Some(keys) => keys.redact_error(&error.to_string()),
+            None => error.to_string(),
+        })
     }
 
     /// Reads the stores' metrics in one round, so that their rates add up.
@@ -221,6 +230,12 @@ impl Sampler {
     ) -> Result<(Vec<StoreSeen>, Vec<RegionSeen>), PdHttpError> {
         if let Some((start, end)) = self.shared_range() {
             self.regions = pd.first_regions(&start, Some(&end), SHARED_REGIONS_MAX).await?;
+            if let Some(keys) = self.processes.as_ref().and_then(|processes| processes.own_keys()) {
+                for region in &mut self.regions {
+                    keys.clamp(&mut region.start_key);
+                    region.end_key.iter_mut().for_each(|end| keys.clamp(end));
+                }
+            }
             let regions: Vec<RegionSeen> = self.regions.iter().map(region_seen).collect();
             let ids: BTreeSet<u64> = regions.iter().flat_map(|it| it.voters.clone()).collect();
             let requests = ids.into_iter().take(SHARED_STORES_MAX).map(|id| pd.store(id));

@@ -23,8 +23,6 @@ const FIRST_REGIONS: u32 = 32;
 const NEARBY_REGIONS: u32 = 4;
 /// The number of keys read from a region's column family.
 const KEYS: u32 = 64;
-/// The longest part of another application's key that a message quotes.
-const QUOTED_BYTES_MAX: usize = 32;
 
 impl SharedCluster {
     /// Fails if writing through this API could harm data that was written through the other.
@@ -121,8 +119,8 @@ impl SharedCluster {
                 return Ok(Some(format!("region {} starts at an encoded key", region.id)));
             }
             for family in ["write", "lock"] {
-                if let Some(key) = self.mvcc_key(region, family, own).await? {
-                    return Ok(Some(format!("key {} has MVCC records", quoted(&key))));
+                if self.mvcc_key(region, family, own).await?.is_some() {
+                    return Ok(Some(format!("region {} has MVCC records", region.id)));
                 }
             }
         }
@@ -155,15 +153,12 @@ impl SharedCluster {
     async fn raw_use(&self, regions: &[PdRegion]) -> Result<Option<String>, UnderTestError> {
         for PdRegion { id, start_key, .. } in regions {
             if !start_key.is_empty() && decode_first(start_key).is_none() {
-                return Ok(Some(format!(
-                    "region {id} starts at the raw key {}",
-                    quoted(start_key)
-                )));
+                return Ok(Some(format!("region {id} starts at a raw key")));
             }
             // Transactions keep long values in this family too, under keys with a timestamp.
             let stored = retry(|| self.raw.scan_family("default", start_key, KEYS)).await?;
-            if let Some(key) = stored.iter().find(|key| without_timestamp(key).len() == key.len()) {
-                return Ok(Some(format!("it has the raw key {}", quoted(key))));
+            if stored.iter().any(|key| without_timestamp(key).len() == key.len()) {
+                return Ok(Some(format!("region {id} has raw keys")));
             }
         }
         Ok(None)
@@ -173,9 +168,4 @@ impl SharedCluster {
 /// PD splits at the bounds of API v2's keyspaces whatever API the stores use.
 fn is_keyspace_boundary(key: &[u8]) -> bool {
     matches!(key, [b'r' | b'x', _, _, _] | [b'r' | b's' | b'x' | b'y'])
-}
-
-fn quoted(key: &[u8]) -> String {
-    let ellipsis = if key.len() > QUOTED_BYTES_MAX { "…" } else { "" };
-    format!("\"{}{ellipsis}\"", key[..key.len().min(QUOTED_BYTES_MAX)].escape_ascii())
 }

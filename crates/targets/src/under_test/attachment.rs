@@ -7,6 +7,7 @@ use crate::{
     impact::Impact,
     kubernetes::undo_copy,
     locks::lock,
+    redaction::OwnKeys,
     shared::{KeyMode, pd_state::PdState},
     undo::Undo,
 };
@@ -24,6 +25,7 @@ pub(super) struct Attachment {
     pub(super) run: RunDirectory,
     pub(super) undo: Mutex<Undo>,
     pub(super) before: PdState,
+    pub(super) keys: OwnKeys,
 }
 
 impl UnderTest {
@@ -77,7 +79,7 @@ impl UnderTest {
     }
 
     pub(super) async fn detach(&self) {
-        let Some(Attachment { run, undo, before }) = &self.attachment else { return };
+        let Some(Attachment { run, undo, before, keys }) = &self.attachment else { return };
         let undo = lock(undo).clone();
         let undone = async {
             let done = undo.carry_out(UNDO_PATIENCE).await?;
@@ -89,7 +91,8 @@ impl UnderTest {
         match undone.await {
             Ok(done) => done.iter().for_each(terminal::note),
             Err(failure) => terminal::note(format_args!(
-                "{failure}; run `jepsen-tikv heal` to retry once this process has exited"
+                "{}; run `jepsen-tikv heal` to retry once this process has exited",
+                keys.redact_error(&failure.to_string())
             )),
         }
         let changes = PdState::read(&self.pd).await.changes_since(before);

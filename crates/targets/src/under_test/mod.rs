@@ -50,6 +50,7 @@ use crate::{
     observe::{ProcessSeen, Processes},
     observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
     processor::ProcessorPressure,
+    redaction::OwnKeys,
     running::RunningCluster,
     shared::{SharedCluster, health, key_mode, pd_state::PdState},
     small_disks::SmallDisks,
@@ -208,16 +209,21 @@ impl UnderTest {
         tokio::time::sleep(Duration::from_millis(staleness_ms.into())).await;
         let record = OwnRecord::of_run(run.path())?;
         let own = Arc::clone(&record);
-        let mut found =
-            Self::around(config.target.offers(), record, range, Box::new(|| cluster.join(own)))
-                .await?;
+        let keys = OwnKeys::of(config);
+        let join = Box::new(|| cluster.join(own, keys));
+        let mut found = Self::around(config.target.offers(), record, range, join).await?;
         found.pd = PdHttp::of_members(&found.pd_endpoints, PD_PATIENCE, security.as_ref())?;
         found.security = security;
         let pd = (&found.pd, found.pd_endpoints.as_slice());
         let keys = (&*config.workload.prefix, config.cluster.api_version);
         let undo = Undo::begin(attach, pd, keys).await?;
         let (undo, before) = (Mutex::new(undo), PdState::read(&found.pd).await);
-        found.attachment = Some(attachment::Attachment { run: run.clone(), undo, before });
+        found.attachment = Some(attachment::Attachment {
+            run: run.clone(),
+            undo,
+            before,
+            keys: OwnKeys::of(config),
+        });
         found.will_write(mode).await?;
         Ok(found)
     }
@@ -281,11 +287,11 @@ impl UnderTest {
 
     /// Returns how a process of a client's program is started, and its log, which is beside those
     /// of the cluster's processes.
-    pub fn client_program(&self, words: Vec<String>) -> (StartProgram, PathBuf) {
+    pub fn client_program(&self, config: &Config) -> (StartProgram, PathBuf) {
         let log = self.record.directory().join("logs").join("clients.log");
         let mut servers = self.pd_endpoints.clone();
         servers.extend(lock(&self.places).values().map(|place| place.address.clone()));
-        (client_programs::starter(words, log.clone(), servers), log)
+        (client_programs::starter(config, log.clone(), servers), log)
     }
 
     /// The certificates of a cluster with TLS.
@@ -534,6 +540,10 @@ impl UnderTest {
 impl Processes for UnderTest {
     fn shared_range(&self) -> Option<(Key, Key)> {
         self.attachment.as_ref().map(|_| self.range())
+    }
+
+    fn own_keys(&self) -> Option<&OwnKeys> {
+        self.attachment.as_ref().map(|attachment| &attachment.keys)
     }
 
     fn look(&self) -> Vec<ProcessSeen> {
