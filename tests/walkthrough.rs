@@ -15,10 +15,10 @@ use std::{
 };
 
 /// Words of the document, and their replacements for shorter runs. A bound on time fails on a busy
-/// machine, so the gap is only stated.
+/// machine, so the gap and the throughput are only stated.
 const SHORTER: [(&str, &str); 3] = [
     ("operationcount=1000000", "operationcount=2000"),
-    ("scenario one-store", "scenario one-store --window 2"),
+    ("scenario one-store", "scenario one-store --window 2 --ops-back 1"),
     ("scenario two-stores", "scenario two-stores --window 2 --gap-max 5m"),
 ];
 

@@ -589,7 +589,7 @@ fn ended_by_themselves(judged: &Assessment) -> Vec<String> {
 fn experiment(judged: &Assessment) -> Vec<String> {
     let mut findings: Vec<_> = judged.scenario().iter().collect();
     findings.sort_by_key(|finding| match finding.weight {
-        Weight::Invalid => 0,
+        Weight::Invalid | Weight::Stuck => 0,
         Weight::Unknown => 1,
         Weight::Note | Weight::Good => 2,
     });
@@ -598,7 +598,7 @@ fn experiment(judged: &Assessment) -> Vec<String> {
             Weight::Good => "",
             Weight::Note => "(note) ",
             Weight::Unknown => "(not seen) ",
-            Weight::Invalid => "(violated) ",
+            Weight::Stuck | Weight::Invalid => "(violated) ",
         };
         format!("{word}{}", finding.said)
     };

@@ -91,7 +91,7 @@ pub fn experiment(finding: &ExperimentResult) -> String {
         Weight::Good => "seen",
         Weight::Note => "note",
         Weight::Unknown => "not seen",
-        Weight::Invalid => "violated",
+        Weight::Stuck | Weight::Invalid => "violated",
     };
     format!("{mark}: {}", finding.said)
 }

@@ -5,6 +5,7 @@ use crate::{
     check::{OfFacts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
     experiment::{ExperimentResult, Weight},
+    progress::stall,
     transactions::TransactionsSeen,
 };
 use findings::{Finding, Kind};
@@ -69,6 +70,7 @@ pub(crate) fn of_result(ExperimentResult { weight, said }: &ExperimentResult) ->
     let (kind, name) = match weight {
         Weight::Good | Weight::Note => return None,
         Weight::Unknown => (Kind::Inconclusive, "undecided scenario"),
+        Weight::Stuck => return Some(stall(Kind::Stall, "--ops-back", said.clone())),
         Weight::Invalid => (Kind::Scenario, "failed scenario"),
     };
     Some(Finding::new(kind, name, said))

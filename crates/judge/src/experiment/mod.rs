@@ -2,8 +2,8 @@
 //!
 //! In: the history's header and events. Out: [`ExperimentResult`]s, each with its weight. Only a
 //! broken promise makes a run invalid: a forbidden gap in experiment 2 (`crate::experiment::gap`).
-//! Missing observations are unknown; a slower cluster is a note. The checker judges keys and
-//! values, not this file.
+//! Throughput that does not recover in experiment 1 makes it stuck. Missing observations are
+//! unknown. The checker judges keys and values, not this file.
 
 mod gap;
 
@@ -34,6 +34,8 @@ pub enum Weight {
     Note,
     /// The result could not be decided.
     Unknown,
+    /// The service did not recover.
+    Stuck,
     /// A promise was broken.
     Invalid,
 }
@@ -238,27 +240,35 @@ impl ExperimentFinder {
 
     /// Judges if the load is back while the store is still paused.
     fn speed(&self, traffic: &Traffic) -> ExperimentResult {
-        let per_s = |name: &str| {
-            let window = self.window(name)?;
+        let per_s = |window: Option<Window>| {
+            let window = window?;
             let ns = awake_ns(window, traffic);
             (ns > 0).then(|| traffic.completed_ok_in(window) as f64 / seconds(ns))
         };
-        let (Some(before), Some(moved)) = (per_s("before"), per_s("moved")) else {
+        let before = per_s(self.window("before")).filter(|rate| *rate > 0.0);
+        let (Some(before), Some(moved)) = (before, per_s(self.window("moved"))) else {
             return finding(
                 Weight::Unknown,
                 "throughput was not measured both before and after the pause",
             );
         };
-        let percent = moved / before.max(f64::MIN_POSITIVE) * 100.0;
+        let percent = moved / before * 100.0;
         let wanted = self.config.ops_back_percent;
         let said = format!(
             "{before:.0} operations per second before, {moved:.0} with the store paused: \
              {percent:.0} % ({wanted} % expected)"
         );
         if percent >= wanted as f64 {
-            finding(Weight::Good, said)
-        } else {
-            finding(Weight::Note, format!("slower: {said}"))
+            return finding(Weight::Good, said);
+        }
+        match per_s(self.quiet) {
+            Some(after) if moved * 100.0 >= after * wanted as f64 => finding(
+                Weight::Unknown,
+                format!(
+                    "{said}; but only {after:.0} after it was resumed, so the machine may be the cause"
+                ),
+            ),
+            _ => finding(Weight::Stuck, format!("throughput did not recover: {said}")),
         }
     }
 

@@ -83,7 +83,7 @@ fn judged(config: &ScenarioConfig, mut events: Vec<Event>) -> Vec<ExperimentResu
 }
 
 fn worst(findings: &[ExperimentResult]) -> Weight {
-    let order = [Weight::Invalid, Weight::Unknown, Weight::Note];
+    let order = [Weight::Invalid, Weight::Stuck, Weight::Unknown, Weight::Note];
     let is = |weight: &Weight| findings.iter().any(|finding| finding.weight == *weight);
     order.into_iter().find(is).unwrap_or(Weight::Good)
 }
@@ -179,10 +179,19 @@ fn one_store_as_it_should_be() {
 }
 
 #[test]
-fn slower_is_a_note_and_no_leader_is_unknown() {
+fn slower_is_stuck_unless_the_machine_stays_slow_and_no_leader_is_unknown() {
     let config = config(ScenarioName::OneStore, true);
     let slower = judged(&config, one_store(10, 20));
-    assert_eq!(worst(&slower), Weight::Note, "{}", said(&slower));
+    assert_eq!(worst(&slower), Weight::Stuck, "{}", said(&slower));
+    let found: Vec<_> = slower.iter().filter_map(crate::checks::guarantees::of_result).collect();
+    assert_eq!(findings::verdict(&found), findings::RunVerdict::Stuck);
+    for (every_ms, weight) in [(10, Weight::Stuck), (18, Weight::Unknown)] {
+        let mut events = one_store(10, 20);
+        events.extend((20_005..21_000).step_by(every_ms).flat_map(read));
+        let window = json!({ "window-ns": [20_000 * MS, 21_000 * MS] });
+        events.extend([true, false].map(|invoked| fault(21_000, "quiet", invoked, window.clone())));
+        assert_eq!(worst(&judged(&config, events)), weight, "then one success in {every_ms} ms");
+    }
     let mut events = one_store(10, 10);
     events.retain(
         |event| !matches!(&event.what, What::FaultComplete(fault) if fault.step == FaultStep::LeaderMoved),

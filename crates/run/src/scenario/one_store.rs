@@ -3,7 +3,10 @@
 
 use super::script::{Script, ScriptEnd, described, pid};
 use nemesis::{Region, Store};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
+
+/// Throughput has this many measurements to recover, so that one slow moment fails no run.
+const WINDOWS_MAX: u32 = 4;
 
 /// Plays the script.
 pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
@@ -28,7 +31,14 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     }
 
     script.step("measure throughput again while the store is paused");
-    let moved = script.measure("moved").await?;
+    let wanted = before * script.config.ops_back_percent as f64 / 100.0;
+    let mut moved = 0.0;
+    for _ in 0..WINDOWS_MAX {
+        moved = script.measure("moved").await?;
+        if moved >= wanted {
+            break;
+        }
+    }
     script.print(format_args!(
         "nothing succeeded for {:.1} s; now {moved:.0} successful ops/s, {:.0} % of the baseline",
         probe.beat().gap.as_secs_f64(),
@@ -42,6 +52,10 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
         "all stores are up and all replicas have caught up after {:.1} s",
         took.as_secs_f64()
     ));
+    if moved < wanted {
+        script.step("measure throughput without faults again, to rule out a slower machine");
+        script.watch_quiet(Duration::from_millis(script.config.window_ms)).await?;
+    }
     Ok(())
 }
 
