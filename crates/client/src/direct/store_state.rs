@@ -11,6 +11,7 @@ use proto::{
     keys::KeyMode,
     kvrpcpb::RawGetKeyTtlRequest,
 };
+use tonic::Code;
 
 #[derive(Message)]
 struct AllRegions {
@@ -24,7 +25,47 @@ struct StoreSafeTs {
     safe_ts: u64,
 }
 
+/// The response of `RegionInfo`, whose request is like that of `GetRegionReadProgress`.
+#[derive(Message)]
+struct RegionInfo {
+    #[prost(message, optional, tag = "2")]
+    apply_state: Option<ApplyState>,
+}
+
+#[derive(Message)]
+struct ApplyState {
+    #[prost(uint64, tag = "1")]
+    applied_index: u64,
+}
+
 impl DirectClient {
+    /// The last log entry that a store has applied to its replica of a region, or 0 if it has no
+    /// such replica. Returns `None` if the store has no debug service.
+    pub fn applied_index(
+        &self,
+        store: u64,
+        region_id: u64,
+    ) -> BoxFuture<'_, Result<Option<u64>, ClientError>> {
+        async move {
+            let unknown_call = Cause::Grpc(Code::Unimplemented);
+            match self.read_progress(store, region_id).await {
+                Err(error) if error.cause == unknown_call => {}
+                progress => return Ok(Some(progress?.applied_index)),
+            }
+            // Old releases show only the index on disk, which is ahead while a snapshot is applied.
+            let request = GetRegionReadProgressRequest { region_id };
+            match self.ask_store(store, "/debugpb.Debug/RegionInfo", request).await {
+                Ok(RegionInfo { apply_state }) => {
+                    Ok(Some(apply_state.map_or(0, |state| state.applied_index)))
+                }
+                Err(error) if error.cause == Cause::Grpc(Code::NotFound) => Ok(Some(0)),
+                Err(error) if error.cause == unknown_call => Ok(None),
+                Err(error) => Err(error),
+            }
+        }
+        .boxed()
+    }
+
     /// The regions that a store has on its disk, including the tombstones of former replicas.
     #[doc(hidden)]
     pub fn stored_regions(&self, store: u64) -> BoxFuture<'_, Result<Vec<u64>, ClientError>> {

@@ -61,10 +61,17 @@ impl Session<'_> {
     ) -> bool {
         let (target, began) = (&self.stage.cluster, Instant::now());
         let failure = match monitor {
-            Some(monitor) if serves && monitor.await_health().await => None,
-            Some(_) => {
-                let not_whole = |missing: String| target.not_whole(began.elapsed(), &missing);
-                target.lost().or(target.missing().await.map(not_whole))
+            Some(monitor) => {
+                let health = if serves { monitor.await_health().await } else { Err(None) };
+                match health {
+                    Ok(()) => None,
+                    Err(behind) => {
+                        let missing = target.missing().await.or(behind);
+                        let not_whole =
+                            |missing: String| target.not_whole(began.elapsed(), &missing);
+                        target.lost().or(missing.map(not_whole))
+                    }
+                }
             }
             None => {
                 target.await_whole(self.stage.whole_within()).await.err().map(|it| it.to_string())

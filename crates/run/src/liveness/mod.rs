@@ -3,7 +3,8 @@
 //! `prober` times each region's outages while faults are active, `waits` and `background` await
 //! what must happen by itself after healing, `machine` gathers evidence of starvation, and
 //! `lost_store` is the fault that is never healed. Between faults nothing is sent, so that regions
-//! can be idle. `requests` looks for single requests that hang, and `service` samples the clients.
+//! can be idle. `requests` looks for single requests that hang, `voters` for replicas that get no
+//! writes, and `service` samples the clients.
 
 mod background;
 mod lost_store;
@@ -13,6 +14,7 @@ mod repairs;
 mod requests;
 mod service;
 mod unfinished;
+mod voters;
 mod waits;
 
 pub(crate) use background::required_checks;

@@ -4,11 +4,20 @@
 //! before restarts its clock. So a bound need not know the number of regions. A look that fails is
 //! neither success nor progress, and a wait that ends with one has no result.
 
-use super::Monitor;
+use super::{Monitor, locked, voters::Voters};
 use crate::stage::ClusterUnderTest;
 use ::liveness::{Check, Observation, Unchecked, Wait};
+use futures::FutureExt;
 use nemesis::awake::Instant;
-use std::{collections::BTreeSet, fmt::Display, time::Duration};
+use std::{
+    collections::BTreeSet,
+    fmt::Display,
+    sync::{
+        Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
 use tokio::time::sleep;
 
 const LOOK_EVERY: Duration = Duration::from_millis(200);
@@ -72,14 +81,37 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         self.record(&Observation::Unchecked(Unchecked::new(check, cause)));
     }
 
-    /// Waits until the cluster is healthy and PD issues timestamps.
-    pub(crate) async fn await_health(&self) -> bool {
+    /// Waits until PD issues timestamps and shows a healthy cluster, and every voter has applied a
+    /// new write. The error has the voter that was last seen behind, which PD does not show.
+    pub(crate) async fn await_health(&self) -> Result<(), Option<String>> {
         let timestamp = || async {
             let error = self.client.probe_timestamp().await.err();
             Ok(error.map(|it| format!("PD issues no timestamp: {}", it.message)))
         };
-        self.wait(Check::Timestamps, timestamp).await
-            && self.wait(Check::Replicas, || async { Ok(self.cluster.missing().await) }).await
+        if !self.wait(Check::Timestamps, timestamp).await {
+            return Err(None);
+        }
+        let ranges: Vec<_> = [&self.range].into_iter().chain(&self.idle_range).cloned().collect();
+        let voters = Voters::new(&self.client, self.mode, &self.serial);
+        // PD may begin to move a replica at any time, so one healthy view of it is enough.
+        let was_healthy = AtomicBool::new(false);
+        let last_behind = Mutex::new(None);
+        let replicas = || async {
+            if !was_healthy.load(Ordering::Relaxed) {
+                let missing = self.cluster.missing().await;
+                if missing.is_some() {
+                    return Ok(missing);
+                }
+                was_healthy.store(true, Ordering::Relaxed);
+            }
+            let behind = voters.behind(&ranges).boxed().await?;
+            locked(&last_behind).clone_from(&behind);
+            Ok(behind)
+        };
+        if self.wait(Check::Replicas, replicas).await {
+            return Ok(());
+        }
+        Err(locked(&last_behind).take())
     }
 }
 
