@@ -205,13 +205,19 @@ impl TikvClient {
         }
     }
 
-    fn goes_direct(&self, request: &Operation) -> bool {
-        match request {
-            _ if self.options.as_shipped => false,
-            Operation::Scan { .. } | Operation::BatchPut { .. } => true,
-            Operation::BatchDelete { .. } | Operation::DeleteRange { .. } => self.options.atomic,
-            _ => false,
+    /// The names of the operations that the direct client sends instead, unless the crate is tested
+    /// as shipped.
+    pub fn direct_operations(atomic: bool) -> &'static [&'static str] {
+        if atomic {
+            &["scan", "batch-put", "batch-delete", "delete-range"]
+        } else {
+            &["scan", "batch-put"]
         }
+    }
+
+    fn goes_direct(&self, request: &Operation) -> bool {
+        !self.options.as_shipped
+            && Self::direct_operations(self.options.atomic).contains(&request.name())
     }
 }
 

@@ -29,7 +29,7 @@ pub struct ClientReport {
     /// The unrequested exits of its processes.
     #[serde(default)]
     pub exits: Vec<ClientExit>,
-    /// The operations that the plan names and the client does not declare.
+    /// The operations and arguments that were left out because the client does not declare them.
     #[serde(default)]
     pub lacking: Vec<String>,
     /// What was wrong with the first response that broke the protocol.

@@ -3,6 +3,7 @@
 use super::{
     ask::{Ask, Evidence, OPTIONS_USED, REQUESTS},
     operations::{Count, Operations},
+    substitutes,
 };
 use crate::{
     Assessment, Details,
@@ -62,6 +63,7 @@ impl Check for RequestCheck {
         if facts.header.fields.contains_key("concurrency") {
             asks.extend(self.operations.asks());
         }
+        substitutes::note_untested(&mut asks, facts.header, &self.operations);
         let mut results = details.requests.clone();
         // A setting applies to the whole run. Faults and operations are marked once it is explained.
         let has_failed = details.findings.iter().any(|it| it.severity.is_failure());

@@ -8,6 +8,7 @@ mod ask;
 mod blame;
 mod check;
 mod operations;
+mod substitutes;
 mod sums;
 #[cfg(test)]
 mod tests;
@@ -15,4 +16,5 @@ mod tests;
 pub use ask::{Ask, REQUESTS, of_plan, option_events};
 pub(crate) use blame::blame;
 pub(crate) use check::{RequestCheck, unmet};
+pub use substitutes::SENT_DIRECTLY;
 pub(crate) use sums::{add_part, of_shards};

@@ -15,6 +15,9 @@ use histories::{
 const ATTEMPTS_MIN: u64 = 5;
 const BY_CHANCE: f64 = 1e-6;
 const LARGE_BYTES: usize = 4_096;
+const LARGE_WRITE: &str = "large write";
+const KEY_ONLY_SCAN: &str = "key-only scan";
+const REVERSE_SCAN: &str = "reverse scan";
 
 /// The completed operations of one kind.
 #[derive(Debug, Clone, Copy, Default)]
@@ -75,6 +78,12 @@ impl Operations {
         if workload.ok > 0 { after_load } else { workload }
     }
 
+    /// The kinds of which the workload sent any, without their special cases.
+    pub fn sent(&self) -> impl Iterator<Item = &'static str> {
+        let names = self.kinds.iter().map(|(name, _)| *name);
+        names.filter(|name| ![LARGE_WRITE, KEY_ONLY_SCAN, REVERSE_SCAN].contains(name))
+    }
+
     pub fn successes(&self) -> u64 {
         if self.has_worked { self.successes } else { 0 }
     }
@@ -124,10 +133,10 @@ fn variant(operation: OperationRef<'_>) -> Option<&'static str> {
         OperationRef::Put { value, .. } | OperationRef::Cas { new: value, .. }
             if value.len() > LARGE_BYTES =>
         {
-            Some("large write")
+            Some(LARGE_WRITE)
         }
-        OperationRef::Other(Operation::Scan { key_only: true, .. }) => Some("key-only scan"),
-        OperationRef::Other(Operation::Scan { reverse: true, .. }) => Some("reverse scan"),
+        OperationRef::Other(Operation::Scan { key_only: true, .. }) => Some(KEY_ONLY_SCAN),
+        OperationRef::Other(Operation::Scan { reverse: true, .. }) => Some(REVERSE_SCAN),
         _ => None,
     }
 }

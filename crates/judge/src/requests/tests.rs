@@ -3,7 +3,7 @@
 use super::{Ask, ask::Evidence};
 use crate::{
     Assessment, RunVerdict,
-    checks::samples::{Run, exit, nemesis, traffic},
+    checks::samples::{Run, exit, nemesis, scan, traffic},
     parts::Merged,
 };
 use findings::{
@@ -164,4 +164,21 @@ fn what_a_build_lacks_is_untested_and_decides_only_if_it_was_required() {
         let reasons: Vec<_> = run.details.lacks.iter().map(|it| &it.detail).collect();
         assert_eq!(reasons, ["PD lacks it"]);
     }
+}
+
+#[test]
+fn operations_that_the_direct_client_sent_are_untested_for_the_named_client() {
+    let client = Ask::new(Topic::Setting, "--client tikv-client", Evidence::Traffic);
+    let header = json!({
+        "requests": [client], "client": "tikv-client", "concurrency": 1,
+        "sent-directly": ["scan", "batch-put"],
+    });
+    let scans = scan(2, json!([]));
+    let both = Run::new(header.clone(), &[&traffic(), &scans]).assess();
+    let results =
+        ["scan", "scan of tikv-client", "--client tikv-client"].map(|it| status(&both, it));
+    assert_eq!((both.verdict(), results), (RunVerdict::Valid, [Passed, NotTested, Passed]));
+    assert!(both.details.requests.iter().all(|it| !it.name.contains("batch-put")));
+    let only_scans = Run::new(header, &[&scans]).assess();
+    assert_eq!(status(&only_scans, "--client tikv-client"), NotTested);
 }

@@ -75,11 +75,6 @@ impl TargetCapabilities {
         self.real_tikv && !self.shared
     }
 
-    /// Returns true if a run may read the servers' logs and compare their replicas.
-    pub fn is_inspectable(self) -> bool {
-        self.has_dedicated_tikv() || self.inventory
-    }
-
     /// Returns true if only the build of TiKV keeps the run from using failpoints.
     pub fn build_lacks_failpoints(self) -> bool {
         self.controls_tikv() && !self.failpoints

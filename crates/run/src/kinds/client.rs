@@ -9,7 +9,7 @@ use crate::{
 };
 use client::{DirectTransactions, ProgramExit, RawKv};
 use judge::client::{ClientExit, ClientReport, Recovery};
-use plan::config::{OperationWeights, value_name};
+use plan::config::value_name;
 use std::{os::unix::process::ExitStatusExt, sync::Arc, time::Duration};
 
 /// The time that a client gets to recover. Only a client that fails makes the run wait for it.
@@ -36,15 +36,12 @@ impl Session<'_> {
             return;
         }
         self.recording.nemesis(ClientReport::invocation());
-        let (config, mut report) = (&self.stage.plan.config.workload, self.empty_report());
+        let mut report = self.empty_report();
         if is_healthy {
             report.recovery = self.await_client().await;
             self.workers.read_expired().await;
         }
-        let named =
-            config.operations.iter().flat_map(OperationWeights::weights).map(|it| it.0.name());
-        let lacking = named.filter(|name| self.workers.workload.withheld().contains(name));
-        report.lacking = lacking.map(str::to_owned).collect();
+        report.lacking = self.workers.workload.withheld().iter().map(ToString::to_string).collect();
         self.workers.libraries.supervisors().for_each(client::Supervisor::kill_overdue);
         report.exits = self.client_exits();
         report.malformed =

@@ -1,4 +1,4 @@
-//! Looks inside real TiKV that the run started: counts its internal work, and compares its replicas.
+//! Looks inside real TiKV: counts its internal work, and compares its replicas.
 //!
 //! In: a stage. Out: the observations `server-activity` and `replica-comparison` in the history.
 
@@ -44,8 +44,7 @@ pub struct Inspection<'a> {
 }
 
 impl<'a> Inspection<'a> {
-    /// Begins to count. Returns `None` for the embedded cluster, and for an attached one without a
-    /// topology.
+    /// Begins to count. Returns `None` for the embedded cluster.
     pub async fn begin(session: &'a Session<'a>) -> Option<Self> {
         let target = &session.stage.plan.config.target;
         if target.capabilities().has_dedicated_tikv() {
@@ -55,7 +54,7 @@ impl<'a> Inspection<'a> {
             }
             return Some(Self { session, activity: Some(counter) });
         }
-        target.capabilities().is_inspectable().then_some(Self { session, activity: None })
+        target.capabilities().real_tikv.then_some(Self { session, activity: None })
     }
 
     /// Compares the workload's data on all replicas. The clients must have stopped.

@@ -1,9 +1,14 @@
 //! The header of a history: what the run is, and the evidence that it promises.
 
 use super::{ClusterUnderTest, Stage};
+use client::TikvClient;
 use histories::{Header, jsonl::Text};
 use judge::{promises, requests};
-use plan::{Plan, config::ReplicaRead, key_range::CountedRange};
+use plan::{
+    Plan,
+    config::{AtomicMode, ClientName, ReplicaRead},
+    key_range::CountedRange,
+};
 use script::TransactionOption;
 use targets::lacks::{Lack, Subject};
 use workload::Workload;
@@ -76,7 +81,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
 /// Returns true if a run of this plan ends with a comparison of its replicas.
 pub(crate) fn compares_replicas(plan: &Plan) -> bool {
     let (target, shape) = (&plan.config.target, &plan.config.cluster);
-    target.capabilities().is_inspectable()
+    target.capabilities().real_tikv
         && plan.kind().runs_workload()
         && shape.stores.min(shape.replicas) > 1
         && !plan.execution.is_brief
@@ -154,6 +159,12 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         // A replay of administration asks only for its steps, which its own check requires.
         if !goals.is_empty() {
             header.fields.insert(requests::REQUESTS.into(), serde_json::json!(goals));
+        }
+        if config.workload.client == ClientName::TikvClient && !self.workload.is_transactional() {
+            // The contended keys are written in atomic mode.
+            let atomic = config.workload.atomic == AtomicMode::On || self.plan.has_contended_keys();
+            let names = serde_json::json!(TikvClient::direct_operations(atomic));
+            header.fields.insert(requests::SENT_DIRECTLY.into(), names);
         }
         header.fields.extend(judge::workarounds_field(config));
         let builds = self.cluster.server_builds();
