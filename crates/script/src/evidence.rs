@@ -18,6 +18,9 @@ pub struct LockRecord {
     pub releases: Vec<Release>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hang: Option<Hang>,
+    /// Why no lock manager was watched for a hang.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unwatched: Option<String>,
     /// True if it also has the requests that are still open, and no record follows.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_last: bool,
@@ -128,6 +131,12 @@ pub enum Found {
     Value(Text),
     Lock,
     Error(String),
+}
+
+/// Returns true for the error with which a store reports that it has lost a write's result, as
+/// during a shutdown. The write may or may not take effect.
+pub fn is_undetermined(error: &str) -> bool {
+    error.to_lowercase().contains("undetermined")
 }
 
 impl WaitEnd {

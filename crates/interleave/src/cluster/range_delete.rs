@@ -18,6 +18,7 @@ use proto::{
         UnsafeDestroyRangeResponse,
     },
 };
+use script::evidence::is_undetermined;
 use std::{ops::Range, time::Duration};
 use tokio::time::sleep;
 use tonic::Status;
@@ -79,6 +80,8 @@ impl Cluster {
                 Some(it) if is_of_apply(&it) => return Ok(Some(it.message)),
                 Some(_) if Instant::now() < deadline => sleep(POLL).await,
                 Some(it) => return Err(Status::unavailable(it.message)),
+                // A retry would be a second delete, which the episode does not have.
+                None if is_undetermined(&error) => return Err(Status::unavailable(error)),
                 None if !error.is_empty() => return Ok(Some(error)),
                 None if is_last => return Ok(None),
                 None => start = bound,

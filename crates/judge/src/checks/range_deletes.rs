@@ -7,7 +7,7 @@ use crate::{
 };
 use findings::Finding;
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
-use script::evidence::{DeletedRange, Found, KeyAfterwards};
+use script::evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined};
 use serde::Deserialize;
 
 /// The name of the check, of its events, and of the header field that promises them.
@@ -30,17 +30,21 @@ pub(crate) struct RangeDeleteCheck {
 
 /// Says what is wrong with a range delete.
 fn flaw(DeletedRange { start, end, error, keys }: &DeletedRange) -> Option<String> {
+    // Earlier releases did not repeat such a delete.
+    let may_be_lost = error.as_deref().is_some_and(is_undetermined);
     let of_key = |KeyAfterwards { key, written, found, .. }: &KeyAfterwards| {
         Some(match (found, (start..end).contains(&key)) {
             (Found::Nothing, true) => return None,
             (Found::Value(it), false) if it == written => return None,
+            (Found::Value(it), true) if may_be_lost && it == written => return None,
+            (Found::Lock, true) if may_be_lost => return None,
             (Found::Value(_), true) => format!("left a value in {key}"),
             (Found::Lock, true) => format!("left a lock on {key}"),
             (Found::Error(error), _) => format!("left {key} unreadable: {error}"),
             (_, false) => format!("changed {key}, which lies outside"),
         })
     };
-    let flaw = error.as_ref().map(|it| format!("was refused: {it}"));
+    let flaw = error.as_ref().filter(|_| !may_be_lost).map(|it| format!("was refused: {it}"));
     let flaw = flaw.or_else(|| keys.iter().find_map(of_key))?;
     Some(format!("the delete of the range from {start} to {end} {flaw}"))
 }
@@ -106,6 +110,25 @@ pub(crate) mod tests {
             complete,
             others: traffic(),
             violation: deleted(86, "b", &json!("lock")),
+        }
+    }
+
+    #[test]
+    fn an_undetermined_delete_may_leave_its_range_as_it_was() {
+        let undetermined =
+            "undetermined write result \"async write on_applied callback is dropped\"";
+        for (error, key, found, verdict) in [
+            (undetermined, "b", json!({ "value": "v" }), Valid),
+            (undetermined, "b", json!("lock"), Valid),
+            (undetermined, "b", json!("nothing"), Valid),
+            (undetermined, "b", json!({ "value": "w" }), Invalid),
+            (undetermined, "c", json!("nothing"), Invalid),
+            ("invalid range", "b", json!("nothing"), Invalid),
+        ] {
+            let mut events = deleted(9, key, &found);
+            events[1]["value"]["error"] = error.into();
+            let assessed = Run::new(json!({}), &[&traffic(), &events]).assess();
+            assert_eq!(assessed.verdict(), verdict, "{error} {key} {found}");
         }
     }
 

@@ -7,19 +7,27 @@ use super::{Observer, Step};
 use crate::{session::Session, transaction_features};
 use client::{DirectClient, direct::WaitLog};
 use futures::{
-    FutureExt,
-    future::{BoxFuture, join, join_all, ok},
+    FutureExt, StreamExt,
+    future::{BoxFuture, Either, join, join_all, ok, select},
+    stream::FuturesUnordered,
 };
 use judge::lock_waits::events;
 use script::{
     TransactionOption,
     evidence::{Hang, LockRecord},
 };
-use std::{convert::Infallible, sync::Arc, time::Duration};
+use std::{
+    collections::BTreeSet,
+    convert::Infallible,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+use targets::locks::lock;
 use tokio::time::{sleep, timeout};
 
 const RECORDED_EVERY: Duration = Duration::from_millis(250);
 const ASKED_EVERY: Duration = Duration::from_millis(500);
+const LISTED_EVERY: Duration = Duration::from_secs(2);
 const PROMPT: Duration = Duration::from_secs(1);
 /// A lock manager has hung once its store has given this many prompt responses without it.
 const RESPONSES: u32 = 20;
@@ -30,12 +38,13 @@ pub(super) struct LockWaits<'a> {
     session: &'a Session<'a>,
     log: Arc<WaitLog>,
     client: DirectClient,
-    stores: Vec<u64>,
+    /// The stores that PD has listed so far.
+    stores: Mutex<BTreeSet<u64>>,
 }
 
 impl<'a> LockWaits<'a> {
     /// Begins to record, if the plan has short waits.
-    pub async fn begin(session: &'a Session<'a>) -> Option<Self> {
+    pub fn begin(session: &'a Session<'a>) -> Option<Self> {
         let Session { stage, recording, workers, .. } = *session;
         let options = transaction_features::options(stage.plan, &stage.cluster.builds());
         options.get(&TransactionOption::ShortWaits)?;
@@ -44,9 +53,38 @@ impl<'a> LockWaits<'a> {
         for library in workers.libraries.lone.iter().chain([&workers.libraries.busy]) {
             library.log_waits(&log);
         }
-        let stores = stage.cluster.pd().tikv_stores().await.unwrap_or_default();
-        let stores = stores.iter().map(|it| it.id).collect();
-        Some(Self { session, log, client: stage.direct_library(), stores })
+        Some(Self { session, log, client: stage.direct_library(), stores: Mutex::default() })
+    }
+
+    /// Returns the stores that PD lists for the first time, or none if it does not respond.
+    async fn new_stores(&self) -> Vec<u64> {
+        let listed = self.session.stage.cluster.pd().tikv_stores().await.unwrap_or_default();
+        let mut known = lock(&self.stores);
+        listed.iter().map(|store| store.id).filter(|id| known.insert(*id)).collect()
+    }
+
+    /// Watches each store from the time at which PD lists it.
+    async fn watch_stores(&self) -> Infallible {
+        let (mut watches, mut delay) = (FuturesUnordered::new(), Duration::ZERO);
+        loop {
+            let listing = sleep(delay).then(|()| self.new_stores()).boxed();
+            // The watches never end, so this only keeps them running during the listing.
+            let new_stores = match select(listing, watches.next()).await {
+                Either::Left((stores, _)) => stores,
+                Either::Right((_, listing)) => listing.await,
+            };
+            for store in new_stores {
+                watches.push(self.watch(store).boxed());
+            }
+            delay = LISTED_EVERY;
+        }
+    }
+
+    async fn watch(&self, store: u64) -> Infallible {
+        loop {
+            self.look_at(store).await;
+            sleep(ASKED_EVERY).await;
+        }
     }
 
     /// Asks a store for its waiters once, and records its hang if it has one.
@@ -82,12 +120,6 @@ impl<'a> LockWaits<'a> {
 
 impl<'a> Observer<'a> for LockWaits<'a> {
     fn background(&self) -> BoxFuture<'_, Infallible> {
-        let watch = async |store: &u64| -> Infallible {
-            loop {
-                self.look_at(*store).await;
-                sleep(ASKED_EVERY).await;
-            }
-        };
         let record = async {
             loop {
                 sleep(RECORDED_EVERY).await;
@@ -97,17 +129,28 @@ impl<'a> Observer<'a> for LockWaits<'a> {
                 }
             }
         };
-        join(record, join_all(self.stores.iter().map(watch))).map(|it| it.0).boxed()
+        join(record, self.watch_stores()).map(|it| it.0).boxed()
     }
 
     /// A hang in the last seconds of the workload must not pass on to the next run.
     fn settled(&self, _is_whole: bool) -> BoxFuture<'_, ()> {
-        let stores = self.stores.iter().filter(|_| self.session.hung.borrow().is_none());
-        timeout(LAST_LOOK_WITHIN, join_all(stores.map(|it| self.look_at(*it)))).map(drop).boxed()
+        let last_look = async {
+            if self.session.hung.borrow().is_some() {
+                return;
+            }
+            self.new_stores().await;
+            let looks: Vec<_> =
+                lock(&self.stores).iter().map(|store| self.look_at(*store)).collect();
+            join_all(looks).await;
+        };
+        timeout(LAST_LOOK_WITHIN, last_look).map(drop).boxed()
     }
 
     fn finish(self: Box<Self>) -> Step<'a> {
-        self.session.recording.nemesis_all(events(&self.log.take_last()));
+        let unwatched = lock(&self.stores).is_empty().then(|| "PD never listed the stores".into());
+        self.session
+            .recording
+            .nemesis_all(events(&LockRecord { unwatched, ..self.log.take_last() }));
         ok(()).boxed()
     }
 }

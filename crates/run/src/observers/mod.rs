@@ -24,9 +24,11 @@ use futures::{
     FutureExt,
     future::{BoxFuture, join_all, ok, pending, ready},
 };
-use std::{convert::Infallible, sync::Arc};
+use std::{convert::Infallible, sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
-use tokio::sync::watch;
+use tokio::{sync::watch, time::sleep};
+
+const ASKED_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 type Step<'a, T = ()> = BoxFuture<'a, Result<T, RunError>>;
 /// Runs alongside the workload's clients.
@@ -100,17 +102,13 @@ impl<'a> Observers<'a> {
         let paths = path_readers::ReadPaths::new(session, monitor.clone());
         let audit = audit::Audit::begin(session, monitor.clone()).boxed().await;
         let operator = admin::Operator::begin(session).boxed().await;
-        let waits = lock_waits::LockWaits::begin(session).boxed().await;
+        let waits = lock_waits::LockWaits::begin(session);
         let memberships = if memberships::are_needed(session.stage.plan) {
             let timing = match &monitor {
                 Some(monitor) => monitor.timing(),
                 None => session.stage.cluster.timing().await,
             };
-            let lease_ms = if session.stage.plan.config.target.is_ours() {
-                session.stage.cluster.lease_ms().await
-            } else {
-                session.stage.cluster.longest_possible_lease_ms().await
-            };
+            let lease_ms = lease_ms(session).boxed().await;
             Some(Memberships::begin(session.stage, session.recording, &timing, lease_ms, None))
         } else {
             None
@@ -185,6 +183,24 @@ impl<'a> Observers<'a> {
         }
         Ok(self.listeners)
     }
+}
+
+/// Returns the stores' longest lease. Without it no read of the whole run is checked for a
+/// majority, so a failed request is repeated once.
+async fn lease_ms(session: &Session<'_>) -> Option<u64> {
+    let (plan, cluster) = (session.stage.plan, &session.stage.cluster);
+    let ask = || async {
+        if plan.config.target.is_ours() {
+            cluster.lease_ms().await
+        } else {
+            cluster.longest_possible_lease_ms().await
+        }
+    };
+    if let Some(ms) = ask().await {
+        return Some(ms);
+    }
+    sleep(ASKED_AGAIN_AFTER).await;
+    ask().await
 }
 
 #[cfg(test)]

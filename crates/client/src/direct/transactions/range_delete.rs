@@ -20,7 +20,7 @@ use proto::{
 };
 use script::{
     Options, TransactionOption,
-    evidence::{DeletedRange, Found, KeyAfterwards},
+    evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined},
 };
 use std::ops::Range;
 
@@ -143,8 +143,8 @@ impl Session {
             };
             match self.call(&route, request).await {
                 Ok(response) if response.error.is_empty() => start = until,
-                Ok(response) => return Err(response.error),
-                Err(_) => backoff.wait().await,
+                Ok(response) if !is_undetermined(&response.error) => return Err(response.error),
+                Ok(_) | Err(_) => backoff.wait().await,
             }
         }
         Ok(())

@@ -2,7 +2,7 @@
 //!
 //! - A store that serves a key also ends each wait for it (`overdue`).
 //! - A reported deadlock needs a cycle of waits (`deadlocks`).
-//! - A waiter that sleeps on a free key is a warning (`sleepers`).
+//! - The release of a lock wakes a waiter (`sleepers`).
 //! - A lock manager that does not respond while its store does has hung (`overdue`).
 //!
 //! A request is judged once all that were open beside it have ended, and forgotten soon after. So
@@ -18,6 +18,7 @@ pub(crate) mod tests;
 use crate::{
     Details,
     check::{Check, Facts, Found, Outcome, announced, missing},
+    ended_processes::quoted,
     excuses::{Claim, Premise},
     traffic::Window,
 };
@@ -36,12 +37,16 @@ const SETTLED_NS: u64 = (KEPT_OPEN_MS + 4_000) * MS;
 const JUDGED_EVERY_NS: u64 = SETTLED_NS / 2;
 /// The number of findings with one name that are kept.
 const FINDINGS_MAX: usize = 3;
+/// The number of suspects that are kept until the run's faults are known.
+const SUSPECTS_MAX: usize = 1_000;
+/// A fault can delay messages or move leaders for this long after it was healed.
+const AFTERMATH_NS: u64 = 3_000 * MS;
 
 /// What the check adds to a verdict besides its findings.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct LockWaits {
-    /// What TiKV should not do, but does not rule out.
+    /// What TiKV should not do, where the evidence does not rule a correct store out.
     pub warnings: Vec<String>,
     /// The hang that ended the run.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -60,11 +65,16 @@ enum Judged {
     Correct,
     /// The evidence does not suffice.
     Unchecked,
-    Warning {
-        name: &'static str,
-        example: String,
-    },
+    Suspect(Suspect),
     Wrong(Box<Finding>),
+}
+
+/// What TiKV should not do. Without a finding, or close to a fault, it is only a warning.
+struct Suspect {
+    name: &'static str,
+    example: String,
+    /// The finding, if only a fault in this time could explain it.
+    proof: Option<(Box<Finding>, Window)>,
 }
 
 struct Warning {
@@ -82,7 +92,9 @@ pub(crate) struct LockWaitCheck {
     forgotten_ts: u64,
     is_complete: bool,
     hang: Option<Hang>,
+    unwatched: Option<String>,
     claims: Vec<(Finding, Window)>,
+    suspects: Vec<Suspect>,
     warnings: BTreeMap<&'static str, Warning>,
     counts: BTreeMap<&'static str, u64>,
 }
@@ -107,22 +119,38 @@ impl LockWaitCheck {
             *self.counts.entry(if is_checked { counted_as } else { "unchecked" }).or_default() += 1;
             match judged {
                 Judged::Correct | Judged::Unchecked => {}
-                Judged::Warning { name, example } => {
-                    self.warnings
-                        .entry(name)
-                        .or_insert(Warning { times: 0, first: example })
-                        .times += 1;
+                Judged::Suspect(suspect) => {
+                    if suspect.proof.is_some() && self.suspects.len() < SUSPECTS_MAX {
+                        self.suspects.push(suspect);
+                    } else {
+                        warn(&mut self.warnings, suspect.name, suspect.example);
+                    }
                 }
                 Judged::Wrong(finding) => {
-                    let like = self.claims.iter().filter(|it| it.0.name == finding.name).count();
                     let (begin_ns, end_ns) = (wait.request.sent_ns, wait.request.ended_ns);
-                    self.claims.extend(
-                        (like < FINDINGS_MAX).then_some((*finding, Window { begin_ns, end_ns })),
-                    );
+                    claim(&mut self.claims, *finding, Window { begin_ns, end_ns });
                 }
             }
         }
         self.judged_ns = until_ns;
+    }
+
+    /// Makes a finding of each suspect that no fault can explain, and a warning of the others.
+    fn decide_suspects(&mut self, facts: &Facts<'_>) {
+        let is_calm = |window: &Window| {
+            facts.measured.faults().iter().all(|fault| {
+                fault.seen.begin_ns > window.end_ns
+                    || fault.seen.settled_ns().saturating_add(AFTERMATH_NS) < window.begin_ns
+            })
+        };
+        for Suspect { name, example, proof } in std::mem::take(&mut self.suspects) {
+            match proof {
+                Some((finding, window)) if is_calm(&window) => {
+                    claim(&mut self.claims, *finding, window);
+                }
+                _ => warn(&mut self.warnings, name, example),
+            }
+        }
     }
 
     /// Forgets the requests that cannot have been open beside one that is still to be judged.
@@ -132,6 +160,16 @@ impl LockWaitCheck {
         self.forgotten_ts = old.map(|it| it.request.start_ts).fold(self.forgotten_ts, u64::max);
         self.releases.retain(|it| it.request.ended_ns >= since_ns);
     }
+}
+
+fn claim(claims: &mut Vec<(Finding, Window)>, finding: Finding, window: Window) {
+    if claims.iter().filter(|(other, _)| other.name == finding.name).count() < FINDINGS_MAX {
+        claims.push((finding, window));
+    }
+}
+
+fn warn(warnings: &mut BTreeMap<&'static str, Warning>, name: &'static str, example: String) {
+    warnings.entry(name).or_insert(Warning { times: 0, first: example }).times += 1;
 }
 
 impl Check for LockWaitCheck {
@@ -158,6 +196,7 @@ impl Check for LockWaitCheck {
         self.releases.extend(record.releases);
         self.is_complete |= record.is_last;
         self.hang = self.hang.or(record.hang);
+        self.unwatched = self.unwatched.take().or(record.unwatched);
         let settled_ns = event.time_ns.saturating_sub(SETTLED_NS);
         // The cause of a hang is found from the requests around it.
         if self.hang.is_none() && settled_ns >= self.judged_ns.saturating_add(JUDGED_EVERY_NS) {
@@ -181,10 +220,15 @@ impl Check for LockWaitCheck {
         } else {
             outcome.findings.push(missing("the record of the requests for locks is cut short"));
         }
+        self.decide_suspects(facts);
+        if let Some(why) = &self.unwatched {
+            let sentence = format!("no lock manager was watched for a hang: {}", quoted(why));
+            outcome.findings.push(missing(sentence));
+        }
         let recent = Recent::new(&self.waits, &self.releases, self.forgotten_ts);
         outcome.findings.extend(self.hang.map(|it| overdue::of_hang(it, &recent)));
-        let claim = |(finding, window)| Claim::new(finding, [Premise::Awake(window)]);
-        outcome.claims = self.claims.into_iter().map(claim).collect();
+        let if_awake = |(finding, window)| Claim::new(finding, [Premise::Awake(window)]);
+        outcome.claims = self.claims.into_iter().map(if_awake).collect();
         let warning = |(name, Warning { times, first })| match times {
             1 => format!("{name}: {first}"),
             _ => format!("{name}, {times} times; first, {first}"),

@@ -55,15 +55,19 @@ pub(super) fn judge<'a>(wait: &'a Wait, recent: &Recent<'a>) -> Judged {
 }
 
 /// In the known bug, a scheduler thread holds the latch and the queue of a fair waiter's key for
-/// good. So that waiter gets no response, and no later request for the key is served, not even one
-/// that releases a lock. A lock manager that hangs in another way still lets those through.
+/// good. So that waiter gets no response, nor does a later request for the key, and none is served,
+/// not even one that releases a lock. Any other thread that stops with that queue looks the same to
+/// clients.
 pub(super) fn of_hang(hang: Hang, recent: &Recent<'_>) -> Finding {
     let Hang { store, since_ns, until_ns, responses } = hang;
     let begun_ns = since_ns.saturating_add(BEGUN_WITHIN_NS);
     let open = || recent.waits().filter(|it| it.request.store == store && it.end == WaitEnd::Open);
     let has_blocked_its_key = |it: &&Wait| {
+        // The deadlock begins with the waiter's timeout.
+        let later_ns = it.due_ns().min(since_ns).max(it.request.sent_ns);
         let is_blocked = |key| {
-            recent.served_since(store, key, begun_ns).is_empty()
+            open().any(|later| later.request.sent_ns > later_ns && later.request.keys.contains(key))
+                && recent.served_since(store, key, begun_ns).is_empty()
                 && recent.released_ns(store, key).is_none_or(|ns| ns < begun_ns)
         };
         it.is_fair && it.request.sent_ns < begun_ns && it.request.keys.iter().all(is_blocked)
@@ -77,7 +81,7 @@ pub(super) fn of_hang(hang: Hang, recent: &Recent<'_>) -> Finding {
         vec![format!("{} of its requests for locks got no response", open().count())];
     evidence.extend(first.and_then(|it| {
         let (key, sent) = (it.request.keys.first()?, at(it.request.sent_ns));
-        Some(format!("one is a fair wait for {key} from {sent}, and that key was not served again"))
+        Some(format!("one is a fair wait for {key} from {sent}, and later requests for that key got no response either"))
     }));
     let mut finding = stall(Kind::Stall, "lock manager", sentence).at(Some(until_ns));
     finding.cause = first.map(|_| WAITER_DEADLOCK.into());

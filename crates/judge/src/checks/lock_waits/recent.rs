@@ -34,10 +34,14 @@ impl<'a> Recent<'a> {
         self.by_transaction.values().flatten().copied()
     }
 
+    /// A transaction's requests for any lock.
+    pub fn all_requests(&self, start_ts: u64) -> impl Iterator<Item = &'a Wait> {
+        self.by_transaction.get(&start_ts).into_iter().flatten().copied()
+    }
+
     /// A transaction's requests for a key's lock.
     pub fn requests(&self, start_ts: u64, key: &Text) -> impl Iterator<Item = &'a Wait> {
-        let own = self.by_transaction.get(&start_ts).into_iter().flatten().copied();
-        own.filter(move |it| it.request.keys.contains(key))
+        self.all_requests(start_ts).filter(move |it| it.request.keys.contains(key))
     }
 
     /// Returns true if none of a transaction's requests can have been forgotten.

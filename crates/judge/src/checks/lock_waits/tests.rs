@@ -4,7 +4,7 @@ use super::NAME;
 use crate::{
     Assessment,
     RunVerdict::{self, Invalid, Stuck, Unknown, Valid},
-    checks::samples::{Run, Sample, liveness, nemesis, stall, traffic},
+    checks::samples::{Run, Sample, liveness, nemesis, pause, stall, traffic},
 };
 use serde_json::{Value, json};
 use std::ops::Range;
@@ -88,13 +88,38 @@ fn a_deadlock_needs_a_cycle_of_waits_that_were_requested() {
 }
 
 #[test]
-fn a_waiter_that_sleeps_on_a_free_key_is_a_warning() {
+fn a_deadlock_from_a_wait_that_has_long_expired_is_wrong_unless_a_fault_delayed_it() {
+    let reported = deadlock(20_000..20_010, &[(2, 1, "a"), (1, 2, "b")]);
+    let expired = [reported, wait(2, "a", 4_000..4_500, "granted")];
+    assert_eq!(result(&expired, &[]), (Invalid, 0));
+    let renewed = [&expired[..], &[wait(2, "c", 19_000..19_500, "granted")]].concat();
+    assert_eq!(result(&renewed, &[]), (Valid, 1));
+    let paused = assess(&[pause(5, 15), record(60, json!({ "waits": expired }))].concat());
+    assert!(paused.findings().iter().all(|it| it.check != NAME), "{:?}", paused.findings());
+    assert_eq!(paused.details.lock_waits.expect("a report").warnings.len(), 1);
+}
+
+#[test]
+fn a_run_that_watched_no_lock_manager_is_unknown() {
+    let unwatched = json!({ "waits": grants("a", 0), "unwatched": "PD never listed the stores" });
+    assert_eq!(assess(&record(60, unwatched)).verdict(), Unknown);
+}
+
+#[test]
+fn a_waiter_that_sleeps_on_a_free_key_is_stuck_only_if_the_release_woke_nobody() {
     let locked = json!({ "locked": { "key": "a", "holder": 2, "for-update-ts": 9 } });
     let with = |others: &[Value], ms, up_to: Option<u64>| {
         let release = json!({ "request": sent(2, "a", ms), "for-update-ts": up_to });
         result(&[&[wait(1, "a", 5_000..6_005, locked.clone())], others].concat(), &[release])
     };
-    assert_eq!(with(&[], 5_100..5_110, None), (Valid, 1));
+    assert_eq!(with(&[], 5_100..5_110, None), (Stuck, 0));
+    let mut asleep = wait(3, "a", 5_020..5_060, locked.clone());
+    assert_eq!(with(&[asleep.clone()], 5_100..5_110, None), (Valid, 1), "it may have been woken");
+    asleep["is-fair"] = false.into();
+    assert_eq!(with(&[asleep], 5_100..5_110, None), (Stuck, 0));
+    let woken = wait(3, "a", 5_020..5_120, "refused");
+    assert_eq!(with(&[woken], 5_100..5_110, None), (Valid, 1), "the first waiter gave up");
+    assert_eq!(with(&[], 5_010..5_020, None), (Valid, 1), "it may have met a later lock");
     assert_eq!(with(&[], 5_100..5_110, Some(9)), (Valid, 1));
     assert_eq!(with(&[], 5_100..5_110, Some(8)), (Valid, 0), "the lock is newer");
     assert_eq!(with(&[], 5_900..5_910, None), (Valid, 0), "it was free only briefly");
@@ -116,7 +141,8 @@ fn hang(at_s: u64, waits: &[Value]) -> Vec<Value> {
 
 /// It comes after the events of all other samples, whose stalls it would end.
 pub(crate) fn known_hang() -> Vec<Value> {
-    hang(5_000, &[wait(1, "a", 4_989_900..5_000_000, "open")])
+    let waiter = wait(1, "a", 4_989_900..5_000_000, "open");
+    hang(5_000, &[waiter, wait(2, "a", 4_992_000..5_000_000, "open")])
 }
 
 #[test]
@@ -129,12 +155,15 @@ fn only_a_hang_that_blocks_the_key_of_a_fair_waiter_is_the_known_one() {
     let fair = wait(1, "a", 9_900..20_000, "open");
     let mut ordinary = fair.clone();
     ordinary["is-fair"] = false.into();
-    assert!(known(&[vec![fair.clone()], grants("b", 12_000)].concat()));
-    assert!(!known(&[vec![fair.clone()], grants("a", 12_000)].concat()));
+    let later = wait(3, "a", 12_000..20_000, "open");
+    let blocked = vec![fair.clone(), later.clone()];
+    assert!(known(&[blocked.clone(), grants("b", 12_000)].concat()));
+    assert!(!known(&[blocked.clone(), grants("a", 12_000)].concat()));
+    assert!(!known(&[fair]), "nothing shows that its key is blocked");
     let release = json!({ "releases": [{ "request": sent(2, "a", 12_000..12_005) }] });
-    let released = assess(&[nemesis(13, NAME, release), hang(20, &[fair])].concat());
+    let released = assess(&[nemesis(13, NAME, release), hang(20, &blocked)].concat());
     assert!(released.findings()[0].known.is_none(), "the key's latch is free");
-    assert!(!known(&[ordinary]) && !known(&[]));
+    assert!(!known(&[ordinary, later]) && !known(&[]));
 }
 
 #[test]
