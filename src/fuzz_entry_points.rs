@@ -3,9 +3,10 @@
 //! In: any text. Out: nothing. No text makes a parser panic, and an accepted value can be written
 //! and read again.
 
-use crate::cli::defaults;
+use crate::cli::defaults::CommandLine;
 use campaigns::{fuzz, nightly};
 use plan::Plan;
+use std::collections::BTreeMap;
 
 /// Parses a plan.json.
 pub fn plan(text: &[u8]) {
@@ -33,7 +34,8 @@ pub fn topology(text: &str) {
 
 /// Parses a jepsen-tikv.toml.
 pub fn defaults(text: &str) {
-    if let Ok(command) = defaults::with_text(defaults::command(), text) {
-        let _ = command.try_get_matches_from(["jepsen-tikv", "test"]);
+    let typed = ["jepsen-tikv", "test", "--config", "file"].map(Into::into).into();
+    if let Ok(line) = CommandLine::new(typed, &BTreeMap::new(), |_| Ok(text.into())) {
+        let _ = line.parse();
     }
 }

@@ -16,7 +16,7 @@ mod logging;
 mod watch;
 
 use crate::{
-    cli::defaults::environment,
+    cli::defaults::{CommandLine, environment},
     failure::{Exit, Failure, ending, process_limit},
 };
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
@@ -32,21 +32,10 @@ pub fn main() -> ExitCode {
     targets::own_program::restore_name();
     run::open_files::allow_all();
     run::interrupt::at_second_signal(forced_exit::after_grace_period);
-    let ended = cli::parse().and_then(|mut cli| {
-        if cli.command.logs_by_itself() {
-            return dispatch(cli.command);
-        }
-        terminal::outlet::detach();
-        run::interrupt::keep_exit_statuses();
-        logging::begin(&cli.verbosity);
-        process_limit::guard(|| {
-            watch_process_limit(&cli.command)?;
-            commands::named_run::resolve(&mut cli.command)?;
-            commands::in_pod::command(&mut cli)?.map_or_else(|| dispatch(cli.command), Ok)
-        })
-    });
+    let ended = CommandLine::of_process()
+        .and_then(|line| line.parse().and_then(execute).map_err(|failure| line.explain(failure)));
     targets::programs::release();
-    let ended = ended.map_err(|failure| environment::explain(failure).report());
+    let ended = ended.map_err(|failure| failure.report());
     forced_exit::await_output();
     match ended {
         // Nobody reads "valid" in an empty file.
@@ -54,6 +43,20 @@ pub fn main() -> ExitCode {
         Ok(exit) => ExitCode::from(exit.code()),
         Err(code) => ExitCode::from(code),
     }
+}
+
+fn execute(mut cli: cli::Cli) -> Result<Exit, Failure> {
+    if cli.command.logs_by_itself() {
+        return dispatch(cli.command);
+    }
+    terminal::outlet::detach();
+    run::interrupt::keep_exit_statuses();
+    logging::begin(&cli.verbosity);
+    process_limit::guard(|| {
+        watch_process_limit(&cli.command)?;
+        commands::named_run::resolve(&mut cli.command)?;
+        commands::in_pod::command(&mut cli)?.map_or_else(|| dispatch(cli.command), Ok)
+    })
 }
 
 /// Starts the watch for the commands that could hang without further threads.

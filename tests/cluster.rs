@@ -463,9 +463,8 @@ fn answer(address: &str, request: &str) -> String {
 #[ignore = "long: runs real clusters"]
 fn a_playground_users_words_and_processes_are_what_they_are_used_to() {
     let runs = Runs::new();
-    let typed = "v8.5.4 --mode tikv-slim --db 0 --tiflash 0 --pd 1 --host 127.0.0.1 --tag slim";
-    let said = runs.up(&typed.split(' ').collect::<Vec<_>>());
-    assert_snapshot!("version_ignored", excerpt::message(&said, "v8.5.4"));
+    let typed = "--mode tikv-slim --db 0 --tiflash 0 --pd 1 --host 127.0.0.1 --tag slim";
+    runs.up(&typed.split(' ').collect::<Vec<_>>());
 
     // Processes have the names of TiKV's programs. A store has one more name: its id in PD.
     let status = runs.status("slim");

@@ -1,7 +1,7 @@
 //! `--set`, `--tikv-config` and `--pd-config`, on stand-ins for TiKV and PD.
 
 use crate::{
-    config_files::drawn,
+    config_files::{drawn, refused},
     excerpt,
     place::{Place, tested::is_tested},
 };
@@ -96,18 +96,13 @@ fn a_setting_gives_the_plan_of_its_flag_or_is_named() {
         ),
         (V2, tikv, "--set storage.api-version=1", "--enable-ttl", "storage.api-version = 2 with 1"),
         ("", tikv, "", "", "file has no settings"),
-        (V2, pd, "", "", "ignoring storage.api-version = 2"),
         ("", "--set storage={api-version=2}", "--change-feed", "--api-version 2", ""),
         ("storage.enable-ttl = true", tikv, "", "--enable-ttl", ""),
-        ("storage.enable-ttl = true", tikv, "--workload bank", "", "rejects transactions"),
-        ("storage.enable-ttl = false", tikv, "--api-version 2", "", "enable-ttl=false"),
-        ("replication.max-replicas = 3", pd, "", "", ""),
+        ("storage.enable-ttl = false", tikv, "--api-version 2", "", ""),
+        ("replication.max-replicas = 3", pd, "--interleave", "", ""),
         (FIVE, pd, "--nemesis kill-one", "--replicas 5", ""),
         (FIVE, pd, "", "--replicas 5", "not the standard test"),
         (FIVE, pd, "--replicas 3", "", "--replicas overrides pd:replication.max-replicas=5"),
-        (FIVE, pd, "--stores 3", "", "ignoring pd:replication.max-replicas=5"),
-        (FIVE, pd, "--raft-faults", "", "ignoring pd:replication.max-replicas=5"),
-        (FIVE, pd, "--interleave", "", "ignoring pd:replication.max-replicas=5"),
         (
             split,
             tikv,
@@ -115,16 +110,9 @@ fn a_setting_gives_the_plan_of_its_flag_or_is_named() {
             "",
             "1MB overrides coprocessor.region-split-size=8MB",
         ),
-        (
-            "server.labels.zone = 'x'",
-            tikv,
-            "--zones 3",
-            "",
-            "--zones overrides server.labels.zone=x",
-        ),
         (lease, tikv, "", &timers, "TiKV's own tick"),
-        ("log.level = 'warn'", tikv, "", "", "ignoring log.level = \"warn\""),
-        ("security.encryption.master-key.a = 'b'", tikv, "", "", "master-key.a = (hidden)"),
+        ("log.level = 'warn'", tikv, "", "", "the tester chooses log.level itself"),
+        ("security.encryption.master-key.a = 'b'", tikv, "", "", "master-key.a itself"),
     ] {
         let (plan, notes) = drawn(file, &format!("{BINARIES} {source} {flags}"));
         let (expected, usual) = drawn("", &format!("{BINARIES} {same} {flags}"));
@@ -137,14 +125,28 @@ fn a_setting_gives_the_plan_of_its_flag_or_is_named() {
 }
 
 #[test]
-fn a_setting_that_meets_one_of_the_run_is_named() {
-    for (setting, flags, warning) in [
-        ("pd:schedule.leader-schedule-limit=4", "--interleave", "--interleave sets it to 0"),
-        ("pd:schedule.max-store-down-time=1h", "--nemesis lose-store", "lose-store sets it"),
-        ("pd:replication.location-labels=[\"k8s.io/host\"]", "--zones 3", "zone first"),
-        ("raftstore.hibernate-regions=false", "--idle-regions 5", "this run's true"),
+fn a_setting_that_would_not_be_tested_is_refused() {
+    let split = "--set coprocessor.region-split-size=8MB --region-split-size 1MB";
+    for (file, flags, reason) in [
+        (V2, "--pd-config file", "storage.api-version is not valid for this server"),
+        ("storage.enable-ttl = true", "--tikv-config file --workload bank", "rejects transactions"),
+        (FIVE, "--pd-config file --stores 3", "max-replicas=5 would not be tested"),
+        (FIVE, "--pd-config file --interleave", "max-replicas=5 would not be tested"),
+        ("server.labels.zone = 'x'", "--tikv-config file --zones 3", "--zones replaces it"),
+        ("", "--set pd:replication.max-replicas=5 --replicas 4", "--replicas overrides it"),
+        ("", "--set 2:storage.api-version=2", "pass --api-version"),
+        ("", split, "--region-split-size would not be tested"),
+        ("", "--set pd:schedule.max-store-down-time=1h --nemesis lose-store", "lose-store sets it"),
+        ("", "--set pd:replication.location-labels=[\"host\"] --zones 3", "zone first"),
     ] {
-        let (_, notes) = drawn("", &format!("{BINARIES} --set {setting} {flags}"));
-        assert!(notes.contains(setting) && notes.contains(warning), "{notes}");
+        let error = refused(file, &format!("{BINARIES} {flags}"));
+        assert!(error.contains(reason), "{error}");
     }
+}
+
+#[test]
+fn a_setting_that_replaces_one_of_the_run_is_named() {
+    let setting = "raftstore.hibernate-regions=false";
+    let (_, notes) = drawn("", &format!("{BINARIES} --set {setting} --idle-regions 5"));
+    assert!(notes.contains(setting) && notes.contains("this run's true"), "{notes}");
 }

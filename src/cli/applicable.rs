@@ -1,28 +1,59 @@
-//! Which flags can matter to a command, and so appear in its help.
+//! The flags that a command has no use for. Its help omits them, and it refuses them from every
+//! source. Only flags about output get a warning instead.
 //!
-//! Commands share whole groups of flags, and scripts pass the same flags to several commands. The
-//! other flags are therefore still parsed, also from the environment and from `--config`.
+//! Commands share whole groups of flags, so clap alone would accept these. The options that a drawn
+//! plan cannot use are refused later, by [`Untested`].
 
 use super::{
-    EndingArgs,
-    kubernetes::KubernetesArgs,
-    simulate,
+    running::Running,
     target::{TargetName, targets_of},
-    watching::WatchingArgs,
 };
-use clap::{Arg, Args, Command, Id};
+use crate::failure::Failure;
+use clap::{Arg, Command, parser::ValueSource};
+use plan::options::Untested;
 
-/// Flags about the execution of a plan, besides those for watching it and for its summary.
-const OF_EXECUTION: [&str; 4] =
-    ["--fail-fast", "--runs-dir", "--history-segment", "--counterexamples-max"];
+const OF_PODS: [&str; 3] = ["--kubernetes", "--image", "--pod-overrides"];
 /// Flags that only say how to kill or restart a store.
-const OF_FAULTS: [&str; 3] = ["--kill-command", "--start-command", "--upgrade-to"];
+const OF_RESTARTS: [&str; 3] = ["--kill-command", "--start-command", "--upgrade-to"];
+/// Flags for what a simulation lacks: other clients, sockets, mounts, real TiKV and real time.
+const OF_REAL_RUNS: [&str; 24] = [
+    "--target",
+    "--client",
+    "--client-retries",
+    "--client-command",
+    "--lie",
+    "--transport",
+    "--pd-port",
+    "--store-port",
+    "--disk-faults",
+    "--zones",
+    "--keep-operators",
+    "--change-feed",
+    "--read-paths",
+    "--gc",
+    "--throughput-min",
+    "--p99-max",
+    "--recovery-max",
+    "--interleave",
+    "--raft-faults",
+    "--rotate-keys",
+    "--history-segment",
+    "--live",
+    "--metrics",
+    "--tui",
+];
+/// The flags of `simulate` that are not about the plan's contents, besides those about output.
+const BESIDE_A_PLAN: [&str; 4] = ["--seed", "--runs", "--shard", "--fail-fast"];
+/// Values that ask for what a command does anyway, although clap has no default for their flags.
+const IMPLIED: [(&str, &str); 5] =
+    [("--client", "direct"), ("--pd", "1"), ("--zones", "0"), ("--regions", "1"), ("--jobs", "1")];
 
-/// Removes the flags that cannot matter from a command's short and long help.
+/// Removes the flags that a command never uses from its short and long help.
 pub fn hide_others(command: Command, command_path: &str) -> Command {
-    let unused = unused_groups(command_path);
     command.mut_args(|arg| {
-        if unused.contains(arg.get_id()) || is_unused(&arg, command_path) {
+        if why_never_used(command_path, &flag_of(&arg)).is_some()
+            || command_path == "plan draw" && is_about_execution(&arg)
+        {
             // With `hide`, it would lose its variable and its key in a file.
             arg.hide_short_help(true).hide_long_help(true)
         } else {
@@ -31,35 +62,122 @@ pub fn hide_others(command: Command, command_path: &str) -> Command {
     })
 }
 
-/// Returns the flags of the groups that a command has no use for.
-fn unused_groups(command_path: &str) -> Vec<Id> {
-    match command_path {
-        // They do not run in a pod.
-        "simulate" | "fuzz" | "nightly" | "self-test" | "monitor" | "when" => {
-            ids::<KubernetesArgs>()
+/// Refuses a flag that asks for something that the command would not do.
+pub fn refuse_others(running: &Running<'_>) -> Result<(), Failure> {
+    let is_given = |arg: &&Arg| {
+        arg.get_long().is_some()
+            && running.matches.value_source(arg.get_id().as_str()) == Some(ValueSource::CommandLine)
+    };
+    let own = running.command.get_arguments().filter(|arg| !arg.is_global_set());
+    for arg in own.filter(is_given) {
+        let flag = flag_of(arg);
+        let why = why_never_used(&running.path, &flag).or_else(|| why_unused(running, &flag));
+        let why = why.filter(|_| !is_at_default(running, arg));
+        let Some(why) = why.or_else(|| why_overridden_by_plan(running, arg)) else { continue };
+        if !is_about_output(arg) {
+            return Err(Untested::new(flag, why).into());
         }
-        "plan draw" => {
-            [ids::<KubernetesArgs>(), ids::<WatchingArgs>(), ids::<EndingArgs>()].concat()
+        if running.value("quiet") != Some("true") {
+            terminal::note(format_args!("warning: {flag} does nothing here: {why}"));
         }
-        _ => Vec::new(),
     }
+    Ok(())
 }
 
-fn is_unused(arg: &Arg, command_path: &str) -> bool {
-    let flag = &*format!("--{}", arg.get_long().unwrap_or_default());
+/// Says why a command has no use for a flag, and what to do.
+fn why_never_used(command_path: &str, flag: &str) -> Option<&'static str> {
     let applies_to = |target| targets_of(flag).contains(&target);
-    match command_path {
-        "simulate" => !applies_to(TargetName::Embedded) || simulate::lacks(arg),
-        "monitor" => !applies_to(TargetName::Attach) || OF_FAULTS.contains(&flag),
-        "plan draw" => OF_EXECUTION.contains(&flag),
-        "scenario" | "target-check" => flag == "--upgrade-to",
-        "self-test" => OF_FAULTS.contains(&flag) || flag == "--prefix",
-        _ => false,
-    }
+    Some(match (command_path, flag) {
+        ("simulate", _)
+            if !applies_to(TargetName::Embedded)
+                || OF_REAL_RUNS.contains(&flag)
+                || OF_PODS.contains(&flag) =>
+        {
+            "it cannot be simulated; omit it, or use jepsen-tikv test"
+        }
+        ("fuzz" | "nightly" | "self-test" | "monitor" | "when", _) if OF_PODS.contains(&flag) => {
+            "this command does not run in a pod; use jepsen-tikv test or replay"
+        }
+        ("monitor", _) if !applies_to(TargetName::Attach) => {
+            "monitor starts no server, and needs --target attach; omit it"
+        }
+        ("monitor" | "self-test", _) if OF_RESTARTS.contains(&flag) => {
+            "this command restarts no store; omit it"
+        }
+        ("scenario" | "target-check", "--upgrade-to") => {
+            "this command upgrades no store; use test --nemesis rolling-upgrade"
+        }
+        ("target-check", "--failpoint" | "--regions") => {
+            "target-check runs no workload; use jepsen-tikv test"
+        }
+        ("self-test", "--prefix") => "the self-test chooses its own keys; omit it",
+        _ => return None,
+    })
 }
 
-fn ids<Group: Args>() -> Vec<Id> {
-    Group::augment_args(Command::new("")).get_arguments().map(Arg::get_id).cloned().collect()
+/// Says why a command has no use for a flag alongside its other flags, and what to do.
+fn why_unused(running: &Running<'_>, flag: &str) -> Option<&'static str> {
+    let target = running.value("target").unwrap_or_default();
+    let is_pd_count = running.value("pd").is_some_and(|pd| pd.parse::<u32>().is_ok());
+    let is_simulated = running.value("simulate") == Some("true");
+    Some(match (&*running.path, flag) {
+        // Nothing may keep a user from cleaning up.
+        ("heal", _) => return None,
+        (_, "--image" | "--pod-overrides") if running.value("kubernetes").is_none() => {
+            "only the pod of --kubernetes has it; add that flag, or omit this one"
+        }
+        ("fuzz" | "self-test", "--pd") if is_pd_count && target != "attach" => {
+            "each run chooses its number of PDs; omit it"
+        }
+        ("fuzz", _)
+            if is_simulated
+                && (flag == "--pd" || !targets_of(flag).contains(&TargetName::Embedded)) =>
+        {
+            "it cannot be simulated; omit it, or --simulate"
+        }
+        ("fuzz", "--read")
+            if target != "embedded" && running.value("read") != Some("read-index") =>
+        {
+            "only the embedded cluster has a choice of how leaders read; omit it"
+        }
+        ("self-test", "--jobs") if target == "attach" => {
+            "runs on an attached cluster take turns; omit it"
+        }
+        ("replay", "--details" | "--json" | "--per-key") if running.value("times").is_some() => {
+            "--times prints one line for each run; omit it"
+        }
+        _ => return None,
+    })
+}
+
+fn why_overridden_by_plan(running: &Running<'_>, arg: &Arg) -> Option<&'static str> {
+    let flag = flag_of(arg);
+    let is_used = BESIDE_A_PLAN.contains(&&*flag) || is_about_output(arg) && flag != "--name";
+    (running.path == "simulate" && running.matches.contains_id("plan") && !is_used)
+        .then_some("it cannot be used with a plan; edit the plan, or omit it")
+}
+
+fn is_at_default(running: &Running<'_>, arg: &Arg) -> bool {
+    let values: Vec<_> =
+        running.matches.get_raw(arg.get_id().as_str()).into_iter().flatten().collect();
+    let [value] = values[..] else { return false };
+    arg.get_default_values().iter().any(|default| **default == *value)
+        || IMPLIED.iter().any(|(flag, implied)| *flag == flag_of(arg) && value == *implied)
+}
+
+/// Returns true for a flag that only chooses what is printed, shown or stored.
+pub(super) fn is_about_output(arg: &Arg) -> bool {
+    arg.get_help_heading() == Some("Output")
+}
+
+/// Returns true for a flag of `test` that `plan draw` accepts, although it is no part of a plan.
+pub(super) fn is_about_execution(arg: &Arg) -> bool {
+    let flag = flag_of(arg);
+    is_about_output(arg) && flag != "--name" || flag == "--fail-fast" || OF_PODS.contains(&&*flag)
+}
+
+fn flag_of(arg: &Arg) -> String {
+    format!("--{}", arg.get_long().unwrap_or_default())
 }
 
 #[cfg(test)]
@@ -83,20 +201,16 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_flag_that_the_help_omits_keeps_its_variable_and_its_key() {
+    fn the_help_omits_the_flags_that_a_command_refuses() {
         for (name, omitted, kept) in [
-            ("simulate", "ssh", "pd-count"),
-            ("simulate", "client", "fail-fast"),
-            ("monitor", "tikv-server", "tiup-cluster"),
-            ("fuzz", "kubernetes", "ssh"),
+            ("simulate", "--ssh", "--pd-count"),
+            ("simulate", "--client", "--fail-fast"),
+            ("monitor", "--tikv-server", "--tiup-cluster"),
+            ("fuzz", "--kubernetes", "--ssh"),
         ] {
             let listed = listed(&[name], true);
-            let has = |flag: &str| listed.contains(&format!("--{flag}"));
+            let has = |flag: &str| listed.iter().any(|own| own == flag);
             assert!(has(kept) && !has(omitted), "{name}: {listed:?}");
-            let file = format!("[{name}]\n{omitted} = 'direct'");
-            let root = defaults::with_text(defaults::command(), &file).expect(&file);
-            let mut args = root.find_subcommand(name).expect(name).get_arguments();
-            assert!(args.any(|it| it.get_long() == Some(omitted) && it.get_env().is_some()));
         }
     }
 }

@@ -62,9 +62,8 @@ pub struct PlaceArgs {
 #[derive(Debug, Clone, Args, Serialize, Deserialize)]
 #[command(after_long_help = Exit::table())]
 pub struct UpArgs {
-    /// A version of TiKV; accepted and ignored, because the embedded cluster has none
-    #[arg(value_name = "VERSION")]
-    #[arg(hide_short_help = true)]
+    /// The playground's version of TiKV, which is refused: the embedded cluster has none
+    #[arg(value_name = "VERSION", hide = true)]
     pub version: Option<String>,
     /// The playground's mode; the embedded cluster is `tikv-slim`
     #[arg(long, hide = true)]

@@ -2,7 +2,6 @@
 
 use super::{
     parse_ms,
-    server_settings::warn,
     suggested::{Suggested, defect_names},
     target::TargetArgs,
 };
@@ -13,6 +12,7 @@ use cluster::read_mode::ReadMode;
 use histories::Shard;
 use nemesis::Deck;
 use plan::config::{ApiVersion, ClientName, Config, DefectSpec, TargetConfig, WorkloadName};
+use plan::options::Untested;
 use std::{path::PathBuf, time::Duration};
 use targets::survey::{reject_bad_settings, surveyed};
 
@@ -178,7 +178,9 @@ impl FuzzArgs {
             && profile.libraries != FuzzProfile::default().libraries
             && profile.libraries.iter().any(|it| *it != ClientName::Direct)
         {
-            terminal::note("warning: a simulation always uses --client direct");
+            let reason =
+                "only its client direct can be simulated; remove the others, or --simulate";
+            return Err(Untested::new("fuzz-profile", reason).into());
         }
         if let Some(time_max) = self.time_max {
             let alone = FuzzProfile { time_ms: (time_max, time_max), ..FuzzProfile::default() };
@@ -221,12 +223,8 @@ impl FuzzArgs {
             defects: config.cluster.defects,
             profile,
         };
-        if self.simulate {
-            warn(self.target.target().err().map(|it| format!("{it}, so --simulate ignores it")));
-        } else {
-            let draws_replicas = self.is_narrowed() && self.profile.is_none();
-            warn(self.target.shape_settings()?.narrow(&mut space, draws_replicas));
-        }
+        let draws_replicas = self.is_narrowed() && self.profile.is_none();
+        self.target.shape_settings()?.narrow(&mut space, draws_replicas)?;
         Ok(space)
     }
 

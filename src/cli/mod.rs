@@ -30,6 +30,8 @@ mod night_matrix;
 mod nightly;
 #[cfg(test)]
 mod options_kept;
+#[cfg(test)]
+mod options_tested;
 mod pd;
 pub(crate) mod plan;
 mod quantities;
@@ -38,6 +40,7 @@ mod reading;
 mod repeated;
 mod replay;
 mod report;
+mod running;
 mod scenario;
 mod self_test;
 mod serve;
@@ -90,7 +93,7 @@ pub use shrink::ShrinkArgs;
 pub use simulate::SimulateArgs;
 pub use target::on_path;
 pub use target_check::TargetCheckArgs;
-pub use test::TestArgs;
+pub use test::{RUNS_TRIED, TestArgs};
 pub use verify::VerifyArgs;
 pub use when::WhenArgs;
 pub use ycsb::YcsbArgs;
@@ -277,33 +280,6 @@ pub struct InternalSupervisorArgs {
     pub directory: PathBuf,
 }
 
-/// Parses the arguments of this process. Flags without an argument are taken from the environment,
-/// then from the file that `--config` names ([`defaults`]).
-pub fn parse() -> Result<Cli, Failure> {
-    let arguments: Vec<OsString> = std::env::args_os().collect();
-    let command = defaults::command();
-    let given = match command.clone().try_get_matches_from(&arguments) {
-        // The file may have the flag that another one requires.
-        Err(error) if error.kind() == clap::error::ErrorKind::MissingRequiredArgument => {
-            defaults::command().ignore_errors(true).try_get_matches_from(&arguments)
-        }
-        given => given,
-    };
-    if let Ok(given) = &given {
-        defaults::warn_of_unread_variables(&command, given);
-    }
-    // The file of `nightly` has settings of a night, not flags.
-    if let Ok(given) = given
-        && given.subcommand_name() != Some("nightly")
-        && let Some(path) = given.get_one::<PathBuf>("config")
-    {
-        let moved = targets::kubernetes::is_in_pod().then(|| kubernetes::in_pod(path));
-        terminal::silence_notes(given.get_one("quiet") == Some(&true));
-        return defaults::with_file(&command, moved.as_ref().unwrap_or(path), &arguments, &given);
-    }
-    parse_with(command, arguments)
-}
-
 /// Parses only the given arguments, the program's name first. Help and version are printed and end
 /// the program with success; wrong usage is a failure.
 pub fn parse_from<T: Into<OsString> + Clone>(
@@ -320,12 +296,11 @@ fn usage_failure(command: &clap::Command, arguments: &[OsString], error: clap::E
     }
     let is_harmless = |text: &str| escaped(text) == text;
     let given: Vec<_> = arguments.iter().map(|it| it.to_string_lossy()).collect();
-    let environment_is_harmless = defaults::of_environment().all(|it| is_harmless(&it));
     let (error, has_lines) = if given.iter().all(|it| is_harmless(it)) {
-        (error, environment_is_harmless)
+        (error, true)
     } else {
         match command.clone().try_get_matches_from(given.iter().map(escaped)) {
-            Err(of_escaped) if of_escaped.use_stderr() => (of_escaped, environment_is_harmless),
+            Err(of_escaped) if of_escaped.use_stderr() => (of_escaped, true),
             _ => (error, false),
         }
     };
@@ -352,12 +327,7 @@ fn parse_with<T: Into<OsString> + Clone>(
         shown.filter(|it| !it.use_stderr()).unwrap_or(error).exit()
     };
     let matches = command.try_get_matches_from_mut(&arguments).map_err(refused)?;
-    if let Some(("simulate", matches)) = matches.subcommand()
-        && let Some(command) = command.find_subcommand("simulate")
-    {
-        simulate::refuse_flags_with_a_plan(command, matches)?;
-        simulate::warn_of_ignored_flags(matches);
-    }
+    applicable::refuse_others(&running::Running::of(&command, &matches))?;
     bounds::command_line(&matches)?;
     Cli::from_arg_matches(&matches).map_err(refused)
 }

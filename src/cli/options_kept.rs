@@ -3,10 +3,7 @@
 //!
 //! The flags come from clap, so [`SAMPLES`] needs a row only for one that has conditions.
 
-use super::{
-    Cli, Command, applicable::tests::listed, nightly::read_test_flags, parse_from,
-    repeated::spellings,
-};
+use super::{Cli, Command, nightly::read_test_flags, parse_from, repeated::spellings};
 use Kept::{InExecution, InFile, OnlyByTest, Untried};
 use campaigns::nightly::{NightSettings, Span, matrix};
 use clap::CommandFactory;
@@ -16,24 +13,26 @@ use tempfile::TempDir;
 
 /// Where an option is kept.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Kept {
+pub(super) enum Kept {
     /// In `plan.json`.
     InFile,
     /// In the plan, but never in its file.
     InExecution,
-    /// It is not about one plan, and a nightly run rejects or ignores it.
+    /// It is not about one plan, and a nightly run rejects it.
     OnlyByTest,
-    /// It needs tiup or Kubernetes, and sets the same fields as `--topology` or `--tikv-server`.
+    /// It needs tiup or Kubernetes, so it is only tried on the embedded cluster, which refuses it.
     Untried,
 }
 
-const REAL: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
-const INTERLEAVED: &str =
+pub(super) const REAL: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
+pub(super) const INTERLEAVED: &str =
     "--target binaries --tikv-server /bin/false --pd-server /bin/false --interleave";
-const ATTACH: &str = "--target attach --pd 127.0.0.1:1";
+pub(super) const ATTACH: &str = "--target attach --pd 127.0.0.1:1";
 const COMMANDS: &str = "--target attach --pd 127.0.0.1:1 --kill-command kill{store} \
-                        --start-command start{store}";
+                        --start-command start{store} --nemesis kill-one";
 const TLS: &str = "--target attach --pd 127.0.0.1:1 --ca a --cert b --key c";
+const UPGRADED: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false \
+                        --nemesis rolling-upgrade --upgrade-to /bin/false";
 const BANK: &str = "--workload bank";
 
 /// A flag with a value other than its default, the flags that it needs, and where it is kept. If
@@ -68,7 +67,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--kill-command other{store}", COMMANDS, InFile),
     ("--lie stale-read", "", InFile),
     ("--live 127.0.0.1:0", "", InExecution),
-    ("--max-txn-length 9", BANK, InFile),
+    ("--max-txn-length 9", "--workload append", InFile),
     ("--metrics 127.0.0.1:0", "", InExecution),
     ("--name other", "", InFile),
     ("--nemesis kill-one", "", InFile),
@@ -103,36 +102,43 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--tikv-config DIR/tikv.toml", REAL, InFile),
     ("--tikv-server /bin/true", REAL, InFile),
     ("--time 30", "", InFile),
-    ("--image", "", Untried),
-    ("--kubernetes", "", Untried),
-    ("--pod-overrides", "", Untried),
-    ("--tiup-cluster", "", Untried),
+    ("--image other", "", Untried),
+    ("--kubernetes a/b", "", Untried),
+    ("--pod-overrides {}", "", Untried),
+    ("--tiup-cluster a", "", Untried),
     ("--topology DIR/a.yaml", "--target attach --topology DIR/b.yaml", InFile),
     ("--tui", "", OnlyByTest),
     ("--txn-features stalls", BANK, InFile),
     ("--txn-mode optimistic", BANK, InFile),
     ("--txn-options async-commit", BANK, InFile),
-    ("--upgrade-to /bin/true", REAL, InFile),
+    ("--upgrade-to /bin/true", UPGRADED, InFile),
     ("--value-bytes 32", "", InFile),
-    ("--version", "", Untried),
+    ("--version v8.5.7", "", Untried),
     ("--workload register", "", InFile),
     ("--zones 3", "", InFile),
 ];
 
 /// The words of a row of [`SAMPLES`], with its flag and without.
-struct Sample {
-    flag: &'static str,
-    with: Vec<String>,
-    without: Vec<String>,
-    kept: Kept,
+pub(super) struct Sample {
+    pub flag: &'static str,
+    pub with: Vec<String>,
+    pub without: Vec<String>,
+    pub kept: Kept,
 }
 
 fn flag_of(sample: &str) -> &str {
     sample.split(' ').next().expect("a flag")
 }
 
-/// Returns the samples that can be parsed here, and the directory of the files that they name.
+/// Returns the samples that `test` accepts here.
 fn samples() -> (Vec<Sample>, TempDir) {
+    let (mut samples, dir) = all_samples();
+    samples.retain(|sample| sample.kept != Untried);
+    (samples, dir)
+}
+
+/// Returns a sample of every flag of `test`, and the directory of the files that they name.
+pub(super) fn all_samples() -> (Vec<Sample>, TempDir) {
     let dir = tempfile::tempdir().expect("a directory");
     let topology = "pd_servers: [host: 127.0.0.1]\ntikv_servers: [host: 127.0.0.1]";
     for (name, text) in [
@@ -159,11 +165,11 @@ fn samples() -> (Vec<Sample>, TempDir) {
     let plain = all.filter_map(|it| Some(&*spellings(it).pop()?.replace('=', " ").leak()));
     let plain = plain.filter(|it| SAMPLES.iter().all(|row| flag_of(row.0) != flag_of(it)));
     let rows: Vec<_> = SAMPLES.iter().copied().chain(plain.map(|it| (it, "", InFile))).collect();
-    (rows.iter().filter(|it| it.2 != Untried).map(sample).collect(), dir)
+    (rows.iter().map(sample).collect(), dir)
 }
 
 /// Returns the plan that `test` makes of these flags. The seed applies unless they have one.
-fn plan_of_test(flags: &[String], seed: u64) -> Plan {
+pub(super) fn plan_of_test(flags: &[String], seed: u64) -> Plan {
     let words = ["jepsen-tikv", "test"].into_iter().chain(flags.iter().map(String::as_str));
     let parsed = parse_from(words).unwrap_or_else(|failure| panic!("{flags:?}: {failure}"));
     let Command::Test(mut args) = parsed.command else { panic!("{flags:?}") };
@@ -211,51 +217,9 @@ fn every_option_reaches_the_plan_its_file_the_printed_command_and_a_subprocess()
 }
 
 #[test]
-fn the_help_of_simulate_has_the_flags_that_change_its_plan() {
-    // These leave a trace in the plan, but a simulation does not do what they ask for.
-    let unread = [
-        "--pd-port",
-        "--store-port",
-        "--disk-faults",
-        "--client-command",
-        "--client-retries",
-        "--keep-operators",
-        "--history-segment",
-        "--live",
-        "--metrics",
-    ];
-    let plan = |flags: &[String]| {
-        let words = ["jepsen-tikv", "simulate"].into_iter().chain(flags.iter().map(String::as_str));
-        let Command::Simulate(mut args) = parse_from(words).expect("accepted").command else {
-            panic!("{flags:?}")
-        };
-        args.test.seed.get_or_insert(1);
-        args.plan().ok()
-    };
-    let ((samples, _dir), listed) = (samples(), listed(&["simulate"], true));
-    let is_wrong = |it: &&Sample| {
-        let changes = plan(&it.with).is_some_and(|with| Some(with) != plan(&it.without));
-        listed.iter().any(|own| own == it.flag) != (changes && !unread.contains(&it.flag))
-    };
-    let wrong = samples.iter().filter(|it| it.kept != OnlyByTest).filter(is_wrong);
-    assert_eq!(wrong.map(|it| it.flag).collect::<Vec<_>>(), [""; 0]);
-}
-
-#[test]
-fn the_help_of_plan_draw_has_the_flags_that_change_its_output() {
-    // The first two decide what is rejected, and the last changes a default.
-    let indirect = ["--allow-faults", "--allow-mixed-apis", "--rotate-keys"];
-    let listed = listed(&["plan", "draw"], true);
-    for Sample { flag, kept, .. } in samples().0 {
-        let matters = kept == InFile || indirect.contains(&flag);
-        assert_eq!(listed.iter().any(|it| it == flag), matters, "{flag}");
-    }
-}
-
-#[test]
 fn a_cell_of_the_matrix_has_the_plan_of_test_or_is_rejected() {
     let (samples, _dir) = samples();
-    for Sample { flag, with, without, kept } in samples {
+    for Sample { flag, with, kept, .. } in samples {
         // Every axis needs a value, and this one is no option of a run.
         let [nemeses, targets, profiles, clients] = [(); 4].map(|()| vec!["--verbose".to_owned()]);
         let workloads = vec![joined(&with)];
@@ -263,76 +227,35 @@ fn a_cell_of_the_matrix_has_the_plan_of_test_or_is_rejected() {
             NightSettings { workloads, nemeses, targets, profiles, clients, ..settings() };
         let matrix = matrix::combine(&settings, 1, &read_test_flags);
         // A cell's seed follows from that of the nightly run.
-        if ["--rotate-keys", "--seed"].contains(&flag) {
-            assert!(matrix.expect_err(flag).to_string().contains(&format!("{flag} ")), "{flag}");
+        if kept == OnlyByTest || flag == "--seed" {
+            assert!(matrix.expect_err(flag).to_string().contains(flag), "{flag}");
             continue;
         }
         let [cell] = &matrix.expect(flag).cells[..] else { panic!("{flag}") };
-        let applied = if kept == OnlyByTest { without } else { with };
-        assert_eq!(cell.plan, plan_of_test(&applied, cell.seed), "{flag}");
+        assert_eq!(cell.plan, plan_of_test(&with, cell.seed), "{flag}");
         assert_eq!(cell.plan, plan_of_test(&cell.arguments[1..], 0), "{flag}");
     }
 }
 
 #[test]
 #[ignore = "long: plans a sweep for each option"]
-fn an_option_of_a_target_reaches_the_probes_or_is_reported() {
+fn an_option_of_a_target_reaches_the_probes_or_is_refused() {
     let sweep = |flags: &[String]| {
         let named = flags.strip_prefix(&["--target".to_owned()]).map(joined);
         let target = named.unwrap_or_else(|| format!("embedded {}", joined(flags)));
         NightSettings { targets: vec![target], sweep: Some(true), ..settings() }
     };
-    let probes = |settings: &NightSettings| {
-        let cells = matrix::combine(settings, 1, &read_test_flags).expect("a sweep").cells;
-        cells.into_iter().map(|it| it.plan).collect::<Vec<_>>()
+    let probes = |flags: &[String]| {
+        let cells = matrix::combine(&sweep(flags), 1, &read_test_flags).ok()?.cells;
+        Some(cells.into_iter().map(|it| it.plan).collect::<Vec<_>>())
     };
     let ((samples, _dir), mut known) = (samples(), BTreeMap::new());
     for Sample { flag, with, without, .. } in samples {
         // The target's kind comes first.
         let at = with.iter().position(|it| it == "--target").unwrap_or(0);
-        let settings = sweep(&[&with[at..], &with[..at]].concat());
-        let ignored = matrix::ignored_by_sweep(&settings);
-        if !ignored.iter().any(|(_, flags)| flags.iter().any(|it| it == flag)) {
-            let of_others = known.entry(without).or_insert_with_key(|it| probes(&sweep(it)));
-            assert!(probes(&settings) != *of_others, "{flag} is lost");
+        if let Some(plans) = probes(&[&with[at..], &with[..at]].concat()) {
+            let of_others = known.entry(without).or_insert_with_key(|it| probes(it));
+            assert!(Some(plans) != *of_others, "{flag} is lost");
         }
     }
-}
-
-#[test]
-fn what_cannot_be_tested_gets_a_warning_and_an_entry() {
-    let plan = |flags: &str| plan_of_test(&shlex::split(flags).expect("closed quotes"), 1);
-    let upgrade = &*format!("{REAL} --nemesis rolling-upgrade");
-    // A request, the flags with which it cannot be tested, and those with which it can.
-    for (request, futile, useful) in [
-        ("--upgrade-to /bin/true", REAL, upgrade),
-        ("--disk-faults fuse", "", "--nemesis slow-disk"),
-        ("--nemesis-interval 7", "--nemesis none", ""),
-        ("--fault-length 7s", "--raft-faults", ""),
-        ("--keep-operators", "--nemesis none", ""),
-        ("--failover-max 1", "--nemesis none", "--nemesis kill@leader --fault-length 9"),
-        ("--failover-max 90", "", "--nemesis kill@leader --fault-length 120 --time 600"),
-        ("--value-bytes 50", "--interleave", ""),
-        ("--distribution zipfian", "--interleave", ""),
-        ("--failpoint a=sleep(1)", INTERLEAVED, REAL),
-        ("--max-txn-length 9", BANK, "--workload append"),
-        ("--boundary-values", "--workload append", BANK),
-        ("--read-staleness 90", BANK, "--workload bank --time 300"),
-        ("--region-max-keys 500", "--keys 50", ""),
-    ] {
-        let (flag, moot) = (flag_of(request), plan(&format!("{request} {futile}")));
-        assert!(moot.request_warnings().concat().starts_with(flag), "{request}");
-        let asks = judge::requests::of_plan(&moot);
-        assert!(asks.iter().any(|it| it.name.starts_with(flag) && !it.required), "{request}");
-        for flags in [futile, &format!("{request} {useful}")] {
-            assert_eq!(plan(flags).request_warnings(), [""; 0], "{flags}");
-        }
-    }
-    let faults = "--nemesis kill-one,pause@leader,partition-one --fault-length 5";
-    let required =
-        |plan: &Plan| judge::requests::of_plan(plan).iter().filter(|it| it.required).count();
-    let (short, mut edited) = (plan(&format!("{faults} --time 8")), plan(faults));
-    assert_eq!((short.request_warnings().len(), required(&short)), (2, 3));
-    edited.set_faults(&edited.faults()[..1]);
-    assert_eq!((edited.request_warnings().len(), required(&edited)), (0, 1));
 }

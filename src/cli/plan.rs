@@ -35,16 +35,18 @@ impl PlanArgs {
     pub fn run(&self) -> Result<Exit, Failure> {
         let printed = match &self.command {
             PlanCommand::Draw(test) => {
-                let plan = test.plan(surveyed(test.config()?)?)?;
+                let config = surveyed(test.config()?)?;
+                let plan =
+                    test.tested_plan(&test.request()?, &config, |it| Ok(vec![it.clone()]))?;
                 test.warn_of_single_fault(&plan);
-                plan.warn_of_requests();
+                plan.warn_of_aims();
                 plan.to_json()?
             }
             PlanCommand::Schema => Plan::json_schema()?.into_bytes(),
             PlanCommand::Check { plan } => {
                 let file = super::replay::plan_file(plan);
                 let read = Plan::named(plan)?;
-                read.warn_of_requests();
+                read.warn_of_aims();
                 terminal::result(format_args!("{}: {}", file.display(), read.describe()));
                 return Ok(Exit::Valid);
             }

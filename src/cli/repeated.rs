@@ -3,7 +3,7 @@
 //! The flags come from clap, so a new one takes part without a change here.
 //! `FLAG_COMBINATIONS=10000` tries more combinations.
 
-use super::{Cli, Command};
+use super::{Cli, Command, applicable, running::Running};
 use clap::{Arg, CommandFactory, FromArgMatches};
 use plan::Plan;
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
@@ -96,8 +96,12 @@ fn choices(arg: &Arg) -> Option<Vec<String>> {
 
 fn plan(parser: &mut clap::Command, words: &[String]) -> Option<Plan> {
     let matches = parser.try_get_matches_from_mut(words).ok()?;
+    applicable::refuse_others(&Running::of(parser, &matches)).ok()?;
     match Cli::from_arg_matches(&matches).ok()?.command {
-        Command::Test(args) => args.plan(args.config().ok()?).ok(),
+        Command::Test(args) => {
+            let alone = |plan: &Plan| Ok(vec![plan.clone()]);
+            args.tested_plan(&args.request().ok()?, &args.config().ok()?, alone).ok()
+        }
         Command::Simulate(args) => args.plan().ok(),
         Command::Scenario(args) => args.plan(Ok).ok(),
         _ => None,

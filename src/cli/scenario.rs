@@ -125,7 +125,10 @@ impl ScenarioArgs {
         let mut config = self.shape.on(&self.target)?;
         let complete = |config| Ok(it.plan(it.config(config)?)?.config);
         self.shape.apply_settings(&self.target, &mut config, complete)?;
-        Ok(it.plan(survey(it.config(config)?)?)?)
+        let config = survey(it.config(config)?)?;
+        self.shape.refuse_another_shape(&config)?;
+        let plan = it.plan(config)?;
+        plan.untested().into_iter().next().map_or(Ok(plan), |untested| Err(untested.into()))
     }
 }
 

@@ -87,7 +87,14 @@ mod tests {
             let line = format!("jepsen-tikv test {flags} --seed 1 --defect {}", defect.name());
             let cli = parse_from(line.split(' ')).expect("it parses");
             let Command::Test(args) = cli.command else { panic!("{line}") };
-            let plan = plan::Plan::draw(args.config().expect("usable")).expect("drawn");
+            let config = args.config().expect("usable");
+            // Each attempt has another seed.
+            for seed in 0..20 {
+                let plan =
+                    args.plan(plan::config::Config { seed, ..config.clone() }).expect("drawn");
+                assert_eq!(plan.untested(), [], "{flags} --seed {seed}");
+            }
+            let plan = plan::Plan::draw(config).expect("drawn");
             let has_no_faults = flags.contains("--nemesis none") || args.interleave;
             assert_eq!(plan.schedule.is_empty(), has_no_faults, "{flags}");
             assert!(plan.config.time_ms <= 60_000 && of_any(defect).plan.takes_s <= 60);

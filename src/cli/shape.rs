@@ -1,13 +1,13 @@
 //! The flags of the embedded cluster's shape, which several commands share.
 
-use super::server_settings::{ShapeSetting, warn};
+use super::server_settings::ShapeSetting;
 use super::suggested::{Suggested, defect_names};
 use super::target::TargetArgs;
 use crate::failure::Failure;
 use clap::Args;
 use cluster::{profile::Profile, read_mode::ReadMode};
-use plan::config::{ApiVersion, Config, DiskMode, NetworkMode};
-use plan::options::{Given, built_in};
+use plan::config::{ApiVersion, ClusterShape, Config, DiskMode, NetworkMode};
+use plan::options::{Given, Untested, built_in};
 use serde::Serialize;
 
 /// The flags of the embedded cluster's shape.
@@ -17,12 +17,12 @@ use serde::Serialize;
 pub struct ShapeArgs {
     /// Number of stores
     ///
-    /// With --target attach the topology is discovered from the cluster.
+    /// With --target attach it is the number that the cluster has.
     #[arg(long, value_name = "N", default_value = built_in("--stores"))]
     pub stores: u32,
     /// Number of replicas of a region [default: that of --pd-config, or 3]
     ///
-    /// With this flag, pause-two only pauses two followers, and is not the standard test.
+    /// With another number than 3, pause-two only pauses two followers, and is not the standard test.
     #[arg(long, value_name = "N")]
     pub replicas: Option<u32>,
     /// Number of regions that the workload's keys are split into [default: 1; 4 in the standard test]
@@ -88,7 +88,7 @@ impl ShapeArgs {
         Ok(Given::of(self)?.applied_to(config)?)
     }
 
-    /// Applies the server settings that stand for these flags, and warns of those that do not apply.
+    /// Applies the server settings that stand for these flags, and refuses those that cannot apply.
     /// `complete` adds the command's defaults to a configuration and checks it.
     pub fn apply_settings(
         &self,
@@ -102,7 +102,22 @@ impl ShapeArgs {
             self.replicas.map(ShapeSetting::Replicas),
         ];
         let flags: Vec<_> = flags.into_iter().flatten().collect();
-        warn(target.shape_settings()?.apply(config, &flags, complete));
+        target.shape_settings()?.apply(config, &flags, complete)
+    }
+
+    /// Refuses a number of stores or replicas that an attached cluster turned out not to have.
+    pub fn refuse_another_shape(&self, surveyed: &Config) -> Result<(), Untested> {
+        let usual = ClusterShape::default();
+        let found = &surveyed.cluster;
+        for (flag, named, default, actual) in [
+            ("--stores", self.stores, usual.stores, found.stores),
+            ("--replicas", self.replicas.unwrap_or(usual.replicas), usual.replicas, found.replicas),
+        ] {
+            if surveyed.target.capabilities().shared && named != default && named != actual {
+                let reason = format!("the attached cluster has {actual}, not {named}; omit it");
+                return Err(Untested::new(flag, reason));
+            }
+        }
         Ok(())
     }
 }

@@ -3,7 +3,7 @@
 use super::{shape::ShapeArgs, target::TargetArgs};
 use crate::failure::{Exit, Failure};
 use clap::Args;
-use plan::config::Config;
+use plan::{Plan, config::Config};
 use std::path::PathBuf;
 
 /// The flags of `target-check`.
@@ -31,6 +31,13 @@ impl TargetCheckArgs {
         self.shape
             .apply_settings(&self.target, &mut config, |it| Ok(it.check().map(|()| it)?))?;
         config.check()?;
-        Ok(config)
+        // The check mounts the disks and kills a store without a schedule.
+        let is_tried =
+            |flag: &str| matches!(flag, "disk-faults" | "kill-command" | "start-command");
+        let untested = Plan::draw(config.clone())?.untested();
+        match untested.into_iter().find(|option| !is_tried(&option.flag)) {
+            Some(option) => Err(option.into()),
+            None => Ok(config),
+        }
     }
 }

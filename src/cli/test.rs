@@ -19,11 +19,16 @@ use plan::config::{
     AtomicMode, ClientName, Config, Distribution, Lie, OperationName, OperationWeights,
     ReplicaRead, Transport, WorkloadName, parse_weight,
 };
-use plan::options::{Given, built_in};
+use plan::options::{Given, Untested, built_in};
 use plan::{Execution, Plan, Request, kind};
 use run::HISTORY_SEGMENT_MIB;
 use serde::Serialize;
 use std::path::PathBuf;
+
+/// Without `--seed`, this many seeds get the chance to schedule everything that was named.
+const SEEDS_TRIED: u64 = 20;
+/// Of a command's many runs, this many are drawn in advance, to see that some test each option.
+pub const RUNS_TRIED: usize = 50;
 
 /// The value of a flag that is `on` or `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize)]
@@ -75,7 +80,7 @@ pub struct TestArgs {
     /// invariants are checked on the wire. The defaults become 4 stores, 12 regions of 16 keys,
     /// the workload register and 8 operations a second per region.
     #[arg(long, help_heading = "Faults", hide_short_help = true)]
-    #[arg(conflicts_with_all = ["interleave", "rotate_keys", "idle_clients"])]
+    #[arg(conflicts_with_all = ["interleave", "rotate_keys"])]
     pub raft_faults: bool,
     /// Approximate time between faults [default: set by --profile]
     ///
@@ -103,7 +108,7 @@ pub struct TestArgs {
     pub clock_drift: Option<u32>,
     /// The workload [default: ycsb-a]
     ///
-    /// Without this flag, the standard test adds CAS, deletes, scans and batches on a few more keys.
+    /// With ycsb-a, the standard test adds CAS, deletes, scans and batches on a few more keys.
     #[arg(long, value_enum, help_heading = "Workload")]
     #[arg(value_name = "NAME")]
     pub workload: Option<Workload>,
@@ -115,7 +120,7 @@ pub struct TestArgs {
     /// With --workload register, the episodes are sequences of raw calls and background work. They
     /// run under API V1, V1 with TTL and V2, unless --api-version or --enable-ttl selects one.
     #[arg(long, help_heading = "Workload", hide_short_help = true)]
-    #[arg(conflicts_with_all = ["keys", "concurrency", "rate", "rotate_keys", "replicas"])]
+    #[arg(conflicts_with = "rotate_keys")]
     pub interleave: bool,
     /// Subscribe to TiKV's change feed (CDC), and check it against the history
     ///
@@ -264,10 +269,6 @@ impl TestArgs {
             given.set("pause-ms-min", least);
             given.set("pause-ms-max", most);
         }
-        if self.interleave {
-            // The flags conflict, so this value is from a file.
-            given.set("replicas", None::<u32>);
-        }
         if self.rotate_keys.is_some() {
             given.set("regions", self.shape.regions.unwrap_or(1));
         }
@@ -332,7 +333,7 @@ impl TestArgs {
             warn(is_other.then(|| single_fault_warning(&cause)));
         }
         if self.zones.is_some_and(|it| it > 0) {
-            warn(of_run::remove_zones(config));
+            of_run::refuse_own_zones(config)?;
         }
         if !config.target.settings().is_empty()
             && let Ok(plan) = drawn(config.clone())
@@ -342,21 +343,34 @@ impl TestArgs {
         Ok(())
     }
 
-    /// Checks that the flags to which a kind of run gives defaults suit it. Looks at no target.
-    pub fn check_kind(&self) -> Result<(), Failure> {
-        if !self.interleave && !self.raft_faults {
-            return Ok(());
-        }
-        let mut given = self.given()?;
-        given.retain(&["stores", "replicas", "regions", "nemesis", "workload", "keys"]);
-        let mut it = Request::of(given);
-        it.kind = self.request()?.kind;
-        Ok(it.plan(it.config(Config::default())?).map(drop)?)
-    }
-
     /// Returns the checked plan of a configuration from [`Self::config`].
     pub fn plan(&self, config: Config) -> Result<Plan, Failure> {
         Ok(self.request()?.plan(config)?)
+    }
+
+    /// Returns a plan that tests everything that was named, or refuses the first thing that it would
+    /// not. `runs` returns the plans that the command executes for a drawn one.
+    pub fn tested_plan(
+        &self,
+        request: &Request,
+        config: &Config,
+        runs: impl Fn(&Plan) -> Result<Vec<Plan>, Failure>,
+    ) -> Result<Plan, Failure> {
+        self.shape.refuse_another_shape(config)?;
+        let draw = |seed| -> Result<Result<Plan, Untested>, Failure> {
+            let plan = request.plan(Config { seed, ..config.clone() })?;
+            // A plan does not say whether this flag or the two for its ends gave the lengths.
+            let is_given = |it: &Untested| it.flag != "fault-length" || self.fault_length.is_some();
+            Ok(Untested::by_all(&runs(&plan)?).into_iter().find(is_given).map_or(Ok(plan), Err))
+        };
+        let mut drawn = draw(config.seed)?;
+        for offset in 1..SEEDS_TRIED {
+            // A random seed must not decide whether a command is accepted.
+            if drawn.is_err() && self.seed.is_none() {
+                drawn = draw(config.seed.wrapping_add(offset))?;
+            }
+        }
+        Ok(drawn?)
     }
 
     /// Warns if a flag has turned the standard test into a single fault.
@@ -368,8 +382,9 @@ impl TestArgs {
         if plan.is_standard_test() || !plan.config.allows_standard_test() {
             return None;
         }
+        let usual_replicas = Config::default().cluster.replicas;
         let flags = [
-            self.shape.replicas.and(Some("--replicas")),
+            self.shape.replicas.filter(|it| *it != usual_replicas).and(Some("--replicas")),
             plan.liveness.throughput_min_percent.and(Some("--throughput-min")),
             plan.liveness.p99_max_ms.and(Some("--p99-max")),
             plan.liveness.recovery_max_ms.and(Some("--recovery-max")),
@@ -464,7 +479,7 @@ mod tests {
     }
 
     #[test]
-    fn pause_two_is_the_standard_test_unless_a_user_may_rely_on_its_released_meaning() {
+    fn pause_two_is_the_standard_test_unless_another_flag_rules_that_out() {
         let plan = |line: &str| {
             let parsed = Cli::try_parse_from(line.split_whitespace()).expect(line);
             let Command::Test(args) = parsed.command else { panic!("not a test command") };
@@ -474,10 +489,11 @@ mod tests {
             ("", true, true),
             ("--nemesis pause-two --time 300", true, true),
             ("--stores 1 --time 1", true, true),
-            ("--workload ycsb-a", true, false),
+            ("--workload ycsb-a", true, true),
             ("--workload bank", true, false),
             ("--client-command worker", true, false),
-            ("--replicas 3", false, false),
+            ("--replicas 3", true, true),
+            ("--replicas 5", false, false),
             ("--nemesis pause-two,kill-one", false, false),
             ("--p99-max 1s", false, false),
             ("--target attach --pd 127.0.0.1:1", false, false),
@@ -493,12 +509,13 @@ mod tests {
     #[test]
     fn the_flag_that_turns_the_standard_test_off_is_named() {
         for (flags, named) in [
-            ("--replicas 3", Some("--replicas")),
+            ("--replicas 5", Some("--replicas")),
+            ("--replicas 3", None),
             ("--nemesis pause-two --throughput-min 80%", Some("--throughput-min")),
             ("--p99-max 1s", Some("--p99-max")),
             ("--recovery-max 10s", Some("--recovery-max")),
             ("--stores 3", None),
-            ("--replicas 3 --nemesis kill-one", None),
+            ("--replicas 5 --nemesis kill-one", None),
             ("--replicas 3 --raft-faults", None),
         ] {
             let parsed = Cli::try_parse_from(format!("jepsen-tikv test {flags}").split(' '));

@@ -16,20 +16,22 @@ pub fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
     let plan = args.plan()?;
     let earlier = EarlierRounds::read(&args.run, &plan)?;
     if !earlier.is_empty() {
-        if !plan.execution.is_watched() {
-            return ending(after_rounds(&plan, &earlier, &args.run, args.times, &args.runs_dir));
+        if plan.execution.is_watched() {
+            return Err(Failure::usage(
+                "the rounds before this one cannot be replayed with --live, --metrics or --tui: omit these flags",
+            ));
         }
-        terminal::note("note: with --live, --metrics or --tui, no earlier round is replayed");
+        return ending(after_rounds(&plan, &earlier, &args.run, args.times, &args.runs_dir));
     }
     let Some(times) = args.times else { return carry_out(&plan, Some(&args.run), &args.runs_dir) };
-    plan.warn_of_requests();
+    plan.warn_of_aims();
     ending(campaigns::replay::many(&plan, &args.run, times, &args.runs_dir))
 }
 
 pub fn simulate(args: &SimulateArgs) -> Result<Exit, Failure> {
     let (plan, shard, dir) = (args.plan()?, args.shard.unwrap_or_default(), &args.test.runs_dir);
     let Some(runs) = args.runs else { return carry_out(&plan, args.plan.as_deref(), dir) };
-    plan.warn_of_requests();
+    plan.warn_of_aims();
     ending(campaigns::replay::seeds(&plan, args.plan.is_none(), runs, shard, dir))
 }
 

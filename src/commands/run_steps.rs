@@ -43,7 +43,7 @@ pub fn create_directory(
 /// Runs the plan and writes its history. Returns the target's troubles, and the live page.
 pub fn record(plan: &Plan, files: &RunDirectory) -> Result<(Vec<String>, EndedPage), Failure> {
     terminal::note(format_args!("seed {}, run directory {}", plan.config.seed, shown(files)));
-    plan.warn_of_requests();
+    plan.warn_of_aims();
     let mut page = EndedPage::default();
     let recorded =
         if is_simulated(plan) { simulated(plan, files) } else { real(plan, files, &mut page) };

@@ -5,7 +5,7 @@
 
 use super::run_steps::{begin_judging, create_directory, record, repeated_by};
 use crate::{
-    cli::{TestArgs, watching},
+    cli::{RUNS_TRIED, TestArgs, watching},
     failure::{Exit, Failure, ending},
     watch::ended_page::Conclusion,
 };
@@ -19,18 +19,24 @@ use targets::survey::{reject_bad_settings, surveyed};
 
 /// One run, or one part of a long run after another.
 pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
+    let request = args.request()?;
     let mut config = args.config()?;
     if let Some(part_ms) = args.rotate_keys {
         parts::prepare(&mut config, part_ms)?;
-        let plan = pace::before_consent(&args.plan(surveyed(config)?)?)?;
+        let plan = args.tested_plan(&request, &surveyed(config)?, |plan| {
+            let paced = pace::before_consent(plan)?;
+            Ok(parts::plans(&paced, part_ms).take(RUNS_TRIED).collect::<Result<_, _>>()?)
+        })?;
+        let plan = pace::before_consent(&plan)?;
         args.warn_of_single_fault(&plan);
         let plan = consent::obtain_for_parts(&plan, &mut parts::plans(&plan, part_ms))?;
         reject_bad_settings(&plan.started())?;
-        plan.warn_of_requests();
+        plan.warn_of_aims();
         let free = RunOptions::of(&plan).settings.free;
         return ending(parts::test(&plan, part_ms, &args.runs_dir, free));
     }
-    let plan = args.plan(surveyed(config)?)?;
+    let paced = |plan: &Plan| Ok(vec![pace::before_consent(plan)?]);
+    let plan = args.tested_plan(&request, &surveyed(config)?, paced)?;
     args.warn_of_single_fault(&plan);
     carry_out(&plan, None, &args.runs_dir)
 }

@@ -7,6 +7,7 @@ mod of_libraries;
 pub mod process_limit;
 
 use judge::JudgeError;
+use plan::options::Untested;
 use run_directory::{RunDirectory, shown};
 use std::fmt;
 
@@ -163,6 +164,12 @@ impl Failure {
             terminal::failure(failure);
         }
         failure.exit.code()
+    }
+}
+
+impl From<Untested> for Failure {
+    fn from(untested: Untested) -> Self {
+        Self::usage(untested)
     }
 }
 

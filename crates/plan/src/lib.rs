@@ -260,6 +260,7 @@ impl Plan {
             || self.searches_without_stalls()
             || self.branch.is_some()
             || self.is_round()
+            || self.differs_from_its_flags()
             || self.scenario.is_none() && is_edited()?
         {
             return Ok(format!("jepsen-tikv replay {}", self.named_again(file)));

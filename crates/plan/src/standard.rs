@@ -5,7 +5,7 @@
 
 use crate::{
     Plan, PlanError,
-    config::{ClientName, Config, ReplicaRead, ServerSetting, WorkloadName},
+    config::{ClientName, ClusterShape, Config, ReplicaRead, ServerSetting, WorkloadName},
     faults::{pace, possible, without_faults},
 };
 use cluster_settings::profile::Profile;
@@ -82,6 +82,21 @@ impl Plan {
     /// Returns true for the standard test, and for plans that were derived from it.
     pub fn is_standard_test(&self) -> bool {
         self.standard().is_some()
+    }
+
+    /// Returns true if flags with these values stand for the standard test.
+    pub(crate) fn flags_give_standard_test(&self) -> bool {
+        let ClusterShape { stores, replicas, .. } = self.config.cluster;
+        self.config.allows_standard_test()
+            && replicas.min(stores) == ClusterShape::default().replicas.min(stores)
+            && !self.liveness.has_service_bounds()
+    }
+
+    /// Returns true for a standard test of the default workload without its contended keys, which
+    /// earlier releases could draw.
+    pub(crate) fn lacks_default_keys(&self) -> bool {
+        self.standard().is_some_and(|test| !test.contended_keys)
+            && self.config.workload.name == WorkloadName::YcsbA
     }
 
     /// Returns true for a standard test with races, which earlier releases did not draw.

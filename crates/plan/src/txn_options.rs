@@ -1,6 +1,9 @@
 //! The options of the transaction protocol that a plan may have.
 
-use crate::{Plan, PlanError, config::ClientName};
+use crate::{
+    Plan, PlanError,
+    config::{ClientName, TransactionMode, WorkloadName},
+};
 use script::TransactionOption;
 
 impl Plan {
@@ -36,6 +39,52 @@ impl Plan {
         let why = "needs --interleave, which can tell client-go's bugs from TiKV's";
         (option == TransactionOption::ClientGo && !self.kind().schedules_transactions)
             .then(|| format!("--txn-options {name} {why}"))
+    }
+
+    /// Names what the workload lacks for any of its transactions to use an option.
+    pub(crate) fn need_of(&self, option: TransactionOption) -> Option<&'static str> {
+        use TransactionOption as O;
+        use WorkloadName::{Append, Bank, Counter, Table};
+        let workload = &self.config.workload;
+        let transactions = &workload.transactions;
+        let commits_quickly = transactions.async_commit
+            || transactions.one_pc
+            || self.txn_options.iter().any(|other| matches!(other, O::AsyncCommit | O::OnePc));
+        Some(match (option, workload.name) {
+            // Episodes generate transactions for every option.
+            _ if !self.kind().runs_workload() => return None,
+            (O::LockWaits, _) if workload.client == ClientName::Direct => {
+                "--interleave; concurrent transactions always wait for locks"
+            }
+            (
+                O::FairLocking
+                | O::SharedLocks
+                | O::BatchLocks
+                | O::LockIfExists
+                | O::LockWaits
+                | O::NewLockTs
+                | O::StatementRetries
+                | O::LazyInserts
+                | O::MixedLocks
+                | O::ShortWaits,
+                _,
+            ) if transactions.mode == TransactionMode::Optimistic => {
+                "--txn-mode pessimistic or both"
+            }
+            (O::Pipelined, _) if transactions.mode == TransactionMode::Pessimistic => {
+                "--txn-mode optimistic or both"
+            }
+            (O::Causal, _) if !commits_quickly => "--async-commit or --1pc",
+            (O::SharedLocks | O::LazyInserts | O::OpenBounds, name) if name != Table => {
+                "--workload table"
+            }
+            (O::LockIfExists, Bank | Append | Counter)
+            | (O::BatchLocks | O::StatementRetries, Append | Counter)
+            | (O::MixedLocks | O::SmallBatches, Counter) => {
+                "transactions that write several keys, as those of --workload table do"
+            }
+            _ => return None,
+        })
     }
 
     pub(crate) fn check_txn_options(&self) -> Result<(), PlanError> {

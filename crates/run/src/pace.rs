@@ -7,7 +7,10 @@
 use crate::{RunError, crash_risk};
 use ::liveness::{Timing, seconds};
 use nemesis::{Fault, Scheduled, Verb};
-use plan::{Plan, config::NemesisConfig};
+use plan::{
+    Plan,
+    config::{Config, NemesisConfig},
+};
 use std::time::Duration;
 use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::UnderTest};
 use terminal::progress::Progress;
@@ -73,10 +76,10 @@ pub async fn paced(
     if let Some(warning) = warning(&paced, &timing) {
         progress.line(&warning);
     }
-    // Longer faults may leave no room for one that had fitted.
-    let printed = plan.request_warnings();
-    for warning in paced.request_warnings().iter().filter(|it| !printed.contains(it)) {
-        progress.line(&format!("warning: {warning}"));
+    // Longer faults may leave no room for one that had fitted. Its goal then makes the run unknown.
+    let earlier = plan.untested();
+    for untested in paced.untested().iter().filter(|it| plan.strict && !earlier.contains(it)) {
+        progress.line(&format!("warning: the run cannot pass, since {untested}"));
     }
     Ok((paced != *plan).then_some(paced))
 }
@@ -135,7 +138,7 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
         nemesis.pause_ms_min = nemesis.pause_ms_min.max(timing.lease_ms / 3).min(long_ms);
         nemesis.pause_ms_max = long_ms;
     }
-    let mut plan = if config == plan.config { plan.clone() } else { plan.redrawn(config)? };
+    let mut plan = if config == plan.config { plan.clone() } else { redrawn(plan, config)? };
     // A few short faults must not be all that a run draws.
     if free.pause_max && longest_on_leader(&plan).is_some_and(|ms| ms < long_ms) {
         let first = plan.faults().iter().position(aims_at_leader);
@@ -146,6 +149,16 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
         });
     }
     Ok(plan)
+}
+
+/// Keeps the schedule if slower faults leave no room for one that an option such as `--upgrade-to`
+/// needs. Unlike a named fault, such an option has no goal that the run would then miss.
+fn redrawn(plan: &Plan, config: Config) -> Result<Plan, RunError> {
+    let unused_options =
+        |plan: &Plan| plan.untested().iter().filter(|option| option.is_whole_flag()).count();
+    let slower = plan.redrawn(config)?;
+    let loses_option = plan.strict && unused_options(&slower) > unused_options(plan);
+    Ok(if loses_option { plan.clone() } else { slower })
 }
 
 fn survivable_hang_ms(timing: &Timing) -> Option<u64> {
@@ -206,7 +219,6 @@ fn warning(plan: &Plan, timing: &Timing) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::config::Config;
 
     const ALL: Free = Free { interval: true, pause_max: true };
 

@@ -22,17 +22,23 @@ pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {
 /// Returns the plan's options that an attached embedded cluster lacks, despite the version that it
 /// reports. It would ignore their fields, and so give responses that are wrong for TiKV.
 pub(crate) fn ignored_options(plan: &Plan, builds: &[ServerBuild]) -> Options {
-    let is_stand_in =
-        plan.config.target.capabilities().shared && known_crashes::is_embedded(builds);
+    let is_stand_in = is_stand_in(&plan.config, builds);
     plan.txn_options.iter().copied().filter(|it| is_stand_in && !it.is_embedded()).collect()
+}
+
+fn is_stand_in(config: &Config, builds: &[ServerBuild]) -> bool {
+    config.target.capabilities().shared && known_crashes::is_embedded(builds)
+}
+
+fn lacks_fair_locking(config: &Config, builds: &[ServerBuild]) -> bool {
+    is_stand_in(config, builds) || support(builds).lacks(TransactionOption::FairLocking)
 }
 
 /// Returns the features of the plan's transactions.
 pub(crate) fn of(config: &Config, builds: &[ServerBuild]) -> TransactionFeatures {
     let has = |feature| config.workload.transactions.features.contains(&feature);
     TransactionFeatures {
-        fair_locking: has(TransactionFeature::FairLocking)
-            && !support(builds).lacks(TransactionOption::FairLocking),
+        fair_locking: has(TransactionFeature::FairLocking) && !lacks_fair_locking(config, builds),
         heartbeats: has(TransactionFeature::Heartbeats),
         async_fallback: has(TransactionFeature::AsyncFallback),
         stalls: has(TransactionFeature::Stalls),
@@ -41,8 +47,8 @@ pub(crate) fn of(config: &Config, builds: &[ServerBuild]) -> TransactionFeatures
     }
 }
 
-/// Returns how often each feature of the plan took effect. Those that the stores are too old
-/// for are left out, unless the run then has none.
+/// Returns how often each feature of the plan took effect. Those that the stores lack
+/// are left out, unless the run then has none.
 pub(crate) fn effects(
     plan: &Plan,
     builds: &[ServerBuild],
@@ -51,7 +57,7 @@ pub(crate) fn effects(
     let (features, mut effects) = (&plan.config.workload.transactions.features, Vec::new());
     for feature in features {
         let is_fair = *feature == TransactionFeature::FairLocking;
-        if is_fair && features.len() > 1 && support(builds).lacks(TransactionOption::FairLocking) {
+        if is_fair && features.len() > 1 && lacks_fair_locking(&plan.config, builds) {
             continue;
         }
         let times = count(match feature {
@@ -148,5 +154,14 @@ mod tests {
         };
         assert_eq!(options(&plan, &builds("")), [BatchLocks].into());
         assert_eq!(options(&plan, &builds("3f446cfa")), plan.txn_options);
+
+        plan.txn_options.clear();
+        plan.config.workload.transactions.features =
+            [TransactionFeature::FairLocking, TransactionFeature::Heartbeats].into();
+        for (commit, has_fair_locking) in [("", false), ("3f446cfa", true)] {
+            assert_eq!(of(&plan.config, &builds(commit)).fair_locking, has_fair_locking);
+            let counted = effects(&plan, &builds(commit), |_| 1);
+            assert_eq!(counted.len(), 1 + usize::from(has_fair_locking));
+        }
     }
 }

@@ -1,27 +1,39 @@
-//! Accepts environment variables as shells and CI systems write them, and names them in errors.
+//! The variables of flags: every `--some-flag` of every command is `JEPSEN_TIKV_SOME_FLAG`.
 //!
-//! An empty variable counts as unset, and a switch takes `1`, `yes` or `on` and their opposites.
-//! clap, tokio and tiup read the environment themselves, and safe Rust cannot change it. So a process
-//! with such a variable executes itself once more, with the usual spelling.
+//! An empty variable counts as unset. tokio and tiup read the environment themselves, and safe Rust
+//! cannot change it. So a process with such a variable executes itself once more, without it.
 
-use super::{PREFIX, has_optional_value, help, variable_of};
-use crate::{
-    cli::Cli,
-    failure::{Exit, Failure},
+use super::{Running, Setting, is_settable};
+use crate::failure::Failure;
+use campaigns::attempts::children::SETTINGS_PREFIX as PREFIX;
+use clap::{Arg, Command};
+use plan::options::Untested;
+use std::{
+    collections::BTreeMap, env, ffi::OsString, num::NonZeroUsize, os::unix::process::CommandExt,
 };
-use clap::{Arg, ArgAction, CommandFactory, parser::ValueSource};
-use std::{env, ffi::OsString, num::NonZeroUsize, os::unix::process::CommandExt};
+
+/// The values of the tester's variables, by their whole names.
+pub type Variables = BTreeMap<String, OsString>;
 
 /// The other variables that the tester or one of its libraries would misread if they were empty.
 const NOT_EMPTY: [&str; 3] = ["HOME", "TIUP_HOME", "TMPDIR"];
 /// tokio panics unless this variable is a positive number, so any other value counts as unset.
 const WORKERS: &str = "TOKIO_WORKER_THREADS";
-const ON: [&str; 5] = ["true", "on", "yes", "y", "1"];
-const OFF: [&str; 5] = ["false", "off", "no", "n", "0"];
-/// The value of `--live` and `--metrics` without an address.
-const ANY_PORT: &str = "127.0.0.1:0";
+/// These flags name a program, a cluster, a fault or a bound. A command that gives a verdict
+/// without them refuses their variables. Other variables may be meant for other commands.
+const UNDER_TEST: [&str; 9] = [
+    "client-command",
+    "pd",
+    "nemesis",
+    "defect",
+    "lie",
+    "failover-max",
+    "throughput-min",
+    "p99-max",
+    "recovery-max",
+];
 
-/// Replaces this process if a variable needs another spelling. Call it before any thread starts.
+/// Replaces this process if a variable must be unset. Call it before any thread starts.
 pub fn normalize() {
     let mut again = targets::own_program::command();
     for (name, value) in env::vars_os() {
@@ -32,104 +44,90 @@ pub fn normalize() {
             again.env_remove(&name);
         }
     }
-    for (arg, name, value) in in_effect() {
-        if let Some(usual) = usual_spelling(&arg, &value).filter(|it| *it != value) {
-            again.env(name, usual);
-        }
-    }
     if again.get_envs().next().is_some() {
         let mut arguments = env::args_os();
-        // If this fails, the parser rejects the variable, and `explain` names it.
+        // If this fails, the process goes on with the variables as they are.
         let _ = again.arg0(arguments.next().unwrap_or_default()).args(arguments).exec();
     }
 }
 
-/// Adds the variables that a failure is about to its message.
-pub fn explain(mut failure: Failure) -> Failure {
-    // clap's usage line repeats flags that are not at fault.
-    let message = failure.sentence.split("\n\n").next().unwrap_or_default();
-    let (is_usage, all) = (failure.exit == Exit::Usage, in_effect());
-    let flag = |arg: &Arg| format!("--{}", arg.get_long().unwrap_or_default());
-    let is_meant = |(arg, _, value): &&(Arg, String, String)| {
-        has_word(message, &flag(arg))
-            || message.contains("UTF-8") && value.contains(char::REPLACEMENT_CHARACTER)
-            || (is_usage || value.contains(['/', ':', '.']))
-                && value.parse::<u64>().is_err()
-                && has_word(message, value)
+/// Returns the tester's variables in this process.
+pub(super) fn variables() -> Variables {
+    let all = env::vars_os().map(|(name, value)| (name.to_string_lossy().into_owned(), value));
+    all.filter(|(name, value)| name.starts_with(PREFIX) && !value.is_empty()).collect()
+}
+
+/// Returns the settings that the variables give to a command.
+pub(super) fn settings(command: &Command, variables: &Variables) -> Vec<Setting> {
+    let setting = |arg: &Arg| {
+        let (name, value) = names_of(arg).find_map(|name| variables.get_key_value(&name))?;
+        Some(Setting { source: name.clone(), arg: arg.clone(), values: vec![value.clone()] })
     };
-    let mut meant: Vec<_> = all.iter().filter(is_meant).collect();
-    if meant.is_empty() && is_usage && !failure.has_lines {
-        meant.extend(&all);
-    }
-    let mut notes: Vec<_> =
-        meant.iter().map(|(arg, name, _)| format!("{name} sets {}", flag(arg))).collect();
-    let temporary = env::temp_dir();
-    if !temporary.is_dir() && message.contains(&*temporary.to_string_lossy()) {
-        notes.push("set TMPDIR to a directory that exists".into());
-    }
-    if !notes.is_empty() {
-        let end = message.len();
-        let space = if failure.has_lines { "\n  " } else { " " };
-        failure.sentence.insert_str(end, &format!("{space}({})", notes.join(", ")));
-    }
-    failure
+    command.get_arguments().filter(|arg| is_settable(arg)).filter_map(setting).collect()
 }
 
-/// Returns true if a flag's variable says to leave the flag out. clap must not see such a variable,
-/// because it would count as the flag in a conflict.
-pub(super) fn is_switched_off(arg: &Arg) -> bool {
-    let mut implied = plan::kind::ALL.iter().flat_map(|kind| kind.implies);
-    let value = variable_of(arg).and_then(|name| env::var(name).ok());
-    value.is_some_and(|it| is_among(OFF, &it))
-        && (!arg.get_action().takes_values() || has_optional_value(arg))
-        && !implied.any(|(flag, _)| arg.get_long() == Some(flag))
-}
-
-/// Returns the flags that this command takes from variables, each with the name and the value.
-fn in_effect() -> Vec<(Arg, String, String)> {
-    if super::of_environment().next().is_none() {
-        return Vec::new();
+/// Refuses a variable that is meant to choose what a command tests, and that it would not read.
+pub(super) fn refuse_unread(
+    root: &Command,
+    running: &Running<'_>,
+    variables: &Variables,
+) -> Result<(), Failure> {
+    if !running.chooses_cluster() {
+        return Ok(());
     }
-    let root = help::added_to(Cli::command());
-    let arguments: Vec<OsString> = env::args_os().collect();
-    let typed = root.clone().ignore_errors(true).try_get_matches_from(&arguments).ok();
-    let (mut level, mut found) = (typed.as_ref().map(|it| (&root, it)), Vec::new());
-    while let Some((command, typed)) = level.filter(|it| !it.0.is_hide_set()) {
-        for arg in command.get_arguments().filter(|it| !is_switched_off(it)) {
-            if let Some(name) = variable_of(arg)
-                && let Some(value) = env::var_os(&name).filter(|it| !it.is_empty())
-                && typed.value_source(arg.get_id().as_str()) != Some(ValueSource::CommandLine)
-            {
-                found.push((arg.clone(), name, value.to_string_lossy().into_owned()));
-            }
+    let read = settings(running.command, variables);
+    let path = &*running.path;
+    for name in variables.keys().filter(|name| read.iter().all(|it| it.source != **name)) {
+        if *name == variable("config") {
+            return Err(Failure::usage(format!("{name} is not read: unset it, and pass --config")));
         }
-        level =
-            typed.subcommand().and_then(|(name, it)| Some((command.find_subcommand(name)?, it)));
+        if let Some(flag) = UNDER_TEST.into_iter().find(|flag| variable(flag) == *name)
+            // These test the tester or the setup, and give no verdict on a cluster.
+            && !matches!(path, "self-test" | "target-check" | "cluster up")
+        {
+            let reason = format!("{name} sets it, but {path} does not read that; unset it");
+            return Err(Untested::new(flag, reason).into());
+        }
+        let mut own = running.command.get_arguments().flat_map(names_of);
+        if let Some(meant) = own.find(|own| is_slip(name, own))
+            && !is_of_any_command(root, name)
+        {
+            return Err(Failure::usage(format!("{name} sets no flag: did you mean {meant}?")));
+        }
     }
-    found
+    Ok(())
 }
 
-/// Translates a word for on or off into the one that the flag takes, if it takes one.
-fn usual_spelling(arg: &Arg, value: &str) -> Option<&'static str> {
-    let words = [ON, OFF].into_iter().find(|words| is_among(*words, value))?;
-    let possible = arg.get_possible_values();
-    let takes = |word: &str| possible.iter().any(|it| it.matches(word, false));
-    match arg.get_action() {
-        ArgAction::SetTrue => Some(words[0]),
-        ArgAction::Count => Some("1"),
-        _ if has_optional_value(arg) => Some(ANY_PORT),
-        _ if takes(value) => None,
-        _ => words.into_iter().take(2).find(|word| takes(word)),
-    }
+/// Advises on a message that names a temporary directory which does not exist.
+pub(super) fn advice_on_tmpdir(message: &str) -> Option<String> {
+    let temporary = env::temp_dir();
+    let is_at_fault = !temporary.is_dir() && message.contains(&*temporary.to_string_lossy());
+    is_at_fault.then(|| "set TMPDIR to a directory that exists".into())
 }
 
-fn is_among(words: [&str; 5], value: &str) -> bool {
-    words.iter().any(|word| word.eq_ignore_ascii_case(value.trim()))
+/// Returns a flag's variables. The first one that is set counts.
+fn names_of(arg: &Arg) -> impl Iterator<Item = String> {
+    let visible = arg.get_visible_aliases().into_iter().flatten();
+    visible.chain(arg.get_long()).chain(arg.get_aliases().into_iter().flatten()).map(variable)
 }
 
-fn has_word(text: &str, word: &str) -> bool {
-    let is_inner = |it: char| it.is_alphanumeric() || it == '-';
-    text.match_indices(word).any(|(at, _)| {
-        !text[..at].ends_with(is_inner) && !text[at + word.len()..].starts_with(is_inner)
-    })
+fn is_of_any_command(command: &Command, name: &str) -> bool {
+    command.get_arguments().flat_map(names_of).any(|own| own == name)
+        || command.get_subcommands().any(|below| is_of_any_command(below, name))
+}
+
+/// Returns true if a name has one wrong letter, or lacks the `TIKV_` of a flag like `--tikv-server`.
+/// Short names are too alike, and scripts have variables of their own with our prefix.
+fn is_slip(name: &str, meant: &str) -> bool {
+    let is_long = meant.len() >= PREFIX.len() + 6;
+    let same_start = name.bytes().zip(meant.bytes()).take_while(|(a, b)| a == b).count();
+    let same_end = name.bytes().rev().zip(meant.bytes().rev()).take_while(|(a, b)| a == b).count();
+    is_long
+        && same_start + same_end + 1 >= name.len().max(meant.len())
+        && name.len().abs_diff(meant.len()) <= 1
+        || meant.replacen("TIKV_TIKV_", "TIKV_", 1) == name
+}
+
+pub(crate) fn variable(flag: &str) -> String {
+    format!("{PREFIX}{}", flag.to_uppercase().replace(['-', '.'], "_"))
 }

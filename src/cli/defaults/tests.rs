@@ -1,23 +1,64 @@
 use super::{super::Command, *};
 
+/// Returns the command line with these variables, and with a `--config` file if there is a text.
+pub(in crate::cli) fn command_line(
+    arguments: &[String],
+    variables: &[(&str, &str)],
+    text: &str,
+) -> Result<CommandLine, Failure> {
+    let mut typed: Vec<_> = arguments.iter().map(OsString::from).collect();
+    typed.extend((!text.is_empty()).then(|| "--config=file".into()));
+    let variables = variables.iter().map(|(name, value)| ((*name).into(), value.into())).collect();
+    CommandLine::new(typed, &variables, |_| Ok(text.into()))
+}
+
+fn parsed_with(variables: &[(&str, &str)], text: &str, arguments: &[&str]) -> Result<Cli, Failure> {
+    let arguments: Vec<_> =
+        ["jepsen-tikv"].iter().chain(arguments).map(|it| (*it).into()).collect();
+    let line = command_line(&arguments, variables, text)?;
+    line.parse().map_err(|failure| line.explain(failure))
+}
+
 fn parsed(text: &str, arguments: &[&str]) -> Result<Cli, Failure> {
-    let file = tempfile::NamedTempFile::new().expect("a file");
-    std::fs::write(file.path(), text).expect("written");
-    let arguments: Vec<_> = ["jepsen-tikv"].iter().chain(arguments).map(OsString::from).collect();
-    let given = Cli::command().try_get_matches_from(&arguments).expect("usable");
-    with_file(&Cli::command(), file.path(), &arguments, &given)
+    parsed_with(&[], text, arguments)
 }
 
 #[test]
-fn the_command_line_is_well_formed_with_its_variables() {
+fn the_command_line_is_well_formed() {
     command().debug_assert();
-    let command = command();
-    let test = command.find_subcommand("test").expect("test");
-    let of = |flag| test.get_arguments().find(|arg| arg.get_long() == Some(flag));
-    let name = of("pause-ms-min").and_then(Arg::get_env).expect("a variable");
-    assert_eq!(name, "JEPSEN_TIKV_PAUSE_MS_MIN");
-    let store = command.find_subcommand("internal-store").expect("there");
-    assert!(store.get_arguments().all(|arg| arg.get_env().is_none()));
+}
+
+#[test]
+fn a_variable_that_is_meant_to_choose_the_test_is_read_or_refused() {
+    for (name, command, refusal) in [
+        ("JEPSEN_TIKV_CONFIG", "nightly", Some("pass --config")),
+        ("JEPSEN_TIKV_CLIENT_COMMAND", "fuzz", Some("fuzz does not read that")),
+        ("JEPSEN_TIKV_TARGT", "test", Some("did you mean JEPSEN_TIKV_TARGET?")),
+        ("JEPSEN_TIKV_SERVER", "test", Some("did you mean JEPSEN_TIKV_TIKV_SERVER?")),
+        ("JEPSEN_TIKV_TIME_LIMIT", "test", Some("JEPSEN_TIKV_TIME_LIMIT sets --time")),
+        ("JEPSEN_TIKV_CLIENT_COMMAND", "self-test", None),
+        ("JEPSEN_TIKV_CONFIG", "heal", None),
+        ("JEPSEN_TIKV_IMAGE", "heal", None),
+        ("JEPSEN_TIKV_JOBS", "test", None),
+        ("JEPSEN_TIKV_BINARY", "test", None),
+    ] {
+        let sentence = parsed_with(&[(name, "a")], "", &[command]).err().map(|it| it.sentence);
+        assert_eq!(sentence.is_some(), refusal.is_some(), "{name}: {sentence:?}");
+        assert!(sentence.unwrap_or_default().contains(refusal.unwrap_or_default()), "{name}");
+    }
+}
+
+#[test]
+fn a_file_without_the_table_of_a_command_that_tests_is_refused() {
+    let text = "[test]\ntarget = 'binaries'\n[simulate]";
+    for (arguments, is_accepted) in [
+        (&["fuzz"][..], false),
+        (&["cluster", "up"], false),
+        (&["simulate"], true),
+        (&["heal"], true),
+    ] {
+        assert_eq!(parsed(text, arguments).is_ok(), is_accepted, "{arguments:?}");
+    }
 }
 
 #[test]
@@ -35,8 +76,8 @@ fn a_file_gives_defaults_and_the_command_line_wins() {
 }
 
 #[test]
-fn a_file_ranks_above_what_a_kind_implies_where_it_fits() {
-    let text = "[test]\nstores = 9\nnemesis = 'kill-one'\nkeys = 77\n";
+fn a_file_ranks_above_what_a_kind_implies() {
+    let text = "[test]\nstores = 9\nkeys = 77\n";
     let cli = parsed(text, &["test", "--raft-faults", "--regions", "2"]).expect("usable");
     let Command::Test(args) = cli.command else { panic!("not a test") };
     let it = args.config().expect("usable");
@@ -54,13 +95,11 @@ fn plan_draw_takes_the_table_of_test() {
 
 #[test]
 fn a_flag_and_its_alias_are_interchangeable() {
-    for (command, names, value) in [
-        ("test", ["pd", "pd-count"], "3"),
-        ("fuzz", ["profile", "fuzz-profile"], "small.toml"),
-        ("nightly", ["budget", "time-limit"], "10m"),
-    ] {
+    for (command, names, value) in
+        [("test", ["pd", "pd-count"], "3"), ("fuzz", ["profile", "fuzz-profile"], "small.toml")]
+    {
         let shown = |text: &str, arguments: &[&str]| {
-            format!("{:?}", parsed(text, arguments).expect("usable"))
+            format!("{:?}", parsed(text, arguments).expect("usable").command)
         };
         let expected = shown("", &[command, &format!("--{}={value}", names[0])]);
         assert_ne!(shown("", &[command]), expected);
@@ -79,35 +118,15 @@ fn a_slip_in_the_file_is_named() {
         ("stores = 3", "stores is outside any table"),
         ("[test]\nstore = 3", "--store"),
         ("[test]\nstores = \"many\"", "--stores"),
+        ("[test]\nnemesis = []", "nemesis in [test] is empty"),
+        ("[test]\nstress = 'much'", "--stress"),
         ("[internal-pd]\nname = \"x\"", "[internal-pd]"),
         ("[test]\nkeys = 5\n\n[test", ""),
     ] {
         let refused = parsed(text, &["test"]).expect_err("refused");
         let line = if named.starts_with('[') { 1 } else { text.lines().count() };
-        assert!(refused.sentence.contains(&format!("line {line}: ")), "{text}: {refused}");
+        assert!(refused.sentence.contains(&format!("line {line}")), "{text}: {refused}");
         assert_eq!(refused.exit, Exit::Usage);
         assert!(refused.sentence.contains(named), "{text}: {refused}");
-    }
-}
-
-#[test]
-fn every_switch_and_choice_in_a_file_equals_its_flag() {
-    let root = Cli::command();
-    for name in ["test", "fuzz", "monitor"] {
-        let flags = root.find_subcommand(name).expect(name).get_arguments();
-        for arg in flags.filter(|it| is_settable(it)) {
-            let long = arg.get_long().expect("a flag");
-            let (flag, value) = match (arg.get_action(), arg.get_possible_values().last()) {
-                (ArgAction::SetTrue, _) => (format!("--{long}"), "true".to_owned()),
-                _ if has_optional_value(arg) => (format!("--{long}"), "true".to_owned()),
-                (_, Some(it)) => {
-                    (format!("--{long}={}", it.get_name()), format!("'{}'", it.get_name()))
-                }
-                _ => continue,
-            };
-            let of_flag = super::super::parse_from(["jepsen-tikv", name, &flag]).expect(long);
-            let of_file = parsed(&format!("[{name}]\n{long} = {value}"), &[name]).expect(long);
-            assert_eq!(format!("{of_file:?}"), format!("{of_flag:?}"));
-        }
     }
 }

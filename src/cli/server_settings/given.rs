@@ -1,7 +1,10 @@
 //! Merges the user's files and `--set` into the settings for the servers and those for the plan.
 
 use super::ShapeSettings;
-use plan::config::{Config, ServerSetting, Servers, SettingError};
+use plan::{
+    config::{Config, ServerSetting, Servers, SettingError},
+    options::Untested,
+};
 use toml::Value;
 
 const LEASE: &str = "raftstore.raft-store-max-leader-lease";
@@ -33,7 +36,12 @@ impl Given {
                 earlier.map(|it| it.to_string())
             }
             Err(error @ SettingError::SetByFlag(_, flag)) => {
-                let earlier = self.shape.set(servers, flag, value).map_err(|()| error)?;
+                let is_of_set = source == "--set";
+                if is_of_set && matches!(servers, Servers::Store(_)) {
+                    return Err(error);
+                }
+                let earlier =
+                    self.shape.set(servers, flag, value, is_of_set).map_err(|()| error)?;
                 if matches!(servers, Servers::Store(_)) {
                     self.notes.push(format!("{source}: {key} = {value} applies to all stores"));
                 }
@@ -46,7 +54,8 @@ impl Given {
         Ok(())
     }
 
-    /// Adds a file's settings. Those that cannot apply get a note, so that a production file works.
+    /// Adds a file's settings. Its paths, addresses and logging get only a note, so that a
+    /// production file works.
     pub fn add_file(
         &mut self,
         name: &str,
@@ -56,16 +65,13 @@ impl Given {
         let entries = ServerSetting::entries(file);
         self.notes.extend(entries.is_empty().then(|| format!("{name} has no settings")));
         for (key, value) in entries {
-            let why = match self.add(name, servers, (&key, value)) {
-                Ok(()) => continue,
-                Err(SettingError::Reserved(_)) => "which the tester chooses".to_owned(),
-                Err(SettingError::SetByFlag(_, flag)) => {
-                    format!("which is not valid for this server: correct it, or pass {flag}")
+            match self.add(name, servers, (&key, value)) {
+                Err(SettingError::Reserved(_)) => {
+                    self.notes.push(format!("{name}: the tester chooses {key} itself"));
                 }
                 Err(SettingError::Form) => return Err(SettingError::Value(format!("{key:?}"))),
-                Err(error) => return Err(error),
-            };
-            self.notes.push(format!("{name}: ignoring {key} = {}, {why}", shown(&key, value)));
+                added => added?,
+            }
         }
         Ok(())
     }
@@ -76,11 +82,13 @@ impl Given {
         self.notes.extend(removed.map(|it| format!("--region-split-size {size} overrides {it}")));
     }
 
-    /// Notes the settings that win over `--region-split-size`.
-    pub fn note_split_size(&mut self, size: &str) {
-        let kept = self.settings.iter().filter(|it| it.key() == SPLIT_SIZE);
-        self.notes
-            .extend(kept.map(|it| format!("--set {it} overrides --region-split-size {size}")));
+    /// Refuses `--region-split-size` if `--set` gives all stores another size.
+    pub fn refuse_second_split_size(&self) -> Result<(), Untested> {
+        if self.value(Servers::Stores, SPLIT_SIZE).is_some() {
+            let reason = format!("--set {SPLIT_SIZE} overrides it; omit one of them");
+            return Err(Untested::new("region-split-size", reason));
+        }
+        Ok(())
     }
 
     /// Restores TiKV's own tick for a lease that TiKV would reject with the tester's shorter one.
@@ -105,11 +113,4 @@ impl Given {
         let mut all = self.settings.iter();
         all.rfind(|it| it.servers() == servers && it.key() == key).map(ServerSetting::value)
     }
-}
-
-/// Returns a value for a log, which must not get a production file's credentials.
-fn shown(key: &str, value: &Value) -> String {
-    let (key, text) = (key.to_ascii_lowercase(), value.to_string());
-    let is_secret = ["master-key", "secret", "password", "token"].iter().any(|it| key.contains(it));
-    if is_secret || text.contains(['@', '?']) { "(hidden)".into() } else { text }
 }

@@ -87,8 +87,8 @@ impl ServerSettingsArgs {
                 })
             })?;
         }
-        if let Some(size) = split_size {
-            given.note_split_size(size);
+        if split_size.is_some() {
+            given.refuse_second_split_size()?;
         }
         given.fit_tick_to_lease();
         given.notes.drain(..).for_each(note_once);
@@ -134,7 +134,10 @@ fn add_file(given: &mut Given, servers: Servers, path: &Path) -> Result<(), Fail
         let line = before.filter(|byte| *byte == b'\n').count() + 1;
         malformed(format!(", line {line}: {}", error.message()))
     })?;
-    given
-        .add_file(&name.to_string(), servers, &table)
-        .map_err(|error| malformed(format!(": {error}")))
+    given.add_file(&name.to_string(), servers, &table).map_err(|error| match error {
+        SettingError::SetByFlag(key, flag) => Failure::usage(format!(
+            "{name}: {key} is not valid for this server: correct it, or pass {flag}"
+        )),
+        error => malformed(format!(": {error}")),
+    })
 }

@@ -1,9 +1,13 @@
 //! The server settings that the clients and the nemesis must know too: the API version, TTL and
 //! the number of replicas. They become part of the cluster's shape, as their flags do.
 
+use super::warn;
 use crate::failure::Failure;
 use campaigns::fuzz::Space;
-use plan::config::{ApiVersion, ClusterShape, Config, Servers};
+use plan::{
+    config::{ApiVersion, ClusterShape, Config, Servers},
+    options::Untested,
+};
 use toml::Value;
 
 /// One of these settings, or the flag for it.
@@ -28,10 +32,9 @@ impl ShapeSetting {
         self.parts().1
     }
 
-    /// Returns a warning if the flag has another value.
-    fn overridden_by(self, flag: Self) -> Option<String> {
-        let (_, name, value) = flag.parts();
-        (flag != self).then(|| format!("{name} overrides {self} with {value}"))
+    /// Returns true for the servers' own default, which asks for nothing.
+    fn is_default(self) -> bool {
+        self == self.of(&ClusterShape::default())
     }
 
     /// Returns the value that a cluster has for the same key.
@@ -61,7 +64,11 @@ impl std::fmt::Display for ShapeSetting {
 
 /// Those that the user gave, at most one for each key.
 #[derive(Debug, Clone, Default)]
-pub struct ShapeSettings(pub Vec<ShapeSetting>);
+pub struct ShapeSettings {
+    all: Vec<ShapeSetting>,
+    /// The flags of those that come from `--set`. The others come from a file.
+    of_set: Vec<&'static str>,
+}
 
 impl ShapeSettings {
     /// Sets the key of a flag, and returns its earlier value if that differs. Fails if these servers
@@ -71,6 +78,7 @@ impl ShapeSettings {
         servers: Servers,
         flag: &str,
         value: &Value,
+        is_of_set: bool,
     ) -> Result<Option<String>, ()> {
         let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         let new = match (servers == Servers::Pd, flag, value.as_integer().or(text.parse().ok())) {
@@ -82,70 +90,91 @@ impl ShapeSettings {
             }
             _ => return Err(()),
         };
-        let earlier = self.0.extract_if(.., |it| it.flag() == flag).next();
-        self.0.push(new);
+        let earlier = self.all.extract_if(.., |it| it.flag() == flag).next();
+        self.all.push(new);
+        self.of_set.extend(is_of_set.then_some(new.flag()));
         // Whether TTL is possible depends on the API version.
-        self.0.sort_by_key(|it| it.flag());
+        self.all.sort_by_key(|it| it.flag());
         Ok(earlier.filter(|it| *it != new).map(|it| it.parts().2))
     }
 
     /// Returns the words that pass these settings to another command.
     pub fn words(&self) -> Vec<String> {
-        self.0.iter().flat_map(|it| ["--set".to_owned(), it.to_string()]).collect()
+        self.all.iter().flat_map(|it| ["--set".to_owned(), it.to_string()]).collect()
     }
 
-    /// Applies each setting, unless one of `flags` overrides it or the command works only without
-    /// it. `complete` adds the command's defaults and checks. Returns warnings for those left out.
+    /// Applies each setting that none of `flags` overrides, and refuses one that the command cannot
+    /// test. `complete` adds the command's defaults and checks.
     pub fn apply(
         &self,
         config: &mut Config,
         flags: &[ShapeSetting],
         complete: impl Fn(Config) -> Result<Config, Failure>,
-    ) -> Vec<String> {
-        let apply = |wanted: &ShapeSetting| {
-            if let Some(flag) = flags.iter().find(|it| it.flag() == wanted.flag()) {
-                return wanted.overridden_by(*flag);
+    ) -> Result<(), Failure> {
+        for &wanted in &self.all {
+            if let Some(&flag) = flags.iter().find(|it| it.flag() == wanted.flag()) {
+                self.override_by(wanted, flag)?;
+            } else if !wanted.is_default() {
+                let without = config.clone();
+                wanted.set(&mut config.cluster);
+                let why = match complete(config.clone()) {
+                    Ok(complete) => obstacle(wanted, &complete),
+                    // Otherwise the failure has another cause, which the command reports.
+                    Err(failure) => complete(without).is_ok().then_some(failure.sentence),
+                };
+                why.map_or(Ok(()), |why| Err(self.untested(wanted, &why)))?;
             }
-            let mut changed = config.clone();
-            wanted.set(&mut changed.cluster);
-            let why = match complete(changed.clone()) {
-                Ok(complete) => obstacle(*wanted, &complete),
-                Err(failure) => complete(config.clone()).is_ok().then_some(failure.sentence),
-            };
-            if why.is_none() {
-                *config = changed;
-            }
-            why.map(|why| format!("ignoring {wanted}: {why}"))
-        };
-        self.0.iter().filter_map(apply).collect()
+        }
+        Ok(())
     }
 
-    /// Restricts a search to these settings. Returns warnings for those that its plans choose instead.
-    pub fn narrow(&self, space: &mut Space, draws_replicas: bool) -> Vec<String> {
-        let narrow = |wanted: &ShapeSetting| {
-            let why = match *wanted {
+    /// Restricts a search to these settings, and refuses one that its plans would choose instead.
+    pub fn narrow(&self, space: &mut Space, draws_replicas: bool) -> Result<(), Untested> {
+        for &wanted in &self.all {
+            match wanted {
                 ShapeSetting::Api(version) => {
                     let used = *space.api_version.get_or_insert(version);
-                    return wanted.overridden_by(ShapeSetting::Api(used));
-                }
-                ShapeSetting::Ttl(true) if space.api_version == Some(ApiVersion::V2) => {
-                    return None;
-                }
-                ShapeSetting::Ttl(_) => {
-                    "each plan has TTL if its workload or API version needs it".into()
+                    self.override_by(wanted, ShapeSetting::Api(used))?;
                 }
                 ShapeSetting::Replicas(count) if draws_replicas => {
-                    let mut profile = space.profile.clone();
-                    profile.replicas = (count.into(), count.into());
-                    profile.check(&space.target).map(|()| space.profile = profile).err()?
+                    space.profile.replicas = (count.into(), count.into());
+                    space
+                        .profile
+                        .check(&space.target)
+                        .map_err(|why| self.untested(wanted, &why))?;
+                }
+                _ if wanted.is_default() => {}
+                ShapeSetting::Ttl(_) if space.api_version == Some(ApiVersion::V2) => {}
+                ShapeSetting::Ttl(_) => {
+                    let why = "each plan has TTL if its workload or API version needs it";
+                    return Err(self.untested(wanted, why));
                 }
                 ShapeSetting::Replicas(_) => {
-                    "the probes or --fuzz-profile choose the replicas".into()
+                    let why = "the probes or --fuzz-profile choose the replicas";
+                    return Err(self.untested(wanted, why));
                 }
-            };
-            Some(format!("ignoring {wanted}: {why}"))
+            }
+        }
+        Ok(())
+    }
+
+    /// A flag overrides a file, as everywhere. It must not contradict `--set`.
+    fn override_by(&self, wanted: ShapeSetting, flag: ShapeSetting) -> Result<(), Untested> {
+        let (_, name, value) = flag.parts();
+        if flag != wanted && self.of_set.contains(&name) {
+            return Err(self.untested(wanted, &format!("{name} overrides it with {value}")));
+        }
+        warn((flag != wanted).then(|| format!("{name} overrides {wanted} with {value}")));
+        Ok(())
+    }
+
+    fn untested(&self, wanted: ShapeSetting, why: &str) -> Untested {
+        let source = match wanted {
+            _ if self.of_set.contains(&wanted.flag()) => "set",
+            ShapeSetting::Replicas(_) => "pd-config",
+            ShapeSetting::Api(_) | ShapeSetting::Ttl(_) => "tikv-config",
         };
-        self.0.iter().filter_map(narrow).collect()
+        Untested::new(format!("{source} {wanted}"), format!("{why}; remove that setting"))
     }
 }
 
@@ -190,12 +219,21 @@ mod tests {
             let shape = config.expect(line).cluster;
             assert_eq!((shape.api_version, shape.replicas), (ApiVersion::V2, 5), "{line}");
         }
-        for (flag, version) in [("", ApiVersion::V2), (" --api-version 1", ApiVersion::V1)] {
-            let Command::Fuzz(it) = command(&format!("fuzz --nemesis kill-one{flag}")) else {
-                panic!("not fuzz")
-            };
-            let space = it.fuzzing().expect("usable").space;
-            assert_eq!((space.api_version, space.profile.replicas), (Some(version), (5, 5)));
+        let space = |flag: &str| match command(&format!("fuzz --nemesis kill-one{flag}")) {
+            Command::Fuzz(it) => it.fuzzing().map(|fuzzing| fuzzing.space),
+            other => panic!("{other:?}"),
+        };
+        let narrowed = space("").expect("usable");
+        assert_eq!(
+            (narrowed.api_version, narrowed.profile.replicas),
+            (Some(ApiVersion::V2), (5, 5))
+        );
+        for flag in [" --api-version 1", " --guided --fuzz-profile /dev/null"] {
+            let refused = space(flag).expect_err(flag).sentence;
+            assert!(
+                refused.starts_with("--set ") && refused.contains("not be tested"),
+                "{refused}"
+            );
         }
         let Command::SelfTest(it) = command("self-test") else { panic!("not a self-test") };
         assert!(it.self_test().expect("usable").target.contains(&"storage.api-version=2".into()));

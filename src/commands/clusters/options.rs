@@ -40,9 +40,10 @@ impl ClusterOptions {
                  tikv-slim"
             )));
         }
-        if let Some(version) = args.version.as_deref().filter(|version| !is_version(version)) {
+        if let Some(version) = &args.version {
             return Err(Failure::usage(format!(
-                "{version:?} is neither a flag nor a version such as v8.5.7"
+                "{version:?} is not a flag, and the embedded cluster has no versions: omit it, or \
+                 test real TiKV with test --target playground --version VERSION"
             )));
         }
         if args.host.is_unspecified() {
@@ -131,16 +132,6 @@ fn refuse_changes(tag: &str, old: &ClusterShape, new: &ClusterShape) -> Result<(
     }
 }
 
-/// Returns true for the forms of `tiup playground`'s versions: `v8.5.4`, `8.5`, `v9.0.0-beta.2`,
-/// `nightly`.
-fn is_version(text: &str) -> bool {
-    let number = text.strip_prefix('v').unwrap_or(text);
-    text == "nightly"
-        || text == "latest"
-        || number.starts_with(|first: char| first.is_ascii_digit())
-            && number.chars().all(|it| it.is_ascii_alphanumeric() || ".-+".contains(it))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -166,7 +157,7 @@ mod tests {
             (vec!["--ticdc", "1"], "--ticdc 1"),
             (vec!["--mode", "tidb"], "--mode tidb"),
             (vec!["walk"], "walk"),
-            (vec!["version"], "version"),
+            (vec!["v8.5.4"], "has no versions"),
             (vec!["--kv", "0"], "--kv is 0"),
             (vec!["--kv", "2", "--replicas", "3"], "--replicas 3 is more than --kv 2"),
             (vec!["--host", "0.0.0.0"], "--host"),
@@ -184,17 +175,10 @@ mod tests {
 
     #[test]
     fn a_playgrounds_command_line_is_taken_as_it_is_typed() {
-        let typed =
-            "v8.5.4 --mode tikv-slim --tag walk --db 0 --tiflash 0 --kv 6 --pd 1 --host 127.0.0.1";
+        let typed = "--mode tikv-slim --tag walk --db 0 --tiflash 0 --kv 6 --pd 1 --host 127.0.0.1";
         let requested = options(&typed.split(' ').collect::<Vec<_>>()).expect("usable");
         assert_eq!(requested.shape(None).expect("usable").stores, 6);
-        assert_eq!(
-            (requested.directory.tag(), requested.flags.version.as_deref()),
-            ("walk", Some("v8.5.4"))
-        );
-        for version in ["nightly", "8.5", "v9.0.0-beta.2", "v8.5.0-alpha-nightly"] {
-            assert!(options(&[version]).is_ok(), "{version}");
-        }
+        assert_eq!(requested.directory.tag(), "walk");
     }
 
     #[test]

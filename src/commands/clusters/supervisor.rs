@@ -126,12 +126,6 @@ impl Supervisor<'_> {
             quantity(shape.replicas, "replica"),
             shape.profile.name()
         ));
-        if let Some(version) = &flags.version {
-            terminal::result(format_args!(
-                "Ignoring version {version}: the embedded cluster is not real TiKV; --target \
-                 binaries and --target playground test real TiKV"
-            ));
-        }
         let earlier = ClusterFile::read(&directory.cluster());
         let mut tries = 0;
         loop {

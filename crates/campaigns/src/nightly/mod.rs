@@ -261,7 +261,8 @@ fn warn_of_settings(settings: &NightSettings, matrix: &Matrix, read: ReadPlan<'_
     }
     swept::overridden_settings(settings, read).iter().for_each(terminal::note);
     ignored_flags::warnings(settings).iter().for_each(terminal::note);
-    let moot: BTreeSet<_> = matrix.cells.iter().flat_map(|it| it.plan.request_warnings()).collect();
+    let moot: BTreeSet<_> =
+        matrix.cells.iter().flat_map(|it| it.plan.untested()).map(|it| it.to_string()).collect();
     for warning in moot {
         terminal::note(format_args!("warning: in some runs, {warning}"));
     }

@@ -212,6 +212,12 @@ impl Campaign for Tasks<'_> {
         let Some((place, mut task)) = self.waiting.pop_front() else { return Ok(None) };
         task.began.get_or_insert_with(Instant::now);
         let mut arguments = task.arguments(self.seed.wrapping_add(task.row.tries));
+        if self.options.target.starts_with(&["--target".into(), "attach".into()])
+            && let Some(at) = arguments.iter().position(|word| word == "--stores")
+        {
+            // That cluster has its own number of stores.
+            arguments.drain(at..at + 2);
+        }
         arguments.extend(self.options.target.iter().cloned());
         // Some evidence depends on the list of existing keys.
         arguments.push("--per-key".into());

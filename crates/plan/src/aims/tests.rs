@@ -99,13 +99,13 @@ fn the_size_in_the_schedule_counts_and_a_name_with_another_gets_a_warning() {
         ("slow-disk@leader=50ms", "times", Verb::SlowDisk { times: 7 }),
     ] {
         let drawn = on(TargetConfig::Embedded, name);
-        assert_eq!(drawn.request_warnings(), [""; 0]);
+        assert_eq!(drawn.aim_warnings(), [""; 0]);
         let mut file = json!(drawn);
         file["schedule"][1]["what"][field] = json!(7);
         let plan = Plan::parse(file.to_string().as_bytes()).expect("a plan");
         assert!(plan.faults()[1].fault.is(expected, Who::Leader), "{name}");
         assert_eq!(plan.faults()[0], drawn.faults()[0]);
-        assert!(plan.request_warnings()[0].starts_with("schedule[1]"));
+        assert!(plan.aim_warnings()[0].starts_with("schedule[1]"));
     }
 }
 

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     Plan,
-    config::{ClusterShape, Config, DefectSpec, DiskMode},
+    config::{ClusterShape, Config, DefectSpec, DiskMode, NetworkMode},
 };
 use nemesis::Family;
 use serde_json::Value;
@@ -17,15 +17,7 @@ const STANDARD_REGIONS: u32 = 4;
 
 pub(super) const OPTIONS: &[Declaration] = &[
     field!("--stores", config.cluster.stores, goal::none),
-    Declaration {
-        default: replicas,
-        // The flag turns the standard test off.
-        printed: |plan| match plan.standard() {
-            Some(_) => Printed::Never,
-            None => Printed::always_if(plan.config.allows_standard_test()),
-        },
-        ..field!("--replicas", config.cluster.replicas, goal::none)
-    },
+    Declaration { default: replicas, ..field!("--replicas", config.cluster.replicas, goal::none) },
     Declaration {
         printed: |plan| Printed::never_if(plan.config.target.capabilities().inventory),
         ..field!("--pd-count", config.cluster.pds, goal::none)
@@ -40,7 +32,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
         })
     },
     Declaration {
-        moot: |plan| because(never_splits(plan), "there are fewer keys, so no region is split"),
+        moot: never_splits,
         ..field!("--region-max-keys", config.cluster.region_max_keys, goal::splits)
             .not_searched("the fault split makes the same splits at planned times")
     },
@@ -52,23 +44,46 @@ pub(super) const OPTIONS: &[Declaration] = &[
     field!("--enable-ttl", config.cluster.enable_ttl, goal::traffic),
     field!("--profile", config.cluster.profile, goal::none)
         .not_searched("an election with TiKV's default timing takes longer than a short run"),
-    field!("--pd-port", config.cluster.pd_port, goal::none)
-        .not_searched("does not affect behaviour"),
-    field!("--store-port", config.cluster.store_port, goal::none)
-        .not_searched("does not affect behaviour"),
-    field!("--network", config.cluster.network, goal::none).not_searched("follows from the faults"),
+    Declaration {
+        moot: |plan| because(!plan.config.target.is_ours(), "the run starts no PD process"),
+        ..field!("--pd-port", config.cluster.pd_port, goal::none)
+            .not_searched("does not affect behaviour")
+    },
     Declaration {
         moot: |plan| {
-            because(
-                plan.config.cluster.disk_faults != DiskMode::Off
-                    && !plan.has_fault(|it| it.family() == Family::Disk),
+            because(!plan.config.target.is_started_here(), "the run starts no store process itself")
+        },
+        ..field!("--store-port", config.cluster.store_port, goal::none)
+            .not_searched("does not affect behaviour")
+    },
+    Declaration {
+        moot: |plan| {
+            in_simulation(plan).filter(|_| plan.config.cluster.network != NetworkMode::Direct)
+        },
+        ..field!("--network", config.cluster.network, goal::none)
+            .not_searched("follows from the faults")
+    },
+    Declaration {
+        moot: |plan| {
+            let is_unused = plan.config.cluster.disk_faults != DiskMode::Off
+                && !plan.has_fault(|it| it.family() == Family::Disk)
+                // Its episodes fill and slow down the disks.
+                && plan.raft_faults.is_none();
+            in_simulation(plan).or(because(
+                is_unused,
                 "it only prepares the disks, and no disk fault is scheduled",
-            )
+            ))
         },
         ..field!("--disk-faults", config.cluster.disk_faults, goal::none)
             .not_searched("follows from the faults")
     },
-    field!("--read", config.cluster.read, goal::traffic),
+    Declaration {
+        moot: |plan| {
+            let why = "only the embedded cluster has a choice of how leaders read";
+            because(plan.config.target.capabilities().real_tikv, why)
+        },
+        ..field!("--read", config.cluster.read, goal::traffic)
+    },
     Declaration {
         set: |plan, names| {
             let names: Vec<String> = typed("--defect", names)?;
@@ -85,10 +100,17 @@ fn replicas(plan: &Plan) -> Option<Value> {
         .or(when(plan.is_standard_test(), ClusterShape::default().replicas.min(stores)))
 }
 
-/// TiKV also counts old versions, and some workloads add keys.
-fn never_splits(plan: &Plan) -> bool {
+pub(super) fn in_simulation(plan: &Plan) -> Option<String> {
+    because(plan.config.target.capabilities().virtual_time, "it cannot be simulated")
+}
+
+fn never_splits(plan: &Plan) -> Option<String> {
     let Config { target, cluster, workload, .. } = &plan.config;
-    !target.capabilities().real_tikv
-        && !workload.name.is_transactional()
-        && cluster.region_max_keys.is_some_and(|most| most > workload.keys + 100)
+    if target.capabilities().real_tikv {
+        return Some("real TiKV splits regions by --region-split-size or its own settings".into());
+    }
+    // Transactions also leave old versions, and some workloads add keys.
+    let has_few_keys = !workload.name.is_transactional()
+        && cluster.region_max_keys.is_some_and(|most| most > workload.keys + 100);
+    because(has_few_keys, "there are fewer keys, so no region is split")
 }

@@ -2,6 +2,7 @@
 
 use super::{
     Evidence, Goal,
+    cluster::in_simulation,
     declaration::{Declaration, Form, because, field},
     faults::NO_FAULT,
     goal,
@@ -42,7 +43,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     },
     field!("--idle-regions", liveness.idle_regions, goal::traffic),
     Declaration {
-        moot: without_faults,
+        moot: |plan| in_simulation(plan).or(without_faults(plan)),
         ..field!("--keep-operators", liveness.keep_operators, goal::none)
     },
 ];

@@ -1,8 +1,8 @@
 //! The options of a run, each declared once.
 //!
 //! A declaration gives an option's flag, its place in the plan, its default, the conditions under
-//! which it cannot matter, and its evidence. This file derives the printed command, the warnings
-//! and the goals from the declarations, and `given` fills a plan from them.
+//! which it cannot matter, and its evidence. This file derives the printed command and the
+//! goals from the declarations, `given` fills a plan from them, and `untested` finds what to refuse.
 
 mod cluster;
 mod compat;
@@ -15,10 +15,12 @@ mod requested_faults;
 mod run;
 mod target;
 mod transactions;
+mod untested;
 mod workload;
 
 pub use given::Given;
 pub use goal::{Evidence, Goal};
+pub use untested::Untested;
 
 use crate::{Plan, PlanError, config::Config};
 use declaration::{BUILT_IN, Declaration, Printed};
@@ -57,19 +59,30 @@ pub fn not_searched() -> impl Iterator<Item = String> {
 }
 
 impl Plan {
-    /// The command that repeats the plan, without flags at their defaults.
+    /// The command that repeats the plan, without flags that are at their defaults or cannot matter.
     pub fn command_line(&self) -> Result<String, PlanError> {
         let command = match &self.scenario {
             Some(scenario) => &format!("scenario {}", scenario.name.name()),
             None => command_of(&self.config),
         };
-        Ok(format!("jepsen-tikv {command} {}", self.printed(all()).join(" ")))
+        let relevant = all().filter(|option| option.why_moot(self).is_none());
+        Ok(format!("jepsen-tikv {command} {}", self.printed(relevant).join(" ")))
+    }
+
+    /// Returns true if that command would be refused, or would test something else.
+    pub(crate) fn differs_from_its_flags(&self) -> bool {
+        // Without a flag such as `--upgrade-to`, a mix has other faults to draw from.
+        let is_mix = self.config.nemesis.faults.iter().any(|name| name == "mix");
+        self.untested().iter().any(|option| is_mix || !option.is_whole_flag())
+            || self.is_standard_test() != self.flags_give_standard_test()
+            || self.lacks_default_keys()
     }
 
     /// Those flags of that command that say what the clients do.
     #[doc(hidden)]
     pub fn client_flags(&self) -> Vec<String> {
-        self.printed(workload::OPTIONS.iter().chain(transactions::OPTIONS))
+        let options = workload::OPTIONS.iter().chain(transactions::OPTIONS);
+        self.printed(options.filter(|option| option.why_moot(self).is_none()))
     }
 
     fn printed(&self, options: impl Iterator<Item = &'static Declaration>) -> Vec<String> {
@@ -81,26 +94,9 @@ impl Plan {
         options.filter(is_printed).flat_map(|it| it.quoted(self)).collect()
     }
 
-    /// The flags that cannot matter in this plan, each with the reason.
-    pub fn moot_flags(&self) -> Vec<(&'static str, String)> {
-        all().filter_map(|it| Some((it.flag, it.why_moot(self)?))).collect()
-    }
-
-    /// Warnings of everything that was asked for and will not be tested as asked. Releases accepted
-    /// these commands, so they are not errors.
-    pub fn request_warnings(&self) -> Vec<String> {
-        let mut warnings = self.aim_warnings();
-        if self.strict {
-            warnings.extend(self.unscheduled_warnings());
-            let moot = self.moot_flags().into_iter();
-            warnings.extend(moot.map(|(flag, why)| format!("{flag} has no effect: {why}")));
-        }
-        warnings
-    }
-
-    /// Prints those warnings.
-    pub fn warn_of_requests(&self) {
-        for warning in self.request_warnings() {
+    /// Prints the warnings about aimed faults.
+    pub fn warn_of_aims(&self) {
+        for warning in self.aim_warnings() {
             terminal::note(format_args!("warning: {warning}"));
         }
     }

@@ -1,6 +1,6 @@
 //! The faults that `--nemesis` asks for: their goals, and why one of them is not scheduled.
 
-use super::{Evidence, Goal};
+use super::{Evidence, Goal, untested::Named};
 use crate::{Plan, config::Config, faults::parsed};
 use findings::Topic;
 use nemesis::FaultSpec;
@@ -44,10 +44,13 @@ impl Plan {
         Some(format!("--time leaves no room for it{}", advice.unwrap_or_default()))
     }
 
-    pub(super) fn unscheduled_warnings(&self) -> impl Iterator<Item = String> {
-        self.requested_faults().into_iter().filter(|it| it.1).filter_map(|(spec, _)| {
-            let why = self.why_unscheduled(&spec)?;
-            Some(format!("the run cannot pass, since it will not test {}: {why}", spec.name))
+    pub(super) fn named_faults_to_test(&self) -> impl Iterator<Item = Named> {
+        let named = self.requested_faults().into_iter().filter(|(_, is_named)| *is_named);
+        named.map(|(spec, _)| Named {
+            flag: format!("nemesis {}", spec.name),
+            why_untested: self
+                .why_unscheduled(&spec)
+                .map(|why| format!("{why}; change that, or omit the fault")),
         })
     }
 }

@@ -2,13 +2,13 @@
 
 use super::{
     Evidence, Goal,
-    declaration::{Declaration, Form, Printed, field, typed},
+    declaration::{Declaration, Form, Printed, because, field, typed},
     goal, requested_faults,
 };
 use crate::{
     Plan,
     config::{Config, default_name},
-    scenario::ScenarioConfig,
+    scenario::{ScenarioConfig, ScenarioName},
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -60,6 +60,7 @@ pub(super) const SCENARIO: &[Declaration] = &[
         ..Declaration::read_by("--window", |plan| scripted(plan, |it| it.window_ms))
     },
     Declaration {
+        moot: |plan| only_in(ScenarioName::TwoStores, plan),
         form: Form::Time,
         ..Declaration::read_by("--gap-max", |plan| scripted(plan, |it| it.gap_max_ms))
     },
@@ -68,9 +69,20 @@ pub(super) const SCENARIO: &[Declaration] = &[
         form: Form::Time,
         ..Declaration::read_by("--patience", |plan| scripted(plan, |it| it.patience_ms))
     },
-    Declaration::read_by("--ops-back", |plan| scripted(plan, |it| it.ops_back_percent)),
-    Declaration::read_by("--no-wait", |plan| scripted(plan, |it| !it.wait)),
+    Declaration {
+        moot: |plan| only_in(ScenarioName::OneStore, plan),
+        ..Declaration::read_by("--ops-back", |plan| scripted(plan, |it| it.ops_back_percent))
+    },
+    Declaration {
+        moot: |plan| only_in(ScenarioName::TwoStores, plan),
+        ..Declaration::read_by("--no-wait", |plan| scripted(plan, |it| !it.wait))
+    },
 ];
+
+fn only_in(name: ScenarioName, plan: &Plan) -> Option<String> {
+    let is_other = plan.scenario.as_ref().is_some_and(|scenario| scenario.name != name);
+    because(is_other, &format!("only the scenario {} has it", name.name()))
+}
 
 fn scripted<T: Serialize>(plan: &Plan, get: fn(&ScenarioConfig) -> T) -> Value {
     json!(plan.scenario.as_ref().map(get))

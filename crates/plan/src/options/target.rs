@@ -47,12 +47,13 @@ pub(super) const OPTIONS: &[Declaration] = &[
         ..trusted("--ssh-command", |plan| attached(plan, |it| it.ssh_command.clone()))
     },
     Declaration {
-        moot: |plan| {
-            because(!plan.has_fault(|it| it.requires(Capability::Kill)), "no fault kills a store")
-        },
+        moot: without_kills,
         ..trusted("--kill-command", |plan| attached(plan, |it| it.kill_command.clone()))
     },
-    trusted("--start-command", |plan| attached(plan, |it| it.start_command.clone())),
+    Declaration {
+        moot: without_kills,
+        ..trusted("--start-command", |plan| attached(plan, |it| it.start_command.clone()))
+    },
     trusted("--ca", |plan| certificate(plan, |it| &it.ca)),
     trusted("--cert", |plan| certificate(plan, |it| &it.cert)),
     trusted("--key", |plan| certificate(plan, |it| &it.key)),
@@ -103,6 +104,10 @@ impl TargetConfig {
     fn alone(&self) -> Config {
         Config { target: self.clone(), ..Config::default() }
     }
+}
+
+fn without_kills(plan: &Plan) -> Option<String> {
+    because(!plan.has_fault(|it| it.requires(Capability::Kill)), "no fault kills a store")
 }
 
 const fn trusted(flag: &'static str, get: fn(&Plan) -> Value) -> Declaration {

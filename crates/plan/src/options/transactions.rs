@@ -4,10 +4,11 @@ use super::{
     Evidence, Goal,
     declaration::{Declaration, Form, because, field, typed},
     goal,
+    untested::Named,
 };
 use crate::{
     Plan, PlanError,
-    config::{ClientName, Config, ReplicaRead, WorkloadName, value_name},
+    config::{ClientName, Config, ReplicaRead, TransactionFeature, WorkloadName, value_name},
 };
 use findings::Topic;
 use script::TransactionOption;
@@ -86,20 +87,38 @@ fn commits(option: &Declaration, plan: &Plan, counted_as: &str) -> Vec<Goal> {
 }
 
 fn features(option: &Declaration, plan: &Plan) -> Vec<Goal> {
-    let names = plan.config.workload.transactions.features.iter().map(value_name);
-    names.map(|it| Goal::counted(format!("{} {it}", option.flag))).collect()
+    let transactions = &plan.config.workload.transactions;
+    // `all` stands for those that the stores turn out to have, and some lack fair locking.
+    let are_named = transactions.features != transactions.possible_features(&plan.config.target);
+    let goal = |feature: &TransactionFeature| {
+        Goal::counted(format!("{} {}", option.flag, value_name(feature)))
+            .required_if(are_named && *feature == TransactionFeature::FairLocking)
+    };
+    transactions.features.iter().map(goal).collect()
 }
 
 fn protocol_options(option: &Declaration, plan: &Plan) -> Vec<Goal> {
-    // In the plans of earlier releases, `all` stood for fewer.
-    let mut all = plan.all_txn_options().filter(|it| *it <= TransactionOption::ClientGo);
-    let are_named = all.any(|it| !plan.txn_options.contains(&it));
     let goal = |name: &str| {
         Goal::setting(format!("{} {name}", option.flag), Evidence::Option(name.into()))
     };
     // Range deletes have a client of their own, whose check requires them.
     let drawn = plan.txn_options.iter().filter(|it| **it != TransactionOption::RangeDeletes);
-    drawn.map(|it| goal(it.name()).required_if(are_named || it.is_load())).collect()
+    drawn.map(|it| goal(it.name()).required_if(is_named(*it, plan))).collect()
+}
+
+/// Returns the protocol options that were named one by one.
+pub(super) fn named_options(plan: &Plan) -> impl Iterator<Item = Named> {
+    plan.txn_options.iter().filter(|option| is_named(**option, plan)).map(|option| Named {
+        flag: format!("txn-options {}", option.name()),
+        why_untested: plan.need_of(*option).map(|need| format!("it needs {need}")),
+    })
+}
+
+/// Returns false if `all` may have stood for the option.
+fn is_named(option: TransactionOption, plan: &Plan) -> bool {
+    // In the plans of earlier releases, `all` stood for fewer.
+    let mut all = plan.all_txn_options().filter(|it| *it <= TransactionOption::ClientGo);
+    option.is_load() || all.any(|it| !plan.txn_options.contains(&it))
 }
 
 fn read_paths(_: &Declaration, plan: &Plan) -> Vec<Goal> {

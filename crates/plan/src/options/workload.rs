@@ -2,7 +2,7 @@
 
 use super::{
     Evidence, Goal,
-    declaration::{Declaration, Form, Printed, because, field, when},
+    declaration::{Declaration, Form, because, field, when},
     goal,
 };
 use crate::{
@@ -11,6 +11,7 @@ use crate::{
     read_paths::ATTACHED_TABLE,
 };
 use findings::Topic;
+use nemesis::Verb;
 use serde_json::json;
 
 /// The standard test's operations per simulated second. A simulation's cost grows with its
@@ -26,8 +27,6 @@ pub(super) const OPTIONS: &[Declaration] = &[
             Some(kind) => json!(kind),
             None => json!(plan.config.workload.name),
         },
-        // The flag turns the standard test's contended keys off.
-        printed: |plan| Printed::always_if(plan.standard().is_some_and(|it| !it.contended_keys)),
         ..field!("--workload", config.workload.name, |it, plan| {
             it.goal(plan, Evidence::Traffic).only_if(plan.kind().runs_workload())
         })
@@ -41,7 +40,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
             let usual = plan.config.workload.name.default_keys();
             Some(json!(per_region(plan, KEYS_PER_REGION).unwrap_or(usual)))
         },
-        printed: only_with_workload,
+        moot: left_to_episodes,
         ..field!("--keys", config.workload.keys, goal::none)
     },
     Declaration {
@@ -49,15 +48,10 @@ pub(super) const OPTIONS: &[Declaration] = &[
         ..field!("--distribution", config.workload.distribution, goal::none)
     },
     Declaration {
-        moot: left_to_episodes,
+        moot: |plan| left_to_episodes(plan).or(has_lists(plan)),
         ..field!("--value-bytes", config.workload.value_bytes, goal::none)
     },
-    Declaration {
-        moot: |plan| {
-            because(plan.config.workload.name.spec().lists, "the elements of lists stay short")
-        },
-        ..field!("--boundary-values", boundary_values, goal::traffic)
-    },
+    Declaration { moot: has_lists, ..field!("--boundary-values", boundary_values, goal::traffic) },
     Declaration {
         needs_trust: true,
         // Deserializing would drop the arguments.
@@ -86,11 +80,20 @@ pub(super) const OPTIONS: &[Declaration] = &[
         .not_searched("makes a correct cluster look wrong on purpose"),
     Declaration {
         default: |plan| Some(json!(plan.config.workload.name.atomic())),
+        moot: without_keys,
         ..field!("--atomic", config.workload.atomic, goal::traffic)
     },
-    field!("--replica-read", config.workload.replica_read, |it, plan| {
-        Goal::counted(it.flag.into()).only_if(it.is_set(plan))
-    }),
+    Declaration {
+        moot: |plan| {
+            let adds_replicas = plan.has_fault(|it| matches!(it.action, Verb::MaxReplicas { .. }));
+            let has_followers = plan.config.cluster.replicas > 1 || adds_replicas;
+            let asks_former_leaders = plan.config.workload.replica_read == ReplicaRead::Former;
+            because(!has_followers && !asks_former_leaders, "a single replica has no follower")
+        },
+        ..field!("--replica-read", config.workload.replica_read, |it, plan| {
+            Goal::counted(it.flag.into()).only_if(it.is_set(plan))
+        })
+    },
     field!("--transport", config.workload.transport, goal::counted)
         .not_searched("simulations lack it, and drawing it would change existing seeds"),
     Declaration {
@@ -98,11 +101,12 @@ pub(super) const OPTIONS: &[Declaration] = &[
             let prefix = if plan.read_paths.is_empty() { ATTACHED_PREFIX } else { ATTACHED_TABLE };
             when(plan.config.target.capabilities().shared, prefix)
         },
+        moot: without_keys,
         ..field!("--prefix", config.workload.prefix, goal::none)
             .not_searched("the user chooses where keys may be written")
     },
     Declaration {
-        printed: only_with_workload,
+        moot: left_to_episodes,
         ..field!("--concurrency", config.workload.concurrency, goal::none)
     },
     Declaration {
@@ -110,7 +114,10 @@ pub(super) const OPTIONS: &[Declaration] = &[
             let quarter = plan.config.workload.concurrency / 4;
             Some(json!(if plan.kind().has_clients_per_region { 0 } else { quarter }))
         },
-        printed: |plan| Printed::never_if(plan.kind().has_clients_per_region),
+        moot: |plan| {
+            let why = "each region has its own busy clients";
+            left_to_episodes(plan).or(because(plan.kind().has_clients_per_region, why))
+        },
         ..field!("--idle-clients", config.workload.idle_clients, goal::none)
     },
     Declaration {
@@ -118,7 +125,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
         standard_default: |plan| {
             when(plan.config.target.capabilities().virtual_time, SIMULATED_RATE)
         },
-        printed: only_with_workload,
+        moot: left_to_episodes,
         ..field!("--rate", config.workload.rate, goal::none)
     },
     Declaration {
@@ -141,9 +148,12 @@ pub(super) fn left_to_episodes(plan: &Plan) -> Option<String> {
     because(!plan.kind().runs_workload(), "episodes choose their own keys, values and delays")
 }
 
-/// `--interleave` rejects these flags, but a file or a probe may have set them.
-fn only_with_workload(plan: &Plan) -> Printed {
-    Printed::never_if(!plan.kind().runs_workload())
+fn without_keys(plan: &Plan) -> Option<String> {
+    because(!plan.kind().uses_keys, "this run reads and writes no keys")
+}
+
+fn has_lists(plan: &Plan) -> Option<String> {
+    because(plan.config.workload.name.spec().lists, "the elements of lists stay short")
 }
 
 fn per_region(plan: &Plan, each: u64) -> Option<u64> {

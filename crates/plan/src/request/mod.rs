@@ -17,11 +17,11 @@ mod compat;
 use crate::{
     Execution, LivenessConfig, Plan, PlanError,
     config::{
-        ApiVersion, AtomicMode, ClientName, ClusterShape, Config, TargetConfig, Transport,
-        WorkloadConfig, WorkloadName,
+        ApiVersion, AtomicMode, ClientName, Config, TargetConfig, Transport, WorkloadConfig,
+        WorkloadName,
     },
     kind::{Kind, SCHEDULE},
-    options::Given,
+    options::{Given, Untested},
     scenario::ScenarioConfig,
     standard::StandardTest,
 };
@@ -60,6 +60,8 @@ pub struct Request {
     pub execution: Execution,
     /// See [`Plan::strict`].
     pub strict: bool,
+    /// True if `pause-two` only pauses two followers, and never stands for the standard test.
+    pub is_literal: bool,
     /// The options. If they are present, they replace the fields from `name` to `liveness`.
     #[doc(hidden)]
     pub given: Option<Given>,
@@ -90,7 +92,10 @@ impl Request {
             self.draft(config, &given)?;
         let mut plan = match (scenario, standard_test) {
             (Some(scenario), _) => Plan::of_scenario(config, scenario)?,
-            (_, Some(_)) => Plan::draw_standard(config, !given.has("workload"))?,
+            (_, Some(_)) => {
+                let contended_keys = config.workload.name == WorkloadName::YcsbA;
+                Plan::draw_standard(config, contended_keys)?
+            }
             _ => Plan::draw(config)?,
         };
         if let Some(percent) = clock_drift_percent {
@@ -126,7 +131,9 @@ impl Request {
     fn draft(&self, config: Config, given: &Given) -> Result<Plan, PlanError> {
         let mut draft = Plan { scenario: self.scenario.clone(), ..Plan::blank(config) };
         self.set_options(&mut draft, given)?;
-        draft.standard_test = is_standard_test(&draft, given).then(StandardTest::default);
+        if !self.is_literal && draft.flags_give_standard_test() {
+            draft.standard_test = Some(StandardTest::default());
+        }
         Ok(draft)
     }
 
@@ -138,16 +145,6 @@ impl Request {
         }
         given.write_outside_config(plan)
     }
-}
-
-/// Returns true if `pause-two` stands for the standard test, and not for its released meaning.
-fn is_standard_test(draft: &Plan, given: &Given) -> bool {
-    // PD's configuration file can set the replicas too.
-    let ClusterShape { stores, replicas, .. } = draft.config.cluster;
-    draft.config.allows_standard_test()
-        && !given.has("replicas")
-        && replicas.min(stores) == ClusterShape::default().replicas.min(stores)
-        && !draft.liveness.has_service_bounds()
 }
 
 /// `--client-retries on` is another way to choose the stock client.
@@ -173,17 +170,16 @@ fn simulated(mut plan: Plan) -> Result<Plan, PlanError> {
         return Err(PlanError::Config(why.into()));
     }
     let Config { target, workload, .. } = &mut plan.config;
-    if workload.client_command.is_some() {
-        terminal::note("warning: a simulation uses --client direct instead of --client-command");
-    }
-    let dropped = [
-        workload.lie.and(Some("--lie")),
-        (workload.transport != Transport::Unary).then_some("--transport"),
+    let of_real_clients = [
+        ("client-command", workload.client_command.is_some()),
+        ("lie", workload.lie.is_some()),
+        ("transport", workload.transport != Transport::Unary),
     ];
-    for flag in dropped.into_iter().flatten() {
-        terminal::note(format_args!("warning: a simulation ignores {flag}"));
+    if let Some((flag, _)) = of_real_clients.into_iter().find(|(_, is_set)| *is_set) {
+        let reason = "it cannot be simulated; use jepsen-tikv replay, or remove it from the plan";
+        return Err(Untested::new(flag, reason).into());
     }
-    (*target, workload.client) = (TargetConfig::Simulated, ClientName::Direct);
-    (workload.client_command, workload.lie, workload.transport) = (None, None, Transport::Unary);
+    *target = TargetConfig::Simulated;
+    workload.client = ClientName::Direct;
     Ok(plan)
 }

@@ -50,7 +50,8 @@ fn a_stored_plan_keeps_the_released_meaning_when_it_is_drawn_again() {
     let again = plan.redrawn(Config { seed: 9, ..Config::default() }).expect("a plan");
     assert!(again.schedule.iter().all(|it| it.kind == FaultKind::PauseTwo));
     assert!(!again.has_contended_keys() && again.counted_pause().is_none());
-    assert!(again.command_line().expect("a command").ends_with("--replicas 3"));
+    let command = again.repeated_by("plan.json".as_ref()).expect("a command");
+    assert_eq!(command, "jepsen-tikv replay plan.json");
 }
 
 #[test]

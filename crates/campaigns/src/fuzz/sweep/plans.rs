@@ -337,6 +337,7 @@ impl Step {
         given.set("txn-options", options.collect::<Vec<_>>());
         let mut request = Request::of(given);
         request.kind = Some(load.kind);
+        request.is_literal = true;
         request
     }
 
