@@ -8,6 +8,7 @@ use super::{
     check::{Symptom, Violation, seen_by, written_keys},
     model::{Model, Seen, Version},
 };
+use std::ops::RangeInclusive;
 
 /// A store uses a cached timestamp for 30 renewals: 3 s, or longer on a starved machine.
 const CACHED_FOR_US: u64 = 15_000_000;
@@ -76,8 +77,8 @@ pub(super) fn cause(model: &Model<'_>, violation: &Violation) -> Option<&'static
         && is_v2(model)
     {
         let is_tombstone = |it: &Version<'_>| it.is_by(Verb::Delete) || it.is_by(Verb::BatchDelete);
-        if model.visible(read, key).iter().chain(&lower_levels(model, read, key)).any(is_tombstone)
-        {
+        let exposed = [older_versions(model, read, key), lower_levels(model, read, key)].concat();
+        if model.visible(read, key).iter().chain(&exposed).any(is_tombstone) {
             return Some("deleted-key-ttl");
         }
     }
@@ -192,14 +193,70 @@ fn imported_version<'a>(model: &Model<'a>, read: &Call, key: u32) -> Vec<Version
     found
 }
 
-/// During a range delete: any earlier version, which a file of a lower level may still hold.
+/// During a range delete: an earlier version that can lie in another file than the last one, if
+/// that can have reached a file too. The delete drops no memtable.
 fn lower_levels<'a>(model: &Model<'a>, read: &Call, key: u32) -> Vec<Version<'a>> {
     let all = model.until(read, key);
-    let is_removing = |it: &Version<'_>| {
-        it.write.is_some_and(|it| it.verb == Verb::DeleteRange && it.overlaps(read))
+    let mut exposed = Vec::new();
+    for (at, version) in all.iter().enumerate() {
+        let is_removing = |call: &&Call| call.verb == Verb::DeleteRange && call.overlaps(read);
+        let Some(delete) = version.write.filter(is_removing) else { continue };
+        let last = &all[at - 1];
+        let Some(last_write) = last.write else { continue };
+        if !may_flush(model, last_write.time_us.start..=read.time_us.end)
+            || !is_v2(model) && is_out_of_order(model, read, delete, key, last)
+        {
+            continue;
+        }
+        let is_in_other_file = |earlier: &&Version<'_>| {
+            earlier.write.is_some_and(|it| may_flush(model, it.time_us.start..=last_write.end_us()))
+        };
+        exposed.extend(all[..at - 1].iter().filter(is_in_other_file).copied());
+    }
+    exposed
+}
+
+/// Returns true if the store can have written a new file in this time.
+fn may_flush(model: &Model<'_>, time_us: RangeInclusive<u64>) -> bool {
+    use Verb::{Compact, Flush, Gc, Import, Restart, Restore};
+    let is_within = |start: u64, end: u64| start <= *time_us.end() && *time_us.start() <= end;
+    let flushes = |call: &Call| {
+        matches!(call.verb, Flush | Compact | Gc | Restart | Import | Restore)
+            && is_within(call.time_us.start, call.end_us())
     };
-    let earlier = all.iter().rposition(is_removing).map(|last| &all[1..last]);
-    earlier.filter(|it| it.len() > 1).unwrap_or_default().into()
+    setups(model.sequence).any(|setup| setup.settings.contains(&Setting::SmallFiles))
+        || model.trace.calls.iter().any(flushes)
+        || model.trace.ingestions_us.iter().any(|other| is_within(other.start, other.end))
+}
+
+/// A range delete drops its files at once, so a key goes from its last version to one earlier
+/// version, and then disappears. Returns true if a get rules out that a read saw the middle state.
+fn is_out_of_order(
+    model: &Model<'_>,
+    read: &Call,
+    delete: &Call,
+    key: u32,
+    last: &Version<'_>,
+) -> bool {
+    let is_get = |call: &&Call| {
+        call.verb == Verb::Get
+            && call.keys.start == key
+            && call.overlaps(delete)
+            && model.cf(call) == model.cf(read)
+    };
+    model.trace.calls.iter().filter(is_get).any(|get| match seen_by(model, get).as_deref() {
+        Ok([(_, Seen::Absent)]) => {
+            get.end_us() < read.time_us.start
+                && !last.admits(get, Seen::Absent)
+                && last.write.is_some_and(|write| write.end_us() < get.time_us.start)
+        }
+        Ok([(_, Seen::Value(value))]) => {
+            read.end_us() < get.time_us.start
+                && get.end_us() <= delete.end_us()
+                && last.value == Some(*value)
+        }
+        _ => false,
+    })
 }
 
 /// Under API V2: any older version or none, if one from before a safe point is replaced during the

@@ -154,13 +154,19 @@ impl Call {
 }
 
 impl Trace {
-    /// Tells each trace of a wave of the others' ingestions that overlap one of its batches.
+    /// Tells each trace of a wave of the others' ingestions that overlap one of its batches, or
+    /// precede the end of one of its range deletes.
     pub(super) fn note_ingestions(wave: &mut [Self]) {
         let ingests = |it: &&Call| matches!(it.verb, Verb::Import | Verb::Restore) && it.writes();
         let all: Vec<Call> =
             wave.iter().flat_map(|it| &it.calls).filter(ingests).cloned().collect();
         for Self { calls, ingestions_us, .. } in wave {
-            let matters = |it: &&Call| calls.iter().any(|own| own.is_batch() && own.overlaps(it));
+            let matters = |it: &&Call| {
+                calls.iter().any(|own| {
+                    own.is_batch() && own.overlaps(it)
+                        || own.verb == Verb::DeleteRange && it.time_us.start <= own.end_us()
+                })
+            };
             *ingestions_us = all.iter().filter(matters).map(|it| it.time_us.clone()).collect();
         }
     }

@@ -62,6 +62,27 @@ fn the_same_violation_without_its_cause_is_new() {
 }
 
 #[test]
+fn dropped_files_explain_an_old_value_only_after_flushes_and_in_the_order_of_the_delete() {
+    let name = "range-delete-drops-files";
+    let (_, recorded) = recorded().into_iter().find(|it| it.0 == name).expect("recorded");
+    // Both versions are in one file, or the newer one is in none.
+    for flush in [1, 3] {
+        let mut finding = recorded.clone();
+        finding.trace.calls[flush].verb = Verb::Wait;
+        assert_eq!(causes(&finding), [None], "without call {flush}");
+        finding.sequence.setup.settings.extend([Setting::SmallFiles]);
+        assert_eq!(causes(&finding), [Some(name.into())], "small memtables flush by themselves");
+    }
+    // The newer value returns, or the old one follows the key's absence.
+    let response = |call: usize| recorded.trace.calls[call].response.clone();
+    for (call, response) in [(11, response(4)), (6, response(12))] {
+        let mut finding = recorded.clone();
+        finding.trace.calls[call].response = response;
+        assert!(causes(&finding).contains(&None), "call {call}");
+    }
+}
+
+#[test]
 fn a_write_long_after_an_import_must_be_visible() {
     let (_, mut finding) = recorded()
         .into_iter()
