@@ -39,7 +39,7 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
         return Ok(config);
     };
     // A killed tester may have left stores paused, and then nobody answers.
-    super::heal::before_a_run()?;
+    super::heal::on_cluster_of(&config.target)?;
     let security = super::security(&config.target)?;
     let attach = attach.clone();
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
