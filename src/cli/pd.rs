@@ -6,7 +6,8 @@ use std::path::PathBuf;
 /// The flags with which clients find PD.
 #[derive(Debug, Args)]
 pub struct PdFlags {
-    /// PD endpoints, separated by commas [default: the running local cluster, or 127.0.0.1:2379]
+    /// PD endpoints, separated by commas [default: the running local cluster; without one, a
+    /// command that only reads uses 127.0.0.1:2379]
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', conflicts_with = "tag")]
     pub pd: Vec<String>,
     /// The tag of a cluster that `cluster up` started

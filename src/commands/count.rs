@@ -24,7 +24,7 @@ const TRIES_MAX: u32 = 4;
 
 /// Counts the keys and prints the result.
 pub fn command(args: &CountArgs) -> Result<Exit, Failure> {
-    let endpoints = pd_endpoints::choose(&args.pd, None)?;
+    let endpoints = pd_endpoints::for_reading(&args.pd)?;
     let list = |key: &[u8]| {
         if args.list {
             terminal::result(key.escape_ascii());

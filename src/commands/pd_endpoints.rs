@@ -12,15 +12,35 @@ const DEFAULT: &str = "127.0.0.1:2379";
 /// The time that PD may take to answer.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// Returns the first that is present of: the flags, the property, the cluster that runs here, the
-/// default.
-pub fn choose(args: &PdFlags, property: Option<&str>) -> Result<Vec<String>, Failure> {
-    let list = match (args.pd.as_slice(), property) {
-        ([], Some(property)) if args.tag.is_none() => Some(property.to_owned()),
-        ([], _) => clusters::running_pd(&args.runs_dir, args.tag.as_deref())?,
-        (flag, _) => Some(flag.join(",")),
-    };
-    list.as_deref().unwrap_or(DEFAULT).split(',').map(address).collect()
+/// Returns the PD of a command that only reads: that of the flags, or of the cluster that runs here,
+/// or the default.
+pub fn for_reading(args: &PdFlags) -> Result<Vec<String>, Failure> {
+    addresses(named(args, None)?.as_deref().unwrap_or(DEFAULT))
+}
+
+/// Returns the PD of a command that writes: that of the flags, of the property, or of the cluster
+/// that runs here. It has no default, because any cluster may listen there.
+pub fn for_writing(args: &PdFlags, property: Option<&str>) -> Result<Vec<String>, Failure> {
+    let list = named(args, property)?.ok_or_else(|| {
+        Failure::usage(format!(
+            "this command writes to a cluster, and none of yours runs in {}: pass --pd HOST:PORT, \
+             or start one with `jepsen-tikv cluster up`",
+            args.runs_dir.display()
+        ))
+    })?;
+    addresses(&list)
+}
+
+fn named(args: &PdFlags, property: Option<&str>) -> Result<Option<String>, Failure> {
+    match (args.pd.as_slice(), property) {
+        ([], Some(property)) if args.tag.is_none() => Ok(Some(property.to_owned())),
+        ([], _) => clusters::running_pd(&args.runs_dir, args.tag.as_deref()),
+        (flag, _) => Ok(Some(flag.join(","))),
+    }
+}
+
+fn addresses(list: &str) -> Result<Vec<String>, Failure> {
+    list.split(',').map(address).collect()
 }
 
 /// Returns `host:port` of an address that may be written as a URL.
@@ -79,14 +99,21 @@ mod tests {
 
     fn chosen(flag: &[&str], property: Option<&str>) -> Result<Vec<String>, Failure> {
         let pd = flag.iter().map(|it| (*it).to_owned()).collect();
-        choose(&PdFlags { pd, tag: None, runs_dir: "no/such/runs".into() }, property)
+        for_writing(&PdFlags { pd, tag: None, runs_dir: "no/such/runs".into() }, property)
     }
 
     #[test]
     fn the_flag_wins_over_the_property() {
         assert_eq!(chosen(&["a:1"], Some("b:2")).expect("usable"), ["a:1"]);
         assert_eq!(chosen(&[], Some("b:2, http://c:3/")).expect("usable"), ["b:2", "c:3"]);
-        assert_eq!(chosen(&[], None).expect("usable"), [DEFAULT]);
+    }
+
+    #[test]
+    fn only_a_command_that_reads_has_a_default_address() {
+        let none = PdFlags { pd: Vec::new(), tag: None, runs_dir: "no/such/runs".into() };
+        assert_eq!(for_reading(&none).expect("usable"), [DEFAULT]);
+        let refusal = for_writing(&none, None).expect_err("refused");
+        assert!(refusal.sentence.contains("pass --pd"), "{}", refusal.sentence);
     }
 
     #[test]

@@ -13,8 +13,11 @@ use serde_json::{Value, json};
 
 /// `jepsen-tikv cluster config …`.
 pub async fn command(args: &ConfigArgs) -> Result<Exit, Failure> {
-    let (ConfigCommand::Show { pd, .. } | ConfigCommand::Set { pd, .. }) = &args.command;
-    let pd = pd_endpoints::connect(&pd_endpoints::choose(pd, None)?).await?;
+    let endpoints = match &args.command {
+        ConfigCommand::Show { pd, .. } => pd_endpoints::for_reading(pd)?,
+        ConfigCommand::Set { pd, .. } => pd_endpoints::for_writing(pd, None)?,
+    };
+    let pd = pd_endpoints::connect(&endpoints).await?;
     match &args.command {
         ConfigCommand::Show { section, .. } => {
             let all = pd.settings().await.map_err(Failure::target_or_disk)?;

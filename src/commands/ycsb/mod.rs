@@ -92,7 +92,7 @@ async fn carry_out(
     for name in settings::unknown_names(&properties) {
         terminal::note(format_args!("note: ignoring the unknown property {name}"));
     }
-    let pd = pd_endpoints::choose(&args.pd, properties.get("tikv.pd"))?;
+    let pd = pd_endpoints::for_writing(&args.pd, properties.get("tikv.pd"))?;
     pd_endpoints::connect(&pd).await?;
     if !args.allow_mixed_apis {
         let cluster = SharedCluster::new(&pd, None, settings.api_version)?;
