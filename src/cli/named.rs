@@ -77,6 +77,11 @@ pub struct NamedArgs {
     /// attach: inject faults without asking for confirmation
     #[arg(long)]
     pub allow_faults: bool,
+    /// attach: send requests that can cause these known crashes, separated by commas
+    /// (docs/real-tikv.md)
+    #[arg(long, value_name = "NAME", value_delimiter = ',', hide_short_help = true)]
+    #[arg(value_parser = clap::builder::PossibleValuesParser::new(run::consent::crash_names()))]
+    pub allow_crash: Vec<String>,
     /// attach: write raw keys to an API v1 cluster that holds transactional data, or the reverse;
     /// this can make the other data unreadable
     #[arg(long)]
@@ -250,6 +255,7 @@ impl NamedArgs {
         }
         self.hosts.apply(attach)?;
         attach.allow_faults = self.allow_faults;
+        attach.allow_crash.clone_from(&self.allow_crash);
         attach.allow_mixed_apis = self.allow_mixed_apis;
         Ok(missing)
     }
@@ -270,6 +276,7 @@ impl NamedArgs {
             ("--cert", self.cert.is_some(), "attach"),
             ("--key", self.key.is_some(), "attach"),
             ("--allow-faults", self.allow_faults, "attach"),
+            ("--allow-crash", !self.allow_crash.is_empty(), "attach"),
             ("--allow-mixed-apis", self.allow_mixed_apis, "attach"),
         ];
         match given

@@ -39,6 +39,7 @@ const BANK: &str = "--workload bank";
 /// those have the flag too, its value there is the one to differ from.
 const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--1pc", BANK, InFile),
+    ("--allow-crash feed-lock-panic", ATTACH, InExecution),
     ("--allow-faults", ATTACH, InExecution),
     ("--allow-mixed-apis", ATTACH, InExecution),
     ("--async-commit", BANK, InFile),

@@ -103,6 +103,11 @@ pub struct TargetArgs {
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub allow_faults: bool,
+    /// attach: send requests that can cause these known crashes, separated by commas
+    /// (docs/real-tikv.md)
+    #[arg(long, value_name = "NAME", value_delimiter = ',', hide_short_help = true)]
+    #[arg(value_parser = clap::builder::PossibleValuesParser::new(run::consent::crash_names()))]
+    pub allow_crash: Vec<String>,
     /// attach: write raw keys to an API v1 cluster that holds transactional data, or the reverse;
     /// this can make the other data unreadable
     #[arg(long)]
@@ -215,6 +220,7 @@ impl TargetArgs {
             kill_command: self.kill_command.clone().map(Into::into),
             start_command: self.start_command.clone().map(Into::into),
             allow_faults: self.allow_faults,
+            allow_crash: self.allow_crash.clone(),
             allow_mixed_apis: self.allow_mixed_apis,
             keep_keys: self.keep_keys,
             security,
@@ -263,6 +269,7 @@ impl TargetArgs {
             ("--cert", self.cert.is_some()),
             ("--key", self.key.is_some()),
             ("--allow-faults", self.allow_faults),
+            ("--allow-crash", !self.allow_crash.is_empty()),
             ("--allow-mixed-apis", self.allow_mixed_apis),
             ("--keep-keys", self.keep_keys),
         ];
@@ -292,7 +299,7 @@ pub(super) fn targets_of(flag: &str) -> &'static [TargetName] {
         "--region-split-size" | "--version" => &[TargetName::Binaries, TargetName::Playground],
         "--tiup-cluster" | "--topology" | "--kubernetes" | "--ssh" | "--ssh-command"
         | "--kill-command" | "--start-command" | "--ca" | "--cert" | "--key" | "--allow-faults"
-        | "--allow-mixed-apis" | "--keep-keys" => &[TargetName::Attach],
+        | "--allow-crash" | "--allow-mixed-apis" | "--keep-keys" => &[TargetName::Attach],
         _ => TargetName::value_variants(),
     }
 }

@@ -42,12 +42,15 @@ fn follower_reads_need_consent_except_on_the_embedded_cluster() {
     let test = format!("test --target attach {SMALL} --nemesis none --replica-read follower");
     let risk = "risk: --replica-read with a raw workload can crash a store";
 
-    let place = Place::new();
-    let (code, output) = place.run(&format!("{test} --pd {tikv}"));
-    assert_eq!(code, Some(64), "{output}");
-    assert!(output.contains(risk) && !place.latest().exists(), "{output}");
+    for flags in ["", "--allow-faults", "--allow-faults --allow-crash feed-lock-panic"] {
+        let place = Place::new();
+        let (code, output) = place.run(&format!("{test} --pd {tikv} {flags}"));
+        assert_eq!(code, Some(64), "{output}");
+        assert!(output.contains(risk) && !place.latest().exists(), "{output}");
+    }
 
-    for (pd, announcements) in [(&format!("{tikv} --allow-faults"), 1), (embedded, 0)] {
+    let accepted = format!("{tikv} --allow-crash follower-read-index-panic");
+    for (pd, announcements) in [(&accepted, 1), (embedded, 0)] {
         let (code, output) = Place::new().run_until(&format!("{test} --pd {pd}"), is_tested);
         assert_eq!((code, output.matches(risk).count()), (Some(0), announcements), "{output}");
     }

@@ -10,6 +10,7 @@ use crate::{
     config::{ClusterShape, Config, DiskMode, NetworkMode},
     faults::parsed,
     named_faults::NamedFault,
+    store_ids::names_a_store,
 };
 use nemesis::{Deck, Fault, FaultSpec, NetworkPlace, Scheduled, Server, Verb, Who};
 use schemars::JsonSchema;
@@ -120,9 +121,15 @@ impl Plan {
         self.has_fault(Fault::risks_timestamps)
     }
 
-    /// The servers of a cluster that the tester starts. Stores have their numbers for ids.
+    /// The servers of a cluster that the tester starts, with the numbers by which the plan names
+    /// them. Their places count the stores in the order of starting.
     pub fn own_servers(&self) -> Vec<Server> {
-        servers(&self.config.cluster, self.zones)
+        let mut all = servers(&self.config.cluster, self.zones);
+        let stores = all.iter_mut().filter(|server| server.store().is_some());
+        for (server, id) in stores.zip(self.store_ids()) {
+            server.number = *id;
+        }
+        all
     }
 
     /// Warnings of aimed faults that an edit of the schedule has lost or resized, or whose size is
@@ -214,15 +221,30 @@ impl Plan {
                 ));
             }
         }
-        named.iter().try_for_each(|it| self.config.check_aim(it, self.zones))
+        let servers = self.own_servers();
+        named
+            .iter()
+            .try_for_each(|it| self.config.check_aim_among(it, &servers, !self.awaits_store_ids()))
     }
 }
 
 impl Config {
-    /// Rejects a fault whose victim or size this cluster, with this many zones, cannot have.
+    /// Rejects a user's fault whose victim or size this cluster, with this many zones, cannot have.
     pub fn check_aim(&self, spec: &FaultSpec, zones: u32) -> Result<(), PlanError> {
-        let is_known = !self.target.capabilities().shared && spec != spec.basis();
-        let absent = || spec.fault.check(&servers(&self.cluster, zones)).err().filter(|_| is_known);
+        let knows_ids = !self.target.capabilities().real_tikv;
+        self.check_aim_among(spec, &servers(&self.cluster, zones), knows_ids)
+    }
+
+    fn check_aim_among(
+        &self,
+        spec: &FaultSpec,
+        servers: &[Server],
+        knows_ids: bool,
+    ) -> Result<(), PlanError> {
+        let is_known = !self.target.capabilities().shared
+            && spec != spec.basis()
+            && (knows_ids || !names_a_store(&spec.fault));
+        let absent = || spec.fault.check(servers).err().filter(|_| is_known);
         self.obstacle(&spec.fault).map(String::from).or_else(absent).map_or(Ok(()), |why| {
             Err(PlanError::Config(format!("nemesis {} cannot be used here: {why}", spec.name)))
         })

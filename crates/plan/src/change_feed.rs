@@ -19,9 +19,7 @@ impl Plan {
     pub fn check_change_feed(&self) -> Result<(), PlanError> {
         if self.change_feed && !self.config.target.allows_faults() {
             return Err(PlanError::Config(
-                "--change-feed splits regions, and can crash a store that has a bug: \
-                 pass --allow-faults to confirm"
-                    .into(),
+                "--change-feed splits regions: pass --allow-faults to confirm".into(),
             ));
         }
         self.check_change_feed_fits()

@@ -49,9 +49,6 @@ pub struct Execution {
     pub tui: bool,
     /// The limits that the user has consented to. The schedule is then final.
     pub limits: Option<nemesis::Limits>,
-    /// True if the user has consented to an announced risk of crashing a store.
-    #[serde(default)]
-    pub accepts_crashes: bool,
 }
 
 impl Execution {
@@ -68,6 +65,8 @@ pub struct Unstored {
     upgrade_to: Option<PathBuf>,
     allow_faults: bool,
     allow_mixed_apis: bool,
+    #[serde(default)]
+    allow_crash: Vec<String>,
     #[serde(default)]
     seen_bugs: BTreeSet<String>,
     /// The user's commands with their arguments, by flag.
@@ -95,17 +94,26 @@ impl Plan {
             upgrade_to: target.upgrade_to().map(Path::to_owned),
             allow_faults,
             allow_mixed_apis,
+            allow_crash: target.accepted_crashes().to_vec(),
             seen_bugs: self.seen_bugs.clone(),
         }
     }
 
     /// Reads a plan that the parent process has written, and completes it.
     pub fn read_whole(path: &Path, unstored: Unstored) -> Result<Self, PlanError> {
-        let Unstored { execution, upgrade_to, allow_faults, allow_mixed_apis, seen_bugs, commands } =
-            unstored;
+        let Unstored {
+            execution,
+            upgrade_to,
+            allow_faults,
+            allow_mixed_apis,
+            allow_crash,
+            seen_bugs,
+            commands,
+        } = unstored;
         let mut plan = Self { execution, seen_bugs, ..Self::read(path)? };
         plan.config.target.set_upgrade_to(upgrade_to);
         plan.config.target.grant((allow_faults, allow_mixed_apis));
+        plan.config.target.accept_crashes(allow_crash);
         for (flag, text) in commands {
             plan.config.restore_commands(&[(&flag, &UserCommand::from(text))]);
         }

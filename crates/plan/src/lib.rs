@@ -37,6 +37,7 @@ mod request;
 mod round;
 pub mod scenario;
 mod standard;
+mod store_ids;
 pub mod times;
 mod txn_options;
 
@@ -90,6 +91,10 @@ pub struct Plan {
     /// of `config.nemesis.faults` in turn.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     aims: Vec<aims::ListedAim>,
+    /// The ids by which `aims` names the stores that the tester starts, in the order of starting. If
+    /// the list is empty, the run fills it with PD's ids. Without a list, they are 1, 2, 3 and so on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    store_ids: Option<Vec<u64>>,
     /// The faults whose actions `schedule` does not have, ordered by start time. Each comes before
     /// the entries of `schedule` that begin at the same time or later.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -197,6 +202,7 @@ impl Plan {
             config,
             schedule: Vec::new(),
             aims: Vec::new(),
+            store_ids: None,
             named_faults: Vec::new(),
             standard_test: None,
             zones: 0,
@@ -258,6 +264,7 @@ impl Plan {
         let kind = self.kind();
         if (kind.lists_episodes)(self)
             || self.searches_without_stalls()
+            || self.names_started_store() && !self.awaits_store_ids()
             || self.branch.is_some()
             || self.is_round()
             || self.differs_from_its_flags()

@@ -1,11 +1,16 @@
 //! Consent to a run on an attached cluster, including the ways in which it can crash a store.
 //!
 //! The risks follow from the cluster's versions and timers. A run reads both again when it starts,
-//! and takes no risk without consent.
+//! and takes no risk that the user has not accepted by name.
 
-use crate::{crash_risk::line, interrupt::protect_cluster_of, known_crashes, pace};
+use crate::{interrupt::protect_cluster_of, known_crashes, pace};
+use client::pd_http::ServerBuild;
 use plan::{Plan, PlanError};
-use targets::{UnderTestError, consent::obtain_with_risks, survey};
+use targets::{
+    UnderTestError,
+    consent::{Risk, obtain_with_risks},
+    survey,
+};
 
 /// Announces a plan's changes and risks, and asks for confirmation if needed. Returns the plan with
 /// what was agreed.
@@ -18,36 +23,34 @@ pub fn obtain_for_parts(
     plan: &Plan,
     parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
 ) -> Result<Plan, UnderTestError> {
-    let risks = risks_on_cluster_of(plan)?;
-    warnings(plan).iter().for_each(terminal::result);
-    obtain_with_risks(plan, parts, &risks).inspect(protect_cluster_of)
+    let builds = builds_for(plan)?;
+    let has_disks = plan.config.target.offers().faults.disks;
+    let timing = if has_disks { survey::timing(&plan.config)? } else { None };
+    let risks_of = |plan: &Plan| {
+        let mut risks = known_crashes::risks(plan, &builds);
+        risks.extend(timing.as_ref().and_then(|timing| pace::fatal_hang(plan, timing)));
+        risks
+    };
+    obtain_with_risks(plan, parts, &risks_of).inspect(protect_cluster_of)
 }
 
-/// Returns the lines that announce the crashes which a plan's faults can cause.
-fn warnings(plan: &Plan) -> Vec<String> {
-    if known_crashes::warnings(plan, &[]).is_empty() {
-        return Vec::new();
-    }
+/// Fits a search's plan to an attached cluster, so that the search counts only what it can test.
+/// Returns the lines that announce what was left out, and the risks that were accepted.
+pub fn fit_to_cluster(plan: &mut Plan) -> Vec<String> {
     // A run that cannot connect reports why.
-    let Ok(builds) = survey::builds(&plan.config) else { return Vec::new() };
-    known_crashes::warnings(plan, &builds).iter().map(|it| line(it)).collect()
+    let Ok(builds) = builds_for(plan) else { return Vec::new() };
+    let mut lines = known_crashes::leave_out(plan, &builds);
+    let risks = known_crashes::risks(plan, &builds);
+    lines.extend(risks.iter().filter(|risk| risk.is_accepted(&plan.config.target)).map(Risk::line));
+    lines
 }
 
-/// Returns the lines that announce a plan's risks, for a campaign that was allowed as a whole.
-pub fn risks(plan: &Plan) -> Vec<String> {
-    // A run that cannot connect either reports why.
-    let risks = risks_on_cluster_of(plan).map_or_else(|_| Vec::new(), |risks_of| risks_of(plan));
-    [risks, warnings(plan)].concat()
+/// Returns the names that `--allow-crash` takes.
+pub fn crash_names() -> Vec<&'static str> {
+    known_crashes::names().chain([pace::FATAL_HANG]).collect()
 }
 
-fn risks_on_cluster_of(plan: &Plan) -> Result<impl Fn(&Plan) -> Vec<String>, UnderTestError> {
-    // An unknown version has every bug.
-    let is_harmless = known_crashes::risks(plan, &[]).is_empty();
-    let builds = if is_harmless { Vec::new() } else { survey::builds(&plan.config)? };
-    let timing =
-        if plan.config.target.offers().faults.disks { survey::timing(&plan.config)? } else { None };
-    Ok(move |plan: &Plan| {
-        let hang = timing.as_ref().and_then(|timing| pace::fatal_hang(plan, timing));
-        known_crashes::risks(plan, &builds).iter().chain(&hang).map(|it| line(it)).collect()
-    })
+/// Reads the cluster's builds, unless the plan is harmless to all.
+fn builds_for(plan: &Plan) -> Result<Vec<ServerBuild>, UnderTestError> {
+    if known_crashes::may_apply(plan) { survey::builds(&plan.config) } else { Ok(Vec::new()) }
 }

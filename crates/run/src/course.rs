@@ -91,18 +91,22 @@ impl Run<'_> {
             let workload = workload.on(&plan.config.target);
             let staged = async {
                 target.require_failpoints(plan).await?;
-                known_crashes::require_safe(plan, target, progress).await?;
+                let mut fitted = known_crashes::fitted(plan, target, progress).await?;
+                if fitted.awaits_store_ids() {
+                    fitted.set_store_ids(target.store_ids().await)?;
+                }
                 if let Some(lie) = plan.config.workload.lie {
                     target.begin_lies(lie, plan.config.seed).await?;
                 }
                 let paced = tokio::select! {
-                    paced = pace::paced(plan, options.free, target, progress) => paced?,
+                    paced = pace::paced(&fitted, options.free, target, progress) => paced?,
                     () = interrupt.at_least(Urgency::Early) => return Err(RunError::Interrupted),
                 };
-                if let Some(paced) = &paced {
-                    write_whole(&directory.plan(), &paced.to_json()?)?;
+                let fitted = paced.unwrap_or(fitted);
+                if fitted != *plan {
+                    write_whole(&directory.plan(), &fitted.to_json()?)?;
                 }
-                let plan = paced.as_ref().unwrap_or(plan);
+                let plan = &fitted;
                 let stage = Stage {
                     plan,
                     plan_hash: &plan::hash(&plan.to_json()?),

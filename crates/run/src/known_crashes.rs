@@ -1,22 +1,21 @@
-//! Keeps the requests that are known to crash TiKV away from an attached cluster, unless the
-//! user asks for them and accepts the risk.
+//! Keeps the requests that are known to crash TiKV away from an attached cluster, unless the user
+//! accepts the crash by name.
 //!
-//! The registry of known bugs has the versions, and [`TRIGGERS`] the flags that lead to each crash.
-//! A rare race between ordinary faults only gets a warning, since those faults have consent.
+//! The registry of known bugs has the versions, and [`TRIGGERS`] what leads to each crash. What the
+//! tester chose is left out, and what the user named is a risk that needs consent.
 //! One affected store is enough, and an unknown version counts as affected. A cluster that the
 //! tester started gets every request.
 
-use crate::crash_risk;
 use client::pd_http::ServerBuild;
 use findings::known::{self, KnownBug};
 use judge::known::{DESTROY_RACE, removes_replicas};
-use nemesis::Verb;
+use nemesis::{Fault, Verb};
 use plan::{
     Plan,
     config::{ReplicaRead, TransactionFeature, WorkloadName},
 };
 use script::{Options, TransactionOption};
-use targets::{UnderTestError, under_test::UnderTest};
+use targets::{UnderTestError, consent::Risk, under_test::UnderTest};
 use terminal::progress::Progress;
 
 const FOLLOWER_PANIC: &str = "follower-read-index-panic";
@@ -26,40 +25,35 @@ struct Trigger {
     bug: &'static str,
     /// The plans whose requests can reach the bug.
     applies: fn(&Plan) -> bool,
-    /// The options that such a plan runs without, if it has others.
+    /// The options that such a plan runs without.
     options: &'static [TransactionOption],
-    /// The flag for which such a plan needs consent, if it has one.
+    /// The flag that leads to the crash, if the plan has it.
     flag: fn(&Plan) -> Option<&'static str>,
-    /// What every such plan is warned of.
-    warning: Option<&'static str>,
+    /// Takes that flag's effect from a plan, unless the user has named it.
+    leave_out: fn(&mut Plan),
 }
 
 const TRIGGERS: [Trigger; 5] = [
     Trigger {
         bug: DESTROY_RACE,
-        applies: |plan| {
-            plan.has_fault(removes_replicas)
-                && plan.has_fault(|it| {
-                    matches!(it.action, Verb::Split | Verb::MergeRollback { .. } | Verb::Churn)
-                })
-        },
+        applies: |plan| plan.has_fault(removes_replicas) && plan.has_fault(splits),
         options: &[],
-        flag: |_| None,
-        warning: Some("moving a replica soon after a split"),
+        flag: |_| Some("--nemesis with both splits and replica moves"),
+        leave_out: leave_out_splits_or_moves,
     },
     Trigger {
         bug: "shared-locks-panic",
         applies: locks_without_writing,
         options: &[TransactionOption::SharedLocks],
         flag: |_| None,
-        warning: None,
+        leave_out: |_| {},
     },
     Trigger {
         bug: "flushed-lock-panic",
         applies: locks_without_writing,
         options: &[TransactionOption::Pipelined],
         flag: |_| None,
-        warning: None,
+        leave_out: |_| {},
     },
     // It needs a rollback that writes no record: a commit timestamp that a store calculated equals
     // the lock's start timestamp, or the lock came after its own rollback. Other applications' locks
@@ -76,7 +70,7 @@ const TRIGGERS: [Trigger; 5] = [
             }
             _ => None,
         },
-        warning: None,
+        leave_out: |plan| plan.change_feed &= plan.strict,
     },
     // A follower repeats the ReadIndex request of a transactional read instead.
     Trigger {
@@ -87,61 +81,135 @@ const TRIGGERS: [Trigger; 5] = [
             matches!(plan.config.workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
                 .then_some("--replica-read with a raw workload")
         },
-        warning: None,
+        leave_out: |plan| {
+            if !plan.strict {
+                plan.config.workload.replica_read = ReplicaRead::Leader;
+            }
+        },
     },
 ];
 
-/// Requires consent to a plan's [`risks`], and prints the options that are left out.
-pub(crate) async fn require_safe(
+/// Returns the plan as it may run on its cluster, and prints what is left out. Fails if a risk
+/// remains that the user has not accepted.
+pub(crate) async fn fitted(
     plan: &Plan,
     target: &UnderTest,
     progress: &Progress,
-) -> Result<(), UnderTestError> {
+) -> Result<Plan, UnderTestError> {
     if !plan.config.target.is_ours() {
         target.read_builds().await;
     }
     let builds = target.builds();
-    for risk in risks(plan, &builds) {
-        crash_risk::require_consent(plan, &risk, progress)?;
+    let mut fitted = plan.clone();
+    let left_out = leave_out(&mut fitted, &builds);
+    let risks = risks(&fitted, &builds);
+    if let Some(risk) = risks.iter().find(|risk| !risk.is_accepted(&plan.config.target)) {
+        return Err(risk.refusal());
     }
-    let used = used_options(plan, &builds);
-    for (_, why) in risky_options(plan, &builds).filter(|(it, _)| !used.contains(it)) {
-        progress.line(&format!("{why}, so it is not used"));
+    let used = used_options(&fitted, &builds);
+    let unused = risky_options(&fitted, &builds).filter(|(option, _)| !used.contains(option));
+    for line in left_out.into_iter().chain(unused.map(|(_, risk)| left_out_line(&risk))) {
+        progress.line(&line);
     }
-    Ok(())
+    Ok(fitted)
 }
 
-/// Returns a sentence for each flag and used option that can crash the plan's cluster.
-pub(crate) fn risks(plan: &Plan, builds: &[ServerBuild]) -> Vec<String> {
+/// Returns the names of the bugs whose crashes the tester can cause on an attached cluster.
+pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+    TRIGGERS.iter().map(|trigger| trigger.bug)
+}
+
+/// Returns true if the plan could crash some version of its cluster.
+pub(crate) fn may_apply(plan: &Plan) -> bool {
+    // An unknown version has every bug.
+    risky_flags(plan, &[]).next().is_some() || risky_options(plan, &[]).next().is_some()
+}
+
+/// Takes from a plan the risks that the user has neither named nor accepted. Returns a line for each.
+pub(crate) fn leave_out(plan: &mut Plan, builds: &[ServerBuild]) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (trigger, risk) in risky_flags(plan, builds).collect::<Vec<_>>() {
+        if risk.is_accepted(&plan.config.target) {
+            continue;
+        }
+        (trigger.leave_out)(plan);
+        if !(trigger.applies)(plan) || (trigger.flag)(plan).is_none() {
+            lines.push(left_out_line(&risk));
+        }
+    }
+    lines
+}
+
+/// Returns the risks of a plan whose flags all count as named, as those of a replay or a monitor do.
+pub(crate) fn risks(plan: &Plan, builds: &[ServerBuild]) -> Vec<Risk> {
     let used = used_options(plan, builds);
-    let flags = active(plan, builds).filter_map(|(it, bug)| Some(crashes((it.flag)(plan)?, bug)));
-    let options = risky_options(plan, builds).filter(|(it, _)| used.contains(it));
-    flags.chain(options.map(|(_, why)| why)).collect()
+    let mut plan = plan.clone();
+    plan.strict = true;
+    leave_out(&mut plan, builds);
+    let options = risky_options(&plan, builds).filter(|(option, _)| used.contains(option));
+    let flags = risky_flags(&plan, builds).map(|(_, risk)| risk);
+    flags.chain(options.map(|(_, risk)| risk)).collect()
 }
 
-/// Returns a sentence for each crash that the plan's faults can cause, and that needs no consent.
-pub(crate) fn warnings(plan: &Plan, builds: &[ServerBuild]) -> Vec<String> {
-    active(plan, builds).filter_map(|(it, bug)| Some(crashes(it.warning?, bug))).collect()
-}
-
-/// Returns the plan's options without those that can crash its cluster, unless none would be left.
+/// Returns the plan's options without those that can crash its cluster, unless the user has named
+/// them or accepted the crash.
 pub(crate) fn used_options(plan: &Plan, builds: &[ServerBuild]) -> Options {
-    let safe = &plan.txn_options - &risky_options(plan, builds).map(|(it, _)| it).collect();
-    if safe.is_empty() { plan.txn_options.clone() } else { safe }
+    let is_all = plan.all_txn_options().all(|option| plan.txn_options.contains(&option));
+    let mut used = plan.txn_options.clone();
+    if plan.strict && !is_all {
+        return used;
+    }
+    for (option, risk) in risky_options(plan, builds) {
+        if !risk.is_accepted(&plan.config.target) {
+            used.remove(&option);
+        }
+    }
+    used
+}
+
+fn risky_flags(
+    plan: &Plan,
+    builds: &[ServerBuild],
+) -> impl Iterator<Item = (&'static Trigger, Risk)> {
+    active(plan, builds)
+        .filter_map(move |(trigger, bug)| Some((trigger, risk((trigger.flag)(plan)?, bug))))
 }
 
 fn risky_options(
     plan: &Plan,
     builds: &[ServerBuild],
-) -> impl Iterator<Item = (TransactionOption, String)> {
+) -> impl Iterator<Item = (TransactionOption, Risk)> {
     active(plan, builds).flat_map(move |(trigger, bug)| {
         let options = trigger.options.iter().filter(move |it| plan.txn_options.contains(it));
-        options.map(move |it| (*it, crashes(&format!("--txn-options {}", it.name()), bug)))
+        options.map(move |it| (*it, risk(&format!("--txn-options {}", it.name()), bug)))
     })
 }
 
-fn crashes(flag: &str, bug: &KnownBug<'_>) -> String {
-    format!("{flag} can crash a store of this cluster ({}, {})", bug.name, bug.affected)
+fn risk(flag: &str, bug: &KnownBug<'static>) -> Risk {
+    let sentence =
+        format!("{flag} can crash a store of this cluster ({}, {})", bug.name, bug.affected);
+    Risk { name: bug.name, sentence }
+}
+
+/// The line about a risk that the run does not take.
+pub(crate) fn left_out_line(risk: &Risk) -> String {
+    format!("{}, so it is left out; --allow-crash {} includes it", risk.sentence, risk.name)
+}
+
+fn splits(fault: &Fault) -> bool {
+    matches!(fault.action, Verb::Split | Verb::MergeRollback { .. } | Verb::Churn)
+}
+
+/// Removes the faults of one side of the race, unless the user has named one of each.
+fn leave_out_splits_or_moves(plan: &mut Plan) {
+    let requested = plan.requested_faults();
+    let sides: [fn(&Fault) -> bool; 2] = [splits, removes_replicas];
+    let is_named = |side: fn(&Fault) -> bool| {
+        plan.strict && requested.iter().any(|(spec, is_named)| *is_named && side(&spec.fault))
+    };
+    if let Some(side) = sides.into_iter().find(|side| !is_named(*side)) {
+        *plan = plan.without_faults(side);
+    }
 }
 
 /// Returns true if a replica read of the workload's keys can crash a follower of this version.
@@ -241,39 +309,52 @@ mod tests {
             ("", &[AsyncCommit]),
         ] {
             assert!(used_options(&plan, &stores(versions)).iter().eq(left), "{versions}");
-            assert_eq!(risks(&plan, &stores(versions)), [""; 0]);
+            assert_eq!(risks(&plan, &stores(versions)), []);
         }
         plan.config.target = fixtures::binaries();
         assert_eq!(used_options(&plan, &stores("8.5.7")), plan.txn_options);
     }
 
-    #[test]
-    fn splits_with_replica_moves_on_master_get_a_warning_and_need_no_further_consent() {
-        let with = |names: &[&str]| {
-            let mut config = Config::default();
-            config.cluster.stores = 4;
-            config.nemesis.faults = names.iter().map(ToString::to_string).collect();
-            let mut plan = Plan::draw(config).expect("a plan");
-            plan.config.target = fixtures::attached();
-            plan
-        };
-        let (mut both, master) = (with(&["split", "move-replica"]), stores("9.0.0-beta.2"));
-        assert!(warnings(&both, &master).concat().contains(DESTROY_RACE));
-        assert_eq!(risks(&both, &master), [""; 0]);
-        assert_eq!(warnings(&both, &stores("8.5.7")), [""; 0]);
-        for one in ["split", "move-replica"] {
-            assert_eq!(warnings(&with(&[one]), &master), [""; 0], "{one}");
-        }
-        both.config.target = fixtures::binaries();
-        assert_eq!(warnings(&both, &master), [""; 0]);
+    fn risk_names(plan: &Plan, versions: &str) -> Vec<&'static str> {
+        risks(plan, &stores(versions)).iter().map(|risk| risk.name).collect()
     }
 
     #[test]
-    fn the_only_option_is_used_as_a_risk() {
+    fn splits_with_replica_moves_on_master_are_left_out_unless_both_are_named_or_accepted() {
+        let with = |names: &[&str]| {
+            let mut config = Config { time_ms: 600_000, ..Config::default() };
+            config.cluster.stores = 5;
+            config.nemesis.faults = names.iter().map(ToString::to_string).collect();
+            config.target = fixtures::attached();
+            let mut plan = Plan::draw(config).expect("a plan");
+            plan.strict = true;
+            plan
+        };
+        let master = "9.0.0-beta.2";
+        let both = with(&["split", "move-replica"]);
+        assert_eq!(risk_names(&both, master), [DESTROY_RACE]);
+        assert!(risk_names(&both, "8.5.7").is_empty());
+        assert!(risk_names(&with(&["split"]), master).is_empty());
+
+        let mut mix = with(&["mix"]);
+        let mut accepted = mix.clone();
+        accepted.config.target.accept_crashes(vec![DESTROY_RACE.into()]);
+        assert!(leave_out(&mut accepted, &stores(master)).is_empty() && accepted.has_fault(splits));
+        assert_eq!(leave_out(&mut mix, &stores(master)).len(), 1);
+        assert!(!mix.has_fault(splits) && mix.has_fault(removes_replicas));
+    }
+
+    #[test]
+    fn a_named_option_is_a_risk_and_one_of_all_is_left_out_unless_its_crash_is_accepted() {
         let mut plan = attached(WorkloadName::Table);
-        plan.txn_options = [Pipelined].into();
-        assert_eq!(used_options(&plan, &stores("8.5.7")), plan.txn_options);
-        assert!(risks(&plan, &stores("8.5.7")).concat().contains("flushed-lock-panic"));
+        plan.strict = true;
+        plan.txn_options = [AsyncCommit, Pipelined].into();
+        assert_eq!(risk_names(&plan, "8.5.7"), ["flushed-lock-panic"]);
+        plan.txn_options = plan.all_txn_options().collect();
+        assert!(risk_names(&plan, "8.5.7").is_empty());
+        plan.config.target.accept_crashes(vec!["flushed-lock-panic".into()]);
+        let used = used_options(&plan, &stores("8.5.7"));
+        assert!(used.contains(&Pipelined) && !used.contains(&SharedLocks));
     }
 
     #[test]
@@ -294,14 +375,17 @@ mod tests {
         let (mut raw, mut feed) = (attached(WorkloadName::Register), attached(WorkloadName::Bank));
         (feed.change_feed, feed.config.workload.replica_read) = (true, ReplicaRead::Any);
         for (plan, is_raw) in [(&raw, true), (&feed, false)] {
-            assert_eq!(risks(plan, &stores("8.5.7")), [""; 0]);
+            assert_eq!(risks(plan, &stores("8.5.7")), []);
             assert_eq!(forbids_replica_reads(plan, &stores("8.5.7")), is_raw);
         }
         raw.config.workload.replica_read = ReplicaRead::Follower;
         feed.config.workload.transactions.one_pc = true;
-        for (plan, bug, safe) in [(raw, FOLLOWER_PANIC, "6.5.11"), (feed, "feed-lock", "8.1.2")] {
-            assert!(risks(&plan, &stores("8.5.7")).concat().contains(bug));
-            assert_eq!(risks(&plan, &stores(safe)), [""; 0]);
+        for (plan, bug, safe) in
+            [(raw, FOLLOWER_PANIC, "6.5.11"), (feed, "feed-lock-panic", "8.1.2")]
+        {
+            assert_eq!(leave_out(&mut plan.clone(), &stores("8.5.7")).len(), 1, "a search's plan");
+            assert_eq!(risk_names(&plan, "8.5.7"), [bug]);
+            assert!(risk_names(&plan, safe).is_empty());
         }
     }
 }

@@ -11,7 +11,6 @@ pub mod clock;
 pub mod consent;
 mod counting;
 pub mod course;
-mod crash_risk;
 mod error;
 mod event_lines;
 mod fail_fast;

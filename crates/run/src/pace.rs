@@ -4,7 +4,7 @@
 //! into plan.json, so that a replay is the same. On an attached cluster it is fitted before the
 //! user consents, and never afterwards.
 
-use crate::{RunError, crash_risk};
+use crate::{RunError, known_crashes};
 use ::liveness::{Timing, seconds};
 use nemesis::{Fault, Scheduled, Verb};
 use plan::{
@@ -59,9 +59,16 @@ pub async fn paced(
     progress.phase("reading the servers' timers", None);
     target.await_whole(WHOLE_WITHIN).await?;
     let timing = target.timing().await;
-    let paced = with_possible_stalls(fitted(plan, free, &timing)?, target, progress)?;
-    if let Some(risk) = fatal_hang(&paced, &timing).filter(|_| !plan.config.target.is_ours()) {
-        crash_risk::require_consent(&paced, &risk, progress)?;
+    let mut paced = with_possible_stalls(fitted(plan, free, &timing)?, target, progress)?;
+    if let Some(risk) = fatal_hang(&paced, &timing)
+        && !plan.config.target.is_ours()
+        && !risk.is_accepted(&plan.config.target)
+    {
+        if plan.strict {
+            return Err(risk.refusal().into());
+        }
+        paced = paced.without_faults(|fault| fault.action == Verb::HungDisk);
+        progress.line(&known_crashes::left_out_line(&risk));
     }
     if !target.offers().defects {
         let NemesisConfig { interval_ms, pause_ms_min, pause_ms_max, .. } = paced.config.nemesis;
@@ -173,15 +180,19 @@ fn longest_hang_ms(plan: &Plan) -> Option<u64> {
         .max()
 }
 
+/// The name by which `--allow-crash` accepts a [`fatal_hang`].
+pub(crate) const FATAL_HANG: &str = "disk-hang-timeout";
+
 /// Explains why a plan would make a correct store exit.
-pub(crate) fn fatal_hang(plan: &Plan, timing: &Timing) -> Option<String> {
+pub(crate) fn fatal_hang(plan: &Plan, timing: &Timing) -> Option<targets::consent::Risk> {
     let most_ms = survivable_hang_ms(timing)?;
     longest_hang_ms(plan).filter(|ms| *ms > most_ms)?;
-    Some(format!(
+    let sentence = format!(
         "hung-disk can crash a store, whose raftstore.disk-hang-timeout is {} \
          (--pause-ms-max {most_ms} avoids that)",
         seconds(timing.disk_hang_ms?)
-    ))
+    );
+    Some(targets::consent::Risk { name: FATAL_HANG, sentence })
 }
 
 /// The time between faults in which the last election is usually over.
@@ -266,7 +277,7 @@ mod tests {
         let mut given = fitted(&Plan::draw(config).unwrap(), Free::default(), &timing).unwrap();
         given.config.target = crate::fixtures::attached();
         assert_eq!(fitted(&given, Free::default(), &timing).unwrap(), given);
-        assert!(fatal_hang(&given, &timing).unwrap().contains("--pause-ms-max 25000"));
+        assert!(fatal_hang(&given, &timing).unwrap().sentence.contains("--pause-ms-max 25000"));
         assert_eq!(fatal_hang(&given, &defaults_of_tikv()), None);
     }
 

@@ -2,6 +2,7 @@
 
 use crate::{RunError, course::Course};
 use nemesis::{Fault, Server, Who};
+use plan::PlanError;
 use std::collections::BTreeMap;
 use targets::observed_cluster::ObservedCluster;
 
@@ -14,10 +15,14 @@ impl Course<'_> {
         target.await_whole(self.stage.whole_within()).await?;
         let mut zones: BTreeMap<String, Vec<String>> = BTreeMap::new();
         let is_named = |store| plan.has_fault(|it| it.ends().any(|it| it == Who::Store(store)));
-        for server in Box::pin(target.name_servers(plan)).await? {
+        let servers = Box::pin(target.name_servers(plan)).await?;
+        if plan.config.target.capabilities().shared {
+            reject_absent_stores(plan, &servers)?;
+        }
+        for server in servers {
             let (id, Server { place, number, zone, .. }) = (server.store(), server);
             if id.is_some_and(|id| id != number) && is_named(number) {
-                self.progress.line(&format!("@store-{number} is {place} below: PD chose that id"));
+                self.progress.line(&format!("the plan's @store-{number} is {place} in this run"));
             }
             if let Some(zone) = zone.filter(|_| plan.zones > 0) {
                 zones.entry(zone).or_default().push(place.to_string());
@@ -28,4 +33,16 @@ impl Course<'_> {
         }
         Ok(())
     }
+}
+
+/// Rejects a fault that names a store which an attached cluster lacks, before any other fault begins.
+fn reject_absent_stores(plan: &plan::Plan, servers: &[Server]) -> Result<(), PlanError> {
+    for fault in plan.faults().into_iter().map(|scheduled| scheduled.fault) {
+        if fault.ends().any(|end| matches!(end, Who::Store(_))) {
+            fault.check(servers).map_err(|why| {
+                PlanError::Config(format!("nemesis {} cannot be used here: {why}", fault.name))
+            })?;
+        }
+    }
+    Ok(())
 }

@@ -23,6 +23,35 @@ use std::{
     io::{BufRead, IsTerminal},
 };
 
+/// A way in which a plan can crash a store.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Risk {
+    /// The name by which `--allow-crash` accepts it.
+    pub name: &'static str,
+    /// The cause, in a sentence.
+    pub sentence: String,
+}
+
+impl Risk {
+    /// Returns true if the user has accepted it by name.
+    pub fn is_accepted(&self, target: &TargetConfig) -> bool {
+        target.accepted_crashes().iter().any(|name| name == self.name)
+    }
+
+    /// The line that announces it.
+    pub fn line(&self) -> String {
+        format!("risk: {}", self.sentence)
+    }
+
+    /// The error for a plan that takes it without consent.
+    pub fn refusal(&self) -> UnderTestError {
+        let Self { name, sentence } = self;
+        UnderTestError::Unsuited(format!(
+            "{sentence}: leave that out, or pass --allow-crash {name} to accept the risk"
+        ))
+    }
+}
+
 /// Announces the changes by a plan, and asks for confirmation if needed. Returns the plan with the
 /// announced limits, which its runs then enforce. Our own targets need neither.
 pub fn obtain(plan: &Plan) -> Result<Plan, UnderTestError> {
@@ -37,12 +66,12 @@ pub fn obtain_for_parts(
     obtain_with_risks(plan, parts, &|_| Vec::new())
 }
 
-/// Like [`obtain_for_parts`]. `risks_of` describes how a plan can crash a store, which needs
-/// confirmation even without faults.
+/// Like [`obtain_for_parts`]. `risks_of` describes how a plan can crash a store, which consent to
+/// faults does not cover.
 pub fn obtain_with_risks(
     plan: &Plan,
     parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
-    risks_of: &dyn Fn(&Plan) -> Vec<String>,
+    risks_of: &dyn Fn(&Plan) -> Vec<Risk>,
 ) -> Result<Plan, UnderTestError> {
     let mut agreed = plan.clone();
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(agreed) };
@@ -60,15 +89,13 @@ pub fn obtain_with_risks(
     if plan.is_destructive() || !impact.faults.is_empty() {
         impact.limits = announce_outages(plan, impact.limits)?;
     }
-    risks.iter().for_each(terminal::result);
-    if !attach.allow_faults {
-        if !risks.is_empty() {
-            typed_for_crashes()?;
-        } else if plan.is_destructive() {
-            typed()?;
-        }
+    risks.iter().map(Risk::line).for_each(terminal::result);
+    for risk in &risks {
+        accept(risk, attach, &mut agreed.config.target)?;
     }
-    agreed.execution.accepts_crashes = !risks.is_empty();
+    if !attach.allow_faults && plan.is_destructive() {
+        typed()?;
+    }
     agreed.execution.limits = Some(impact.limits);
     Ok(agreed)
 }
@@ -141,14 +168,22 @@ fn typed() -> Result<(), UnderTestError> {
     Err(UnderTestError::NoConsent)
 }
 
-fn typed_for_crashes() -> Result<(), UnderTestError> {
-    let what = "a store that crashes affects every user of this cluster";
-    if is_given(what, "to continue")? {
+/// Asks at the terminal for a risk that no flag accepts. A command with `--allow-faults` expects no
+/// question.
+fn accept(
+    risk: &Risk,
+    attach: &AttachConfig,
+    agreed: &mut TargetConfig,
+) -> Result<(), UnderTestError> {
+    if risk.is_accepted(agreed) {
         return Ok(());
     }
-    Err(UnderTestError::Unsuited(format!(
-        "{what}, so nothing was done: pass --allow-faults to accept the risk"
-    )))
+    let what = "a store that crashes affects every user of this cluster";
+    if attach.allow_faults || !is_given(what, &format!("to accept {}", risk.name))? {
+        return Err(risk.refusal());
+    }
+    agreed.accept_crashes([agreed.accepted_crashes(), &[risk.name.to_owned()]].concat());
+    Ok(())
 }
 
 /// Announces `what` and asks for confirmation at the terminal. Returns false if it is refused or

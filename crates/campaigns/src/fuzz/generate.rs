@@ -45,7 +45,10 @@ pub fn plan(
         .map_err(|reason| CampaignError::Unexpected(format!("cannot generate a plan: {reason}")))?;
     let config = tree.current();
     config.check()?;
-    Ok(Plan::draw(config)?)
+    let mut plan = Plan::draw(config)?;
+    // Only the user's profile names stores.
+    plan.name_stores_by_id();
+    Ok(plan)
 }
 
 fn between((least, most): Range) -> impl Strategy<Value = u64> + use<> {

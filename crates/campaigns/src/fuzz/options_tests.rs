@@ -19,10 +19,11 @@ const PARTS: [(&str, &str); 4] = [
 ];
 
 /// The fields of a plan, other than its options, that the probes of the sweep never vary.
-const NOT_SWEPT: [(&str, &str); 8] = [
+const NOT_SWEPT: [(&str, &str); 9] = [
     ("/$schema", "describes the file"),
     ("/branch", "only `when` branches a simulation"),
     ("/format", "describes the file"),
+    ("/store-ids", "a probe counts stores in the order of starting"),
     ("/strict", "a search as a whole must test what the user named"),
     ("/standard-test", "a probe has its own short schedule"),
     ("/scenario", "has a command of its own"),

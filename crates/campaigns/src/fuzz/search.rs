@@ -158,9 +158,9 @@ impl<S: Source> Campaign for Search<'_, S> {
         ledger: &Ledger,
     ) -> Result<Option<Task<Self::Label>>, CampaignError> {
         self.file.keep_up(ledger, &self.scope);
-        let Some(candidate) = self.next_plan(job, ledger)? else { return Ok(None) };
+        let Some(mut candidate) = self.next_plan(job, ledger)? else { return Ok(None) };
         printing::start(&candidate, self.started.elapsed());
-        consent::risks(&candidate.plan).iter().for_each(terminal::result);
+        consent::fit_to_cluster(&mut candidate.plan).iter().for_each(terminal::result);
         Ok(Some(Task {
             work: Work::Plan(Box::new(candidate.plan.clone())),
             folder: self.fuzzing.runs_dir.clone(),

@@ -58,7 +58,11 @@ impl Campaign for Night<'_> {
         if let Due::SelfTest(SelfTest { number: 2.., .. }) = due {
             self.progress.line("retrying the self-test with another seed");
         }
-        for risk in due.test().into_iter().flat_map(|it| run::consent::risks(&it.cell.plan)) {
+        for risk in due
+            .test()
+            .into_iter()
+            .flat_map(|it| run::consent::fit_to_cluster(&mut it.cell.plan.clone()))
+        {
             self.progress.line(&format!("{}: {risk}", first_row.label));
         }
         let settings = &self.steps.header.settings;

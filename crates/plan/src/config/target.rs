@@ -120,6 +120,9 @@ pub struct AttachConfig {
     /// cannot allow it.
     #[serde(default, skip_serializing, deserialize_with = "not_allowed")]
     pub allow_mixed_apis: bool,
+    /// The known crashes that the command line accepted, by name; a file cannot accept any.
+    #[serde(skip)]
+    pub allow_crash: Vec<String>,
     /// True if the keys are kept after the run.
     pub keep_keys: bool,
     /// The certificates of a cluster with TLS.
@@ -211,6 +214,7 @@ impl AttachConfig {
             start_command: None,
             allow_faults: false,
             allow_mixed_apis: false,
+            allow_crash: Vec::new(),
             keep_keys: false,
             security: None,
             found: None,
@@ -410,6 +414,19 @@ impl TargetConfig {
     /// Removes the permissions that the command line gave, as storing the target does.
     pub fn revoke_permissions(&mut self) {
         self.grant((false, false));
+        self.accept_crashes(Vec::new());
+    }
+
+    /// Returns the names of the known crashes that the user has accepted on an attached cluster.
+    pub fn accepted_crashes(&self) -> &[String] {
+        if let Self::Attach(it) = self { &it.allow_crash } else { &[] }
+    }
+
+    /// Sets what [`Self::accepted_crashes`] returns, on a target that needs permissions.
+    pub fn accept_crashes(&mut self, names: Vec<String>) {
+        if let Self::Attach(it) = self {
+            it.allow_crash = names;
+        }
     }
 
     /// Returns whether the command line allowed faults, and mixed APIs.

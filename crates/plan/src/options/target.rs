@@ -58,6 +58,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     trusted("--cert", |plan| certificate(plan, |it| &it.cert)),
     trusted("--key", |plan| certificate(plan, |it| &it.key)),
     trusted("--allow-faults", |plan| attached(plan, |it| it.allow_faults)),
+    trusted("--allow-crash", |plan| attached(plan, |it| it.allow_crash.clone())),
     trusted("--allow-mixed-apis", |plan| attached(plan, |it| it.allow_mixed_apis)),
     Declaration::read_by("--keep-keys", |plan| attached(plan, |it| it.keep_keys)),
     Declaration {

@@ -110,6 +110,9 @@ impl Request {
             let length_ms = given.get("pause-ms-max")?.or(given.get("pause-ms-min")?);
             plan = plan.into_experiment(given.get("nemesis-interval")?, length_ms)?;
         }
+        if self.strict && !self.simulate {
+            plan.name_stores_by_id();
+        }
         plan.check_change_feed()?;
         plan.check_options()?;
         if self.simulate { simulated(plan) } else { Ok(plan) }

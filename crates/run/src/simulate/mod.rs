@@ -79,7 +79,9 @@ fn record_prepared(
 pub(crate) fn stage<'a>(plan: &'a Plan, plan_hash: &'a str) -> Stage<'a, SimulatedTarget> {
     let simulation = Simulation::new(config(plan));
     let workload = Workload::of_plan(plan);
-    let cluster = Arc::new(SimulatedTarget::new(simulation, &workload));
+    let mut cluster = SimulatedTarget::new(simulation, &workload);
+    cluster.store_numbers = plan.store_ids().to_vec();
+    let cluster = Arc::new(cluster);
     Stage { plan, plan_hash, workload, cluster }
 }
 

@@ -64,6 +64,8 @@ pub struct SimulatedTarget {
     splits: AtomicUsize,
     /// The number of merges that PD was asked for.
     merges: AtomicUsize,
+    /// The numbers by which the plan names the stores. They differ in a plan from a real run.
+    pub(super) store_numbers: Vec<u64>,
 }
 
 impl SimulatedTarget {
@@ -78,6 +80,7 @@ impl SimulatedTarget {
             abandoning: Arc::default(),
             splits: AtomicUsize::new(0),
             merges: AtomicUsize::new(0),
+            store_numbers: Vec::new(),
         }
     }
 
@@ -195,7 +198,12 @@ impl Cluster for SimulatedTarget {
 
     fn servers(&self) -> Pending<'_, Vec<Server>> {
         let stores = self.simulation.stores().into_iter().map(|it| it.0);
-        at_once(Ok(Server::all(self.simulation.pds(), stores)))
+        let mut servers = Server::all(self.simulation.pds(), stores);
+        let stores = servers.iter_mut().filter(|server| server.store().is_some());
+        for (server, number) in stores.zip(&self.store_numbers) {
+            server.number = *number;
+        }
+        at_once(Ok(servers))
     }
 
     fn resume_all_now(&self) {

@@ -20,17 +20,22 @@ const SPREAD_WITHIN: Duration = Duration::from_mins(3);
 const LOOK_EVERY: Duration = Duration::from_millis(300);
 
 impl UnderTest {
+    /// Returns the ids of the stores, in the order of starting if the tester started each.
+    pub async fn store_ids(&self) -> Vec<StoreId> {
+        let started = self.on_local(|cluster| Ok(cluster.stores_as_started())).await;
+        started.unwrap_or_else(|_| lock(&self.places).keys().copied().collect())
+    }
+
     /// Finds the servers that a plan's aimed faults name, and returns them. With zones, it labels
     /// the stores and spreads every region's replicas over the zones.
     pub async fn name_servers(&self, plan: &Plan) -> Result<Vec<Server>, UnderTestError> {
-        let ids: Vec<StoreId> = lock(&self.places).keys().copied().collect();
+        let ids = self.store_ids().await;
         let servers = match self.machines.victims() {
             Some(servers) => servers,
             None if self.attachment.is_some() => {
                 ids.into_iter().map(|id| Server::new(NetworkPlace::Store(id))).collect()
             }
             None => {
-                let ids = self.on_local(|it| Ok(it.stores_as_started())).await.unwrap_or(ids);
                 let mut servers = plan.own_servers();
                 for (server, id) in servers.iter_mut().filter(|it| it.store().is_some()).zip(ids) {
                     server.place = NetworkPlace::Store(id);
