@@ -2,6 +2,9 @@
 
 pub(crate) mod busy_store;
 pub(crate) mod destroyed_peer;
+pub(crate) mod failed_snapshots;
+#[cfg(test)]
+pub(crate) mod feed_tests;
 mod gets;
 pub(crate) mod lagging_leader;
 pub(crate) mod merged_gets;

@@ -59,8 +59,7 @@ impl Fix {
 }
 
 fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, String> {
-    let reproducer =
-        Reproducer::of(bug).ok_or("it has no plan, and fails a search without being declared")?;
+    let reproducer = Reproducer::of(bug).ok_or("no plan shows it")?;
     if !space.target.capabilities().controls_tikv() {
         return Err("its plan needs --target binaries".into());
     }

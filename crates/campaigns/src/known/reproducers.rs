@@ -77,8 +77,18 @@ const PLANS: &[(&str, &str)] = plans![
     "zero-blocks-restart",
 ];
 
+/// Keys rotate while PD moves replicas.
+const KEY_RACE: &str = "--nemesis churn --stores 4 --workload txn-register --keys 30 --rate 20 \
+    --time 60 --set security.encryption.data-encryption-method=aes128-ctr \
+    --set security.encryption.data-key-rotation-period=10ms";
+/// Splits and merges end a region's subscriptions, while statements are retried on a few keys.
+const STALE_OLD_VALUE: &str = "--nemesis split,merge --nemesis-interval 500ms --stores 1 --regions 3 \
+    --workload txn-register --keys 6 --concurrency 10 --txn-mode pessimistic \
+    --txn-options statement-retries,short-waits --change-feed --time 120";
+
 impl Reproducer {
-    /// Returns the reproducer of a registered bug. Every bug that can excuse a finding has one.
+    /// Returns the reproducer of a registered bug. Every bug that can excuse a finding has one, except
+    /// `failed-snapshot-keeps-peer`: it needs a round in which a snapshot fails.
     pub fn of(bug: &str) -> Option<Self> {
         let plan = |file| PLANS.iter().find(|it| it.0 == file).map(|it| Self::Plan(it.1));
         let bug = known::named(bug)?;
@@ -90,6 +100,8 @@ impl Reproducer {
             "busy-store-after-merge" => Some(Self::Probe("raft-api-v2")),
             "pd-heartbeat-reverts-store" => Some(Self::Probe("admin")),
             "destroy-races-with-split" => Some(Self::Probe("rounds")),
+            "data-key-race" => Some(Self::Flags(KEY_RACE)),
+            "feed-stale-old-value" => Some(Self::Flags(STALE_OLD_VALUE)),
             "pd-leveldb-manifest" => plan("pd-power-failure"),
             name => plan(name).or(bug.shown_by.map(Self::Flags)),
         }
@@ -105,7 +117,8 @@ mod tests {
         for known::KnownBug { name, matcher, .. } in known::REGISTRY {
             let has_text = matcher.crash.or(matcher.stall).is_some();
             let can_excuse = matcher.traced || has_text || !matcher.kinds.is_empty();
-            assert_eq!(Reproducer::of(name).is_some(), can_excuse, "{name}");
+            let can_be_shown = can_excuse && *name != "failed-snapshot-keeps-peer";
+            assert_eq!(Reproducer::of(name).is_some(), can_be_shown, "{name}");
             if let Some(Reproducer::Probe(probe)) = Reproducer::of(name) {
                 assert!(crate::fuzz::probe_names().any(|it| it == probe), "{name}");
             }

@@ -116,7 +116,7 @@ fn id_of(record: &Record) -> Option<u64> {
         | Record::Initialized(id)
         | Record::Resolved { id, .. }
         | Record::Ended { id, .. } => Some(*id),
-        Record::Settled(_) | Record::End | Record::Attached(_) => None,
+        Record::Settled(_) | Record::End | Record::Attached(_) | Record::Relocked { .. } => None,
     }
 }
 

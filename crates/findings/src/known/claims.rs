@@ -56,6 +56,11 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
         Experiment,
         Defaults("a change feed, and async or one-phase commit"),
     ),
+    (
+        "feed-stale-old-value",
+        Search,
+        Defaults("a change feed that subscribes again, and a retried statement"),
+    ),
     ("value-after-rollback", Unrecorded, Defaults("a pessimistic transaction")),
     ("reflushed-value", Unrecorded, PIPELINED),
     ("memory-lock-after-gc", Unrecorded, Defaults("a pessimistic transaction")),

@@ -3,7 +3,8 @@
 //!
 //! A first version is the first release whose source has the faulty code. A bug without a matcher
 //! cannot be told from others by its findings, so it excuses nothing. The causes of traced bugs are
-//! recognised in `episodes::known`, `episodes::raw`, `episodes::admin` and `judge::known`.
+//! recognised in `episodes::known`, `episodes::raw`, `episodes::admin`, `change_feed::known` and
+//! `judge::known`.
 
 use super::{Affected, KnownBug, Matcher};
 use crate::{
@@ -173,6 +174,16 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: tikv_from("8.5.0"),
         upstream: Some("https://github.com/tikv/tikv/pull/19025"),
         workaround: Some("Write the key again with a two-phase commit"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "feed-stale-old-value",
+        meaning: "A change feed reports a stale old value after a transaction locks a key twice",
+        cause: "A lock caches the key's value for the feed, and a later lock replaces it only if \
+                the region has a subscriber",
+        severity: WrongData,
+        affected: tikv_from("6.0.0"),
         matcher: TRACED,
         ..BLANK
     },
@@ -719,6 +730,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV,
         workaround: Some("Keep data-key-rotation-period long"),
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -728,6 +740,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 it was removed",
         severity: Stall,
         affected: Affected { also_since: &["7.5.3", "8.1.1"], ..tikv_from("6.5.11") },
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {

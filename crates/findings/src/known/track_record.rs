@@ -153,6 +153,9 @@ fn every_report_agrees_with_the_track_record() {
                 "destroy-races-with-split",
                 "lock-waiter-deadlock",
                 "busy-store-after-merge",
+                "feed-stale-old-value",
+                "data-key-race",
+                "failed-snapshot-keeps-peer",
             ];
             let has_plan = !races.contains(&name);
             assert_eq!(report.contains(&format!("docs/plans/{name}.json")), has_plan);

@@ -157,7 +157,10 @@ impl AuditCheck {
                     let has_failed = left.iter().any(|it| limit(it).is_violated_by(it));
                     for it in left {
                         match recorded.claim(it, &limit(it), has_failed) {
-                            Some(claim) => outcome.claims.push(claim),
+                            Some(mut claim) => {
+                                self.snapshots.trace(&it.discrepancy, &mut claim.finding);
+                                outcome.claims.push(claim);
+                            }
                             None => audit.warnings.push(recorded.warning(it)),
                         }
                     }

@@ -33,6 +33,12 @@ pub struct FailedSnapshot {
     pub store: u64,
     pub region: u64,
     pub error: String,
+    /// The peer that was waiting for it, unless the store has since destroyed that peer or restarted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waiting_peer: Option<u64>,
+    /// The time from the store's last rotation of its data key to the creation of the snapshot's files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since_rotation_ms: Option<u64>,
 }
 
 impl FailedSnapshot {
@@ -43,13 +49,14 @@ impl FailedSnapshot {
             store: named.stores.first().copied().unwrap_or_default(),
             region: named.region.unwrap_or_default(),
             error: sentence.split_once(": ").map_or(sentence, |(_, error)| error).to_owned(),
+            ..Self::default()
         }
     }
 }
 
 impl fmt::Display for FailedSnapshot {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { store, region, error } = self;
+        let Self { store, region, error, .. } = self;
         write!(f, "store-{store} could not apply a snapshot of region {region}: {error}")
     }
 }

@@ -3,8 +3,10 @@
 //! PD replaces such a replica, so no client notices. But on a sound disk the snapshot's data was
 //! damaged or lost between two stores, which is a violation.
 
-use super::record::FailedSnapshot;
-use crate::{Details, check::Outcome, ended_processes::quoted, observers::violation};
+use super::record::{Discrepancy, FailedSnapshot};
+use crate::{
+    Details, check::Outcome, ended_processes::quoted, known::failed_snapshots, observers::violation,
+};
 use findings::{Finding, Kind, Subject};
 use histories::{FaultEvent, FaultStep};
 use std::collections::BTreeSet;
@@ -48,6 +50,13 @@ impl Snapshots {
         }
     }
 
+    /// Gives the finding of a discrepancy its cause, if that is one of the failures.
+    pub fn trace(&self, discrepancy: &Discrepancy, finding: &mut Finding) {
+        for (failed, _) in &self.failed {
+            failed_snapshots::trace_kept_peer(failed, discrepancy, finding);
+        }
+    }
+
     /// Adds a finding for each failure, or a warning if the nemesis can have caused it.
     pub fn finish(self, outcome: &mut Outcome, details: &mut Details) {
         for (failed, at_ns) in self.failed {
@@ -69,5 +78,8 @@ fn finding(failed: &FailedSnapshot) -> Finding {
     } else {
         violation(FAILED_SNAPSHOT, failed.to_string())
     };
-    finding.about(Some(Subject::Region(failed.region))).shown_by(vec![failed.error.clone()])
+    let mut finding =
+        finding.about(Some(Subject::Region(failed.region))).shown_by(vec![failed.error.clone()]);
+    failed_snapshots::trace_key_race(failed, &mut finding);
+    finding
 }

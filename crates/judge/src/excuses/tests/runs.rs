@@ -3,6 +3,7 @@
 use crate::{
     checks::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic},
     ended_early::Why,
+    known::{failed_snapshots, feed_tests, restores},
 };
 use findings::known::{KnownBug, REGISTRY};
 use serde_json::{Value, json};
@@ -115,6 +116,9 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
         "merged-gets" => crate::known::tests::merged_gets(),
         "lock-waiter-deadlock" => Run::default().with(&crate::lock_waits::tests::known_hang()),
         "busy-store-after-merge" => crate::known::busy_store::tests::busy(6, "peer 9"),
+        "feed-stale-old-value" => feed_tests::stale_old_value(),
+        "data-key-race" => failed_snapshots::tests::key_race(),
+        "failed-snapshot-keeps-peer" => failed_snapshots::tests::kept_peer(),
         "tikv-client-scans" => stock_scan(),
         "destroy-races-with-split" => {
             missing_region("churn", &["raftstore/src/store/fsm/peer.rs:1"])
@@ -167,6 +171,14 @@ pub fn excused() -> &'static [Excused] {
             case("fail-fast", &[crash(), nemesis(299, "ended-early", stop)]),
         ];
         all.extend(REGISTRY.iter().filter_map(of_bug));
+        // Interleavings recognise these bugs by other code.
+        for (name, run) in [
+            ("a hidden row in a concurrent run", restores::tests::hidden_row()),
+            ("an unlogged row in a concurrent run", restores::tests::unlogged_row()),
+            ("a stalled feed in a concurrent run", feed_tests::overlapped_rollback()),
+        ] {
+            all.push(Excused { name, run: run.with(&liveness().events), cannot_tell: &[] });
+        }
         all
     });
     &ALL

@@ -3,6 +3,7 @@
 //! PD replaces such a replica, so no client and no census need notice it. Only the log shows it:
 //! TiKV's metric also counts the snapshots that a removed peer cancels.
 
+use super::snapshot_log::SnapshotLog;
 use judge::audit::FailedSnapshot;
 use std::{
     fs::File,
@@ -10,13 +11,7 @@ use std::{
     path::PathBuf,
 };
 use targets::under_test::UnderTest;
-use timeline::Line;
 use tokio::task::JoinError;
-
-const FAILED: &str = "failed to apply snap";
-const ERROR_CHARS_MAX: usize = 300;
-/// The number of failures that are recorded for one store.
-const FAILURES_MAX: usize = 20;
 
 /// The part of a store's log that follows the beginning of the run.
 #[derive(Debug, Clone)]
@@ -49,26 +44,11 @@ impl LogTail {
     pub fn failed_snapshots(&self) -> io::Result<Vec<FailedSnapshot>> {
         let mut log = BufReader::new(File::open(&self.path)?);
         log.seek(SeekFrom::Start(self.offset))?;
-        let mut all = Vec::new();
+        let mut snapshots = SnapshotLog::new(self.store);
         for line in log.split(b'\n') {
-            all.extend(self.failure(&String::from_utf8_lossy(&line?)));
-            if all.len() == FAILURES_MAX {
-                break;
-            }
+            snapshots.observe(&String::from_utf8_lossy(&line?));
         }
-        Ok(all)
-    }
-
-    fn failure(&self, text: &str) -> Option<FailedSnapshot> {
-        let line = text.contains(FAILED).then(|| Line::parse(text))??;
-        let (region, error) = (line.region()?, line.field("err")?);
-        // Each layer adds its place in the source, and quotes the rest.
-        let error = error.rsplit("]: ").next()?.trim_end_matches(['"', '\\']);
-        (line.message().starts_with(FAILED) && error != "abort").then(|| FailedSnapshot {
-            store: self.store,
-            region,
-            error: format!("{error:.ERROR_CHARS_MAX$}"),
-        })
+        Ok(snapshots.failures)
     }
 }
 

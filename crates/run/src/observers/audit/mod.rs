@@ -13,6 +13,7 @@ pub(crate) mod orders;
 mod placement;
 mod polling;
 mod scheduling;
+mod snapshot_log;
 mod watermark;
 
 use super::Observer;
