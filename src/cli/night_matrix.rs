@@ -11,22 +11,23 @@ fn settings(lines: &str) -> NightSettings {
 }
 
 #[test]
-fn a_cell_drops_the_flags_that_it_ignores() {
-    let arguments = |target: &str, flags: &str| {
-        let settings = settings(&format!(
-            "workloads = ['register {flags}']\ntargets = ['{target}']\nnemeses = ['none']\n\
-             profiles = ['fast']\nclients = ['direct']"
-        ));
-        let mut cell = combine(&settings, 1, &read_test_flags).expect(flags).cells.remove(0);
-        // The seed follows from the label.
-        cell.arguments.pop();
-        cell.arguments
-    };
-    for flags in ["--runs-dir a --tui --config b --keys 3", "--runs-dir=a --config=b --keys 3"] {
-        assert_eq!(arguments("embedded", flags), arguments("embedded", "--keys 3"));
+fn what_no_run_would_use_is_rejected() {
+    let real = "binaries --tikv-server /bin/false --pd-server /bin/false";
+    for (lines, named) in [
+        ("workloads = ['register --runs-dir=a']".to_owned(), "--runs-dir"),
+        (
+            "nemeses = ['none --failover-max 9', 'kill-one --failover-max 9']".into(),
+            "--failover-max",
+        ),
+        ("targets = ['attach --pd 127.0.0.1:1 --config b']".into(), "--config"),
+        ("[[known-issues]]\nname = 'a'\nshown-by = '--tui'".into(), "--tui"),
+        ("targets = ['embedded --prefix a/b', 'embedded --prefix a.b']".into(), "both be called"),
+        ("sweep = true\ntargets = ['embedded --client-command a']".into(), "--client-command"),
+        (format!("sweep = true\ntargets = ['{real} --set storage.enable-ttl=true']"), "enable-ttl"),
+    ] {
+        let error = combine(&settings(&lines), 1, &read_test_flags).expect_err(&lines);
+        assert!(error.to_string().contains(named), "{error}");
     }
-    let attached = arguments("attach --pd 127.0.0.1:1", "--tui --config b").join(" ");
-    assert!(attached.contains("register --config b"), "{attached}");
 }
 
 #[test]
@@ -108,6 +109,28 @@ fn a_value_may_bring_flags_of_its_own() {
     assert_eq!(cells.len(), 1);
     assert_eq!(cells[0].label, "register-keys-3.none.embedded-defect-cas-race.tikv-time-90.direct");
     assert_eq!(cells[0].time_ms, 90_000);
+}
+
+#[test]
+fn a_cell_leaves_out_the_flags_that_only_others_can_use() {
+    let settings = settings(
+        "workloads = ['register --failover-max 9 --keys 3']\nnemeses = ['none', 'kill-one']\n\
+         targets = ['embedded']\nprofiles = ['fast']\nclients = ['direct']",
+    );
+    for cell in combine(&settings, 1, &read_test_flags).expect("possible").cells {
+        let command = cell.arguments.join(" ");
+        assert_eq!(command.contains("--failover-max 9"), command.contains("kill-one"), "{command}");
+        assert_eq!(read_test_flags(&cell.arguments).expect(&command).untested(), []);
+    }
+}
+
+#[test]
+fn a_sweep_has_the_upgrade_that_its_target_names() {
+    let target = "binaries --tikv-server /bin/false --pd-server /bin/false --upgrade-to /bin/true";
+    let settings = settings(&format!("sweep = true\ntargets = ['{target}']"));
+    let cells = combine(&settings, 1, &read_test_flags).expect("possible").cells;
+    let upgrade = cells.iter().find(|cell| cell.plan.config.nemesis.faults == ["rolling-upgrade"]);
+    assert!(upgrade.expect("a probe").plan.fault_count() > 0);
 }
 
 #[test]

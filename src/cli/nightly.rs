@@ -60,7 +60,7 @@ pub struct NightlyArgs {
     /// List the runs that would fit in the time limit, and run nothing
     #[arg(long)]
     pub dry_run: bool,
-    /// The cluster under test, in place of the targets of --config
+    /// The cluster under test: --target replaces the targets of --config, other flags add to them
     #[command(flatten)]
     pub target: TargetWords,
 }
@@ -105,10 +105,8 @@ impl NightlyArgs {
     /// Returns the night with checked settings.
     fn night(&self) -> Result<NightlyOptions, Failure> {
         let (out, runs_dir) = (self.out.clone(), self.runs_dir.clone());
-        let target =
-            self.target.text.clone().filter(|_| self.target.is_typed || self.config.is_none());
         let ChosenSettings { mut settings, fixed, jobs, triage, baseline, disk_limit } =
-            NightSettings::all_chosen(self.config.as_deref(), target)?;
+            NightSettings::chosen(self.config.as_deref(), &self.target.0)?;
         if let Some(ms) = self.budget {
             settings.budget = Span { ms };
         }
@@ -122,7 +120,6 @@ impl NightlyArgs {
         options.baseline = self.baseline.clone().or(baseline).filter(|it| !it.trim().is_empty());
         options.disk_limit = disk_limit;
         options.dry_run = self.dry_run;
-        options.has_chosen = self.config.is_some() || self.budget.is_some();
         options.seed = self.seed;
         options.fresh = self.fresh;
         options.shard = self.shard.unwrap_or_default();

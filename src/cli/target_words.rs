@@ -1,17 +1,14 @@
-//! The target flags of `test` as one line of text, which is how nightly settings hold a target.
+//! The target flags of `test` as words, which is how nightly settings hold a target.
 
 use super::target::TargetArgs;
+use campaigns::nightly::GivenTarget;
 use clap::{ArgMatches, Args, Command, Error, FromArgMatches, parser::ValueSource};
-use terminal::shell::shell_command;
 
 /// The flags of [`TargetArgs`], not yet interpreted.
 #[derive(Debug, Default)]
-pub struct TargetWords {
-    /// What follows `--target`, if a flag was typed or the environment names a kind of target.
-    pub text: Option<String>,
-    /// True if one of the flags is on the command line.
-    pub is_typed: bool,
-}
+pub struct TargetWords(pub GivenTarget);
+
+const KIND_VARIABLE: &str = "JEPSEN_TIKV_TARGET";
 
 impl FromArgMatches for TargetWords {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, Error> {
@@ -19,10 +16,9 @@ impl FromArgMatches for TargetWords {
             matches.get_raw(id).into_iter().flatten().map(|it| it.to_string_lossy().into_owned())
         };
         let is_set = |id: &str| matches.value_source(id) > Some(ValueSource::DefaultValue);
-        let (mut words, mut is_typed) = (values("target").collect::<Vec<_>>(), false);
+        let mut words = Vec::new();
         for arg in Self::augment_args(Command::new("")).get_arguments() {
             let id = arg.get_id().as_str();
-            is_typed |= matches.value_source(id) == Some(ValueSource::CommandLine);
             let Some(flag) = arg.get_long().filter(|_| is_set(id) && id != "target") else {
                 continue;
             };
@@ -32,7 +28,10 @@ impl FromArgMatches for TargetWords {
                 words.push(format!("--{flag}"));
             }
         }
-        Ok(Self { text: (is_typed || is_set("target")).then(|| shell_command(words)), is_typed })
+        let kind = if is_set("target") { values("target").next() } else { None };
+        let is_from_variable = kind.is_some() && std::env::var(KIND_VARIABLE).ok() == kind;
+        let kind_variable = is_from_variable.then(|| KIND_VARIABLE.to_owned());
+        Ok(Self(GivenTarget { kind, kind_variable, flags: words }))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), Error> {
@@ -53,6 +52,7 @@ impl Args for TargetWords {
 #[cfg(test)]
 mod tests {
     use crate::cli::{Command, nightly::read_test_flags, parse_from};
+    use campaigns::nightly::NightSettings;
 
     #[test]
     fn the_flags_mean_what_they_mean_to_test() {
@@ -68,8 +68,9 @@ mod tests {
         ] {
             let parsed = parse_from(words(format!("jepsen-tikv nightly {flags}"))).expect(flags);
             let Command::Nightly(args) = parsed.command else { panic!("another command") };
-            let text = args.target.text.expect("a target");
-            assert_eq!(plan(&format!("--target {text}")).expect(&text), plan(flags).expect(flags));
+            let chosen = NightSettings::chosen(None, &args.target.0).expect(flags);
+            let text = &chosen.settings.targets[0];
+            assert_eq!(plan(&format!("--target {text}")).expect(text), plan(flags).expect(flags));
         }
     }
 }

@@ -67,7 +67,10 @@ impl Share {
     pub fn of(step: &Step) -> Self {
         match step.role {
             Role::SelfTest => Self::SelfTest,
-            Role::EarlierFailure { .. } | Role::KnownIssue { .. } | Role::Missing => Self::Repeats,
+            Role::EarlierFailure { .. }
+            | Role::Triage { .. }
+            | Role::KnownIssue { .. }
+            | Role::Missing => Self::Repeats,
             Role::Fix { .. } | Role::StandardTest => Self::EveryNight,
             Role::Probe { .. } | Role::Cell { .. } | Role::Random => Self::Probes,
             Role::Round { .. } => Self::Rounds,

@@ -10,6 +10,14 @@ use plan::{
 };
 use std::collections::BTreeSet;
 
+/// The only fault that starts the program of `--upgrade-to`.
+pub(crate) const UPGRADE: &str = "rolling-upgrade";
+
+/// Returns true for the plan that is meant to test that program.
+pub(crate) fn is_upgrade(plan: &Plan) -> bool {
+    plan.config.nemesis.faults == [UPGRADE]
+}
+
 /// Returns what the user named, and some run must therefore test.
 pub(super) fn named(space: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet<String> {
     let Space { profile, target, .. } = space;
@@ -27,6 +35,7 @@ pub(super) fn named(space: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet
         )
         .chain(read_modes.map(|it| read_mode_name(*it)))
         .chain(clients.map(|it| client_name(*it)))
+        .chain(target.upgrade_to().map(|_| request_name(Topic::Fault, UPGRADE)))
         .chain(fixes.iter().map(|it| Fix::name(it.bug)))
         .chain(probes.iter().map(|it| probe_name(it)))
         .collect()

@@ -32,6 +32,8 @@ pub use space::{FuzzProfile, Space};
 pub(crate) use sweep::{Impossible, Sweep, sweep_tolerating};
 pub use sweep::{probe_names, run_sweep, sweep_with_fixes};
 
+pub(crate) use goals::{UPGRADE, is_upgrade};
+
 use crate::{CampaignError, ledger::Tolerated};
 use guide::Plans;
 use histories::Shard;

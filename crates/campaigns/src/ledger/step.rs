@@ -27,6 +27,11 @@ pub enum Role {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         issue: Option<String>,
     },
+    /// An attempt of a triage that failed. `issue` is that of the run which began the triage.
+    Triage {
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        issue: Option<String>,
+    },
     /// The reproducer of a known issue.
     KnownIssue {
         name: String,
@@ -68,7 +73,7 @@ impl Step {
     pub fn reproduces(&self) -> Option<&str> {
         match &self.role {
             Role::Fix { bug: name } | Role::KnownIssue { name } => Some(name),
-            Role::EarlierFailure { issue } => issue.as_deref(),
+            Role::EarlierFailure { issue } | Role::Triage { issue } => issue.as_deref(),
             _ => None,
         }
     }

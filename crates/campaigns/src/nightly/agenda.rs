@@ -2,12 +2,13 @@
 //! issues, and the matrix with its rounds.
 
 use super::{
-    bugs::{self, Life, State},
+    bugs,
     earlier::{Earlier, PastNight},
     failing_plans::{FailingPlan, FailingPlans},
     journal::NightHeader,
     matrix::{self, Matrix, ReadPlan},
-    outcome::{NightRow, RunOutcome},
+    open_bugs,
+    outcome::NightRow,
     swept,
     targets::{Origin, Targets},
 };
@@ -49,7 +50,7 @@ impl Sources<'_> {
         let (mut saved, bugs) = (self.failing.all(), bugs::of(self.past));
         saved.sort_by_cached_key(|it| earlier.last_pass(&it.label()));
         for plan in saved.iter().filter(|it| self.is_due(it)) {
-            if self.is_fixed(plan, &bugs) {
+            if open_bugs::is_fixed(plan, self.past, &bugs) {
                 all.push(self.retry(plan, true));
                 continue;
             }
@@ -83,18 +84,6 @@ impl Sources<'_> {
         }
         // A plan that failed first in this very night is not an earlier failure.
         !self.rows.iter().any(|row| row.plan_name() == saved.first_run() || row.label == label)
-    }
-
-    /// Returns true if all bugs of a saved plan's last failure are fixed.
-    fn is_fixed(&self, saved: &FailingPlan, bugs: &[Life]) -> bool {
-        let (label, mut rows) = (saved.label(), self.past.iter().flat_map(|it| &it.rows));
-        let is_own = |it: &NightRow| it.label == label || it.plan_name() == saved.first_run();
-        let last =
-            rows.rfind(|it| it.outcome >= RunOutcome::Invalid && !it.never_started && is_own(it));
-        let new: Vec<_> = last.iter().flat_map(|it| &it.findings).filter(|it| !it.known).collect();
-        let is_fixed =
-            |bug| bugs.iter().filter(|it| it.has(bug)).all(|it| it.state == State::Fixed);
-        !new.is_empty() && new.into_iter().all(is_fixed)
     }
 
     /// Returns the replay of a saved plan on the target that showed its failure. That of a fixed bug

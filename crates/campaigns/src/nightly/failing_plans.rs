@@ -39,6 +39,11 @@ impl FailingPlan {
         format!("again.{}", self.name)
     }
 
+    /// Returns true if the run that failed first ended with an error, and not with a bug.
+    pub fn is_of_error(&self) -> bool {
+        self.name.starts_with(CRASH)
+    }
+
     /// Returns the name under which the run that failed first would keep its plan.
     pub fn first_run(&self) -> &str {
         self.name.strip_prefix(CRASH).unwrap_or(&self.name)
@@ -90,7 +95,7 @@ impl FailingPlans {
         let name = file_name::of(name);
         let is_there = |name: &str| self.path.join(format!("{name}.plan.json")).exists();
         let crashed = outcome == RunOutcome::Crash;
-        let same_kind = |kept: &FailingPlan| kept.name.starts_with(CRASH) == crashed;
+        let same_kind = |kept: &FailingPlan| kept.is_of_error() == crashed;
         let apart = apart_from_its_seed(plan);
         let like = |kept: &FailingPlan| apart.is_some() && apart_from_its_seed(&kept.path) == apart;
         if is_there(&name) || self.all().iter().any(|kept| same_kind(kept) && like(kept)) {

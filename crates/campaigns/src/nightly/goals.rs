@@ -4,7 +4,7 @@
 
 use super::{
     journal::NightHeader,
-    matrix::label,
+    matrix::{flag_names, label},
     outcome::{NightRow, RunOutcome, StepReason},
     self_tests,
     settings::NightSettings,
@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     ExitCodes,
-    fuzz::Fix,
+    fuzz::{Fix, UPGRADE},
     ledger::{Ledger, Objection, Record, Role, Skip, Skipped, Step, Tally, request_name},
 };
 use findings::{Requested, Status, Topic};
@@ -30,6 +30,7 @@ pub fn ledger(
     let mut required = BTreeSet::new();
     if header.shard.is_whole() && rows.clone().any(|it| it.kind == StepReason::Matrix) {
         named.extend(values(&header.settings));
+        named.extend(upgrades(&header.settings));
         // What left a cell unknown needs another cell. Probes choose their own goals.
         let unknown = rows.clone().filter(|it| it.outcome == RunOutcome::Unknown);
         required.extend(unknown.flat_map(|row| of_cell(row, |_| true)));
@@ -87,6 +88,8 @@ enum TestedBy {
     Step(Step),
     /// Any new test on the target of this name.
     Target(String),
+    /// Any run that has upgraded the target of this name.
+    Upgrade(String),
     /// Any cell with this short name on this axis.
     Value {
         axis: usize,
@@ -99,6 +102,11 @@ impl Named {
         let is_meant = match (&self.tested_by, &row.step.role) {
             (TestedBy::Step(step), _) => row.step == *step,
             (TestedBy::Target(name), _) => row.step.is_new_test() && row.step.target == *name,
+            (TestedBy::Upgrade(name), _) => {
+                let upgraded =
+                    |it: &Requested| it.name == UPGRADE && it.result != Status::NotTested;
+                row.step.target == *name && row.requests.iter().any(upgraded)
+            }
             (TestedBy::Value { axis, name }, Role::Cell { values }) => {
                 values.get(*axis) == Some(name)
             }
@@ -119,6 +127,18 @@ fn fixes(fixed: &[String], settings: &NightSettings) -> Vec<Named> {
             };
             let step = Step::new(Role::Fix { bug: bug.clone() }, &settings.target_name(number));
             all.push(Named { name: Fix::name(bug) + &on, tested_by: TestedBy::Step(step) });
+        }
+    }
+    all
+}
+
+fn upgrades(settings: &NightSettings) -> Vec<Named> {
+    let mut all = Vec::new();
+    for (number, text) in settings.targets.iter().enumerate() {
+        if flag_names(text).iter().any(|flag| flag == "--upgrade-to") {
+            let target = settings.target_name(number);
+            let name = format!("--upgrade-to on {target}");
+            all.push(Named { name, tested_by: TestedBy::Upgrade(target) });
         }
     }
     all
@@ -191,6 +211,17 @@ mod tests {
         let short = with("w.a.t.p.own", Some(Gap::TooShort), Status::NotTested);
         for (other, code) in [("w.b.t.p.own", 0), ("w.a.t.p.direct", 2)] {
             assert_eq!(exit_code("", &[], &[&short, &with(other, None, Status::Passed)]), code);
+        }
+    }
+
+    #[test]
+    fn the_program_of_an_upgrade_must_have_run() {
+        let settings = "sweep = true\ntargets = ['binaries --upgrade-to new']";
+        let valid = cell("p.binaries", None);
+        assert_eq!(exit_code(settings, &[], &[&valid]), 2);
+        for (result, code) in [(Status::Passed, 0), (Status::NotTested, 2)] {
+            let requests = vec![Requested::new(Topic::Fault, UPGRADE, result, "")];
+            assert_eq!(exit_code(settings, &[], &[&NightRow { requests, ..valid.clone() }]), code);
         }
     }
 

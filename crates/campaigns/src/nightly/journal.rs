@@ -3,13 +3,15 @@
 //!
 //! `journal.jsonl` in the night's directory, format version 1: a header line
 //! `{"format":"jepsen-tikv night","version":1,"tool-version":…,"seed":…,"began":…,"settings":{…}}`
-//! (and `"shard":"I/N"`, if it is one of several), then a line for each step: `{"begun":LABEL}`,
+//! (with `"shard":"I/N"` if it is one of several, and the checksums of named `"files"`), then
+//! a line for each step: `{"begun":LABEL}`,
 //! `{"ended":ROW}` ([`super::outcome::NightRow`]), at last `{"over":TIME}`. Until a run has ended,
 //! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. The triage
 //! of a bug ends with `{"triaged":RESULT}` ([`super::triage::Triaged`]). The header
 //! of a merge has `"merged":true`. [`crate::journal`] reads and writes the lines.
 
 use super::{
+    named_files::NamedFiles,
     outcome::{NightRow, RunOutcome, clock_ms},
     released,
     settings::NightSettings,
@@ -58,6 +60,9 @@ pub struct NightHeader {
     pub began: String,
     /// The night's settings.
     pub settings: NightSettings,
+    /// The files that they name, as they were at the beginning.
+    #[serde(default, skip_serializing_if = "NamedFiles::is_empty")]
+    pub files: NamedFiles,
     /// The part of the night that this machine has.
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
@@ -82,6 +87,7 @@ impl NightHeader {
             seed,
             began,
             settings,
+            files: NamedFiles::default(),
             shard,
             fixed: Vec::new(),
             merged: false,

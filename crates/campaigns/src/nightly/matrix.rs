@@ -9,15 +9,15 @@
 //! of runs.
 
 use super::{
-    ignored_flags,
     settings::NightSettings,
     swept,
     targets::{Origin, Targets},
+    unused_flags,
 };
 use crate::{
     CampaignError,
     agenda::{Group, Series, Test},
-    fuzz::Impossible,
+    fuzz::{Impossible, is_upgrade},
     ledger::{Role, Skip, Skipped, Step},
 };
 use histories::Shard;
@@ -29,10 +29,7 @@ use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
 
-pub use super::swept::ignored_by_sweep;
 pub use crate::agenda::cell::{Cell, Choice, Tried};
-#[expect(deprecated, reason = "released paths")]
-pub use crate::compat::{ReadFlags, named_words, of, of_known};
 
 /// The place of the target among the axes.
 const TARGET_AXIS: usize = 2;
@@ -146,9 +143,11 @@ impl Matrix {
             return;
         }
         let has_rounds = !self.rounds.is_empty();
-        self.cells.sort_by_cached_key(|Cell { label, .. }| {
+        self.cells.sort_by_cached_key(|Cell { label, plan, .. }| {
             match self.steps.get(label).map(|it| &it.role) {
                 Some(Role::StandardTest) => (None, None),
+                // A search cannot pass without it.
+                Some(Role::Probe { .. }) if is_upgrade(plan) => (None, None),
                 Some(Role::Probe { name }) => {
                     (last_run(label), has_rounds.then(|| swept::precedence(name)))
                 }
@@ -169,9 +168,25 @@ impl Matrix {
     }
 }
 
-/// Combines the axes. A value that cannot be combined with anything is refused: it is a mistake,
-/// unless nobody chose it.
+/// Returns the runs of the user's settings, and rejects any part of those that would not be tested.
 pub fn combine(
+    settings: &NightSettings,
+    seed: u64,
+    read: ReadPlan<'_>,
+) -> Result<Matrix, CampaignError> {
+    settings.check_size()?;
+    unused_flags::reject_in_settings(settings, read)?;
+    if settings.sweep != Some(true) {
+        refuse_namesakes(settings)?;
+    }
+    let matrix = planned(settings, seed, read)?;
+    unused_flags::reject_untested(settings, &matrix)?;
+    Ok(matrix)
+}
+
+/// Combines the axes of settings that have been accepted, perhaps by an earlier release. A value
+/// that cannot be combined with anything is refused: it is a mistake, unless nobody chose it.
+pub(super) fn planned(
     settings: &NightSettings,
     seed: u64,
     read: ReadPlan<'_>,
@@ -244,12 +259,18 @@ fn cell(
     place: &[usize],
 ) -> Result<Cell, CampaignError> {
     let arguments = test_arguments(values)?;
-    let mut of_values = arguments.clone();
+    let of_values = arguments.len();
     let mut cell = finished(arguments, settings, (seed, read), label, place)?;
     if settings.fails_fast(&cell.plan) && !cell.plan.execution.fail_fast {
         cell.plan.execution.fail_fast = true;
-        ignored_flags::remove(&mut of_values, &cell.plan);
-        cell.arguments.insert(of_values.len(), "--fail-fast".to_owned());
+        cell.arguments.insert(of_values, "--fail-fast".to_owned());
+    }
+    unused_flags::remove_untested(&mut cell);
+    // Such a cell runs as a command, which would be rejected.
+    if !cell.plan.config.target.is_ours()
+        && let Some(value) = cell.plan.untested().iter().find(|it| !it.is_whole_flag())
+    {
+        return Err(CampaignError::Settings(value.to_string()));
     }
     Ok(cell)
 }
@@ -290,7 +311,7 @@ pub(super) fn known_tests(
             arguments.extend(words(target)?);
         }
         arguments.extend(words(flags)?);
-        let cell = finished(arguments, settings, (seed, read), &issue.label(), &[]).map_err(
+        let mut cell = finished(arguments, settings, (seed, read), &issue.label(), &[]).map_err(
             |failure| {
                 CampaignError::Settings(format!(
                     "the known issue {:?} cannot be run: {failure}",
@@ -298,6 +319,7 @@ pub(super) fn known_tests(
                 ))
             },
         )?;
+        unused_flags::remove_untested(&mut cell);
         count_faults(&mut faults, &cell)?;
         let own = number.filter(|_| !flags.contains("--target")).map(|it| settings.target_name(it));
         let step = Step::new(Role::KnownIssue { name: issue.name }, &own.unwrap_or_default());
@@ -322,7 +344,6 @@ fn finished(
     let seed = u64::from(ChaCha8Rng::seed_from_u64(seed ^ (own << 32)).random::<u32>());
     arguments.extend(["--seed".to_owned(), seed.to_string()]);
     let plan = read(&arguments).map_err(CampaignError::Settings)?;
-    ignored_flags::remove(&mut arguments, &plan);
     let time_ms = plan.config.time_ms;
     let (label, place) = (label.to_owned(), place.to_vec());
     Ok(Cell { label, arguments, seed, plan, time_ms, place })
@@ -334,6 +355,13 @@ pub(super) fn words(value: &str) -> Result<Vec<String>, CampaignError> {
         .ok_or_else(|| CampaignError::Settings(format!("unclosed quote in {value:?}")))
 }
 
+/// Returns the names of the flags in a value, with their dashes.
+pub(super) fn flag_names(value: &str) -> Vec<String> {
+    let words = words(value).unwrap_or_default();
+    let names = words.iter().filter_map(|word| word.split('=').next());
+    names.filter(|name| name.starts_with("--")).map(str::to_owned).collect()
+}
+
 /// Returns the flags for what a plan may not choose: its target's programs and hosts, and the
 /// client's program. `None` if the night's settings do not have them.
 pub fn replay_flags(
@@ -343,6 +371,23 @@ pub fn replay_flags(
 ) -> Option<Vec<String>> {
     let first = Origin { targets: &[], number: 0 };
     Some(Targets::of(settings, read).retry(config, Some(first)).ok()?.flags)
+}
+
+/// Runs are told apart by their labels, so only one of two values with the same label would run.
+fn refuse_namesakes(settings: &NightSettings) -> Result<(), CampaignError> {
+    for (flag, values) in settings.axes() {
+        let mut by_label = BTreeMap::new();
+        for value in values {
+            let name = label(&[(flag, value)]);
+            if by_label.insert(name.clone(), value).is_some_and(|other| other != value) {
+                return Err(CampaignError::Settings(format!(
+                    "two values of the {flag} in the settings would both be called {name}: let them \
+                     differ in more than punctuation"
+                )));
+            }
+        }
+    }
+    Ok(())
 }
 
 fn refuse_lonely_values(

@@ -95,7 +95,7 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
             "these directories mix shards of nightly with shards of fuzz or simulate: merge each kind separately".into(),
         ));
     }
-    let combine = |header: &NightHeader| matrix::combine(&header.settings, header.seed, read);
+    let combine = |header: &NightHeader| matrix::planned(&header.settings, header.seed, read);
     let results = merged(shards, args, journal::now(), &combine)?;
     Ok(results.publish(args.github_annotations)?.end(args.exit_codes))
 }

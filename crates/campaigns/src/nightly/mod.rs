@@ -22,8 +22,8 @@ mod failing_plans;
 mod folders;
 mod found;
 pub(crate) mod fuzzed;
+mod given_target;
 mod goals;
-mod ignored_flags;
 pub(crate) mod journal;
 mod junit;
 mod known;
@@ -34,8 +34,10 @@ mod leftovers;
 mod markdown;
 pub mod matrix;
 mod merge;
+mod named_files;
 mod night;
 mod nights;
+mod open_bugs;
 mod outcome;
 mod page;
 mod released;
@@ -55,15 +57,15 @@ mod swept;
 mod table;
 mod targets;
 mod triage;
+mod unused_flags;
 
 #[expect(deprecated, reason = "released paths")]
-pub use crate::compat::{Merging, Nightly, command, known_crashes, merge};
+pub use crate::compat::known_crashes;
+pub use given_target::GivenTarget;
 pub use merge::{MergeOptions, merge_shards};
 #[doc(hidden)]
 pub use page::{night_at, page_of, write_page};
-#[doc(hidden)]
-pub use settings::ChosenSettings;
-pub use settings::{NightSettings, Span};
+pub use settings::{ChosenSettings, NightSettings, Span};
 
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
@@ -90,7 +92,7 @@ use results::Results;
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
-    sync::Mutex,
+    sync::{Arc, Mutex},
 };
 use steps::Steps;
 use targets::Targets;
@@ -104,8 +106,6 @@ use triage::Triage;
 pub struct NightlyOptions {
     /// The settings of the runs.
     pub settings: NightSettings,
-    /// True if the user chose some of the settings.
-    pub has_chosen: bool,
     /// The seed of all random choices; `None` = drawn.
     pub seed: Option<u64>,
     /// The folder of all nights.
@@ -146,10 +146,9 @@ impl NightlyOptions {
         runs_dir: PathBuf,
         exit_codes: ExitCodes,
     ) -> Self {
-        let (has_chosen, seed, fresh, shard, github_annotations) = Default::default();
+        let (seed, fresh, shard, github_annotations) = Default::default();
         Self {
             settings,
-            has_chosen,
             seed,
             out,
             runs_dir,
@@ -178,9 +177,11 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     let attempts = &Attempts::new()?;
     let seed = args.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
     // Settings that cannot be run are refused before any file is created.
+    named_files::NamedFiles::of(&args.settings)?;
+    reject_unused_baseline(args)?;
     let mut matrix = matrix::combine(&args.settings, seed, read)?;
     args.fixed.iter().try_for_each(|bug| Fix::registered(bug).map(drop))?;
-    warn_of_settings(&args.settings, &matrix, read);
+    warn_of_watched_rounds(&matrix);
     let targets = Targets::of(&args.settings, read);
     if args.dry_run {
         return list(args, &args.header(seed), (matrix, &targets), read);
@@ -220,7 +221,8 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
         self_tested,
         untested: Mutex::default(),
     };
-    let (results, progress) = (results.into(), Progress::new());
+    let results = Arc::new(Mutex::new(results));
+    let progress = Progress::new();
     let mut night = Night::new(&steps, &results, agenda, triage, &progress);
     if let Some(row) = reused {
         night.ended(row, None)?;
@@ -239,33 +241,31 @@ fn triage(
     targets: &Targets,
     read: ReadPlan<'_>,
 ) -> Option<Triage> {
-    let mut triage = args.triage.then(|| Triage::new(&results.folder, targets));
-    results.notes.extend(triage.iter().flat_map(Triage::damaged));
-    let used = args.baseline.as_ref().map_or(Ok(()), |text| match &mut triage {
-        Some(it) => it.set_baseline(text, read),
-        None => Err("the baseline is left out, because the settings have triage = false".into()),
-    });
-    if let Err(sentence) = used {
+    if !args.triage {
+        return None;
+    }
+    let mut triage = Triage::new(&results.folder, targets);
+    results.notes.extend(triage.damaged());
+    if let Some(text) = &args.baseline
+        && let Err(sentence) = triage.set_baseline(text, read)
+    {
         terminal::note(format_args!("warning: {sentence}"));
         results.notes.push(sentence);
     }
-    triage
+    Some(triage)
 }
 
-fn warn_of_settings(settings: &NightSettings, matrix: &Matrix, read: ReadPlan<'_>) {
-    for (target, flags) in matrix::ignored_by_sweep(settings) {
-        terminal::note(format_args!(
-            "warning: the sweep ignores {} in the target {target:?}; a matrix (sweep = false) does not",
-            flags.join(", ")
+fn reject_unused_baseline(args: &NightlyOptions) -> Result<(), CampaignError> {
+    let Some(baseline) = &args.baseline else { return Ok(()) };
+    if !args.triage {
+        return Err(CampaignError::Settings(
+            "only triage uses the baseline: remove it, or remove triage = false".into(),
         ));
     }
-    swept::overridden_settings(settings, read).iter().for_each(terminal::note);
-    ignored_flags::warnings(settings).iter().for_each(terminal::note);
-    let moot: BTreeSet<_> =
-        matrix.cells.iter().flat_map(|it| it.plan.untested()).map(|it| it.to_string()).collect();
-    for warning in moot {
-        terminal::note(format_args!("warning: in some runs, {warning}"));
-    }
+    unused_flags::reject_in_baseline(baseline)
+}
+
+fn warn_of_watched_rounds(matrix: &Matrix) {
     if matrix.rounds.iter().flat_map(Series::planned).any(|it| it.cell.plan.execution.is_watched())
     {
         terminal::note("warning: with --live or --metrics, each round starts a new cluster");

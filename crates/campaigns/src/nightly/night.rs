@@ -4,6 +4,7 @@
 //! end the night; an interrupted night can be continued.
 
 use super::{
+    open_bugs,
     outcome::NightRow,
     results::Results,
     self_tests::SelfTest,
@@ -20,7 +21,7 @@ use crate::{
 };
 use findings::Finding;
 use std::{
-    sync::{Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 use terminal::progress::Progress;
@@ -29,7 +30,7 @@ use terminal::progress::Progress;
 pub struct Night<'a> {
     steps: &'a Steps<'a>,
     /// A job records a failure there while others go on.
-    results: &'a Mutex<Results>,
+    results: &'a Arc<Mutex<Results>>,
     agenda: Agenda,
     /// `None` if the settings switch it off.
     triage: Option<Triage>,
@@ -101,7 +102,7 @@ impl Campaign for Night<'_> {
 impl<'a> Night<'a> {
     pub fn new(
         steps: &'a Steps<'a>,
-        results: &'a Mutex<Results>,
+        results: &'a Arc<Mutex<Results>>,
         agenda: Agenda,
         triage: Option<Triage>,
         progress: &'a Progress,
@@ -163,7 +164,9 @@ impl<'a> Night<'a> {
                 self.progress.step(&format!("triage of {}", due.first.title), used, limit);
             }
             lock(self.results).journal.begun(&due.first.label)?;
-            let Some(result) = self.steps.apart(|| triage.run(&due, targets)) else { break };
+            let Some(result) = self.steps.apart(|| triage.run(&due, targets, self.results)) else {
+                break;
+            };
             let result = Triaged { ended_after_s: self.now_ms() as f64 / 1e3, ..result };
             self.progress.line(&table::triaged(&result));
             lock(self.results).triaged(result)?;
@@ -206,6 +209,9 @@ impl<'a> Night<'a> {
     ) -> Result<CommandEnd, CampaignError> {
         let mut results = lock(self.results);
         if !self.steps.children.are_interrupted() {
+            for row in open_bugs::untested(&results) {
+                results.journal.ended(row)?;
+            }
             results.journal.is_over()?;
             if let Some(bytes_max) = bytes_max {
                 results.limit_disk(bytes_max);

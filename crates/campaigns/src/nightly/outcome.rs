@@ -73,7 +73,7 @@ impl StepReason {
         match role {
             Role::SelfTest => Self::SelfTest,
             Role::Fix { .. } => Self::DeclaredFix,
-            Role::EarlierFailure { .. } => Self::EarlierFailure,
+            Role::EarlierFailure { .. } | Role::Triage { .. } => Self::EarlierFailure,
             Role::KnownIssue { .. } => Self::KnownIssue,
             Role::Missing => Self::NotTested,
             Role::StandardTest

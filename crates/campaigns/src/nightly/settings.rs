@@ -6,6 +6,7 @@
 //! [`super::matrix`] does.
 
 use super::{
+    given_target::GivenTarget,
     known::{KnownIssue, track_record},
     outcome::NightRow,
     swept::STANDARD_TEST,
@@ -157,14 +158,17 @@ pub struct NightSettings {
 }
 
 /// All that a user's file chooses.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct ChosenSettings {
+    /// What decides the runs.
     pub settings: NightSettings,
     /// The bugs that it declares fixed.
     pub fixed: Vec<String>,
+    /// The number of clusters that run at once.
     pub jobs: Option<usize>,
+    /// False to skip the triage.
     pub triage: Option<bool>,
+    /// The build on which each reproducer also runs.
     pub baseline: Option<String>,
     /// In bytes.
     pub disk_limit: Option<u64>,
@@ -208,32 +212,19 @@ impl NightSettings {
         Ok((settings, text))
     }
 
-    /// Returns the settings of a user's file, or of none. They sweep unless the file says
-    /// otherwise, describes a matrix, or names a target that is not started here.
-    pub fn chosen(path: Option<&Path>) -> Result<Self, CampaignError> {
-        Ok(Self::chosen_on(path, None)?.0)
-    }
-
-    /// Like [`Self::chosen`], with a target that replaces the file's. Also returns the bugs that the
-    /// file declares fixed.
-    pub fn chosen_on(
+    /// Returns the settings of a user's file, or of none, on the target that flags and variables
+    /// give. They sweep unless the file says otherwise, describes a matrix, or names a target that is
+    /// not started here.
+    pub fn chosen(
         path: Option<&Path>,
-        target: Option<String>,
-    ) -> Result<(Self, Vec<String>), CampaignError> {
-        Self::all_chosen(path, target).map(|it| (it.settings, it.fixed))
-    }
-
-    /// Like [`Self::chosen_on`], with the number of jobs.
-    #[doc(hidden)]
-    pub fn all_chosen(
-        path: Option<&Path>,
-        target: Option<String>,
+        target: &GivenTarget,
     ) -> Result<ChosenSettings, CampaignError> {
         let (mut settings, text) = path.map(Self::with_text).transpose()?.unwrap_or_default();
-        if let Some(target) = target {
-            settings.targets = vec![target];
-        }
         let mut file: toml::Table = text.parse().unwrap_or_default();
+        let of_file = file.contains_key("targets").then_some(&settings.targets[..]);
+        if let Some(targets) = target.applied_to(of_file)? {
+            settings.targets = targets;
+        }
         let fixed = file.remove(FIXED).and_then(|it| it.try_into().ok()).unwrap_or_default();
         let has_matrix = MATRIX_KEYS.iter().any(|key| file.contains_key(*key));
         let can_sweep =
@@ -358,6 +349,12 @@ impl NightSettings {
     /// Returns the first target that starts real TiKV.
     pub fn real_target(&self) -> Option<&String> {
         self.targets.iter().find(|it| it.starts_with("binaries") || it.starts_with("playground"))
+    }
+
+    /// Returns every text that has flags of `test`: the axes' values and the issues' reproducers.
+    pub(super) fn flag_texts(&self) -> impl Iterator<Item = &String> {
+        let of_issues = self.known_issues.iter().filter_map(|issue| issue.shown_by.as_ref());
+        self.axes().into_iter().flat_map(|(_, values)| values).chain(of_issues)
     }
 
     /// Returns the axes of the matrix: the flag of each, and its values.

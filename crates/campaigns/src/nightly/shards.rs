@@ -128,9 +128,9 @@ impl Shards {
                 let settings = NightSettings { budget: a.settings.budget, ..it.settings.clone() };
                 (it.seed, settings, it.shard.of, &it.tool_version, &it.fixed)
             });
-            if shared[0] != shared[1] {
+            if shared[0] != shared[1] || !a.files.configure_servers_like(&b.files) {
                 return Err(CampaignError::OtherCampaign(format!(
-                    "{one} and {other} are not shards of the same nightly run: version, seed, settings and N of --shard I/N must match"
+                    "{one} and {other} are not shards of the same nightly run: version, seed, settings, the servers' configuration files and N of --shard I/N must match"
                 )));
             }
             if a.shard == b.shard {

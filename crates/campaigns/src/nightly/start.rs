@@ -1,14 +1,15 @@
-//! Begins a nightly run, or resumes the last one if it was interrupted and had tonight's builds.
+//! Begins a nightly run, or resumes the last one if it was interrupted and had tonight's settings,
+//! files and builds.
 
 use super::{
     NightlyOptions,
     failing_plans::FailingPlans,
     journal::{NightHeader, NightJournal},
     leftovers,
+    named_files::NamedFiles,
     nights::Nights,
     outcome::RunOutcome,
     results::Results,
-    settings::NightSettings,
     shown,
     triage::Triaged,
 };
@@ -29,6 +30,7 @@ pub fn begin(
         Err(_) if args.fresh => None,
         read => read?,
     };
+    let files = NamedFiles::of(&args.settings)?;
     let mut note = None;
     if let Some((folder, journal)) = stopped {
         if !args.fresh {
@@ -44,14 +46,19 @@ pub fn begin(
             Some(if args.fresh { "--fresh was passed" } else { "it is a merge of shards" }.into())
         } else {
             recorded?;
-            change_of_build(&results.journal, tonight)?
+            match results.journal.header.files.change_in(&files) {
+                Some(flag) => Some(format!("a file of {flag} has changed")),
+                None => change_of_build(&results.journal, tonight)?,
+            }
         };
         let Some(why_not) = why_not else {
             return nights.make_latest(&results.folder).map(|()| resumed(results));
         };
         note = Some(abandoned(&results, &why_not));
     }
-    let (folder, journal) = nights.begin(args.header(seed))?;
+    let mut header = args.header(seed);
+    header.files = files;
+    let (folder, journal) = nights.begin(header)?;
     let shard =
         if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
     note.iter().for_each(terminal::note);
@@ -73,11 +80,8 @@ fn reject_other_settings(
     if header.settings.sweep.is_none() {
         settings.sweep = None;
     }
-    let starts =
-        |it: &NightSettings| (it.axes().map(|axis| axis.1.to_vec()), it.known_issues.clone());
-    let other = starts(&settings) != starts(&header.settings)
-        || (args.has_chosen && settings != header.settings);
-    let other = other || args.shard != header.shard || args.fixed != header.fixed;
+    let other =
+        settings != header.settings || args.shard != header.shard || args.fixed != header.fixed;
     if other || args.seed.is_some_and(|it| it != header.seed) {
         return Err(CampaignError::OtherCampaign(format!(
             "the nightly run that started at {} in {folder} was interrupted and had different settings: \

@@ -29,58 +29,6 @@ pub const STANDARD_TEST: &str = "standard-test";
 const STANDARD_DIVISOR: u64 = 4;
 const STANDARD_SECONDS: (u64, u64) = (15, 300);
 
-/// The flags after a target that its probes take. Each probe chooses the other options itself.
-const TAKEN: [&str; 22] = [
-    "--api-version",
-    "--counterexamples-max",
-    "--defect",
-    "--details",
-    "--fail-fast",
-    "--failpoint",
-    "--history-segment",
-    "--json",
-    "--live",
-    "--metrics",
-    "--pd-config",
-    "--pd-server",
-    "--per-key",
-    "--prefix",
-    "--read",
-    "--region-split-size",
-    "--set",
-    "--stress",
-    "--tikv-config",
-    "--tikv-server",
-    "--upgrade-to",
-    "--version",
-];
-
-/// Returns each target of a sweep that has flags which no probe takes, with these flags.
-pub fn ignored_by_sweep(settings: &NightSettings) -> Vec<(&str, Vec<String>)> {
-    let ignored = |target: &str| {
-        let words = words(target).unwrap_or_default();
-        let names = words.iter().filter_map(|word| word.split('=').next());
-        names.filter(|it| it.starts_with("--") && !TAKEN.contains(it)).map(str::to_owned).collect()
-    };
-    let targets = settings.targets.iter().filter(|_| settings.sweep == Some(true));
-    let all = targets.map(|it| -> (&str, Vec<String>) { (it, ignored(it)) });
-    all.filter(|(_, flags)| !flags.is_empty()).collect()
-}
-
-/// Returns a warning for each target whose server settings shape a cluster, as every probe does.
-pub fn overridden_settings(settings: &NightSettings, read: ReadPlan<'_>) -> Vec<String> {
-    let warning = |target: &String| {
-        let flags = words(&format!("test --nemesis none --target {target}")).ok()?;
-        let cluster = read(&flags).ok()?.config.cluster;
-        let has_ttl = cluster.enable_ttl && cluster.api_version != ApiVersion::V2;
-        (cluster.replicas != 3 || has_ttl).then(|| {
-            format!("warning: each probe replaces the replicas and TTL of the target {target:?}")
-        })
-    };
-    let targets = settings.targets.iter().filter(|it| it.starts_with("binaries"));
-    targets.filter(|_| settings.sweep == Some(true)).filter_map(warning).collect()
-}
-
 /// Returns the rounds, and the cells in an order in which neighbours can share a cluster.
 pub fn of(
     settings: &NightSettings,

@@ -77,6 +77,16 @@ impl Targets {
         }
     }
 
+    /// Returns the name of the target that has this build; empty if none has.
+    pub fn name_of(&self, build: &Config) -> &str {
+        let has_it = |target: &&Target| {
+            target.config.name() == build.target.name()
+                && programs(&target.config) == programs(&build.target)
+                && target.defects == build.cluster.defects
+        };
+        self.all.iter().chain(&self.embedded).find(has_it).map_or("", |target| &target.name)
+    }
+
     /// Returns true if the target of this name is a cluster that the tester does not start.
     pub fn is_shared(&self, name: &str) -> bool {
         self.all.iter().any(|it| it.name == name && !it.config.is_ours())

@@ -36,7 +36,7 @@ use judge::RunVerdict;
 use plan::Plan;
 use run::{consent, interrupt};
 use run_directory::shown_path;
-pub(crate) use runner::{Runner, Stop};
+pub(crate) use runner::{AttemptObserver, Runner, Stop};
 pub(crate) use search::{Depth, Search};
 use std::{
     path::{Path, PathBuf},

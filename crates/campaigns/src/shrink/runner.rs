@@ -33,8 +33,14 @@ pub struct Runner {
     pub earlier: EarlierRounds,
     /// The build on which plans run, if it is not the one that they name.
     pub build: Option<Config>,
+    pub observer: Option<Box<dyn AttemptObserver>>,
     pub effort: Effort,
     not_carried_out: u32,
+}
+
+/// Sees every attempt before its files are removed, whatever the attempt was meant to show.
+pub trait AttemptObserver: std::fmt::Debug {
+    fn observe(&mut self, plan: &Plan, attempt: &Attempt) -> Result<(), CampaignError>;
 }
 
 /// The attempts that came to their end.
@@ -84,7 +90,18 @@ impl Runner {
     pub fn new(runs_dir: PathBuf, deadline: Deadline) -> Result<Self, CampaignError> {
         let attempts = Attempts::within(deadline.left())?;
         let (held, earlier, build, effort, not_carried_out) = Default::default();
-        Ok(Self { held, attempts, runs_dir, deadline, earlier, build, effort, not_carried_out })
+        let observer = None;
+        Ok(Self {
+            held,
+            attempts,
+            runs_dir,
+            deadline,
+            earlier,
+            build,
+            observer,
+            effort,
+            not_carried_out,
+        })
     }
 
     fn stop(&self) -> Option<Stop> {
@@ -122,13 +139,28 @@ impl Runner {
         let (began, run) =
             (Instant::now(), RunDirectory::create_apart(&self.runs_dir, &plan.config.name)?);
         let is_fresh = !self.held.can_serve(plan, reuse);
+        let mut observed = Ok(());
+        let mut observe = |attempt: &Attempt| {
+            if let Some(observer) = &mut self.observer
+                && observed.is_ok()
+            {
+                observed = observer.observe(plan, attempt);
+            }
+        };
         let attempt = if self.earlier.is_empty() {
             self.attempts.repeat(&mut self.held, reuse, plan, run.clone()).map(|it| it.attempt)
         } else {
             self.held = HeldCluster::default();
-            let discard = |_, earlier: Attempt| earlier.discard();
+            let discard = |_, earlier: Attempt| {
+                observe(&earlier);
+                earlier.discard();
+            };
             self.attempts.repeat_after(&self.earlier, plan, run.clone(), &self.runs_dir, discard)
         };
+        if let Ok(attempt) = &attempt {
+            observe(attempt);
+        }
+        observed?;
         // An attempt that ended early says nothing about the plan.
         if let Some(stop) = self.stop()
             && !attempt.as_ref().is_ok_and(|it| it.validity() == Validity::Invalid)

@@ -22,7 +22,7 @@ pub use probes::probe_names;
 pub(super) use rounds::NAME as ROUNDS;
 
 use super::{
-    Fix, Fuzzing, Space, generate,
+    Fix, Fuzzing, Space, generate, is_upgrade,
     search::{self, Candidate, Label, Source},
 };
 use crate::{
@@ -107,6 +107,8 @@ impl Scheduled {
             let first = seed.wrapping_sub(1) % probes::FIRST_PASS.len() as u64;
             pass.sort_by_key(|it| it.cluster < first);
         }
+        // A search cannot pass without it.
+        pass.sort_by_key(|probe| !probe.test.as_ref().is_ok_and(|it| is_upgrade(&it.cell.plan)));
         for probe in pass.into_iter().filter(|it| shard.has_place(it.cluster)) {
             match probe.test {
                 Ok(test) => tests.listed.push(test),

@@ -8,7 +8,10 @@ use super::{
     probes::{ABOUT_DELAYS, ADMIN, Batch, FIRST_PASS, Probe, Setup, has_rounds, is_default},
     rounds::{self, Keys},
 };
-use crate::{CampaignError, fuzz::Space};
+use crate::{
+    CampaignError,
+    fuzz::{Space, UPGRADE},
+};
 use cluster::profile::Profile;
 use nemesis::{Deck, Failpoint, FaultSpec, Scheduled, Verb, Who};
 use plan::{
@@ -207,6 +210,11 @@ impl Step {
     pub fn config(&self, space: &Space) -> Result<Config, CampaignError> {
         let Probe { load, faults, seconds, .. } = &self.probe;
         let mut faults: Vec<&str> = faults.split(',').filter(|name| !name.is_empty()).collect();
+        // Among other faults, the program that the user has named might never start.
+        let is_fixed = self.cluster < FIRST_PASS.len() as u64;
+        if is_fixed && space.target.upgrade_to().is_some() && faults.contains(&UPGRADE) {
+            faults = vec![UPGRADE];
+        }
         // Stalls then delay the changes that the fault `failpoint` would have made.
         if self.probe.only_delays() && space.target.capabilities().build_lacks_failpoints() {
             faults =

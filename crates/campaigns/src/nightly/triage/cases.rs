@@ -43,6 +43,9 @@ pub struct Case {
     pub identity: String,
     pub title: String,
     pub wanted: Wanted,
+    /// The known issue that its first run was started to show.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub issue: Option<String>,
     /// The names of the saved plans that showed it.
     pub saved: Vec<String>,
     /// True once the smallest plan has failed on a fresh cluster.
@@ -138,6 +141,7 @@ impl Cases {
         &self,
         bug: &Found,
         run: &RunDirectory,
+        issue: Option<&str>,
         saved: Vec<String>,
         origin: Option<Origin<'_>>,
     ) -> Result<Case, CampaignError> {
@@ -159,6 +163,7 @@ impl Cases {
             identity: bug.identity.clone(),
             title: bug.title.clone(),
             wanted: Wanted::of(sought, &plan, &judged),
+            issue: issue.map(Into::into),
             saved,
             has_reproducer: false,
             runs: Runs::default(),

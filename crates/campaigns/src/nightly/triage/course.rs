@@ -207,10 +207,13 @@ impl Course<'_> {
         baseline.workload.client_command =
             self.runner.build.as_ref().and_then(|build| build.workload.client_command.clone());
         let own = self.runner.build.replace(baseline);
+        // A failure there says nothing about tonight's build.
+        let observer = self.runner.observer.take();
         self.runner.earlier = best.earlier.clone();
         let result =
             baseline::compare(self.runner, &best.plan, &self.case.wanted.sought, best.runs());
         self.runner.build = own;
+        self.runner.observer = observer;
         result
     }
 }

@@ -1,13 +1,14 @@
 //! Finds a small reproducer for each new failure of a nightly run, and runs it on the baseline.
 //!
 //! The `queue` chooses the bugs and their time. The `course` of each continues its case from earlier
-//! nights (`cases`), and leaves `files` and a `result`. No result is a row of the ledger, and no
-//! error leaves this module, so the verdict does not depend on either.
+//! nights (`cases`), and leaves `files` and a `result`. Only its `failures` on tonight's build become
+//! rows of the ledger. No error leaves this module, so triage can fail a night but not excuse one.
 
 mod baseline;
 mod builds;
 mod cases;
 mod course;
+mod failures;
 mod files;
 mod queue;
 mod result;
@@ -16,16 +17,18 @@ pub use cases::key;
 pub use result::{Line, Reproducer, Triaged};
 
 use super::{
-    folders, journal::NightJournal, matrix::ReadPlan, outcome::NightRow, targets::Targets,
+    folders, journal::NightJournal, matrix::ReadPlan, outcome::NightRow, results::Results,
+    targets::Targets,
 };
 use crate::{
     CampaignError,
-    ledger::Build,
+    ledger::{Build, Role, Step},
     shrink::{Deadline, Runner, Stop},
 };
 use builds::{build_for, build_name, may_be_fixed, programs};
 use cases::{Case, Cases};
 use course::{Best, Course};
+use failures::Failures;
 use files::Files;
 use plan::config::Config;
 use queue::Shown;
@@ -34,6 +37,7 @@ use std::{
     io::Write,
     panic::{AssertUnwindSafe, catch_unwind},
     path::{Path, PathBuf},
+    sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
 
@@ -135,9 +139,15 @@ impl Triage {
     }
 
     /// Works on a bug. Returns `None` if the nightly run was interrupted.
-    pub fn run(&self, due: &Due, targets: &Targets) -> Option<Triaged> {
+    pub fn run(
+        &self,
+        due: &Due,
+        targets: &Targets,
+        results: &Arc<Mutex<Results>>,
+    ) -> Option<Triaged> {
         let (began, mut result) = (Instant::now(), due.first.clone());
-        let ended = catch_unwind(AssertUnwindSafe(|| self.work(due, targets, &mut result)));
+        let ended =
+            catch_unwind(AssertUnwindSafe(|| self.work(due, targets, results, &mut result)));
         result.error = match ended {
             Ok(Ok(()) | Err(Stop::TimeIsOver)) => None,
             Ok(Err(Stop::Interrupted)) => return None,
@@ -147,7 +157,13 @@ impl Triage {
         Some(Triaged { seconds: began.elapsed().as_secs_f64(), ..result })
     }
 
-    fn work(&self, due: &Due, targets: &Targets, result: &mut Triaged) -> Result<(), Stop> {
+    fn work(
+        &self,
+        due: &Due,
+        targets: &Targets,
+        results: &Arc<Mutex<Results>>,
+        result: &mut Triaged,
+    ) -> Result<(), Stop> {
         let deadline = Deadline::within(Some(due.time));
         let mut case = self.open(due, targets)?;
         if due.time.is_zero() {
@@ -161,7 +177,7 @@ impl Triage {
         let say = &mut |line: &str| _ = writeln!(output, "{}", terminal::escaped(line));
         let (runner, baseline) = (&mut Runner::new(folder, deadline)?, self.baseline.as_ref());
         let mut course = Course { case: &mut case, runner, baseline, say, result };
-        let ended = self.resume(due, targets, &mut course).and_then(|best| {
+        let ended = self.resume(due, targets, results, &mut course).and_then(|best| {
             let Some(mut best) = best else { return Ok(()) };
             let ended = course.run(&mut best);
             if !matches!(ended, Err(Stop::Interrupted)) {
@@ -182,12 +198,19 @@ impl Triage {
         &self,
         due: &Due,
         targets: &Targets,
+        results: &Arc<Mutex<Results>>,
         course: &mut Course<'_>,
     ) -> Result<Option<Best>, Stop> {
         let origin = due.row.as_ref().and_then(|it| targets.origin(&it.step.target));
         let set_build = |course: &mut Course<'_>| {
             let build = build_for(course.case, origin, targets)?;
             course.result.build = build_name(&build);
+            let role = Role::Triage { issue: course.case.issue.clone() };
+            let step = Step::new(role, targets.name_of(&build));
+            let builds = Build::all_of(&build, &step.target);
+            let first = NightRow { builds, ..NightRow::new(due.first.label.clone(), step) };
+            let failures = Failures::new(Arc::clone(results), first, due.row.as_ref());
+            course.runner.observer = Some(Box::new(failures));
             course.runner.build = Some(build);
             Ok::<_, Stop>(())
         };
@@ -255,6 +278,7 @@ impl Triage {
         self.cases.begin(
             bug,
             &RunDirectory::at(run),
+            row.step.reproduces(),
             due.saved.clone(),
             targets.origin(&row.step.target),
         )
