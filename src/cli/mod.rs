@@ -34,6 +34,7 @@ mod options_kept;
 mod options_tested;
 mod pd;
 pub(crate) mod plan;
+mod private;
 mod quantities;
 mod reading;
 #[cfg(test)]
@@ -313,6 +314,8 @@ fn parse_with<T: Into<OsString> + Clone>(
     arguments: impl IntoIterator<Item = T>,
 ) -> Result<Cli, Failure> {
     let mut arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
+    // The parser's errors would repeat them.
+    private::reject_credentials(&arguments)?;
     // clap's own `help` command takes no flags.
     if arguments.get(1..).is_some_and(|words| words == ["help", "--all"]) {
         command = help::of_all_commands(command);

@@ -56,7 +56,10 @@ impl SelfTestArgs {
         }
         // They are quoted as for a shell.
         let words = target.flags().into_iter().flat_map(|it| shlex::split(&it).unwrap_or_default());
-        let words = words.chain(self.target.shape_settings()?.words());
+        let words = target
+            .reveal_in(words.collect())
+            .into_iter()
+            .chain(self.target.shape_settings()?.words());
         Ok(SelfTest {
             target: if has_defects { Vec::new() } else { words.collect() },
             only: Vec::new(),

@@ -40,6 +40,7 @@ fn named(args: &PdFlags, property: Option<&str>) -> Result<Option<String>, Failu
 }
 
 fn addresses(list: &str) -> Result<Vec<String>, Failure> {
+    plan::config::reject_credentials("--pd", list)?;
     list.split(',').map(address).collect()
 }
 

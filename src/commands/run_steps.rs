@@ -13,6 +13,7 @@ use run_directory::{RunDirectory, shown, write_whole};
 use std::{path::Path, time::Duration};
 use targets::{
     heal,
+    redaction::OwnKeys,
     survey::{refuse_place, reject_bad_settings},
 };
 use terminal::{progress::Progress, shell::shell_command};
@@ -47,7 +48,13 @@ pub fn record(plan: &Plan, files: &RunDirectory) -> Result<(Vec<String>, EndedPa
     let mut page = EndedPage::default();
     let recorded =
         if is_simulated(plan) { simulated(plan, files) } else { real(plan, files, &mut page) };
-    let troubles = recorded.map_err(|failure| page.failed(failure.explained(files), files))?;
+    let troubles = recorded.map_err(|mut failure| {
+        // It may quote a store's error with the bounds of a region.
+        if plan.config.target.capabilities().shared {
+            failure.sentence = OwnKeys::of(&plan.config).redact_error(&failure.sentence);
+        }
+        page.failed(failure.explained(files), files)
+    })?;
     Ok((troubles, page))
 }
 

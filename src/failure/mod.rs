@@ -158,10 +158,12 @@ impl Failure {
     pub fn report(&self) -> u8 {
         let explained = process_limit::explain(self);
         let failure = explained.as_ref().unwrap_or(self);
+        // It may quote an address that was typed in the wrong place, or a mirror of tiup.
+        let sentence = plan::config::without_credentials(&failure.sentence);
         if failure.has_lines {
-            terminal::failure_in_lines(&failure.sentence);
+            terminal::failure_in_lines(&sentence);
         } else {
-            terminal::failure(failure);
+            terminal::failure(sentence);
         }
         failure.exit.code()
     }

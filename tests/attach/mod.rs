@@ -4,6 +4,7 @@
 mod bystander;
 mod consent;
 mod gate;
+mod privacy;
 mod risks;
 mod servers;
 mod starter;

@@ -94,6 +94,10 @@ impl Servers {
         store.wait().expect("a status");
     }
 
+    pub fn log_of_first_store(&self) -> std::path::PathBuf {
+        self.place.at("1.log")
+    }
+
     pub fn http(&self) -> PdHttp {
         PdHttp::new(&self.pd, Duration::from_secs(10)).expect("a client")
     }

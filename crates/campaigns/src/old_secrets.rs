@@ -4,7 +4,7 @@
 //! same run without them, as it would be written today.
 
 use crate::nightly::matrix::label_part;
-use plan::config::{COMMAND_FLAGS, UserCommand, hide_arguments, shell_word};
+use plan::config::{COMMAND_FLAGS, UserCommand, flag_values, hide_arguments, shell_word};
 use serde_json::Value;
 
 /// The places of commands in a plan.
@@ -42,17 +42,12 @@ impl OldSecrets {
     pub(crate) fn of_settings(settings: &Value) -> Self {
         let mut secrets = Self::default();
         for words in strings(settings).into_iter().filter_map(shlex::split) {
-            let mut previous = "";
-            for word in &words {
-                let joined = word.split_once('=').filter(|_| word.starts_with("--"));
-                match joined.unwrap_or((previous, word)) {
-                    (flag, command) if COMMAND_FLAGS.contains(&flag) => {
-                        secrets.add_command(command)
-                    }
-                    ("--pd", list) => list.split(',').for_each(|one| secrets.add_address(one)),
-                    _ => {}
+            for (flag, value) in flag_values(&words) {
+                if COMMAND_FLAGS.contains(&flag) {
+                    secrets.add_command(value);
+                } else if flag == "--pd" {
+                    value.split(',').for_each(|address| secrets.add_address(address));
                 }
-                previous = word;
             }
         }
         secrets

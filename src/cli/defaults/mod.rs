@@ -97,6 +97,7 @@ impl CommandLine {
         arguments.splice(end..end, own.into_iter().flat_map(Setting::words));
         let start = end.min(1);
         arguments.splice(start..start, global.into_iter().flat_map(Setting::words));
+        super::private::require_arguments(&arguments)?;
         parse_with(command(), arguments)
     }
 

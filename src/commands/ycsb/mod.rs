@@ -19,7 +19,7 @@ use crate::{
     commands::pd_endpoints,
     failure::{Exit, Failure},
 };
-use plan::config::ATTACHED_PREFIX;
+use plan::config::{ATTACHED_PREFIX, without_credentials};
 use run::interrupt::{Interrupt, Urgency};
 use settings::YcsbSettings;
 use std::{sync::Arc, time::Duration};
@@ -122,7 +122,13 @@ fn say_what_is_done(properties: &Properties, settings: &YcsbSettings) {
         settings.last_record()
     ));
     terminal::result("***************** properties *****************");
+    let unknown = settings::unknown_names(properties);
     for (name, value) in properties.iter() {
+        // A file that serves other databases too may have their passwords.
+        let is_foreign =
+            name.split_once('.').is_some_and(|(of, _)| !["tikv", "measurement"].contains(&of));
+        let is_unknown = is_foreign || unknown.contains(&name);
+        let value = if is_unknown { "(ignored)".into() } else { without_credentials(value) };
         terminal::result(format_args!("\"{name}\"=\"{value}\""));
     }
     terminal::result(RULE);

@@ -29,7 +29,7 @@ pub use defects::{DefectSpec, of_name as defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
 pub use operations::{OperationName, OperationWeights, parse_weight};
 pub use private_words::{
-    ADDRESS_FLAGS, hidden_line, hidden_words, reject_credentials, without_credentials,
+    flag_values, hidden_line, hidden_words, reject_credentials, without_credentials,
 };
 pub use settings::{ServerSetting, Servers, SettingError};
 pub use target::{

@@ -6,11 +6,20 @@ use crate::PlanError;
 use terminal::shell::shell_command;
 
 /// The flags whose values are addresses.
-pub const ADDRESS_FLAGS: [&str; 3] = ["--image", "--pd", "--ssh"];
+const ADDRESS_FLAGS: [&str; 3] = ["--image", "--pd", "--ssh"];
 
-/// Rejects an address with credentials. The error does not repeat it.
-pub fn reject_credentials(flag: &str, address: &str) -> Result<(), PlanError> {
-    if bare_address(flag, address) == address {
+/// Returns each word of a command line with the flag whose value it may be.
+pub fn flag_values(words: &[String]) -> impl Iterator<Item = (&str, &str)> {
+    let previous = std::iter::once("").chain(words.iter().map(String::as_str));
+    previous.zip(words).map(|(previous, word)| {
+        let is_value = COMMAND_FLAGS.contains(&previous) || !word.starts_with("--");
+        word.split_once('=').filter(|_| !is_value).unwrap_or((previous, word))
+    })
+}
+
+/// Rejects the value of a flag if it has an address with credentials. The error does not repeat it.
+pub fn reject_credentials(flag: &str, value: &str) -> Result<(), PlanError> {
+    if !ADDRESS_FLAGS.contains(&flag) || bare_list(flag, value) == value {
         return Ok(());
     }
     let advice = match flag {
@@ -22,7 +31,7 @@ pub fn reject_credentials(flag: &str, address: &str) -> Result<(), PlanError> {
 }
 
 /// Returns the value of one of [`ADDRESS_FLAGS`] without its credentials.
-pub fn bare_address<'a>(flag: &str, address: &'a str) -> &'a str {
+pub(super) fn bare_address<'a>(flag: &str, address: &'a str) -> &'a str {
     let without_query = |address: &'a str| address.split(['?', '#']).next().unwrap_or_default();
     let Some((user, host)) = address.rsplit_once('@') else { return without_query(address) };
     let has_credentials = match flag {
@@ -55,24 +64,17 @@ pub fn without_credentials(text: &str) -> String {
 
 /// Returns the words of a command line as they may be printed or stored.
 pub fn hidden_words(words: &[String]) -> Vec<String> {
-    let hide = |flag: &str, value: &str| {
+    let hide = |(word, (flag, value)): (&String, (&str, &str))| {
+        let joined_flag = &word[..word.len() - value.len()];
         if COMMAND_FLAGS.contains(&flag) {
-            Some(UserCommand::from(value).to_string())
+            format!("{joined_flag}{}", UserCommand::from(value))
+        } else if ADDRESS_FLAGS.contains(&flag) {
+            format!("{joined_flag}{}", bare_list(flag, value))
         } else {
-            ADDRESS_FLAGS.contains(&flag).then(|| bare_list(flag, value))
+            word.clone()
         }
     };
-    let mut hidden = Vec::new();
-    let mut previous = "";
-    for word in words {
-        let joined = || {
-            let (flag, value) = word.split_once('=')?;
-            Some(format!("{flag}={}", hide(flag, value)?))
-        };
-        hidden.push(hide(previous, word).or_else(joined).unwrap_or_else(|| word.clone()));
-        previous = word;
-    }
-    hidden
+    words.iter().zip(flag_values(words)).map(hide).collect()
 }
 
 /// Like [`hidden_words`], for words that are quoted as for a shell. A line with nothing to hide

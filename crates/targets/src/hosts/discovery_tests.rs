@@ -26,9 +26,10 @@ fn target(pd: &str, stores: &[&str]) -> (TempDir, AttachConfig) {
     let file = directory.path().join("topology.yaml");
     std::fs::write(&file, format!("pd_servers:\n{}tikv_servers:\n{stores}", server(&pd)))
         .expect("written");
-    let attach =
-        json!({"pd": [], "keep-keys": false, "ssh": [], "ssh-command": ["sh", "-c", SSH, "ssh"]});
-    let mut attach = serde_json::from_value(attach).expect("a target");
+    let ssh = directory.path().join("ssh");
+    std::fs::write(&ssh, SSH).expect("written");
+    let ssh_command = format!("sh {}", ssh.display()).into();
+    let mut attach = AttachConfig { ssh_command, ..AttachConfig::local("") };
     apply_access(&mut attach, Access::Topology(file)).expect("valid");
     (directory, attach)
 }
