@@ -20,6 +20,8 @@ use std::{
 const MARKER: &str = "Tr0ub4dr";
 /// Keys on both sides of the tester's prefix.
 const FOREIGN_KEYS: [&str; 2] = ["customerTr0ub4dr", "orders-1Tr0ub4dr"];
+/// The embedded PD gives this id to the first store.
+const FIRST_LOG: &str = "logs/store-101.log";
 const SMALL: &str = "--workload register --keys 8 --concurrency 2 --rate 60";
 /// Stands for each of the user's commands. It notes that it got its arguments, and repeats them.
 const SCRIPT: &str = r#"role=$1
@@ -198,7 +200,7 @@ fn make_old(site: &Site, run: &Path) {
     for name in ["report.html", "bug-report.md", "logs/clients.log"] {
         edit(&run.join(name), |text| format!("{text}called with --token={MARKER}\n"));
     }
-    edit(&run.join("logs/store-1.log"), |text| text + &foreign_log());
+    edit(&run.join(FIRST_LOG), |text| text + &foreign_log());
 }
 
 #[test]
@@ -211,7 +213,7 @@ fn a_run_and_the_export_of_an_old_one_have_nothing_private() {
     let (code, output) = site.run(&test, &["client"]);
     assert!(code == Some(1) && site.was_called("client"), "{output}");
     let run = site.place.latest().canonicalize().expect("a run");
-    let log = fs::read_to_string(run.join("logs/store-1.log")).expect("a copy of the log");
+    let log = fs::read_to_string(run.join(FIRST_LOG)).expect("a copy of the log");
     assert!(log.contains("[\"a neighbour's request\"] [key=?] [value=?]"), "{log}");
     let (code, output) = site.run("replay runs/latest --pd ADDRESS --allow-faults", &[]);
     assert!(code == Some(64) && output.contains("--client-command 'sh <hidden-"), "{output}");
@@ -232,7 +234,7 @@ fn a_run_and_the_export_of_an_old_one_have_nothing_private() {
     let (_, page) = site.run("-q report runs/latest", &[]);
     assert_files_clean(&site.place.at(page.trim()));
     let id = fs::read_link(site.place.latest()).expect("a link").display().to_string();
-    let of_run = ["", "report.html", "plan.json", "history.jsonl", "logs/store-1.log"];
+    let of_run = ["", "report.html", "plan.json", "history.jsonl", FIRST_LOG];
     let mut paths = of_run.map(|file| format!("/runs/{id}/{file}")).to_vec();
     paths.extend(["archive", "panels"].map(|route| format!("/{route}/{id}")));
     paths.extend(["/runs.json".into(), format!("/compare?a={id}&b={id}")]);

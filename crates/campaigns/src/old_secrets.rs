@@ -5,7 +5,8 @@
 
 use crate::nightly::matrix::label_part;
 use plan::config::{COMMAND_FLAGS, UserCommand, flag_values, hide_arguments, shell_word};
-use serde_json::Value;
+use serde::{Serialize, de::DeserializeOwned};
+use serde_json::{Value, json};
 
 /// The places of commands in a plan.
 const COMMANDS: [&str; 4] = [
@@ -91,11 +92,24 @@ impl OldSecrets {
         }
         for command in &self.commands {
             text = without_failed_call(command, &text);
-            if text.contains(' ') {
+            // A sentence, or a label that was shortened.
+            if text.contains(' ') || text.contains("-command-") {
                 text = hide_arguments(&tokens(command), &text);
             }
         }
         text
+    }
+
+    /// Removes them from a record that was read from a file.
+    pub(crate) fn hide_in_record<T: Serialize + DeserializeOwned>(&self, record: &mut T) {
+        if self.is_empty() {
+            return;
+        }
+        let mut value = json!(record);
+        self.hide_in_json(&mut value);
+        if let Ok(hidden) = serde_json::from_value(value) {
+            *record = hidden;
+        }
     }
 
     /// Removes them from every string of a file's JSON.
@@ -167,7 +181,6 @@ fn tokens(command: &UserCommand) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     #[test]
     fn every_form_in_which_a_release_wrote_them_goes() {

@@ -2,7 +2,7 @@
 
 use super::{inside::inside, responses, templates::encoded};
 use axum::response::{IntoResponse, Redirect, Response};
-use campaigns::nightly::{night_at, page_of};
+use campaigns::nightly::{has_old_secrets, night_at, page_of};
 use run_directory::plain_file;
 use std::{io, path::Path};
 
@@ -21,6 +21,12 @@ pub fn file(root: &Path, path: &str) -> Option<Response> {
     let night = inside(root, name).filter(|it| night_at(it).as_ref() == Some(it))?;
     if rest == PAGE {
         return Some(page_of(&night).map_or_else(responses::failed, responses::page));
+    }
+    if has_old_secrets(&night) {
+        return Some(responses::failed(
+            "this file has commands or credentials that an earlier release stored: \
+             `jepsen-tikv export` writes an archive without them",
+        ));
     }
     let file = inside(&night, rest).filter(|_| rest.starts_with("failing/"))?;
     // A copy of a run's report may run its scripts, as the original does.

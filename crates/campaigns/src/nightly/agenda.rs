@@ -25,6 +25,7 @@ const REGISTRY_FROM_MS: u64 = 3_600_000;
 
 /// What the steps of a nightly run follow from.
 pub struct Sources<'a> {
+    /// Its settings have the user's whole commands.
     pub header: &'a NightHeader,
     /// The rows before an interruption.
     pub rows: &'a [NightRow],
@@ -122,6 +123,7 @@ impl Sources<'_> {
         {
             plan.config.target = own.config.clone();
         }
+        plan.config.workload.client_command = retry.client;
         let mut arguments = vec!["replay".into(), saved.path.display().to_string()];
         arguments.extend(self.header.settings.fails_fast(&plan).then(|| "--fail-fast".into()));
         let mut test = Test::of_plan(saved.label(), Step::new(step.role, target), plan);

@@ -58,7 +58,7 @@ pub struct NightHeader {
     pub seed: u64,
     /// The time of the beginning, UTC.
     pub began: String,
-    /// The night's settings.
+    /// The night's settings, without the arguments of commands.
     pub settings: NightSettings,
     /// The files that they name, as they were at the beginning.
     #[serde(default, skip_serializing_if = "NamedFiles::is_empty")]
@@ -76,6 +76,7 @@ pub struct NightHeader {
 
 impl NightHeader {
     /// The header of a whole night that begins now.
+    #[expect(clippy::needless_pass_by_value, reason = "the header owns their hidden form")]
     pub fn now(seed: u64, settings: NightSettings) -> Self {
         let began = date(now());
         let (format, tool_version) = (FORMAT.name.into(), env!("CARGO_PKG_VERSION").into());
@@ -86,7 +87,7 @@ impl NightHeader {
             tool_version,
             seed,
             began,
-            settings,
+            settings: settings.hidden(),
             files: NamedFiles::default(),
             shard,
             fixed: Vec::new(),
@@ -152,8 +153,9 @@ impl NightJournal {
 
     fn of(
         path: &Path,
-        Contents { header, records }: Contents<NightHeader, Line>,
+        Contents { mut header, mut records }: Contents<NightHeader, Line>,
     ) -> Result<Self, CampaignError> {
+        header.settings.take_secrets().hide_in_record(&mut records);
         let mut journal = Self::empty(path, header)?;
         for line in records {
             journal.take(line);

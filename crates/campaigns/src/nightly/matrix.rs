@@ -351,8 +351,9 @@ fn finished(
 
 /// Splits a value as a shell does.
 pub(super) fn words(value: &str) -> Result<Vec<String>, CampaignError> {
-    shlex::split(value)
-        .ok_or_else(|| CampaignError::Settings(format!("unclosed quote in {value:?}")))
+    shlex::split(value).ok_or_else(|| {
+        CampaignError::Settings(format!("unclosed quote in {:?}", hidden_line(value)))
+    })
 }
 
 /// Returns the names of the flags in a value, with their dashes.
@@ -415,7 +416,8 @@ fn refuse_lonely_values(
         let (flag, value) = culprit.unwrap_or((flag, &values[lonely]));
         let hint = if value.contains(", ") { "; write a list without spaces" } else { "" };
         return Err(CampaignError::Settings(format!(
-            "the {flag} {value:?} in the settings cannot be run: {}{hint}",
+            "the {flag} {:?} in the settings cannot be run: {}{hint}",
+            hidden_line(value),
             reason.map_or("no combination is left", |(_, sentence)| sentence.as_str())
         )));
     }

@@ -24,6 +24,7 @@ mod found;
 pub(crate) mod fuzzed;
 mod given_target;
 mod goals;
+mod hidden;
 pub(crate) mod journal;
 mod junit;
 mod known;
@@ -62,6 +63,7 @@ mod unused_flags;
 #[expect(deprecated, reason = "released paths")]
 pub use crate::compat::known_crashes;
 pub use given_target::GivenTarget;
+pub use hidden::has_old_secrets;
 pub use merge::{MergeOptions, merge_shards};
 #[doc(hidden)]
 pub use page::{night_at, page_of, write_page};
@@ -189,17 +191,20 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     heal::before_a_run()?;
     let nights = Nights::open(&args.out)?;
     crate::compat::note_unused_corpus(nights.path());
+    hidden::hide_in_saved_plans(&FailingPlans::of(nights.path()))?;
     let mut results = start::begin(args, &nights, seed, || builds(args, &matrix, &targets, read))?;
     let header = results.journal.header.clone();
-    if (header.seed, &header.settings) != (seed, &args.settings) {
-        matrix = matrix::combine(&header.settings, header.seed, read)?;
+    let mut whole = header.clone();
+    whole.settings = header.settings.with_commands_of(&args.settings);
+    if (header.seed, &whole.settings) != (seed, &args.settings) {
+        matrix = matrix::combine(&whole.settings, header.seed, read)?;
     }
     let earlier = Earlier::of(&results.past);
     arrange(&mut matrix, &header, &earlier);
     let (rows, past, failing) =
         (&results.journal.rows, &results.past, &FailingPlans::of(nights.path()));
     let sources =
-        Sources { header: &header, rows, matrix: &matrix, targets: &targets, past, failing, read };
+        Sources { header: &whole, rows, matrix: &matrix, targets: &targets, past, failing, read };
     let (mut agenda, skipped) = sources.agenda()?;
     let crowding = set_jobs(&mut agenda, &matrix, args);
     let self_tested = SelfTested::of_this_binary(header.settings.self_test_extent());
@@ -281,9 +286,7 @@ fn builds(
 ) -> Result<Builds, CampaignError> {
     let (mut all, mut seen) = (Builds::default(), BTreeSet::new());
     for test in matrix.tests().chain(matrix::known_tests(&args.settings, 0, read)?) {
-        if seen
-            .insert((targets.subject(&test), test.cell.plan.config.workload.client_command.clone()))
-        {
+        if seen.insert((targets.subject(&test), test.cell.plan.config.workload.client_words())) {
             all.add(&Builds::of(&targets.builds(&test)));
         }
     }
@@ -303,11 +306,14 @@ fn list(
     arrange(&mut matrix, header, &earlier);
     let self_tested = SelfTested::of_this_binary(args.settings.self_test_extent());
     let rows = Vec::from_iter(self_tested.and_then(|it| earlier.reusable(&it)));
-    let sources = Sources { header, rows: &rows, matrix: &matrix, targets, past, failing, read };
+    let mut whole = header.clone();
+    whole.settings = args.settings.clone();
+    let sources =
+        Sources { header: &whole, rows: &rows, matrix: &matrix, targets, past, failing, read };
     let (mut agenda, _) = sources.agenda()?;
     set_jobs(&mut agenda, &matrix, args);
     let forecast = dry_run::Forecast::of(&mut agenda, header, rows)?;
-    forecast.print(&matrix, &args.settings);
+    forecast.print(&matrix, &header.settings);
     if header.shard.is_whole() {
         forecast.warn_of_untested(&header.settings);
     }

@@ -49,7 +49,12 @@ impl NamedFiles {
         if path.is_file()
             && let Ok(contents) = read_named(path, SMALL_BYTES_MAX)
         {
-            self.0.entry(flag.into()).or_default().push(plan::hash(&contents));
+            let mut checksum = plan::hash(&contents);
+            // A command's file may be a password, which a whole checksum would give away.
+            if COMMANDS.contains(&flag) {
+                checksum.truncate(checksum.len() / 2);
+            }
+            self.0.entry(flag.into()).or_default().push(checksum);
         }
     }
 

@@ -12,7 +12,7 @@ use crate::{
 };
 use findings::Requested;
 use judge::{RunVerdict, coverage::Sometimes};
-use plan::Plan;
+use plan::{Plan, config::hidden_words};
 use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt, path::Path};
@@ -278,10 +278,9 @@ impl NightRow {
             row.replay_flags = Some(cell.plan.config.named_words());
             return row;
         }
-        row.command = format!("jepsen-tikv {}", shell_command(&cell.arguments));
-        if let (Role::EarlierFailure { .. }, [_, file, flags @ ..]) =
-            (&step.role, &cell.arguments[..])
-        {
+        let arguments = hidden_words(&cell.arguments);
+        row.command = format!("jepsen-tikv {}", shell_command(&arguments));
+        if let (Role::EarlierFailure { .. }, [_, file, flags @ ..]) = (&step.role, &arguments[..]) {
             row.replay_flags = Some(flags.to_vec());
             row.advice = Some(retirement(&cell.plan, Path::new(file)));
         }

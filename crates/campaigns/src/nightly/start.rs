@@ -75,7 +75,7 @@ fn reject_other_settings(
     header: &NightHeader,
     folder: &str,
 ) -> Result<(), CampaignError> {
-    let mut settings = args.settings.clone();
+    let mut settings = args.settings.hidden();
     // A night of an older version goes on with its matrix.
     if header.settings.sweep.is_none() {
         settings.sweep = None;

@@ -245,6 +245,7 @@ impl Summary {
         // A slice is parsed several times as fast as a reader, and there are hundreds of nights.
         let text = plain_file::read(&night.join(FILE), SMALL_BYTES_MAX).ok()?;
         let mut it: Self = serde_json::from_slice(&text).ok()?;
+        it.settings.take_secrets().hide_in_record(&mut it);
         for row in &mut it.rows {
             released::complete(row, &it.settings);
         }

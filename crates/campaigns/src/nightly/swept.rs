@@ -152,6 +152,7 @@ fn space(target: &str, read: ReadPlan<'_>) -> Result<(Space, Execution), Campaig
     let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
     flags.extend(words(target)?);
     let Plan { mut config, mut execution, .. } = read(&flags).map_err(|reason| {
+        let target = plan::config::hidden_line(target);
         CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
     })?;
     // Each round draws its own stress, and each probe has chosen its times.

@@ -6,7 +6,7 @@ use super::{
     settings::NightSettings,
 };
 use crate::{agenda::Test, ledger::Build};
-use plan::config::{Config, DefectSpec, TargetConfig, UserCommand};
+use plan::config::{Config, DefectSpec, TargetConfig, UserCommand, flag_values, hidden_line};
 use targets::survey::surveyed;
 
 /// The targets of the settings that can be read.
@@ -14,8 +14,9 @@ use targets::survey::surveyed;
 pub struct Targets {
     all: Vec<Target>,
     embedded: Vec<Target>,
+    /// The targets as earlier nights stored them.
     texts: Vec<String>,
-    clients: Vec<String>,
+    clients: Vec<UserCommand>,
 }
 
 #[derive(Debug)]
@@ -55,12 +56,17 @@ impl Targets {
             // Some flags after a target fit only a workload with transactions.
             let Config { target: config, cluster, .. } =
                 plan("").or_else(|| plan("--workload bank"))?.config;
-            let (name, text) = (settings.target_name(number), text.clone());
+            let (name, text) = (settings.target_name(number), hidden_line(text));
             Some(Target { name, number, text, config, defects: cluster.defects })
         };
         let all = settings.targets.iter().enumerate().filter_map(target);
         let (embedded, all) = all.partition(|it: &Target| it.text.starts_with("embedded"));
-        Self { all, embedded, texts: settings.targets.clone(), clients: settings.clients.clone() }
+        let mut clients = Vec::new();
+        for words in settings.flag_texts().filter_map(|text| words(text).ok()) {
+            let commands = flag_values(&words).filter(|(flag, _)| *flag == "--client-command");
+            clients.extend(commands.map(|(_, command)| UserCommand::from(command)));
+        }
+        Self { all, embedded, texts: settings.hidden().targets, clients }
     }
 
     /// Returns the builds with which a test would begin now.
@@ -144,10 +150,7 @@ impl Targets {
 
     /// Returns the command of the settings that a stored plan had.
     fn client_for(&self, stored: &UserCommand) -> Result<UserCommand, String> {
-        let all = self.clients.iter().chain(&self.texts).filter_map(|text| words(text).ok());
-        let command =
-            |word: String| UserCommand::from(word.trim_start_matches("--client-command="));
-        let found = all.flatten().map(command).find(|given| given == stored);
+        let found = self.clients.iter().find(|given| *given == stored).cloned();
         found.ok_or_else(|| "its client program is not in the settings".into())
     }
 

@@ -19,12 +19,16 @@ pub enum PlanText {
     WithClientRetries,
     /// The plan as f8bc7652 wrote it, with the topology in `ssh`, and no `aims`.
     WithTopologyInSsh,
+    /// The plan as 4468dfc0 wrote it, with the arguments of its commands.
+    WithArguments,
 }
 
 impl PlanText {
     /// Returns the text of `plan` that has this hash, or the current one if none has.
     pub fn with_hash(plan: &Plan, hash: &str) -> Result<Self, CampaignError> {
-        for text in [Self::Current, Self::WithClientRetries, Self::WithTopologyInSsh] {
+        for text in
+            [Self::Current, Self::WithClientRetries, Self::WithTopologyInSsh, Self::WithArguments]
+        {
             if text.hash(plan)? == hash {
                 return Ok(text);
             }
@@ -36,6 +40,9 @@ impl PlanText {
     pub fn hash(self, plan: &Plan) -> Result<String, CampaignError> {
         if self == Self::Current {
             return Ok(plan::hash(&plan.to_json()?));
+        }
+        if self == Self::WithArguments {
+            return Ok(plan::hash(with_arguments(plan)?.as_bytes()));
         }
         if self == Self::WithTopologyInSsh {
             return Ok(plan::hash(with_topology_in_ssh(plan)?.as_bytes()));
@@ -49,6 +56,17 @@ impl PlanText {
         let text = String::from_utf8_lossy(&plan.to_json()?).into_owned();
         Ok(plan::hash(text.replacen(&field(plan.config.workload.client)?, &old, 1).as_bytes()))
     }
+}
+
+fn with_arguments(plan: &Plan) -> Result<String, CampaignError> {
+    let mut file = serde_json::to_value(plan)?;
+    for (flag, command) in plan.config.user_commands() {
+        let section = if flag == "--client-command" { "workload" } else { "target" };
+        let field = &mut file["config"][section][flag.trim_start_matches('-')];
+        let whole = command.reveal();
+        *field = if field.is_array() { whole.split_whitespace().collect() } else { whole.into() };
+    }
+    Ok(serde_json::to_string_pretty(&file)? + "\n")
 }
 
 fn with_topology_in_ssh(plan: &Plan) -> Result<String, CampaignError> {
@@ -70,6 +88,18 @@ fn with_topology_in_ssh(plan: &Plan) -> Result<String, CampaignError> {
 mod tests {
     use super::*;
     use plan::config::Config;
+
+    #[test]
+    fn a_journal_of_a_plan_with_the_arguments_of_its_client_is_recognised() {
+        let mut config = Config::default();
+        config.workload.client = ClientName::Command;
+        config.workload.client_command = Some("worker 1".into());
+        let plan = Plan::draw(config).expect("a plan");
+        let mut old = json!(plan);
+        old["config"]["workload"]["client-command"] = json!("worker 1");
+        let text = PlanText::with_hash(&plan, &plan::hash(format!("{old:#}\n").as_bytes()));
+        assert_eq!(text.ok(), Some(PlanText::WithArguments));
+    }
 
     #[test]
     fn a_journal_of_a_plan_with_the_topology_in_ssh_is_recognised() {

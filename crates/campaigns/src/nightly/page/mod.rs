@@ -102,6 +102,12 @@ pub fn page_of(night: &Path) -> Result<String, CampaignError> {
 #[doc(hidden)]
 pub fn write_page(night: &Path) -> Result<PathBuf, CampaignError> {
     let file = night.join(FILE);
+    // The stored page has them too, and the night's files stay as they are.
+    if super::has_old_secrets(night) {
+        let file = Path::new(".").join(format!("{}.html", super::earlier::name_of(night)));
+        run_directory::OutputKind::Report.write(&file, page_of(night)?.as_bytes(), &[])?;
+        return Ok(file);
+    }
     let is_alone = || {
         let folder = std::fs::canonicalize(night).ok();
         folder.is_some_and(|it| !it.with_file_name("lock").exists())

@@ -11,6 +11,7 @@ use crate::{
     earlier_rounds::EarlierRounds,
     ledger::Found,
     nightly::{failing_plans::FailingPlans, targets::Origin},
+    old_secrets::OldSecrets,
     shrink::{Wanted, episodes},
     statistics::Runs,
 };
@@ -100,7 +101,12 @@ impl Cases {
         if self.folder.is_symlink() || folder.is_symlink() {
             return None;
         }
-        let case: Case = plain_file::json(&folder.join(FILE), SMALL_BYTES_MAX).ok()?;
+        let mut case: Case = plain_file::json(&folder.join(FILE), SMALL_BYTES_MAX).ok()?;
+        // Earlier releases stored whole commands, also in the names of saved plans.
+        let plan = plain_file::json(&RunDirectory::at(folder.clone()).plan(), SMALL_BYTES_MAX);
+        OldSecrets::of_plan(&plan.unwrap_or_default()).hide_in_record(&mut case.saved);
+        case.targets =
+            case.targets.iter().map(|target| plan::config::hidden_line(target)).collect();
         let is_ours = case.format == FORMAT && case.version == VERSION;
         (is_ours && folder.ends_with(key(&case.identity))).then_some(Case { folder, ..case })
     }

@@ -30,7 +30,7 @@ use cases::{Case, Cases};
 use course::{Best, Course};
 use failures::Failures;
 use files::Files;
-use plan::config::Config;
+use plan::config::{Config, hidden_line};
 use queue::Shown;
 use run_directory::RunDirectory;
 use std::{
@@ -77,7 +77,7 @@ impl Triage {
 
     /// Takes the user's baseline. The error says why it is left out.
     pub fn set_baseline(&mut self, text: &str, read: ReadPlan<'_>) -> Result<(), String> {
-        let unusable = |why| format!("the baseline {text:?} is left out: {why}");
+        let unusable = |why| format!("the baseline {:?} is left out: {why}", hidden_line(text));
         self.baseline = Some(baseline::read(text, read).map_err(unusable)?);
         Ok(())
     }
