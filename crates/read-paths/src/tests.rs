@@ -8,7 +8,7 @@ use crate::{
 use prost::Message;
 use proto::{
     metapb::{Peer, Region},
-    unreleased::kvrpcpb::{LockInfo, ScanResponse},
+    unreleased::kvrpcpb::{KvPair, LockInfo, RawBatchScanResponse, ScanResponse},
 };
 use std::collections::VecDeque;
 
@@ -126,6 +126,29 @@ fn every_path_returns_the_committed_rows_and_none_without_its_last_response() {
         assert_eq!(rows, Ok(vec![(0x1_0061, Some(b"T1.1".to_vec()))]), "{via:?}");
         recording.responses.pop_back();
         assert!(matches!(recording.read(), Err(Error::Unavailable(_))), "{via:?}");
+    }
+}
+
+#[test]
+fn a_concurrent_restore_reports_the_fence_only_of_a_rows_newest_version() {
+    let fenced = [&b"P\x05RF"[..], &9_u64.to_be_bytes()].concat();
+    let (rollback, delete) = (b"R\x07".to_vec(), b"D\x07".to_vec());
+    let absent = Table::handle_of(b'b');
+    for (records, expected) in [
+        (vec![fenced.clone()], vec![(absent, 9)]),
+        (vec![rollback, fenced.clone()], vec![(absent, 9)]),
+        (vec![delete, fenced], vec![]),
+        (vec![], vec![]),
+    ] {
+        let mut recording = Recording::of(Via::Backup);
+        let copy = Table::new(recording.last_table, Layout::default(), *b"ab");
+        let key = proto::keys::version(&proto::keys::encoded(&copy.key(absent)), 6);
+        let pair = |value| KvPair { key: key.clone(), value, ..KvPair::default() };
+        let kvs = records.into_iter().map(pair).collect();
+        let response = RawBatchScanResponse { kvs, region_error: None };
+        recording.responses.push_back(("RawBatchScan", response.encode_to_vec()));
+        let seen = recording.read_with(&mut Reader::default().concurrent(), &Query::at(NOW));
+        assert_eq!(Vec::from_iter(seen.expect("rows").gc_fences), expected);
     }
 }
 

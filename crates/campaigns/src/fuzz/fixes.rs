@@ -6,7 +6,7 @@
 use super::{Space, Sweep, sweep::ROUNDS};
 use crate::{CampaignError, known::Reproducer};
 use findings::known;
-use plan::Plan;
+use plan::{Plan, config::TargetConfig};
 use targets::survey::{has_failpoints, surveyed};
 
 /// Some episodes show their bug only in one run of three, since it depends on timing.
@@ -66,7 +66,17 @@ fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, Str
     let mut plan = match reproducer {
         Reproducer::Plan(text) => Plan::parse(text.as_bytes())?,
         Reproducer::Flags(flags) => {
-            read(&shlex::split(&format!("test {flags} --seed {seed}")).unwrap_or_default())?
+            let mut words =
+                shlex::split(&format!("test {flags} --seed {seed}")).unwrap_or_default();
+            // Some flags are rejected without real TiKV.
+            if let TargetConfig::Binaries(programs) = &space.target {
+                words.extend([
+                    "--target=binaries".to_owned(),
+                    format!("--tikv-server={}", programs.tikv_server.display()),
+                    format!("--pd-server={}", programs.pd_server.display()),
+                ]);
+            }
+            read(&words)?
         }
         Reproducer::Probe(name) => {
             let sweep = Sweep::new(seed, space, "");

@@ -82,9 +82,9 @@ const KEY_RACE: &str = "--nemesis churn --stores 4 --workload txn-register --key
     --time 60 --set security.encryption.data-encryption-method=aes128-ctr \
     --set security.encryption.data-key-rotation-period=10ms";
 /// Splits and merges end a region's subscriptions, while statements are retried on a few keys.
-const STALE_OLD_VALUE: &str = "--nemesis split,merge --nemesis-interval 500ms --stores 1 --regions 3 \
-    --workload txn-register --keys 6 --concurrency 10 --txn-mode pessimistic \
-    --txn-options statement-retries,short-waits --change-feed --time 120";
+const STALE_OLD_VALUE: &str = "--nemesis split,merge --nemesis-interval 500ms --stores 1 \
+    --replicas 1 --regions 3 --workload txn-register --keys 6 --concurrency 10 \
+    --txn-mode pessimistic --txn-options statement-retries,short-waits --change-feed --time 120";
 
 impl Reproducer {
     /// Returns the reproducer of a registered bug. Every bug that can excuse a finding has one, except

@@ -81,7 +81,7 @@ impl Restore {
                 sentence(format!("with a GC fence at its next version, {fence}")),
             ));
         }
-        let start_ts = of_key(&self.flushed_locks)?;
+        let start_ts = of_key(&self.flushed_locks).filter(|start_ts| *start_ts < self.ts)?;
         let is_of_lock = match missed(versions, self.ts, value)? {
             [only] => only.committed.is_none_or(|committed| committed.start_ts == Some(start_ts)),
             // Only the transaction's other rows may show that it has committed.

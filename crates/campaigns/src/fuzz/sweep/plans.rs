@@ -31,6 +31,9 @@ use rand_chacha::ChaCha8Rng;
 use script::{Support, TransactionOption};
 use targets::survey::{surveyed, tikv_version};
 
+/// Each rotation risks `data-key-race`. That is recognised in a snapshot, but looks like any other
+/// corruption in a file of RocksDB or the Raft log.
+pub const RARE_KEY_ROTATION: &str = "security.encryption.data-key-rotation-period=5m";
 /// The number of random probes on one cluster, and the length of each.
 const PROBES_PER_BATCH: usize = 4;
 /// With this weight, generated searches get about two thirds of the time after the first pass.
@@ -272,7 +275,8 @@ impl Step {
         if config.target.stress().is_none() {
             return Ok(config);
         }
-        let groups = self.stress_groups(&config)?;
+        let mut groups = self.stress_groups(&config)?;
+        replace_setting(&mut groups, RARE_KEY_ROTATION);
         if let Some(stress) = config.target.stress_mut() {
             stress.groups = Some(groups);
         }
@@ -301,14 +305,7 @@ impl Step {
             let not_drawn = [self.setup.stress, &rounds::UNFIT_STRESS].concat();
             drawn.retain(|it| !not_drawn.contains(&it.name.as_str()));
             drawn.extend(own);
-            for group in &mut drawn {
-                for milder in rounds::MILDER_STRESS {
-                    let replaced = group.settings.extract_if(.., |it| milder.starts_with(it.key()));
-                    if replaced.count() > 0 {
-                        group.settings.extend(milder.parse().ok());
-                    }
-                }
-            }
+            replace_setting(&mut drawn, rounds::PATIENT_PEERS);
         }
         Ok(drawn)
     }
@@ -393,6 +390,16 @@ impl Step {
         }
         super::stalls::add(&mut plan, &self.probe);
         Ok(plan)
+    }
+}
+
+/// Gives this setting to the groups that have another value for its key.
+fn replace_setting(groups: &mut [DrawnGroup], setting: &str) {
+    for group in groups {
+        let replaced = group.settings.extract_if(.., |drawn| setting.starts_with(drawn.key()));
+        if replaced.count() > 0 {
+            group.settings.extend(setting.parse().ok());
+        }
     }
 }
 

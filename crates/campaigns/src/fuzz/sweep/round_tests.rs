@@ -1,8 +1,8 @@
 use super::{
     overlaps::LONG_OUTAGE_MS,
-    plans::{chosen_steps, steps},
+    plans::{RARE_KEY_ROTATION, chosen_steps, steps},
     probes::COVERED_BY_ROUNDS,
-    rounds::{CHURN, MILDER_STRESS, PER_CLUSTER, WITHOUT_GC},
+    rounds::{CHURN, PATIENT_PEERS, PER_CLUSTER, WITHOUT_GC},
     tests::{plan_of, space},
 };
 use crate::fuzz::Space;
@@ -66,12 +66,22 @@ fn no_cluster_gets_the_harsh_values_of_stress() {
     let plans: Vec<_> = firsts.take(16).map(|it| plan_of(&it, &space)).collect();
     let groups = plans.iter().flat_map(|it| it.config.target.stress_groups());
     let settings = groups.flat_map(|it| it.settings.clone());
-    for milder in MILDER_STRESS {
+    for milder in [RARE_KEY_ROTATION, PATIENT_PEERS] {
         let mut values: Vec<_> =
             settings.clone().filter(|it| milder.starts_with(it.key())).collect();
         values.dedup();
         assert_eq!(values, [milder.parse().expect("a setting")]);
     }
+}
+
+#[test]
+fn a_probe_with_encryption_rotates_its_keys_rarely_too() {
+    let space = space(BinariesConfig::default());
+    let probe = steps(1, &space).find(|step| step.probe.name == "power-failures").expect("a probe");
+    let config = probe.config(&space).expect("a configuration");
+    let settings = config.target.stress_groups().iter().flat_map(|group| &group.settings);
+    let periods: Vec<_> = settings.filter(|it| RARE_KEY_ROTATION.starts_with(it.key())).collect();
+    assert_eq!(periods, [&RARE_KEY_ROTATION.parse().expect("a setting")]);
 }
 
 #[test]

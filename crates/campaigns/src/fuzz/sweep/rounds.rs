@@ -27,15 +27,10 @@ pub const WITHOUT_GC: u64 = 10;
 /// The rounds with hot keys. A known bug can hang a store in them, which ends its cluster.
 const HOT_ROUNDS: [u64; 3] = [7, 16, PER_CLUSTER];
 
-/// These replace the values of stress groups that are too harsh for churn.
-pub const MILDER_STRESS: [&str; 2] = [
-    // Stores seldom run for this long, so their keys rotate mostly when they restart. Frequent
-    // rotations would hit `data-key-race`, which looks like any corruption.
-    "security.encryption.data-key-rotation-period=5m",
-    // After this time, a new peer destroys itself for good unless PD lists it. So it must outlast
-    // the outages in which a region cannot report to PD, but stay short enough for the audit.
-    "raftstore.max-leader-missing-duration=25s",
-];
+/// It replaces a value of `--stress` that is too harsh for churn. After this time, a new peer destroys
+/// itself for good unless PD lists it. So it must outlast the outages in which a region cannot report
+/// to PD, but stay short enough for the audit.
+pub const PATIENT_PEERS: &str = "raftstore.max-leader-missing-duration=25s";
 
 /// Stress groups that no long-lived cluster draws. Splits by size or load would add regions without
 /// end, and hibernation makes each failover take a quarter of a round.

@@ -89,6 +89,7 @@ fn a_flushed_lock_explains_only_the_lack_of_its_own_write() {
         ("no evidence", restored(Some("1"))),
         ("another row", restored(Some("1")).with(&lock("s", 20))),
         ("another transaction", restored(Some("1")).with(&lock("r", 30))),
+        ("another earlier transaction", restored(Some("1")).with(&lock("r", 22))),
         ("two missed writes", restored(Some("0")).with(&lock("r", 20))),
         ("a later value", restored(Some("3")).with(&lock("r", 30))),
         ("a value that nobody wrote", restored(Some("ghost")).with(&lock("r", 20))),
