@@ -185,6 +185,10 @@ pub(crate) mod tests {
                 line(at, 1, &format!(r#""type":"invoke",{value}"#));
                 line(at + 1, 1, &format!(r#""type":"ok",{value}"#));
             }
+            for kind in ["invoke", "ok"] {
+                let get = format!(r#""type":"{kind}","f":"get","key":"b","value":null"#);
+                line(begin + 500_000_000, 1, &get);
+            }
             line(begin + 1_000_000_000, 0, &format!(r#""type":"fail",{scan}"#));
         }
         let file = tempfile::NamedTempFile::new().expect("a file");

@@ -17,10 +17,15 @@ const PUT: [&str; 2] = [
     r#"{"index":1,"time":2,"process":0,"type":"ok","f":"put","key":"a","value":"1"}"#,
 ];
 
+const GET: [&str; 2] = [
+    r#"{"index":0,"time":1,"process":0,"type":"invoke","f":"get","key":"a","value":null}"#,
+    r#"{"index":1,"time":2,"process":0,"type":"ok","f":"get","key":"a","value":null}"#,
+];
+
 #[test]
 fn a_short_history_of_no_run_is_just_judged() {
-    let judgement = judge_lines("", &PUT);
-    assert_eq!(judgement.verdict(), RunVerdict::Valid);
+    assert_eq!(judge_lines("", &GET).verdict(), RunVerdict::Valid);
+    assert_eq!(judge_lines("", &PUT).verdict(), RunVerdict::Unknown, "nothing was read");
 }
 
 #[test]
@@ -45,10 +50,10 @@ fn a_cluster_that_does_not_recover_is_stuck_which_is_not_a_wrong_answer() {
         )
     };
     let recovered = recovery("");
-    let judgement = judge_lines("", &[PUT[0], PUT[1], &recovered]);
+    let judgement = judge_lines("", &[GET[0], GET[1], &recovered]);
     assert_eq!(judgement.verdict(), RunVerdict::Valid, "{:?}", judgement.reasons());
     let stuck = recovery(r#""region 7, without a leader as far as PD knows""#);
-    let judgement = judge_lines("", &[PUT[0], PUT[1], &stuck]);
+    let judgement = judge_lines("", &[GET[0], GET[1], &stuck]);
     assert_eq!(judgement.verdict(), RunVerdict::Stuck);
     let said = judgement.reasons().join("\n");
     assert!(said.contains("liveness: 120 s") && said.contains("region 7"), "{said}");
@@ -60,7 +65,7 @@ fn a_mode_that_never_took_effect_makes_a_run_vacuous() {
         let record = format!(
             r#"{{"index":2,"time":3,"process":"nemesis","type":"info","f":"mode-effect","value":{{"name":"--lie x","times":{times},"tries":9}}}}"#
         );
-        let judgement = judge_lines("", &[PUT[0], PUT[1], &record]);
+        let judgement = judge_lines("", &[GET[0], GET[1], &record]);
         assert_eq!((judgement.verdict(), judgement.is_vacuous()), (verdict, times == 0));
         assert_eq!(
             judgement.modes(),

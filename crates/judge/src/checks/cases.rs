@@ -198,7 +198,7 @@ fn failures_have_short_names_and_each_one_reason() {
         )
     };
     for (check, severity, short, repeated_for_old_readers) in [
-        ("operations", Severity::WrongData, "stale read on another key", 0),
+        ("operations", Severity::WrongData, "non-monotonic read, stale read on another key", 0),
         ("liveness", Severity::Stall, "stuck (failover)", 0),
         ("replicas", Severity::WrongData, "replica divergence", 0),
         ("interleavings", Severity::WrongData, "foreign-rollback", 1),
@@ -275,7 +275,7 @@ fn only_checks_that_were_obliged_or_covered_something_are_listed() {
     let assessed = Run::default().with(&traffic()).assess();
     let listed: Vec<&str> = assessed.details.checks.iter().map(|it| &*it.check).collect();
     assert_eq!(listed, ["operations", "traffic"]);
-    assert_eq!(assessed.details.checks[0].covered["operations"], 1);
+    assert_eq!(assessed.details.checks[0].covered["operations"], 2);
 }
 
 /// A transaction commits `a` at 11, and then a subscription resolves this timestamp so many times.

@@ -1,6 +1,6 @@
 //! The figures and names of a verdict, on small histories with one pause from 10 s to 20 s.
 
-use super::samples::{Run, nemesis, pair, pause, put, scan};
+use super::samples::{Run, nemesis, pair, pause, put, scan, traffic};
 use crate::{Assessment, RunVerdict, parts::Merged};
 use findings::Kind;
 use serde_json::{Value, json};
@@ -35,7 +35,7 @@ fn a_fault_without_service_is_tested_by_attempts_during_it_and_a_success_after_i
         (after, 0, RunVerdict::Unknown),
     ] {
         let election = nemesis(25, "leader-moved", json!({ "fault": 0 }));
-        let events = [put(1, "a"), pause(10, 20), election, operations];
+        let events = [traffic(), pause(10, 20), election, operations];
         let it = assess(json!({ "nemesis": ["pause-leader"] }), &events);
         let found = (it.faults()[0].seen.end_ns / SECOND, it.faults()[0].ok_during, it.verdict());
         assert_eq!(found, (20, ok_during, expected), "{:?}", events[3]);
@@ -101,7 +101,7 @@ fn the_load_and_the_final_reads_alone_are_no_test() {
 #[test]
 fn an_interrupted_run_is_unknown_unless_it_found_a_violation() {
     let early = nemesis(9, "ended-early", json!({ "after_ms": 1, "why": "interrupted" }));
-    let it = assess(json!({}), &[put(1, "a"), early.clone()]);
+    let it = assess(json!({}), &[traffic(), early.clone()]);
     assert_eq!(it.findings().iter().map(|it| it.kind).collect::<Vec<_>>(), [Kind::Interrupted]);
     assert_eq!((it.verdict(), it.is_vacuous()), (RunVerdict::Unknown, false));
     let valid = it.without_interruption();

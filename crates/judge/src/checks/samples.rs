@@ -92,9 +92,13 @@ pub(crate) fn scan(at_s: u64, pairs: Value) -> Vec<Value> {
     pair(at_s, &0.into(), "scan", &Value::Null, [page, pairs])
 }
 
-/// A successful operation, so that a run is not vacuous.
+/// A write and a read of it, so that a run is not vacuous.
 pub(crate) fn traffic() -> Vec<Value> {
-    put(1, "a")
+    let mut get = pair(1, &0.into(), "get", &"a".into(), [Value::Null, "v".into()]);
+    for (event, ns) in get.iter_mut().zip(2..) {
+        event["time"] = (SECOND + ns).into();
+    }
+    [put(1, "a"), get].concat()
 }
 
 pub(crate) fn exit(at_s: u64, kind: &str, message: &str) -> Vec<Value> {
@@ -272,7 +276,7 @@ fn made() -> Vec<Sample> {
         sample("timestamps", json!({ "timestamps": true }), &[&given(30, 9)], given(31, 5)),
         Sample { others: none(), ..sample("traffic", no_header(), &[&traffic()], none()) },
         Sample {
-            others: [put(41, "a"), pause(40, 42).split_off(2)].concat(),
+            others: [traffic(), put(41, "a"), pause(40, 42).split_off(2)].concat(),
             ..sample(
                 "faults",
                 json!({ "nemesis": ["pause-leader"] }),

@@ -170,7 +170,7 @@ fn what_a_build_lacks_is_untested_and_decides_only_if_it_was_required() {
 fn operations_that_the_direct_client_sent_are_untested_for_the_named_client() {
     let client = Ask::new(Topic::Setting, "--client tikv-client", Evidence::Traffic);
     let header = json!({
-        "requests": [client], "client": "tikv-client", "concurrency": 1,
+        "requests": [client], "client": "tikv-client", "concurrency": 0,
         "sent-directly": ["scan", "batch-put"],
     });
     let scans = scan(2, json!([]));
