@@ -230,13 +230,13 @@ fn stores_of_others_are_killed_and_started_by_the_users_commands() {
                  --pause-ms-min 1000 --pause-ms-max 2000 --nemesis-interval 1 --seed 1";
     let tester = place.spawn(&mut killing(&place, &format!("{arguments} {LONG_TIME}")));
     let said = place.ends_valid(tester, &[("kill-one", ""), ("kill-all", "")]);
-    assert!(said.contains("will kill stores with `env XDG_STATE_HOME="), "{said}");
+    assert!(said.contains("will kill stores with `env <hidden-"), "{said}");
     // A plan does not choose commands.
     let plan = place.at("runs/latest/plan.json").display().to_string();
     let (code, said) =
         place.run(&format!("replay {plan} --pd {} --allow-faults", place.cluster.pd));
     assert_eq!(code, Some(64), "{said}");
-    assert_snapshot!("replay_without_commands", excerpt::error(&said.replace(BINARY, "[binary]")));
+    assert!(said.contains("--kill-command 'env <hidden-") && !said.contains(BINARY), "{said}");
 }
 
 #[test]

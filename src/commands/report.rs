@@ -23,11 +23,18 @@ const NS_PER_MS: u64 = 1_000_000;
 /// `report RUN`: writes the page, prints its path, and opens it if asked to.
 pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     let run = named_run::whole_run(&args.run);
-    let redacted = run.as_ref().map(RedactedRun::of).transpose()?;
+    // A counterexample is a history of its own, with the header and the faults of its run.
+    let owner = run.clone().or_else(|| named_run::run_of(&args.run));
+    let redacted = owner.as_ref().map(RedactedRun::of).transpose()?;
     let copy = redacted.as_ref().filter(|redacted| redacted.is_copy());
+    let path = match (copy.map(|copy| copy.directory().path()), &run) {
+        (None, _) => args.run.clone(),
+        (Some(copy), Some(_)) => copy.to_owned(),
+        (Some(copy), None) => copy.join(args.run.file_name().unwrap_or_default()),
+    };
+    let args = &ReportArgs { run: path, ..args.clone() };
     if args.lists() {
-        let path = copy.map_or(args.run.as_path(), |copy| copy.directory().path());
-        return listing::command(&ReportArgs { run: path.to_owned(), ..args.clone() });
+        return listing::command(args);
     }
     if let Some(night) = campaigns::nightly::night_at(&args.run) {
         show(&campaigns::nightly::write_page(&night)?, None, args);

@@ -279,6 +279,18 @@ fn nightly_runs_have_nothing_private_and_their_subprocesses_get_the_commands() {
 }
 
 #[test]
+fn a_client_that_prints_its_arguments_does_not_reveal_them() {
+    let place = Place::new();
+    // The first words of the tester's own command line identify its process.
+    let mut test = place.command("test --client-command");
+    test.arg(format!("echo --token={MARKER}")).args(SMALL.split(' ')).args(["--nemesis", "none"]);
+    let (code, output) = outcome(&mut test);
+    assert!(code == Some(74) && output.contains("<hidden>"), "{output}");
+    assert_clean("the error", output.as_bytes());
+    assert_files_clean(&place.at("runs"));
+}
+
+#[test]
 fn credentials_in_an_address_are_rejected_and_not_repeated() {
     let place = Place::new();
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");

@@ -134,7 +134,7 @@ fn a_failure_that_does_not_recur_still_fails_the_job() {
     );
     fs::write(place.at("client"), client).expect("written");
     fs::set_permissions(place.at("client"), fs::Permissions::from_mode(0o755)).expect("set");
-    let more = "targets = ['embedded']\nnemeses = ['none']\nclients = ['--client-command ./client']\n\
+    let more = "targets = ['embedded']\nnemeses = ['none']\nclients = ['--client-command \"./client --token=a\"']\n\
                 baseline = 'no/such/build'";
     let (said, summary) = night(&place, "30m", more, 1);
     assert!(said.contains("warning: the baseline \"no/such/build\" is left out"), "{said}");

@@ -1,5 +1,6 @@
 //! Starts the tester's own program again, even if its file was replaced or deleted meanwhile.
 
+use nemesis::ProcessIdentity;
 use std::{
     ffi::{CString, OsStr},
     os::unix::{ffi::OsStrExt, process::CommandExt},
@@ -15,6 +16,13 @@ pub fn command() -> Command {
     let mut command = Command::new(PATH);
     command.arg0(installed_path());
     command
+}
+
+/// Identifies this process for a file or a message, without its arguments, which may be secret.
+pub fn identity() -> Option<ProcessIdentity> {
+    let mut own = ProcessIdentity::own()?;
+    own.command.truncate(own.command.find(" -").unwrap_or(own.command.len()));
+    Some(own)
 }
 
 /// Returns the path for process listings. Another build may be there by now.

@@ -73,7 +73,11 @@ impl ProgramClients {
         let runtime =
             Builder::new_current_thread().enable_all().build().map_err(|it| it.to_string())?;
         let clients = Self { start, options, backend, clients: BTreeMap::new(), runtime };
-        let supported = clients.connect().map_err(|it| it.to_string())?.program.options().clone();
+        // The error may quote what the program printed.
+        let words = plan.config.workload.client_words();
+        let hidden = |error: String| plan::config::hide_arguments(&words, &error);
+        let supported =
+            clients.connect().map_err(|it| hidden(it.to_string()))?.program.options().clone();
         abilities.options.retain(|option| supported.contains(option));
         match episodes.iter().flat_map(Episode::options).find(|option| !supported.contains(option))
         {

@@ -78,7 +78,8 @@ impl ClusterFile {
         (pd, more_pds): (ProcessEntry, Vec<ProcessEntry>),
         stores: Vec<ProcessEntry>,
     ) -> Self {
-        let (format, target, tester) = (FORMAT.into(), "embedded".into(), ProcessIdentity::own());
+        let (format, target, tester) =
+            (FORMAT.into(), "embedded".into(), crate::own_program::identity());
         Self { format, version: VERSION, target, tester, record, pd, more_pds, stores }
     }
 

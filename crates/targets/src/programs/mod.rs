@@ -37,6 +37,8 @@ static PROGRAMS: LazyLock<Mutex<Programs>> =
 struct Programs {
     /// The files, by the word that names each in a command.
     held: BTreeMap<PathBuf, HeldFile>,
+    /// Those words that are arguments of the client's command, which no message may repeat.
+    arguments: BTreeSet<PathBuf>,
     /// The list that `wrapped` keeps.
     wrapped: Option<Descriptor>,
     #[serde(skip)]
@@ -49,10 +51,11 @@ pub fn hold(config: &Config) -> Result<(), UnderTestError> {
     config.require_arguments()?;
     let mut words: Vec<PathBuf> =
         config.workload.client_words().into_iter().map(PathBuf::from).collect();
+    let mut programs = lock(&PROGRAMS);
+    programs.arguments.extend(words.iter().skip(1).filter(|word| word.is_file()).cloned());
     if let TargetConfig::Binaries(it) = &config.target {
         words.extend([&it.tikv_server, &it.pd_server].into_iter().chain(&it.upgrade_to).cloned());
     }
-    let mut programs = lock(&PROGRAMS);
     for (index, word) in words.iter().enumerate() {
         let file = if index == 0 { on_path(word) } else { None };
         programs.hold(word, file.as_ref().unwrap_or(word));
@@ -135,7 +138,12 @@ impl Programs {
         let path = if held.is_in_place() {
             word.to_owned()
         } else {
-            let changed = format!("{} has changed since this command began", word.display());
+            let name = if self.arguments.contains(word) {
+                "a file of --client-command".as_ref()
+            } else {
+                word
+            };
+            let changed = format!("{} has changed since this command began", name.display());
             let (path, consequence) = held.replica().map_err(|error| {
                 UnderTestError::Process(format!(
                     "{changed}, and the earlier build cannot be started: {error}"

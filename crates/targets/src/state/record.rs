@@ -91,7 +91,7 @@ impl TesterRecord {
             version: VERSION,
             uid: nix::unistd::geteuid().as_raw(),
             machine: Machine::this(),
-            tester: ProcessIdentity::own().ok_or_else(no_proc)?,
+            tester: crate::own_program::identity().ok_or_else(no_proc)?,
             directory: fs::canonicalize(directory).map_err(UnderTestError::Io)?,
             keeps,
             started: Vec::new(),
