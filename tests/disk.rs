@@ -294,9 +294,10 @@ fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
                  --op-timeout 10 --client direct --rate 80 \
                  --disk-faults fuse --defect ack-before-fsync";
     // A kill leaves to the disk what the system had, so the loss is no imitation.
-    let (code, said) = place.run_until(&format!("{arguments} --nemesis kill-all --seed 1"), |it| {
-        is_tested(it) && it.confirmed_faults().count() >= 2
-    });
+    let (code, said) = place
+        .run_until(&format!("{arguments} --nemesis kill-all,slow-disk --seed 1"), |it| {
+            is_tested(it) && it.confirmed_faults().count() >= 2
+        });
     assert_eq!(code, Some(0), "{said}");
     let said = place.catches(&format!("{arguments} --nemesis power-failure@stores --seed 1"));
     assert!(said.contains("lost power (power-failure@stores)"), "{said}");

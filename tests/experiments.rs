@@ -64,16 +64,18 @@ fn aimed_faults_hit_their_victims_and_leave_a_correct_cluster_valid() {
 }
 
 #[test]
-fn a_simulation_injects_aimed_faults_and_names_those_that_did_not_fit() {
+fn a_simulation_injects_aimed_faults_and_refuses_those_that_do_not_fit() {
     let place = Place::new();
-    let (code, said) = place.run("simulate --nemesis kill@follower,kill@pd,kill@store-1 --time 6 --rate 40 --keys 9 --seed 1");
-    assert_eq!(
-        (code, &verdict(&place)["faults"][0]["confirmed"]),
-        (Some(2), &json!(true)),
+    let simulate =
+        "simulate --nemesis kill@follower,kill@pd,kill@store-1 --rate 40 --keys 9 --seed 1";
+    let said = place.expect(&format!("{simulate} --time 6"), 64);
+    assert!(
+        said.contains("kill@store-1 would not be tested") && said.contains("(--time "),
         "{said}"
     );
-    assert!(said.contains("will not test kill@store-1"), "{said}");
-    assert!(said.contains("kill@store-1 was not tested"), "{said}");
+    let advised = said.split("(--time ").nth(1).and_then(|rest| rest.split(' ').next());
+    let said = place.expect(&format!("{simulate} --time {}", advised.expect("advice")), 0);
+    assert_eq!(verdict(&place)["faults"][2]["confirmed"], json!(true), "{said}");
 }
 
 #[test]

@@ -30,7 +30,7 @@ const SIMULATED_DEFECTIVE: &str =
     "simulate --defect stale-read --nemesis pause-overlap --time 20 --keys 500 --seed 7";
 const SIMULATED: &str = "simulate --nemesis pause-overlap --time 20 --keys 500 --seed 7";
 /// The flags of a run in which a majority is paused. It serves a live page.
-const WATCHED: &str = "test --nemesis pause-two --replicas 3 --nemesis-interval 4 --pause-ms-min 8000 --pause-ms-max 9000 --time 60 --keys 500 --seed 3 --live";
+const WATCHED: &str = "test --nemesis pause-two --replicas 4 --nemesis-interval 4 --pause-ms-min 8000 --pause-ms-max 9000 --time 60 --keys 500 --seed 3 --live";
 
 /// The settings of a short nightly run, apart from its target.
 const NIGHT: &str = "time = 8

@@ -69,9 +69,9 @@ fn real_processes_count_the_keys_while_two_are_paused_and_again_after_healing() 
 }
 
 #[test]
-fn with_replicas_only_followers_are_paused_and_the_summary_says_what_is_missing() {
+fn with_other_replicas_only_followers_are_paused_and_the_summary_says_what_is_missing() {
     let place = Place::new();
-    let (code, output) = place.run("simulate --replicas 3 --keys 20 --rate 50 --time 15 --seed 1");
+    let (code, output) = place.run("simulate --replicas 4 --keys 20 --rate 50 --time 15 --seed 1");
     assert_eq!(code, Some(0), "{output}");
     let (before, _) = output.split_once("run directory").expect("the start of the run");
     assert!(before.contains("with --replicas, this is not the standard test"), "{output}");

@@ -31,8 +31,6 @@ pub(super) const ATTACH: &str = "--target attach --pd 127.0.0.1:1";
 const COMMANDS: &str = "--target attach --pd 127.0.0.1:1 --kill-command kill{store} \
                         --start-command start{store} --nemesis kill-one";
 const TLS: &str = "--target attach --pd 127.0.0.1:1 --ca a --cert b --key c";
-const UPGRADED: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false \
-                        --nemesis rolling-upgrade --upgrade-to /bin/false";
 const BANK: &str = "--workload bank";
 
 /// A flag with a value other than its default, the flags that it needs, and where it is kept. If
@@ -47,6 +45,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--ca other", TLS, InFile),
     ("--cert other", TLS, InFile),
     ("--change-feed", "--target attach --pd 127.0.0.1:1 --allow-faults --workload bank", InFile),
+    ("--client tikv-client-stock", "", InFile),
     ("--client-command 'worker a;b'", "", InFile),
     ("--clock-drift 30", "--nemesis clock-skew", InFile),
     ("--counterexamples-max 1", "", InExecution),
@@ -112,10 +111,10 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--txn-features stalls", BANK, InFile),
     ("--txn-mode optimistic", BANK, InFile),
     ("--txn-options async-commit", BANK, InFile),
-    ("--upgrade-to /bin/true", UPGRADED, InFile),
+    ("--upgrade-to /bin/true --nemesis rolling-upgrade", REAL, InFile),
     ("--value-bytes 32", "", InFile),
     ("--version v8.5.7", "", Untried),
-    ("--workload register", "", InFile),
+    ("--workload bank", "", InFile),
     ("--zones 3", "", InFile),
 ];
 

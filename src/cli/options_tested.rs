@@ -4,7 +4,7 @@
 //! Nothing here looks at a running cluster.
 
 use super::{
-    ClusterCommand, Command,
+    Cli, ClusterCommand, Command,
     applicable::{is_about_execution, is_about_output},
     defaults::{self, environment::variable, tests::command_line},
     options_kept::{ATTACH, INTERLEAVED, Kept, REAL, Sample, all_samples, plan_of_test},
@@ -103,8 +103,9 @@ impl Case {
             if flags.contains_key("--seed") && !line.iter().any(|word| word == "--seed") {
                 line.extend(words("--seed 1"));
             }
-            if line[1] == "monitor" && !line.iter().any(|word| word == "--pd") {
-                line.extend(words(ATTACH).into_iter().filter(|_| sample.flag != "--target"));
+            let has_target = line.iter().any(|word| word == "--target" || word == "--pd");
+            if start.contains("monitor") && !has_target {
+                line.extend(words(ATTACH));
             }
             line
         };
@@ -118,7 +119,7 @@ impl Case {
     }
 
     /// Asserts that the variable and the key in a file are parsed as the flag is.
-    fn assert_sources_agree(&self, path: &str, flag: &str) {
+    fn assert_sources_agree(&self, path: &str, flag: &str, typed: Option<&Cli>) {
         let name = flag.trim_start_matches('-');
         let value = self.value.as_deref().unwrap_or("true");
         let table = if path == "plan draw" { "test" } else { path };
@@ -129,11 +130,11 @@ impl Case {
             let file = format!("[{table}]\n{name} = '{value}'");
             lines.push((command_line(&self.others, &[], &file), "line 2 of file"));
         }
-        let typed = parse_from(&self.with).map(|cli| format!("{:?}", cli.command));
+        let typed = typed.map(|cli| format!("{:?}", cli.command));
         for (line, source) in lines {
             let line = line.expect(source);
             let parsed = line.parse().map(|cli| format!("{:?}", cli.command));
-            assert_eq!(parsed.as_ref().ok(), typed.as_ref().ok(), "{source}: {:?}", self.with);
+            assert_eq!(parsed.ok(), typed, "{source}: {:?}", self.with);
             let named = line.explain(Failure::usage(flag)).sentence;
             assert!(named.contains(source), "{named}");
         }
@@ -149,7 +150,7 @@ fn every_option_from_every_source_changes_what_a_command_does_or_is_refused() {
         let command = path.split(' ').fold(&root, |it, name| it.find_subcommand(name).expect(name));
         let named = command.get_arguments().filter_map(|arg| Some((arg.get_long()?, arg)));
         let flags: BTreeMap<_, _> = named.map(|(long, arg)| (format!("--{long}"), arg)).collect();
-        let start = format!("jepsen-tikv {path} {arguments}");
+        let start = format!("jepsen-tikv --quiet {path} {arguments}");
         let mut effects = BTreeMap::new();
         for sample in samples.iter().filter(|sample| flags.contains_key(sample.flag)) {
             let (flag, arg) = (sample.flag, flags[sample.flag]);
@@ -160,7 +161,8 @@ fn every_option_from_every_source_changes_what_a_command_does_or_is_refused() {
                     .expect("written");
                 effects.clear();
             }
-            case.assert_sources_agree(path, flag);
+            let parsed = parse_from(&case.with);
+            case.assert_sources_agree(path, flag, parsed.as_ref().ok());
             let is_exempt = match path {
                 "test" => false,
                 // A plan's file has no permission, and `test` divides the plan into parts.
@@ -168,7 +170,7 @@ fn every_option_from_every_source_changes_what_a_command_does_or_is_refused() {
                 "fuzz" if case.with.contains(&"attach".into()) && arguments.is_empty() => true,
                 _ => is_about_output(arg) || ["--runs-dir", "--metrics"].contains(&flag),
             };
-            match (!is_exempt).then(|| effect_of(&case.with)) {
+            match (!is_exempt).then(|| effect(parsed?.command)) {
                 None => {}
                 Some(Ok(with)) => {
                     let without =
@@ -233,10 +235,11 @@ fn an_option_that_the_run_cannot_use_is_refused() {
         ("--client tikv-client", "simulate", "test"),
         ("--network proxy", "simulate", "test"),
         ("--nemesis kill-one,pause@leader,split", "test --time 4", "test"),
+        ("--nemesis stall@leader=apply", "simulate", &real),
         ("--disk-faults fuse", "test", "test --nemesis slow-disk"),
         ("--nemesis-interval 7", "test --nemesis none", "test"),
         ("--fault-length 7s", "test --raft-faults", "test"),
-        ("--pause-ms-max 900", "test --nemesis split", "test"),
+        ("--pause-ms-max 900", "test --nemesis none", "test"),
         ("--keep-operators", "test --nemesis none", "test"),
         ("--failover-max 1ms", "simulate --nemesis none", "simulate --nemesis kill@leader"),
         ("--failover-max 90", "test", "test --nemesis kill@leader --time 600"),

@@ -81,6 +81,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     heal::before_a_run()?;
     let can_kill = target_check_hosts::print(&config.target)?;
     let (config, skipped) = target_check_apis::survey(config)?;
+    args.shape.refuse_another_shape(&config)?;
     let plan = Plan::draw(config)?;
     let limits = consent::obtain_for_check(&plan, skipped.transactions.is_none())?;
     let config = plan.config;

@@ -103,7 +103,8 @@ pub fn shortened(command: &str, pd: &str) -> String {
         }
         "fuzz" if given("--seed") => add("--profile small.toml"),
         "fuzz" => add("--profile small.toml --seed 1"),
-        "scenario" => add("--window 1 --gap-max 5m --keys 100"),
+        "scenario" if given("two-stores") => add("--window 1 --gap-max 5m --keys 100"),
+        "scenario" => add("--window 1 --keys 100"),
         "shrink" if given("--for") => add("--attempts-per-step 1 --times 1"),
         "shrink" => add("--for 2s --attempts-per-step 1 --times 1"),
         "when" => add("--branches 2 --moments 2"),

@@ -306,16 +306,17 @@ fn a_cluster_that_cannot_be_read_is_not_removed() {
 }
 
 #[test]
-fn a_simulation_warns_of_flags_that_it_ignores() {
+fn a_simulation_warns_of_flags_about_output_and_refuses_others_that_it_lacks() {
     let dir = tempfile::tempdir().expect("a directory");
     let small = "simulate --nemesis none --stores 3 --keys 3 --concurrency 4 --rate 100 --time 1";
-    for flag in ["--history-segment=1", "--live", "--metrics", "--rotate-keys=1s"] {
+    for (flag, code, message) in [
+        ("--history-segment=1", 0, "warning: --history-segment does nothing"),
+        ("--live", 0, "warning: --live does nothing"),
+        ("--rotate-keys=1s", 64, "--rotate-keys would not be tested"),
+    ] {
         let output = run(dir.path(), &small.split(' ').chain([flag]).collect::<Vec<_>>());
-        assert_eq!(output.status.code(), Some(0), "{flag}: {output:?}");
-        let name = flag.split('=').next().expect("a name");
-        let stderr = String::from_utf8_lossy(&output.stderr);
-        let warns = |line: &str| line.contains("warning") && line.ends_with(name);
-        assert!(stderr.lines().any(warns), "{flag}: {stderr}");
+        assert_eq!(output.status.code(), Some(code), "{flag}: {output:?}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains(message), "{output:?}");
     }
 }
 

@@ -48,7 +48,9 @@ impl Case {
         kinds.sort_unstable();
         kinds.dedup();
         let nemesis = if kinds.is_empty() { "none".to_owned() } else { kinds.join(",") };
-        let flags = format!("{} {} --nemesis {nemesis}", self.flags, defaults.join(" "));
+        // The drawn schedule, which is replaced, must have room for every kind.
+        let time = if kinds.is_empty() || given("--time") { "" } else { "--time 600" };
+        let flags = format!("{} {} {time} --nemesis {nemesis}", self.flags, defaults.join(" "));
         let (code, drawn) = place.run(&format!("--quiet plan draw {target} {flags}"));
         assert_eq!(code, Some(0), "{}: {drawn}", self.name);
         let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");

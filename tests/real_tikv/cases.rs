@@ -139,8 +139,8 @@ cases! {
     transaction_steps: "--workload table --regions 3 --replica-read any --time 20" []
     transaction_features: "--workload table --keys 8 --regions 3 --async-commit --1pc \
                            --txn-features all --time 30" []
-    garbage_collection: "--workload table --gc --pause-ms-max 2000 --time 45" []
-    raw_garbage_collection: "--workload register --api-version 2 --gc --pause-ms-max 2000 --time 45" []
+    garbage_collection: "--workload table --gc --time 45" []
+    raw_garbage_collection: "--workload register --api-version 2 --gc --time 45" []
     lie_forget_write: "--lie forget-write --keys 5 --time 10" []
     lie_deny_write: "--lie deny-write --keys 5 --time 10" []
     lie_stale_read: "--lie stale-read --workload register --keys 5 --time 10" []

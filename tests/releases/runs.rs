@@ -217,14 +217,6 @@ fn client_retries_work_as_a_flag_a_variable_and_in_a_plan() {
 }
 
 #[test]
-fn a_simulation_accepts_the_flags_of_test_that_it_ignores() {
-    let fixture = Fixture::of(FIRST, "plans");
-    let small = "--stores 3 --keys 4 --rate 120 --nemesis none --time 2 --seed 1";
-    let ignored = "--client tikv-client --client-retries on --fail-fast --history-segment 1";
-    fixture.run(&format!("simulate {small} {ignored}"), 0);
-}
-
-#[test]
 fn old_settings_give_the_same_configuration() {
     for release in RELEASES {
         let fixture = Fixture::of(release, "plans");

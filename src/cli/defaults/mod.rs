@@ -20,6 +20,7 @@ use environment::Variables;
 use std::{
     ffi::{OsStr, OsString},
     path::{Path, PathBuf},
+    sync::LazyLock,
 };
 
 const ON: [&str; 5] = ["true", "on", "yes", "y", "1"];
@@ -180,7 +181,8 @@ impl Setting {
 
 /// Returns the command line with its help.
 pub fn command() -> clap::Command {
-    help::added_to(Cli::command())
+    static COMMAND: LazyLock<clap::Command> = LazyLock::new(|| help::added_to(Cli::command()));
+    COMMAND.clone()
 }
 
 /// Gives a flag of `test` the values that the kinds of run imply for it.

@@ -5,7 +5,7 @@ use super::{
     goal,
 };
 use crate::{Execution, Plan, config::FaultTimes};
-use nemesis::{Fault, Verb};
+use nemesis::Verb;
 use serde_json::json;
 
 pub(super) const NO_FAULT: &str = "no fault is scheduled";
@@ -21,7 +21,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     // The parser turns it into the next two.
     Declaration {
         default: |plan| Some(json!([usual(plan).pause_ms_min, usual(plan).pause_ms_max])),
-        moot: without_lengths,
+        moot: without_schedule,
         printed: |_| Printed::Never,
         ..Declaration::read_by("--fault-length", |Plan { config, .. }| {
             json!([config.nemesis.pause_ms_min, config.nemesis.pause_ms_max])
@@ -29,7 +29,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     },
     Declaration {
         default: |plan| Some(json!(usual(plan).pause_ms_min)),
-        moot: without_lengths,
+        moot: without_schedule,
         // Under service bounds all faults have the longest length.
         printed: |plan| {
             let default_fits = usual(plan).pause_ms_min <= plan.config.nemesis.pause_ms_max;
@@ -39,7 +39,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     },
     Declaration {
         default: |plan| Some(json!(usual(plan).pause_ms_max.max(plan.config.nemesis.pause_ms_min))),
-        moot: without_lengths,
+        moot: without_schedule,
         printed: |plan| if_pinned(plan, plan.execution.free_pause_max),
         ..field!("--pause-ms-max", config.nemesis.pause_ms_max, goal::none)
     },
@@ -60,17 +60,6 @@ fn usual(plan: &Plan) -> FaultTimes {
 fn without_schedule(plan: &Plan) -> Option<String> {
     let is_calm = plan.config.nemesis.faults.is_empty() && plan.fault_count() == 0;
     because(is_calm && plan.scenario.is_none(), NO_FAULT)
-}
-
-fn without_lengths(plan: &Plan) -> Option<String> {
-    let nemesis = &plan.config.nemesis;
-    let follows_timers = plan.execution.free_pause_max
-        && nemesis.pause_ms_max > usual(plan).pause_ms_max.max(nemesis.pause_ms_min);
-    let has_length = |fault: &Fault| fault.length_ms > 0 || fault.lasting(1) != *fault;
-    let are_instant = plan.fault_count() > 0 && !plan.has_fault(has_length);
-    // Service bounds are measured for that long after a fault's start.
-    let is_unused = are_instant && !follows_timers && !plan.liveness.has_service_bounds();
-    without_schedule(plan).or(because(is_unused, "none of the scheduled faults has a length"))
 }
 
 /// Without its flag, a time follows the run's length under service bounds, and the servers' timers

@@ -3,7 +3,7 @@
 use super::{Evidence, Goal, untested::Named};
 use crate::{Plan, config::Config, faults::parsed};
 use findings::Topic;
-use nemesis::FaultSpec;
+use nemesis::{FaultSpec, Pool, Verb};
 
 /// The standard test requires a kind of fault that it plans this often. A single one may be dropped
 /// when the schedule runs late.
@@ -25,20 +25,25 @@ impl Plan {
     /// Says why the flags schedule no such fault. Returns `None` if they do, even if an edit has
     /// removed it.
     pub fn why_unscheduled(&self, spec: &FaultSpec) -> Option<String> {
-        let has_it = |plan: &Self| plan.has_fault(|it| it.name == spec.name);
-        let fits = |time_ms: &u64| {
-            let config = Config { time_ms: *time_ms, ..self.config.clone() };
-            self.redrawn(config).is_ok_and(|it| has_it(&it))
-        };
-        if has_it(self) || self.is_standard_test() || fits(&self.config.time_ms) {
+        let has = |plan: &Self, spec: &FaultSpec| plan.has_fault(|it| it.name == spec.name);
+        let lasting = |time_ms| self.redrawn(Config { time_ms, ..self.config.clone() }).ok();
+        if has(self, spec)
+            || self.is_standard_test()
+            || lasting(self.config.time_ms).is_some_and(|plan| has(&plan, spec))
+        {
             return None;
         }
-        if !self.configured_faults().is_ok_and(|it| it.specs.contains(spec)) {
+        let possible = self.configured_faults().unwrap_or_default().specs;
+        if !possible.contains(spec) {
             return Some("this cluster or workload does not allow it".into());
         }
+        // Another time draws another schedule, which must have the other named faults too.
+        let mut named = self.requested_faults();
+        named.retain(|(other, is_named)| *is_named && possible.contains(other));
+        let has_all = |plan: Self| named.iter().all(|(other, _)| has(&plan, other));
         let longer = |ms: &u64| Some((ms + ms / 4 + 1).next_multiple_of(5_000));
         let times = std::iter::successors(longer(&self.config.time_ms), longer);
-        let enough = times.take(LONGER_TIMES).find(fits);
+        let enough = times.take(LONGER_TIMES).find(|ms| lasting(*ms).is_some_and(has_all));
         let seed = self.config.seed;
         let advice = enough.map(|ms| format!(" (--time {} --seed {seed} does)", ms / 1_000));
         Some(format!("--time leaves no room for it{}", advice.unwrap_or_default()))
@@ -50,8 +55,16 @@ impl Plan {
             flag: format!("nemesis {}", spec.name),
             why_untested: self
                 .why_unscheduled(&spec)
+                .or_else(|| self.why_not_simulated(&spec))
                 .map(|why| format!("{why}; change that, or omit the fault")),
         })
+    }
+
+    fn why_not_simulated(&self, spec: &FaultSpec) -> Option<String> {
+        let is_other_pool =
+            matches!(spec.fault.action, Verb::Stall(Some(pool)) if pool != Pool::StoreWriter);
+        (is_other_pool && self.config.target.capabilities().virtual_time)
+            .then(|| "a simulated store has only the pool store-writer".into())
     }
 }
 

@@ -144,11 +144,8 @@ fn page(
     let Shown { data, left_out } = Shown::of(run, judged, &facts);
     let explored = Explored::of(reading, judged, judge::explaining::run_of(history).as_ref());
     let title = title(run);
-    let repeat = Plan::read(&run.plan()).ok().and_then(|plan| {
-        let has_episodes = (plan.kind().lists_episodes)(&plan);
-        if has_episodes { plan.repeated_by(Path::new("plan.json")) } else { plan.command_line() }
-            .ok()
-    });
+    let repeat =
+        Plan::read(&run.plan()).and_then(|plan| plan.repeated_by(Path::new("plan.json"))).ok();
     let failed_fast = judged.ended_early().is_some_and(EndedEarly::is_at_violation);
     let repeat = repeat.map(|it| if failed_fast { it + " --fail-fast" } else { it });
     let files = if history == run.path() { Vec::new() } else { files(run.path()) };
