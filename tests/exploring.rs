@@ -179,6 +179,31 @@ fn a_search_passes_only_if_it_tested_what_was_named() {
 }
 
 #[test]
+fn each_source_of_a_nightly_target_is_applied_or_rejected() {
+    let place = Place::new();
+    let matrix =
+        "workloads = ['register']\nnemeses = ['none']\nprofiles = ['fast']\nclients = ['direct']";
+    let both = "targets = ['embedded --defect cas-race', 'embedded']";
+    for (targets, flags, variable, code, words) in [
+        (both, "--prefix a/", None, 0, "embedded-defect-cas-race-prefix-a"),
+        (both, "", Some(("JEPSEN_TIKV_PREFIX", "a/")), 0, "embedded-defect-cas-race-prefix-a"),
+        (both, "--tikv-server /bin/true", None, 64, "--tikv-server"),
+        (both, "", Some(("JEPSEN_TIKV_TARGET", "embedded")), 64, "unset the variable"),
+        ("", "", Some(("JEPSEN_TIKV_TARGET", "attach")), 64, "needs a PD endpoint"),
+        ("", "", Some(("JEPSEN_TIKV_TIKV_SERVER", "/bin/true")), 64, "--tikv-server"),
+        ("triage = false", "--baseline embedded", None, 64, "only triage uses the baseline"),
+        ("baseline = 'binaries --stress'", "", None, 64, "remove --stress"),
+    ] {
+        fs::write(place.at("nightly.toml"), format!("{matrix}\n{targets}")).expect("written");
+        let mut command =
+            place.command(&format!("nightly --config nightly.toml --dry-run {flags}"));
+        let output = command.envs(variable).output().expect("it runs");
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        assert!(output.status.code() == Some(code) && text.contains(words), "{words}: {text}");
+    }
+}
+
+#[test]
 fn a_dry_run_lists_the_axes_that_vary_and_writes_nothing() {
     let place = Place::new();
     let settings = "workloads = ['register']\nnemeses = ['none', 'split']\nprofiles = ['fast']\nclients = ['direct']\nfixed = ['merged-gets']";

@@ -6,7 +6,7 @@ use findings::Topic;
 use nemesis::FaultSpec;
 use plan::{
     Plan,
-    config::{ClientName, ReplicaRead, value_name},
+    config::{ClientName, ReplicaRead, TargetConfig, value_name},
 };
 use std::collections::BTreeSet;
 
@@ -36,9 +36,16 @@ pub(super) fn named(space: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet
         .chain(read_modes.map(|it| read_mode_name(*it)))
         .chain(clients.map(|it| client_name(*it)))
         .chain(target.upgrade_to().map(|_| request_name(Topic::Fault, UPGRADE)))
+        .chain(has_kill_command(target).then(|| KILL_COMMAND.to_owned()))
         .chain(fixes.iter().map(|it| Fix::name(it.bug)))
         .chain(probes.iter().map(|it| probe_name(it)))
         .collect()
+}
+
+const KILL_COMMAND: &str = "--kill-command";
+
+fn has_kill_command(target: &TargetConfig) -> bool {
+    matches!(target, TargetConfig::Attach(attach) if attach.kill_command.is_some())
 }
 
 fn read_mode_name(mode: ReplicaRead) -> String {
@@ -55,9 +62,42 @@ pub(super) fn tested_by(plan: &Plan) -> impl Iterator<Item = String> {
     // The crate's transactions are always as shipped.
     let is_stock = it.client == ClientName::TikvClient && it.name.is_transactional();
     let stock = is_stock.then(|| client_name(ClientName::TikvClientStock));
-    [read_mode_name(it.replica_read), client_name(it.client)].into_iter().chain(stock)
+    let kills = has_kill_command(&plan.config.target)
+        && plan.untested().iter().all(|untested| untested.flag != "kill-command");
+    let kill_command = kills.then(|| KILL_COMMAND.to_owned());
+    [read_mode_name(it.replica_read), client_name(it.client)]
+        .into_iter()
+        .chain(stock)
+        .chain(kill_command)
 }
 
 pub(super) fn probe_name(probe: &str) -> String {
     format!("the probe {probe}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fuzz::fixtures;
+    use plan::config::{AttachConfig, BinariesConfig, Config};
+
+    #[test]
+    fn a_search_must_run_the_programs_that_its_target_names() {
+        let upgrade_to = Some("new".into());
+        let mut space = fixtures::real(BinariesConfig { upgrade_to, ..BinariesConfig::default() });
+        assert!(named(&space, &[], &[]).contains("the fault rolling-upgrade"));
+
+        let mut attach = AttachConfig::local("127.0.0.1:1");
+        attach.kill_command = Some("kill {store}".into());
+        attach.start_command = Some("start {store}".into());
+        space.target = TargetConfig::Attach(attach);
+        assert!(named(&space, &[], &[]).contains(KILL_COMMAND));
+        for (fault, is_tested) in [("transfer-leader", false), ("kill-one", true)] {
+            let mut config = Config::default();
+            config.nemesis.faults = vec![fault.into()];
+            let mut plan = Plan::draw(config).expect("a plan");
+            plan.config.target = space.target.clone();
+            assert_eq!(tested_by(&plan).any(|goal| goal == KILL_COMMAND), is_tested, "{fault}");
+        }
+    }
 }
