@@ -143,13 +143,20 @@ fn every_aimed_action_has_its_effect_on_its_victim() {
     for (flags, effects) in ACTIONS {
         let place = Place::new();
         let names: Vec<_> = effects.iter().map(|(name, _)| *name).collect();
-        let test = format!(
-            "test {} --nemesis {} {flags} --stores 3 --keys 20 --rate 30 --concurrency 4 \
-             --op-timeout 5 --nemesis-interval 1 --pause-ms-min 2000 --pause-ms-max 2500 --seed 1",
-            place.programs(),
+        let target = place.programs();
+        let draw = format!(
+            "plan draw {target} --nemesis {} {flags} --stores 3 --keys 20 --rate 30 --concurrency 4 \
+             --op-timeout 5 --nemesis-interval 1 --pause-ms-min 2000 --pause-ms-max 2500 --seed 1 \
+             --time 600",
             names.join(",")
         );
-        place.valid_under(&test, effects);
+        let drawn = place.command(&draw).output().expect("it runs");
+        let mut plan: Value = serde_json::from_slice(&drawn.stdout).expect("a plan");
+        // PD's ids vary from run to run. Without them, a plan counts the stores as they are started.
+        plan.as_object_mut().and_then(|fields| fields.remove("store-ids")).expect("the field");
+        std::fs::write(place.at("plan.json"), plan.to_string()).expect("written");
+        let programs = target.replace("--target binaries ", "");
+        place.ends_valid(place.start(&format!("replay plan.json {programs}")), effects);
         for fault in place.judgement().confirmed_faults().map(|it| &it.seen) {
             // The Nth store logs to tikv-N.log, which is also linked under the id that PD gave it.
             let log = |name| {

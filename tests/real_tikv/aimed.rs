@@ -12,8 +12,8 @@ fn faults_hit_their_victims_and_the_change_feed_misses_nothing() {
         ("kill@zone-a", "", 1),
         ("restart@follower", "", 1),
         ("pause@pd-leader", "was paused", 0),
-        ("partition@store-2/pd", "held back", 1),
-        ("delay@store-3=400ms", "ms longer on average", 1),
+        ("partition@store-1/pd", "held back", 1),
+        ("delay@store-1=400ms", "ms longer on average", 1),
     ];
     let test = format!(
         "test --target binaries {} --nemesis {} --stores 3 --zones 3 --workload txn-register \

@@ -11,7 +11,7 @@ use crate::{
     state::OwnRecord,
 };
 use client::Security;
-use nemesis::{NetworkPlace, Server};
+use nemesis::{Capability, NetworkPlace, Server};
 use plan::config::{Access, AttachConfig, Config};
 use std::sync::Arc;
 
@@ -60,7 +60,16 @@ impl RunningCluster {
                 config.cluster.pds = hosts.members().count() as u32;
                 Ok(hosts.why_no_pauses())
             }
-            Self::ByPorts(cluster) => Ok(cluster.why_no_pauses()),
+            Self::ByPorts(cluster) => match cluster.why_no_pauses() {
+                Some(why)
+                    if plan::names_fault_requiring(&config.nemesis.faults, Capability::Pause) =>
+                {
+                    Err(UnderTestError::NoMeans(format!(
+                        "cannot pause stores: {why}; or choose a --nemesis without pauses"
+                    )))
+                }
+                why_not => Ok(why_not),
+            },
         }
     }
 

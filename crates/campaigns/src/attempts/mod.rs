@@ -131,6 +131,7 @@ impl Attempts {
             return Ok(RunResult { attempt: self.simulate(plan, run)?, ended: None, output });
         }
         // The attempt before this one may have been killed.
+        heal::on_cluster_of(target)?;
         heal::before_a_run()?;
         targets::programs::hold(&plan.config)?;
         // The process that holds a cluster serves no pages.

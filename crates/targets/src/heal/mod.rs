@@ -212,7 +212,8 @@ impl Healed {
         } else if record.attached.is_some() || !record.killed.is_empty() || !record.hosts.is_empty()
         {
             self.out_of_reach.push(format!(
-                "the run of {place} left changes on an attached cluster: `jepsen-tikv heal` undoes them"
+                "the run of {place} left changes on an attached cluster: the next run on it undoes \
+                 them, as does `jepsen-tikv heal`"
             ));
         }
         let noted = match (changed.is_settled()
