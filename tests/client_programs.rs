@@ -24,6 +24,12 @@ fn run(place: &Place, program: &str, more: &str) -> (Option<i32>, String) {
     with_program(place, &format!("test {SMALL} {more}"), program)
 }
 
+/// Returns a command that runs a script. As an argument, its words would be hidden in its output.
+fn script(place: &Place, text: &str) -> String {
+    std::fs::write(place.at("worker.sh"), text).expect("written");
+    format!("sh {}", place.at("worker.sh").display())
+}
+
 /// Runs a command whose clients are this program. Returns its exit code and output.
 fn with_program(place: &Place, arguments: &str, program: &str) -> (Option<i32>, String) {
     outcome(place.command(arguments).args(["--client-command", program]))
@@ -66,8 +72,8 @@ fn a_program_learns_of_the_api_that_stores_speak() {
     let (code, said) = run(&place, &program, "--api-version 2");
     assert_eq!(code, Some(0), "{said}");
     // This one speaks the first version, whatever the cluster does, and says so.
-    let refusal = r#"sh -c 'read line; echo "$line" >&2; echo "{\"error\":\"version 1 only\"}"'"#;
-    let (code, said) = run(&place, refusal, "--api-version 2");
+    let refusal = r#"read line; echo "$line" >&2; echo '{"error":"version 1 only"}'"#;
+    let (code, said) = run(&place, &script(&place, refusal), "--api-version 2");
     assert_eq!(code, Some(UNAVAILABLE), "{said}");
     assert_snapshot!("program_rejects_the_version", excerpt::error(&said));
     let log = place.0.path().join("runs/latest/logs/clients.log");
@@ -103,10 +109,9 @@ fn a_program_that_exits_is_a_finding_and_leaves_its_operations_unknown() {
     let place = Place::new();
     // Each process exits when it has read its tenth request, which for some is a write. Cutting
     // its output instead could swallow a response without ending the client, which then hangs.
-    let program = format!(
-        "sh -c '(sed -u 10q; read -r _) | {BINARY} internal-client; echo oops >&2; exit 7'"
-    );
-    let (code, said) = run(&place, &program, "");
+    let program =
+        format!("(sed -u 10q; read -r _) | {BINARY} internal-client; echo oops >&2; exit 7");
+    let (code, said) = run(&place, &script(&place, &program), "");
     assert_eq!(code, Some(3), "{said}");
     let judged = place.judgement();
     assert_eq!(judged.failures_in_short(), "client crash", "{said}");
@@ -122,8 +127,8 @@ fn a_program_that_cannot_be_used_is_named_before_the_run() {
     let place = Place::new();
     for (program, why) in [
         ("no-such-program", "exited"),
-        ("echo hello", "invalid response: \"hello\""),
-        ("sh -c 'echo {\\\"protocol\\\":7}; cat'", "uses protocol version 7"),
+        ("echo hi", "invalid response: \"hi\""),
+        (&script(&place, r#"echo '{"protocol":7}'; cat"#), "uses protocol version 7"),
     ] {
         let (code, said) = run(&place, program, "");
         assert_eq!(code, Some(UNAVAILABLE), "{program}: {said}");
