@@ -241,6 +241,8 @@ fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
         faults.iter().any(|fault| fault["name"] == name && fault["confirmed"] == true)
     };
     let actions = Verb::WORDS.iter().map(|(action, _, sizes)| match sizes.first() {
+        // A simulated store has only one pool.
+        Some(&"apply") => format!("{action}@follower=store-writer"),
         // A follower sends too little for the example.
         Some(size) => format!("{action}@follower={}", size.replace("64KiB", "1KiB")),
         None => format!("{action}@follower"),

@@ -98,13 +98,22 @@ fn stale_reads_are_told_between_batch_writes_at_a_low_rate() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_run_whose_lie_or_read_mode_never_took_effect_is_unknown() {
-    let place = Place::new();
-    run(&place, "stale-read", "--workload register --operations get=1,cas=1", is_tested, 2);
-    assert_eq!(lie_log(&place), "");
+    // Flags cannot ask for these, but an edited plan can.
+    let edited = |flags: &str, field: &str, value: serde_json::Value| {
+        let place = Place::new();
+        let drawn = place.expect(&format!("plan draw {SMALL} --time 4 {flags}"), 0);
+        let mut plan: serde_json::Value = serde_json::from_str(&drawn).expect("a plan");
+        *plan.pointer_mut(field).expect(field) = value;
+        fs::write(place.at("plan.json"), plan.to_string()).expect("written");
+        place
+    };
+    let lie = "--lie stale-read --workload register --operations get=1,put=1";
+    let place = edited(lie, "/config/workload/operations", serde_json::json!({"get": 1, "cas": 1}));
+    let said = place.expect("replay plan.json", 2);
+    assert!(said.contains("--lie stale-read") && lie_log(&place).is_empty(), "{said}");
     for (replicas, expected) in [(1, 2), (3, 0)] {
-        let line = format!("simulate {SMALL} --time 4 --replica-read any --replicas {replicas}");
-        let (code, output) = Place::new().run(&line);
-        assert_eq!(code, Some(expected), "{output}");
+        edited("--replica-read any", "/config/cluster/replicas", replicas.into())
+            .expect("simulate plan.json", expected);
     }
 }
 

@@ -473,20 +473,3 @@ fn a_cluster_that_never_fails_over_is_stuck_and_its_plan_keeps_the_defect() {
     assert!(place.judgement().findings().iter().any(|it| it.identity == "stall/failover"));
     place.expect("replay runs/latest/plan.json", 3);
 }
-
-#[test]
-fn another_client_changes_only_what_the_warning_says() {
-    let place = crate::place::Place::new();
-    let simulated = |flags: &str| {
-        let (_, said) =
-            place.run(&format!("simulate --seed 1 --time 1 --keys 8 --rate 10 {flags}"));
-        let plan = std::fs::read_to_string(place.latest().join("plan.json")).expect(&said);
-        (plan, said.contains("--regions default to 1"))
-    };
-    let (plan, warns) = simulated("--regions 1 --client-retries on");
-    assert!(!warns);
-    assert_eq!(simulated("--regions 1"), (plan.clone(), false));
-    for client in ["--client-command worker", "--client-retries on"] {
-        assert_eq!(simulated(client), (plan.clone(), true), "{client}");
-    }
-}

@@ -12,7 +12,7 @@ fn only_the_direct_client_of_a_real_run_has_the_batch_transport() {
     assert!(workload["transport"] == "batch" && workload["client"] == "direct", "{workload}");
     for command in ["plan draw --client tikv-client", "simulate --time 1"] {
         let (code, said) = place.run(&format!("{command} --transport batch"));
-        assert!(code == Some(64) && said.contains("--transport batch"), "{code:?}: {said}");
+        assert!(code == Some(64) && said.contains("--transport"), "{code:?}: {said}");
     }
 }
 

@@ -236,6 +236,7 @@ fn an_option_that_the_run_cannot_use_is_refused() {
         ("--network proxy", "simulate", "test"),
         ("--nemesis kill-one,pause@leader,split", "test --time 4", "test"),
         ("--nemesis stall@leader=apply", "simulate", &real),
+        ("--lie stale-read", "test --workload register --operations get=1,cas=1", "test"),
         ("--disk-faults fuse", "test", "test --nemesis slow-disk"),
         ("--nemesis-interval 7", "test --nemesis none", "test"),
         ("--fault-length 7s", "test --raft-faults", "test"),

@@ -227,7 +227,8 @@ fn old_settings_give_the_same_configuration() {
         };
         let old = configuration();
         fs::remove_dir_all(fixture.at("runs")).expect("removed");
-        fixture.run("simulate --config jepsen-tikv.toml", fixture.recorded_code("settings"));
+        // The file's own time has no room for its second fault.
+        fixture.run("simulate --config jepsen-tikv.toml --time 10", 0);
         assert_eq!(configuration(), old, "{release}");
     }
 }

@@ -7,7 +7,9 @@ use super::{
 };
 use crate::{
     Plan,
-    config::{ATTACHED_PREFIX, ClientName, OperationWeights, ReplicaRead, Transport},
+    config::{
+        ATTACHED_PREFIX, ClientName, Lie, OperationName, OperationWeights, ReplicaRead, Transport,
+    },
     read_paths::ATTACHED_TABLE,
 };
 use findings::Topic;
@@ -76,8 +78,11 @@ pub(super) const OPTIONS: &[Declaration] = &[
         ..field!("--client-retries", config.workload.client_retries, goal::none)
             .not_searched("known to apply writes twice")
     },
-    field!("--lie", config.workload.lie, goal::counted)
-        .not_searched("makes a correct cluster look wrong on purpose"),
+    Declaration {
+        moot: without_writes_to_lie_about,
+        ..field!("--lie", config.workload.lie, goal::counted)
+            .not_searched("makes a correct cluster look wrong on purpose")
+    },
     Declaration {
         default: |plan| Some(json!(plan.config.workload.name.atomic())),
         moot: without_keys,
@@ -150,6 +155,19 @@ pub(super) fn left_to_episodes(plan: &Plan) -> Option<String> {
 
 fn without_keys(plan: &Plan) -> Option<String> {
     because(!plan.kind().uses_keys, "this run reads and writes no keys")
+}
+
+fn without_writes_to_lie_about(plan: &Plan) -> Option<String> {
+    use OperationName::{Delete, Put, PutTtl};
+    let workload = &plan.config.workload;
+    let needed: &[OperationName] = match workload.lie? {
+        Lie::ForgetWrite | Lie::StaleRead | Lie::RepeatWrite => &[Put, PutTtl],
+        Lie::DenyWrite => &[Put, PutTtl, Delete],
+        Lie::SwapAnswers | Lie::LoseAnswer | Lie::DelayAnswer => return None,
+    };
+    let weights = workload.operations.as_ref()?.weights();
+    let has_one = weights.iter().any(|(name, weight)| *weight > 0 && needed.contains(name));
+    because(!has_one, "it is about single puts, and --operations has none")
 }
 
 fn has_lists(plan: &Plan) -> Option<String> {
