@@ -59,6 +59,7 @@ impl Campaign for Night<'_> {
         if let Due::SelfTest(SelfTest { number: 2.., .. }) = due {
             self.progress.line("retrying the self-test with another seed");
         }
+        heal_cluster_of(&due);
         for risk in due
             .test()
             .into_iter()
@@ -92,10 +93,18 @@ impl Campaign for Night<'_> {
         _: RunResult,
         _: Record,
     ) -> Result<Option<Record>, CampaignError> {
+        heal_cluster_of(&due);
         let Some(mut row) = row else { return Ok(None) };
         row.ended_after_s = Some(self.now_ms() as f64 / 1e3);
         let row = self.ended(row, Some(&due))?;
         Ok(row.kind.is_run().then(|| row.record(self.steps.exit_codes)))
+    }
+}
+
+/// Undoes what a killed run, of this step or an earlier try, has left on the step's attached cluster.
+fn heal_cluster_of(due: &Due) {
+    if let Some(test) = due.test() {
+        terminal::complain(targets::heal::on_cluster_of(&test.cell.plan.config.target));
     }
 }
 
