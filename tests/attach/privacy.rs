@@ -117,6 +117,7 @@ impl Site {
 /// What TiKV may log about another application's requests.
 fn foreign_log() -> String {
     let key = FOREIGN_KEYS[0];
+    #[expect(clippy::disallowed_methods, reason = "a server's log has the wall clock's time")]
     let time = jiff::Timestamp::now().strftime("%Y/%m/%d %H:%M:%S%.3f +00:00");
     let encoded = hex::encode_upper(proto::keys::encoded(key.as_bytes()));
     let error = json!(format!("KeyIsLocked(primary_lock: {:?} key: \"{key}\")", key.as_bytes()));

@@ -151,7 +151,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         if self.plan.kind().runs_workload() {
             let prepared = libraries.prepare(self.busy_clients() as usize).await;
             prepared.map_err(|mut error| {
-                redaction.iter().for_each(|redaction| redaction.error(&mut error));
+                if let Some(redaction) = &redaction {
+                    redaction.error(&mut error);
+                }
                 RunError::Clients(error)
             })?;
         }

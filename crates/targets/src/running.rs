@@ -74,15 +74,15 @@ impl RunningCluster {
     }
 
     /// Begins a run, whose changes go into this record.
-    pub fn join(self, record: Arc<OwnRecord>, keys: OwnKeys) -> Result<Parts, UnderTestError> {
+    pub fn join(self, record: Arc<OwnRecord>, keys: &OwnKeys) -> Result<Parts, UnderTestError> {
         match self {
             Self::Listed(hosts) => {
                 let hosts = Arc::new(hosts);
-                let cluster = HostCluster::begin(Arc::clone(&hosts), record, &keys)?;
+                let cluster = HostCluster::begin(Arc::clone(&hosts), record, keys)?;
                 Ok(Parts { remote: Some(Remote::Listed(hosts)), ..Parts::of(cluster) })
             }
             Self::ByPorts(mut cluster) => {
-                cluster.redact_logs(&keys);
+                cluster.redact_logs(keys);
                 Parts::attached(*cluster, record)
             }
         }

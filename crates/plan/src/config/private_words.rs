@@ -54,7 +54,7 @@ pub fn without_credentials(text: &str) -> String {
         match before.split_once("://") {
             Some((scheme, _)) => bare.extend([scheme, "://", host]),
             None if has_port && before.contains(':') && !before.contains('@') => {
-                bare.push_str(host)
+                bare.push_str(host);
             }
             None => bare.push_str(word),
         }

@@ -33,7 +33,9 @@ impl Redaction {
             match (name.as_str(), field) {
                 ("start" | "end", bound) if has_epoch => clamp(keys, bound),
                 ("bounds" | "range", Value::Array(bounds)) if is_region => {
-                    bounds.iter_mut().for_each(|bound| clamp(keys, bound));
+                    for bound in bounds {
+                        clamp(keys, bound);
+                    }
                 }
                 // The first releases described the bounds in each sample.
                 ("range", Value::String(described)) if is_region => described.clear(),

@@ -210,7 +210,7 @@ impl UnderTest {
         let record = OwnRecord::of_run(run.path())?;
         let own = Arc::clone(&record);
         let keys = OwnKeys::of(config);
-        let join = Box::new(|| cluster.join(own, keys));
+        let join = Box::new(move || cluster.join(own, &keys));
         let mut found = Self::around(config.target.offers(), record, range, join).await?;
         found.pd = PdHttp::of_members(&found.pd_endpoints, PD_PATIENCE, security.as_ref())?;
         found.security = security;

@@ -163,7 +163,7 @@ async fn violations(seed: u64, has_gate: bool) -> BTreeSet<&'static str> {
     let (own, transport) = (Arc::clone(&record), Arc::clone(&world));
     let join = Box::new(move || {
         simulated::use_on_this_thread(transport);
-        RunningCluster::Listed(hosts).join(own, crate::redaction::tests::own_keys())
+        RunningCluster::Listed(hosts).join(own, &crate::redaction::tests::own_keys())
     });
     let real = UnderTest::around(
         TargetConfig::Embedded.offers(),
