@@ -3,6 +3,7 @@
 //! The folder of each release holds what its binary wrote (`record.py`). Never edit or record it
 //! again to make a test pass. docs/files.md states the guarantees.
 
+mod bugs;
 mod campaigns;
 mod clusters;
 mod episodes;
@@ -18,8 +19,10 @@ mod runs;
 /// The release that kept no records in the user's state directory.
 const FIRST: &str = "0b92a08d";
 /// The released commits, oldest first.
-const RELEASES: [&str; 8] =
-    [FIRST, "52cc0916", "df8dd1ec", "f8bc7652", "3a542091", "ab5fe04a", "5e5c1e61", "ac74eb01"];
+const RELEASES: [&str; 9] = [
+    FIRST, "52cc0916", "df8dd1ec", "f8bc7652", "3a542091", "ab5fe04a", "5e5c1e61", "ac74eb01",
+    "4468dfc0",
+];
 /// The releases that have transactions, shards, coverage, the monitor and state records.
 const AFTER_FIRST: &[&str] = RELEASES.split_at(1).1;
 /// The releases that have interleavings, Raft faults, the change feed, liveness checks and hosts.
@@ -32,3 +35,5 @@ const WITH_REQUESTS: &[&str] = RELEASES.split_at(5).1;
 const WITH_EXPLANATIONS: &[&str] = RELEASES.split_at(6).1;
 /// The releases that have rounds, administration, and nightly runs with several jobs.
 const WITH_ROUNDS: &[&str] = RELEASES.split_at(7).1;
+/// The releases that have triage, and follow each bug from night to night.
+const WITH_BUGS: &[&str] = RELEASES.split_at(8).1;

@@ -2,15 +2,12 @@
 """Records the fixtures of a release: tests/releases/record.py BINARY COMMIT
 
 In: the binary of a released commit, and real servers in TIKV_SERVER and PD_SERVER.
-Out, in the folder COMMIT next to this script:
-
-- commands.txt: every command, flag and value that its help and completions list.
-- files.tar.zst: a folder for each step below, with the files that the release wrote. NAME.out is
-  the standard output of a command and NAME.code its exit code.
+Out: COMMIT/files.tar.zst next to this script, with a folder for each step below and the files that
+the release wrote there. NAME.out is the standard output of a command and NAME.code its exit code.
 
 HTML reports, zip archives and the stores' data of test runs are left out, the identifiers of the
-machine are replaced, and the logs of real servers keep only some events. Steps that need a command
-which the release does not have are omitted. Needs bash, GNU tar and zstd.
+machine are replaced, and the logs of real servers keep only some events. Needs bash, GNU tar
+and zstd.
 """
 
 import json
@@ -24,7 +21,6 @@ import subprocess
 import sys
 import time
 import urllib.request
-from collections.abc import Callable
 
 # The tests replace both with their own (fixture.rs).
 ROOT = pathlib.Path("/tmp/jepsen-tikv-release")
@@ -67,6 +63,18 @@ must-reach = []
 workloads = ["register --stores 3 --concurrency 4 --rate 30"]
 nemeses = ["none"]
 targets = ["embedded", "embedded --defect failed-cas-writes"]
+profiles = ["fast"]
+clients = ["direct"]
+"""
+BUGS = """\
+time-limit = "60m"
+sweep = false
+time = "4"
+self-test = "short"
+must-reach = []
+workloads = ["register --stores 3 --concurrency 4 --rate 60", "append --stores 3 --concurrency 4 --keys 2 --rate 40"]
+nemeses = ["none"]
+targets = ["binaries --tikv-server servers/tikv-server --pd-server servers/pd-server"]
 profiles = ["fast"]
 clients = ["direct"]
 """
@@ -123,35 +131,7 @@ def free_port():
         return listener.getsockname()[1]
 
 
-def completions(path, flag):
-    """Returns the values that the release's bash completion offers for a flag."""
-    words = " ".join(["jepsen-tikv", *path, flag, "''"])
-    script = f"""source {ROOT}/bin/completion; function=$(complete -p jepsen-tikv | grep -o -- '-F [^ ]*')
-        COMP_WORDS=({words}); COMP_CWORD={len(path) + 2}; ${{function#-F }} jepsen-tikv '' {flag}
-        echo "${{COMPREPLY[@]}}" """
-    return subprocess.run(["bash", "-c", script], cwd=ROOT / "help", capture_output=True, text=True).stdout.split()
-
-
-def command_lines(path):
-    """Yields `COMMAND`, `COMMAND --switch` and `COMMAND --flag= VALUE ...`, then the subcommands."""
-    text = run("help", " ".join([*path, "--help"]))
-    if not path and "help --all" in text:
-        text = run("help", "help --all")
-    prefix = " ".join(["jepsen-tikv", *path])
-    yield prefix
-    # The second line of an example can begin with a flag.
-    text = text.replace("\\\n", "")
-    flags = re.finditer(r"^ {2,6}(?:(-\w), )?(--[\w.-]*\w)(?:\.\.\.)?( \[?<|\[=)?", text, re.MULTILINE)
-    for short, long, value in sorted(flag.groups("") for flag in flags):
-        for flag in filter(None, [short, long]):
-            yield " ".join([prefix, f"{flag}=", *completions(path, long)]) if value else f"{prefix} {flag}"
-    if re.search(r"^(Usage:| {6}) \S+.* <COMMAND>$", text, re.MULTILINE):
-        listing = re.split(r"^Options:", text.split("Usage:")[1], flags=re.MULTILINE)[0]
-        for name in sorted(set(re.findall(r"^  ([a-z][\w-]*)  ", listing, re.MULTILINE)) - {"help"}):
-            yield from command_lines([*path, name])
-
-
-def runs(has):
+def runs():
     run("valid", f"simulate {SMALL} --workload register --nemesis mix --time 20 --seed 1", "run")
     failing = f"simulate {SMALL} --workload register --nemesis pause-leader --defect stale-read --time 20"
     for seed in range(1, 50):
@@ -161,13 +141,11 @@ def runs(has):
             break
     shutil.copytree(ROOT / "invalid", ROOT / "shrink", symlinks=True)
     run("shrink", "shrink runs/latest --attempts-per-step 2", "shrink", codes=(0, 1))
-    if has("when"):
-        run("invalid", "when runs/latest --branches 2 --moments 2", codes=(0, 1, 2))
-    if has("test --txn-mode="):
-        run("transactions", f"simulate {SMALL} --workload append --nemesis kill-one --time 15 --seed 1", "run")
+    run("invalid", "when runs/latest --branches 2 --moments 2", codes=(0, 1, 2))
+    run("transactions", f"simulate {SMALL} --workload append --nemesis kill-one --time 15 --seed 1", "run")
 
 
-def real(_):
+def real():
     address = f"127.0.0.1:{free_port()}"
     test = start("real", f"test {SMALL} --nemesis pause-one --time 15 --seed 1 --metrics {address}")
     metrics = ""
@@ -187,19 +165,15 @@ def real(_):
     run("real", "doctor --json", "doctor")
 
 
-def plans(has):
-    retries = "--client-retries on" if has("test --client-retries=") else "--client tikv-client-stock"
+def plans():
     run("plans", f"plan draw {SMALL} --nemesis mix --time 10 --seed 1", "mix")
-    run("plans", f"plan draw {SMALL} {retries} --time 10 --seed 1", "retries")
+    run("plans", f"plan draw {SMALL} --client tikv-client-stock --time 10 --seed 1", "retries")
     run("plans", "plan schema", "schema")
-    retries = 'client-retries = "off"\n' if has("test --client-retries=") else ""
-    (ROOT / "plans/jepsen-tikv.toml").write_text(SETTINGS.replace("\n", "\n" + retries, 1))
+    (ROOT / "plans/jepsen-tikv.toml").write_text(SETTINGS)
     run("plans", "simulate --config jepsen-tikv.toml", "settings", codes=(0, 2))
 
 
-def later_plans(has):
-    if not has("test --raft-faults"):
-        return
+def later_plans():
     binaries = "--target binaries --tikv-server /bin/false --pd-server /bin/false"
     options = "--boundary-values --txn-options async-commit --failover-max 10s --idle-regions 2 --keep-operators"
     run("plans", f"plan draw {binaries} --workload bank --change-feed {options} --seed 1", "options")
@@ -213,9 +187,7 @@ def later_plans(has):
         run("plans", f"plan check {name}.out")
 
 
-def experiments(has):
-    if not has("test --zones="):
-        return
+def experiments():
     aimed = "--zones 3 --nemesis kill@zone-a,pause@leader --pause-ms-max 4000 --nemesis-interval 16"
     bounds = "--recovery-max 10s --throughput-min 10% --p99-max 10s"
     # It is unknown on a busy machine, but has the same measurements.
@@ -234,16 +206,12 @@ def experiments(has):
         run("plans", f"plan check {name}.out")
 
 
-def episodes(has):
-    if not has("test --raft-faults"):
-        return
+def episodes():
     run("interleavings", "test --interleave --defect secondary-commits-early --time 300 --fail-fast --seed 1", "run", codes=(1,))
     run("raft", "test --raft-faults --regions 2 --time 30 --seed 1", "run", codes=(0, 2))
 
 
-def requests(has):
-    if not has("fuzz --fixed="):
-        return
+def requests():
     run("sequences", "test --interleave --workload register --defect failed-cas-writes --time 300 --fail-fast --seed 1", "run", codes=(1,))
     run("standard", "test --nemesis pause-two --keys 50 --value-bytes 16 --rate 40 --time 40 --seed 1", "run")
     # The time is too short for all of these faults.
@@ -251,9 +219,7 @@ def requests(has):
     run("untested", f"simulate {SMALL} --workload register {faults} --time 10 --seed 1", "run", codes=(2,))
 
 
-def stalls(has):
-    if not has("report --store="):
-        return
+def stalls():
     tester = start("stalls", f"test {SMALL} --nemesis stall@leader --nemesis-interval 3 --time 25 --seed 1")
     history = ROOT / "stalls/runs/latest/history.jsonl"
     wait_for(lambda: history.read_text().count('"stop-cpu-pressure"') >= 2)
@@ -269,9 +235,7 @@ def stalls(has):
     run("plans", "plan check stall-step.out")
 
 
-def records(has):
-    if not has("report --store="):
-        return
+def records():
     for folder, flags, code in [
         ("failed-records", "--defect failed-cas-writes --operations get=1,cas=1 --time 5", 1),
         ("unknown-records", "--time 1", 2),
@@ -282,9 +246,7 @@ def records(has):
         run(folder, "nightly merge 1 2 --out merged", "merge", codes=(code,))
 
 
-def change_feed(has):
-    if not has("test --change-feed"):
-        return
+def change_feed():
     history = [{"format": "jepsen-tikv history", "version": 2, "nemesis": [], "change-feed": True}]
     write, read = ["w", "a", "v"], ["r", "a", "v"]
     steps = [("invoke", write, {}), ("ok", write, {"start_ts": 10, "commit_ts": 11})]
@@ -299,18 +261,17 @@ def change_feed(has):
         run("feed", f"check {name} --json", name, codes=(code,))
 
 
-def campaigns(has):
+def campaigns():
     run("fuzz", "fuzz --simulate --defect stale-read --time-max 10 --seed 1", "fuzz", codes=(1,))
     for run_directory in (ROOT / "fuzz/runs").glob("*/20*"):
         shutil.rmtree(run_directory)
-    if has("simulate --shard="):
-        for shard in (1, 2):
-            flags = f"--nemesis none --time 2 --seed 1 --runs 2 --shard {shard}/2 --runs-dir {shard}"
-            run("shards", f"simulate {SMALL} {flags}")
-        run("shards", "nightly merge 1 2 --out merged", "merge")
+    for shard in (1, 2):
+        flags = f"--nemesis none --time 2 --seed 1 --runs 2 --shard {shard}/2 --runs-dir {shard}"
+        run("shards", f"simulate {SMALL} {flags}")
+    run("shards", "nightly merge 1 2 --out merged", "merge")
 
 
-def nightly(_):
+def nightly():
     (ROOT / "nightly").mkdir()
     (ROOT / "nightly/nightly.toml").write_text(NIGHTLY)
     command, journal = "nightly --config nightly.toml --seed 7", ROOT / "nightly/nights/latest/journal.jsonl"
@@ -325,10 +286,8 @@ def nightly(_):
     run("nightly", command, "nightly", codes=(0, 1, 2))
 
 
-def nights(has: Callable[[str], bool]) -> None:
+def nights() -> None:
     """Records a nightly run that fails, and a second one that is interrupted after the failure's retry."""
-    if not has("nightly --jobs="):
-        return
     (ROOT / "nights").mkdir()
     (ROOT / "nights/nightly.toml").write_text(NIGHTS)
     run("nights", "nightly --config nightly.toml --seed 7", "finished", codes=(1,))
@@ -340,17 +299,31 @@ def nights(has: Callable[[str], bool]) -> None:
     second.wait()
 
 
-def real_tikv(has: Callable[[str], bool]) -> None:
+def bugs() -> None:
+    """Records two nightly runs with triage. The second build lacks the first one's bug, and has another."""
+    servers = ROOT / "bugs/servers"
+    servers.mkdir(parents=True)
+    (ROOT / "bugs/nightly.toml").write_text(BUGS)
+    stand_in = (pathlib.Path(__file__).resolve().parents[2] / ".ci/engines/server.sh").read_text()
+    for night, defect in [("first", "failed-cas-writes"), ("second", "conflict-unchecked")]:
+        for name in SERVERS:
+            (servers / name).write_text(f"#!/bin/bash\ntester={BINARY} defect=--defect={defect}\n{stand_in}")
+            (servers / name).chmod(0o755)
+        run("bugs", "nightly --config nightly.toml --seed 7", night, codes=(1,))
+    # The searches for known bugs have large histories.
+    for history in ROOT.glob("bugs/nights/2*/runs/known.*/**/history.jsonl"):
+        history.unlink()
+
+
+def real_tikv() -> None:
     """Records a run of administration, and a default nightly run that keeps its round."""
-    if not has("nightly --jobs="):
-        return
     target = "--target binaries"
     for name, variable in SERVERS.items():
         (ROOT / "bin" / name).symlink_to(os.environ[variable])
         target += f" --{name} {ROOT}/bin/{name}"
     run("admin", f"test --workload admin --time 20 --seed 1 {target}", "run", codes=(0, 1, 3))
     (ROOT / "round").mkdir()
-    (ROOT / "round/nightly.toml").write_text('time-limit = "2m"\nkeep = "all"\n')
+    (ROOT / "round/nightly.toml").write_text('time-limit = "4m"\nkeep = "all"\n')
     run("round", f"nightly --config nightly.toml --seed 2 {target}", "nightly")
     trim_real_runs()
 
@@ -373,7 +346,7 @@ def trim_real_runs() -> None:
             path.write_text(text)
 
 
-def cluster(has):
+def cluster():
     run("cluster", f"cluster up --tag old --kv 3 --regions 2 --host {HOST} --without-monitor --detach")
     try:
         run("cluster", "load --tag old -p recordcount=50 -p fieldcount=1 -p fieldlength=16")
@@ -382,8 +355,7 @@ def cluster(has):
         (ROOT / "cluster/pd-metrics.out").write_text(get(status["pd"], "/metrics"))
         (ROOT / "cluster/store-metrics.out").write_text(get(store["status_address"], "/metrics"))
         run("cluster", "count --tag old", "count")
-        if has("monitor"):
-            run("monitor", f"monitor --target attach --pd {status['pd']} --part 5 --parts 1", "monitor", codes=(0, 2))
+        run("monitor", f"monitor --target attach --pd {status['pd']} --part 5 --parts 1", "monitor", codes=(0, 2))
         # A tester that is killed leaves keys in the cluster, and an undo record for them.
         flags = "--keys 5 --concurrency 2 --rate 5 --nemesis none --time 120 --prefix undo/"
         tester = start("undo", f"test --target attach --pd {status['pd']} {flags}")
@@ -395,7 +367,7 @@ def cluster(has):
         run("cluster", "cluster down --tag old")
 
 
-STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, stalls, records, change_feed, campaigns, cluster, nightly, nights, real_tikv]
+STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, stalls, records, change_feed, campaigns, cluster, nightly, nights, bugs, real_tikv]
 
 
 def anonymise():
@@ -414,7 +386,7 @@ def pack(out):
     for data in list(ROOT.rglob("20*/data")):
         shutil.rmtree(data)
     anonymise()
-    left_out = [f"--exclude={it}" for it in ["./bin", "./help", "*.html", "*.zip"]]
+    left_out = [f"--exclude={it}" for it in ["./bin", "*.html", "*.zip"]]
     archive = ["--create", "--file", out / "files.tar.zst", "--use-compress-program", "zstd -19", "--sparse"]
     subprocess.run(["tar", *archive, "--sort=name", "--owner=0", "--group=0", *left_out, "-C", ROOT, "."], check=True)
 
@@ -424,12 +396,9 @@ def main():
     out = pathlib.Path(__file__).resolve().parent / commit
     BINARY.parent.mkdir(parents=True)
     shutil.copy(binary, BINARY)
-    (ROOT / "bin/completion").write_text(run("help", "completions bash"))
-    lines = list(command_lines([]))
     out.mkdir(exist_ok=True)
-    (out / "commands.txt").write_text("\n".join(lines) + "\n")
     for step in STEPS:
-        step(lambda words: any(line.startswith(f"jepsen-tikv {words}") for line in lines))
+        step()
     pack(out)
     shutil.rmtree(ROOT)
 

@@ -8,9 +8,9 @@ use plan::Plan;
 use serde_json::{Value, json};
 use std::{fs, path::PathBuf};
 
-/// Returns the run directory of the round, which alone has kept its history.
+/// Returns the run directory of the last round. Only rounds have kept their histories.
 fn round_of(fixture: &Fixture) -> PathBuf {
-    let [history] = fixture.files(|it| it == "history.jsonl").try_into().expect("one round");
+    let history = fixture.files(|it| it == "history.jsonl").pop().expect("a round");
     history.parent().expect("a run").to_owned()
 }
 
