@@ -191,7 +191,7 @@ fn a_report_that_cannot_be_written_says_the_verdict_all_the_same() {
     std::fs::write(dir.path().join("run/history.jsonl"), stale_keys(1)).expect("written");
     let reported = jepsen_tikv(dir.path(), &["report", "run"]);
     let said = String::from_utf8_lossy(&reported.stdout).into_owned();
-    assert_eq!(reported.status.code(), Some(74), "{said}");
+    assert_eq!(reported.status.code(), Some(64), "{said}");
     assert!(said.starts_with("INVALID  "), "{said}");
     assert!(String::from_utf8_lossy(&reported.stderr).contains("report.html"));
 }

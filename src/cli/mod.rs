@@ -15,6 +15,8 @@ mod doctor;
 mod documented;
 mod ending;
 mod equivalents;
+#[cfg(test)]
+mod every_option_tests;
 mod examples;
 mod export;
 mod fuzz;
@@ -30,8 +32,6 @@ mod night_matrix;
 mod nightly;
 #[cfg(test)]
 mod options_kept;
-#[cfg(test)]
-mod options_tested;
 mod pd;
 pub(crate) mod plan;
 mod private;

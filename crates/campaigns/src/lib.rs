@@ -21,6 +21,7 @@ pub mod fuzz;
 pub mod fuzz_entry_points;
 mod journal;
 mod known;
+mod labels;
 mod ledger;
 mod markdown_text;
 mod merged_shards;

@@ -3,7 +3,7 @@
 //! In: a stored plan or the stored settings of a nightly run, which name them. Out: any text of the
 //! same run without them, as it would be written today.
 
-use crate::nightly::matrix::label_part;
+use crate::labels::label_part;
 use plan::config::{COMMAND_FLAGS, UserCommand, flag_values, hide_arguments, shell_word};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};

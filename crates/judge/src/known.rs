@@ -2,7 +2,6 @@
 
 pub(crate) mod busy_store;
 pub(crate) mod destroyed_peer;
-pub(crate) mod failed_snapshots;
 #[cfg(test)]
 pub(crate) mod feed_tests;
 mod gets;
@@ -17,7 +16,7 @@ pub(crate) mod tests;
 pub use destroyed_peer::{DESTROY_RACE, removes_replicas};
 pub use lagging_leader::FOLLOWER_READS;
 
-use crate::{Assessment, observers::READ_PATHS};
+use crate::Assessment;
 use findings::known::{self, Circumstances, REGISTRY};
 use histories::Header;
 use plan::config::{Config, Servers, TargetConfig};
@@ -89,7 +88,7 @@ pub(crate) fn circumstances(header: &Header, measured: &Assessment) -> Circumsta
 /// Returns true if a run may have a known bug that only its operations tell from others.
 pub(crate) fn needs_operations(header: &Header) -> bool {
     header.fields.contains_key(FOLLOWER_READS)
-        || header.fields.contains_key(READ_PATHS)
+        || header.fields.contains_key(restores::READ_PATHS)
         || has_merging_load(header)
 }
 

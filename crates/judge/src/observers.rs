@@ -27,8 +27,7 @@ use std::collections::BTreeMap;
 pub const RAFT_FAULTS: &str = "raft-faults";
 /// The same for the subscribers of the change feed.
 pub const CHANGE_FEED: &str = "change-feed";
-/// The same for the clients that read through other paths.
-pub const READ_PATHS: &str = "read-paths";
+pub use crate::known::restores::READ_PATHS;
 
 /// What an observer did and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -65,9 +65,12 @@ pub(super) fn hide_in_saved_plans(plans: &FailingPlans) -> Result<(), CampaignEr
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::{
-        journal::{NightHeader, NightJournal},
-        matrix::{label, label_part},
+    use crate::{
+        labels::label_part,
+        nightly::{
+            journal::{NightHeader, NightJournal},
+            matrix::label,
+        },
     };
 
     #[test]

@@ -18,6 +18,7 @@ use crate::{
     CampaignError,
     agenda::{Group, Series, Test},
     fuzz::{Impossible, is_upgrade},
+    labels::label_part,
     ledger::{Role, Skip, Skipped, Step},
 };
 use histories::Shard;
@@ -242,13 +243,6 @@ fn places(lengths: &[usize]) -> Vec<Vec<usize>> {
 /// Joins the values to a label, without the arguments of commands.
 pub(super) fn label(values: &[(&str, &str)]) -> String {
     values.iter().map(|(_, value)| label_part(&hidden_line(value))).collect::<Vec<_>>().join(".")
-}
-
-/// Returns a text without characters that a folder's name cannot have.
-pub(crate) fn label_part(text: &str) -> String {
-    let words = text.split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '-' | '_')));
-    let words = words.map(|word| word.trim_matches('-')).filter(|word| !word.is_empty());
-    words.collect::<Vec<_>>().join("-")
 }
 
 fn cell(

@@ -6,6 +6,7 @@
 //! - No discrepancy is a finding unless the header requires the audit, as that of a round does.
 //! - A failed snapshot is a finding in any run.
 
+pub(crate) mod known_snapshots;
 mod limits;
 mod record;
 mod snapshots;

@@ -3,10 +3,11 @@
 //! PD replaces such a replica, so no client notices. But on a sound disk the snapshot's data was
 //! damaged or lost between two stores, which is a violation.
 
-use super::record::{Discrepancy, FailedSnapshot};
-use crate::{
-    Details, check::Outcome, ended_processes::quoted, known::failed_snapshots, observers::violation,
+use super::{
+    known_snapshots,
+    record::{Discrepancy, FailedSnapshot},
 };
+use crate::{Details, check::Outcome, ended_processes::quoted, observers::violation};
 use findings::{Finding, Kind, Subject};
 use histories::{FaultEvent, FaultStep};
 use std::collections::BTreeSet;
@@ -53,7 +54,7 @@ impl Snapshots {
     /// Gives the finding of a discrepancy its cause, if that is one of the failures.
     pub fn trace(&self, discrepancy: &Discrepancy, finding: &mut Finding) {
         for (failed, _) in &self.failed {
-            failed_snapshots::trace_kept_peer(failed, discrepancy, finding);
+            known_snapshots::trace_kept_peer(failed, discrepancy, finding);
         }
     }
 
@@ -80,6 +81,6 @@ fn finding(failed: &FailedSnapshot) -> Finding {
     };
     let mut finding =
         finding.about(Some(Subject::Region(failed.region))).shown_by(vec![failed.error.clone()]);
-    failed_snapshots::trace_key_race(failed, &mut finding);
+    known_snapshots::trace_key_race(failed, &mut finding);
     finding
 }

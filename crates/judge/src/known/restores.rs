@@ -16,6 +16,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
 
+/// The header field and the check of the clients that read through other paths, such as restores.
+pub const READ_PATHS: &str = "read-paths";
 /// The name of the events.
 const NAME: &str = "restore";
 const GC_FENCE: &str = "restored-gc-fence";

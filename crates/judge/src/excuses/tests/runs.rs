@@ -1,9 +1,10 @@
 //! A run for each excuse and known bug, and failures that have nothing to do with them.
 
 use crate::{
+    audit::known_snapshots,
     checks::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic},
     ended_early::Why,
-    known::{failed_snapshots, feed_tests, restores},
+    known::{feed_tests, restores},
 };
 use findings::known::{KnownBug, REGISTRY};
 use serde_json::{Value, json};
@@ -117,8 +118,8 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
         "lock-waiter-deadlock" => Run::default().with(&crate::lock_waits::tests::known_hang()),
         "busy-store-after-merge" => crate::known::busy_store::tests::busy(6, "peer 9"),
         "feed-stale-old-value" => feed_tests::stale_old_value(),
-        "data-key-race" => failed_snapshots::tests::key_race(),
-        "failed-snapshot-keeps-peer" => failed_snapshots::tests::kept_peer(),
+        "data-key-race" => known_snapshots::tests::key_race(),
+        "failed-snapshot-keeps-peer" => known_snapshots::tests::kept_peer(),
         "tikv-client-scans" => stock_scan(),
         "destroy-races-with-split" => {
             missing_region("churn", &["raftstore/src/store/fsm/peer.rs:1"])

@@ -30,12 +30,16 @@ fn every_group_has_a_name_of_its_own_and_settings_that_a_plan_may_hold() {
 
 #[test]
 fn a_plan_keeps_its_groups_and_is_replayed_once_they_differ_from_the_seeds() {
-    let plan = Plan::draw(config(1, &[])).expect("a plan");
+    let mut stressed = config(1, &[]);
+    // As a flag, the default fault stands for the standard test, which is another plan.
+    stressed.nemesis.faults = vec!["pause-one".into()];
+    let plan = Plan::draw(stressed.clone()).expect("a plan");
     assert!(!plan.config.target.stress_groups().is_empty());
     let read = crate::reading::parse(&plan.to_json().expect("JSON")).expect("read");
     assert_eq!(read, plan);
     assert!(plan.repeated_by(Path::new("p")).expect("a command").ends_with(" --stress"));
-    let unstressed = Plan::draw(Config { seed: 1, ..Config::default() }).expect("a plan");
+    let unstressed =
+        Plan::draw(Config { target: Config::default().target, ..stressed }).expect("a plan");
     assert_eq!(unstressed.schedule, plan.schedule);
 
     let reseeded = Plan::draw(Config { seed: 2, ..plan.config.clone() }).expect("a plan");

@@ -5,7 +5,7 @@
 //! - `failed-snapshot-keeps-peer`: a peer waits for its failed snapshot until its store restarts, and
 //!   so never learns of its removal.
 
-use crate::audit::{Discrepancy, FailedSnapshot, Flaw};
+use super::{Discrepancy, FailedSnapshot, Flaw};
 use findings::{Finding, Kind};
 
 /// A store checks a file's size first, so this error means that only its contents differ.
