@@ -9,7 +9,10 @@ use crate::{
     cli::{CheckArgs, EngineName, ReadArgs},
     failure::{Exit, Failure},
 };
-use campaigns::next::{Next, path_word};
+use campaigns::{
+    next::{Next, path_word},
+    redacted_run::RedactedRun,
+};
 use histories::Source;
 use judge::{Assessment, Judging, counterexamples, parts::kept};
 use plan::{Plan, config::shell_word};
@@ -42,7 +45,10 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
     let mut refused = Vec::new();
     let (paths, mut recorded) = opened(&args.paths)?;
     for path in &paths {
-        let judged = history(path).and_then(|history| {
+        // A verdict quotes its history, which in an earlier release's run may have private data.
+        let redacted = RunDirectory::open(path).and_then(|run| RedactedRun::of(&run).ok());
+        let source = redacted.as_ref().map_or(path.as_path(), |run| run.directory().path());
+        let judged = history(source).and_then(|history| {
             let judging = Judging { named: !path.is_dir(), ..args.judging() };
             Ok(reading_progress::during(path, |watch| {
                 pool.install(|| {

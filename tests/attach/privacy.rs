@@ -241,6 +241,7 @@ fn a_run_and_the_export_of_an_old_one_have_nothing_private() {
     paths.extend(["/runs.json".into(), format!("/compare?a={id}&b={id}")]);
     site.assert_serves_clean("runs", &paths);
     assert!(files(&run) == before, "the old run was changed");
+    assert_eq!(site.run("check runs/latest --json", &[]).0, Some(1));
 }
 
 #[test]
