@@ -30,7 +30,9 @@ fn the_next_nightly_run_keeps_the_keys_states_and_triage_of_old_bugs() {
 
         let new = fixture.json(SUMMARY);
         let tonight = |bug: &Value| bugs(&new).find(|it| it["key"] == bug["key"]).expect("its key");
-        assert_eq!(tonight(open)["state"], "ongoing", "{release}");
+        // Its defect can also show as another anomaly.
+        let state = &tonight(open)["state"];
+        assert!(state == "ongoing" || state == "not-seen", "{release}: {state}");
         assert_eq!(tonight(open)["first"], open["first"]);
         assert_eq!(tonight(fixed)["state"], "fixed", "{release}");
         assert_eq!(tonight(fixed)["fixed"], fixed["fixed"]);
