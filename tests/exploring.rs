@@ -192,6 +192,7 @@ fn each_source_of_a_nightly_target_is_applied_or_rejected() {
         ("", "", Some(("JEPSEN_TIKV_TARGET", "attach")), 64, "needs a PD endpoint"),
         ("", "", Some(("JEPSEN_TIKV_TIKV_SERVER", "/bin/true")), 64, "--tikv-server"),
         ("triage = false", "--baseline embedded", None, 64, "only triage uses the baseline"),
+        ("", "--baseline embedded --time-limit 59", None, 64, "a time limit of 60 s"),
         ("baseline = 'binaries --stress'", "", None, 64, "remove --stress"),
     ] {
         fs::write(place.at("nightly.toml"), format!("{matrix}\n{targets}")).expect("written");

@@ -74,7 +74,7 @@ fn flags_that_an_observer_cannot_honour_are_rejected() {
         (format!("--change-feed --workload bank --gc {programs}"), "omit --gc"),
         (format!("--change-feed --api-version 2 --gc {programs}"), "omit --gc"),
         (format!("--gc {programs}"), "add --api-version 2"),
-        (format!("--gc --api-version 2 --1pc {programs}"), "apply to transactions"),
+        (format!("--gc --api-version 2 --1pc {programs}"), "--1pc applies to transactions"),
         ("--gc --api-version 2".to_owned(), "the embedded cluster has no GC"),
     ] {
         let (code, said) = place.run(&format!("test {flags}"));

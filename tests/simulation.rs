@@ -108,9 +108,10 @@ const OF_PD_AND_FILES: [(&str, &str); 7] = [
 #[ignore = "long: many simulations"]
 fn several_pds_and_files_suffer_their_faults_and_keep_their_promises() {
     for (seed, (kind, effect)) in (1..).zip(OF_PD_AND_FILES) {
+        let lengths = if kind == "transfer-pd-leader" { "" } else { "--fault-length 3s..5s" };
         let flags = format!(
             "simulate --pd 3 --workload register --rate 30 --time 20 --nemesis-interval 1 \
-             --pause-ms-min 3000 --pause-ms-max 5000 --seed {seed} --nemesis {kind}"
+             {lengths} --seed {seed} --nemesis {kind}"
         );
         let verdict = judged(&flags, 0);
         assert!(verdict["faults"].to_string().contains(effect), "{kind}: {}", verdict["faults"]);

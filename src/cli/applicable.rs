@@ -120,11 +120,17 @@ fn why_unused(running: &Running<'_>, flag: &str) -> Option<&'static str> {
     let target = running.value("target").unwrap_or_default();
     let is_pd_count = running.value("pd").is_some_and(|pd| pd.parse::<u32>().is_ok());
     let is_simulated = running.value("simulate") == Some("true");
+    let names_hosts = ["ssh", "topology", "tiup_cluster"]
+        .into_iter()
+        .any(|id| running.matches.try_contains_id(id).unwrap_or_default());
     Some(match (&*running.path, flag) {
         // Nothing may keep a user from cleaning up.
         ("heal", _) => return None,
         (_, "--image" | "--pod-overrides") if running.value("kubernetes").is_none() => {
             "only the pod of --kubernetes has it; add that flag, or omit this one"
+        }
+        (_, "--ssh-command") if target == "attach" && !names_hosts => {
+            "no host is reached by ssh without --ssh, --topology or --tiup-cluster; omit it"
         }
         ("fuzz" | "self-test", "--pd") if is_pd_count && target != "attach" => {
             "each run chooses its number of PDs; omit it"

@@ -241,6 +241,10 @@ fn an_option_that_the_run_cannot_use_is_refused() {
         ("--nemesis-interval 7", "test --nemesis none", "test"),
         ("--fault-length 7s", "test --raft-faults", "test"),
         ("--pause-ms-max 900", "test --nemesis none", "test"),
+        ("--fault-length 7s", "test --nemesis split", "test --nemesis split,pause-one"),
+        ("--pause-ms-min 900", "simulate --nemesis transfer-leader", "simulate"),
+        ("--nemesis none", "test --nemesis kill-one", "test"),
+        ("--ssh-command other", &attach, &format!("{attach} --ssh me@host")),
         ("--keep-operators", "test --nemesis none", "test"),
         ("--failover-max 1ms", "simulate --nemesis none", "simulate --nemesis kill@leader"),
         ("--failover-max 90", "test", "test --nemesis kill@leader --time 600"),
@@ -277,6 +281,36 @@ fn an_option_that_the_run_cannot_use_is_refused() {
             "{option}: {failure}"
         );
         effect(&format!("{useful} {option}")).expect(option);
+    }
+}
+
+#[test]
+fn a_refusal_names_only_the_flags_that_were_given() {
+    for (flags, start) in [
+        ("--async-commit", "--async-commit applies to"),
+        ("--async-commit --1pc", "--async-commit and --1pc apply to"),
+        ("--p99-max 1s", "--p99-max needs"),
+    ] {
+        let line = words(&format!("jepsen-tikv test --nemesis none {flags}"));
+        let failure = effect_of(&line).expect_err(flags);
+        assert!(failure.sentence.starts_with(start), "{failure}");
+    }
+}
+
+#[test]
+fn a_replay_refuses_commands_that_its_plan_neither_has_nor_uses() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let file = dir.path().join("plan.json");
+    for flags in ["--kill-command a{store} --start-command b{store}", "--ssh-command other"] {
+        for (planned, is_accepted) in [("", false), (flags, true)] {
+            // Earlier releases stored commands that a plan did not use.
+            let hosts = if planned.contains("--ssh") { "--ssh me@host" } else { "" };
+            let test = words(&format!("{ATTACH} --nemesis none {planned} {hosts}"));
+            fs::write(&file, plan_of_test(&test, 1).to_json().expect("JSON")).expect("written");
+            let replay = format!("jepsen-tikv replay {} --pd 127.0.0.1:1", file.display());
+            let result = effect_of(&words(&format!("{replay} {flags} {hosts}")));
+            assert_eq!(result.is_ok(), is_accepted, "{flags}: {result:?}");
+        }
     }
 }
 

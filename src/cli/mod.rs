@@ -292,6 +292,9 @@ pub fn parse_from<T: Into<OsString> + Clone>(
 /// Returns the failure of wrong usage. An error quotes arguments, so where one contains characters
 /// that a terminal obeys or that begin a line, the error is the one of the escaped arguments.
 fn usage_failure(command: &clap::Command, arguments: &[OsString], error: clap::Error) -> Failure {
+    if let Some(failure) = private::forgotten_quotes(arguments, &error) {
+        return failure;
+    }
     if let Some(hint) = equivalents::hint(&error) {
         return Failure::usage(hint);
     }
@@ -316,6 +319,7 @@ fn parse_with<T: Into<OsString> + Clone>(
     let mut arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
     // The parser's errors would repeat them.
     private::reject_credentials(&arguments)?;
+    private::reject_assignments(&arguments)?;
     // clap's own `help` command takes no flags.
     if arguments.get(1..).is_some_and(|words| words == ["help", "--all"]) {
         command = help::of_all_commands(command);

@@ -12,12 +12,14 @@ use super::{
 };
 use crate::failure::Failure;
 use clap::Args;
+use nemesis::Capability;
 use plan::{
     Plan,
     config::{
         Access, AttachConfig, BinariesConfig, SecurityConfig, TargetConfig, UserCommand,
         WorkloadConfig, shell_word,
     },
+    options::Untested,
 };
 use std::path::{Path, PathBuf};
 use targets::consent;
@@ -107,6 +109,7 @@ impl NamedArgs {
     pub fn name_in(&self, plan: &mut Plan) -> Result<(), Failure> {
         let kind = plan.config.target.name();
         self.refuse_foreign_flags(kind)?;
+        self.refuse_unused_commands(plan)?;
         let mut missing = match &mut plan.config.target {
             TargetConfig::Embedded | TargetConfig::Simulated => Vec::new(),
             TargetConfig::Binaries(binaries) => self.programs(binaries)?,
@@ -258,6 +261,25 @@ impl NamedArgs {
         attach.allow_crash.clone_from(&self.allow_crash);
         attach.allow_mixed_apis = self.allow_mixed_apis;
         Ok(missing)
+    }
+
+    /// A command that the plan itself has is accepted, because the printed `replay` names it.
+    fn refuse_unused_commands(&self, plan: &Plan) -> Result<(), Untested> {
+        let TargetConfig::Attach(planned) = &plan.config.target else { return Ok(()) };
+        let kills = plan.has_fault(|fault| fault.requires(Capability::Kill));
+        let restart = self.kill_command.as_ref().and(Some("kill-command"));
+        if let Some(flag) = restart.or(self.start_command.as_ref().and(Some("start-command")))
+            && !kills
+            && planned.kill_command.is_none()
+        {
+            return Err(Untested::new(flag, "no fault of the plan kills a store; omit it"));
+        }
+        let names_hosts = !self.ssh.is_empty() || self.hosts.given().is_some();
+        let plans_ssh = planned.access() != Access::Local || planned.ssh_command.reveal() != "ssh";
+        if self.ssh_command != "ssh" && !names_hosts && !plans_ssh {
+            return Err(Untested::new("ssh-command", "no host is reached by ssh; omit it"));
+        }
+        Ok(())
     }
 
     fn refuse_foreign_flags(&self, kind: &str) -> Result<(), Failure> {

@@ -93,7 +93,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--runs-dir other", "", OnlyByTest),
     ("--set raftstore.apply-pool-size=1", REAL, InFile),
     ("--ssh me@host", ATTACH, InFile),
-    ("--ssh-command 'ssh -p 2'", ATTACH, InFile),
+    ("--ssh-command 'ssh -p 2'", "--target attach --pd 127.0.0.1:1 --ssh me@host", InFile),
     ("--start-command other{store}", COMMANDS, InFile),
     ("--store-port 5000", "", InFile),
     ("--stress", REAL, InFile),

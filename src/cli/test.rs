@@ -359,8 +359,13 @@ impl TestArgs {
         self.shape.refuse_another_shape(config)?;
         let draw = |seed| -> Result<Result<Plan, Untested>, Failure> {
             let plan = request.plan(Config { seed, ..config.clone() })?;
-            // A plan does not say whether this flag or the two for its ends gave the lengths.
-            let is_given = |it: &Untested| it.flag != "fault-length" || self.fault_length.is_some();
+            // A plan does not say which flag gave the lengths, or whether the servers' timers did.
+            let is_given = |untested: &Untested| match &*untested.flag {
+                "fault-length" => self.fault_length.is_some(),
+                "pause-ms-min" => self.pause_ms_min.is_some(),
+                "pause-ms-max" => self.pause_ms_max.is_some(),
+                _ => true,
+            };
             Ok(Untested::by_all(&runs(&plan)?).into_iter().find(is_given).map_or(Ok(plan), Err))
         };
         let mut drawn = draw(config.seed)?;

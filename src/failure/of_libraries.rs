@@ -30,6 +30,7 @@ impl From<CommandEnd> for Exit {
         match end {
             CommandEnd::Judged(verdict) => verdict.into(),
             CommandEnd::TargetFailed => Self::TargetOrDisk,
+            CommandEnd::Refused => Self::Usage,
             CommandEnd::TesterFailed => Self::Software,
         }
     }

@@ -12,6 +12,8 @@ pub enum CommandEnd {
     Judged(RunVerdict),
     /// A run has no verdict because of the target or a disk.
     TargetFailed,
+    /// A run was refused for what its settings ask of a cluster.
+    Refused,
     /// A run has no verdict because of the tester.
     TesterFailed,
 }
@@ -40,6 +42,7 @@ impl ExitCodes {
         CommandEnd::Judged(RunVerdict::Invalid) => 1,
         CommandEnd::Judged(RunVerdict::Unknown) => 2,
         CommandEnd::Judged(RunVerdict::Stuck) => 3,
+        CommandEnd::Refused => 64,
         CommandEnd::TesterFailed => 70,
         CommandEnd::TargetFailed => 74,
     });

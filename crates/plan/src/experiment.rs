@@ -118,7 +118,14 @@ impl Plan {
             }
             () => return Ok(()),
         };
-        Err(PlanError::Config(format!("--throughput-min, --p99-max and --recovery-max need {why}")))
+        let flags = [
+            it.throughput_min_percent.and(Some("--throughput-min")),
+            it.p99_max_ms.and(Some("--p99-max")),
+            it.recovery_max_ms.and(Some("--recovery-max")),
+        ];
+        let given: Vec<_> = flags.into_iter().flatten().collect();
+        let need = if given.len() == 1 { "needs" } else { "need" };
+        Err(PlanError::Config(format!("{} {need} {why}", given.join(" and "))))
     }
 }
 

@@ -85,7 +85,11 @@ pub async fn paced(
     }
     // Longer faults may leave no room for one that had fitted. Its goal then makes the run unknown.
     let earlier = plan.untested();
-    for untested in paced.untested().iter().filter(|it| plan.strict && !earlier.contains(it)) {
+    let mut lost = paced.untested();
+    lost.retain(|untested| {
+        plan.strict && !untested.is_fault_length() && !earlier.contains(untested)
+    });
+    for untested in &lost {
         progress.line(&format!("warning: the run cannot pass, since {untested}"));
     }
     Ok((paced != *plan).then_some(paced))
@@ -161,8 +165,12 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
 /// Keeps the schedule if slower faults leave no room for one that an option such as `--upgrade-to`
 /// needs. Unlike a named fault, such an option has no goal that the run would then miss.
 fn redrawn(plan: &Plan, config: Config) -> Result<Plan, RunError> {
-    let unused_options =
-        |plan: &Plan| plan.untested().iter().filter(|option| option.is_whole_flag()).count();
+    let unused_options = |plan: &Plan| {
+        plan.untested()
+            .iter()
+            .filter(|option| option.is_whole_flag() && !option.is_fault_length())
+            .count()
+    };
     let slower = plan.redrawn(config)?;
     let loses_option = plan.strict && unused_options(&slower) > unused_options(plan);
     Ok(if loses_option { plan.clone() } else { slower })

@@ -143,18 +143,17 @@ pub fn refuse_place(config: &Config, runs_dir: &Path) -> Result<(), UnderTestErr
     refuse_without_groups(config, absolute.ancestors().find(|it| it.is_dir()))
 }
 
-/// Refuses a prefix with existing keys, which are not ours to overwrite or delete.
+/// Refuses a prefix with existing keys, which are not ours to overwrite, delete or quote.
 async fn refuse_taken_prefix(
     config: &Config,
     cluster: &SharedCluster,
 ) -> Result<(), UnderTestError> {
     let prefix = &config.workload.prefix;
-    let Some(key) = cluster.first_key(key_mode(config.workload.name), prefix).await? else {
+    if cluster.first_key(key_mode(config.workload.name), prefix).await?.is_none() {
         return Ok(());
-    };
+    }
     Err(UnderTestError::Unsuited(format!(
-        "the cluster already has keys under --prefix {prefix}, such as {:?}: choose another \
-         --prefix, or delete them if an earlier run left them",
-        String::from_utf8_lossy(&key)
+        "the cluster already has keys under --prefix {prefix}: choose another --prefix, or \
+         delete them if an earlier run left them"
     )))
 }

@@ -33,6 +33,12 @@ const UNDER_TEST: [&str; 9] = [
     "recovery-max",
 ];
 
+/// The commands that test a stored plan.
+const OF_PLANS: [&str; 4] = ["replay", "shrink", "bisect", "when"];
+/// Those commands also refuse the variables of these flags, unless they have the flag.
+const CHOSEN_BY_PLAN: [&str; 7] =
+    ["target", "workload", "client", "tikv-server", "pd-server", "upgrade-to", "version"];
+
 /// Replaces this process if a variable must be unset. Call it before any thread starts.
 pub fn normalize() {
     let mut again = targets::own_program::command();
@@ -72,24 +78,28 @@ pub(super) fn refuse_unread(
     running: &Running<'_>,
     variables: &Variables,
 ) -> Result<(), Failure> {
-    if !running.chooses_cluster() {
+    let path = &*running.path;
+    let mut under_test = UNDER_TEST.to_vec();
+    if OF_PLANS.contains(&path) {
+        under_test.extend(CHOSEN_BY_PLAN);
+    } else if !running.chooses_cluster() {
         return Ok(());
     }
     let read = settings(running.command, variables);
-    let path = &*running.path;
     for name in variables.keys().filter(|name| read.iter().all(|it| it.source != **name)) {
         if *name == variable("config") {
             return Err(Failure::usage(format!("{name} is not read: unset it, and pass --config")));
         }
-        if let Some(flag) = UNDER_TEST.into_iter().find(|flag| variable(flag) == *name)
+        if let Some(flag) = under_test.iter().find(|flag| variable(flag) == *name)
             // These test the tester or the setup, and give no verdict on a cluster.
             && !matches!(path, "self-test" | "target-check" | "cluster up")
         {
             let reason = format!("{name} sets it, but {path} does not read that; unset it");
             return Err(Untested::new(flag, reason).into());
         }
-        let mut own = running.command.get_arguments().flat_map(names_of);
-        if let Some(meant) = own.find(|own| is_slip(name, own))
+        let own = running.command.get_arguments().flat_map(names_of);
+        let mut known = own.chain(under_test.iter().copied().map(variable));
+        if let Some(meant) = known.find(|known| is_slip(name, known))
             && !is_of_any_command(root, name)
         {
             return Err(Failure::usage(format!("{name} sets no flag: did you mean {meant}?")));

@@ -33,6 +33,10 @@ fn a_variable_that_is_meant_to_choose_the_test_is_read_or_refused() {
     for (name, command, refusal) in [
         ("JEPSEN_TIKV_CONFIG", "nightly", Some("pass --config")),
         ("JEPSEN_TIKV_CLIENT_COMMAND", "fuzz", Some("fuzz does not read that")),
+        ("JEPSEN_TIKV_TARGET", "replay", Some("replay does not read that")),
+        ("JEPSEN_TIKV_NEMESIS", "shrink", Some("shrink does not read that")),
+        ("JEPSEN_TIKV_TIKV_SERVER", "bisect", Some("bisect does not read that")),
+        ("JEPSEN_TIKV_TARGT", "replay", Some("did you mean JEPSEN_TIKV_TARGET?")),
         ("JEPSEN_TIKV_TARGT", "test", Some("did you mean JEPSEN_TIKV_TARGET?")),
         ("JEPSEN_TIKV_SERVER", "test", Some("did you mean JEPSEN_TIKV_TIKV_SERVER?")),
         ("JEPSEN_TIKV_TIME_LIMIT", "test", Some("JEPSEN_TIKV_TIME_LIMIT sets --time")),

@@ -24,7 +24,7 @@ use crate::{
 use histories::Shard;
 use plan::{
     Plan,
-    config::{Config, hidden_line},
+    config::{Config, hidden_line, line_until_private},
 };
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
@@ -409,10 +409,12 @@ fn refuse_lonely_values(
             matrix.cells.is_empty().then(|| super::blame::culprit(&first, read)).flatten();
         let (flag, value) = culprit.unwrap_or((flag, &values[lonely]));
         let hint = if value.contains(", ") { "; write a list without spaces" } else { "" };
+        let reason = reason.map_or("no combination is left", |(_, sentence)| sentence.as_str());
+        // Without quotes, a command's arguments look like flags of ours.
+        let is_unparsed = reason.starts_with("unexpected argument");
+        let shown = if is_unparsed { line_until_private(value) } else { hidden_line(value) };
         return Err(CampaignError::Settings(format!(
-            "the {flag} {:?} in the settings cannot be run: {}{hint}",
-            hidden_line(value),
-            reason.map_or("no combination is left", |(_, sentence)| sentence.as_str())
+            "the {flag} {shown:?} in the settings cannot be run: {reason}{hint}"
         )));
     }
     Ok(())

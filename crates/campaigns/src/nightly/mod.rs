@@ -267,6 +267,13 @@ fn reject_unused_baseline(args: &NightlyOptions) -> Result<(), CampaignError> {
             "only triage uses the baseline: remove it, or remove triage = false".into(),
         ));
     }
+    if args.settings.budget.ms < triage::LIMIT_MS_MIN {
+        return Err(CampaignError::Settings(format!(
+            "only triage uses the baseline, and it needs a time limit of {} s or more: raise the \
+             limit, or remove the baseline",
+            triage::LIMIT_MS_MIN / 1_000
+        )));
+    }
     unused_flags::reject_in_baseline(baseline)
 }
 

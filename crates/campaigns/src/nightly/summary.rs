@@ -449,19 +449,25 @@ impl Trend {
     }
 }
 
-/// Returns the night's outcome and its end. An error of the target or the tester has an exit code
-/// of its own, which comes before the verdict.
+/// Returns the night's outcome and its end. An error of the settings, the target or the tester has
+/// an exit code of its own, which comes before the verdict.
 fn ending(rows: &[NightRow], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
     let runs = rows.iter().filter(|it| it.step.role != Role::SelfTest);
     let errors = runs.chain(self_tests::last(rows)).filter(|row| row.outcome == RunOutcome::Crash);
-    let of_target = errors.map(|row| codes.means(row.exit_code, CommandEnd::TargetFailed)).min();
-    let outcome = match (of_target, tally.verdict) {
-        (Some(true), _) => return (RunOutcome::Crash, CommandEnd::TargetFailed),
-        (Some(false), _) => return (RunOutcome::Crash, CommandEnd::TesterFailed),
-        (_, RunVerdict::Valid) if tally.count(RunOutcome::Known) > 0 => RunOutcome::Known,
-        (_, RunVerdict::Valid) => RunOutcome::Valid,
-        (_, RunVerdict::Unknown) => RunOutcome::Unknown,
-        (_, RunVerdict::Invalid | RunVerdict::Stuck) => RunOutcome::Invalid,
+    let end_of = |row: &NightRow| {
+        let mut of_others = [CommandEnd::Refused, CommandEnd::TargetFailed].into_iter();
+        of_others.find(|end| codes.means(row.exit_code, *end)).unwrap_or(CommandEnd::TesterFailed)
+    };
+    let ends: Vec<_> = errors.map(end_of).collect();
+    let gravest_first = [CommandEnd::TesterFailed, CommandEnd::Refused, CommandEnd::TargetFailed];
+    if let Some(end) = gravest_first.into_iter().find(|end| ends.contains(end)) {
+        return (RunOutcome::Crash, end);
+    }
+    let outcome = match tally.verdict {
+        RunVerdict::Valid if tally.count(RunOutcome::Known) > 0 => RunOutcome::Known,
+        RunVerdict::Valid => RunOutcome::Valid,
+        RunVerdict::Unknown => RunOutcome::Unknown,
+        RunVerdict::Invalid | RunVerdict::Stuck => RunOutcome::Invalid,
     };
     (outcome, CommandEnd::Judged(tally.verdict))
 }

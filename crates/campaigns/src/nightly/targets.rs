@@ -138,8 +138,14 @@ impl Targets {
     pub fn retry(&self, config: &Config, origin: Option<Origin<'_>>) -> Result<Retry<'_>, String> {
         let is_real = config.target.capabilities().real_tikv;
         let target = is_real.then(|| self.that_showed(&config.target, origin)).transpose()?;
-        let mut flags =
-            target.map(|it| it.config.reveal_in(it.config.named_words())).unwrap_or_default();
+        let mut flags = Vec::new();
+        if let Some(mut named) = target.map(|target| target.config.clone()) {
+            // `replay` refuses them for a plan that has no use for them.
+            if config.user_commands().iter().all(|(flag, _)| *flag != "--kill-command") {
+                named.remove_kill_commands();
+            }
+            flags = named.reveal_in(named.named_words());
+        }
         let client = config.workload.client_command.as_ref();
         let client = client.map(|stored| self.client_for(stored)).transpose()?;
         if let Some(command) = &client {

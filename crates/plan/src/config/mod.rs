@@ -29,7 +29,8 @@ pub use defects::{DefectSpec, of_name as defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
 pub use operations::{OperationName, OperationWeights, parse_weight};
 pub use private_words::{
-    flag_values, hidden_line, hidden_words, reject_credentials, without_credentials,
+    flag_values, hidden_line, hidden_words, line_until_private, reject_credentials,
+    without_credentials,
 };
 pub use settings::{ServerSetting, Servers, SettingError};
 pub use target::{

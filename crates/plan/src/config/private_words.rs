@@ -80,13 +80,24 @@ pub fn hidden_words(words: &[String]) -> Vec<String> {
 /// Like [`hidden_words`], for words that are quoted as for a shell. A line with nothing to hide
 /// stays as it is.
 pub fn hidden_line(line: &str) -> String {
-    let Some(words) = shlex::split(line) else {
-        let private = COMMAND_FLAGS.iter().chain(&ADDRESS_FLAGS);
-        let first = private.filter_map(|flag| Some(line.find(flag)? + flag.len())).min();
-        return first.map_or_else(|| line.to_owned(), |end| format!("{}…", &line[..end]));
+    let Some(words) = shlex::split(line).filter(|words| !lacks_quotes(words)) else {
+        return line_until_private(line);
     };
     let hidden = hidden_words(&words);
     if hidden == words { line.to_owned() } else { shell_command(hidden) }
+}
+
+/// Cuts a line that could not be parsed after the first flag whose value may be private.
+pub fn line_until_private(line: &str) -> String {
+    let private = COMMAND_FLAGS.iter().chain(&ADDRESS_FLAGS);
+    let first = private.filter_map(|flag| Some(line.find(flag)? + flag.len())).min();
+    first.map_or_else(|| line.to_owned(), |end| format!("{}…", &line[..end]))
+}
+
+/// Returns true if a command is followed by a word that is no flag.
+fn lacks_quotes(words: &[String]) -> bool {
+    let mut with_next = flag_values(words).zip(words.iter().skip(1));
+    with_next.any(|((flag, _), next)| COMMAND_FLAGS.contains(&flag) && !next.starts_with("--"))
 }
 
 /// A password may contain a comma, so a list with credentials is not split.
@@ -123,6 +134,7 @@ mod tests {
             "attach --pd http://a:sec,secret@pd:1 --kill-command 'k secret {store}'",
             "--client-command='worker secret' --ssh=me:secret@host",
             "attach --ssh-command 'ssh secret",
+            "--client-command env T=secret worker --token secret",
         ] {
             let hidden = hidden_line(line);
             assert!(!hidden.contains("sec"), "{hidden}");

@@ -100,6 +100,20 @@ impl Default for TransactionConfig {
 }
 
 impl TransactionConfig {
+    /// The flags that are not at their defaults, apart from `--gc`.
+    fn given_flags(&self) -> Vec<&'static str> {
+        let usual = Self::default();
+        let flags = [
+            ("--txn-mode", self.mode != usual.mode),
+            ("--async-commit", self.async_commit),
+            ("--1pc", self.one_pc),
+            ("--max-txn-length", self.length_max != usual.length_max),
+            ("--read-staleness", self.read_staleness_ms > 0),
+            ("--txn-features", !self.features.is_empty()),
+        ];
+        flags.into_iter().filter_map(|(flag, is_given)| is_given.then_some(flag)).collect()
+    }
+
     /// Returns the features that can take effect with the other settings on this target.
     pub fn possible_features(&self, target: &TargetConfig) -> BTreeSet<TransactionFeature> {
         let all = <TransactionFeature as clap::ValueEnum>::value_variants().iter().copied();
@@ -149,9 +163,11 @@ impl WorkloadConfig {
                 self.name.check_keys(self.keys)
             } else {
                 let names: Vec<_> = WorkloadName::transactional().map(WorkloadName::name).collect();
+                let flags = without_gc.given_flags();
+                let apply = if flags.len() == 1 { "applies" } else { "apply" };
                 refuse(format!(
-                    "--txn-mode, --async-commit, --1pc, --max-txn-length, --read-staleness and \
-                     --txn-features apply to transactions, and workload {name} has none: use one of --workload {}",
+                    "{} {apply} to transactions, and workload {name} has none: use one of --workload {}",
+                    flags.join(" and "),
                     names.join(", ")
                 ))
             };

@@ -179,6 +179,14 @@ impl TargetConfig {
         commands
     }
 
+    /// Removes the commands that kill and restart a store.
+    pub fn remove_kill_commands(&mut self) {
+        if let Self::Attach(attach) = self {
+            attach.kill_command = None;
+            attach.start_command = None;
+        }
+    }
+
     /// Returns this target's flags with the arguments of its commands, for a subprocess.
     pub fn reveal_in(&self, mut words: Vec<String>) -> Vec<String> {
         for (flag, command) in self.user_commands() {

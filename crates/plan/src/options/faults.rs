@@ -21,7 +21,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     // The parser turns it into the next two.
     Declaration {
         default: |plan| Some(json!([usual(plan).pause_ms_min, usual(plan).pause_ms_max])),
-        moot: without_schedule,
+        moot: without_lengths,
         printed: |_| Printed::Never,
         ..Declaration::read_by("--fault-length", |Plan { config, .. }| {
             json!([config.nemesis.pause_ms_min, config.nemesis.pause_ms_max])
@@ -29,7 +29,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     },
     Declaration {
         default: |plan| Some(json!(usual(plan).pause_ms_min)),
-        moot: without_schedule,
+        moot: without_lengths,
         // Under service bounds all faults have the longest length.
         printed: |plan| {
             let default_fits = usual(plan).pause_ms_min <= plan.config.nemesis.pause_ms_max;
@@ -39,7 +39,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
     },
     Declaration {
         default: |plan| Some(json!(usual(plan).pause_ms_max.max(plan.config.nemesis.pause_ms_min))),
-        moot: without_schedule,
+        moot: without_lengths,
         printed: |plan| if_pinned(plan, plan.execution.free_pause_max),
         ..field!("--pause-ms-max", config.nemesis.pause_ms_max, goal::none)
     },
@@ -60,6 +60,25 @@ fn usual(plan: &Plan) -> FaultTimes {
 fn without_schedule(plan: &Plan) -> Option<String> {
     let is_calm = plan.config.nemesis.faults.is_empty() && plan.fault_count() == 0;
     because(is_calm && plan.scenario.is_none(), NO_FAULT)
+}
+
+fn without_lengths(plan: &Plan) -> Option<String> {
+    let has_length = |action: &Verb| {
+        !matches!(
+            action,
+            Verb::TransferLeader
+                | Verb::TransferPdLeader
+                | Verb::MoveReplica
+                | Verb::Split
+                | Verb::Merge
+        )
+    };
+    // Under service bounds, the length is also the time for which a fault's effect is measured.
+    let is_used = plan.scenario.is_some()
+        || plan.liveness.has_service_bounds()
+        || plan.has_fault(|fault| has_length(&fault.action))
+        || plan.requested_faults().iter().any(|(spec, _)| has_length(&spec.fault.action));
+    without_schedule(plan).or_else(|| because(!is_used, "none of these faults has a length"))
 }
 
 /// Without its flag, a time follows the run's length under service bounds, and the servers' timers

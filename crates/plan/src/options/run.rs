@@ -1,7 +1,7 @@
 //! The options that say what kind of run it is, and for how long it runs.
 
 use super::{
-    Evidence, Goal,
+    Evidence, Goal, Untested,
     declaration::{Declaration, Form, Printed, because, field, typed},
     goal, requested_faults,
 };
@@ -20,8 +20,14 @@ pub(super) const OPTIONS: &[Declaration] = &[
             faults => json!(faults),
         },
         set: |plan, names| {
-            plan.config.nemesis.faults = typed("--nemesis", names)?;
-            plan.config.nemesis.faults.retain(|it| it != "none");
+            let mut faults: Vec<String> = typed("--nemesis", names)?;
+            let has_none = faults.iter().any(|name| name == "none");
+            faults.retain(|name| name != "none");
+            if let Some(other) = faults.first().filter(|_| has_none) {
+                let reason = format!("{other} is named too; omit one of them");
+                return Err(Untested::new("nemesis none", reason).into());
+            }
+            plan.config.nemesis.faults = faults;
             Ok(())
         },
         printed: unless_scripted,

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     Plan,
-    config::{AttachConfig, BinariesConfig, Config, SecurityConfig, TargetConfig},
+    config::{Access, AttachConfig, BinariesConfig, Config, SecurityConfig, TargetConfig},
 };
 use nemesis::Capability;
 use serde::Serialize;
@@ -44,6 +44,12 @@ pub(super) const OPTIONS: &[Declaration] = &[
     trusted("--image", |plan| access(plan, "image")),
     Declaration {
         default: |_| Some(json!("ssh")),
+        moot: |plan| {
+            let target = &plan.config.target;
+            let is_local =
+                matches!(target, TargetConfig::Attach(attach) if attach.access() == Access::Local);
+            because(is_local || target.capabilities().pods, "no host is reached by ssh")
+        },
         ..trusted("--ssh-command", |plan| attached(plan, |it| it.ssh_command.clone()))
     },
     Declaration {

@@ -47,6 +47,11 @@ impl Untested {
         untested
     }
 
+    /// Returns true if it is about the faults' lengths, which the servers' timers may have set.
+    pub fn is_fault_length(&self) -> bool {
+        matches!(&*self.flag, "fault-length" | "pause-ms-min" | "pause-ms-max")
+    }
+
     /// Returns true if it is about a flag as a whole, which a command can do without.
     pub fn is_whole_flag(&self) -> bool {
         !self.flag.contains(' ')

@@ -148,6 +148,8 @@ fn the_worst_decides_and_a_repeated_self_test_counts_once() {
     assert_eq!(exit(&[&passed, &invalid, &valid]), CommandEnd::Judged(RunVerdict::Invalid));
     assert_eq!(exit(&[&passed, &invalid, &disk]), CommandEnd::TargetFailed);
     assert_eq!(exit(&[&passed, &disk, &panicked]), CommandEnd::TesterFailed);
+    let refused = row(StepReason::Matrix, RunOutcome::Crash, 64);
+    assert_eq!(exit(&[&passed, &disk, &refused]), CommandEnd::Refused);
     assert!(!trusted(&[valid]) && trusted(&[escaped, passed]));
 }
 

@@ -14,6 +14,7 @@ mod queue;
 mod result;
 
 pub use cases::key;
+pub use queue::LIMIT_MS_MIN;
 pub use result::{Line, Reproducer, Triaged};
 
 use super::{

@@ -11,6 +11,8 @@ use findings::{Kind, Severity};
 const LIMIT_DIVISOR: u64 = 3;
 /// No attempt fits into less.
 pub const TIME_MS_MIN: u64 = 20_000;
+/// With a shorter time limit, nothing is triaged.
+pub const LIMIT_MS_MIN: u64 = LIMIT_DIVISOR * TIME_MS_MIN;
 /// A bug gets this much before the next gets any, because one reproducer helps more than several
 /// beginnings.
 const CASE_MS: u64 = 600_000;
