@@ -62,6 +62,11 @@ impl Call {
         self.writes == NOTHING || self.writes == UNLIKE
     }
 
+    /// Returns true if the call removes the key, whatever it holds.
+    pub fn is_delete(&self) -> bool {
+        self.expects == ANYTHING && self.writes == ABSENT
+    }
+
     /// The state after the call took effect in `state`; `None` if it cannot take effect there.
     pub fn step(&self, state: ValueId) -> Option<ValueId> {
         let met = match self.expects {

@@ -41,7 +41,7 @@ pub fn check(history: &History, options: &Options) -> Verdict {
         }
     });
     let findings = explained.collect();
-    let counted = history.counted.iter().cloned().chain(key_counts(history));
+    let counted = history.counted.iter().cloned().chain(key_counts(&history.keys, &history.scans));
     let verdict = Verdict {
         operations: history.operations,
         keys,
@@ -118,6 +118,7 @@ impl Verdict {
                 let Some(other) = of_scans.get(&count.event) else { continue };
                 count.certainly_present += other.certainly_present;
                 count.possibly_present += other.possibly_present;
+                count.more_missing += other.more_missing;
                 count.missing.extend_from_slice(&other.missing);
                 count.unexpected.extend_from_slice(&other.unexpected);
             }
@@ -240,16 +241,24 @@ impl KeyCount {
         !self.missing.is_empty() || !self.unexpected.is_empty()
     }
 
+    /// The number of missing keys, named or not.
+    pub fn missing_count(&self) -> u64 {
+        self.missing.len() as u64 + self.more_missing
+    }
+
     fn reason(&self) -> Option<String> {
         if !self.is_violated() {
             return None;
         }
         let mut parts = Vec::new();
-        for (names, word) in [(&self.missing, "missing"), (&self.unexpected, "unexpected")] {
+        for (names, count, word) in [
+            (&self.missing, self.missing_count(), "missing"),
+            (&self.unexpected, self.unexpected.len() as u64, "unexpected"),
+        ] {
             let shown: Vec<String> = names.iter().take(3).map(Text::to_string).collect();
             let more = if names.len() > shown.len() { ", …" } else { "" };
             if !names.is_empty() {
-                parts.push(format!("{} {word} ({}{more})", names.len(), shown.join(", ")));
+                parts.push(format!("{count} {word} ({}{more})", shown.join(", ")));
             }
         }
         Some(format!(

@@ -8,10 +8,10 @@
 //!
 //! - batch-get, batch-put, batch-delete: one call per key over the batch's interval. A key that a
 //!   batch-get does not mention in its answer was absent.
-//! - scan: one read per key of the covered range over the scan's interval, returned or absent, for
-//!   every key that the history mentions anywhere. A scan cut by its limit covers up to its last
-//!   key.
-//! - delete-range: one delete per key of the range, likewise.
+//! - scan: one read per returned key over the scan's interval. It found the rest of the covered
+//!   range absent, and a scan cut by its limit covers up to its last key.
+//! - delete-range: a delete of every key of the range. [`crate::range_calls`] turns both kinds of
+//!   ranges into calls on the keys that the history mentions anywhere.
 //! - put with a TTL: the put, and an expiry of that value, of unknown outcome, from the earliest
 //!   moment on. A store counts whole seconds, so that moment comes up to one second early.
 //!
@@ -37,7 +37,8 @@ use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NEVER, NOTHING, PRESENT, U
 use crate::history::History;
 use crate::intern::Interner;
 use crate::key_history::KeyHistory;
-use crate::range::{DeleteRange, Scan, covered};
+use crate::range::{DeleteRange, KeyRange, Scan, covered};
+use crate::range_calls::{self, RangeDetail};
 use crate::settle::CALLS_MIN;
 use crate::transactions::When;
 use crate::verdict::Contradiction;
@@ -130,6 +131,13 @@ impl Collector {
     #[must_use]
     pub fn ignoring_sessions(self, ignores_sessions: bool) -> Self {
         Self { ignores_sessions, ..self }
+    }
+
+    /// This history, with so many of its scans and range deletes as calls of each key.
+    #[must_use]
+    pub fn with_range_detail(mut self, detail: RangeDetail) -> Self {
+        self.history.range_detail = detail;
+        self
     }
 
     /// This history, with [responses that its format rules out](histories::Source::impossible_responses).
@@ -271,9 +279,10 @@ impl Collector {
             }
         }
         let mut history = self.history;
-        history.keys.retain(|key| !key.is_excluded);
         history.keys.sort_unstable_by(|a, b| a.key.cmp(&b.key));
-        history.expand_ranges();
+        let History { keys, scans, delete_ranges, range_detail, .. } = &mut history;
+        range_calls::distribute(keys, scans, delete_ranges, *range_detail);
+        history.keys.retain(|key| !key.is_excluded);
         history.keys.par_iter_mut().for_each(|key| {
             key.calls.sort_by_key(|call| (call.invoke, call.event));
         });
@@ -333,7 +342,9 @@ impl Collector {
             return;
         }
         match (operation, answer) {
-            (OperationRef::Get { key }, AnswerRef::Got(value)) => self.read(at, key, value),
+            (OperationRef::Get { key }, AnswerRef::Got(value)) => {
+                self.read(at, key, value);
+            }
             (OperationRef::Cas { key, expected, new }, AnswerRef::Cas { swapped, previous }) => {
                 self.cas(at, key, expected, new, swapped, previous);
             }
@@ -357,23 +368,23 @@ impl Collector {
                 for (key, value) in got {
                     self.read(at, key, value.as_deref());
                 }
-                for key in keys.iter().filter(|key| got.iter().all(|(other, _)| other != *key)) {
+                let answered: BTreeSet<&Key> = got.iter().map(|(key, _)| key).collect();
+                for key in keys.iter().filter(|key| !answered.contains(key)) {
                     self.read(at, key, None);
                 }
             }
             (Operation::Scan { key_only: false, .. }, Answer::Scanned(pairs)) => {
-                let keys: Vec<Key> = pairs.iter().map(|(key, _)| key.clone()).collect();
-                for (key, value) in pairs {
-                    self.read(at, key, Some(value));
-                }
-                self.scan(at, operation, &keys);
+                let keys: Vec<&Key> = pairs.iter().map(|(key, _)| key).collect();
+                let returned = pairs.iter().map(|(key, value)| self.read(at, key, Some(value)));
+                let returned = returned.collect();
+                self.scan(at, operation, &keys, returned);
             }
             (Operation::Scan { key_only: true, .. }, Answer::ScannedKeys(keys)) => {
-                for key in keys {
-                    let number = self.key_number(key);
-                    self.add(number, at.call(PRESENT, NOTHING));
+                let returned: Vec<u32> = keys.iter().map(|key| self.key_number(key)).collect();
+                for number in &returned {
+                    self.add(*number, at.call(PRESENT, NOTHING));
                 }
-                self.scan(at, operation, keys);
+                self.scan(at, operation, &Vec::from_iter(keys), returned);
             }
             (operation, _) => self.contradict_answer(at, operation.name()),
         }
@@ -456,8 +467,9 @@ impl Collector {
             }
             Operation::DeleteRange { start, end } => {
                 let call = at.call(ANYTHING, ABSENT);
-                let (start, end) = (start.clone(), end.clone());
-                self.history.delete_ranges.push(DeleteRange { call, start, end, keys_covered: 0 });
+                let range = KeyRange::new(start, end.as_ref());
+                self.history.is_late |= at.invoke < self.history.settled_until;
+                self.history.delete_ranges.push(DeleteRange { call, range });
             }
             Operation::Get { .. }
             | Operation::Cas { .. }
@@ -485,10 +497,12 @@ impl Collector {
         self.add(number, at.call(ANYTHING, ABSENT));
     }
 
-    fn read(&mut self, at: At, key: &[u8], value: Option<&[u8]>) {
+    /// Returns the key's number.
+    fn read(&mut self, at: At, key: &[u8], value: Option<&[u8]>) -> u32 {
         let number = self.key_number(key);
         let expects = self.optional_value(number, value);
         self.add(number, at.call(expects, NOTHING));
+        number
     }
 
     fn cas(
@@ -526,13 +540,13 @@ impl Collector {
         }
     }
 
-    fn scan(&mut self, at: At, operation: &Operation, keys: &[Key]) {
+    fn scan(&mut self, at: At, operation: &Operation, keys: &[&Key], mut returned: Vec<u32>) {
         let (range, complaint) = covered(operation, keys);
         if let Some(complaint) = complaint {
             self.contradict(at, complaint);
         }
         let call = at.call(ABSENT, NOTHING);
-        let mut returned: Vec<u32> = keys.iter().map(|key| self.key_number(key)).collect();
+        self.history.is_late |= at.invoke < self.history.settled_until;
         returned.sort_unstable();
         returned.dedup();
         self.history.scans.push(Scan { call, range, returned });
@@ -567,9 +581,7 @@ impl Collector {
         }
         if let Some(settling) = &mut self.settling {
             settling.held += 1;
-            let is_new = key.calls.is_empty() && key.settled.until == 0;
-            history.is_late |=
-                call.invoke < key.settled.until || is_new && call.invoke < history.ranges_until;
+            history.is_late |= call.invoke < key.settled.until.max(history.ranges_until);
         }
         key.calls.push(call);
     }

@@ -16,6 +16,7 @@ use crate::faults::Faults;
 use crate::intern::Interner;
 use crate::key_history::KeyHistory;
 use crate::range::{DeleteRange, Scan};
+use crate::range_calls::RangeDetail;
 use crate::transactions::Recorded;
 use crate::verdict::{Contradiction, KeyCount, OperationCounts};
 
@@ -40,9 +41,12 @@ pub struct History {
     pub(crate) delete_ranges: Vec<DeleteRange>,
     /// Scans that were counted and forgotten.
     pub(crate) counted: Vec<KeyCount>,
-    /// The time before which ended scans and deletions of ranges are forgotten. A key that they
-    /// concern must not come up any more.
+    /// The time before which ended scans and deletions of ranges are forgotten. No call that was
+    /// invoked before it may come up any more.
     pub(crate) ranges_until: u64,
+    /// The time before which keys may be settled. The same holds for scans and deletions of ranges.
+    pub(crate) settled_until: u64,
+    pub(crate) range_detail: RangeDetail,
     /// True if an event came later than settling allows for, so that the held calls are not the
     /// whole.
     pub(crate) is_late: bool,
@@ -83,27 +87,5 @@ impl History {
             values[id as usize] = bytes;
         }
         values
-    }
-
-    /// Gives each key of a scanned range that the scan did not return a read of absence, and each
-    /// key of a deleted range a delete, unless it has it. The keys must be in order.
-    pub(crate) fn expand_ranges(&mut self) {
-        for scan in &self.scans {
-            for key in scan.range.of(&mut self.keys).iter_mut().filter(|key| !key.is_excluded) {
-                if scan.returned.binary_search(&key.number).is_err() {
-                    self.is_late |= scan.call.invoke < key.settled.until;
-                    key.calls.push(scan.call);
-                }
-            }
-        }
-        let all = self.keys.len() as u32;
-        for deleted in &mut self.delete_ranges {
-            let covered = std::mem::replace(&mut deleted.keys_covered, all);
-            let keys = deleted.range().of(&mut self.keys).iter_mut();
-            for key in keys.filter(|it| it.number >= covered && !it.is_excluded) {
-                self.is_late |= deleted.call.invoke < key.settled.until;
-                key.calls.push(deleted.call);
-            }
-        }
     }
 }

@@ -18,6 +18,10 @@ pub(crate) struct KeyHistory {
     pub(crate) values: u32,
     /// True if nobody asks for the key: its calls are not held.
     pub(crate) is_excluded: bool,
+    /// True if some scans or range deletes that cover the key are not among its calls.
+    pub(crate) is_abridged: bool,
+    /// The invocation and event of the latest range delete of unknown outcome that it has got.
+    pub(crate) last_unknown_range_delete: (u64, u32),
     /// The part of the key's history that is judged already.
     pub(crate) settled: Settled,
 }

@@ -47,6 +47,7 @@ mod padding;
 mod presence;
 mod proof;
 mod range;
+mod range_calls;
 mod settle;
 #[doc(hidden)]
 pub mod trace;
@@ -61,6 +62,7 @@ pub use history::History;
 pub use options::{Budget, Engine, Model, Options};
 pub use padding::{split_tag, with_tag_apart};
 pub use proof::{KeyProof, Proof, ProofLine, prove};
+pub use range_calls::RangeDetail;
 pub use transactions::TransactionsProof;
 pub use verdict::{
     Anomalous, AnomalyKind, CallKind, Content, Contradiction, Counterexample, DecidedBy,

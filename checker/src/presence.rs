@@ -1,8 +1,8 @@
 //! The times at which one key was certainly there, and at which it may have been: presence alone,
 //! from the times of its writes and removals.
 //!
-//! In: the calls on a key. Out: answers about an interval [s, f], each a binary search. It knows no
-//! values.
+//! In: the calls on a key. Out: answers about an interval [s, f], each a binary search, or the spans
+//! of time that give the same answers. It knows no values.
 //!
 //! Ties are concurrent, an unknown outcome finishes never:
 //! - *certainly present*: some write finished before s, and every call that may have removed the
@@ -65,6 +65,72 @@ impl Presence {
             (Some(_), None) => true,
             (Some(written), Some(removed)) => written >= removed,
         }
+    }
+}
+
+/// A closed interval of time.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Span {
+    pub(crate) from: u64,
+    pub(crate) to: u64,
+}
+
+/// The key was possibly present in an interval iff that meets one of these spans.
+pub(crate) fn possibly_present(calls: &[Call]) -> Vec<Span> {
+    let removals = calls.iter().filter(|call| call.writes == ABSENT);
+    let returns = Earliest::of(removals.map(|call| (call.invoke, call.finish)));
+    let writes = calls.iter().filter(|call| !call.is_read() && call.writes != ABSENT);
+    merged(writes.map(|write| {
+        let removed = write.finish.checked_add(1).and_then(|after| returns.since(after));
+        Span { from: write.invoke, to: removed.unwrap_or(NEVER) }
+    }))
+}
+
+/// The key was certainly present in an interval iff that meets none of these spans.
+pub(crate) fn possibly_absent(calls: &[Call]) -> Vec<Span> {
+    let removals = calls.iter().filter(|call| call.writes == ABSENT);
+    let invocations = Earliest::of(removals.map(|call| (call.finish, call.invoke)));
+    let writes = calls.iter().filter(|call| !call.is_read() && call.writes != ABSENT);
+    let certain = merged(writes.filter(|write| !write.is_unknown()).map(|write| {
+        let removal = invocations.since(write.invoke);
+        Span { from: write.finish + 1, to: removal.map_or(NEVER, |invoke| invoke - 1) }
+    }));
+    let mut gaps = Vec::with_capacity(certain.len() + 1);
+    let mut next = Some(0);
+    for span in certain {
+        gaps.extend(next.map(|from| Span { from, to: span.from - 1 }));
+        next = span.to.checked_add(1);
+    }
+    gaps.extend(next.map(|from| Span { from, to: NEVER }));
+    gaps
+}
+
+/// The union of spans, in the order of time.
+fn merged(spans: impl Iterator<Item = Span>) -> Vec<Span> {
+    let mut spans: Vec<Span> = spans.filter(|span| span.from <= span.to).collect();
+    spans.sort_unstable_by_key(|span| span.from);
+    spans.dedup_by(|next, span| {
+        let touches = next.from <= span.to.saturating_add(1);
+        if touches {
+            span.to = span.to.max(next.to);
+        }
+        touches
+    });
+    spans.shrink_to_fit();
+    spans
+}
+
+/// Pairs of times: [`Latest`] with time running backwards.
+struct Earliest(Latest);
+
+impl Earliest {
+    fn of(pairs: impl Iterator<Item = (u64, u64)>) -> Self {
+        Self(Latest::of(pairs.map(|(first, second)| (NEVER - first, NEVER - second))))
+    }
+
+    /// The smallest second member among the pairs whose first member is not before a time.
+    fn since(&self, time: u64) -> Option<u64> {
+        self.0.among(|first| first <= NEVER - time).map(|second| NEVER - second)
     }
 }
 

@@ -3,6 +3,8 @@
 //! In: an operation with its bounds, and the keys in its answer. Out: the covered range, and a
 //! complaint if the answer does not fit the request. It does not know values.
 
+use std::ops::Range;
+
 use histories::{Key, Operation};
 
 use crate::call::Call;
@@ -18,20 +20,52 @@ pub(crate) struct Scan {
     pub(crate) returned: Vec<u32>,
 }
 
+impl Scan {
+    /// The places of the returned keys that lie within bounds, ascending.
+    pub(crate) fn returned_within(&self, bounds: &Range<usize>, places: &Places) -> Vec<usize> {
+        let returned = self.returned.iter().filter_map(|number| places.get(*number));
+        let mut returned: Vec<usize> = returned.filter(|place| bounds.contains(place)).collect();
+        returned.sort_unstable();
+        returned
+    }
+
+    /// The runs of `keys`, which are in order, that the scan covered and did not return.
+    pub(crate) fn gaps(&self, keys: &[KeyHistory], places: &Places) -> Vec<Range<usize>> {
+        let bounds = self.range.bounds(keys);
+        let mut gaps = Vec::new();
+        let mut start = bounds.start;
+        for end in self.returned_within(&bounds, places).into_iter().chain([bounds.end]) {
+            if start < end {
+                gaps.push(start..end);
+            }
+            start = end + 1;
+        }
+        gaps
+    }
+}
+
 /// A delete-range that took effect or may have.
 #[derive(Debug, Clone)]
 pub(crate) struct DeleteRange {
     pub(crate) call: Call,
-    pub(crate) start: Key,
-    pub(crate) end: Option<Key>,
-    /// The number of keys that already have a call of this delete-range: those with the lowest
-    /// numbers.
-    pub(crate) keys_covered: u32,
+    pub(crate) range: KeyRange,
 }
 
-impl DeleteRange {
-    pub(crate) fn range(&self) -> KeyRange {
-        KeyRange { start: self.start.clone(), end: self.end.clone().map_or(End::Open, End::Before) }
+/// The place of each key in a list of keys, by the key's number.
+pub(crate) struct Places(Vec<Option<u32>>);
+
+impl Places {
+    pub(crate) fn of(keys: &[KeyHistory]) -> Self {
+        let numbers = keys.iter().map(|key| key.number as usize + 1).max().unwrap_or(0);
+        let mut places = vec![None; numbers];
+        for (place, key) in (0..).zip(keys) {
+            places[key.number as usize] = Some(place);
+        }
+        Self(places)
+    }
+
+    fn get(&self, number: u32) -> Option<usize> {
+        self.0.get(number as usize)?.map(|place| place as usize)
     }
 }
 
@@ -52,14 +86,23 @@ pub(crate) enum End {
 }
 
 impl KeyRange {
-    /// Returns the keys of the range among `keys`, which are in order.
-    pub(crate) fn of<'a>(&self, keys: &'a mut [KeyHistory]) -> &'a mut [KeyHistory] {
-        let bounds = self.bounds(keys);
-        &mut keys[bounds]
+    /// The keys from `start` up to `end`, exclusive, or without an end.
+    pub(crate) fn new(start: &Key, end: Option<&Key>) -> Self {
+        Self { start: start.clone(), end: end.cloned().map_or(End::Open, End::Before) }
+    }
+
+    pub(crate) fn contains(&self, key: &Key) -> bool {
+        self.start <= *key
+            && match &self.end {
+                End::Open => true,
+                End::Before(end) => key < end,
+                End::Through(end) => key <= end,
+                End::Nothing => false,
+            }
     }
 
     /// The positions of the range's keys in `keys`, which are in order.
-    pub(crate) fn bounds(&self, keys: &[KeyHistory]) -> std::ops::Range<usize> {
+    pub(crate) fn bounds(&self, keys: &[KeyHistory]) -> Range<usize> {
         let from = keys.partition_point(|key| key.key < self.start);
         let to = match &self.end {
             End::Open => keys.len(),
@@ -73,32 +116,31 @@ impl KeyRange {
 
 /// The range that a scan covered, and a complaint if its answer is wrong. A scan that its limit cut
 /// covers up to its last key, in its direction.
-pub(crate) fn covered(scan: &Operation, keys: &[Key]) -> (KeyRange, Option<String>) {
+pub(crate) fn covered(scan: &Operation, keys: &[&Key]) -> (KeyRange, Option<String>) {
     let Operation::Scan { start, end, limit, reverse, .. } = scan else {
         unreachable!("only scans cover ranges")
     };
     let limit = *limit as usize;
-    let requested =
-        KeyRange { start: start.clone(), end: end.clone().map_or(End::Open, End::Before) };
+    let requested = KeyRange::new(start, end.as_ref());
     let range = if keys.len() < limit {
         requested
     } else {
-        match (reverse, keys.iter().max(), keys.iter().min()) {
+        match (reverse, keys.iter().copied().max(), keys.iter().copied().min()) {
             (false, Some(last), _) => KeyRange { end: End::Through(last.clone()), ..requested },
             (true, _, Some(last)) => KeyRange { start: last.clone(), ..requested },
             _ => KeyRange { end: End::Nothing, ..requested },
         }
     };
     let outside = |key: &&Key| *key < start || end.as_ref().is_some_and(|end| *key >= end);
-    let in_order = |pair: &[Key]| if *reverse { pair[0] > pair[1] } else { pair[0] < pair[1] };
+    let in_order = |pair: &[&Key]| if *reverse { pair[0] > pair[1] } else { pair[0] < pair[1] };
     let name = |key: &Key| histories::jsonl::Text(key.clone()).to_string();
     let complaint = if keys.len() > limit {
         Some(format!("a scan with limit {limit} returned {} keys", keys.len()))
-    } else if let Some(key) = keys.iter().find(outside) {
+    } else if let Some(key) = keys.iter().copied().find(outside) {
         Some(format!("a scan returned {}, which is outside its range", name(key)))
     } else {
         keys.windows(2).find(|pair| !in_order(pair)).map(|pair| {
-            format!("a scan returned {} after {}, out of order", name(&pair[1]), name(&pair[0]))
+            format!("a scan returned {} after {}, out of order", name(pair[1]), name(pair[0]))
         })
     };
     (range, complaint)
@@ -113,23 +155,24 @@ mod tests {
         Operation::Scan { start, end, limit, reverse, key_only: false }
     }
 
-    fn keys(names: &[&str]) -> Vec<Key> {
-        names.iter().map(|name| name.as_bytes().to_vec()).collect()
+    fn covered(scan: &Operation, names: &[&str]) -> (KeyRange, Option<String>) {
+        let keys: Vec<Key> = names.iter().map(|name| name.as_bytes().to_vec()).collect();
+        super::covered(scan, &Vec::from_iter(&keys))
     }
 
     #[test]
     fn scan_below_its_limit_covers_what_was_asked() {
-        let (range, complaint) = covered(&scan(3, false), &keys(&["b", "d"]));
+        let (range, complaint) = covered(&scan(3, false), &["b", "d"]);
         assert_eq!(range, KeyRange { start: b"b".to_vec(), end: End::Before(b"f".to_vec()) });
         assert_eq!(complaint, None);
     }
 
     #[test]
     fn scan_cut_by_its_limit_covers_up_to_its_last_key() {
-        let (range, complaint) = covered(&scan(2, false), &keys(&["b", "d"]));
+        let (range, complaint) = covered(&scan(2, false), &["b", "d"]);
         assert_eq!(range, KeyRange { start: b"b".to_vec(), end: End::Through(b"d".to_vec()) });
         assert_eq!(complaint, None);
-        let (range, complaint) = covered(&scan(2, true), &keys(&["e", "c"]));
+        let (range, complaint) = covered(&scan(2, true), &["e", "c"]);
         assert_eq!(range, KeyRange { start: b"c".to_vec(), end: End::Before(b"f".to_vec()) });
         assert_eq!(complaint, None);
         let (range, _) = covered(&scan(0, true), &[]);
@@ -146,7 +189,7 @@ mod tests {
             (9, true, &["c", "d"], "order"),
             (9, false, &["c", "c"], "order"),
         ] {
-            let (_, complaint) = covered(&scan(limit, reverse), &keys(names));
+            let (_, complaint) = covered(&scan(limit, reverse), names);
             assert!(complaint.is_some_and(|text| text.contains(word)), "{names:?}");
         }
     }

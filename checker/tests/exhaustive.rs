@@ -23,17 +23,17 @@ const SECOND: u64 = 1_000_000_000;
 /// matters.
 const UNIT: u64 = SECOND * 2 / 5;
 
-fn histories() -> u32 {
+pub fn histories() -> u32 {
     let set = std::env::var("CHECKER_HISTORIES");
     set.ok().map_or(5_000, |number| number.parse().expect("a number of histories"))
 }
 
 /// A state of one key: its value, numbered.
-type State = Option<u8>;
+pub type State = Option<u8>;
 
 /// The effect of one operation on one key.
 #[derive(Debug, Clone)]
-enum Step {
+pub enum Step {
     Saw(State),
     SawSomething,
     SawOther(State),
@@ -57,15 +57,15 @@ impl Step {
 }
 
 #[derive(Debug, Clone)]
-struct Timed {
-    invoke: u64,
+pub struct Timed {
+    pub invoke: u64,
     /// The time of the return, or `None` if the step may also not happen.
-    finish: Option<u64>,
-    step: Step,
+    pub finish: Option<u64>,
+    pub step: Step,
 }
 
 /// Searches every order of a key's steps.
-fn has_an_order(steps: &[Timed]) -> bool {
+pub fn has_an_order(steps: &[Timed]) -> bool {
     let mut seen = BTreeSet::new();
     let mut open = vec![(0_u32, None)];
     while let Some((done, state)) = open.pop() {
@@ -335,12 +335,20 @@ fn ends(events: &[Event]) -> BTreeMap<u64, u64> {
 }
 
 /// Proofs that cannot hold if this one does: of the opposite, without an operation that took
-/// effect, and with two operations exchanged of which one had ended before the other began.
-fn spoiled(proof: &Proof, ends: &BTreeMap<u64, u64>) -> Vec<Proof> {
+/// effect and is not on a range, and with two operations exchanged of which one had ended before the other began.
+fn spoiled(proof: &Proof, events: &[Event]) -> Vec<Proof> {
+    let ends = ends(events);
+    let is_required = |event: &u32| {
+        let is_range = matches!(
+            events[*event as usize].what,
+            What::Invoke(Operation::Scan { .. } | Operation::DeleteRange { .. })
+        );
+        ends.contains_key(&u64::from(*event)) && !is_range
+    };
     match proof {
         Proof::Order(order) => {
             let mut spoiled = vec![Proof::NoOrder(order.iter().map(|it| u64::from(*it)).collect())];
-            if let Some(at) = order.iter().position(|it| ends.contains_key(&u64::from(*it))) {
+            if let Some(at) = order.iter().position(is_required) {
                 let mut shorter = order.clone();
                 shorter.remove(at);
                 spoiled.push(Proof::Order(shorter));
@@ -365,7 +373,7 @@ fn spoiled(proof: &Proof, ends: &BTreeMap<u64, u64>) -> Vec<Proof> {
 
 /// Judges on one thread: to hand the keys of a small history to others takes longer than to judge
 /// them.
-fn on_one_thread(test: fn()) {
+pub fn on_one_thread(test: fn()) {
     rayon::ThreadPoolBuilder::new().num_threads(1).build().expect("a pool").install(test);
 }
 
@@ -402,14 +410,14 @@ proptest! {
         let written: BTreeSet<u8> = made.iter().map(|it| it.new).collect();
         let looks = |it: &Made| it.kind == 13 || it.kind == 7 && it.flag;
         let is_unique = written.len() == made.len() && !made.iter().any(looks);
-        let ends = ends(&events(&made));
+        let events = events(&made);
         for proof in proofs {
             let ProofLine::Key(proof) = proof else { panic!("no transactions") };
             let unproved = matches!(proof.proof, Proof::Unproved(Validity::Valid));
             prop_assert!(!(is_unique && unproved), "{}", proof.key);
             let own = format!("{:?}", proof.key.to_string());
             let others: Vec<&String> = lines.iter().filter(|it| !it.contains(&own)).collect();
-            for changed in spoiled(&proof.proof, &ends) {
+            for changed in spoiled(&proof.proof, &events) {
                 let changed = KeyProof { key: proof.key.clone(), proof: changed };
                 let line = serde_json::to_string(&changed).expect("JSON");
                 let all = others.iter().map(|it| (*it).clone()).chain([line.clone()]);

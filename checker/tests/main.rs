@@ -9,6 +9,7 @@ mod imported;
 mod judgement;
 mod lost_answers;
 mod marks;
+mod ranges;
 mod recorded_histories;
 mod sessions;
 mod simulated;

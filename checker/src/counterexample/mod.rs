@@ -45,6 +45,7 @@ pub(crate) fn find(
     budget: &Budget,
     explored: u64,
 ) -> Counterexample {
+    let key = &*history.with_all_deletes(key);
     let share = |part: u64, times: u64| budget.configurations / part + times * explored;
     let left = Cell::new(share(50, 16));
     let decide = |calls: &[Call]| {
@@ -89,6 +90,7 @@ pub(crate) fn find_about(
     wrong: &Call,
     part: Vec<Call>,
 ) -> Option<Counterexample> {
+    let key = &*history.with_all_deletes(key);
     let left = Cell::new(budget.configurations / 200);
     let decide = |calls: &[Call]| {
         let budget = Budget { configurations: left.get() / 4, ..*budget };

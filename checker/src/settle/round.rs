@@ -6,13 +6,15 @@
 //! for it from scans and deletions of ranges. A scan or deletion that may still concern a key that
 //! no event has named yet holds all settling back to its own beginning.
 
+use std::cmp::Reverse;
+
 use rayon::prelude::*;
 
 use crate::call::{ABSENT, Call, IMPOSSIBLE, ValueId};
 use crate::history::History;
 use crate::key_count::key_counts;
 use crate::key_history::KeyHistory;
-use crate::settle;
+use crate::{range_calls, settle};
 
 impl History {
     /// Settles as much as possible, at least `calls_min` calls of a key at once, and returns the
@@ -39,40 +41,36 @@ impl History {
     fn not_before_open_ranges(&self, quiet: u64) -> u64 {
         let scans = self.scans.iter().map(|scan| scan.call);
         let ranges = self.delete_ranges.iter().map(|deleted| deleted.call);
-        let calls: Vec<Call> = scans.chain(ranges).filter(|call| !call.is_unknown()).collect();
+        let mut calls: Vec<Call> = scans.chain(ranges).filter(|call| !call.is_unknown()).collect();
+        calls.sort_unstable_by_key(|call| Reverse(call.finish));
         let mut before = quiet;
-        loop {
-            let open = calls.iter().filter(|call| call.finish >= before).map(|call| call.invoke);
-            match open.min().filter(|invoke| *invoke < before) {
-                Some(invoke) => before = invoke,
-                None => return before,
+        for call in calls {
+            if call.finish >= before {
+                before = before.min(call.invoke);
             }
         }
+        before
     }
 
-    /// Gives the keys the calls that follow from the scans and deletions of ranges that ended, and
-    /// from deletions of unknown outcome, and counts those scans.
+    /// Gives the keys the calls that follow from the scans and deletions of ranges that began before
+    /// a moment, and counts those scans. Of these, only deletions of unknown outcome are still open.
     fn close_ranges(&mut self, before: u64) {
-        let (scans, open_scans): (Vec<_>, Vec<_>) =
-            std::mem::take(&mut self.scans).into_iter().partition(|it| it.call.finish < before);
-        let (deleted, open_deleted): (Vec<_>, Vec<_>) = std::mem::take(&mut self.delete_ranges)
-            .into_iter()
-            .partition(|it| it.call.is_unknown() || it.call.finish < before);
-        let calls = scans.iter().map(|it| it.call).chain(deleted.iter().map(|it| it.call));
-        let ended = calls.filter(|call| !call.is_unknown()).map(|call| call.finish).max();
-        (self.scans, self.delete_ranges) = (scans, deleted);
-        if !self.scans.is_empty() || !self.delete_ranges.is_empty() {
-            self.ranges_until = self.ranges_until.max(ended.map_or(0, |ended| ended + 1));
-            self.keys.sort_unstable_by(|a, b| a.key.cmp(&b.key));
-            self.expand_ranges();
-            let counts = key_counts(self);
-            self.counted.extend(counts);
-            self.keys.sort_unstable_by_key(|key| key.number);
+        self.settled_until = self.settled_until.max(before);
+        let scans: Vec<_> = self.scans.extract_if(.., |scan| scan.call.invoke < before).collect();
+        let deletes: Vec<_> =
+            self.delete_ranges.extract_if(.., |delete| delete.call.invoke < before).collect();
+        if scans.is_empty() && deletes.is_empty() {
+            return;
         }
-        self.scans = open_scans;
-        // A deletion of unknown outcome still concerns keys that come later.
-        self.delete_ranges.retain(|it| it.call.is_unknown());
-        self.delete_ranges.extend(open_deleted);
+        let calls = scans.iter().map(|it| it.call).chain(deletes.iter().map(|it| it.call));
+        let ended = calls.filter(|call| !call.is_unknown()).map(|call| call.finish).max();
+        self.ranges_until = self.ranges_until.max(ended.map_or(0, |ended| ended + 1));
+        self.keys.sort_unstable_by(|a, b| a.key.cmp(&b.key));
+        range_calls::distribute(&mut self.keys, &scans, &deletes, self.range_detail);
+        self.counted.extend(key_counts(&self.keys, &scans));
+        self.keys.sort_unstable_by_key(|key| key.number);
+        // A deletion of unknown outcome still concerns keys and writes that come later.
+        self.delete_ranges.extend(deletes.into_iter().filter(|delete| delete.call.is_unknown()));
     }
 
     /// Keeps only the values that a call mentions, and numbers them anew.

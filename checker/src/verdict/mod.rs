@@ -184,10 +184,19 @@ pub struct KeyCount {
     pub certainly_present: u64,
     /// Keys of the covered range that may have been there.
     pub possibly_present: u64,
-    /// Keys certainly present that it did not return.
+    /// Keys certainly present that it did not return: the first ones, and all that no later scan
+    /// missed.
     pub missing: Vec<Text>,
+    /// The number of further missing keys.
+    #[serde(skip_serializing_if = "is_zero", default)]
+    pub more_missing: u64,
     /// Keys certainly absent that it returned.
     pub unexpected: Vec<Text>,
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+fn is_zero(number: &u64) -> bool {
+    *number == 0
 }
 
 /// An answer that no state explains.

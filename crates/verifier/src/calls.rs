@@ -1,9 +1,10 @@
 //! A history's operations, split by key: what each asked of one register, and when.
 //!
-//! In: events. Out: for each key its calls. Batches, scans and deletes of ranges are one call for
-//! each key, and not atomic. A scan found absent what it covered and did not return; one that its
-//! limit cut covered up to its last key.
+//! In: events. Out: for each key its calls, and the operations on ranges. Batches, scans and deletes
+//! of ranges are one call for each key, and not atomic. A scan found absent what it covered and did
+//! not return; one that its limit cut covered up to its last key.
 
+use crate::ranges::OfRange;
 use crate::transactions::Transactions;
 use histories::{Answer, ClientId, EventRef, Key, Operation, OutcomeRef, Process, Value, WhatRef};
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -58,27 +59,16 @@ impl Act {
     }
 }
 
-/// An operation that concerns a range: what it did to each key of the range but some.
-#[derive(Debug, Clone)]
-struct OfRange {
-    start: Key,
-    end: Option<Key>,
-    /// True if the end belongs to the range.
-    with_end: bool,
-    but: HashSet<Key>,
-    call: Call,
-}
-
 /// Takes a history's events.
 #[derive(Debug, Clone, Default)]
 pub struct Calls {
     open: HashMap<ClientId, (u64, u64, Operation)>,
-    keys: BTreeMap<Key, Vec<Call>>,
-    ranges: Vec<OfRange>,
+    pub(crate) keys: BTreeMap<Key, Vec<Call>>,
+    pub(crate) ranges: Vec<OfRange>,
     /// The transactions, which have a proof of their own.
     pub(crate) transactions: Transactions,
     /// The events of scans whose answers contradict their requests.
-    contradictions: Vec<u64>,
+    pub(crate) contradictions: Vec<u64>,
     /// The first answer that contradicts itself, or that is not understood.
     refused: Option<String>,
 }
@@ -107,29 +97,15 @@ impl Calls {
         }
     }
 
-    /// The events of answers that no register gives, whatever it holds.
-    pub(crate) fn contradictions(&self) -> &[u64] {
-        &self.contradictions
-    }
-
-    /// Returns the calls of each key, and the transactions.
-    pub(crate) fn apart(mut self) -> Result<(BTreeMap<Key, Vec<Call>>, Transactions), String> {
+    /// Ends the history: operations that are still open have an unknown outcome.
+    pub(crate) fn finish(mut self) -> Result<Self, String> {
         for (index, invoked, operation) in std::mem::take(&mut self.open).into_values() {
             self.write((index, invoked, None), operation);
         }
-        if let Some(refused) = self.refused {
-            return Err(refused);
+        match self.refused {
+            Some(refused) => Err(refused),
+            None => Ok(self),
         }
-        for OfRange { start, end, with_end, but, call } in self.ranges {
-            let is_within =
-                |key: &Key| end.as_ref().is_none_or(|end| key < end || with_end && key == end);
-            for (key, calls) in self.keys.range_mut(start..).take_while(|(key, _)| is_within(key)) {
-                if !but.contains(key) {
-                    calls.push(call.clone());
-                }
-            }
-        }
-        Ok((self.keys, self.transactions))
     }
 
     fn add(&mut self, (event, invoked, returned): At, key: Key, act: Act) {
@@ -201,24 +177,24 @@ impl Calls {
     }
 
     /// Notes that a scan found absent what it covered and did not return.
-    fn scanned(&mut self, at: At, scan: Operation, keys: Vec<Key>) {
+    fn scanned(&mut self, at: At, scan: Operation, mut keys: Vec<Key>) {
         let Operation::Scan { mut start, mut end, limit, reverse, .. } = scan else { return };
         let is_outside = |key: &Key| *key < start || end.as_ref().is_some_and(|end| key >= end);
         let is_ordered = keys.is_sorted_by(|a, b| if reverse { a > b } else { a < b });
         if keys.len() > limit as usize || keys.iter().any(is_outside) || !is_ordered {
             return self.contradictions.push(at.0);
         }
-        let mut with_end = false;
         if keys.len() == limit as usize {
-            match keys.last().cloned() {
+            match keys.pop() {
                 None => return,
                 Some(last) if reverse => start = last,
-                last => (end, with_end) = (last, true),
+                // The scan returned its last key, so that has a call of its own.
+                last => end = last,
             }
         }
         let (event, invoked, returned) = at;
         let call = Call { event, invoked, returned, act: Act::Read(None) };
-        self.ranges.push(OfRange { start, end, with_end, but: keys.into_iter().collect(), call });
+        self.ranges.push(OfRange { start, end, call });
     }
 
     /// An operation that wrote, or that may have.
@@ -243,8 +219,7 @@ impl Calls {
             Operation::DeleteRange { start, end } => {
                 let (event, invoked, returned) = at;
                 let call = Call { event, invoked, returned, act: Act::Write(None) };
-                let but = HashSet::new();
-                self.ranges.push(OfRange { start, end, with_end: false, but, call });
+                self.ranges.push(OfRange { start, end, call });
             }
             Operation::Transaction(request) => self.transactions.add((at.0, at.1), &request, None),
             Operation::Get { .. } | Operation::BatchGet { .. } | Operation::Scan { .. } => {}

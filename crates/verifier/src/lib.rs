@@ -7,7 +7,8 @@
 //!
 //! **Valid** is proved by an order of the key's operations: every completed operation is in it
 //! once, each takes effect at a moment between its invocation and its return, the moments do not go
-//! back, and every answer is what a register holds then (`walk`).
+//! back, and every answer is what a register holds then (`walk`). It may leave out scans and
+//! range deletes that fit in where the key is absent (`ranges`).
 //!
 //! **Invalid** is proved by a few operations that have no such order (`search`, which tries all).
 //! They prove it for the whole key, because whatever they observed was written among them: taking
@@ -17,12 +18,14 @@
 //! have none (`transactions`).
 
 mod calls;
+mod ranges;
 mod search;
 mod transactions;
 
 pub use calls::Calls;
 use calls::{Act, Call};
 use histories::jsonl::Text;
+use ranges::Covering;
 use serde::Deserialize;
 use std::collections::{BTreeMap, HashSet};
 use transactions::{Transactions, TransactionsProof};
@@ -104,8 +107,9 @@ pub fn verify(
     lines: impl Iterator<Item = std::io::Result<String>>,
 ) -> Result<Proved, ProofError> {
     use ProofError::Rejected;
-    let contradictions = calls.contradictions().to_vec();
-    let (mut keys, transactions) = calls.apart().map_err(Rejected)?;
+    let Calls { mut keys, ranges, transactions, contradictions, .. } =
+        calls.finish().map_err(Rejected)?;
+    let mut proofs = BTreeMap::new();
     let mut transactions = Some(transactions.simplified());
     let mut proved = Proved::default();
     for line in lines {
@@ -131,13 +135,21 @@ pub fn verify(
         let calls = keys
             .remove(&key.0)
             .ok_or_else(|| Rejected(format!("key {key} has nothing to prove")))?;
-        let rejection = |why: String| Rejected(format!("key {key}: {why}"));
+        proofs.insert(key.0, (calls, proof));
+    }
+    let mut covering = Covering::of(&ranges);
+    for (key, (mut calls, proof)) in proofs {
+        covering.advance(&key);
+        let rejection = |why: String| Rejected(format!("key {}: {why}", Text(key.clone())));
         match proof {
             Proof::Order(order) => {
-                walk(&calls, &order).map_err(rejection)?;
+                walk(&calls, &covering, &order).map_err(rejection)?;
                 proved.valid += 1;
             }
             Proof::NoOrder(operations) => {
+                let own: HashSet<u64> = calls.iter().map(|call| call.event).collect();
+                calls.extend(covering.all().filter(|call| !own.contains(&call.event)).cloned());
+                calls.sort_by_key(|call| call.event);
                 let some: HashSet<u64> = operations.into_iter().collect();
                 let (some, others): (Vec<Call>, Vec<Call>) =
                     calls.into_iter().partition(|call| some.contains(&call.event));
@@ -181,11 +193,17 @@ fn of_transactions(all: &Transactions, proof: &TransactionsProof) -> Result<Kind
 }
 
 /// Walks along an order, and keeps the moment and the register's content.
-fn walk(calls: &[Call], order: &[u64]) -> Result<(), String> {
+fn walk(calls: &[Call], covering: &Covering<'_>, order: &[u64]) -> Result<(), String> {
     let mut left: BTreeMap<u64, &Call> = calls.iter().map(|call| (call.event, call)).collect();
     let (mut now, mut content) = (0, None);
+    let mut placed = HashSet::with_capacity(order.len());
+    // The time by which the key was certainly present, if it still is.
+    let mut present_by: Option<u64> = None;
+    // The times between which it was present, however the moments are chosen.
+    let mut lives = Vec::new();
     for event in order {
-        let call = left.remove(event);
+        let call = left.remove(event).or_else(|| covering.get(*event));
+        let call = call.filter(|_| placed.insert(*event));
         let call =
             call.ok_or_else(|| format!("event {event} is not an operation, or appears twice"))?;
         now = now.max(call.invoked);
@@ -200,8 +218,16 @@ fn walk(calls: &[Call], order: &[u64]) -> Result<(), String> {
         if let Some(written) = call.act.written() {
             content = written.cloned();
         }
+        if content.is_some() {
+            present_by = present_by.into_iter().chain(call.returned).min();
+        } else if let Some(from) = present_by.take() {
+            lives.push((from, Some(now)));
+        }
     }
-    match left.values().find(|call| call.returned.is_some()) {
+    lives.extend(present_by.map(|from| (from, None)));
+    let own = left.into_values().filter(|call| call.returned.is_some());
+    let of_ranges = lives.into_iter().flat_map(|(from, to)| covering.between(from, to));
+    match own.chain(of_ranges).find(|call| !placed.contains(&call.event)) {
         Some(call) => Err(format!("event {} is missing from the order", call.event)),
         None => Ok(()),
     }

@@ -3,9 +3,12 @@
 //! Nothing here fails a listing. Whatever cannot be found out becomes a gap.
 
 use super::{is_during, objections, row::Note};
-use crate::{cli::ReportArgs, commands::check};
+use crate::{
+    cli::ReportArgs,
+    commands::{check, quantity},
+};
 use checker::{
-    Collector, History, KeyVerdict, Validity,
+    Collector, History, KeyVerdict, RangeDetail, Validity,
     trace::{Blame, KeyTrace},
 };
 use histories::{Format, Key, Process, ReadError, jsonl::Text};
@@ -25,7 +28,7 @@ pub(super) type Marks = BTreeMap<u64, Vec<Mark>>;
 pub(super) enum Mark {
     /// It has a state that the key cannot have had.
     State { key: Key, found: Option<String>, expected: String, is_certain: bool },
-    /// Its transaction broke a rule, or may be the wrong one of an anomaly.
+    /// It missed keys, or its transaction broke a rule or may be the wrong one of an anomaly.
     Anomaly { text: String, is_certain: bool },
     /// Not a mark of a wrong response, but its transaction's name in the example.
     Named(String),
@@ -100,7 +103,11 @@ impl Evidence {
         let marked = judged.ok().and_then(|it| {
             evidence.mark_transactions(&it);
             evidence.mark_examples(&it);
-            evidence.mark_keys(&it, args, key)
+            evidence.mark_keys(&it, args, key)?;
+            if key.is_none() {
+                evidence.mark_misses(&it);
+            }
+            Some(())
         });
         if marked.is_none() {
             evidence.gaps.push(
@@ -157,6 +164,19 @@ impl Evidence {
         }
     }
 
+    /// Marks the scans that missed keys, unless the traces have marked each of those misses.
+    fn mark_misses(&mut self, judged: &Assessment) {
+        for scan in &judged.checked().key_counts {
+            let Some(first) = scan.missing.first() else { continue };
+            let marks = self.marks.entry(scan.event).or_default();
+            if (marks.len() as u64) < scan.missing_count() {
+                let keys = quantity(scan.missing_count(), "key");
+                let text = format!("missed {keys} that must exist, starting with {first}");
+                marks.insert(0, Mark::Anomaly { text, is_certain: true });
+            }
+        }
+    }
+
     fn mark_keys(
         &mut self,
         judged: &Assessment,
@@ -203,7 +223,9 @@ impl Evidence {
 /// Reads the calls on some keys, and keeps nothing else.
 fn read(args: &ReportArgs, keys: &[&KeyVerdict]) -> Option<History> {
     let source = check::reopen(&args.run, args.reading)?;
+    let detail = if keys.len() == 1 { RangeDetail::Full } else { RangeDetail::Bounded };
     let mut collector = Collector::of_keys(keys.iter().map(|it| it.key.0.clone()))
+        .with_range_detail(detail)
         .with_impossible(source.impossible_responses())
         .lacking_times(source.lacks_times())
         .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log))

@@ -466,22 +466,23 @@ fn absent_after(judged: &Assessment, fault: &str) -> Option<String> {
     }
     let mut counts = judged.checked().key_counts.iter();
     let lacking = counts.find(|count| !count.missing.is_empty() && begun(count.finish_ns))?;
-    Some(missing(&lacking.missing))
+    Some(missing(lacking))
 }
 
 fn many_absent_after_rollback(judged: &Assessment) -> Option<String> {
-    const MANY: usize = 20;
+    const MANY: u64 = 20;
     let mut counts = judged.checked().key_counts.iter();
     let lacking = counts.find(|count| {
         let begun = |it: &FaultJudged| it.seen.begin_ns <= count.finish_ns;
-        count.missing.len() >= MANY && faults(judged, "merge-rollback").any(begun)
+        count.missing_count() >= MANY && faults(judged, "merge-rollback").any(begun)
     })?;
-    Some(missing(&lacking.missing))
+    Some(missing(lacking))
 }
 
-fn missing(keys: &[Text]) -> String {
-    let first = keys.first().map(ToString::to_string).unwrap_or_default();
-    format!("a scan misses {} that must exist, starting with {first}", counted(keys.len(), "key"))
+fn missing(scan: &checker::KeyCount) -> String {
+    let first = scan.missing.first().map(ToString::to_string).unwrap_or_default();
+    let keys = counted(scan.missing_count() as usize, "key");
+    format!("a scan misses {keys} that must exist, starting with {first}")
 }
 
 fn skipped_at_bounds(judged: &Assessment) -> Option<String> {
@@ -501,7 +502,7 @@ fn skipped_at_bounds(judged: &Assessment) -> Option<String> {
         judged.checked().key_counts.iter().filter(|count| !count.missing.is_empty()).collect();
     let all_at_bounds = lacking.iter().flat_map(|count| &count.missing).all(last_before_a_bound);
     let first = lacking.first().filter(|_| all_at_bounds && !got_nothing)?;
-    Some(format!("{}, each before a region boundary", missing(&first.missing)))
+    Some(format!("{}, each before a region boundary", missing(first)))
 }
 
 fn dirty(judged: &Assessment, call: CallKind) -> Option<String> {

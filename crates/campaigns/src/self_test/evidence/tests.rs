@@ -225,6 +225,7 @@ fn a_scan_skips_bounds_only_where_each_missing_key_is_the_last_before_one() {
             certainly_present: 5,
             possibly_present: 5,
             missing: missing.iter().map(|key| text(key)).collect(),
+            more_missing: 0,
             unexpected: Vec::new(),
         }];
         of(Defect::ScanSkipsBoundary).in_run(&judgement.into()).is_some()

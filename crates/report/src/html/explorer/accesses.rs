@@ -16,8 +16,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use timeline::{Operation, Outcome, Timeline};
 
-/// Scans add an access for each key that they did not return. Beyond this number of accesses, valid
-/// keys are left out.
+/// Beyond this number of accesses, valid keys are left out.
 const ACCESSES_MAX: usize = 8_000_000;
 
 pub fn tabulate(read: &mut Read, judged: &Assessment) -> Tables {
@@ -26,6 +25,7 @@ pub fn tabulate(read: &mut Read, judged: &Assessment) -> Tables {
         let note = vec![filling.ranks[place].into(), request.into(), response.into()];
         filling.tables.notes.push(Value::Array(note));
     }
+    let mut misses = misses(judged);
     for (trace, order) in read.history.ordered_traces(&judged.checked().keys) {
         if filling.tables.accesses > ACCESSES_MAX && trace.first_wrong().is_none() {
             read.is_cut = true;
@@ -33,6 +33,7 @@ pub fn tabulate(read: &mut Read, judged: &Assessment) -> Tables {
         }
         let status = if order.is_some() { "ordered" } else { "unordered" };
         filling.add_trace(&trace, &order.unwrap_or_default());
+        filling.add_misses(trace.key, &misses.remove(trace.key).unwrap_or_default());
         let touches = read.touches.remove(trace.key).unwrap_or_default();
         filling.end_key(trace.key, status, trace.names(), touches);
     }
@@ -115,6 +116,19 @@ impl<'a> Filling<'a> {
             let row = AccessRow { flags, found, wrote, before, after, ..AccessRow::default() };
             let row = AccessRow { source: rank(sources[at]), ..row };
             self.add(Some(trace.key), place, row);
+        }
+    }
+
+    /// Adds the scans that missed a key, and that its trace did not have.
+    fn add_misses(&mut self, key: &[u8], scans: &[u64]) {
+        let operations = self.timeline.operations();
+        for event in scans {
+            if let Ok(place) = operations.binary_search_by_key(event, |operation| operation.event)
+                && self.last_keys[place] != self.key
+            {
+                let row = AccessRow { flags: tables::WRONG, found: ABSENT, ..AccessRow::default() };
+                self.add(Some(key), place, row);
+            }
         }
     }
 
@@ -201,6 +215,17 @@ fn sources(trace: &KeyTrace<'_>, order: &[Transition]) -> Vec<Option<usize>> {
         last_write = access.wrote.map(|_| it.access).or(last_write);
     }
     sources
+}
+
+/// For each key, the scans that name it as missing.
+fn misses(judged: &Assessment) -> BTreeMap<&[u8], Vec<u64>> {
+    let mut misses: BTreeMap<&[u8], Vec<u64>> = BTreeMap::new();
+    for scan in &judged.checked().key_counts {
+        for key in &scan.missing {
+            misses.entry(&key.0).or_default().push(scan.event);
+        }
+    }
+    misses
 }
 
 fn blamed(judged: &Assessment) -> BTreeMap<u64, Option<Vec<u8>>> {

@@ -1,0 +1,149 @@
+//! Gives each key the calls that follow for it from scans and range deletes.
+//!
+//! In: the keys in order, with their own calls, and the operations on ranges. Out: further calls of
+//! each key. A scan reads the absence of every key that it covered and did not return, and a range
+//! delete deletes every key of its range. That may be the product of the operations and the keys,
+//! so a key that many of them cover gets only the [`decisive`] ones.
+
+mod covering;
+mod decisive;
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+use histories::Key;
+
+use crate::history::History;
+use crate::key_history::KeyHistory;
+use crate::range::{DeleteRange, Places, Scan};
+use covering::Covering;
+use decisive::{Lives, unknown_deletes_lacking};
+
+/// Which of the scans and range deletes that cover a key become calls of it. Every choice gives the
+/// same validity and the same key counts; explanations can name only calls.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum RangeDetail {
+    /// Those that decide the verdict, and a few that show for how long the key stayed absent.
+    Decisive,
+    /// All, if they are few in comparison with the key's own calls; otherwise the decisive ones.
+    #[default]
+    Bounded,
+    /// All. This costs time and memory for every key and every range that covers it.
+    Full,
+}
+
+/// With [`RangeDetail::Bounded`], what counts as few: a number for each key, one for each of its
+/// own calls, and one that all keys share, so that a short history keeps every call.
+const FEW_PER_KEY: usize = 8;
+const FEW_PER_CALL: usize = 2;
+const FEW_SHARED: usize = 1 << 15;
+
+/// Adds the calls of these ranges to the keys, which are in order. A completed range must be passed
+/// only once, and after every call that was invoked before it returned.
+pub(crate) fn distribute(
+    keys: &mut [KeyHistory],
+    scans: &[Scan],
+    deletes: &[DeleteRange],
+    detail: RangeDetail,
+) {
+    if scans.is_empty() && deletes.is_empty() {
+        return;
+    }
+    let places = Places::of(keys);
+    let mut scans = Covering::of(scans.iter().map(|scan| (scan.call, scan.gaps(keys, &places))));
+    let [mut completed, mut unknown] = [false, true].map(|is_unknown| {
+        let deletes = deletes.iter().filter(|delete| delete.call.is_unknown() == is_unknown);
+        Covering::of(deletes.map(|delete| (delete.call, [delete.range.bounds(keys)])))
+    });
+    let share = FEW_SHARED / keys.len().max(1);
+    let mut lives = Lives::default();
+    for (place, key) in keys.iter_mut().enumerate().filter(|(_, key)| !key.is_excluded) {
+        for covering in [&mut scans, &mut completed, &mut unknown] {
+            covering.advance(place);
+        }
+        let few = match detail {
+            RangeDetail::Decisive => 0,
+            RangeDetail::Bounded => FEW_PER_KEY + FEW_PER_CALL * key.calls.len() + share,
+            RangeDetail::Full => usize::MAX,
+        };
+        if scans.count().max(completed.count()).max(unknown.count()) > few {
+            key.is_abridged = true;
+            lives.set(&key.calls);
+        }
+        add_scans(key, &scans, &lives, few);
+        add_completed_deletes(key, &completed, &lives, few);
+        add_unknown_deletes(key, &unknown, few);
+    }
+}
+
+impl History {
+    /// The keys that lack some of their scans or range deletes, each with the events that invoked
+    /// its calls. These operations alone give the key's verdict.
+    pub fn abridged_keys(&self) -> BTreeMap<Key, Vec<u64>> {
+        let events = |key: &KeyHistory| key.calls.iter().map(|call| call.event.into()).collect();
+        let abridged = self.keys.iter().filter(|key| key.is_abridged);
+        abridged.map(|key| (key.key.clone(), events(key))).collect()
+    }
+
+    /// A key with every range delete that covers it. A counterexample needs them, because it must
+    /// hold each write that its reads may have seen.
+    pub(crate) fn with_all_deletes<'a>(&self, key: &'a KeyHistory) -> Cow<'a, KeyHistory> {
+        // Settling may have used up deletes of unknown outcome. Such a key is read again.
+        if !key.is_abridged || key.settled.altered {
+            return Cow::Borrowed(key);
+        }
+        let deletes = key.calls.iter().filter(|call| call.is_delete());
+        let present: BTreeSet<u32> = deletes.map(|call| call.event).collect();
+        let omitted = self.delete_ranges.iter().filter(|delete| {
+            delete.range.contains(&key.key) && !present.contains(&delete.call.event)
+        });
+        let mut key = key.clone();
+        key.calls.extend(omitted.map(|delete| delete.call));
+        key.calls.sort_by_key(|call| (call.invoke, call.event));
+        Cow::Owned(key)
+    }
+}
+
+fn add_scans(key: &mut KeyHistory, scans: &Covering, lives: &Lives, few: usize) {
+    if scans.count() <= few {
+        return add_all(key, scans);
+    }
+    let first = lives.first_after_returns(scans);
+    let repetitions = first.iter().flat_map(|place| lives.repetitions(scans, *place)).flatten();
+    add(key, scans, repetitions.chain(first.iter().copied()).collect());
+}
+
+fn add_completed_deletes(key: &mut KeyHistory, deletes: &Covering, lives: &Lives, few: usize) {
+    if deletes.count() <= few {
+        return add_all(key, deletes);
+    }
+    let mut places = lives.possible_ends(deletes);
+    places.extend(lives.first_after_returns(deletes));
+    add(key, deletes, places);
+}
+
+/// These deletes never end, so every round of settling passes them again.
+fn add_unknown_deletes(key: &mut KeyHistory, deletes: &Covering, few: usize) {
+    if deletes.count() == 0 {
+        return;
+    }
+    let last = key.last_unknown_range_delete;
+    let wanted =
+        if deletes.count() <= few { few } else { unknown_deletes_lacking(&key.calls, last) };
+    for place in deletes.places_from(deletes.place_behind(last)).take(wanted) {
+        let call = deletes.call(place);
+        key.calls.push(call);
+        key.last_unknown_range_delete = (call.invoke, call.event);
+    }
+}
+
+fn add_all(key: &mut KeyHistory, covering: &Covering) {
+    key.calls.reserve(covering.count());
+    key.calls.extend(covering.places_from(0).map(|place| covering.call(place)));
+}
+
+fn add(key: &mut KeyHistory, covering: &Covering, mut places: Vec<usize>) {
+    places.sort_unstable();
+    places.dedup();
+    key.calls.extend(places.into_iter().map(|place| covering.call(place)));
+}
