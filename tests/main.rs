@@ -46,6 +46,7 @@ mod left_behind;
 mod lies;
 mod liveness;
 mod long_runs;
+mod lost_keys;
 mod main_job;
 mod majorities;
 mod namespaces;

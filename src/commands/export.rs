@@ -11,6 +11,7 @@ use crate::{
     failure::{Exit, Failure},
 };
 use campaigns::redacted_run::RedactedRun;
+use checker::Collector;
 use histories::{
     Key, ReadError,
     export::{Keys, Splitter, edn, elle},
@@ -19,6 +20,7 @@ use histories::{
 use judge::counterexamples::file_name;
 use run_directory::{OutputKind, RunDirectory, output::EDN_MARK, run_archive};
 use std::{
+    collections::BTreeMap,
     ffi::OsStr,
     path::{Path, PathBuf},
 };
@@ -177,7 +179,35 @@ fn read(path: &Path, args: &ExportArgs) -> Result<(Keys, Option<String>), Failur
             transactions.weakened
         ));
     }
-    Ok((splitter.finish(), transactions.finish()))
+    let keys = match &args.key {
+        Some(key) => splitter.finish_key(&key.as_bytes().to_vec()),
+        None if splitter.has_many_ranges() => splitter.finish_abridged(&abridged_keys(path, args)),
+        None => splitter.finish(),
+    };
+    Ok((keys, transactions.finish()))
+}
+
+/// Selects the operations that decide each key that many ranges cover. A pipe is exported in full.
+fn abridged_keys(path: &Path, args: &ExportArgs) -> BTreeMap<Key, Vec<u64>> {
+    let Some(source) = check::reopen(path, args.reading) else { return BTreeMap::new() };
+    let mut collector = Collector::new();
+    let mut is_accepted = true;
+    let visited = source.visit(|event| {
+        is_accepted = is_accepted && collector.observe(event).is_ok();
+        Ok::<(), ReadError>(())
+    });
+    if visited.is_err() || !is_accepted {
+        return BTreeMap::new();
+    }
+    let abridged = collector.finish().abridged_keys();
+    if !abridged.is_empty() && args.out.is_some() {
+        terminal::note(format_args!(
+            "left out: scans and range deletes that cannot change the verdict, on {}; --key \
+             exports a key with all of them",
+            quantity(abridged.len(), "key")
+        ));
+    }
+    abridged
 }
 
 /// Returns the text that stands for a key in messages and in a file's name.

@@ -3,7 +3,8 @@
 //!
 //! In: events. Out: the calls on each key ([`KeyCall`]), and their lines ([`edn`]). Every operation
 //! on several keys becomes one on each of them, over its interval: a batch, a deleted range, or a
-//! scan. A scan is a read of each key of the range that it covered, present or absent.
+//! scan. A scan is a read of each key of the range that it covered, present or absent. As that may be
+//! the product of keys and ranges, the caller can [select](Splitter::finish_abridged) the ranges.
 //!
 //! Left out are reads without an answer, which say nothing. Also left out, and counted, are
 //! key-only scans of present keys, since a register cannot express presence without a value. Keys
@@ -72,6 +73,8 @@ pub struct Keys {
 
 #[derive(Debug, Clone, Copy)]
 struct When {
+    /// The index of the invocation.
+    event: u64,
     client: ClientId,
     invoke_ns: u64,
     finish_ns: u64,
@@ -88,11 +91,17 @@ struct Covered {
     when: When,
 }
 
+impl Covered {
+    fn call_on(&self, key: &Key) -> Option<KeyCall> {
+        (!self.returned.contains(key)).then(|| call(self.operation.clone(), self.when))
+    }
+}
+
 /// Splits a history by key.
 #[derive(Debug, Default)]
 pub struct Splitter {
     keys: Keys,
-    open: HashMap<ClientId, (u64, Operation), FxBuildHasher>,
+    open: HashMap<ClientId, (When, Operation), FxBuildHasher>,
     covered: Vec<Covered>,
 }
 
@@ -102,10 +111,17 @@ impl Splitter {
         let Process::Client(client) = event.process else { return };
         match event.what {
             WhatRef::Invoke(operation) => {
-                self.open.insert(client, (event.time_ns, operation.to_operation()));
+                let when = When {
+                    event: event.index,
+                    client,
+                    invoke_ns: event.time_ns,
+                    finish_ns: u64::MAX,
+                    fate: CallOutcome::Info,
+                };
+                self.open.insert(client, (when, operation.to_operation()));
             }
             WhatRef::Complete(_, outcome) => {
-                let Some((invoke_ns, operation)) = self.open.remove(&client) else { return };
+                let Some((when, operation)) = self.open.remove(&client) else { return };
                 let (fate, finish_ns, answer) = match outcome {
                     OutcomeRef::Ok(answer) => {
                         (CallOutcome::Ok, event.time_ns, Some(answer.to_answer()))
@@ -113,33 +129,65 @@ impl Splitter {
                     OutcomeRef::Fail => (CallOutcome::Fail, event.time_ns, None),
                     OutcomeRef::Info => (CallOutcome::Info, u64::MAX, None),
                 };
-                let when = When { client, invoke_ns, finish_ns, fate };
-                self.split(operation, answer, when);
+                self.split(operation, answer, When { finish_ns, fate, ..when });
             }
             WhatRef::FaultInvoke(_) | WhatRef::FaultComplete(_) => {}
         }
     }
 
+    /// Returns true if ranges may add many more calls than the keys have of their own.
+    pub fn has_many_ranges(&self) -> bool {
+        let own: usize = self.keys.calls.values().map(Vec::len).sum();
+        self.covered.len().saturating_mul(self.keys.calls.len()) > own.saturating_mul(2)
+    }
+
     /// Returns the calls on each key.
-    pub fn finish(mut self) -> Keys {
-        let mut open: Vec<(ClientId, (u64, Operation))> = self.open.drain().collect();
-        open.sort_by_key(|(client, _)| *client);
-        for (client, (invoke_ns, operation)) in open {
-            let when = When { client, invoke_ns, finish_ns: u64::MAX, fate: CallOutcome::Info };
-            self.split(operation, None, when);
+    pub fn finish(self) -> Keys {
+        self.finish_abridged(&BTreeMap::new())
+    }
+
+    /// Returns the calls on one key, if the history has it.
+    pub fn finish_key(mut self, key: &Key) -> Keys {
+        self.close();
+        self.keys.calls.retain(|other, _| other == key);
+        self.finish()
+    }
+
+    /// Returns the calls on each key. An `abridged` key gets only the ranges that its events invoked.
+    pub fn finish_abridged(mut self, abridged: &BTreeMap<Key, Vec<u64>>) -> Keys {
+        self.close();
+        let by_event: HashMap<u64, &Covered, FxBuildHasher> =
+            self.covered.iter().map(|range| (range.when.event, range)).collect();
+        let mut whole = Vec::new();
+        for (key, calls) in &mut self.keys.calls {
+            match abridged.get(key) {
+                Some(events) => {
+                    let ranges = events.iter().filter_map(|event| by_event.get(event));
+                    calls.extend(ranges.filter_map(|range| range.call_on(key)));
+                }
+                None => whole.push((key, calls)),
+            }
         }
-        for range in std::mem::take(&mut self.covered) {
-            let keys = self.keys.calls.range_mut(range.start.clone()..);
-            let inside =
-                keys.take_while(|(key, _)| range.end.as_ref().is_none_or(|end| *key < end));
-            for (_, calls) in inside.filter(|(key, _)| !range.returned.contains(*key)) {
-                calls.push(call(range.operation.clone(), range.when));
+        for range in &self.covered {
+            let first = whole.partition_point(|(key, _)| **key < range.start);
+            let is_inside = |key: &Key| range.end.as_ref().is_none_or(|end| key < end);
+            for (key, calls) in whole[first..].iter_mut().take_while(|(key, _)| is_inside(key)) {
+                calls.extend(range.call_on(key));
             }
         }
         for calls in self.keys.calls.values_mut() {
             calls.sort_by_key(|call| (call.invoke_ns, call.finish_ns, call.client));
         }
         self.keys
+    }
+
+    /// Operations that are still open have an unknown outcome.
+    fn close(&mut self) {
+        let mut open: Vec<(When, Operation)> = self.open.drain().map(|(_, open)| open).collect();
+        open.sort_by_key(|(when, _)| when.client);
+        for (when, operation) in open {
+            self.split(operation, None, when);
+        }
     }
 
     fn split(&mut self, operation: Operation, answer: Option<Answer>, when: When) {
@@ -257,6 +305,6 @@ impl Splitter {
 }
 
 fn call(operation: KeyOperation, when: When) -> KeyCall {
-    let When { client, invoke_ns, finish_ns, fate } = when;
+    let When { client, invoke_ns, finish_ns, fate, .. } = when;
     KeyCall { client, invoke_ns, finish_ns, operation, fate }
 }
