@@ -137,6 +137,7 @@ impl Collector {
     #[must_use]
     pub fn with_range_detail(mut self, detail: RangeDetail) -> Self {
         self.history.range_detail = detail;
+        self.history.transactions.range_detail = detail;
         self
     }
 

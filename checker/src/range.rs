@@ -32,16 +32,22 @@ impl Scan {
     /// The runs of `keys`, which are in order, that the scan covered and did not return.
     pub(crate) fn gaps(&self, keys: &[KeyHistory], places: &Places) -> Vec<Range<usize>> {
         let bounds = self.range.bounds(keys);
-        let mut gaps = Vec::new();
-        let mut start = bounds.start;
-        for end in self.returned_within(&bounds, places).into_iter().chain([bounds.end]) {
-            if start < end {
-                gaps.push(start..end);
-            }
-            start = end + 1;
-        }
-        gaps
+        let returned = self.returned_within(&bounds, places);
+        runs_without(bounds, returned)
     }
+}
+
+/// The runs that remain of some places without others, which lie among them and ascend.
+pub(crate) fn runs_without(places: Range<usize>, others: Vec<usize>) -> Vec<Range<usize>> {
+    let mut runs = Vec::new();
+    let mut start = places.start;
+    for end in others.into_iter().chain([places.end]) {
+        if start < end {
+            runs.push(start..end);
+        }
+        start = end + 1;
+    }
+    runs
 }
 
 /// A delete-range that took effect or may have.

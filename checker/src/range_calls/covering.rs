@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use crate::call::{Call, NEVER};
 
-pub(super) struct Covering {
+pub(crate) struct Covering {
     /// All calls, in the order of invocation.
     calls: Vec<Call>,
     /// Each key at which a call begins or ceases to cover, with the call's place; the next is last.
@@ -31,7 +31,7 @@ impl Returns {
 
 impl Covering {
     /// Starts before the first key. The runs of one call must not overlap.
-    pub(super) fn of<Runs: IntoIterator<Item = Range<usize>>>(
+    pub(crate) fn of<Runs: IntoIterator<Item = Range<usize>>>(
         ranges: impl Iterator<Item = (Call, Runs)>,
     ) -> Self {
         let mut ranges: Vec<(Call, Runs)> = ranges.collect();
@@ -50,51 +50,51 @@ impl Covering {
     }
 
     /// Moves on to a later key.
-    pub(super) fn advance(&mut self, key: usize) {
+    pub(crate) fn advance(&mut self, key: usize) {
         while let Some((_, place)) = self.toggles.pop_if(|(at, _)| *at as usize <= key) {
             self.toggle(place as usize);
         }
     }
 
     /// The number of calls that cover the key.
-    pub(super) fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.count
     }
 
-    pub(super) fn call(&self, place: usize) -> Call {
+    pub(crate) fn call(&self, place: usize) -> Call {
         self.calls[place]
     }
 
     /// The first place whose call was invoked after a time.
-    pub(super) fn place_after(&self, time: u64) -> usize {
+    pub(crate) fn place_after(&self, time: u64) -> usize {
         self.calls.partition_point(|call| call.invoke <= time)
     }
 
     /// The first place whose call comes after this invocation and event.
-    pub(super) fn place_behind(&self, last: (u64, u32)) -> usize {
+    pub(crate) fn place_behind(&self, last: (u64, u32)) -> usize {
         self.calls.partition_point(|call| (call.invoke, call.event) <= last)
     }
 
     /// The covering calls from a place on.
-    pub(super) fn places_from(&self, place: usize) -> impl Iterator<Item = usize> {
+    pub(crate) fn places_from(&self, place: usize) -> impl Iterator<Item = usize> {
         let first = self.first_open_until(place, 0);
         std::iter::successors(first, |previous| self.first_open_until(previous + 1, 0))
     }
 
     /// The first covering call from a place on that did not return before a time.
-    pub(super) fn first_open_until(&self, place: usize, time: u64) -> Option<usize> {
+    pub(crate) fn first_open_until(&self, place: usize, time: u64) -> Option<usize> {
         self.first(place, |returns| returns.latest >= time.max(1))
     }
 
     /// The covering call that returned first, of those that were invoked after a time.
-    pub(super) fn first_to_return_after(&self, time: u64) -> Option<usize> {
+    pub(crate) fn first_to_return_after(&self, time: u64) -> Option<usize> {
         let place = self.place_after(time);
         let earliest = self.subtrees_from(place).map(|node| self.nodes[node].earliest).min()?;
         self.first(place, |returns| returns != Returns::NONE && returns.earliest <= earliest)
     }
 
     /// The last covering call before a place.
-    pub(super) fn last_before(&self, place: usize) -> Option<usize> {
+    pub(crate) fn last_before(&self, place: usize) -> Option<usize> {
         let is_covering = |node: usize| self.nodes[node] != Returns::NONE;
         let mut node = self.leaves() + place;
         while node.is_multiple_of(2) || !is_covering(node - 1) {

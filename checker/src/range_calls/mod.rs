@@ -16,7 +16,7 @@ use histories::Key;
 use crate::history::History;
 use crate::key_history::KeyHistory;
 use crate::range::{DeleteRange, Places, Scan};
-use covering::Covering;
+pub(crate) use covering::Covering;
 use decisive::{Lives, unknown_deletes_lacking};
 
 /// Which of the scans and range deletes that cover a key become calls of it. Every choice gives the

@@ -10,15 +10,23 @@
 //! | unlocked write | a write |
 //!
 //! Scans are lowered when they are checked, not when they are recorded, because the key that a scan
-//! missed may appear later in the history.
+//! missed may appear later in the history. If they cover many more keys than they return, only the
+//! [decisive](super::gaps) reads of absence remain.
 
-use std::ops::RangeBounds;
+use std::ops::{Range, RangeBounds};
 
 use histories::{Key, Scan, Value};
 
 use crate::call::{ABSENT, ValueId};
+use crate::range_calls::RangeDetail;
 
+use super::gaps;
 use super::recorded::{Fate, Recorded, Saw, What};
+
+/// With [`RangeDetail::Bounded`], the keys that all scans together may cover and still read each:
+/// a fixed number, and one for each step and returned pair.
+const COVERED_MIN: usize = 1 << 15;
+const COVERED_PER_STEP: usize = 4;
 
 /// An access to one key.
 #[derive(Debug, Clone, Copy)]
@@ -74,6 +82,11 @@ pub(super) struct Lowering<'a> {
     recorded: &'a Recorded,
     /// All keys in the order of their bytes; none if there are no scans.
     keys: Vec<u32>,
+    /// The place of each key in that order.
+    places: Vec<u32>,
+    /// The places that each scan covered, and those that it reads if it does not read all.
+    covered: Vec<Range<usize>>,
+    selected: Option<Vec<Vec<u32>>>,
 }
 
 impl<'a> Lowering<'a> {
@@ -81,7 +94,22 @@ impl<'a> Lowering<'a> {
         let count = if recorded.scans.is_empty() { 0 } else { recorded.key_count };
         let mut keys: Vec<u32> = (0..count).collect();
         keys.sort_unstable_by_key(|key| recorded.key_bytes(*key));
-        Self { recorded, keys }
+        let mut places = vec![0; keys.len()];
+        for (place, key) in (0..).zip(&keys) {
+            places[*key as usize] = place;
+        }
+        let mut lowering = Self { recorded, keys, places, covered: Vec::new(), selected: None };
+        lowering.covered = recorded.scans.iter().map(|scan| lowering.covered_by(scan)).collect();
+        let pairs: usize = recorded.scans.iter().map(|scan| scan.pairs.len()).sum();
+        let covered_max = match recorded.range_detail {
+            RangeDetail::Decisive => 0,
+            RangeDetail::Bounded => COVERED_MIN + COVERED_PER_STEP * (recorded.acts.len() + pairs),
+            RangeDetail::Full => usize::MAX,
+        };
+        if lowering.covered.iter().map(Range::len).sum::<usize>() > covered_max {
+            lowering.selected = gaps::decisive(recorded, &lowering.places, &lowering.covered);
+        }
+        lowering
     }
 
     /// Replaces `accesses` with those of a transaction, each with its key.
@@ -107,7 +135,7 @@ impl<'a> Lowering<'a> {
                 What::Lock => push(Access::Lock),
                 What::AssertAbsent => {}
                 What::Scan(scan) => {
-                    let reads = self.reads(&self.recorded.scans[scan as usize]).into_iter();
+                    let reads = self.reads(scan).into_iter();
                     let reads =
                         reads.map(|(key, it)| (key, read(Saw::Value(it), false, Via::Scan)));
                     accesses.extend(reads);
@@ -116,27 +144,45 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The value that a scan saw of each key that it covered; nothing if it is malformed.
-    pub(super) fn reads(&self, scan: &Scanned) -> Vec<(u32, ValueId)> {
+    /// The values that a scan saw, with their keys, in its order; nothing if it is malformed.
+    pub(super) fn reads(&self, number: u32) -> Vec<(u32, ValueId)> {
+        let scan = &self.recorded.scans[number as usize];
         if scan.malformed.is_some() {
             return Vec::new();
+        }
+        let mut reads = scan.pairs.clone();
+        let absent = |place: usize| (self.keys[place], ABSENT);
+        match &self.selected {
+            Some(all) => {
+                reads.extend(all[number as usize].iter().map(|place| absent(*place as usize)));
+            }
+            None => reads.extend(self.covered[number as usize].clone().map(absent)),
+        }
+        // The sort is stable, so a returned pair stays and the absence of its key goes.
+        reads.sort_by_key(|(key, _)| self.places[*key as usize]);
+        reads.dedup_by_key(|(key, _)| *key);
+        if scan.request.reverse {
+            reads.reverse();
+        }
+        reads
+    }
+
+    /// The places of the keys that a scan covered; none if it is malformed.
+    fn covered_by(&self, scan: &Scanned) -> Range<usize> {
+        if scan.malformed.is_some() {
+            return 0..0;
         }
         let Scan { start, end, limit, reverse } = &scan.request;
         let below =
             |bound: &[u8]| self.keys.partition_point(|it| self.recorded.key_bytes(*it) < bound);
         let first = below(start);
         let end = if end.is_empty() { self.keys.len() } else { below(end).max(first) };
-        let mut pairs = scan.pairs.iter().peekable();
-        let is_full = *limit > 0 && scan.pairs.len() == *limit as usize;
-        let mut reads = Vec::new();
-        for at in 0..end - first {
-            // A scan that reached its limit says nothing of the keys behind its last pair.
-            if is_full && pairs.peek().is_none() {
-                break;
-            }
-            let key = self.keys[if *reverse { end - 1 - at } else { first + at }];
-            reads.push(pairs.next_if(|pair| pair.0 == key).copied().unwrap_or((key, ABSENT)));
+        // A scan that reached its limit says nothing of the keys behind its last pair.
+        let last = scan.pairs.last().filter(|_| scan.pairs.len() == *limit as usize);
+        match last.map(|(key, _)| self.places[*key as usize] as usize) {
+            Some(last) if *reverse => last..end,
+            Some(last) => first..last + 1,
+            None => first..end,
         }
-        reads
     }
 }

@@ -23,6 +23,7 @@ mod chains;
 mod circle;
 mod description;
 mod explain;
+mod gaps;
 mod graph;
 mod lowering;
 mod order;

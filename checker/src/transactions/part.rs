@@ -23,7 +23,7 @@ use crate::call::{ABSENT, ValueId};
 
 use super::absence::Deletes;
 use super::accesses::Wrote;
-use super::lowering::{Access, Lowering, Scanned};
+use super::lowering::{Access, Lowering};
 use super::recorded::{Act, Fate, Recorded, Saw, Txn, What, When};
 use super::versions::Versions;
 
@@ -164,6 +164,11 @@ impl Part {
             let before = self.size();
             judged += self.leave_out(1, &is_anomalous);
             for txn in 0..self.0.len() {
+                let mut together = self.0[txn].steps.len() / 2;
+                while together >= TOGETHER_MIN {
+                    judged += self.leave_out_steps(txn, together, &is_anomalous);
+                    together /= 2;
+                }
                 let mut step = self.0[txn].steps.len();
                 while step > 0 {
                     step -= 1;
@@ -209,6 +214,31 @@ impl Part {
                 *self = smaller;
             }
             (end, judged) = (start, judged + 1);
+        }
+        judged
+    }
+
+    /// The same for the steps of one transaction.
+    fn leave_out_steps(
+        &mut self,
+        txn: usize,
+        together: usize,
+        is_anomalous: &impl Fn(&Self) -> bool,
+    ) -> usize {
+        let mut end = self.0[txn].steps.len();
+        let mut judged = 0;
+        while end > 0 {
+            let start = end.saturating_sub(together);
+            let mut smaller = self.clone();
+            let removed: Vec<Step> =
+                (start..end).rev().map(|step| smaller.0[txn].remove(step)).collect();
+            smaller.forget(&removed);
+            if is_anomalous(&smaller) {
+                *self = smaller;
+            }
+            // Other steps may have gone with these.
+            end = start.min(self.0[txn].steps.len());
+            judged += 1;
         }
         judged
     }
@@ -364,7 +394,7 @@ impl<'a> Taking<'a> {
             let mut steps = Vec::new();
             for act in self.recorded.acts(*txn as usize) {
                 if let What::Scan(scan) = act.what {
-                    steps.extend(self.scan(*txn, &self.recorded.scans[scan as usize]));
+                    steps.extend(self.scan(*txn, scan));
                     continue;
                 }
                 steps.extend(self.step(*txn, act));
@@ -375,7 +405,8 @@ impl<'a> Taking<'a> {
     }
 
     /// A scan of each key whose result is taken; the whole scan if it is malformed.
-    fn scan(&self, txn: u32, scan: &Scanned) -> Vec<TakenStep> {
+    fn scan(&self, txn: u32, number: u32) -> Vec<TakenStep> {
+        let scan = &self.recorded.scans[number as usize];
         let pair = |(key, value): &(u32, ValueId)| {
             (self.recorded.key_bytes(*key).to_vec(), self.recorded.value_bytes(*value).to_vec())
         };
@@ -386,7 +417,7 @@ impl<'a> Taking<'a> {
                 Some(Seen::Pairs(scan.pairs.iter().map(pair).collect())),
             )];
         }
-        let reads = self.lowering.reads(scan).into_iter();
+        let reads = self.lowering.reads(number).into_iter();
         let reads =
             reads.filter(|(key, value)| (self.takes)(txn, *key) && self.keeps(txn, *key, *value));
         let narrow = |read: (u32, ValueId)| {

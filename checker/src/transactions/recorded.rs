@@ -10,6 +10,7 @@ use histories::{ClientId, Committed, MalformedReason, Mode, Scan, Seen, Step, Tr
 
 use crate::call::{ABSENT, NEVER, ValueId};
 use crate::intern::Interner;
+use crate::range_calls::RangeDetail;
 
 use super::lowering::{self, Scanned};
 use super::settle::Settled;
@@ -38,6 +39,7 @@ pub(crate) struct Recorded {
     pub(super) settled: Settled,
     /// The value that every key has at first. It is recorded as absence, and absence as [`NIL`].
     pub(super) initial: Option<Value>,
+    pub(crate) range_detail: RangeDetail,
 }
 
 /// One transaction.
@@ -282,7 +284,8 @@ impl Recorded {
     /// An empty record of the same keys, which are taken from this one.
     pub(super) fn of_same_keys(&mut self) -> Self {
         let (keys, settled) = (std::mem::take(&mut self.keys), std::mem::take(&mut self.settled));
-        Self { keys, key_count: self.key_count, settled, ..Self::default() }
+        let Self { key_count, range_detail, .. } = *self;
+        Self { keys, key_count, settled, range_detail, ..Self::default() }
     }
 
     fn saw(&mut self, key: u32, seen: Option<&Seen>) -> Saw {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use checker::{AnomalyKind, Collector, Options, Validity, check, prove};
+use checker::{AnomalyKind, Collector, Options, RangeDetail, Validity, check, prove};
 use histories::{
     Answer, Committed, Event, Key, Mode, Operation, Outcome, Process, Scan, Seen, Step,
     Transaction, Value, What,
@@ -159,7 +159,14 @@ fn length() -> usize {
 
 /// The verdict on a history, and what the verifier makes of its proof.
 fn proved(events: &[Event]) -> (checker::TransactionsVerdict, Option<Proved>) {
-    let (mut collector, mut calls) = (Collector::new(), Calls::default());
+    proved_with(RangeDetail::Bounded, events)
+}
+
+fn proved_with(
+    detail: RangeDetail,
+    events: &[Event],
+) -> (checker::TransactionsVerdict, Option<Proved>) {
+    let (mut collector, mut calls) = (Collector::new().with_range_detail(detail), Calls::default());
     for event in events {
         calls.push(event.borrowed());
         collector.push(event.clone()).expect("well-formed");
@@ -181,6 +188,51 @@ fn long_histories_of_a_correct_store_are_proved_valid() {
             "seed {seed}: {said:#?}"
         );
     }
+}
+
+/// Removes a random pair from a scan, which may or may not make the history invalid.
+fn drop_a_pair(events: &mut [Event], random: &mut ChaCha8Rng) {
+    let answers = events.iter_mut().filter_map(|event| match &mut event.what {
+        What::Complete(_, Outcome::Ok(Answer::Committed(answer))) => Some(&mut answer.seen),
+        _ => None,
+    });
+    let scans = answers.flatten().filter_map(|seen| match seen {
+        Seen::Pairs(pairs) if !pairs.is_empty() => Some(pairs),
+        _ => None,
+    });
+    let mut scans: Vec<_> = scans.collect();
+    if !scans.is_empty() {
+        let pairs = scans.swap_remove(random.random_range(0..scans.len()));
+        pairs.remove(random.random_range(0..pairs.len()));
+    }
+}
+
+#[test]
+fn the_decisive_reads_of_absence_give_the_verdict_of_all() {
+    let count = super::histories() / 100;
+    let mut invalid = 0;
+    for seed in 0..count {
+        let mut events = history(seed, 30 + seed as usize % 150);
+        if seed % 5 != 0 {
+            drop_a_pair(&mut events, &mut ChaCha8Rng::seed_from_u64(seed));
+        }
+        let whole = proved_with(RangeDetail::Full, &events).0.validity;
+        let (verdict, proof) = proved_with(RangeDetail::Decisive, &events);
+        assert_eq!(verdict.validity, whole, "seed {seed}");
+        assert_eq!(proof == Some(Proved::Valid), whole == Validity::Valid, "seed {seed}");
+        invalid += u64::from(whole == Validity::Invalid);
+
+        // Settling waits for five seconds, so the history is slowed down.
+        let mut collector = Collector::settling(0).with_range_detail(RangeDetail::Decisive);
+        for event in events {
+            collector.push(Event { time_ns: 100 * event.time_ns, ..event }).expect("well-formed");
+        }
+        let (settled, options) = (collector.finish(), Options::default());
+        let verdict = check(&settled, &options);
+        let is_final = settled.read_again(&verdict, &options).is_none();
+        assert!(!is_final || verdict.validity == whole, "seed {seed}");
+    }
+    assert!((count / 10..count * 9 / 10).contains(&invalid), "{invalid} of {count} are invalid");
 }
 
 /// Removes a pair from a lone scan, if scans with an earlier and a later start saw that pair.

@@ -110,7 +110,7 @@ pub fn verify(
     let Calls { mut keys, ranges, transactions, contradictions, .. } =
         calls.finish().map_err(Rejected)?;
     let mut proofs = BTreeMap::new();
-    let mut transactions = Some(transactions.simplified());
+    let mut transactions = Some(transactions);
     let mut proved = Proved::default();
     for line in lines {
         let line = serde_json::from_str(&line?)?;
@@ -128,7 +128,7 @@ pub fn verify(
                 let all = transactions
                     .take()
                     .ok_or_else(|| Rejected("the transactions appear twice".into()))?;
-                proved.transactions = Some(of_transactions(&all, &proof).map_err(Rejected)?);
+                proved.transactions = Some(of_transactions(all, &proof).map_err(Rejected)?);
                 continue;
             }
         };
@@ -175,7 +175,16 @@ pub fn verify(
 }
 
 /// Checks the proof of the transactions.
-fn of_transactions(all: &Transactions, proof: &TransactionsProof) -> Result<Kind, String> {
+fn of_transactions(all: Transactions, proof: &TransactionsProof) -> Result<Kind, String> {
+    let all = all.simplified(|event| match proof {
+        TransactionsProof::NoOrder(some) | TransactionsProof::NotInTimestampOrder(some) => {
+            some.contains(&event)
+        }
+        TransactionsProof::UnexplainedRead(_) => true,
+        TransactionsProof::Order(_)
+        | TransactionsProof::OrderWithoutRealTime(_)
+        | TransactionsProof::Unproved(_) => false,
+    });
     match proof {
         TransactionsProof::Order(order) => all.walk(order, true).map(|()| Kind::Valid),
         TransactionsProof::OrderWithoutRealTime(order) => {

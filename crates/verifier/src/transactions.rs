@@ -47,6 +47,7 @@ struct Txn {
     commit_ts: Option<u64>,
     /// Its steps; a read has what it saw, if that is known.
     steps: Vec<(Step, Option<Seen>)>,
+    gaps: Vec<steps::Gap>,
     /// True if a scan of it is wrong in every state.
     is_impossible: bool,
 }
@@ -76,6 +77,7 @@ impl Transactions {
             start_ts: answer.and_then(|it| it.start_ts),
             commit_ts: answer.and_then(|it| it.commit_ts),
             steps: steps.collect(),
+            gaps: Vec::new(),
             is_impossible: false,
         };
         self.0.insert(event, txn);
@@ -209,7 +211,7 @@ impl Transactions {
         let taken = some.iter().filter_map(|event| Some((*event, self.0.get(event)?)));
         let taken = taken.map(|(event, txn)| {
             let steps = txn.steps.iter().map(|(step, seen)| (step.clone(), alone(step, seen)));
-            (event, Txn { steps: steps.collect(), ..txn.clone() })
+            (event, Txn { steps: steps.collect(), gaps: Vec::new(), ..txn.clone() })
         });
         Self(taken.collect())
     }
@@ -321,7 +323,12 @@ impl Txn {
     /// writes.
     fn sees(&self, state: &State<'_>, at_commit: bool) -> bool {
         let mut own: BTreeMap<&Key, (bool, Vec<&Value>)> = BTreeMap::new();
-        if self.is_impossible {
+        let is_empty = |gap: &steps::Gap| {
+            let later = state.range::<&Key, _>(&gap.start..).map(|(key, _)| *key);
+            let mut within = later.take_while(|key| gap.end.as_ref().is_none_or(|end| *key < end));
+            within.all(|key| gap.except.contains(key))
+        };
+        if self.is_impossible || !at_commit && !self.gaps.iter().all(is_empty) {
             return false;
         }
         self.steps.iter().all(|(step, seen)| {

@@ -12,6 +12,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of missed versions among which the latest acknowledged one is looked for.
 const CONCURRENT_MAX: usize = 64;
+/// The keys that scans did not return are examined up to a fixed number, and one for each read and
+/// write. Beyond that, a missed key is explained by the checker's counterexample alone.
+const ABSENT_MIN: usize = 200_000;
+const ABSENT_PER_ACCESS: usize = 8;
 
 /// A writer, ordered by its invocation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,8 +37,11 @@ struct Reads<'a> {
 
 pub(super) fn breaches(versions: &Versions<'_>) -> Vec<Breach> {
     let (reads, mut all) = (Reads::of(versions), Vec::<Breach>::new());
-    for reader in 0..versions.log.all.len() {
-        all.extend(versions.reads(reader).iter().filter_map(|it| reads.breach(reader, it)));
+    let mut absent_max = ABSENT_MIN;
+    for (reader, txn) in versions.log.all.iter().enumerate() {
+        absent_max += ABSENT_PER_ACCESS * (txn.reads.len() + txn.writes.len());
+        let own = versions.reads_within(reader, &mut absent_max);
+        all.extend(own.iter().filter_map(|it| reads.breach(reader, it)));
     }
     let missed: BTreeSet<usize> = all.iter().map(|it| it.other).collect();
     let seen = reads.first_seen.into_iter().filter(|it| !missed.contains(&it.0));

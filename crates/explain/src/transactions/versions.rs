@@ -119,12 +119,20 @@ impl<'a> Versions<'a> {
     /// A transaction's reads, with the keys that its scans did not return and the lists that it
     /// appended to.
     pub fn reads(&self, reader: usize) -> Vec<Read> {
+        let mut absent_max = usize::MAX;
+        self.reads_within(reader, &mut absent_max)
+    }
+
+    /// The same with at most so many keys that were not returned. It subtracts their number.
+    pub fn reads_within(&self, reader: usize, absent_max: &mut usize) -> Vec<Read> {
         let (log, txn) = (self.log, &self.log.all[reader]);
         let mut all = txn.reads.clone();
         for scan in &txn.scans {
             let keys = log.keys.range::<Key, _>(&scan.start..);
             let keys = keys.take_while(|it| scan.end.as_ref().is_none_or(|end| it.0 < end));
-            for (_, &key) in keys.filter(|it| scan.others.binary_search(it.1).is_err()) {
+            let absent = keys.filter(|it| scan.others.binary_search(it.1).is_err());
+            for (_, &key) in absent.take(*absent_max) {
+                *absent_max -= 1;
                 let state = State { key, value: ABSENT };
                 all.push(Read { state, is_locking: false, via: Via::Scan });
             }

@@ -1,17 +1,28 @@
 //! Rewrites scans, inserts and assertions as the reads and writes that they stand for.
 //!
 //! In: transactions as they were recorded. Out: the same with reads, writes, deletes, appends and
-//! locks of single keys only.
+//! locks of single keys only, and with the ranges in which their scans found no further keys.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use histories::{Key, Scan, Seen, Step, Value};
 
-use super::Transactions;
+use super::{Transactions, Txn};
+
+/// The range that a scan covered. Its snapshot has no key there but those that the transaction read
+/// or wrote.
+#[derive(Debug, Clone)]
+pub(super) struct Gap {
+    pub(super) start: Key,
+    pub(super) end: Option<Key>,
+    pub(super) except: BTreeSet<Key>,
+}
 
 impl Transactions {
-    /// Rewrites all steps. A scan reads every key of the history in the range that it covered.
-    pub fn simplified(mut self) -> Self {
+    /// Rewrites all steps. A scan of a transaction that `is_expanded` reads every key of the history
+    /// in the range that it covered. Any other reads only the keys that a [`Gap`] cannot stand for:
+    /// those that its transaction names, and those that are read at the maximum timestamp.
+    pub fn simplified(mut self, is_expanded: impl Fn(u64) -> bool) -> Self {
         let mut keys = BTreeSet::new();
         for (step, seen) in self.0.values().flat_map(|txn| &txn.steps) {
             match seen {
@@ -20,13 +31,25 @@ impl Transactions {
                 _ => drop(keys.insert(step.key().clone())),
             }
         }
-        for txn in self.0.values_mut() {
+        let latest: BTreeSet<Key> = self.0.values().filter_map(Txn::latest_key).cloned().collect();
+        let mut starts: BTreeMap<Option<u64>, usize> = BTreeMap::new();
+        for txn in self.0.values() {
+            *starts.entry(txn.start_ts).or_default() += 1;
+        }
+        for (event, txn) in &mut self.0 {
+            // Transactions that share a snapshot are compared key by key.
+            let is_shared = txn.start_ts.is_some() && starts[&txn.start_ts] > 1;
+            let others = if is_expanded(*event) || is_shared { &keys } else { &latest };
+            let own: BTreeSet<Key> = txn.steps.iter().map(|(step, _)| step.key().clone()).collect();
             let absent = txn.returned.map(|_| Seen::Value(None));
             for (step, seen) in std::mem::take(&mut txn.steps) {
                 match (step, seen) {
                     (Step::Scan(scan), Some(Seen::Pairs(pairs))) => {
-                        match reads(&scan, &pairs, &keys) {
-                            Some(reads) => txn.steps.extend(reads),
+                        match gap(&scan, &pairs, [&own, others]) {
+                            Some(gap) => {
+                                txn.steps.extend(reads(&gap.except, &pairs));
+                                txn.gaps.push(gap);
+                            }
                             None => txn.is_impossible = true,
                         }
                     }
@@ -50,27 +73,31 @@ impl Transactions {
     }
 }
 
-/// The reads of a scan; `None` if not even a store of exactly its pairs would have returned them.
-fn reads(
-    scan: &Scan,
-    pairs: &[(Key, Value)],
-    keys: &BTreeSet<Key>,
-) -> Option<Vec<(Step, Option<Seen>)>> {
+/// The range that a scan covered, except its pairs and these keys; `None` if not even a store of
+/// exactly its pairs would have returned them.
+fn gap(scan: &Scan, pairs: &[(Key, Value)], keys: [&BTreeSet<Key>; 2]) -> Option<Gap> {
+    let mut start = scan.start.clone();
+    let mut end = Some(scan.end.clone()).filter(|end| !end.is_empty());
+    let is_within = |key: &Key| start <= *key && end.as_ref().is_none_or(|end| key < end);
+    let is_possible = pairs.iter().all(|(key, _)| is_within(key))
+        && pairs.is_sorted_by(|a, b| if scan.reverse { a.0 > b.0 } else { a.0 < b.0 })
+        && (scan.limit == 0 || pairs.len() <= scan.limit as usize);
+    match pairs.last().filter(|_| pairs.len() == scan.limit as usize) {
+        Some((last, _)) if scan.reverse => start.clone_from(last),
+        Some((last, _)) => end = Some(last.clone()),
+        None => {}
+    }
+    let mut except: BTreeSet<Key> = pairs.iter().map(|(key, _)| key.clone()).collect();
+    for keys in keys {
+        let later = keys.range::<Key, _>(&start..);
+        except.extend(later.take_while(|key| end.as_ref().is_none_or(|end| *key < end)).cloned());
+    }
+    is_possible.then_some(Gap { start, end, except })
+}
+
+/// What a scan that returned these pairs saw of some keys.
+fn reads(keys: &BTreeSet<Key>, pairs: &[(Key, Value)]) -> Vec<(Step, Option<Seen>)> {
     let store: BTreeMap<&Key, &Value> = pairs.iter().map(|(key, value)| (key, value)).collect();
-    let from_start = keys.range::<Key, _>(&scan.start..);
-    let mut range: Vec<&Key> =
-        from_start.take_while(|key| scan.end.is_empty() || **key < scan.end).collect();
-    if scan.reverse {
-        range.reverse();
-    }
-    let (mut reads, mut returned) = (Vec::new(), Vec::new());
-    for key in range {
-        if scan.limit > 0 && returned.len() == scan.limit as usize {
-            break;
-        }
-        let value = store.get(key).map(|value| (*value).clone());
-        returned.extend(value.clone().map(|value| (key.clone(), value)));
-        reads.push((Step::Read(key.clone()), Some(Seen::Value(value))));
-    }
-    (returned == pairs).then_some(reads)
+    let seen = |key: &Key| Seen::Value(store.get(key).map(|value| (*value).clone()));
+    keys.iter().map(|key| (Step::Read(key.clone()), Some(seen(key)))).collect()
 }
