@@ -176,6 +176,24 @@ fn a_flag_settles_reads_of_nil() {
 }
 
 #[test]
+fn a_verdict_that_rests_on_a_failed_cas_names_the_flag() {
+    let events = "0 invoke write 7; 0 ok write 7; 1 invoke cas [7 8]; 1 fail cas [7 8]; \
+                  2 invoke read nil; 2 ok read 7";
+    let log = |events: &str| {
+        let line = |event: &str| format!("INFO  jepsen.util - {}\n", event.replacen(' ', "\t", 3));
+        let lines: String = events.split("; ").map(line).collect();
+        lines.replace('\t', "\t:").replace(":[", "[").replace(":7", "7").replace(":nil", "nil")
+    };
+    assert_reports(&log(events), "", 1, "--failed-cas unchecked ignores it");
+    check(&log(events), "--failed-cas unchecked", 0);
+    assert!(!check(&log(events), "--failed-cas mismatch", 1).contains("as Knossos does"));
+    check(&edn(events), "", 0);
+    check(&edn(events), "--failed-cas mismatch", 1);
+    let lost = events.replace("[7 8]", "[6 8]").replace("read 7", "read nil");
+    assert!(!check(&log(&lost), "", 1).contains("--failed-cas"));
+}
+
+#[test]
 fn a_verdict_holds_for_both_meanings_of_nil() {
     let read = |value: &str| edn(&format!("0 invoke read nil; 0 ok read {value}"));
     let write = |value: &str| edn(&format!("0 invoke write {value}; 0 ok write {value}"));

@@ -3,7 +3,7 @@
 use clap::{Args, ValueEnum};
 use histories::{
     Format, ReadOptions,
-    import::{Conventions, NilReads, OrderSource},
+    import::{Conventions, FailedCas, NilReads, OrderSource},
 };
 
 /// The flags for reading a history.
@@ -28,6 +28,10 @@ pub struct ReadArgs {
     /// What a register's read of nil or null means [default: absent, unless that is ambiguous]
     #[arg(long, value_enum, value_name = "MEANING", hide_short_help = true)]
     pub nil_reads: Option<NilReadsName>,
+    /// What a CAS that failed without an error means [default: mismatch in text logs, unchecked in
+    /// EDN and JSON]
+    #[arg(long, value_enum, value_name = "MEANING", hide_short_help = true)]
+    pub failed_cas: Option<FailedCasName>,
 }
 
 /// What orders the operations of a file.
@@ -47,6 +51,15 @@ pub enum NilReadsName {
     /// The key was absent
     Absent,
     /// The result is not known, as in Knossos
+    Unchecked,
+}
+
+/// The meaning of a CAS that failed without an error.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum FailedCasName {
+    /// The key had another value than the expected one, as in Porcupine
+    Mismatch,
+    /// It had no effect and observed nothing, as in Knossos
     Unchecked,
 }
 
@@ -78,6 +91,7 @@ impl ReadArgs {
             self.independent.map(|it| format!(" --independent={it}")),
             flag("order", self.order),
             flag("nil-reads", self.nil_reads),
+            flag("failed-cas", self.failed_cas),
         ];
         flags.into_iter().flatten().collect()
     }
@@ -93,6 +107,10 @@ impl ReadArgs {
         conventions.nil_reads = self.nil_reads.map(|meaning| match meaning {
             NilReadsName::Absent => NilReads::Absent,
             NilReadsName::Unchecked => NilReads::Unchecked,
+        });
+        conventions.failed_cas = self.failed_cas.map(|meaning| match meaning {
+            FailedCasName::Mismatch => FailedCas::Mismatch,
+            FailedCasName::Unchecked => FailedCas::Unchecked,
         });
         conventions
     }

@@ -59,6 +59,11 @@ fn may_read_absence(found: &Counterexample) -> bool {
     })
 }
 
+fn has_failed_cas(found: &Counterexample) -> bool {
+    let mut events = found.events.iter();
+    events.any(|event| matches!(event.what, What::Complete(_, Outcome::Ok(Answer::CasFailed))))
+}
+
 /// Returns true if an operation begins a nanosecond after one of another client ended.
 fn has_tie(found: &Counterexample) -> bool {
     let (begins, ends): (Vec<_>, Vec<_>) =
@@ -95,6 +100,9 @@ fn notes(assumed: Assumed, checked: &Verdict) -> Vec<String> {
     }
     notes.extend(assumed.notes_if_invalid);
     let all = counterexamples::of(checked);
+    if all.is_empty() || all.iter().any(|(_, found)| has_failed_cas(found)) {
+        notes.extend(assumed.note_on_failed_cas);
+    }
     let events = all.iter().flat_map(|(_, found)| &found.events);
     let shown = events.filter_map(|event| match event.process {
         Process::Client(client) => Some(number_in_file(client)),

@@ -11,6 +11,8 @@ pub struct Conventions {
     pub order: Option<OrderSource>,
     /// The meaning of a register's read of `nil`.
     pub nil_reads: Option<NilReads>,
+    /// The meaning of a CAS that failed without an error.
+    pub failed_cas: Option<FailedCas>,
     /// True to keep values as EDN writes them, strings with their quotes, for display. Verdicts
     /// are the same either way.
     pub literal_values: bool,
@@ -38,6 +40,15 @@ pub enum NilReads {
     Unchecked,
 }
 
+/// The meaning of a CAS that failed without an error.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FailedCas {
+    /// The key had another value than the expected one, as in Porcupine.
+    Mismatch,
+    /// It had no effect and observed nothing, as in Knossos.
+    Unchecked,
+}
+
 /// The inferences on which a verdict on an import rests. Each sentence names the flag that
 /// overrides it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -47,6 +58,8 @@ pub struct Assumed {
     pub notes: Vec<String>,
     /// Inferences that only an invalid verdict rests on.
     pub notes_if_invalid: Vec<String>,
+    /// An inference that only counterexamples with a failed CAS rest on.
+    pub note_on_failed_cas: Option<String>,
     /// Set if the file has two readings and the stricter one was taken: a valid verdict holds for
     /// both, but an invalid one must not be reported.
     pub doubt: Option<String>,

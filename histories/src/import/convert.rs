@@ -12,7 +12,7 @@ use std::collections::HashMap;
 use rustc_hash::FxBuildHasher;
 
 use super::clock::{Clock, LastEvent};
-use super::conventions::{Conventions, NilReads, OrderSource};
+use super::conventions::{Conventions, FailedCas, NilReads, OrderSource};
 use super::elle::{self, Transactions};
 use super::line_order::LineOrder;
 use super::raw::{EventType, RawEvent, RawProcess, Reading};
@@ -117,6 +117,9 @@ impl Converter {
     pub(super) fn new(mut reading: Reading, survey: Survey, conventions: Conventions) -> Self {
         if let Some(nil_reads) = conventions.nil_reads {
             reading.nil_is_absence = nil_reads == NilReads::Absent;
+        }
+        if let Some(failed_cas) = conventions.failed_cas {
+            reading.failed_cas_observes = failed_cas == FailedCas::Mismatch;
         }
         let order = conventions.order.or((!reading.has_times).then_some(OrderSource::Lines));
         let clock = Clock::new(survey.times, order);

@@ -48,7 +48,7 @@ mod workloads;
 
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use crate::compat::EtcdHistory;
-pub use conventions::{Assumed, Conventions, NilReads, OrderSource};
+pub use conventions::{Assumed, Conventions, FailedCas, NilReads, OrderSource};
 pub use edn_history::{read_edn, read_json};
 pub use etcd::read_etcd;
 pub(crate) use etcd::read_etcd_files;

@@ -23,6 +23,8 @@ pub(super) struct Registers {
     pub(super) is_confirmed: bool,
     /// True once a read returned `nil`.
     pub(super) has_read_nil: bool,
+    /// True once a failed CAS was taken to have found another value.
+    pub(super) has_mismatch: bool,
     key: Vec<u8>,
     expected: Vec<u8>,
     value: Vec<u8>,
@@ -76,6 +78,7 @@ impl Registers {
                 && pair.is_some_and(|pair| self.repeats_cas(open, pair));
             return Ok(match raw.kind {
                 EventType::Fail if has_compared => {
+                    self.has_mismatch = true;
                     OutcomeRef::Ok(AnswerRef::Other(&Answer::CasFailed))
                 }
                 EventType::Fail => OutcomeRef::Fail,

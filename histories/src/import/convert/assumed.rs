@@ -28,6 +28,16 @@ impl Converter {
                     .to_owned(),
             );
         }
+        if self.registers.has_mismatch
+            && self.conventions.failed_cas.is_none()
+            && !self.reading.is_fixed
+        {
+            assumed.note_on_failed_cas = Some(
+                "a failed CAS was taken to mean that the key had another value, as in Porcupine; \
+                 --failed-cas unchecked ignores it, as Knossos does"
+                    .to_owned(),
+            );
+        }
         if self.conventions.order.is_none() && self.has_sessions && self.clients.len() > 1 {
             self.report_order(&mut assumed);
         }
