@@ -200,5 +200,6 @@ fn is_during(args: &ReportArgs, at_ns: u64) -> bool {
 }
 
 fn seconds(ns: u64) -> String {
-    format!("{:.6}", ns as f64 / 1e9)
+    let us = ns.saturating_add(500) / 1_000;
+    format!("{}.{:06}", us / 1_000_000, us % 1_000_000)
 }

@@ -9,8 +9,11 @@ const ROOM: usize = 67;
 /// Remarks begin here if they can, which is after a get or a put of a YCSB key.
 const REMARK_AT: usize = 49;
 const GUTTER: usize = 2;
+const SPACES: &str = "           ";
 /// An event may be recorded after later ones, so this many rows wait for it.
 const WAITING_MAX: usize = 50_000;
+/// Lines are printed in chunks of this size, because each print is a system call.
+const CHUNK_BYTES: usize = 1 << 16;
 
 /// One event.
 #[derive(Clone, Copy, Default)]
@@ -33,34 +36,69 @@ pub(super) struct Note {
 /// Sorts rows and prints them.
 pub(super) struct Rows {
     is_terminal: bool,
-    /// The lines of each row, by its time and its number.
-    waiting: BTreeMap<(u64, u64), Vec<String>>,
+    /// The escaped lines of each row, by its time and its number.
+    waiting: BTreeMap<(u64, u64), String>,
     added: u64,
+    /// The lines that are due, each with its line break.
+    due: String,
 }
 
 impl Rows {
     pub fn new() -> Self {
-        Self { is_terminal: std::io::stdout().is_terminal(), waiting: BTreeMap::new(), added: 0 }
+        let is_terminal = std::io::stdout().is_terminal();
+        Self { is_terminal, waiting: BTreeMap::new(), added: 0, due: String::new() }
     }
 
     pub fn add(&mut self, at: u64, row: Row<'_>) {
-        let lines = if self.is_terminal { row.wrapped() } else { vec![row.in_one_line()] };
+        let lines = if self.is_terminal {
+            row.wrapped().into_iter().map(escaped).collect::<Vec<_>>().join("\n")
+        } else {
+            escaped(row.in_one_line())
+        };
         self.waiting.insert((at, self.added), lines);
         self.added += 1;
         if self.waiting.len() > WAITING_MAX {
-            self.waiting.pop_first().into_iter().flat_map(|it| it.1).for_each(terminal::result);
+            self.release_first();
         }
     }
 
     pub fn flush(&mut self) {
-        std::mem::take(&mut self.waiting).into_values().flatten().for_each(terminal::result);
+        while !self.waiting.is_empty() {
+            self.release_first();
+        }
+        self.print();
     }
+
+    fn release_first(&mut self) {
+        if let Some((_, lines)) = self.waiting.pop_first() {
+            self.due.extend([&lines, "\n"]);
+        }
+        if self.due.len() >= CHUNK_BYTES {
+            self.print();
+        }
+    }
+
+    fn print(&mut self) {
+        if let Some(lines) = self.due.strip_suffix('\n') {
+            terminal::prepared(lines);
+        }
+        self.due.clear();
+    }
+}
+
+/// Most lines are printable ASCII, which needs no copy.
+fn escaped(line: String) -> String {
+    let is_plain = line.bytes().all(|byte| (b' '..=b'~').contains(&byte));
+    if is_plain { line } else { terminal::escaped(line) }
 }
 
 impl Row<'_> {
     fn in_one_line(self) -> String {
-        let notes = self.notes.iter().map(|it| format!("  {} {}", it.kind, it.text));
-        [self.line(&with_remark(self.text, self.remark))].into_iter().chain(notes).collect()
+        let mut line = self.line(&with_remark(self.text, self.remark));
+        for note in self.notes {
+            line.extend(["  ", note.kind, " ", &note.text]);
+        }
+        line
     }
 
     /// Further lines leave the first three columns empty.
@@ -79,7 +117,22 @@ impl Row<'_> {
     }
 
     fn line(self, text: &str) -> String {
-        format!("{:>11}  {:<10}  {:<6}  {text}", self.time, self.process, self.kind)
+        // The columns are ASCII. `format!` would pad them one character at a time.
+        let padding = |column: &str, width: usize| &SPACES[..width.saturating_sub(column.len())];
+        let Self { time, process, kind, .. } = self;
+        [
+            padding(time, 11),
+            time,
+            "  ",
+            process,
+            padding(process, 10),
+            "  ",
+            kind,
+            padding(kind, 6),
+            "  ",
+            text,
+        ]
+        .concat()
     }
 }
 
