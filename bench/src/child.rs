@@ -78,6 +78,11 @@ pub struct Whole {
 
 /// Runs a command to its end. Its output is thrown away.
 pub fn whole(command: &mut Command) -> Result<Whole, AnyError> {
+    whole_with_codes(command, &[0])
+}
+
+/// Like [`whole`], for a command that must exit with one of these codes.
+pub fn whole_with_codes(command: &mut Command, codes: &[i32]) -> Result<Whole, AnyError> {
     let used = ticked_seconds("self", true);
     let begun = Instant::now();
     let mut child = command.stdout(Stdio::null()).spawn()?;
@@ -91,7 +96,7 @@ pub fn whole(command: &mut Command) -> Result<Whole, AnyError> {
         thread::sleep(LOOK_EVERY);
     };
     let seconds = begun.elapsed().as_secs_f64();
-    if !status.success() {
+    if !status.code().is_some_and(|code| codes.contains(&code)) {
         return Err(format!("{} failed with {status}", command.get_program().display()).into());
     }
     let processor_seconds = ticked_seconds("self", true) - used;

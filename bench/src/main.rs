@@ -6,6 +6,7 @@
 
 mod change_feed;
 mod child;
+mod commands;
 mod contention;
 mod engine;
 mod explaining;
@@ -14,6 +15,7 @@ mod generate;
 mod imports;
 mod majority;
 mod scaling;
+mod shapes;
 mod simulated;
 mod table;
 mod transactions;
@@ -142,6 +144,21 @@ enum Command {
         #[arg(long, default_value_t = 3)]
         repetitions: u32,
     },
+    /// Every command that reads a history, on valid and invalid shapes and on ten times their size
+    Commands {
+        /// The binary to measure [default: jepsen-tikv in this program's directory]
+        #[arg(long)]
+        program: Option<PathBuf>,
+        /// Operations, or steps of transactions, in the smaller histories
+        #[arg(long, default_value_t = 20_000)]
+        operations: u64,
+        /// The shapes [default: all]
+        #[arg(long, value_enum, value_delimiter = ',')]
+        shapes: Vec<shapes::Shape>,
+        /// Write a history of the first shape instead, to standard output
+        #[arg(long, value_enum, value_name = "VALIDITY", requires = "shapes")]
+        write: Option<shapes::Validity>,
+    },
     /// Checking invalid histories with and without explanations; fails if they cost too much
     Explaining {
         /// Histories to measure instead of generated ones; a run is measured with ten times its logs too
@@ -212,6 +229,12 @@ fn main() -> Result<(), AnyError> {
         }
         Command::Scaling { program, puts, faults, repetitions } => {
             scaling::print(&program_or_sibling(program)?, puts, faults, repetitions)
+        }
+        Command::Commands { program, operations, shapes, write: None } => {
+            commands::print(&program_or_sibling(program)?, operations, &shapes)
+        }
+        Command::Commands { operations, shapes, write: Some(validity), .. } => {
+            shapes::write(Path::new("-"), shapes[0], validity, operations)
         }
         Command::Explaining { files, operations, repetitions } => {
             explaining::print(&files, operations, repetitions)
