@@ -140,7 +140,9 @@ impl Store {
                 Operation::Get { key: key(self.random.random_range(0..PLAIN_KEYS)) }
             }
             (Shape::Queue | Shape::UnknownOutcomes | Shape::SlidingWindow, 0) => put(key(round)),
-            (Shape::Queue | Shape::UnknownOutcomes, 2) => delete_below(round.saturating_sub(QUEUE_KEYS)),
+            (Shape::Queue | Shape::UnknownOutcomes, 2) => {
+                delete_below(round.saturating_sub(QUEUE_KEYS))
+            }
             (Shape::Queue | Shape::UnknownOutcomes, 1) => scan(2),
             (Shape::SlidingWindow, 2) => delete_below(round.saturating_sub(WINDOW_KEYS)),
             (Shape::SparseKeys, 0) => put(key(self.random.random_range(0..count))),

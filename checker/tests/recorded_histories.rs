@@ -3,6 +3,7 @@
 
 #![allow(clippy::disallowed_methods)] // The ban on files is for the checker, not for its tests.
 
+use histories::import::{Conventions, NilReads};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -25,8 +26,13 @@ fn judged(file: &Path, initial: Option<&str>) -> Verdict {
         Some(value) => Collector::with_initial(value.as_bytes().to_vec()),
         None => Collector::new(),
     };
-    let source =
-        histories::source::open(file, histories::ReadOptions::default()).expect("readable");
+    let mut conventions = Conventions::default();
+    if initial.is_some() {
+        // Knossos' suite has an initial value, and its reads of nil assert nothing.
+        conventions.nil_reads = Some(NilReads::Unchecked);
+    }
+    let source = histories::source::stream(file, histories::ReadOptions::default());
+    let source = source.expect("readable").assuming(conventions);
     let visited = source.visit(|event| {
         collector.observe(event).expect("well-formed");
         Ok::<(), histories::ReadError>(())

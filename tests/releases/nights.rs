@@ -1,7 +1,7 @@
 //! The releases' folders of nightly runs: one that failed, and a later one that was interrupted.
 
 use super::{
-    WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture,
+    WITH_BUGS, WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture,
     json_fields::assert_documented_kept,
 };
 use serde_json::Value;
@@ -9,7 +9,9 @@ use std::path::PathBuf;
 
 /// Returns the files of this name in the finished and in the interrupted nightly run.
 fn of_both(fixture: &Fixture, name: &str) -> [PathBuf; 2] {
-    fixture.files(|it| it == name).try_into().expect("two nightly runs")
+    let mut files = fixture.files(|it| it == name);
+    files.retain(|file| !file.starts_with(fixture.at("nights/failing-plans")));
+    files.try_into().expect("two nightly runs")
 }
 
 fn list<'a>(summary: &'a Value, field: &str) -> &'a [Value] {
@@ -45,7 +47,8 @@ fn the_failing_plan_of_an_old_night_is_scheduled_again() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn an_old_interrupted_night_on_the_embedded_cluster_runs_what_is_left() {
-    for release in WITH_ROUNDS {
+    // Later releases record the tester's build, and their runs resume only with that.
+    for release in WITH_ROUNDS.iter().filter(|release| !WITH_BUGS.contains(release)) {
         let fixture = Fixture::of(release, "nights");
         let (journal, summary) = ("nights/latest/journal.jsonl", "nights/latest/summary.json");
         let (old_journal, old) = (fixture.text(journal), fixture.json(summary));
