@@ -234,7 +234,7 @@ fn sources(path: &Path) -> Vec<(String, String)> {
         .unwrap_or_else(|error| panic!("{}: {error}; say here what replaced it", path.display()))
         .map(|entry| entry.expect("an entry").path())
         .filter(|entry| entry.is_dir() || entry.extension().is_some_and(|it| it == "rs"))
-        .filter(|entry| !entry.ends_with("tests") && !entry.ends_with("tests.rs"))
+        .filter(|entry| !entry.ends_with("tests") && !entry.to_string_lossy().ends_with("tests.rs"))
         .collect();
     entries.sort();
     entries.iter().flat_map(|entry| sources(entry)).collect()

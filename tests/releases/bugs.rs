@@ -1,6 +1,7 @@
 //! The releases' nightly runs with triage: one bug was fixed, and another is still open.
 
 use super::{WITH_BUGS, fixture::Fixture};
+use crate::place::BINARY;
 use serde_json::Value;
 use std::fs;
 
@@ -17,7 +18,7 @@ fn the_next_nightly_run_keeps_the_keys_states_and_triage_of_old_bugs() {
         let fixture = Fixture::of(release, "bugs");
         for server in ["servers/tikv-server", "servers/pd-server"] {
             let recorded = "/tmp/jepsen-tikv-release/bin/jepsen-tikv";
-            let script = fixture.text(server).replace(recorded, env!("CARGO_BIN_EXE_jepsen-tikv"));
+            let script = fixture.text(server).replace(recorded, BINARY);
             fs::write(fixture.at(server), script).expect("written");
         }
         let old = fixture.json(SUMMARY);

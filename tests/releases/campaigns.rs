@@ -4,12 +4,13 @@ use super::{
     AFTER_FIRST, RELEASES,
     fixture::{Fixture, documents},
     json_fields::{assert_documented_kept, assert_fields_kept},
+    resumable,
 };
 use std::fs;
 
 #[test]
 fn an_interrupted_nightly_run_resumes_with_its_results() {
-    for release in RELEASES {
+    for release in resumable(&RELEASES) {
         let fixture = Fixture::of(release, "nightly");
         let (journal, summary) = ("nights/latest/journal.jsonl", "nights/latest/summary.json");
         let (old_journal, old_summary) = (fixture.text(journal), fixture.text(summary));

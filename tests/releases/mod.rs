@@ -37,3 +37,9 @@ const WITH_EXPLANATIONS: &[&str] = RELEASES.split_at(6).1;
 const WITH_ROUNDS: &[&str] = RELEASES.split_at(7).1;
 /// The releases that have triage, and follow each bug from night to night.
 const WITH_BUGS: &[&str] = RELEASES.split_at(8).1;
+
+/// Returns the releases whose interrupted nightly runs resume. Later ones record the tester's
+/// build, and resume only with that.
+fn resumable(releases: &[&'static str]) -> impl Iterator<Item = &'static str> {
+    releases.iter().copied().filter(|release| !WITH_BUGS.contains(release))
+}

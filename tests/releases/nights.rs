@@ -1,8 +1,8 @@
 //! The releases' folders of nightly runs: one that failed, and a later one that was interrupted.
 
 use super::{
-    WITH_BUGS, WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture,
-    json_fields::assert_documented_kept,
+    WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture,
+    json_fields::assert_documented_kept, resumable,
 };
 use serde_json::Value;
 use std::path::PathBuf;
@@ -47,8 +47,7 @@ fn the_failing_plan_of_an_old_night_is_scheduled_again() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn an_old_interrupted_night_on_the_embedded_cluster_runs_what_is_left() {
-    // Later releases record the tester's build, and their runs resume only with that.
-    for release in WITH_ROUNDS.iter().filter(|release| !WITH_BUGS.contains(release)) {
+    for release in resumable(WITH_ROUNDS) {
         let fixture = Fixture::of(release, "nights");
         let (journal, summary) = ("nights/latest/journal.jsonl", "nights/latest/summary.json");
         let (old_journal, old) = (fixture.text(journal), fixture.json(summary));

@@ -80,7 +80,13 @@ fn the_journal_of_an_old_search_gives_the_same_summary() {
         let [old, new] =
             ["nights", "merged"].map(|it| fixture.json(format!("{it}/latest/summary.json")));
         let fields = ["kind", "outcome", "seed", "measured"];
-        assert_eq!(columns(&new["rows"], &fields), columns(&old["rows"], &fields));
+        // A merge lists the rows in the order of the plan, and not of their runs.
+        let rows = |summary: &Value| {
+            let mut rows = columns(&summary["rows"], &fields);
+            rows.sort_by_key(Value::to_string);
+            rows
+        };
+        assert_eq!(rows(&new), rows(&old));
         assert_eq!(new["outcome"], old["outcome"]);
         assert_documented_kept(release, &old["trend"].to_string(), &new["trend"].to_string(), &[]);
     }
