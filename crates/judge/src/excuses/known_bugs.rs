@@ -11,7 +11,6 @@ use crate::{
         DESTROY_RACE, FOLLOWER_READS, circumstances, destroyed_peer, lagging_leader,
         may_merge_gets, merged_gets, restores, stock_scans,
     },
-    observers::READ_PATHS,
 };
 use checker::{AnomalyKind, Options, Validity};
 use findings::{
@@ -55,7 +54,7 @@ pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, details: &mut
     if stage.header.fields.contains_key(FOLLOWER_READS) {
         operations.trace_lagging_leader(&mut details.findings);
     }
-    if stage.header.fields.contains_key(READ_PATHS) {
+    if stage.header.fields.contains_key(restores::READ_PATHS) {
         operations.trace_restores(stage.header, &mut details.findings);
     }
     known::mark(&mut details.findings, REGISTRY, &run);
