@@ -98,9 +98,10 @@ fn coverage_has_the_events_that_stores_logged_and_the_end_of_a_lease() {
         assert!(found["server-events"][fault][event].as_u64() > Some(0), "{found}");
         assert_eq!(found["sometimes"][situation], true, "{fault}");
     }
-    let paused = coverage("--replicas 4 --nemesis pause-two");
+    // Named once, this fault would stand for the standard test.
+    let paused = coverage("--nemesis pause-two,pause-two");
     assert!(paused["lease"].is_null(), "each read asks the followers: {paused}");
-    let lease = &coverage("--replicas 4 --nemesis pause-two --read lease")["lease"];
+    let lease = &coverage("--nemesis pause-two,pause-two --read lease")["lease"];
     assert!(lease["held-ms"].as_u64().is_some_and(|ms| ms <= 900), "{lease}");
 }
 
