@@ -22,12 +22,12 @@ pub fn after_grace_period() {
     let (done, reported) = mpsc::channel();
     let _ = thread::Builder::new().spawn(move || {
         tui::give_back();
-        terminal::failure(format_args!(
+        text::failure(format_args!(
             "the clean-up did not finish within {} s of the second signal, so faults may still be \
              active: run `jepsen-tikv heal`, with --kubernetes if this command had it",
             CLEAN_UP_WITHIN.as_secs()
         ));
-        terminal::outlet::drain(|_| false);
+        text::outlet::drain(|_| false);
         let _ = done.send(());
     });
     let _ = reported.recv_timeout(REPORT_WITHIN);
@@ -38,14 +38,14 @@ pub fn after_grace_period() {
 #[expect(clippy::disallowed_methods, reason = "the program knows exit codes")]
 pub fn with(failure: &Failure) -> ! {
     let code = failure.report();
-    terminal::outlet::drain(|stalled| stalled > REPORT_WITHIN);
+    text::outlet::drain(|stalled| stalled > REPORT_WITHIN);
     std::process::exit(code.into())
 }
 
 /// Waits until the queued output is read. Signals limit the wait for a reader that has stalled.
 pub fn await_output() {
     let (before, _) = interrupt::received();
-    terminal::outlet::drain(|stalled| match interrupt::received() {
+    text::outlet::drain(|stalled| match interrupt::received() {
         (_, Urgency::None) => false,
         (count, Urgency::Early) if count == before => stalled > CLEAN_UP_WITHIN,
         _ => stalled > REPORT_WITHIN,

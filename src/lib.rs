@@ -10,7 +10,6 @@ mod cli;
 mod commands;
 mod failure;
 mod forced_exit;
-#[doc(hidden)]
 pub mod fuzz_entry_points;
 mod logging;
 mod watch;
@@ -39,7 +38,7 @@ pub fn main() -> ExitCode {
     forced_exit::await_output();
     match ended {
         // Nobody reads "valid" in an empty file.
-        Ok(Exit::Valid) if terminal::output_is_lost() => ExitCode::from(Exit::TargetOrDisk.code()),
+        Ok(Exit::Valid) if text::output_is_lost() => ExitCode::from(Exit::TargetOrDisk.code()),
         Ok(exit) => ExitCode::from(exit.code()),
         Err(code) => ExitCode::from(code),
     }
@@ -49,7 +48,7 @@ fn execute(mut cli: cli::Cli) -> Result<Exit, Failure> {
     if cli.command.logs_by_itself() {
         return dispatch(cli.command);
     }
-    terminal::outlet::detach();
+    text::outlet::detach();
     run::interrupt::keep_exit_statuses();
     logging::begin(&cli.verbosity);
     process_limit::guard(|| {

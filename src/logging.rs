@@ -5,7 +5,7 @@
 //! affected.
 
 use crate::cli::{LogFormat, Verbosity};
-use terminal::Log;
+use text::Log;
 use tracing::Level;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 
@@ -25,9 +25,9 @@ const OUR_CRATES: [&str; 10] = [
 
 /// Starts logging, once in a process.
 pub fn begin(verbosity: &Verbosity) {
-    terminal::silence_notes(verbosity.quiet);
+    text::silence_notes(verbosity.quiet);
     if verbosity.verbose > 0 {
-        terminal::say_more();
+        text::say_more();
     }
     let level = match (verbosity.quiet, verbosity.verbose) {
         (true, _) => Level::ERROR,

@@ -66,15 +66,14 @@ fn crates_use_exactly_the_crates_that_the_map_lists() {
 }
 
 /// The source folders of the program's own crates.
-const PROGRAM: [&str; 11] = [
+const PROGRAM: [&str; 10] = [
     "src",
-    "crates/terminal/src",
+    "crates/text/src",
     "crates/run-directory/src",
     "crates/plan/src",
     "crates/workload/src",
     "crates/targets/src",
     "crates/judge/src",
-    "crates/pages/src",
     "crates/run/src",
     "crates/report/src",
     "crates/campaigns/src",

@@ -115,7 +115,7 @@ fn every_file_has_its_verdict_by_its_path_and_on_a_pipe() {
 #[test]
 fn a_run_with_a_compressed_history_is_checked_with_its_change_feed() {
     let dir = tempfile::tempdir().expect("a directory");
-    let recorded = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("crates/change-feed/recorded");
+    let recorded = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("crates/transactions/recorded");
     let history = std::fs::read(recorded.join("history.jsonl")).expect("a recording");
     std::fs::write(dir.path().join("history.jsonl.gz"), gzip(&history)).expect("written");
     let code = || jepsen_tikv(dir.path(), &["check", "."]).status.code();

@@ -1,9 +1,9 @@
 //! The timeline of simulated runs, compared with what the direct client recorded in them.
 
 use crate::place::tester;
+use explain::timeline::{Kind, Outcome, Recording, Responder, Role, Timeline};
 use histories::{OperationRef, ReadError, ReadOptions, WhatRef};
 use run_directory::RunDirectory;
-use timeline::{Kind, Outcome, Recording, Responder, Role, Timeline};
 
 /// Returns a simulation's timeline, and the recorded and inferred responder of each success.
 fn simulate(flags: &str, exit_code: i32) -> (Timeline, Vec<(Responder, Responder)>) {

@@ -10,7 +10,6 @@ use crate::call::NEVER;
 
 /// An operation to be drawn.
 #[derive(Debug, Clone)]
-#[doc(hidden)]
 pub struct Drawn {
     pub caller: String,
     pub label: String,

@@ -49,7 +49,6 @@ mod proof;
 mod range;
 mod range_calls;
 mod settle;
-#[doc(hidden)]
 pub mod trace;
 mod transactions;
 mod verdict;
@@ -70,5 +69,4 @@ pub use verdict::{
     OlderState, OperationCounts, Participant, Searched, Stretch, Timestamps, TransactionsVerdict,
     Undecided, Validity, Verdict,
 };
-#[doc(hidden)]
 pub use {lanes::Drawn, transactions::draw_transactions};

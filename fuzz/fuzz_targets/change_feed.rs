@@ -18,10 +18,10 @@ const RAW: &str = r#"{"format":"jepsen-tikv history","version":2}
 "#;
 
 fuzz_target!(|bytes: &[u8]| {
-    let is_readable = change_feed::read(bytes, drop).is_ok();
+    let is_readable = transactions::change_feed::read(bytes, drop).is_ok();
     for history in [TRANSACTIONS, RAW] {
         let events = Reader::new(history.as_bytes()).expect("a history");
-        let checked = change_feed::check(events.map(|it| it.expect("an event")), || Ok(bytes));
+        let checked = transactions::change_feed::check(events.map(|it| it.expect("an event")), || Ok(bytes));
         assert_eq!(checked.is_ok(), is_readable);
     }
 });

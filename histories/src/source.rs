@@ -118,7 +118,6 @@ impl Source {
     }
 
     /// Like [`Self::visit_with_assumptions`], with the attempts that a client recorded.
-    #[doc(hidden)]
     pub fn visit_with_attempts<E: From<ReadError> + Send>(
         mut self,
         mut listener: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,
@@ -140,7 +139,6 @@ impl Source {
 
     /// Like [`Self::visit_with_attempts`], for two listeners that may run in parallel. One may get
     /// events that follow an event that the other has refused.
-    #[doc(hidden)]
     pub fn visit_both<E: From<ReadError> + Send>(
         self,
         mut first: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,

@@ -63,13 +63,11 @@ pub trait Cluster: Send + Sync {
     }
 
     /// Its [`ChangeSteps`], if it has that ability.
-    #[doc(hidden)]
     fn change_steps(&self) -> Result<&dyn ChangeSteps, TargetError> {
         Err(TargetError::Unsupported("hold a replica change"))
     }
 
     /// Its [`Churn`], if it has that ability.
-    #[doc(hidden)]
     fn churn(&self) -> Result<&dyn Churn, TargetError> {
         Err(TargetError::Unsupported("run PD's random schedulers"))
     }
@@ -102,7 +100,6 @@ pub trait Kills: Send + Sync {
         stores: Vec<StoreId>,
     ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)>;
 
-    #[doc(hidden)] // Only implementations of the released `Target` have any.
     fn failure_domain(&self, _fault: usize, _store: StoreId) -> Option<crate::FailureDomain> {
         None
     }
@@ -153,7 +150,6 @@ pub trait Disturbances: Send + Sync {
     }
 
     /// The thread pools that its stores have.
-    #[doc(hidden)]
     fn pools(&self) -> Vec<Pool> {
         vec![Pool::StoreWriter]
     }
@@ -178,7 +174,6 @@ pub trait Maintenance: Send + Sync {
 }
 
 /// Single steps of a replica change. None waits for its effect.
-#[doc(hidden)]
 pub trait ChangeSteps: Send + Sync {
     /// The number of regions whose replicas PD corrects at once.
     fn repair_limit(&self) -> Pending<'_, u64>;
@@ -201,7 +196,6 @@ pub trait ChangeSteps: Send + Sync {
 }
 
 /// PD's random schedulers, with splits. Any call may be repeated, or dropped half-way.
-#[doc(hidden)]
 pub trait Churn: Send + Sync {
     /// Notes what to restore, and begins to count. It changes nothing.
     fn prepare(&self) -> Pending<'_, ()>;

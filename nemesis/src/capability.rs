@@ -11,7 +11,6 @@ use crate::{
 
 /// Something that a fault requires of a target.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Capability {
     /// Pausing and resuming stores.
     Pause,
@@ -56,7 +55,6 @@ pub enum Capability {
     /// A second TiKV binary to upgrade to.
     SecondBinary,
     /// Stopping single threads of a store.
-    #[doc(hidden)]
     Threads,
 }
 

@@ -8,7 +8,6 @@ use thiserror::Error;
 
 /// The faults that a run draws from.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Deck {
     /// The faults, in the order of their bases.
     pub specs: Vec<FaultSpec>,

@@ -15,7 +15,6 @@
 pub mod abilities;
 mod action;
 mod admission;
-#[doc(hidden)]
 pub mod awake;
 mod capability;
 mod choice;
@@ -45,7 +44,6 @@ mod schedule;
 mod select;
 mod shared_state;
 pub mod shell;
-#[doc(hidden)]
 pub mod signals;
 mod spec;
 mod stored;
@@ -61,9 +59,7 @@ pub use compat::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
 pub use failpoint::{Failpoint, Requests};
 pub use families::Operation;
-#[doc(hidden)]
 pub use families::{ChangeState, ChurnCounts, PATIENCE_FIELD, TAKES_MAJORITY_FIELD};
-#[doc(hidden)]
 pub use fault::Pool;
 pub use fault::{Fault, Scheduled, Scope, Server, Verb, Who};
 pub use faults::{Deck, FaultsError, did_you_mean};
@@ -72,10 +68,8 @@ pub use journal::{HealReport, JournalError, heal, left_paused};
 pub use kind::FaultKind;
 pub use limits::Limits;
 pub use machine::{Machine, Whereabouts};
-#[doc(hidden)]
 pub use membership::Membership;
 pub use options::{Options, PauseHooks};
-#[doc(hidden)]
 pub use options::{RegionReport, RegionWatch};
 pub use paused::{PauseError, PausedProcesses, Signalled};
 pub use process::{ProcessIdentity, ProcessState, SignalError};
@@ -83,7 +77,6 @@ pub use record::{FaultRecord, Hurt, RegionChange, StoreRole, region_change};
 pub use remote::RemoteHost;
 pub use run::{NemesisReport, Observer, run_with};
 pub use schedule::{FAULTS_MAX, Pace, standard_schedule};
-#[doc(hidden)]
 pub use schedule::{Stalls, schedule_with_races};
 pub use shared_state::SharedState;
 pub use spec::{

@@ -16,7 +16,6 @@ const OBSERVE_MS: u64 = 2_000;
 
 /// Upper bounds on faults. The default allows none.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Limits {
     /// The longest time from a fault's injection until its healing begins.
     pub fault_ms: u64,

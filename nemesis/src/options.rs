@@ -6,7 +6,6 @@ use std::{sync::Arc, time::Duration};
 
 /// The options of [`run_with`](crate::run_with).
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Options {
     /// A fault that would exceed these takes fewer stores or none, or ends early.
     pub limits: Option<Limits>,
@@ -15,15 +14,12 @@ pub struct Options {
     /// True if rests are cut by up to half while the schedule is late.
     pub catches_up: bool,
     /// True if overlapping faults hit the same stores, and faults follow each other closely.
-    #[doc(hidden)]
     pub provokes_races: bool,
     /// A shorter limit than usual on the wait for service between two faults.
-    #[doc(hidden)]
     pub served_within: Option<Duration>,
     /// Clients that act in step with pauses.
     pub hooks: Option<Arc<dyn PauseHooks>>,
     /// What faults need that wait for a region.
-    #[doc(hidden)]
     pub regions: Option<Arc<dyn RegionWatch>>,
 }
 
@@ -34,7 +30,6 @@ impl Options {
 }
 
 /// PD's view of a region.
-#[doc(hidden)]
 #[derive(Debug, Clone)]
 pub struct RegionReport {
     pub members: Membership,
@@ -42,7 +37,6 @@ pub struct RegionReport {
 }
 
 /// Looks at the workload's regions as a client does. Each call ends within seconds.
-#[doc(hidden)]
 pub trait RegionWatch: Send + Sync {
     /// Asks PD about a region.
     fn report(&self, region: RegionId) -> BoxFuture<'_, Option<RegionReport>>;
@@ -64,16 +58,13 @@ pub trait PauseHooks: Send + Sync {
     fn before_resume(&self, fault: usize, had_leader: bool) -> BoxFuture<'_, ()>;
 
     /// Under this fault, any of these stores may believe that it leads the region.
-    #[doc(hidden)]
     fn involves(&self, _fault: usize, _region: &Region, _stores: &[StoreId]) {}
 
     /// The leaders of these regions are about to stop for long enough to be replaced.
-    #[doc(hidden)]
     fn before_deposing(&self, _regions: Vec<Region>) -> BoxFuture<'_, ()> {
         Box::pin(async {})
     }
 
     /// The fault is healed.
-    #[doc(hidden)]
     fn healed(&self, _fault: usize) {}
 }

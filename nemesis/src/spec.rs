@@ -9,7 +9,6 @@ use crate::{
 
 /// The definition of one name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FaultSpec {
     /// The name on the command line, in plans and in histories.
     pub name: &'static str,

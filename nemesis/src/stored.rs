@@ -60,7 +60,6 @@ impl FaultSpec {
 
 impl Fault {
     /// Returns true if no [`FaultKind`] has its action, so that plans store it by its name.
-    #[doc(hidden)]
     pub fn is_stored_by_name(&self) -> bool {
         !FaultKind::ALL.iter().any(|it| it.spec().fault.has_action_of(self))
     }

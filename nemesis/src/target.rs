@@ -158,7 +158,6 @@ impl Drop for ResumeOnDrop {
 
 /// Servers that fail together: those of a host, or of a zone.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FailureDomain {
     /// The domain in words: `host 10.0.1.5`.
     pub name: String,

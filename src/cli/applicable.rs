@@ -78,7 +78,7 @@ pub fn refuse_others(running: &Running<'_>) -> Result<(), Failure> {
             return Err(Untested::new(flag, why).into());
         }
         if running.value("quiet") != Some("true") {
-            terminal::note(format_args!("warning: {flag} does nothing here: {why}"));
+            text::note(format_args!("warning: {flag} does nothing here: {why}"));
         }
     }
     Ok(())

@@ -103,7 +103,7 @@ use crate::failure::Failure;
 use ::plan::config::bounds;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use std::{ffi::OsString, path::PathBuf};
-use terminal::escaped;
+use text::escaped;
 
 /// The version, with the commit if the build knew it.
 pub const VERSION: &str = env!("VERSION_WITH_COMMIT");

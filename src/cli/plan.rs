@@ -47,11 +47,11 @@ impl PlanArgs {
                 let file = super::replay::plan_file(plan);
                 let read = Plan::named(plan)?;
                 read.warn_of_aims();
-                terminal::result(format_args!("{}: {}", file.display(), read.describe()));
+                text::result(format_args!("{}: {}", file.display(), read.describe()));
                 return Ok(Exit::Valid);
             }
         };
-        terminal::data(String::from_utf8_lossy(&printed).trim_end());
+        text::data(String::from_utf8_lossy(&printed).trim_end());
         Ok(Exit::Valid)
     }
 }

@@ -2,7 +2,7 @@
 //! which the value is kept. [`units`] has the grammar.
 
 use plan::times::parse_ms;
-use units::{is_bare, or_unit};
+use text::units::{is_bare, or_unit};
 
 /// Parses a time or a range of times, such as `500ms..10s`.
 pub fn range_ms(text: &str) -> Result<(u64, u64), String> {
@@ -14,7 +14,7 @@ pub fn range_ms(text: &str) -> Result<(u64, u64), String> {
 
 /// Parses a time whose bare number is milliseconds. A bare fraction was probably meant as seconds.
 pub fn milliseconds(text: &str) -> Result<u64, &'static str> {
-    let with_unit = || units::duration(text).map(|it| it.as_millis() as u64);
+    let with_unit = || text::units::duration(text).map(|it| it.as_millis() as u64);
     let ms = text.trim().parse().ok().or_else(with_unit);
     ms.ok_or("expected whole milliseconds, or a duration such as 2s or 1m30s")
 }
@@ -26,25 +26,26 @@ pub fn latency_ms(text: &str) -> Result<u64, String> {
 
 /// Parses a time of whole seconds.
 pub fn seconds(text: &str) -> Result<u64, &'static str> {
-    let ms = units::duration(&or_unit(text, "s")).map(|it| it.as_millis() as u64);
+    let ms = text::units::duration(&or_unit(text, "s")).map(|it| it.as_millis() as u64);
     whole(ms, 1_000).ok_or("expected whole seconds, such as 10 or 1m30s")
 }
 
 /// Parses a size whose bare number is bytes.
 pub fn bytes<T: TryFrom<u64>>(text: &str) -> Result<T, &'static str> {
-    whole(units::size_bytes(text), 1).ok_or("expected bytes, or a size such as 64KB or 1.5MiB")
+    whole(text::units::size_bytes(text), 1)
+        .ok_or("expected bytes, or a size such as 64KB or 1.5MiB")
 }
 
 /// Parses a size whose bare number is MiB.
 pub fn mebibytes(text: &str) -> Result<u64, &'static str> {
-    let bytes = units::size_bytes(&or_unit(text, "MiB"));
+    let bytes = text::units::size_bytes(&or_unit(text, "MiB"));
     whole(bytes, 1 << 20).ok_or("expected whole MiB, such as 64 or 1GB")
 }
 
 /// Parses a whole percentage, with or without its sign.
 pub fn percent<T: TryFrom<u64>>(text: &str) -> Result<T, &'static str> {
-    let ppm = units::share_ppm(&or_unit(text, "%"));
-    whole(ppm, units::PERCENT).ok_or("expected a whole percentage, such as 80%")
+    let ppm = text::units::share_ppm(&or_unit(text, "%"));
+    whole(ppm, text::units::PERCENT).ok_or("expected a whole percentage, such as 80%")
 }
 
 /// Parses a percentage from 1 to 100.
@@ -59,7 +60,9 @@ pub fn size_for_tikv(text: &str) -> String {
         && unit
             .strip_prefix(['K', 'M', 'G', 'T', 'P'])
             .is_some_and(|it| matches!(it, "" | "B" | "iB"));
-    units::size_bytes(text).filter(|_| !is_native).map_or_else(|| text.into(), |it| it.to_string())
+    text::units::size_bytes(text)
+        .filter(|_| !is_native)
+        .map_or_else(|| text.into(), |it| it.to_string())
 }
 
 fn whole<T: TryFrom<u64>>(value: Option<u64>, unit: u64) -> Option<T> {

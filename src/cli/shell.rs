@@ -71,7 +71,7 @@ impl ManArgs {
         let mut command = spellings::one_each(defaults::command()).disable_help_subcommand(true);
         command.build();
         write_pages(&command, folder)?;
-        terminal::result(format_args!("wrote the manual pages to {}", folder.display()));
+        text::result(format_args!("wrote the manual pages to {}", folder.display()));
         Ok(Exit::Valid)
     }
 }

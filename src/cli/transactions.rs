@@ -8,8 +8,8 @@ use clap::{
 use plan::config::{TransactionFeature, TransactionMode};
 use plan::options::built_in;
 use plan::read_paths::ReadPath;
-use script::TransactionOption;
 use serde::Serialize;
+use transactions::TransactionOption;
 
 /// The flags of workloads that use transactions.
 #[derive(Debug, Args, Serialize)]

@@ -3,8 +3,8 @@
 use super::EndingArgs;
 use crate::{failure::Failure, watch::live};
 use clap::Args;
-use pages::serving;
 use plan::Execution;
+use report::pages::serving;
 use std::{io::IsTerminal, net::SocketAddr};
 
 /// The flags.

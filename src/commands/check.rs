@@ -24,7 +24,7 @@ use std::{
     ffi::OsString,
     path::{Component, Path, PathBuf},
 };
-use terminal::{complain, reading_progress};
+use text::{complain, reading_progress};
 
 /// Each judged path with its judgement.
 type Judged = Vec<(PathBuf, Assessment)>;
@@ -174,7 +174,7 @@ fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
             None => "It did not finish, so there is no overall verdict.".into(),
         };
         let (run, kept) = (path.display(), parts.len());
-        terminal::note(format_args!(
+        text::note(format_args!(
             "{run} is a run in parts, each checked when it finished. {said} Parts kept and \
              rechecked: {kept}."
         ));
@@ -260,7 +260,7 @@ fn say_where(path: &Path, judgement: &Assessment, number: usize, directory: &Pat
         1 => format!("1 counterexample of {of} is in {into}{more}"),
         _ => format!("{number} counterexamples of {of} are in {into}{more}"),
     };
-    let say = |line: String| if json { terminal::note(line) } else { terminal::result(line) };
+    let say = |line: String| if json { text::note(line) } else { text::result(line) };
     say(line);
     for key in judgement.checked().keys.iter().filter(|_| number > 0) {
         if let Some(note) = key.counterexample.as_ref().and_then(counterexamples::size_note) {
@@ -328,12 +328,12 @@ fn print_json(judgements: &[(PathBuf, Assessment)]) -> Result<(), Failure> {
             serde_json::to_string_pretty(&judgements)
         }
     };
-    terminal::data(json.map_err(Failure::software)?);
+    text::data(json.map_err(Failure::software)?);
     Ok(())
 }
 
 fn print_table(judgements: &[(PathBuf, Assessment)], refused: &[(PathBuf, Failure)]) {
-    terminal::result(format_args!(
+    text::result(format_args!(
         "{:8} {:>10} {:>7} {:>11}  {:21} history",
         "verdict", "operations", "keys", "explored", "decided by"
     ));
@@ -341,7 +341,7 @@ fn print_table(judgements: &[(PathBuf, Assessment)], refused: &[(PathBuf, Failur
         let checked = judgement.checked();
         let engines: BTreeSet<String> =
             checked.keys.iter().map(|key| key.decided_by.to_string()).collect();
-        terminal::result(format_args!(
+        text::result(format_args!(
             "{:8} {:>10} {:>7} {:>11}  {:21} {}",
             judgement.validity().to_string(),
             judgement.operation_count(),
@@ -352,7 +352,7 @@ fn print_table(judgements: &[(PathBuf, Assessment)], refused: &[(PathBuf, Failur
         ));
     }
     for (_, failure) in refused {
-        terminal::result(format_args!("{:8} {failure}", "refused"));
+        text::result(format_args!("{:8} {failure}", "refused"));
     }
 }
 

@@ -52,7 +52,7 @@ impl Check {
         // A script reads one line for each check.
         let room = if std::io::stdout().is_terminal() { room } else { usize::MAX };
         for line in wrapped(text, room) {
-            terminal::result(format_args!("{margin}{line}"));
+            text::result(format_args!("{margin}{line}"));
             margin = " ".repeat(indent);
         }
     }

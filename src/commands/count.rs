@@ -27,7 +27,7 @@ pub fn command(args: &CountArgs) -> Result<Exit, Failure> {
     let endpoints = pd_endpoints::for_reading(&args.pd)?;
     let list = |key: &[u8]| {
         if args.list {
-            terminal::result(key.escape_ascii());
+            text::result(key.escape_ascii());
         }
     };
     let counted = super::block_on(async {
@@ -36,9 +36,9 @@ pub fn command(args: &CountArgs) -> Result<Exit, Failure> {
         count(&library, args.prefix.as_bytes(), list).await
     })?;
     if args.list {
-        terminal::note(quantity(counted, "key"));
+        text::note(quantity(counted, "key"));
     } else {
-        terminal::result(counted);
+        text::result(counted);
     }
     Ok(Exit::Valid)
 }

@@ -17,8 +17,8 @@ pub fn command(name: Option<&str>) -> Result<Exit, Failure> {
         for defect in AnyDefect::every() {
             row(defect.name(), defect.breaks(), width);
         }
-        terminal::result("");
-        terminal::result(
+        text::result("");
+        text::result(
             "jepsen-tikv defects NAME shows which run catches a defect, and the evidence.",
         );
         return Ok(Exit::Valid);
@@ -28,10 +28,10 @@ pub fn command(name: Option<&str>) -> Result<Exit, Failure> {
     let shown = evidence::of_any(defect);
     row("shown by", shown.evidence, width);
     row("because", shown.reason, width);
-    terminal::result("caught by");
+    text::result("caught by");
     // One line, so that it can be copied.
     let flags = trials::of_any(defect).plan.flags;
-    terminal::result(format_args!("  jepsen-tikv test {flags} --defect {name}"));
+    text::result(format_args!("  jepsen-tikv test {flags} --defect {name}"));
     Ok(Exit::Valid)
 }
 
@@ -39,6 +39,6 @@ pub fn command(name: Option<&str>) -> Result<Exit, Failure> {
 fn row(label: &str, text: &str, width: usize) {
     let labels = std::iter::once(label).chain(std::iter::repeat(""));
     for (label, line) in labels.zip(report::wrapped(text, width - MARGIN)) {
-        terminal::result(format_args!("{label:MARGIN$}{line}"));
+        text::result(format_args!("{label:MARGIN$}{line}"));
     }
 }

@@ -33,7 +33,7 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
         if let Some(run) = named_run::whole_run(&args.history) {
             return archive(&run, file, &inputs(args));
         }
-        terminal::note("only a run has an archive, so --out names a directory of EDN files");
+        text::note("only a run has an archive, so --out names a directory of EDN files");
     }
     let run = named_run::whole_run(&args.history);
     let redacted = run.as_ref().map(RedactedRun::of).transpose()?;
@@ -70,7 +70,7 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
         }
     }
     if keys.left_out > 0 {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "left out: {} that key-only scans returned, without a value",
             quantity(keys.left_out, "key")
         ));
@@ -89,7 +89,7 @@ fn archive(run: &RunDirectory, file: &Path, inputs: &[PathBuf]) -> Result<Exit, 
         Failure::target_or_disk(format!("cannot write {}: {error}", file.display()))
     })?;
     run_archive::pack(RedactedRun::with_reports(run)?.directory(), file)?;
-    terminal::result(format_args!("wrote the run to {}", file.display()));
+    text::result(format_args!("wrote the run to {}", file.display()));
     Ok(Exit::Valid)
 }
 
@@ -112,7 +112,7 @@ fn parquet(args: &ExportArgs, history: &Path, file: &Path) -> Result<Exit, Failu
         history,
         file,
     )?;
-    terminal::result(format_args!("wrote {} to {}", quantity(rows, "event"), file.display()));
+    text::result(format_args!("wrote {} to {}", quantity(rows, "event"), file.display()));
     Ok(Exit::Valid)
 }
 
@@ -131,17 +131,17 @@ fn whole(args: &ExportArgs, keys: &Keys, text: &str) -> Result<Exit, Failure> {
         ));
     }
     if !keys.calls.is_empty() {
-        terminal::note("left out: operations that are not transactions");
+        text::note("left out: operations that are not transactions");
     }
     let Some(folder) = &args.out else {
-        terminal::data(text.trim_end());
+        text::data(text.trim_end());
         return Ok(Exit::Valid);
     };
     let file = folder.join("history.edn");
     create_folder(folder)?;
     let text = format!("; {EDN_MARK} {}\n{text}", env!("CARGO_PKG_VERSION"));
     OutputKind::Edn.write(&file, text.as_bytes(), &inputs(args))?;
-    terminal::result(format_args!("wrote the transactions to {}", file.display()));
+    text::result(format_args!("wrote the transactions to {}", file.display()));
     Ok(Exit::Valid)
 }
 
@@ -160,21 +160,21 @@ fn read(path: &Path, args: &ExportArgs) -> Result<(Keys, Option<String>), Failur
     });
     visited.map_err(refused)?;
     if transactions.locking > 0 {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "{} pessimistic transactions read the newest values and locked them, which Elle \
              cannot express: it may report false positives; use --txn-mode optimistic",
             transactions.locking
         ));
     }
     if transactions.deleting > 0 {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "{} transactions delete keys, which Elle treats as a return to the initial state: it \
              may report false positives",
             transactions.deleting
         ));
     }
     if transactions.weakened > 0 {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "{} transactions scan, lock without reading or read at the maximum timestamp, which Elle cannot express: it may miss anomalies such as phantoms",
             transactions.weakened
         ));
@@ -201,7 +201,7 @@ fn abridged_keys(path: &Path, args: &ExportArgs) -> BTreeMap<Key, Vec<u64>> {
     }
     let abridged = collector.finish().abridged_keys();
     if !abridged.is_empty() && args.out.is_some() {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "left out: scans and range deletes that cannot change the verdict, on {}; --key \
              exports a key with all of them",
             quantity(abridged.len(), "key")
@@ -226,7 +226,7 @@ fn one(keys: &Keys, key: &Key) -> Result<(), Failure> {
             shown(key)
         )));
     }
-    terminal::data(edn::text(&shown(key), calls).trim_end());
+    text::data(edn::text(&shown(key), calls).trim_end());
     Ok(())
 }
 
@@ -252,15 +252,15 @@ fn all(keys: &Keys, folder: &Path, inputs: &[PathBuf]) -> Result<(), Failure> {
         run_directory::write_whole(file, edn::text(&shown(key), calls).as_bytes())?;
     }
     let written = quantity(files.len(), "key");
-    terminal::result(format_args!("wrote {written} to {}", folder.display()));
+    text::result(format_args!("wrote {written} to {}", folder.display()));
     let is_packed = |end: &OsStr| {
         ["gz", "tar", "tgz", "xz", "zip", "zst"].iter().any(|it| end.eq_ignore_ascii_case(it))
     };
     if folder.extension().is_some_and(|end| end != "zip" && is_packed(end)) {
-        terminal::note("this is a directory of EDN files; for an archive, end the name with .zip");
+        text::note("this is a directory of EDN files; for an archive, end the name with .zip");
     }
     if !keys.with_ttl.is_empty() {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "left out: {} written with a TTL",
             quantity(keys.with_ttl.len(), "key")
         ));

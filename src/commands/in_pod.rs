@@ -51,7 +51,7 @@ pub fn command(cli: &mut Cli) -> Result<Option<Exit>, Failure> {
     {
         let saved_in = args.directory.as_deref().unwrap_or(Path::new("runs")).join(RECOVERED);
         if !launcher(name, &args.cluster)?.heal(&saved_in)? {
-            terminal::result(format_args!("nothing to heal beside {name}"));
+            text::result(format_args!("nothing to heal beside {name}"));
         }
         return Ok(Some(Exit::Valid));
     }
@@ -65,7 +65,7 @@ pub fn command(cli: &mut Cli) -> Result<Option<Exit>, Failure> {
         }
         return Ok(None);
     }
-    terminal::results_to_stderr();
+    text::results_to_stderr();
     let mut launcher = launcher(name, flags.cluster)?;
     let task = task(&flags, cli.config.as_deref(), shrinks)?;
     launcher.heal(&flags.runs_dir.join(RECOVERED))?;
@@ -88,14 +88,14 @@ fn launch(launcher: &mut Launcher, task: &Task) -> Result<Exit, Failure> {
     let signals = || interrupt.urgency() as u8;
     let code = launcher.run(task, &signals);
     if !matches!(code, Err(UnderTestError::NotUndone(_))) {
-        terminal::complain(launcher.undo_lost_run());
+        text::complain(launcher.undo_lost_run());
     }
     if matches!(code, Err(UnderTestError::Process(_))) && signals() > 0 {
         return Err(Failure::new(Exit::Interrupted, "interrupted before the verdict"));
     }
     let code = code?;
     for (remote, local) in task.outputs.iter().filter(|(remote, local)| remote != local) {
-        terminal::note(format_args!("the pod's {} is {} here", remote.display(), local.display()));
+        text::note(format_args!("the pod's {} is {} here", remote.display(), local.display()));
     }
     Exit::ALL.into_iter().find(|it| it.code() == code).ok_or_else(|| {
         Failure::target_or_disk(format!("the tester died in its pod, with exit status {code}"))

@@ -16,7 +16,7 @@ use checker::Counterexample;
 use judge::{Assessment, Judging, counterexamples};
 use run_directory::RunDirectory;
 use std::sync::OnceLock;
-use terminal::complain;
+use text::complain;
 
 /// Minimizes a history. Ends like `check`: with the code for invalid if a counterexample was found.
 pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
@@ -43,14 +43,14 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
         None => example.is_none_or(|it| std::ptr::eq(it, *found)),
     });
     if let (None, Some(key), Some((other, _))) = (chosen, &args.key, all.first()) {
-        let other = terminal::shell::shell_word(other);
+        let other = text::shell::shell_word(other);
         return Err(Failure::usage(format!(
             "no violation was found on {key}: omit --key, or pass another, such as --key {other}"
         )));
     }
     let run = RunDirectory::open(&args.history).or_else(|| named_run::run_of(&args.history));
     let Some((of, found)) = chosen.cloned() else {
-        terminal::result(format_args!(
+        text::result(format_args!(
             "{}: no {} found, so there is nothing to minimize (verdict: {})",
             args.history.display(),
             if judgement.failure().is_some() { "conflicting operations" } else { "violation" },
@@ -70,7 +70,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     if complain(written).is_some() {
         let count = found.operations.len();
         let all = key.map_or(judgement.operation_count(), |key| key.calls);
-        terminal::result(format_args!(
+        text::result(format_args!(
             "{count} operation{} instead of {}: {}",
             if count == 1 { "" } else { "s" },
             all,
@@ -89,13 +89,13 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
 fn describe(judged: &Assessment, of: &str, found: &Counterexample, is_key: bool) {
     let form = report::Form::of_stdout();
     if let Some(lines) = report::failure_lines(judged, found, form) {
-        return lines.iter().for_each(|line| terminal::prepared(line));
+        return lines.iter().for_each(|line| text::prepared(line));
     }
     let sentence = format!("{}{of}: {}", if is_key { "key " } else { "" }, found.sentence);
-    report::wrapped(&sentence, form.width).iter().for_each(terminal::result);
+    report::wrapped(&sentence, form.width).iter().for_each(text::result);
     for line in &found.drawing {
-        terminal::result(format_args!("  {line}"));
+        text::result(format_args!("  {line}"));
     }
-    counterexamples::places(found, judged.places()).into_iter().for_each(terminal::result);
-    counterexamples::size_note(found).into_iter().for_each(terminal::result);
+    counterexamples::places(found, judged.places()).into_iter().for_each(text::result);
+    counterexamples::size_note(found).into_iter().for_each(text::result);
 }

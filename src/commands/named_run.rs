@@ -127,7 +127,7 @@ fn open_container(path: &mut PathBuf) -> Result<(), Failure> {
             };
             Failure::new(Exit::Malformed, format!("cannot unpack {word}: {error}; {advice}"))
         })?;
-        terminal::note(format_args!("{word} is unpacked in {}", path_word(path)));
+        text::note(format_args!("{word} is unpacked in {}", path_word(path)));
     } else if path.join("journal.jsonl").is_file() && is_plan(&path.join(SMALLEST_PLAN)) {
         path.push(SMALLEST_PLAN);
     }

@@ -20,7 +20,7 @@ pub fn command(matrix: bool, reference: bool) -> Exit {
     } else {
         list(Form::of_stdout().width)
     };
-    lines.iter().for_each(terminal::result);
+    lines.iter().for_each(text::result);
     Exit::Valid
 }
 

@@ -16,7 +16,7 @@ use std::{
     path::{Path, PathBuf},
     sync::OnceLock,
 };
-use terminal::complain;
+use text::complain;
 
 const NS_PER_MS: u64 = 1_000_000;
 
@@ -78,7 +78,7 @@ fn keep_page(page: &Path, copy: &RedactedRun, run: &RunDirectory) -> Result<Path
     if file.symlink_metadata().is_ok() {
         let name = copy.directory().path().file_name().unwrap_or_default().display();
         file = Path::new(".").join(format!("{name}.report.html"));
-        terminal::note(
+        text::note(
             "the run's own files, its report.html among them, have private data of an earlier \
              release: publish only this page, or the archive that `export` writes",
         );
@@ -143,12 +143,12 @@ fn show(path: &Path, view: Option<String>, args: &ReportArgs) {
         format!("file://{}{fragment}", link::escaped(file.as_os_str().as_encoded_bytes()))
     });
     let path = url.as_ref().map_or(path, Path::new);
-    terminal::result(path.display());
+    text::result(path.display());
     if args.open
         && let Err(sentence) = open(path)
     {
         // The page is written: a machine without a browser is no failure of the report.
-        terminal::note(sentence);
+        text::note(sentence);
     }
 }
 

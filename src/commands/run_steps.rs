@@ -16,7 +16,7 @@ use targets::{
     redaction::OwnKeys,
     survey::{refuse_place, reject_bad_settings},
 };
-use terminal::{progress::Progress, shell::shell_command};
+use text::{progress::Progress, shell::shell_command};
 
 /// Creates the run directory with its plan.json, once the machine allows the run. It may repeat
 /// the run or the plan `from`.
@@ -43,7 +43,7 @@ pub fn create_directory(
 
 /// Runs the plan and writes its history. Returns the target's troubles, and the live page.
 pub fn record(plan: &Plan, files: &RunDirectory) -> Result<(Vec<String>, EndedPage), Failure> {
-    terminal::note(format_args!("seed {}, run directory {}", plan.config.seed, shown(files)));
+    text::note(format_args!("seed {}, run directory {}", plan.config.seed, shown(files)));
     plan.warn_of_aims();
     let mut page = EndedPage::default();
     let recorded =
@@ -63,7 +63,7 @@ pub fn begin_judging(files: &RunDirectory, page: &EndedPage) -> Result<SignalLis
     let check = shell_command(["jepsen-tikv", "check", &shown(files)]);
     let quits =
         quits_at_once(format!("interrupted before the verdict; the history is complete: {check}"))?;
-    terminal::note("checking the history");
+    text::note("checking the history");
     page.phase("judging");
     Ok(quits)
 }
@@ -92,7 +92,7 @@ fn simulated(plan: &Plan, files: &RunDirectory) -> Result<Vec<String>, Failure> 
 /// verdict. Returns the target's own troubles, in sentences.
 fn real(plan: &Plan, files: &RunDirectory, page: &mut EndedPage) -> Result<Vec<String>, Failure> {
     for warning in plan.warnings()?.into_iter().chain(open_files::too_few_for(&plan.config)) {
-        terminal::note(format_args!("note: {warning}"));
+        text::note(format_args!("note: {warning}"));
     }
     let options = plan.execution;
     let progress = if options.tui { Progress::on_screen() } else { Progress::new() };
@@ -141,7 +141,7 @@ pub fn recording_cost(plan: &Plan, runs_dir: &Path) -> Result<Exit, Failure> {
     let lines = runtime.block_on(measured.carry_out(Purpose::RecordingCost))?;
     progress.finish();
     for line in lines {
-        terminal::result(line);
+        text::result(line);
     }
     Ok(Exit::Valid)
 }

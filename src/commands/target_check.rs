@@ -105,13 +105,13 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
                 Err(Failure::new(Exit::Interrupted, "interrupted; the cluster is unchanged"))
             }
         };
-        target.gate().advice().await.iter().for_each(terminal::note);
+        target.gate().advice().await.iter().for_each(text::note);
         target.terminate().await;
         checked.map(|()| table)
     })?;
     let failed: Vec<&str> = table.rows.iter().filter_map(|row| Some(row.failed()?.0)).collect();
     if failed.is_empty() {
-        terminal::result("everything that this target supports works");
+        text::result("everything that this target supports works");
         return Ok(Exit::Valid);
     }
     Err(Failure::target_or_disk(format!(

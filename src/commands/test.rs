@@ -47,7 +47,7 @@ pub fn carry_out(plan: &Plan, from: Option<&Path>, runs_dir: &Path) -> Result<Ex
     let original = from.and_then(replay::failure_of);
     watching::check(&plan.execution)?;
     if plan.execution.json {
-        terminal::results_to_stderr();
+        text::results_to_stderr();
     }
     let plan = consent::obtain(&pace::before_consent(plan)?)?;
     let files = create_directory(&plan, from, runs_dir)?; // → plan.json
@@ -85,7 +85,7 @@ pub fn carry_out_in(
     let verdict =
         report::conclude_with(files, judged, &troubles, &repeated_by(plan, files), options.output);
     if matches!(verdict, Ok(RunVerdict::Invalid | RunVerdict::Stuck)) {
-        terminal::complain(campaigns::bug_report::write(files));
+        text::complain(campaigns::bug_report::write(files));
     }
     drop(quits);
     page.end(conclusion, files);

@@ -35,11 +35,11 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
     let proof = File::open(&args.proof).map_err(|error| no_input(&error, &args.proof))?;
     match verify(calls, BufReader::new(proof).lines()) {
         Err(why) => {
-            terminal::result(format_args!("no: {why}"));
+            text::result(format_args!("no: {why}"));
             Ok(Exit::Invalid)
         }
         Ok(Proved { contradiction: Some(event), .. }) => {
-            terminal::result(format_args!(
+            text::result(format_args!(
                 "yes: the response to the scan of event {event} contradicts its request, \
                  whatever the keys held"
             ));
@@ -63,9 +63,9 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
                 .then_some("the impossible responses have no proof");
             let said: Vec<&str> = keys.as_deref().into_iter().chain(about).chain(more).collect();
             let is_whole = unproved == 0 && transactions != Some(Kind::Unproved) && more.is_none();
-            terminal::result(format_args!("yes: {}", said.join("; ")));
+            text::result(format_args!("yes: {}", said.join("; ")));
             if !is_whole {
-                terminal::note("the proof is correct but incomplete, so the exit code is 2");
+                text::note("the proof is correct but incomplete, so the exit code is 2");
             }
             Ok(if is_whole { Exit::Valid } else { Exit::Unknown })
         }

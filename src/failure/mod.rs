@@ -161,9 +161,9 @@ impl Failure {
         // It may quote an address that was typed in the wrong place, or a mirror of tiup.
         let sentence = plan::config::without_credentials(&failure.sentence);
         if failure.has_lines {
-            terminal::failure_in_lines(&sentence);
+            text::failure_in_lines(&sentence);
         } else {
-            terminal::failure(sentence);
+            text::failure(sentence);
         }
         failure.exit.code()
     }

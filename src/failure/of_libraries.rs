@@ -7,9 +7,9 @@
 use super::{Exit, Failure};
 use campaigns::{CampaignError, CommandEnd};
 use judge::{JudgeError, RunVerdict};
-use pages::PageError;
 use plan::PlanError;
 use report::ReportError;
+use report::pages::PageError;
 use run::RunError;
 use run_directory::RunDirectoryError;
 use targets::UnderTestError;

@@ -52,7 +52,7 @@ pub fn guard(command: impl FnOnce() -> Result<Exit, Failure>) -> Result<Exit, Fa
         Ok(Ok(Exit::Invalid)) => Ok(Exit::Invalid),
         _ if REACHED.load(Relaxed) => Err(reached()),
         Ok(Ok(exit @ (Exit::Unknown | Exit::Stuck))) => {
-            suspicion().inspect(|it| terminal::note(format_args!("note: {it}")));
+            suspicion().inspect(|it| text::note(format_args!("note: {it}")));
             Ok(exit)
         }
         Ok(ended) => ended,
@@ -123,7 +123,7 @@ fn stop() -> Failure {
 #[expect(clippy::disallowed_methods, reason = "the program knows exit codes")]
 fn exit_without_unwinding() -> ! {
     let code = reached().report();
-    terminal::outlet::drain(|stalled| stalled > CLEAN_UP_WITHIN);
+    text::outlet::drain(|stalled| stalled > CLEAN_UP_WITHIN);
     std::process::exit(code.into())
 }
 

@@ -24,7 +24,7 @@ use std::{
     net::SocketAddr,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
-use terminal::progress::Progress;
+use text::progress::Progress;
 use tokio::runtime::Runtime;
 
 /// All watchers of one run.

@@ -12,7 +12,7 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
     time::{Instant, SystemTime, UNIX_EPOCH},
 };
-use terminal::progress::Progress;
+use text::progress::Progress;
 
 /// The observer of a run.
 #[derive(Debug)]

@@ -8,7 +8,7 @@ use client::direct::unary;
 use futures::{FutureExt, StreamExt};
 use judge::{Assessment, observers::ObserverReport};
 use prost::{Message, bytes::Bytes, encoding};
-use proto::unreleased::kvrpcpb::{Context, KvPair, LockInfo, ScanRequest, ScanResponse};
+use proto::kvrpcpb::{Context, KvPair, LockInfo, ScanRequest, ScanResponse};
 use std::sync::{
     Arc,
     atomic::{AtomicU64, Ordering::Relaxed},
@@ -128,7 +128,7 @@ fn field(tag: u32, bytes: Vec<u8>) -> Vec<u8> {
 
 /// A row as the coprocessor returns it: its handle, and its column.
 fn datums(pair: &KvPair) -> Vec<u8> {
-    let column = read_paths::column(&pair.value).expect("a row");
+    let column = proto::read_paths::column(&pair.value).expect("a row");
     let mut row = [&[3], &pair.key[pair.key.len() - 8..], &[2]].concat();
     encoding::encode_varint(column.len() as u64 * 2, &mut row);
     [&row, column].concat()

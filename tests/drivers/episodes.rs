@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use std::sync::Mutex;
 use tonic::Status;
 
-const RECORDED: &str = include_str!("../../crates/read-paths/src/recorded.txt");
+const RECORDED: &str = include_str!("../../crates/proto/src/read_paths/recorded.txt");
 /// The starts of the recorded table's keys and of its restored copy's, in hexadecimal.
 const TABLE: &str = "74879f8e0100000000";
 const COPY: &str = "74879f8e0500000001";

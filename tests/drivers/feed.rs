@@ -4,7 +4,6 @@
 
 use super::front::{Call, Front, Messages, once};
 use crate::place::Place;
-use change_feed::{Record, Row, RowKind};
 use futures::{StreamExt, stream};
 use prost::Message;
 use proto::{
@@ -13,9 +12,10 @@ use proto::{
 };
 use serde_json::Value;
 use std::fs;
+use transactions::change_feed::{Record, Row, RowKind};
 
-const FEED: &[u8] = include_bytes!("../../crates/change-feed/recorded/change-feed.jsonl");
-const HISTORY: &[u8] = include_bytes!("../../crates/change-feed/recorded/history.jsonl");
+const FEED: &[u8] = include_bytes!("../../crates/transactions/recorded/change-feed.jsonl");
+const HISTORY: &[u8] = include_bytes!("../../crates/transactions/recorded/history.jsonl");
 /// The recorded subscriptions to all keys. Each continued the one before.
 const OF_ALL_KEYS: [u64; 3] = [1, 4, 8];
 /// Later than the recording, and than PD's clock.
@@ -27,7 +27,7 @@ fn rows(feed: &[u8], is_wanted: impl Fn(u64) -> bool) -> Vec<Row> {
         Record::Row(id, row) if is_wanted(id) => rows.push(row),
         _ => {}
     };
-    change_feed::read(feed, take).expect("a whole feed");
+    transactions::change_feed::read(feed, take).expect("a whole feed");
     rows
 }
 

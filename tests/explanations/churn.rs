@@ -8,7 +8,7 @@ use std::fs;
 const START_MS: u64 = 1_800_000_000_000;
 
 fn line(ms: u64, message: &str, region: u64) -> String {
-    timeline::format_line(START_MS + ms, message, Some(region))
+    explain::timeline::format_line(START_MS + ms, message, Some(region))
 }
 
 /// Adds a field with a region, as TiKV prints it.

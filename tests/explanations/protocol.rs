@@ -45,8 +45,8 @@ fn different_defects_break_different_rules() {
 #[test]
 fn a_feeds_failure_shows_the_write_the_subscription_and_the_resolved_timestamp() {
     const COMMIT: &str = r#"{"row":[1,{"kind":"commit","key":"txn-register:00000","start-ts":471426785681080321,"commit-ts":471426785707294722}]}"#;
-    let feed = include_str!("../../crates/change-feed/recorded/change-feed.jsonl");
-    let history = include_str!("../../crates/change-feed/recorded/history.jsonl");
+    let feed = include_str!("../../crates/transactions/recorded/change-feed.jsonl");
+    let history = include_str!("../../crates/transactions/recorded/history.jsonl");
     let place = Place::new();
     fs::create_dir(place.at("run")).expect("a directory");
     fs::write(place.at("run/history.jsonl"), history).expect("written");

@@ -129,7 +129,7 @@ fn a_report_shows_what_it_was_given() {
 fn the_pages_scripts_show_what_they_are_told() {
     let script = format!(
         "{}\nconsole.log(JSON.parse({}, visible)[0])",
-        include_str!("../../crates/pages/src/theme.js"),
+        include_str!("../../crates/report/src/pages/theme.js"),
         serde_json::to_string(&json!([HOSTILE]).to_string()).expect("JSON")
     );
     let output = Command::new("node").args(["-e", &script]).output().expect("node runs");

@@ -2,8 +2,8 @@
 
 use super::execution::{kept_on_failure, programs};
 use crate::interleavings::replay_episodes;
-use script::TransactionOption;
 use serde_json::{Value, json};
+use transactions::TransactionOption;
 
 /// An episode on the keys a and b, whose clients all have one option.
 struct Row {

@@ -124,7 +124,7 @@ fn main() -> ExitCode {
     }
     if std::env::args().skip(1).eq(["--config-info", "json"]) {
         let keys: Vec<_> = TIKV_KEYS.iter().map(|key| serde_json::json!({ "Name": key })).collect();
-        terminal::result(serde_json::json!({ "Parameters": keys }));
+        text::result(serde_json::json!({ "Parameters": keys }));
         return ExitCode::SUCCESS;
     }
     let ended = match name {
@@ -136,7 +136,7 @@ fn main() -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
             targets::server_log::fatal(&reason);
-            terminal::note(format_args!("{reason}"));
+            text::note(format_args!("{reason}"));
             ExitCode::FAILURE
         }
     }
@@ -153,11 +153,11 @@ fn check_configuration(is_pd: bool, file: &Path) -> ExitCode {
         }
         Err(reason) if !reason.contains("options: raftstore.") => reason,
         Ok(_) | Err(_) => {
-            terminal::result("config check successful");
+            text::result("config check successful");
             return ExitCode::SUCCESS;
         }
     };
-    terminal::result(objection);
+    text::result(objection);
     if is_pd { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 

@@ -139,7 +139,6 @@ pub enum Blame {
 
 impl KeyTrace<'_> {
     /// The bytes of a state, if it is a value.
-    #[doc(hidden)]
     pub fn value(&self, state: State) -> Option<&[u8]> {
         let State::Value(id) = state else { return None };
         self.values.get(id as usize).copied()
@@ -166,7 +165,6 @@ impl KeyTrace<'_> {
     }
 }
 
-#[doc(hidden)]
 impl History {
     /// Returns true if no call was forgotten, which traces require.
     pub fn is_whole(&self) -> bool {

@@ -30,7 +30,6 @@ pub struct Transition {
     pub after: State,
 }
 
-#[doc(hidden)]
 impl History {
     /// Traces every key, one at a time, each with an order if one was found. Only the keys that
     /// `verdicts` calls invalid can have wrong responses.

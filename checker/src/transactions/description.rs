@@ -65,7 +65,6 @@ pub(super) fn counterexample(
 }
 
 /// The transactions side by side, with their steps; below them if there is no room.
-#[doc(hidden)]
 pub fn draw_transactions(drawn: &[Drawn]) -> Vec<String> {
     let named = |label: &dyn Fn(usize, &str) -> String| {
         let drawn = (1..).zip(drawn);

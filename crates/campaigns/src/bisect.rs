@@ -83,9 +83,9 @@ pub fn search(
             return None;
         }
         if attempt.validity() == Validity::Invalid {
-            terminal::complain(bug_report::write(&attempt.run));
+            text::complain(bug_report::write(&attempt.run));
         }
-        terminal::result(format_args!("{}: {}", versions[place].name, attempt.describe()));
+        text::result(format_args!("{}: {}", versions[place].name, attempt.describe()));
         Some(towards(&mut original, attempt.validity(), attempt.findings()))
     });
     if let Some(failure) = failure {
@@ -94,7 +94,7 @@ pub fn search(
     match found {
         Found::FirstBad { place, failed, runs } => {
             let first = if place == 0 { ", the oldest" } else { "" };
-            terminal::result(format_args!(
+            text::result(format_args!(
                 "first bad: {}{first}; the plan failed in {failed} of {runs} runs on it; {:.0} % confidence",
                 versions[place].name,
                 (1.0 - ERROR_PROBABILITY_MAX) * 100.0
@@ -103,7 +103,7 @@ pub fn search(
         }
         Found::Range { first, bad } => {
             let skipped: Vec<&str> = versions[first..bad].iter().map(|it| &*it.name).collect();
-            terminal::result(format_args!(
+            text::result(format_args!(
                 "the first bad version is between {} and {}, which is bad; too few runs had a verdict on {}",
                 skipped[0],
                 versions[bad].name,
@@ -112,11 +112,11 @@ pub fn search(
             Ok(RunVerdict::Unknown)
         }
         Found::AllSkipped => {
-            terminal::result("inconclusive: too few runs had a verdict on every version");
+            text::result("inconclusive: too few runs had a verdict on every version");
             Ok(RunVerdict::Unknown)
         }
         Found::Unclear { place, runs } => {
-            terminal::result(format_args!(
+            text::result(format_args!(
                 "inconclusive after {runs} runs on {}: raise --runs, or use a plan that fails more often",
                 versions[place].name
             ));

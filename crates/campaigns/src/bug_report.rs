@@ -74,8 +74,8 @@ type Updated = Result<Option<PathBuf>, CampaignError>;
 
 /// Tells the user of a changed report, or why it could not be changed.
 pub(crate) fn announce(updated: Updated) {
-    if let Some(Some(path)) = terminal::complain(updated) {
-        terminal::note(format_args!("updated {}", shown_path(&path)));
+    if let Some(Some(path)) = text::complain(updated) {
+        text::note(format_args!("updated {}", shown_path(&path)));
     }
 }
 
@@ -258,7 +258,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
 /// shutdown; the summary quotes those that concern a finding.
 fn log_lines(run: &RunDirectory) -> Vec<String> {
     let mut quoted: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    timeline::visit_fatal_lines(run, &mut |file, line| {
+    explain::timeline::visit_fatal_lines(run, &mut |file, line| {
         let lines = quoted.entry(file.to_owned()).or_default();
         lines.push(format!("{file}: {line:.LINE_CHARS_MAX$}"));
         lines.drain(..lines.len().saturating_sub(LOG_LINES_MAX));

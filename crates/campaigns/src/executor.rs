@@ -228,7 +228,7 @@ fn name_new_lacks(attempt: &Attempt, named: &Mutex<BTreeSet<String>>) {
     for lack in attempt.judged.iter().flat_map(|it| &it.details.lacks) {
         let line = format!("not tested: {}: {}", lack.name, lack.detail);
         if named.lock().unwrap_or_else(PoisonError::into_inner).insert(line.clone()) {
-            terminal::note(line);
+            text::note(line);
         }
     }
 }

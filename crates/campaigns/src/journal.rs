@@ -84,7 +84,7 @@ impl<H: DeserializeOwned, R: DeserializeOwned> Format<H, R> {
         let contents = self.parse(&bytes).map_err(rejected)?;
         if complete(&bytes).len() < bytes.len() {
             let path = path.display();
-            terminal::note(format_args!("{path}: ignoring the last line, which a crash truncated"));
+            text::note(format_args!("{path}: ignoring the last line, which a crash truncated"));
         }
         Ok(contents)
     }

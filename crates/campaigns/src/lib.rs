@@ -12,12 +12,10 @@ pub mod bug_report;
 mod command_end;
 mod compat;
 pub mod coverage;
-#[doc(hidden)]
 pub mod earlier_rounds;
 mod error;
 mod executor;
 pub mod fuzz;
-#[doc(hidden)]
 pub mod fuzz_entry_points;
 mod journal;
 mod known;

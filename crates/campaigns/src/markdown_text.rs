@@ -16,7 +16,7 @@ pub enum Place {
 
 /// Returns one line of Markdown that shows the text, with escapes for control characters.
 pub fn literal(text: &str, place: Place) -> String {
-    let text = terminal::escaped(text);
+    let text = text::escaped(text);
     if place == Place::Block {
         return format!("    {text}");
     }
@@ -89,7 +89,7 @@ pub mod tests {
                 code_and_rest(&format!("# {inline}\n\n{block}\n\n- {inline}, {inline}\n\n{table}\n"))
             };
             let (code, rest) = page(&text);
-            prop_assert_eq!(code, vec![terminal::escaped(&text); 6]);
+            prop_assert_eq!(code, vec![text::escaped(&text); 6]);
             prop_assert_eq!(rest, page("plain").1);
         }
     }

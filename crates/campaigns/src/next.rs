@@ -6,7 +6,7 @@ use plan::{Plan, kind::Reduction};
 use report::Form;
 use run_directory::{RunDirectory, shown_path};
 use std::{collections::BTreeSet, path::Path};
-use terminal::shell::shell_word;
+use text::shell::shell_word;
 
 /// Events are listed from at most this long before a failure began.
 const BEFORE_NS: u64 = 30_000_000_000;
@@ -120,7 +120,7 @@ impl Next {
     /// Prints the commands to stderr.
     pub fn note(self) {
         for (_, command) in self.0 {
-            terminal::note(format_args!("next: {command}"));
+            text::note(format_args!("next: {command}"));
         }
     }
 
@@ -129,7 +129,7 @@ impl Next {
         for (index, (purpose, command)) in self.0.iter().enumerate() {
             let label = if index == 0 { "next" } else { "" };
             for line in report::bug_lines((label, purpose), None, command, Form::of_stdout()) {
-                terminal::prepared(&line);
+                text::prepared(&line);
             }
         }
     }

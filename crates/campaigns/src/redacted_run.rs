@@ -79,13 +79,13 @@ impl RedactedRun {
         if redacted.is_copy() {
             // The evidence is worth having without a report.
             if run.html().exists()
-                && let Some(page) = terminal::complain(report::html::drawn(&redacted.run))
+                && let Some(page) = text::complain(report::html::drawn(&redacted.run))
             {
                 let page = redacted.with_original_path(&page);
                 run_directory::write_whole(&redacted.run.html(), page.as_bytes())?;
             }
             if bug_report::path(run).exists() {
-                terminal::complain(bug_report::write(&redacted.run));
+                text::complain(bug_report::write(&redacted.run));
             }
         }
         Ok(redacted)
@@ -104,8 +104,7 @@ impl RedactedRun {
     /// Lets the commands on a page of the copy name the original.
     pub fn with_original_path(&self, page: &str) -> String {
         let Some((_, original)) = &self.copy else { return page.to_owned() };
-        let in_page =
-            |path: &str| maud::html! { (terminal::shell::shell_word(path)) }.into_string();
+        let in_page = |path: &str| maud::html! { (text::shell::shell_word(path)) }.into_string();
         page.replace(&in_page(&run_directory::shown(&self.run)), &in_page(original))
     }
 }

@@ -13,7 +13,7 @@ pub const JOBS_MAX: usize = 64;
 pub fn note(jobs: usize, is_tikv: bool) {
     let cores = available_parallelism().map_or(1, usize::from);
     let advice = targets::memory::available_mib().and_then(|mib| advice(jobs, is_tikv, cores, mib));
-    advice.into_iter().for_each(terminal::note);
+    advice.into_iter().for_each(text::note);
 }
 
 /// Returns a sentence for a search that decided too little, if its jobs had too few cores.

@@ -42,8 +42,8 @@ impl Warnings {
         let mut lines = Vec::new();
         for Warned { first, place, runs } in &self.0 {
             let labels = std::iter::once("warning").chain(std::iter::repeat(""));
-            let mut texts = report::wrapped(&terminal::escaped(first.to_string()), form.room());
-            texts.push(terminal::escaped(format!("in {}, first {place}", counted(*runs, "run"))));
+            let mut texts = report::wrapped(&text::escaped(first.to_string()), form.room());
+            texts.push(text::escaped(format!("in {}, first {place}", counted(*runs, "run"))));
             lines.extend(labels.zip(texts).map(|(label, text)| format!("{label:<9}{text}")));
         }
         lines

@@ -77,15 +77,15 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
             break;
         }
         let moment = Moment { at_ns, runs: search.branches, failed };
-        terminal::note(line(&moment));
+        text::note(line(&moment));
         let moments = chances.moments.iter().copied().chain([moment]).collect();
         chances = Chances::new(way, moments);
     }
     chances.write(&run)?;
-    terminal::complain(report::html::write_report(&run, Ok(&judged)));
-    chances.moments.iter().map(line).for_each(terminal::result);
-    terminal::result(conclusion(&chances, &judged));
-    terminal::result(format_args!("report   {}", run_directory::shown_path(&run.html())));
+    text::complain(report::html::write_report(&run, Ok(&judged)));
+    chances.moments.iter().map(line).for_each(text::result);
+    text::result(conclusion(&chances, &judged));
+    text::result(format_args!("report   {}", run_directory::shown_path(&run.html())));
     if attempts.are_interrupted() {
         let said = format!("interrupted: {} of {} moments", chances.moments.len(), search.moments);
         return Err(CampaignError::Interrupted(said));

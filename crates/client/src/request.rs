@@ -7,8 +7,8 @@
 use crate::{Cause, RpcAttempt, Supervisor, direct::TransactionEffect};
 use futures::future::BoxFuture;
 use histories::{Answer, Mode, Operation, Seen, Step};
-use script::Options;
 use std::{sync::Arc, time::Duration};
+use transactions::Options;
 
 /// A key-value client of TiKV's raw API, or of its transactional one ([`RawKv::begin`]).
 pub trait RawKv: Send + Sync {
@@ -51,7 +51,6 @@ pub trait RawKv: Send + Sync {
     fn use_options(&self, _options: &Options) {}
 
     /// Records its later requests for locks in this log. Only the direct client does.
-    #[doc(hidden)]
     fn log_waits(&self, _log: &Arc<crate::direct::WaitLog>) {}
 
     /// Adds a record to this feed whenever a transaction locks a key again. Only the direct client does.

@@ -3,7 +3,7 @@
 use crate::{ClientError, Reply};
 use futures::future::BoxFuture;
 use histories::Key;
-use script::{Options, Script};
+use transactions::{Options, Script};
 
 /// A client that executes scripts. It has no deadline: the caller drops the future.
 pub trait ScriptClient: Send + Sync {

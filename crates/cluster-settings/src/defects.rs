@@ -268,7 +268,6 @@ impl Defects {
     }
 
     /// Switches these later defects on as well.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_later(mut self, defects: impl IntoIterator<Item = LaterDefect>) -> Self {
         self.later.extend(defects);
@@ -276,13 +275,11 @@ impl Defects {
     }
 
     /// Returns true if a later defect is on.
-    #[doc(hidden)]
     pub fn has_later(&self, defect: LaterDefect) -> bool {
         self.later.contains(&defect)
     }
 
     /// The names of all defects that are on, including the later ones.
-    #[doc(hidden)]
     pub fn names(&self) -> Vec<&'static str> {
         self.iter().map(Defect::name).chain(self.later.iter().map(|it| it.name())).collect()
     }

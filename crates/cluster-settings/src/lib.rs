@@ -4,7 +4,7 @@
 pub mod api_version;
 mod compat;
 pub mod defects;
-#[doc(hidden)]
 pub mod later_defects;
 pub mod profile;
 pub mod read_mode;
+pub mod server_checks;

@@ -18,7 +18,6 @@ pub mod process_clock;
 pub mod simulation;
 pub mod store;
 
-#[doc(hidden)]
 pub use cluster_settings::later_defects;
+pub use cluster_settings::server_checks::foreign_requests;
 pub use cluster_settings::{api_version, defects, profile, read_mode};
-pub use server_checks::foreign_requests;

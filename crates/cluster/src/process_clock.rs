@@ -15,7 +15,7 @@ use std::{
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 
-pub use server_checks::wall_clock::{Before1970, refuse_before_1970};
+pub use cluster_settings::server_checks::wall_clock::{Before1970, refuse_before_1970};
 
 const MILLION: i64 = 1_000_000;
 

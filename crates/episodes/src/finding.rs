@@ -11,7 +11,7 @@ use crate::{
     sequence::{self, SequenceRow},
     trace::{IN_MEMORY, Trace},
 };
-use read_paths::ReadPath;
+use proto::read_paths::ReadPath;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -35,7 +35,6 @@ pub struct Finding {
 /// A finding as the verdict has it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct FindingReport {
     /// Its number, which names its plan in the run directory.
     pub number: u32,
@@ -73,14 +72,12 @@ pub struct FindingReport {
     /// The MVCC records of each key at the end.
     pub records: BTreeMap<String, String>,
     /// For administration, the episode as the lines of a shell script.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub commands: Vec<String>,
 }
 
 impl FindingReport {
     /// The severity in words. The mildest finding of administration is a loss, and no leak.
-    #[doc(hidden)]
     pub fn severity_name(&self) -> &'static str {
         if self.symptom == crate::admin::UNPROMISED_LOSS {
             "not guaranteed"
@@ -93,7 +90,6 @@ impl FindingReport {
 /// The work of a search.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct Totals {
     /// The episodes that were checked, including those of shrinking.
     pub episodes: u64,

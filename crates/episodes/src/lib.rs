@@ -9,16 +9,15 @@
 //!
 //! All effects go through the testbed. This crate has no socket, clock or file.
 
-#[doc(hidden)]
 pub mod admin;
 mod check;
 mod finding;
 mod known;
 mod limits;
-#[doc(hidden)]
 pub mod raw;
 mod scheduler;
 mod search;
+pub mod searching;
 mod sequence;
 mod shrink;
 mod testbed;
@@ -27,12 +26,11 @@ mod transactions;
 mod wire;
 
 pub use check::Severity;
-pub use episode_format::Episode;
-use episode_format::{episode, path_read};
 pub use finding::{Finding, FindingReport, Totals};
 pub use known::{KNOWN_BUGS, KnownBug};
+pub use plan::episodes::Episode;
+use plan::episodes::{episode, path_read};
 pub use search::{Goal, Observer, run};
 pub use sequence::SequenceRow;
-#[doc(hidden)]
 pub use testbed::RangeRequest;
 pub use testbed::{Abilities, CallId, ClusterEvent, Job, News, Patience, Testbed, Trouble};

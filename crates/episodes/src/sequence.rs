@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 /// One event of an episode.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct SequenceRow {
     /// The client; empty for an event of the cluster.
     pub client: String,

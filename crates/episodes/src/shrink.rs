@@ -4,7 +4,7 @@ use crate::{
     episode::{Episode, Fate, Kind, Op, Step},
     path_read::Moment,
 };
-use read_paths::{Layout, ReadOption};
+use proto::read_paths::{Layout, ReadOption};
 
 /// All episodes that are one edit simpler.
 pub(crate) fn smaller(episode: &Episode) -> Vec<Episode> {
@@ -148,7 +148,7 @@ mod tests {
     }
 
     fn shrunk(fails: impl Fn(&Episode) -> bool) -> Episode {
-        let mut tree = episode_search::Shrinker::new(large(), smaller);
+        let mut tree = plan::episodes::Shrinker::new(large(), smaller);
         let mut has_more = tree.simplify();
         while has_more {
             assert_eq!(tree.current().check(), Ok(()));

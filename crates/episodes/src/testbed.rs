@@ -1,19 +1,18 @@
 //! What the scheduler needs from the outside: clients whose calls wait at a gate, and a cluster.
 
 use bytes::Bytes;
-pub use episode_format::Abilities;
 use histories::{Event, Key, Outcome};
-use proto::unreleased::kvrpcpb::MvccInfo;
-use read_paths::Servers;
-use script::{Options, Script};
+pub use plan::episodes::Abilities;
+use proto::kvrpcpb::MvccInfo;
+use proto::read_paths::Servers;
 use std::time::Duration;
+use transactions::{Options, Script};
 
 /// Identifies a call of a client within an episode.
 pub type CallId = u64;
 
 /// The work of one client.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub enum Job {
     /// Executes a transaction.
     Transaction(Script),
@@ -23,7 +22,6 @@ pub enum Job {
 
 /// Something that a client did.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub enum News {
     /// It asks PD for a timestamp.
     Timestamp {
@@ -51,7 +49,6 @@ pub enum News {
 
 /// How long to wait for a response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Patience {
     /// Until it comes.
     Full,
@@ -63,7 +60,6 @@ pub enum Patience {
 
 /// A change to the cluster. Each is complete when the testbed returns.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ClusterEvent {
     /// PD's clock and the clients' jump forward.
     Wait(Duration),
@@ -89,7 +85,6 @@ pub enum ClusterEvent {
 }
 
 /// The delete of a range within one lane.
-#[doc(hidden)]
 #[derive(Debug, Clone)]
 pub struct RangeRequest {
     pub range: std::ops::Range<Key>,
@@ -101,7 +96,6 @@ pub struct RangeRequest {
 
 /// Why an episode could not go on.
 #[derive(Debug, Clone, thiserror::Error)]
-#[non_exhaustive]
 pub enum Trouble {
     /// A server crashed with this message.
     #[error("{0}")]
@@ -149,7 +143,6 @@ pub trait Testbed {
     fn records(&mut self, keys: &[Key]) -> Result<Vec<MvccInfo>, Trouble>;
     /// Deletes a range with its versions and locks, if the abilities have `range-deletes`. Returns
     /// the first refusal of a store.
-    #[doc(hidden)]
     fn delete_range(&mut self, _request: RangeRequest) -> Result<Option<String>, Trouble> {
         Err(Trouble::Other("the testbed cannot delete a range".into()))
     }
@@ -162,7 +155,7 @@ pub trait Testbed {
         &mut self,
         keys: &[Key],
         awaits_resolved: bool,
-    ) -> Result<Vec<change_feed::Violation>, Trouble>;
+    ) -> Result<Vec<transactions::change_feed::Violation>, Trouble>;
     /// Why the last `check_feed` did not compare all writes, if it did not.
     fn feed_gap(&self) -> Option<String> {
         None

@@ -4,8 +4,8 @@
 //! has small timestamps in the same order as the real ones, so that two executions can be compared.
 
 use crate::episode::{Fate, KEYS_MAX, KeyName, Kind, is_default};
-pub(crate) use episode_format::{method::Method, named};
-use read_paths::{ReadOption, ReadPath};
+pub(crate) use plan::{episodes::method::Method, named};
+use proto::read_paths::{ReadOption, ReadPath};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -7,9 +7,9 @@ use crate::{
     testbed::{Job, Testbed},
 };
 use histories::{Key, Mode, Scan, Step, Transaction, Value, jsonl::Text};
-use read_paths::{Layout, Table};
-use script::{Script, Statement, TransactionOption};
+use proto::read_paths::{Layout, Table};
 use std::collections::{BTreeMap, BTreeSet};
+use transactions::{Script, Statement, TransactionOption};
 
 /// TiKV stores values of more than 255 bytes apart from their lock and commit record.
 const LONG_VALUE_BYTES: usize = 300;
@@ -121,7 +121,7 @@ impl Keys {
 
 /// A value without its padding.
 pub(crate) fn label(value: &[u8]) -> String {
-    let value = read_paths::column(value).unwrap_or(value);
+    let value = proto::read_paths::column(value).unwrap_or(value);
     let unpadded = value.iter().rposition(|byte| *byte != PADDING).map_or(0, |last| last + 1);
     String::from_utf8_lossy(&value[..unpadded.min(40)]).into_owned()
 }

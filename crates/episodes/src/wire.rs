@@ -8,7 +8,7 @@ use crate::{
     trace::{KeyOp, Record, Ts},
     transactions::label,
 };
-use proto::unreleased::kvrpcpb::{MvccInfo, Op};
+use proto::kvrpcpb::{MvccInfo, Op};
 pub(crate) use requests::request;
 pub(crate) use responses::response;
 use std::collections::BTreeMap;

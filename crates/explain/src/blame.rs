@@ -4,6 +4,7 @@
 //! replica that is read. Each store on that path is a suspect until evidence clears it. Patterns
 //! play no part here: in a change of leaders, the innocent store's events correlate just as well.
 
+use crate::timeline::{Campaign, Event, Kind, Outcome, Role};
 use crate::{
     Explanation,
     circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side},
@@ -11,7 +12,6 @@ use crate::{
     words,
 };
 use std::collections::BTreeSet;
-use timeline::{Campaign, Event, Kind, Outcome, Role};
 
 /// The beginning of a conclusion that names nothing.
 pub(crate) const NOWHERE: &str = "the evidence points to no store or event";

@@ -1,10 +1,10 @@
 //! The circumstances of a read and of the write before it. Wrong and correct reads get them alike.
 
+use crate::timeline::{Event, Kind, Role};
 use crate::{
     scene::{Request, SECOND_NS, SLACK_NS, Scene, Sighting},
     words,
 };
-use timeline::{Event, Kind, Role};
 
 /// A read that begins this soon after a write may overtake that write's application.
 const PROMPT_NS: u64 = 100_000_000;

@@ -1,12 +1,12 @@
 //! The row `why?`: the stores that [`Blame`] leaves, and the event that sets their responses apart.
 
+use crate::timeline::{Event, Role};
 use crate::{
     blame::{Blame, Ground, NOWHERE, either},
     circumstance::{Circumstance, Circumstances, Fact, Side},
     scene::{Scene, Sighting},
     words::{self, moment},
 };
-use timeline::{Event, Role};
 
 pub(crate) const NO_EVENT: &str = "; no event stands out";
 

@@ -149,7 +149,7 @@ impl Difference {
     /// Inference attributes many responses of a deposed leader to its successor, so a few suffice
     /// if correct responses hardly ever came from one.
     fn shared_min(&self, correct: &Tally) -> f64 {
-        let is_deposed = self.circumstance.0 == Fact::Role(timeline::Role::StaleLeader);
+        let is_deposed = self.circumstance.0 == Fact::Role(crate::timeline::Role::StaleLeader);
         if is_deposed && correct.share(self.circumstance) < 0.02 { 0.2 } else { SHARED_MIN }
     }
 

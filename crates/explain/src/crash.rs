@@ -1,5 +1,6 @@
 //! Explains a crash by the events of the region that its message names.
 
+use crate::timeline::{Event, Kind, Timeline};
 use crate::{
     Exit, Explanation, evidence,
     other_checks::BEFORE_NS,
@@ -8,7 +9,6 @@ use crate::{
     words::{length, stores},
 };
 use histories::fault::ExitKind;
-use timeline::{Event, Kind, Timeline};
 
 /// An event this shortly before a crash may have triggered it. An unoptimised server takes seconds
 /// to write its backtrace.

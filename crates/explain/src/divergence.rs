@@ -1,6 +1,7 @@
 //! Explains replicas that hold different data. The history decides which copies are wrong
 //! ([`Copies`]). They are compared with the others as if they had been read at the end of the run.
 
+use crate::timeline::{Event, Responder, Role};
 use crate::{
     Evidence, Exit, Explanation, Happening, blame,
     circumstance::{Fact, REWRITES, Side},
@@ -14,7 +15,6 @@ use crate::{
 use findings::Kind;
 use histories::fault::{ReplicaComparison, ReplicaDifference, ReplicaEntry};
 use std::collections::{BTreeMap, BTreeSet};
-use timeline::{Event, Responder, Role};
 
 const NAMED_MAX: usize = 3;
 const COMPARED_MAX: usize = 400;
@@ -158,7 +158,8 @@ fn of_wrong_copies(scene: &Scene<'_>, to: &mut Explanation, example: &Sighting<'
         wrong.iter().map(|it| (*it, since_write(scene, example, *it))).collect();
     // A copy that came in a snapshot from another wrong one is no fault of its store.
     let is_inherited = |store: &u64| {
-        let snapshot = events[store].iter().rfind(|it| it.kind == timeline::Kind::SnapshotApplied);
+        let snapshot =
+            events[store].iter().rfind(|it| it.kind == crate::timeline::Kind::SnapshotApplied);
         snapshot.and_then(|it| it.other).is_some_and(|it| it != *store && wrong.contains(&it))
     };
     let mut origins: BTreeSet<u64> = wrong.iter().copied().filter(|it| !is_inherited(it)).collect();
@@ -187,7 +188,7 @@ fn of_wrong_copies(scene: &Scene<'_>, to: &mut Explanation, example: &Sighting<'
 
 /// The events that can have changed a store's copy since the example's write, in order of time.
 fn since_write<'a>(scene: &Scene<'a>, example: &Sighting<'_>, store: u64) -> Vec<&'a Event> {
-    use timeline::Kind::{Crashed, Killed};
+    use crate::timeline::Kind::{Crashed, Killed};
     let span = example.write.as_ref().map_or(0, |it| it.invoke_ns)..=example.read.end_ns;
     let kinds = REWRITES.into_iter().chain([Killed, Crashed]);
     let mut all: Vec<&Event> = kinds

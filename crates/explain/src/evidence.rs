@@ -1,5 +1,6 @@
 //! Completes an explanation with its replicas' events, the pattern, and where the two point.
 
+use crate::timeline::{Event, Kind, Role};
 use crate::{
     Explanation, Happening,
     blame::{Blame, Ground, either},
@@ -10,7 +11,6 @@ use crate::{
     words::moment,
 };
 use std::{collections::BTreeSet, ops::RangeInclusive};
-use timeline::{Event, Kind, Role};
 
 /// The numbers of events and of differences that fit a screen.
 const EVENTS_MAX: usize = 6;

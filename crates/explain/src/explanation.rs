@@ -1,10 +1,10 @@
 //! The account of one failure, as `verdict.json` stores it in `explanations`.
 
+use crate::timeline::{Event, Kind, LogRef, RegionChange, Repetition, Responder, Role};
 use findings::Severity;
 use histories::jsonl::Text;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
-use timeline::{Event, Kind, LogRef, RegionChange, Repetition, Responder, Role};
 
 /// One failure, with all its symptoms.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

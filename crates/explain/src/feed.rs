@@ -1,5 +1,6 @@
 //! Explains a violation of the change feed: the write, and what its subscription sent.
 
+use crate::timeline::{Event, Kind};
 use crate::{
     Explanation, Server, Step, Timestamps, blame, evidence,
     scene::{SECOND_NS, Scene},
@@ -7,7 +8,6 @@ use crate::{
 };
 use histories::jsonl::Text;
 use std::collections::BTreeSet;
-use timeline::{Event, Kind};
 
 /// A feed's record has no times, so the events of this much time after the write are listed.
 const AFTER_NS: u64 = 3 * SECOND_NS;

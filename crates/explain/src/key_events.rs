@@ -3,8 +3,8 @@
 //! Under churn, nearly all of a store's events concern other keys. So a search reads only those of
 //! the key's own regions, and only once for all keys that share their lineage.
 
+use crate::timeline::{Event, Kind, Lineage};
 use std::{cell::RefCell, collections::BTreeMap, ops::RangeInclusive};
-use timeline::{Event, Kind, Lineage};
 
 /// The store and the kind of some events.
 type Selection = (u64, Kind);

@@ -4,8 +4,6 @@
 //! [`explain`] is a pure function of a [`Case`], and every output renders its result. A case has no
 //! plan and no header, so nothing here can know which defect was switched on.
 
-#![doc(hidden)]
-
 mod blame;
 mod circumstance;
 mod conclusion;
@@ -28,6 +26,7 @@ mod scene;
 mod spans;
 mod stall;
 mod symptom;
+pub mod timeline;
 mod transactions;
 mod trouble;
 pub mod words;
@@ -39,10 +38,10 @@ pub use protocol::{BrokenRule, Further, Protocol, Timestamp, Timestamps, WrongTr
 pub use transactions::TransactionLog;
 pub use trouble::{Awaited, Evidence, Exit, Served, ServedRequest, Stall, Trouble};
 
+use crate::timeline::Timeline;
 use checker::{Verdict, trace::KeyTrace};
 use findings::Finding;
 use histories::fault::ReplicaComparison;
-use timeline::Timeline;
 
 /// Everything that an explanation may use.
 #[derive(Debug)]

@@ -1,12 +1,12 @@
 //! Explains a request that succeeded without a majority: the request, and the voters that ran.
 
+use crate::timeline::Kind;
 use crate::{
     DetailKind, Explanation, Marked, Part, Served, Server, Step, blame, evidence,
     scene::Scene,
     words::{counted, stores},
 };
 use std::collections::BTreeSet;
-use timeline::Kind;
 
 const MARKED_MAX: usize = 1_000;
 
@@ -62,7 +62,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, served: &Served) {
         None => it.store.is_none_or(|store| voters.contains(&store)) && it.kind != Kind::Pd,
         Some(_) => it.region == to.region,
     });
-    let is_fault = |it: &&&timeline::Event| it.fault.is_some() && it.store.is_some();
+    let is_fault = |it: &&&crate::timeline::Event| it.fault.is_some() && it.store.is_some();
     let trigger = events.iter().filter(is_fault).filter(|it| it.at_ns <= *begin_ns);
     evidence::list(to, trigger.max_by_key(|it| it.at_ns).copied(), Vec::new(), events);
 }

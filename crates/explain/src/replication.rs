@@ -2,9 +2,9 @@
 //! one entry shows it of all earlier entries of the same leader.
 
 use crate::scene::{Request, Scene, Sighting, spread};
+use crate::timeline::{Kind, Role};
 use checker::trace::{Access, State};
 use std::collections::BTreeMap;
-use timeline::{Kind, Role};
 
 /// The number of reads that are examined: of one write, and of all writes together.
 const WITNESSES_MAX: usize = 200;

@@ -165,7 +165,7 @@ impl<'a> Group<'a> {
         let symptom = group.symptom();
         group.differences.retain(|it| match it.circumstance {
             // When a loss was noticed says nothing about its cause.
-            (Fact::After(_) | Fact::Since(timeline::Kind::Elected), Side::Read) => {
+            (Fact::After(_) | Fact::Since(crate::timeline::Kind::Elected), Side::Read) => {
                 !symptom.is_loss()
             }
             // A write that was read later did reach a majority, whatever store was inferred for it.

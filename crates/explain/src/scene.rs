@@ -1,9 +1,9 @@
 //! Places operations on the timeline, and finds the events of their replicas.
 
+use crate::timeline::{Event, Kind, Operation, Responder, Role};
 use crate::{Case, key_events::KeyEvents, replication::Progress};
 use checker::{CallKind, trace::Access};
 use std::{cell::OnceCell, collections::BTreeMap, ops::RangeInclusive};
-use timeline::{Event, Kind, Operation, Responder, Role};
 
 /// Logs have whole milliseconds on another clock, so their times are off by up to this much.
 pub(crate) const SLACK_NS: u64 = 3_000_000;
@@ -96,7 +96,7 @@ impl<'a> Scene<'a> {
             name: operation.name,
             invoke_ns: operation.invoke_ns,
             end_ns: operation.finish_ns.unwrap_or(operation.invoke_ns),
-            is_acknowledged: operation.outcome == timeline::Outcome::Ok,
+            is_acknowledged: operation.outcome == crate::timeline::Outcome::Ok,
             error: operation.error.as_deref(),
             by: self.case.timeline.responder(operation, key),
         }

@@ -16,7 +16,7 @@ pub(crate) fn before(
     (to.at_ns, to.store) = (Some(*span.end()), store);
     let active = evidence::during(scene, *span.end()..=*span.end(), |_| true);
     let events = evidence::during(scene, span, |it| match it.region {
-        None => it.kind != timeline::Kind::Crashed || it.store != store,
+        None => it.kind != crate::timeline::Kind::Crashed || it.store != store,
         Some(_) if to.region.is_some() && it.region != to.region => false,
         Some(_) => {
             it.store.is_none() || it.store == store || store.is_none() && to.region.is_some()
@@ -30,7 +30,7 @@ pub(crate) fn before(
 /// Blames PD. The span includes the requests for a timestamp and for a later one that was too low.
 pub(crate) fn blame_pd(scene: &Scene<'_>, to: &mut Explanation, span: RangeInclusive<u64>) {
     (to.since_ns, to.at_ns) = (Some(*span.start()), Some(*span.end()));
-    let events = evidence::during(scene, span, |it| it.kind == timeline::Kind::Pd);
+    let events = evidence::during(scene, span, |it| it.kind == crate::timeline::Kind::Pd);
     let latest = &events[events.len().saturating_sub(PD_EVENTS_MAX)..];
     let latest: Vec<String> = latest.iter().map(ToString::to_string).collect();
     to.conclusion = if latest.is_empty() {

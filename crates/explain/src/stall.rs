@@ -3,6 +3,7 @@
 //! Progress often needs two servers, such as a leader and a follower. Both remain suspects unless
 //! the evidence clears one.
 
+use crate::timeline::{Event, Kind, Outcome, Repetition, Role};
 use crate::{
     Awaited, Explanation, Part, Server, Stall, Step, blame,
     conclusion::dated,
@@ -11,7 +12,6 @@ use crate::{
     words::{counted, listed, stores},
 };
 use std::{collections::BTreeSet, ops::RangeInclusive};
-use timeline::{Event, Kind, Outcome, Repetition, Role};
 
 /// The events of this much time before a stall are listed too.
 const BEFORE_NS: u64 = 5 * SECOND_NS;

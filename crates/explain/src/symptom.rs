@@ -1,5 +1,9 @@
 //! Names a wrong response by what it returned, and by what the key's later reads returned.
 
+use crate::timeline::{
+    Kind::{Elected, SnapshotApplied},
+    Role,
+};
 use crate::{
     scene::{Request, SECOND_NS, Scene, Sighting},
     words::counted,
@@ -9,10 +13,6 @@ use checker::{
     trace::{Access, Blame, KeyTrace, State, Wrong},
 };
 use findings::Kind;
-use timeline::{
-    Kind::{Elected, SnapshotApplied},
-    Role,
-};
 
 /// What went wrong, the most specific first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -159,7 +159,7 @@ impl<'a> Incident<'a> {
         let settled_ns = last.end_ns.saturating_sub(SECOND_NS);
         let has_caught_up = || {
             write.finish_ns.is_some_and(|ns| ns < last.invoke_ns.saturating_sub(SECOND_NS))
-                && [Elected, timeline::Kind::Resumed]
+                && [Elected, crate::timeline::Kind::Resumed]
                     .iter()
                     .all(|it| !self.went_through(scene, &last, *it, settled_ns.min(last.invoke_ns)))
         };
@@ -237,7 +237,7 @@ impl<'a> Incident<'a> {
         &self,
         scene: &Scene<'a>,
         read: &Request<'_>,
-        kind: timeline::Kind,
+        kind: crate::timeline::Kind,
         since_ns: u64,
     ) -> bool {
         let sighting =

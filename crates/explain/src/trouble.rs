@@ -1,9 +1,9 @@
 //! A finding of any check but that of the operations, with the evidence that its check collected.
 
+use crate::timeline::Repetition;
 use crate::{Detail, FeedEvidence};
 use findings::Finding;
 use histories::{fault::ExitDiagnosis, jsonl::Text};
-use timeline::Repetition;
 
 /// A finding, and what is known about it.
 #[derive(Debug)]

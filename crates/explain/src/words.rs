@@ -1,6 +1,6 @@
 //! Numbers, times and lists as people read them.
 
-use timeline::{Repetition, Role};
+use crate::timeline::{Repetition, Role};
 
 /// A count in groups of three digits.
 pub fn count(number: u64) -> String {

@@ -92,13 +92,11 @@ impl Excuse {
 
 impl Finding {
     /// Returns true if it has an excuse on this ground.
-    #[doc(hidden)]
     pub fn is_excused_by(&self, ground: Ground) -> bool {
         self.excuses.iter().any(|it| it.ground == ground)
     }
 
     /// Returns true if an excuse takes it out of the verdict.
-    #[doc(hidden)]
     pub fn is_dismissed(&self) -> bool {
         self.excuses.iter().any(|it| it.effect == Effect::Dismissed)
     }

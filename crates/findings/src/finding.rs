@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 /// One thing that a check found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Finding {
     /// The check that found it.
     pub check: String,
@@ -39,7 +38,6 @@ pub struct Finding {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub known: Option<String>,
     /// Why it counts for less, with the evidence.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub excuses: Vec<Excuse>,
     /// The part of a long run that it belongs to.
@@ -50,7 +48,6 @@ pub struct Finding {
 /// The place of a finding.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Subject {
     /// A key, as summaries print it.
     Key(String),
@@ -65,7 +62,6 @@ pub enum Subject {
 /// What one check was obliged to see, and what it did see.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Coverage {
     /// The check.
     pub check: String,

@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 /// Why a run is unknown, the most harmless first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[doc(hidden)]
 pub enum Gap {
     /// The cluster was healthy, but the run tested too little.
     TooShort,

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 /// The effect of a finding on the verdict, the worst first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Severity {
     /// A client was told something false, or data is lost.
     WrongData,
@@ -41,7 +40,6 @@ impl Severity {
 /// and [`Kind::MissingEvidence`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Kind {
     /// A read returned a value that was never written.
     PhantomValue,

@@ -4,7 +4,6 @@
 //! excused, and the [`Failure`] that `replay`, `shrink` and `bisect` follow. All functions are pure.
 //! This crate knows no history, check or file.
 
-#[doc(hidden)]
 pub mod excuse;
 mod failure;
 mod finding;
@@ -18,7 +17,6 @@ mod verdict;
 
 pub use failure::Failure;
 pub use finding::{Coverage, Finding, Subject};
-#[doc(hidden)]
 pub use gap::Gap;
 pub use kind::{Kind, Severity};
 pub use requested::{Requested, Status, Topic};

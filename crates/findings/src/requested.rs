@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 /// The kind of thing that was requested.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Topic {
     /// A kind of fault, as `--nemesis` names it.
     Fault,
@@ -34,7 +33,6 @@ pub enum Status {
 /// One request with its result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Requested {
     /// Its kind.
     pub topic: Topic,

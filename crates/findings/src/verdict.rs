@@ -28,7 +28,6 @@ pub fn verdict(findings: &[Finding]) -> RunVerdict {
 
 /// What a run means to a search that tolerates known bugs, the best first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Standing {
     /// Nothing failed.
     Valid,

@@ -37,7 +37,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// What the checks found in a run, and what was measured.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct Assessment {
     /// The view of released programs and files.
     #[deprecated(note = "use the methods of `Assessment`")]
@@ -175,7 +174,6 @@ impl Assessment {
 
     /// The time in which clients worked, in milliseconds. A run that ends at a crash or a hang, or
     /// after its last episode, stays below its planned time without a record of an early end.
-    #[doc(hidden)]
     pub fn worked_ms(&self, planned_ms: u64) -> u64 {
         let recorded_ms = self.ended_ns().map(|it| it / 1_000_000);
         let lasted_ms = self.served().map(|it| it.demanded_ms).or(recorded_ms);

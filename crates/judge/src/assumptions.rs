@@ -14,7 +14,6 @@ const NAMES_MAX: usize = 12;
 
 /// Further settings for reading and judging a history.
 #[derive(Debug, Clone, Copy, Default)]
-#[non_exhaustive]
 pub struct Assumptions {
     /// The meaning of an imported file.
     pub conventions: Conventions,

@@ -9,7 +9,6 @@ use crate::{
     traffic::Window,
     versions::TestedVersion,
 };
-use change_feed::{Checked, Support, Violation};
 use findings::{Finding, Kind};
 use histories::Header;
 use run_directory::{RunDirectory, plain_file};
@@ -17,6 +16,7 @@ use std::{
     io::{BufReader, Read},
     path::{Path, PathBuf},
 };
+use transactions::change_feed::{Checked, Support, Violation};
 
 /// The name of the finding that the feed's file is missing or damaged.
 pub const UNREADABLE_FEED: &str = "unreadable feed";
@@ -46,7 +46,7 @@ impl FeedCheck {
         let bytes = std::mem::replace(&mut self.seen_bytes, self.file.metadata().ok()?.len());
         let events = histories::jsonl::open(&self.history).ok()?.map_while(Result::ok);
         let open = || Ok(BufReader::new(plain_file::open(&self.file)?.take(bytes)));
-        change_feed::violations_so_far(&self.stores, events, open).ok()
+        transactions::change_feed::violations_so_far(&self.stores, events, open).ok()
     }
 
     fn evidence(&self, violation: &Violation) -> Option<explain::FeedEvidence> {
@@ -63,7 +63,7 @@ impl FeedCheck {
         }
         // The history is read again, beside the feed. Its first reading has reported any bad line.
         let events = histories::jsonl::open(&self.history).map_err(|error| error.to_string())?;
-        change_feed::check_on(&self.stores, events.map_while(Result::ok), || {
+        transactions::change_feed::check_on(&self.stores, events.map_while(Result::ok), || {
             plain_file::open(&self.file).map(BufReader::new)
         })
     }

@@ -13,7 +13,6 @@ pub const HEADER_FIELD: &str = "tolerated-drift-ppm";
 /// A drift under which a correct cluster can serve stale reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct ExcessiveDrift {
     /// The largest drift of the run, fast or slow, in parts per million.
     pub drift_ppm: u64,

@@ -11,17 +11,14 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The results of the checks. A new field of `verdict.json` goes here.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Details {
     /// Everything that the checks found: new failures first, then by severity.
     #[serde(default)]
     pub findings: Vec<Finding>,
     /// The findings that do not count, each with its excuse.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub excused: Vec<Finding>,
     /// One account of each failure. Read it through `Assessment::explanations`.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub explanations: Vec<explain::Explanation>,
     /// What each check was obliged to see, and what it covered.
@@ -31,7 +28,6 @@ pub struct Details {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<Requested>,
     /// Those of them that the servers' build ruled out.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lacks: Vec<Requested>,
     /// Those of the run's operations that loaded the keys, by kind.
@@ -47,7 +43,6 @@ pub struct Details {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub served_percent: Option<u64>,
     /// The outages of single regions, if there were any.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region_service: Option<crate::region_service::RegionService>,
     /// The findings of scheduled interleavings.
@@ -57,11 +52,9 @@ pub struct Details {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub liveness: Option<liveness::Liveness>,
     /// What the audit saw after healing.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit: Option<crate::audit::Audit>,
     /// The warnings about waits for locks, and the hang of a lock manager.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lock_waits: Option<crate::lock_waits::LockWaits>,
     /// What the concurrent clients of read paths did and found.
@@ -86,7 +79,6 @@ pub struct Details {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub excessive_drift: Option<crate::clock_drift::ExcessiveDrift>,
     /// The beginning and end of each time in which the tester did not run.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub suspensions_ns: Vec<(u64, u64)>,
     /// What was inferred about an imported file, each with the flag that overrides it.

@@ -6,12 +6,12 @@
 pub use crate::opening::Input;
 use crate::{Assessment, JudgeError, OPERATIONS, opening};
 use checker::{Collector, History, KeyVerdict, Validity, Verdict, trace::KeyTrace};
+use explain::timeline::{Recording, Timeline};
 use explain::{Case, Explanation, TransactionLog};
 use findings::{Finding, Kind, Severity};
 use histories::{Attempt, EventRef, Header, Key, OperationRef, Process, WhatRef};
 use run_directory::RunDirectory;
 use std::{borrow::Cow, collections::BTreeSet, path::Path};
-use timeline::{Recording, Timeline};
 
 /// A timeline has all operations of a history of up to this many.
 const OPERATIONS_MAX: usize = Collector::HELD_CALLS;
@@ -163,7 +163,8 @@ pub(crate) fn add(
 /// Returns true if a header shows that no transaction used async commit or 1PC.
 fn is_two_phase(header: &Header) -> bool {
     let field = |name| header.fields.get(name).unwrap_or(&serde_json::Value::Null);
-    let options = [script::TransactionOption::AsyncCommit, script::TransactionOption::OnePc];
+    let options =
+        [transactions::TransactionOption::AsyncCommit, transactions::TransactionOption::OnePc];
     let is_drawn =
         |it: &serde_json::Value| options.iter().any(|own| it["shown-by"]["option"] == own.name());
     ["direct", "tikv-client"].iter().any(|it| field("client") == it)
@@ -187,7 +188,6 @@ fn traced_keys<'a>(checked: &'a Verdict, differing: &BTreeSet<&Key>) -> Vec<&'a 
     keys
 }
 
-#[doc(hidden)]
 impl Assessment {
     /// One explanation for each failure. A verdict that stores none is explained by its findings.
     pub fn explanations(&self) -> Cow<'_, [Explanation]> {

@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 /// The checked keys that the tester added: the extra key of the count, and all outside its range.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct AuxiliaryKeys {
     /// Their number.
     pub total: u64,

@@ -113,7 +113,6 @@ impl FaultSeen {
     }
 
     /// Its name, which calls its store what all other output does.
-    #[doc(hidden)]
     pub fn shown_name(&self) -> String {
         histories::fault::shown_name(&self.name, self.stores.iter().copied())
     }

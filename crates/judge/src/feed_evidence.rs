@@ -1,11 +1,11 @@
 //! Reads a feed and its history again after a violation, for the write and the subscription's records.
 
-use change_feed::{Record, Row, RowKind, Subject, Violation};
 use explain::{FeedEvidence, Part, Step};
 use histories::{
     Answer, Committed, Event, Key, Operation, Outcome, Process, Value, What, jsonl::Text,
 };
 use std::{collections::BTreeMap, io::BufRead};
+use transactions::change_feed::{Record, Row, RowKind, Subject, Violation};
 
 /// The most records of a subscription that are shown, and the most characters of a value.
 const RECORDS_MAX: usize = 8;
@@ -117,7 +117,7 @@ struct Excerpt {
 fn excerpt(subject: &Subject, feed: impl BufRead) -> Vec<Record> {
     let mut all: BTreeMap<u64, Excerpt> = BTreeMap::new();
     // The check has reported a damaged file.
-    let _damaged = change_feed::read(feed, |record| match record {
+    let _damaged = transactions::change_feed::read(feed, |record| match record {
         Record::Subscribed { id, ref start, ref end, checkpoint, .. } => {
             let covers = subject.key.as_ref().is_some_and(|it| (&start.0..&end.0).contains(&it))
                 && subject.commit_ts.is_none_or(|ts| checkpoint < ts);

@@ -8,7 +8,6 @@ use histories::{EventRef, StepKind, WhatRef, fault::field};
 
 /// One operation of another tool's nemesis.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct NemesisOperation {
     /// Its `f`.
     pub name: String,

@@ -33,13 +33,11 @@ pub const INTERLEAVINGS: &str = "interleavings";
 /// Its name for raw sequences, and the header field that marks their history.
 pub const RAW_SEQUENCES: &str = "raw-sequences";
 /// The same for administration.
-#[doc(hidden)]
 pub const ADMIN_SEARCH: &str = "workload-admin";
 
 /// What interleavings tested and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Interleavings {
     /// The work done; all zero if the run did not end.
     #[serde(flatten)]
@@ -54,7 +52,6 @@ pub fn finding_events(finding: &Finding) -> [What; 2] {
 }
 
 /// The events that record a finding of raw sequences.
-#[doc(hidden)]
 pub fn raw_finding_events(finding: &RawFinding) -> [What; 2] {
     events(RAW_FAILED, finding)
 }

@@ -56,7 +56,6 @@ pub fn events(why: &str) -> [What; 2] {
 
 impl Assessment {
     /// Says how the tester itself failed in this run, if it did. Its other findings still count.
-    #[doc(hidden)]
     pub fn internal_error(&self) -> Option<&str> {
         let found =
             self.details.of_kind(Kind::Inconclusive).find(|it| it.detail() == Some(INTERNAL_ERROR));

@@ -12,7 +12,6 @@ pub(crate) mod stock_scans;
 #[cfg(test)]
 pub(crate) mod tests;
 
-#[doc(hidden)]
 pub use destroyed_peer::{DESTROY_RACE, removes_replicas};
 pub use lagging_leader::FOLLOWER_READS;
 

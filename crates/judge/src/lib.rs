@@ -9,11 +9,9 @@
 //! --per-key`). The head that `test --json` prints is the same without `checked.keys`. New fields
 //! may be added; existing ones keep their name and meaning.
 
-#[doc(hidden)]
 pub mod admin;
 mod assessment;
 mod assumptions;
-#[doc(hidden)]
 pub mod audit;
 mod bounded_numbers;
 pub mod chances;
@@ -32,7 +30,6 @@ pub mod endless_calls;
 mod error;
 mod excuses;
 pub mod experiment;
-#[doc(hidden)]
 pub mod explaining;
 mod extent;
 mod failed_transactions;
@@ -41,7 +38,6 @@ pub mod faults_seen;
 mod feed_evidence;
 pub mod foreign_faults;
 pub mod interleavings;
-#[doc(hidden)]
 pub mod internal_error;
 mod internals;
 mod judgement;
@@ -50,7 +46,6 @@ mod key_kind;
 pub mod known;
 pub mod leaders_under_faults;
 pub mod logs;
-#[doc(hidden)]
 pub mod majority;
 mod measuring;
 #[cfg(test)]
@@ -63,19 +58,16 @@ pub mod observers;
 mod opening;
 mod outages;
 pub mod parts;
-#[doc(hidden)]
 pub mod prefix;
 pub mod progress;
 pub mod raft_episodes;
 mod reading;
 pub mod recovery;
-#[doc(hidden)]
 pub mod region_service;
 pub mod requests;
 pub mod servers;
 pub mod shards;
 mod stale_or_lost;
-#[doc(hidden)]
 pub mod suspensions;
 #[cfg(test)]
 mod tests;
@@ -94,16 +86,13 @@ pub use error::JudgeError;
 pub use extent::AuxiliaryKeys;
 pub use fault_effect::FaultJudged;
 pub use findings::RunVerdict;
-#[doc(hidden)]
 pub use internal_error::assess_recorded;
 #[expect(deprecated, reason = "its released path")]
 pub use judgement::Judgement;
 pub use judgement::{KeysJudged, KeysListed, Places};
-#[doc(hidden)]
 pub use known::FOLLOWER_READS;
 pub use known::workarounds_field;
 pub use opening::unreadable;
-#[doc(hidden)]
 pub use reading::assess_unexplained;
 pub use reading::{
     Judging, assess, assess_assuming, assess_file, assess_run, prove, prove_assuming,
@@ -112,7 +101,6 @@ pub use reading::{
 pub use change_feed::UNREADABLE_FEED;
 pub use checks::client;
 pub use checks::operations::{NAME as OPERATIONS, findings as findings_of_operations, kind_of};
-#[doc(hidden)]
 pub use checks::{former_leaders, lock_waits, range_deletes};
 #[expect(deprecated, reason = "their released paths")]
 pub use compat::{anomalies, judge, judge_watched, of_run, read_verdict};

@@ -16,14 +16,14 @@ pub struct LogLine {
 impl LogLine {
     /// Reads a line; `None` if it is not in TiKV's format.
     pub fn parse(line: &str) -> Option<Self> {
-        let line = timeline::Line::parse(line)?;
+        let line = explain::timeline::Line::parse(line)?;
         let (at_ms, message) = (line.at_ms()?, line.message().to_owned());
         Some(Self { at_ms, message, region: line.region(), store: line.own_store() })
     }
 
     /// Returns a line in TiKV's text format, with its line end. `at_ms` counts from 1970.
     pub fn text(at_ms: u64, message: &str, region: Option<u64>) -> String {
-        timeline::format_line(at_ms, message, region)
+        explain::timeline::format_line(at_ms, message, region)
     }
 
     /// Returns the term if the line says that the store became leader.

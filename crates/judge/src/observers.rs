@@ -32,7 +32,6 @@ pub use crate::known::restores::READ_PATHS;
 /// What an observer did and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct ObserverReport {
     /// The work that it saw, by kind.
     pub counts: BTreeMap<String, u64>,
@@ -49,7 +48,6 @@ pub struct ObserverReport {
 /// One finding of an observer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct ObserverFinding {
     /// Its effect on the verdict.
     pub kind: ObserverFindingKind,
@@ -71,7 +69,6 @@ pub struct ObserverFinding {
 /// The effect of a finding on the verdict.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ObserverFindingKind {
     /// The run is invalid.
     Violation,

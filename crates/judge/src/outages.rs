@@ -36,7 +36,6 @@ pub(crate) struct Outage {
 }
 
 /// The outages of a history so far.
-#[doc(hidden)]
 #[derive(Debug, Clone, Default)]
 pub struct Outages {
     pub(crate) all: Vec<Outage>,

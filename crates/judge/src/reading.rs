@@ -89,7 +89,6 @@ pub fn assess_assuming(
 }
 
 /// Like [`assess_file`], without explanations. It is the baseline of their benchmark.
-#[doc(hidden)]
 pub fn assess_unexplained(path: &Path, judging: &Judging) -> Result<Assessment, JudgeError> {
     Ok(assess_with_timeline((path, judging, Assumptions::default()), &OnceLock::new(), None)?.0)
 }
@@ -99,7 +98,7 @@ fn assess_with_timeline(
     (path, judging, assumptions): crate::opening::Input<'_>,
     watch: &OnceLock<Position>,
     mut gathered: Option<Gathered>,
-) -> Result<(Assessment, timeline::Timeline), JudgeError> {
+) -> Result<(Assessment, explain::timeline::Timeline), JudgeError> {
     let mut source = opened(path, judging, assumptions)?;
     let judging = &fitted(judging, &source);
     watch.get_or_init(|| source.position.clone());

@@ -1,6 +1,7 @@
 //! Gives each finding outside the operations what its check knows about it, for [`explain`].
 
 use crate::{Assessment, crashes::ServerCrash, named::Named, observers};
+use explain::timeline::Timeline;
 use explain::{
     Awaited, Detail, DetailKind, Evidence, Exit, Stall, Trouble,
     words::{counted, listed},
@@ -9,7 +10,6 @@ use findings::{Finding, Kind, Subject};
 use liveness::{Check, Violation};
 use run_directory::RunDirectory;
 use std::collections::BTreeSet;
-use timeline::Timeline;
 
 const NS_PER_MS: u64 = 1_000_000;
 /// The number of stalls for which the logs are read again.
@@ -32,7 +32,7 @@ pub(crate) fn of<'a>(
         _ => None,
     });
     for (stall, files) in stalls.take(SEARCHED_MAX).zip(files.into_iter().cycle()) {
-        stall.repeated = timeline::repetitions(files, &(stall.since_ns..=stall.until_ns));
+        stall.repeated = explain::timeline::repetitions(files, &(stall.since_ns..=stall.until_ns));
     }
     all
 }

@@ -119,7 +119,6 @@ impl Checker {
     }
 
     /// Like [`Self::finish_in`], with every exceeded bound and the evidence against it.
-    #[doc(hidden)]
     pub fn examine(mut self, context: &Context) -> Option<Examined> {
         self.impairments.close();
         let stop = self.results.unchecked.extract_if(.., |it| it.check.is_of_service()).last();

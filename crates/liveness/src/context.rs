@@ -18,7 +18,6 @@ pub(crate) const MAYBE_STOPPED: &str = "a server may already have been stopped f
 
 /// The facts of other checks that the liveness checks depend on.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Context {
     /// The processes that exited or were stopped, although no fault did that.
     pub absences: Vec<Absence>,
@@ -27,7 +26,6 @@ pub struct Context {
     /// The start of each fault that took effect; `None` if all did.
     pub confirmed_ns: Option<BTreeSet<u64>>,
     /// The times in which the tester did not run.
-    #[doc(hidden)]
     pub suspensions_ns: Vec<(u64, u64)>,
 }
 

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 /// An evicted store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Eviction {
     /// The store.
     pub store: u64,

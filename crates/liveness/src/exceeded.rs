@@ -14,7 +14,6 @@ const ALIKE_MAX: usize = 3;
 
 /// A bound that was exceeded.
 #[derive(Debug, Clone)]
-#[doc(hidden)]
 pub struct Exceeded {
     pub violation: Violation,
     pub excuse: Option<Excuse>,
@@ -22,7 +21,6 @@ pub struct Exceeded {
 
 /// All that the liveness checks found.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Examined {
     pub liveness: Liveness,
     /// The result of each bound.

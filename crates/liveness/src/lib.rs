@@ -35,7 +35,6 @@ mod watched;
 pub use checker::Checker;
 pub use context::{Absence, Context};
 pub use eviction::Eviction;
-#[doc(hidden)]
 pub use exceeded::{Examined, Exceeded};
 pub use fault_span::FaultSpan;
 pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};

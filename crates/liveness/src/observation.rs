@@ -18,7 +18,6 @@ pub(crate) const FAILOVER_MAX: &str = "--failover-max";
 /// An observation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 #[expect(clippy::large_enum_variant, reason = "released variants cannot be boxed")]
 pub enum Observation {
     /// The checks begin.
@@ -44,7 +43,6 @@ pub enum Observation {
 /// What the bounds follow from.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Setup {
     /// The servers' timers.
     pub timing: Timing,
@@ -69,7 +67,6 @@ pub struct Setup {
 /// A check that could not be made.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Unchecked {
     /// The check.
     pub check: Check,
@@ -81,12 +78,10 @@ pub struct Unchecked {
 /// Meanwhile every replica was asked again and again.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct Outage {
     /// The region.
     pub region: u64,
     /// Its start and end keys. An empty end is no limit.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub range: Option<[Text; 2]>,
     /// When the first probe was sent.
@@ -116,7 +111,6 @@ pub struct Outage {
 /// A time in which PD showed the cluster as unhealthy.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct Degraded {
     /// When that was first seen.
     pub begin_ns: u64,
@@ -127,7 +121,6 @@ pub struct Degraded {
 /// A wait for something that must happen by itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Wait {
     /// What was awaited.
     pub check: Check,
@@ -147,7 +140,6 @@ pub struct Wait {
 /// The evidence that a machine was or was not starved during some time.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct Conditions {
     /// The longest delay of the tester's own timer.
     pub stall_ms: u64,
@@ -168,7 +160,6 @@ impl Observation {
     }
 
     /// Reads the completion of such an event. Returns `None` for other events.
-    #[doc(hidden)]
     pub fn read(event: &FaultEvent) -> Option<Result<Self, serde_json::Error>> {
         (event.step.name() == STEP).then(|| Self::deserialize(event.value()))
     }
@@ -194,7 +185,6 @@ impl Setup {
 
 impl Bound {
     /// Its length and its derivation.
-    #[doc(hidden)]
     pub fn describe(&self, check: Check) -> String {
         if check.is_of_service() {
             return self.derivation.clone();

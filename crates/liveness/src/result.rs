@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 /// What the liveness checks measured and found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Liveness {
     /// The servers' timers.
     pub timing: Timing,
@@ -57,7 +56,6 @@ pub struct Liveness {
 /// How the cluster dealt with one fault.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct FaultTimes {
     /// The fault's index in the plan.
     pub fault: u64,
@@ -83,7 +81,6 @@ pub struct FaultTimes {
 /// A bound that was exceeded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Violation {
     /// The promise.
     pub check: Check,
@@ -98,7 +95,6 @@ pub struct Violation {
     /// Its length.
     pub length_ms: u64,
     /// The beginning and end of the region's whole outage, of which a bound may cover only a part.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outage_ns: Option<[u64; 2]>,
     /// What did not happen.
@@ -117,7 +113,6 @@ pub struct Violation {
 /// The median and the worst of some times.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Spread {
     /// The number of times.
     pub count: u64,

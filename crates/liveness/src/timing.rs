@@ -19,7 +19,6 @@ const TIMER_MS_MAX: u64 = 30 * 24 * 3_600_000;
 /// The timers of a cluster. Where stores differ, the longest counts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Timing {
     /// The earliest time at which any follower stands for election.
     pub election_min_ms: u64,
@@ -67,7 +66,6 @@ pub struct Timing {
 /// A promise about progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Check {
     /// A region with a majority gets a new leader.
     Failover,
@@ -105,7 +103,6 @@ pub enum Check {
 
 /// A time limit and its derivation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Bound {
     /// The limit.
     pub ms: u64,
@@ -142,7 +139,6 @@ impl Check {
     }
 
     /// What a user would call its failure.
-    #[doc(hidden)]
     pub fn failure_name(self) -> &'static str {
         match self {
             Self::Failover => "no failover",
@@ -332,7 +328,7 @@ pub fn seconds(ms: u64) -> String {
 
 /// Parses a duration of TiKV or PD, such as `1m30s`.
 fn duration_ms(text: &str) -> Option<u64> {
-    Some((units::duration(text)?.as_millis() as u64).min(TIMER_MS_MAX))
+    Some((text::units::duration(text)?.as_millis() as u64).min(TIMER_MS_MAX))
 }
 
 #[cfg(test)]

@@ -19,7 +19,6 @@ impl Context {
 
     /// The first uninterrupted part of a time that exceeds a bound. A suspension can freeze the
     /// servers too, so a part that follows one must also outlast an election.
-    #[doc(hidden)]
     pub fn late_part(
         &self,
         time: Range<u64>,

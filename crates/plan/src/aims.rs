@@ -84,14 +84,12 @@ impl Plan {
     }
 
     /// The plan without its stalls.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_stalls(&self) -> Self {
         self.without_faults(Fault::is_stall)
     }
 
     /// The plan without some faults of its schedule.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_faults(&self, is_dropped: impl Fn(&Fault) -> bool) -> Self {
         let (mut plan, mut faults, mut overlaps) = (self.clone(), self.faults(), true);

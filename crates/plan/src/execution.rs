@@ -13,18 +13,15 @@ use std::{
 
 /// How one execution of a plan is paced, watched and reported. A replay chooses its own.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct Execution {
     /// True to end the run at its first failure.
     pub fail_fast: bool,
     /// True if a known bug counts as one, because the run is meant to repeat it.
-    #[doc(hidden)]
     #[serde(default)]
     pub stops_at_known: bool,
     /// True to skip the comparison of replicas, the audit and the waits for background work, because
     /// the run is meant to repeat a failure that they cannot show.
-    #[doc(hidden)]
     #[serde(default)]
     pub is_brief: bool,
     /// True if the time between faults may follow the target's timers.

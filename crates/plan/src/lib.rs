@@ -16,6 +16,7 @@ mod aims;
 mod change_feed;
 mod clock_drift;
 pub mod config;
+pub mod episodes;
 mod error;
 mod execution;
 mod experiment;
@@ -28,7 +29,6 @@ mod limits;
 mod liveness;
 mod named_faults;
 pub mod numbered;
-#[doc(hidden)]
 pub mod options;
 pub mod raft;
 pub mod read_paths;
@@ -50,7 +50,6 @@ pub use faults::{
 };
 pub use kind::Interleave;
 pub use liveness::LivenessConfig;
-#[doc(hidden)]
 pub use nemesis::Pool;
 pub use nemesis::{Confirmation, Family, Fault, FaultKind, Verb, Who};
 pub use request::Request;
@@ -128,7 +127,7 @@ pub struct Plan {
     clock_drift_percent: Option<u32>,
     /// The options from which transactions draw. Interleavings draw from all if none is given.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub txn_options: script::Options,
+    pub txn_options: transactions::Options,
     /// The ways of reading besides get and scan.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub read_paths: BTreeSet<read_paths::ReadPath>,
@@ -171,11 +170,11 @@ const PROMPT_GC: [&str; 2] = ["gc.enable-compaction-filter=false", "gc.ratio-thr
 /// Returns true if replicas hold the same bytes at the same log index, as TiKV's consistency check
 /// assumes. Each replica drops expired values and old versions when it compacts, and deleting a
 /// range removes files from under the snapshot that is being hashed.
-fn replicas_stay_identical(workload: &WorkloadConfig, options: &script::Options) -> bool {
+fn replicas_stay_identical(workload: &WorkloadConfig, options: &transactions::Options) -> bool {
     let mut weights = workload.operations.iter().flat_map(OperationWeights::weights);
     !workload.has_ttl()
         && !workload.transactions.gc
-        && !options.contains(&script::TransactionOption::RangeDeletes)
+        && !options.contains(&transactions::TransactionOption::RangeDeletes)
         && !weights.any(|(name, weight)| name == OperationName::DeleteRange && weight > 0)
 }
 

@@ -15,7 +15,6 @@ const REPORT_SOON: &str = "raftstore.max-peer-down-duration=15s";
 /// The liveness checks.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct LivenessConfig {
     /// Whether they run. By default they do, except in a simulation and with `--failpoint`.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -65,20 +65,17 @@ impl Plan {
     }
 
     /// The number of [`Self::faults`].
-    #[doc(hidden)]
     pub fn fault_count(&self) -> usize {
         self.schedule.len() + self.named_faults.len()
     }
 
     /// Drops the faults that begin at this time or later.
-    #[doc(hidden)]
     pub fn drop_faults_from(&mut self, time_ms: u64) {
         self.schedule.retain(|it| it.begin_ms < time_ms);
         self.named_faults.retain(|it| it.begin_ms < time_ms);
     }
 
     /// Gives each fault a new start. The function must keep their order.
-    #[doc(hidden)]
     pub fn retime_faults(&mut self, new_ms: impl Fn(u64) -> u64) {
         let named = self.named_faults.iter_mut().map(|it| &mut it.begin_ms);
         for begin_ms in self.schedule.iter_mut().map(|it| &mut it.begin_ms).chain(named) {

@@ -10,7 +10,6 @@ pub const PROMPT_STALE_CHECK: &str = "raftstore.max-leader-missing-duration=4s";
 /// cluster's initial regions is a range that runs them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct RaftFaults {
     /// The episodes that all ranges repeat. If there are none, the seed generates them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -25,7 +24,6 @@ pub struct RaftFaults {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub without_holds: bool,
     /// True if generated episodes stall thread pools.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub stalls: bool,
 }
@@ -33,7 +31,6 @@ pub struct RaftFaults {
 /// One step of an episode. Operations are requests to PD, and the next step does not wait for them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[non_exhaustive]
 pub enum RaftStep {
     /// Adds a filter on the range's messages.
     Filter(MessageFilter),
@@ -78,14 +75,12 @@ pub enum RaftStep {
     ReleaseThreads,
     /// Stalls a thread pool of one store for so many milliseconds. It needs no failpoint, and is
     /// otherwise like a hold.
-    #[doc(hidden)]
     Stall(String, Role, u32),
 }
 
 /// A store, by its role in the main region at the episode's start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Role {
     /// The leader's store.
     Leader,
@@ -100,7 +95,6 @@ pub enum Role {
 /// A rule for the messages of a range.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct MessageFilter {
     /// What happens to a matching message.
     pub action: FilterAction,
@@ -127,7 +121,6 @@ pub struct MessageFilter {
 /// What a filter does. No message is forged or altered.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum FilterAction {
     /// Loses the message.
     #[default]
@@ -143,7 +136,6 @@ pub enum FilterAction {
 /// The type of a message, or a command among its entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "they are Raft's and TiKV's names")]
 pub enum MessageTag {
     Append,

@@ -4,8 +4,8 @@ use crate::{
     Plan, PlanError,
     config::{ApiVersion, ClientName, Config, WorkloadName},
 };
-pub use read_paths::ReadPath;
-use script::{Feature, Support};
+pub use proto::read_paths::ReadPath;
+use transactions::{Feature, Support};
 
 /// The default of `--prefix` for read paths on an attached cluster.
 pub const ATTACHED_TABLE: &str = "t-jepsen-";

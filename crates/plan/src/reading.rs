@@ -79,7 +79,7 @@ pub fn named(path: &Path) -> Result<Plan, PlanError> {
         checked(path, plain_file::read_named(path, PLAN_BYTES_MAX))?
     };
     if let Some(change) = change {
-        terminal::note(format_args!("warning: {change}"));
+        text::note(format_args!("warning: {change}"));
     }
     Ok(plan)
 }

@@ -20,26 +20,22 @@ pub(crate) struct Round {
 
 impl Plan {
     /// Makes the plan one of the rounds whose keys begin with this prefix.
-    #[doc(hidden)]
     pub fn make_round(&mut self, prefix: String) {
         self.round = Some(Round { prefix, admin: false });
     }
 
     /// Makes a round an ordinary plan.
-    #[doc(hidden)]
     pub fn leave_rounds(&mut self) {
         self.round = None;
     }
 
     /// Returns true if its cluster keeps the data of earlier rounds, and is audited afterwards.
-    #[doc(hidden)]
     pub fn is_round(&self) -> bool {
         self.round.is_some()
     }
 
     /// Returns true if correct replicas may differ from this round on. A long-lived cluster starts
     /// with TiKV's consistency check, which such a round must switch off for good.
-    #[doc(hidden)]
     pub fn ends_consistency_checks(&self) -> bool {
         self.is_round()
             && matches!(self.config.target, TargetConfig::Binaries(_))
@@ -47,24 +43,20 @@ impl Plan {
     }
 
     /// Adds an operator to a round.
-    #[doc(hidden)]
     pub fn administer_round(&mut self) {
         self.round.iter_mut().for_each(|it| it.admin = true);
     }
 
-    #[doc(hidden)]
     pub fn is_administered_round(&self) -> bool {
         self.round.as_ref().is_some_and(|it| it.admin)
     }
 
     /// The beginning of the keys of all rounds on its cluster.
-    #[doc(hidden)]
     pub fn rounds_prefix(&self) -> Option<&str> {
         self.round.as_ref().map(|it| &*it.prefix)
     }
 
     /// Ends a round after this time, and cuts or drops the faults that no longer fit.
-    #[doc(hidden)]
     pub fn shorten_round(&mut self, time_ms: u64) {
         if time_ms >= self.config.time_ms {
             return;

@@ -67,7 +67,6 @@ impl ScenarioConfig {
     }
 
     /// The default of `patience_ms`.
-    #[doc(hidden)]
     pub fn usual_patience_ms(profile: Profile) -> u64 {
         match profile {
             Profile::Fast => 60_000,

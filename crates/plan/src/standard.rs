@@ -39,7 +39,6 @@ const SHORT_LOG: [&str; 3] = [
 
 impl ServerSetting {
     /// Returns true for a setting of the standard test that the servers need not know.
-    #[doc(hidden)]
     pub fn is_optional(&self) -> bool {
         let own = FRUGAL.iter().chain(&SHORT_LOG).filter_map(|it| it.parse::<Self>().ok());
         own.filter(|it| it.key() == self.key()).any(|it| it.value() == self.value())
@@ -100,13 +99,11 @@ impl Plan {
     }
 
     /// Returns true for a standard test with races, which earlier releases did not draw.
-    #[doc(hidden)]
     pub fn provokes_races(&self) -> bool {
         self.standard().is_some_and(|it| it.races)
     }
 
     /// Returns true if extra clients chase the writes around each fault.
-    #[doc(hidden)]
     pub fn has_chasers(&self) -> bool {
         // They read from leaders, which TiKV does not keep consistent with raw follower reads.
         self.provokes_races()

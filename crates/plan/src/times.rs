@@ -4,7 +4,7 @@ use crate::config::bounds::WEEK_MS;
 
 /// Parses a time, for example `90`, `1.5s`, `200ms`, `1m30s` or `2d`.
 pub fn parse_ms(text: &str) -> Result<u64, String> {
-    let time = units::duration(&units::or_unit(text, "s"));
+    let time = text::units::duration(&text::units::or_unit(text, "s"));
     let time = time.ok_or("expected seconds, or a duration such as 500ms or 1m30s")?;
     let time_ms = u64::try_from(time.as_millis()).ok().filter(|it| *it <= WEEK_MS);
     time_ms.ok_or_else(|| "a run lasts at most a week".to_owned())

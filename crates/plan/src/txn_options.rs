@@ -4,7 +4,7 @@ use crate::{
     Plan, PlanError,
     config::{ClientName, TransactionMode, WorkloadName},
 };
-use script::TransactionOption;
+use transactions::TransactionOption;
 
 impl Plan {
     /// The options that its target and its kind of run can have, without those that add a load.

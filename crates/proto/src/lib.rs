@@ -4,23 +4,16 @@
 //! The `.proto` files under `crates/proto/proto` keep TiKV's message names and field numbers, so that
 //! stock clients understand us and we understand a real cluster. Anything outside the subset is
 //! skipped when read (fields) or answered with `UNIMPLEMENTED` (calls). Beside them are [`keys`] as
-//! transactions and regions have them. This crate knows nothing of who speaks the wire.
-#![allow(missing_docs, clippy::all, clippy::pedantic, rustdoc::all, reason = "generated code")]
+//! transactions and regions have them, and the [`read_paths`] of TiDB and BR. This crate knows
+//! nothing of who speaks the wire.
 
 pub mod keys;
-
-/// The messages with the fields that no release has. A new field would break struct literals of the
-/// released types, so the workspace uses these instead. They are not part of the public API.
-#[doc(hidden)]
-pub mod unreleased {
-    pub mod kvrpcpb {
-        include!(concat!(env!("OUT_DIR"), "/unreleased/kvrpcpb.rs"));
-    }
-}
+pub mod read_paths;
 
 macro_rules! generated {
     ($($module:ident = $package:literal: $doc:literal;)*) => {
         $(#[doc = $doc]
+        #[allow(missing_docs, clippy::all, clippy::pedantic, rustdoc::all, reason = "generated code")]
         pub mod $module {
             tonic::include_proto!($package);
         })*

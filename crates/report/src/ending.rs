@@ -19,7 +19,7 @@ use judge::{
     Assessment, Details, RunVerdict, ended_processes::EndedByItself, experiment::Weight,
     not_whole::NotWhole,
 };
-use terminal::shell::shell_word;
+use text::shell::shell_word;
 
 /// The columns of a drawing on a page.
 const DRAWING_ON_PAGE: usize = 90;

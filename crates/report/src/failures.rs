@@ -224,7 +224,7 @@ fn steps(judged: &Assessment, failure: &Explanation, room: usize) -> Vec<EndingR
         [
             time.unwrap_or_default(),
             client,
-            terminal::escaped(&it.text),
+            text::escaped(&it.text),
             it.server.map(|it| it.to_string()).unwrap_or_default(),
         ]
     };

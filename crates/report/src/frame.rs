@@ -7,7 +7,7 @@
 
 use maud::{Markup, html};
 use std::io::IsTerminal;
-use terminal::escaped;
+use text::escaped;
 
 /// The column in which words begin.
 const MARGIN: usize = 9;

@@ -9,7 +9,7 @@ use episodes::{FindingReport, SequenceRow, Severity};
 use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
 use judge::interleavings::Interleavings;
 use plan::Plan;
-use terminal::shell::shell_word;
+use text::shell::shell_word;
 
 /// The most findings that are shown with their sequence, and the most rows of one.
 const SEQUENCES_MAX: usize = 3;

@@ -21,6 +21,7 @@ mod internals;
 mod known;
 mod larger_budget;
 mod observers;
+pub mod pages;
 mod pauses;
 mod progress;
 mod protocol;
@@ -41,7 +42,6 @@ pub use ending::{
     RunContext, finding_lines, headline as headline_of, in_short as in_short_of, summary,
 };
 pub use error::ReportError;
-#[doc(hidden)]
 pub use failures::failure_lines;
 pub use frame::{Form, wrapped};
 pub use known::{bug_lines, command_lines};
@@ -54,7 +54,7 @@ use judge::{
 };
 use run_directory::{RunDirectory, shown, shown_path, write_whole};
 use std::io::IsTerminal;
-use terminal::complain;
+use text::complain;
 
 /// The maximal number of reasons listed; the rest is in verdict.json.
 const LISTED_MAX: usize = 10;
@@ -73,15 +73,15 @@ pub struct Output {
 /// Prints the ending to stdout, after everything else if that is wanted.
 pub fn print_summary(judged: &Assessment, around: &RunContext, output: Output) {
     if output.details {
-        details::lines(judged, Form::of_stdout()).into_iter().for_each(terminal::result);
+        details::lines(judged, Form::of_stdout()).into_iter().for_each(text::result);
     }
     // A terminal has lines on how it went above it.
     if std::io::stdout().is_terminal() {
-        terminal::result("");
+        text::result("");
     }
     let extent = if output.details { Extent::Everything } else { Extent::of(judged) };
     for line in ending::of_extent(judged, around, Form::of_stdout(), extent) {
-        terminal::prepared(&line);
+        text::prepared(&line);
     }
 }
 
@@ -154,7 +154,6 @@ pub fn conclude_with(
 }
 
 /// The same, but writes `report.html` for a checked history only if `has_page`.
-#[doc(hidden)]
 pub fn conclude_paged(
     run: &RunDirectory,
     judged: Result<Assessment, JudgeError>,
@@ -184,7 +183,7 @@ pub fn conclude_paged(
         complain(html::write_report(run, Ok(&judged)));
     }
     if output.json {
-        terminal::data(judged.json(KeysListed::None)?);
+        text::data(judged.json(KeysListed::None)?);
     } else {
         let around = RunContext {
             run: Some(shown(run)),

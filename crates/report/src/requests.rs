@@ -2,6 +2,7 @@
 //!
 //! The terminal names what passed, and explains the rest. `--details` and the page list everything.
 
+use crate::pages::parts::{self, TableColumn::Prose};
 use crate::{
     ending::Extent,
     figures::listed,
@@ -10,7 +11,6 @@ use crate::{
 use findings::{Finding, Requested, Status, Topic};
 use judge::{Assessment, Details, RunVerdict, requests::REQUESTS};
 use maud::{Markup, html};
-use pages::parts::{self, TableColumn::Prose};
 
 /// The most names in a row, and the most reasons, unless everything is shown.
 const NAMES_MAX: usize = 6;

@@ -6,13 +6,11 @@
 
 mod error;
 pub mod file_name;
-#[doc(hidden)]
 pub mod latest;
 pub mod output;
 pub mod plain_file;
 pub mod run_archive;
 pub mod run_files;
-#[doc(hidden)]
 pub mod tester;
 pub mod unpacking;
 
@@ -118,7 +116,6 @@ impl RunDirectory {
     }
 
     /// The path of the measured offsets of the hosts' clocks.
-    #[doc(hidden)]
     pub fn clock_offsets(&self) -> PathBuf {
         self.path.join("clock-offsets.jsonl")
     }
@@ -155,7 +152,6 @@ impl RunDirectory {
 
     /// The folder of the rounds that ran on the same cluster before this one. Each is a run
     /// directory, from `0001` for the oldest.
-    #[doc(hidden)]
     pub fn rounds(&self) -> PathBuf {
         self.path.join("rounds")
     }

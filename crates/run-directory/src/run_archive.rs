@@ -63,7 +63,6 @@ pub fn write(run: &RunDirectory, command: &str, archive: &Path) -> Result<(), Ru
 }
 
 /// Like [`write()`], but adds no file to the run.
-#[doc(hidden)]
 pub fn pack(run: &RunDirectory, archive: &Path) -> Result<(), RunDirectoryError> {
     let folder = archive.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let pack = || -> io::Result<()> {

@@ -3,7 +3,7 @@
 use crate::{RunError, listener::Listener, recording::Recording};
 use std::{future::Future, pin::Pin, sync::Arc};
 use targets::under_test::UnderTest;
-use terminal::progress::Progress;
+use text::progress::Progress;
 
 /// A run whose recording has begun, for listeners that also look at it on their own.
 #[derive(Debug, Clone)]

@@ -21,7 +21,7 @@ use histories::{Recorder, RecorderOptions};
 use run_directory::{RunDirectory, write_whole};
 use std::{convert::Infallible, sync::Arc};
 use targets::under_test::UnderTest;
-use terminal::progress::Progress;
+use text::progress::Progress;
 use workload::Workload;
 
 /// The response to the first signal.

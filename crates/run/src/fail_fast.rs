@@ -150,7 +150,7 @@ impl SoFar {
             } else {
                 "too many on the same keys overlap"
             };
-            terminal::note(format_args!("--fail-fast no longer checks the operations: {reason}"));
+            text::note(format_args!("--fail-fast no longer checks the operations: {reason}"));
         }
         let budget = Budget { configurations: CONFIGURATIONS, ..Budget::default() };
         let history = self.operations.clone().unwrap_or_default().finish();

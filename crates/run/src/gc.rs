@@ -121,7 +121,7 @@ impl Collector {
         }
         let advances = self.state().advances;
         if let Some(error) = self.state().last_error.take().filter(|_| advances == 0) {
-            terminal::note(format_args!("warning: --gc never advanced the safe point: {error}"));
+            text::note(format_args!("warning: --gc never advanced the safe point: {error}"));
         }
         self.record("--gc (safe point)", advances);
     }

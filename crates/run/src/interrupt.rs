@@ -6,14 +6,12 @@
 mod signals;
 
 pub use signals::at_second_signal;
-#[doc(hidden)]
 pub use signals::{heal_at_ctrl_z, keep_exit_statuses, received};
 
 use crate::RunError;
 use tokio::{runtime::Runtime, sync::watch};
 
 /// Calls [`heal_at_ctrl_z`] if a plan disturbs a cluster that others may use.
-#[doc(hidden)]
 pub fn protect_cluster_of(plan: &plan::Plan) {
     if plan.config.target.capabilities().shared && plan.is_destructive() {
         heal_at_ctrl_z();

@@ -14,9 +14,9 @@ use plan::{
     Plan,
     config::{ReplicaRead, TransactionFeature, WorkloadName},
 };
-use script::{Options, TransactionOption};
 use targets::{UnderTestError, consent::Risk, under_test::UnderTest};
-use terminal::progress::Progress;
+use text::progress::Progress;
+use transactions::{Options, TransactionOption};
 
 const FOLLOWER_PANIC: &str = "follower-read-index-panic";
 

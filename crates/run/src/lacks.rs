@@ -14,7 +14,7 @@ use plan::{
     kind::{RAFT_FAULTS, RAW_SEQUENCES},
 };
 use targets::{lacks::Subject, under_test::UnderTest};
-use terminal::progress::Progress;
+use text::progress::Progress;
 
 pub(crate) async fn announce(plan: &Plan, target: &UnderTest, progress: &Progress) {
     target.find_lacks(&plan.config, subjects(plan, target)).await;

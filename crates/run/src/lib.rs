@@ -33,6 +33,7 @@ pub mod open_files;
 pub mod pace;
 mod previews;
 mod program_transactions;
+pub mod raft_faults;
 mod reading_again;
 pub mod recording;
 mod recording_cost;
@@ -43,6 +44,7 @@ mod session;
 pub mod simulate;
 pub mod stage;
 mod table_rows;
+pub mod testbeds;
 mod transaction_features;
 mod victims;
 mod watcher;
@@ -54,7 +56,7 @@ pub use stage::header::header;
 use crate::{audience::Audience, pace::Free};
 use plan::Plan;
 use run_directory::RunDirectory;
-use terminal::progress::Progress;
+use text::progress::Progress;
 
 /// Idle clients wait this much longer than the longest pause: for a new leader, and for their turn.
 pub const IDLE_BEYOND_PAUSE_MS: u64 = 6_000;

@@ -13,7 +13,7 @@ use plan::{
 };
 use std::time::Duration;
 use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::UnderTest};
-use terminal::progress::Progress;
+use text::progress::Progress;
 
 /// The time in which a cluster must become whole.
 const WHOLE_WITHIN: Duration = Duration::from_mins(5);

@@ -15,7 +15,7 @@ use std::{
     time::Duration,
 };
 use targets::under_test::UnderTest;
-use terminal::progress::Progress;
+use text::progress::Progress;
 
 const HURRIED_PATIENCE: Duration = Duration::from_secs(5);
 
@@ -60,5 +60,5 @@ impl Session<'_> {
 /// Writes the plan that repeats a finding. A failure is only printed.
 pub(crate) fn save_finding(run: &RunDirectory, number: u32, plan: &Plan) {
     let json = plan.to_json().map_err(RunError::from);
-    terminal::complain(json.and_then(|it| Ok(write_whole(&run.episode(number), &it)?)));
+    text::complain(json.and_then(|it| Ok(write_whole(&run.episode(number), &it)?)));
 }

@@ -76,7 +76,6 @@ pub trait ClusterUnderTest: ObservedCluster {
     }
 
     /// What those builds lack for this run.
-    #[doc(hidden)]
     fn build_lacks(&self) -> Vec<targets::lacks::Lack> {
         Vec::new()
     }

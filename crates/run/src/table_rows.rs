@@ -6,9 +6,9 @@ use client::{
 use futures::{FutureExt, future::BoxFuture};
 use histories::{Answer, Mode, Operation, Seen, Step};
 use plan::Plan;
-use read_paths::{Layout, column};
-use script::Options;
+use proto::read_paths::{Layout, column};
 use std::{sync::Arc, time::Duration};
+use transactions::Options;
 
 struct Rows(Arc<dyn RawKv>);
 

@@ -10,7 +10,7 @@ use plan::{
     Plan,
     config::{Config, TransactionFeature, value_name},
 };
-use script::{Options, Support, TransactionOption, TransactionOption::RangeDeletes};
+use transactions::{Options, Support, TransactionOption, TransactionOption::RangeDeletes};
 
 /// Returns the plan's options that no store lacks, and that may be sent.
 pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {

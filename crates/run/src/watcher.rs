@@ -13,7 +13,7 @@ use std::{
     time::Duration,
 };
 use targets::observed_cluster::ObservedCluster;
-use terminal::progress::{Pace, Progress};
+use text::progress::{Pace, Progress};
 
 /// The interval of showing the progress and of asking the recorder if it still records.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
@@ -108,7 +108,7 @@ impl Session<'_> {
 
     /// Prints go-ycsb's lines so far, if the output is verbose.
     pub fn lines(&self, started: Instant) {
-        if !terminal::is_verbose() {
+        if !text::is_verbose() {
             return;
         }
         for line in self.recording.measurement_lines(started.elapsed()) {

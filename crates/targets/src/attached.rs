@@ -244,7 +244,7 @@ impl Deployment for AttachedCluster {
         }
         let left: Vec<StoreId> = self.killed.keys().copied().collect();
         if let Err(failure) = self.start_stores(&left) {
-            terminal::note(format_args!("{failure}; run `jepsen-tikv heal` to retry"));
+            text::note(format_args!("{failure}; run `jepsen-tikv heal` to retry"));
         }
     }
 }

@@ -52,7 +52,7 @@ pub fn tikv_with(
 /// Returns true if the user's setting needs TiKV's default in place of one of the tester's.
 fn excludes(given: &ServerSetting, (key, own): &Setting) -> bool {
     let number = |it: &Value| match it {
-        Value::String(size) => units::size_bytes(size),
+        Value::String(size) => text::units::size_bytes(size),
         other => u64::try_from(other.as_integer()?).ok(),
     };
     let numbers = || number(&given.value()).zip(number(own));

@@ -84,12 +84,12 @@ pub fn obtain_with_risks(
     }
     impact.faults.extend(Fault::named("pause@store").filter(|_| plan.scenario.is_some()));
     hosts::reject_outage(attach, impact.limits.fault_ms)?;
-    sentences(plan, attach, &impact).iter().for_each(terminal::result);
-    hosts::consent(attach, &impact.faults)?.iter().for_each(terminal::result);
+    sentences(plan, attach, &impact).iter().for_each(text::result);
+    hosts::consent(attach, &impact.faults)?.iter().for_each(text::result);
     if plan.is_destructive() || !impact.faults.is_empty() {
         impact.limits = announce_outages(plan, impact.limits)?;
     }
-    risks.iter().map(Risk::line).for_each(terminal::result);
+    risks.iter().map(Risk::line).for_each(text::result);
     for risk in &risks {
         accept(risk, attach, &mut agreed.config.target)?;
     }
@@ -104,7 +104,7 @@ pub fn obtain_with_risks(
 fn announce_outages(plan: &Plan, limits: Limits) -> Result<Limits, UnderTestError> {
     let outages = survey::outages(&plan.config)?;
     let limits = limits.despite(&outages);
-    already_down(&outages, limits).iter().for_each(terminal::result);
+    already_down(&outages, limits).iter().for_each(text::result);
     Ok(limits)
 }
 
@@ -151,7 +151,7 @@ pub fn obtain_for_check(plan: &Plan, transactions: bool) -> Result<Option<Limits
     lines.extend(kill_commands(attach));
     lines.extend(hosts::consent(attach, Fault::named("kill@store").as_slice())?);
     lines.extend(lasting_effects(attach, transactions, true));
-    lines.iter().for_each(terminal::result);
+    lines.iter().for_each(text::result);
     let mut limits = Limits::default();
     (limits.stores_down, limits.stores_killed) = (1, 1);
     let limits = announce_outages(plan, limits)?;
@@ -192,7 +192,7 @@ pub fn is_given(what: &str, for_what: &str) -> Result<bool, UnderTestError> {
     if !std::io::stdin().is_terminal() {
         return Ok(false);
     }
-    terminal::result(format_args!("{what}. Type yes {for_what}:"));
+    text::result(format_args!("{what}. Type yes {for_what}:"));
     let mut answer = String::new();
     std::io::stdin().lock().read_line(&mut answer).map_err(UnderTestError::System)?;
     Ok(answer.trim() == "yes")

@@ -4,8 +4,8 @@
 //! in force (the slowest wins), and the effect in words. The file system itself is the crate
 //! `disk`.
 
+use crate::fuse::{Disk, DiskCondition, DiskCounts, DiskOperation, Failing, Lost};
 use crate::{UnderTestError, locks::lock};
-use disk::{Disk, DiskCondition, DiskCounts, DiskOperation, Failing, Lost};
 use nemesis::{DiskErrors, Disturbance, FailingOperation, NetworkPlace, StoreId};
 use std::{
     collections::BTreeMap,

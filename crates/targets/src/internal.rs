@@ -107,7 +107,6 @@ pub struct StoreArgs {
 }
 
 /// The flags of `internal-store`, with those for which the released [`StoreArgs`] has no field.
-#[doc(hidden)]
 #[derive(Debug, Clone, Args)]
 pub struct StoreCommand {
     #[command(flatten)]
@@ -142,7 +141,7 @@ impl ExecArgs {
         if let Some(directory) = &self.disk {
             let no_disk =
                 |error| UnderTestError::Equipment(format!("cannot mount the disk: {error}"));
-            disk::enter(directory, std::io::stdin().as_fd()).map_err(no_disk)?;
+            crate::fuse::enter(directory, std::io::stdin().as_fd()).map_err(no_disk)?;
             // A process of our own gets its orders over the same socket.
             if self.called.is_none() {
                 let nothing = std::fs::File::open("/dev/null").map_err(no_disk)?;
@@ -176,7 +175,7 @@ pub struct ProbeArgs {
 impl ProbeArgs {
     /// Tries to mount a disk. The failure says why that is not possible here.
     pub fn run(self) -> Result<(), UnderTestError> {
-        let probe = if self.in_memory { small_disks::probe } else { disk::probe };
+        let probe = if self.in_memory { small_disks::probe } else { crate::fuse::probe };
         probe(&self.directory).map_err(UnderTestError::Io)
     }
 }

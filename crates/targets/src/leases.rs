@@ -81,17 +81,17 @@ impl Drop for Leases {
         let left = in_parallel(&self.servers.hosts(), |host @ (shell, _)| {
             let host = recorded(host);
             let undone = host.undo_through(shell).and_then(|undone| {
-                undone.iter().for_each(terminal::note);
+                undone.iter().for_each(text::note);
                 self.servers.copy_logs(shell);
                 host.await_servers(&undone)
             });
             let why = undone.err()?;
-            terminal::note(format_args!("{why}; run `jepsen-tikv heal` to retry"));
+            text::note(format_args!("{why}; run `jepsen-tikv heal` to retry"));
             Some(host)
         });
         for thread in threads {
             drop(thread.join());
         }
-        terminal::complain(self.record.note_hosts(left.into_iter().flatten().collect()));
+        text::complain(self.record.note_hosts(left.into_iter().flatten().collect()));
     }
 }

@@ -7,7 +7,6 @@ mod api_mismatch;
 mod attached;
 mod attached_logs;
 mod binaries;
-#[doc(hidden)]
 pub mod builds;
 mod churn;
 mod client_programs;
@@ -16,7 +15,6 @@ mod compat;
 mod configuration_check;
 mod configuration_files;
 pub mod consent;
-#[doc(hidden)]
 pub mod core_share;
 mod debug_information;
 mod deployment;
@@ -24,6 +22,7 @@ mod disks;
 mod error;
 mod exits;
 mod failpoints;
+pub mod fuse;
 mod groups;
 pub mod heal;
 mod held_port;
@@ -32,7 +31,6 @@ pub mod hosts;
 mod impact;
 pub mod internal;
 pub mod kubernetes;
-#[doc(hidden)]
 pub mod lacks;
 mod leases;
 mod lies;
@@ -42,19 +40,16 @@ pub mod locks;
 mod machines;
 pub mod means;
 mod measured_delay;
-#[doc(hidden)]
 pub mod memory;
 mod network;
 pub mod observe;
 pub mod observed_cluster;
 mod outages;
-#[doc(hidden)]
 pub mod own_program;
 mod parts;
 mod playground;
 pub mod processes;
 mod processor;
-#[doc(hidden)]
 pub mod programs;
 mod proxies;
 pub mod redaction;
@@ -68,7 +63,6 @@ pub mod state;
 mod status_pages;
 mod stopped_threads;
 pub mod survey;
-#[doc(hidden)]
 pub mod thread_limits;
 pub mod tiup;
 pub mod under_test;

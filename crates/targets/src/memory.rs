@@ -28,7 +28,7 @@ pub fn available_mib() -> Option<u64> {
 pub(crate) fn warn_of_shortage(first: &ProcessIdentity, stores: u64) {
     let measure = || shortage(settled_mib(first)?, stores, available_mib()?);
     if let Some(sentence) = (stores > 1).then(measure).flatten() {
-        terminal::note(format_args!("warning: {sentence}"));
+        text::note(format_args!("warning: {sentence}"));
     }
 }
 

@@ -7,12 +7,12 @@
 //! - Every started process is ended and reaped, at the latest when the [`ServingProcess`] is
 //!   dropped, even if paused.
 
+use crate::fuse::Disk;
 use crate::{
     clocks::Orders, core_share::CoreShare, groups::Group, network::Namespace, own_program,
     programs, proxies,
 };
 use cluster::process::Ready;
-use disk::Disk;
 use nemesis::{ProcessIdentity, awake};
 use nix::{
     sys::signal::{Signal, kill},

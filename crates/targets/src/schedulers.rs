@@ -4,7 +4,7 @@ use client::PdHttp;
 use liveness::Eviction;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use terminal::shell::shell_command;
+use text::shell::shell_command;
 
 /// The fields in which the schedulers of slow, slowing and stopping stores list them.
 pub(crate) const EVICTED: [&str; 5] = [

@@ -95,7 +95,7 @@ pub(crate) async fn lease_ms(
 /// TiKV rejects a lease above its election timeout, which cannot change while it runs.
 fn longest_valid_lease_ms(config: &Value) -> u64 {
     let section = &config["raftstore"];
-    let tick = section["raft-base-tick-interval"].as_str().and_then(units::duration);
+    let tick = section["raft-base-tick-interval"].as_str().and_then(text::units::duration);
     let ticks = section["raft-election-timeout-ticks"].as_u64().unwrap_or(10);
     tick.map_or(1_000, |it| it.as_millis() as u64).saturating_mul(ticks)
 }
@@ -104,7 +104,7 @@ fn longest_valid_lease_ms(config: &Value) -> u64 {
 /// does not show its configuration.
 pub(crate) async fn stale_peer_ms(pd: &PdHttp, security: Option<&Security>) -> Option<u64> {
     let of_store = |config: &Value| {
-        let timer = |name| units::duration(config["raftstore"].get(name)?.as_str()?);
+        let timer = |name| text::units::duration(config["raftstore"].get(name)?.as_str()?);
         timer("max-leader-missing-duration")?.checked_add(timer("peer-stale-state-check-interval")?)
     };
     let all: Vec<_> = configurations(pd, security).await.iter().filter_map(of_store).collect();

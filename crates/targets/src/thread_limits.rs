@@ -84,7 +84,7 @@ pub fn clusters_that_fit() -> Option<u64> {
 pub(crate) fn warn_of_shortage(stores: u32, share: CoreShare) {
     let needed = needed(stores, share);
     if let Some(ThreadsLeft { count, limit }) = left().filter(|it| it.count < needed) {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "warning: this cluster needs about {needed} threads, but only {count} more can be \
              started; raise {limit}, or use fewer --stores"
         ));

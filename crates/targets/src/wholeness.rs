@@ -49,7 +49,6 @@ pub fn missing_of_some(
 }
 
 /// The first gap or overlap between regions that are ordered by key.
-#[doc(hidden)]
 pub fn gap(regions: &[PdRegion]) -> Option<String> {
     let mut bound = Some(Vec::new());
     for region in regions {
@@ -62,7 +61,6 @@ pub fn gap(regions: &[PdRegion]) -> Option<String> {
 }
 
 /// The first missing part of one region.
-#[doc(hidden)]
 pub fn missing_of(region: &PdRegion, replicas: u64) -> Option<String> {
     let voters = region.voter_stores().len() as u64;
     if voters != replicas {

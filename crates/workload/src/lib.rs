@@ -235,7 +235,6 @@ impl Workload {
     }
 
     /// Keys on both sides of the range of `ycsb-a`, and so in its first and last region, in order.
-    #[doc(hidden)]
     pub fn spare_keys(&self) -> Vec<Key> {
         let prefix = &self.config.prefix;
         let keys = |word| {
@@ -383,7 +382,6 @@ impl Generator {
     }
 
     /// A value that no other request writes.
-    #[doc(hidden)]
     pub fn fresh_value(&mut self, client: ClientId) -> Value {
         self.values.serve(client);
         self.values.fresh()

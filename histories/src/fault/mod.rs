@@ -22,7 +22,6 @@ pub use diagnosis::{ExitDiagnosis, ExitKind};
 pub use mode_effect::ModeEffect;
 pub use replica_comparison::{NotCompared, ReplicaComparison, ReplicaDifference, ReplicaEntry};
 pub use server_activity::ServerActivity;
-#[doc(hidden)]
 pub use shown_name::{name_by_order, shown_name};
 pub use step::{FaultStep, StepKind};
 

@@ -8,7 +8,6 @@ use super::FaultEvent;
 const AIM: &str = "@store-";
 
 /// Returns the name with the id of its store, if that is among the `victims` and has another number.
-#[doc(hidden)]
 pub fn shown_name(name: &str, victims: impl IntoIterator<Item = u64>) -> String {
     let victims = Vec::from_iter(victims);
     match (aim(name), &victims[..]) {
@@ -24,7 +23,6 @@ pub fn shown_name(name: &str, victims: impl IntoIterator<Item = u64>) -> String 
 }
 
 /// Returns the name for a cluster in which its store's id is unknown: `kill the 4th store`.
-#[doc(hidden)]
 pub fn name_by_order(name: &str) -> String {
     let Some((action, number, rest)) = aim(name) else { return name.to_owned() };
     let suffix = match (number % 10, number % 100) {
@@ -49,7 +47,6 @@ fn has_number(name: &str, id: u64) -> bool {
 
 impl FaultEvent {
     /// [`shown_name`] with the stores of this step.
-    #[doc(hidden)]
     pub fn shown_name(&self, name: impl AsRef<str>) -> String {
         shown_name(name.as_ref(), self.stores().into_iter().filter_map(|it| it.id))
     }

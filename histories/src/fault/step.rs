@@ -48,9 +48,7 @@ macro_rules! steps {
 
 /// The variants were released and cannot grow, so a later step is [`FaultStep::Other`] with its name.
 impl FaultStep {
-    #[doc(hidden)]
     pub const START_CHURN: &str = "start-churn";
-    #[doc(hidden)]
     pub const STOP_CHURN: &str = "stop-churn";
 
     fn kind_of_later(name: &str) -> StepKind {

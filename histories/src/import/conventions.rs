@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 /// The user's choices for EDN, JSON and text logs; whatever they leave open is inferred.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Conventions {
     /// What tells that one operation ended before another began.
     pub order: Option<OrderSource>,
@@ -20,7 +19,6 @@ pub struct Conventions {
 
 /// What tells that one operation ended before another began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum OrderSource {
     /// The times of the events. Equal times are concurrent.
     Times,
@@ -32,7 +30,6 @@ pub enum OrderSource {
 
 /// The meaning of a register's read of `nil`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NilReads {
     /// The key was absent.
     Absent,
@@ -52,7 +49,6 @@ pub enum FailedCas {
 /// The inferences on which a verdict on an import rests. Each sentence names the flag that
 /// overrides it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Assumed {
     /// Inferences that any verdict should mention.
     pub notes: Vec<String>,

@@ -71,7 +71,6 @@ pub const INITIAL_CLIENT: ClientId = (1 << 53) - 1;
 
 /// A response that its own format rules out, for a reason that events cannot express.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ImpossibleResponse {
     /// The index of the event that invoked it, or of the next event if the operation was skipped.
     pub event: u64,

@@ -28,7 +28,6 @@ const STEADY_WITHIN: Duration = Duration::from_secs(8);
 const PD_WITHIN: Duration = Duration::from_secs(45);
 
 /// The changes that have finished. Each is a lower bound.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct ChurnCounts {
     pub replica_moves: u64,

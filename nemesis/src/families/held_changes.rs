@@ -20,7 +20,6 @@ const JOINT_PATIENCE: Duration = Duration::from_secs(2);
 const JOINT_TRIES: u32 = 3;
 
 /// A state that a replica change passes through.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChangeState {
     Learner,

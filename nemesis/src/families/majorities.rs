@@ -13,10 +13,8 @@ use rand::seq::IteratorRandom;
 use std::{collections::BTreeSet, time::Duration};
 
 /// The field of a pause that gives how long it would wait for its regions to serve.
-#[doc(hidden)]
 pub const PATIENCE_FIELD: &str = "patience_ms";
 /// The field of a pause whose victims were chosen to take a region's majority.
-#[doc(hidden)]
 pub const TAKES_MAJORITY_FIELD: &str = "takes_majority";
 
 /// The time for which clients write while just too few stores are paused. The liveness checks

@@ -12,7 +12,6 @@ mod tests;
 pub(crate) mod verb;
 pub(crate) mod victims;
 
-#[doc(hidden)]
 pub use pool::Pool;
 pub use scope::Scope;
 pub use verb::Verb;
@@ -22,7 +21,6 @@ use crate::{Capability, ChangeState, Confirmation, Family, FaultSpec, Operation,
 
 /// One fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fault {
     /// The name by which the user asked for it.
     pub name: &'static str,
@@ -37,13 +35,11 @@ pub struct Fault {
     /// The victim in a stored plan's `what`, if the true one is stored in its `aims`.
     pub(crate) stand_in: Option<Who>,
     /// True for a stall that the user did not name. Histories have all these under one name.
-    #[doc(hidden)]
     pub is_unnamed: bool,
 }
 
 /// A fault at its place in a schedule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Scheduled {
     /// Its start, since the start of the load.
     pub begin_ms: u64,
@@ -138,13 +134,11 @@ impl Fault {
     }
 
     /// Returns true if it lasts until a region serves or its bound has passed.
-    #[doc(hidden)]
     pub fn awaits_service(&self) -> bool {
         matches!(self.action, Verb::PauseUntilFailover | Verb::PauseInChange(_))
     }
 
     /// Returns true if it lasts for most of a run, so that later faults do not wait for it.
-    #[doc(hidden)]
     pub fn is_background(&self) -> bool {
         self.action == Verb::Churn
     }

@@ -3,7 +3,6 @@
 use super::{Fault, Verb, Who};
 
 /// A stage of TiKV that has threads of its own.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pool {
     /// Applies committed entries.
@@ -99,7 +98,6 @@ impl Pool {
 
 impl Fault {
     /// The stall of a pool of the leader, of a follower, or else of any voter.
-    #[doc(hidden)]
     pub fn stall(victim: Who, pool: Pool, length_ms: u64) -> Self {
         let victim = match victim {
             Who::Leader => "leader",
@@ -111,14 +109,12 @@ impl Fault {
     }
 
     /// A fault that hits one store and has no drawn size, as a schedule has it.
-    #[doc(hidden)]
     pub fn of_one_store(name: &str, length_ms: u64) -> Option<Self> {
         let stand_in = name.contains('@').then_some(Who::One);
         Some(Self { length_ms, stand_in, ..Self::named(name)? })
     }
 
     /// Returns true if it stops a thread pool.
-    #[doc(hidden)]
     pub fn is_stall(&self) -> bool {
         matches!(self.action, Verb::Stall(_))
     }

@@ -7,7 +7,6 @@ use serde_json::json;
 
 /// Where a fault acts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Scope {
     /// The victims, PD's members first.
     pub victims: Vec<NetworkPlace>,
@@ -22,7 +21,6 @@ pub struct Scope {
     /// The action, which can be a newer form of the disturbance; see [`Verb::stored_as`].
     pub action: Option<Verb>,
     /// The seed of the choices that the target makes.
-    #[doc(hidden)]
     pub seed: u64,
     is_link: bool,
 }

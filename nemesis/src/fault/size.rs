@@ -1,7 +1,7 @@
 //! The sizes that users write, and their limits.
 
 use super::{Pool, Verb};
-use units::PERCENT;
+use text::units::PERCENT;
 
 /// The longest delay, and the largest jump of a clock.
 const DELAY_MS_MAX: u64 = 60_000;
@@ -24,7 +24,7 @@ impl Size {
         text: &str,
     ) -> Result<Self, String> {
         if sizes.is_empty() {
-            let length = if units::duration(text).is_some() { text } else { "10s" };
+            let length = if text::units::duration(text).is_some() { text } else { "10s" };
             return Err(format!(
                 "{name} takes no size; for its length, use --fault-length {length}"
             ));
@@ -35,7 +35,7 @@ impl Size {
             return Pool::named(text).map(Self::Pool).ok_or_else(pools);
         }
         // The text becomes part of the fault's name.
-        let is_readable = !units::is_bare(text) && !text.contains(char::is_control);
+        let is_readable = !text::units::is_bare(text) && !text.contains(char::is_control);
         let size = Self::parse(action, text).filter(|_| is_readable);
         let size =
             size.ok_or_else(|| format!("{name} takes a size such as {}", sizes.join(" or ")))?;
@@ -46,21 +46,21 @@ impl Size {
     /// decides whether `1m` is a minute or a MiB.
     fn parse(action: Verb, text: &str) -> Option<Result<Self, &'static str>> {
         let (negative, unsigned) = text.strip_prefix('-').map_or((false, text), |it| (true, it));
-        let ns = || units::duration(unsigned).map(|it| it.as_nanos() as u64);
+        let ns = || text::units::duration(unsigned).map(|it| it.as_nanos() as u64);
         let steps = |value: u64, step: u64, most: u64| {
             Some(value / step).filter(|it| value.is_multiple_of(step) && (1..=most).contains(it))
         };
         Some(match action {
-            Verb::CpuPressure { .. } => steps(units::share_ppm(text)?, PERCENT, 99)
+            Verb::CpuPressure { .. } => steps(text::units::share_ppm(text)?, PERCENT, 99)
                 .map(|percent| Self::PerMille(percent * 10))
                 .ok_or("1% to 99%, in steps of 1%: the CPU time that the store keeps"),
-            Verb::Loss { .. } => steps(units::share_ppm(text)?, PERCENT / 10, 990)
+            Verb::Loss { .. } => steps(text::units::share_ppm(text)?, PERCENT / 10, 990)
                 .map(Self::PerMille)
                 .ok_or("0.1% to 99%, in steps of 0.1%"),
             Verb::SlowNetwork { .. } => {
                 // `Mb/s` usually means bits.
                 let size = text.strip_suffix("/s").filter(|it| !it.ends_with('b')).unwrap_or(text);
-                let kib = steps(units::size_bytes(size)? >> 10, 1, 1 << 20);
+                let kib = steps(text::units::size_bytes(size)? >> 10, 1, 1 << 20);
                 kib.map(Self::KiB).ok_or("1KiB to 1024MiB per second")
             }
             Verb::SlowDisk { .. } if let Some(times) = text.strip_suffix('x') => {

@@ -9,19 +9,15 @@ use crate::{
 /// An action with its size. In a sequence of steps, `election_ms` is the
 /// longest wait for a new leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "the table of names and the plan's schema describe them")]
 pub enum Verb {
     Pause,
-    #[doc(hidden)]
     PauseUntilFailover,
-    #[doc(hidden)]
     PauseInChange(ChangeState),
     Kill,
     DeletePod,
     Freeze,
     /// Without a pool, the fault's seed chooses one.
-    #[doc(hidden)]
     Stall(Option<Pool>),
     CpuPressure {
         percent: u64,
@@ -93,7 +89,6 @@ pub enum Verb {
     KillLeaderLast {
         alone_ms: u64,
     },
-    #[doc(hidden)]
     Churn,
 }
 

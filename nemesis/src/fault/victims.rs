@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 
 /// A store or PD member, with what victims are named by.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Server {
     /// The server.
     pub place: NetworkPlace,
@@ -44,7 +43,6 @@ impl Server {
 
 /// A victim. Roles are those in the fault's region when the fault begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Who {
     /// The leader.
     Leader,

@@ -5,7 +5,6 @@ use tokio::time::Instant;
 
 /// What a step does to its victims.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Harm {
     /// Their processes are paused.
     Paused,
@@ -19,7 +18,6 @@ pub enum Harm {
 
 /// One change that a fault makes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Step {
     /// The fault's index in its schedule.
     pub fault: usize,
@@ -31,7 +29,6 @@ pub struct Step {
 
 /// How an outage is known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Evidence {
     /// The server's process or port shows it.
     Direct,
@@ -43,7 +40,6 @@ pub enum Evidence {
 
 /// A server that is down.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Outage {
     /// The server. A member that faults cannot reach is [`NetworkPlace::Pd`].
     pub server: NetworkPlace,

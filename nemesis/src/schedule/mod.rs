@@ -33,7 +33,6 @@ const BACKGROUND_TAIL_MS: u64 = 3_000;
 
 /// What determines a schedule, besides its faults.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Pace {
     /// The number of replicas of a region when no fault is in force.
     pub replicas: u32,

@@ -84,7 +84,6 @@ pub fn standard_schedule(
 }
 
 /// Like [`standard_schedule`], with races on this many regions and held replica changes.
-#[doc(hidden)]
 pub fn schedule_with_races(
     config: &Pace,
     possible: &Possible,

@@ -14,7 +14,7 @@ use crate::{
 use clap::{Arg, Command};
 use run_directory::plain_file::{SMALL_BYTES_MAX, read_settings};
 use std::{collections::BTreeMap, ffi::OsString, path::Path};
-use terminal::escaped;
+use text::escaped;
 use toml::{Spanned, Value};
 
 type Table = BTreeMap<Spanned<String>, Value>;

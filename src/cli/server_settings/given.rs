@@ -100,7 +100,7 @@ impl Given {
         let ticks = ticks.filter_map(|it| u64::try_from(it.value().as_integer()?).ok()).max();
         let ticks = ticks.unwrap_or(fast.election_ticks_min as u64).saturating_sub(1);
         let most_ms = u128::from(ticks) * u128::from(fast.raft_tick_ms);
-        if units::duration(lease).is_some_and(|it| it.as_millis() > most_ms)
+        if text::units::duration(lease).is_some_and(|it| it.as_millis() > most_ms)
             && self.settings.iter().all(|it| it.key() != TICK)
         {
             self.settings.extend(ServerSetting::new(Servers::Stores, TICK, &"1s".into()));

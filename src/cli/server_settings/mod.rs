@@ -107,7 +107,7 @@ pub fn warn(warnings: impl IntoIterator<Item = String>) {
 fn note_once(line: String) {
     static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
     if PRINTED.lock().unwrap_or_else(PoisonError::into_inner).insert(line.clone()) {
-        terminal::note(line);
+        text::note(line);
     }
 }
 

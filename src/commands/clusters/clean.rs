@@ -18,20 +18,20 @@ pub fn command(args: &CleanArgs) -> Result<Exit, Failure> {
     let mut clusters = ClusterDirectory::all(&args.runs_dir)?;
     clusters.retain(|directory| directory.spec().exists());
     if clusters.is_empty() {
-        terminal::result(format_args!("there is no cluster data in {}", args.runs_dir.display()));
+        text::result(format_args!("there is no cluster data in {}", args.runs_dir.display()));
     }
     let (mut first, mut foreign) = (Ok(Exit::Valid), Ok(Exit::Valid));
     for directory in clusters {
         match clean(&directory) {
             // Clusters that run were not meant: `--all` is about those that have ended.
-            Err(failure) if failure.exit == Exit::Usage => terminal::note(failure),
+            Err(failure) if failure.exit == Exit::Usage => text::note(failure),
             // Other people's clusters come last, so that their refusal keeps nothing else from
             // being removed.
             Err(failure) if failure.exit == Exit::Unknown => {
-                terminal::note(&failure);
+                text::note(&failure);
                 foreign = Err(failure);
             }
-            Err(failure) if first.is_err() => terminal::note(failure),
+            Err(failure) if first.is_err() => text::note(failure),
             Err(failure) => first = Err(failure),
             Ok(()) => {}
         }
@@ -68,6 +68,6 @@ fn clean(directory: &ClusterDirectory) -> Result<(), Failure> {
         }
     }
     directory.remove(&lock)?;
-    terminal::result(format_args!("removed {}", directory.path().display()));
+    text::result(format_args!("removed {}", directory.path().display()));
     Ok(())
 }

@@ -22,7 +22,7 @@ pub async fn command(args: &ConfigArgs) -> Result<Exit, Failure> {
         ConfigCommand::Show { section, .. } => {
             let all = pd.settings().await.map_err(Failure::target_or_disk)?;
             let shown = section_of(&all, section.as_deref());
-            terminal::data(serde_json::to_string_pretty(&shown).map_err(Failure::software)?);
+            text::data(serde_json::to_string_pretty(&shown).map_err(Failure::software)?);
         }
         ConfigCommand::Set { name, value, .. } => {
             pd.set_setting(name, &value_of(value)).await.map_err(|error| {
@@ -32,7 +32,7 @@ pub async fn command(args: &ConfigArgs) -> Result<Exit, Failure> {
                 };
                 Failure::new(exit, format!("{name} was not changed: {error}"))
             })?;
-            terminal::result("Success!");
+            text::result("Success!");
         }
     }
     Ok(Exit::Valid)

@@ -58,7 +58,7 @@ pub async fn ask(act: Act, args: &ChosenArgs) -> Result<Exit, Failure> {
     let tag = directory.tag();
     match reply.await {
         Ok(SupervisorReply::Done(sentences)) => {
-            sentences.iter().for_each(terminal::result);
+            sentences.iter().for_each(text::result);
             Ok(Exit::Valid)
         }
         Ok(SupervisorReply::Refused { exit, sentence }) => {
@@ -127,7 +127,7 @@ async fn answer(listener: &UnixListener, cluster: &UnderTest) -> io::Result<()> 
             Err(Failure::usage(format!("the supervisor cannot parse the request: {error}")))
         }
     };
-    done.iter().flatten().for_each(terminal::result);
+    done.iter().flatten().for_each(text::result);
     let reply = match done {
         Ok(sentences) => SupervisorReply::Done(sentences),
         Err(Failure { exit, sentence, .. }) => {

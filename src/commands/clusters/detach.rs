@@ -71,7 +71,7 @@ pub fn supervise() -> Result<Exit, Failure> {
     supervisor::run(&options, &|| {
         crate::forced_exit::await_output();
         unistd::dup2_stdout(&log).and(unistd::dup2_stderr(&log)).map_err(not_started)?;
-        let exit = if terminal::output_is_lost() { Exit::TargetOrDisk } else { Exit::Valid };
+        let exit = if text::output_is_lost() { Exit::TargetOrDisk } else { Exit::Valid };
         unistd::write(io::stdin(), &[exit.code()]).map(drop).map_err(|error| {
             Failure::target_or_disk(format!("the `cluster up` process has exited ({error})"))
         })

@@ -35,7 +35,7 @@ pub fn command(args: &DownArgs) -> Result<Exit, Failure> {
         vec![choice::of(runs_dir, args.place.tag.as_deref())?]
     };
     if chosen.is_empty() {
-        terminal::result(format_args!("no cluster is running in {}", runs_dir.display()));
+        text::result(format_args!("no cluster is running in {}", runs_dir.display()));
     }
     // Every cluster is ended, also after a failure; the first failure is reported.
     chosen.iter().map(end).reduce(Result::and).transpose()?;
@@ -45,7 +45,7 @@ pub fn command(args: &DownArgs) -> Result<Exit, Failure> {
 fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
     let tag = directory.tag();
     let report_stopped = || {
-        terminal::result(format_args!("the cluster {tag} is not running"));
+        text::result(format_args!("the cluster {tag} is not running"));
         Ok(())
     };
     let (life, left) = match Life::of(directory) {
@@ -63,7 +63,7 @@ fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
             return Err(Failure::target_or_disk(sentence));
         }
         Life::Up => end_supervisor(tag, supervisor)?,
-        Life::SupervisorGone => terminal::result(format_args!(
+        Life::SupervisorGone => text::result(format_args!(
             "the supervisor of {tag} (PID {}) was killed earlier, and its processes exited with it",
             supervisor.pid
         )),
@@ -95,7 +95,7 @@ fn end_supervisor(tag: &str, supervisor: &ProcessIdentity) -> Result<(), Failure
     if gone(supervisor.await_state(gone, END_WITHIN)) {
         return Ok(());
     }
-    terminal::note(format_args!(
+    text::note(format_args!(
         "the supervisor of {tag} did not exit within {} s; killing it",
         END_WITHIN.as_secs()
     ));
@@ -113,9 +113,9 @@ fn report(running: &[Started], left: &Healed) -> Result<(), Failure> {
             let sentence = format!("{name} (PID {pid}) did not exit: it is {}", state.name());
             return Err(Failure::target_or_disk(sentence));
         }
-        terminal::result(format_args!("terminated {name} (PID {pid})"));
+        text::result(format_args!("terminated {name} (PID {pid})"));
     }
-    left.done.iter().for_each(terminal::result);
+    left.done.iter().for_each(text::result);
     left.troubles().next().map_or(Ok(()), |sentence| Err(Failure::target_or_disk(sentence)))
 }
 
@@ -127,12 +127,12 @@ fn finish_ended(directory: &ClusterDirectory) -> Result<(), Failure> {
         let Some(lock) = directory.lock()? else { return Ok(()) };
         if spec.keep_data {
             let path = directory.path().display();
-            terminal::result(format_args!("the data of {tag} is kept in {path}"));
+            text::result(format_args!("the data of {tag} is kept in {path}"));
             return Ok(());
         }
         directory.remove(&lock)?;
     }
-    terminal::result(format_args!(
+    text::result(format_args!(
         "the data of {tag} was removed; pass --tag to `cluster up` to keep it"
     ));
     Ok(())

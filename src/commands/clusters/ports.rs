@@ -5,7 +5,7 @@
 //! listens; the supervisor notices that and chooses again.
 
 use crate::failure::Failure;
-use pages::serving;
+use report::pages::serving;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeSet,

@@ -52,7 +52,7 @@ pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, 
     let mut earlier = Spec::read(directory)?;
     if let Some(spec) = earlier.as_mut().filter(|_| adoption::predates_records(directory)) {
         spec.shape = adoption::migrated(&spec.shape);
-        terminal::result(format_args!("Adopting the cluster {tag} of an earlier release"));
+        text::result(format_args!("Adopting the cluster {tag} of an earlier release"));
     }
     if earlier.is_none() && directory.data().exists() {
         return Err(Failure::usage(format!(
@@ -70,12 +70,12 @@ pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, 
     // The reason of the end comes first, failures to tidy up after it.
     ended.and(removed)?;
     if options.keeps_data() {
-        terminal::result(format_args!(
+        text::result(format_args!(
             "The data of {tag} is kept: jepsen-tikv cluster up --tag {tag} starts it again, cluster clean --tag \
              {tag} removes it."
         ));
     } else {
-        terminal::result("Its data was removed; pass --tag to keep it.");
+        text::result("Its data was removed; pass --tag to keep it.");
     }
     Ok(Exit::Valid)
 }
@@ -108,9 +108,9 @@ impl Supervisor<'_> {
         };
         let count = cluster.with_local(|all, _| all.running().len()).await;
         let processes = quantity(count.ok().flatten().unwrap_or_default(), "process");
-        terminal::result(format_args!("Stopping {processes} of {} ...", directory.tag()));
+        text::result(format_args!("Stopping {processes} of {} ...", directory.tag()));
         cluster.terminate().await;
-        terminal::result("All processes have exited.");
+        text::result("All processes have exited.");
         lived
     }
 
@@ -118,7 +118,7 @@ impl Supervisor<'_> {
     async fn start(&self) -> Result<UnderTest, Failure> {
         let (ClusterOptions { flags, directory, ports }, shape) = (self.options, &self.shape);
         let defects_note = shape.defects_shown();
-        terminal::result(format_args!(
+        text::result(format_args!(
             "Starting the embedded cluster {}: {}{}, {}, profile {}{defects_note}",
             directory.tag(),
             if shape.pds > 1 { format!("{} PDs, ", shape.pds) } else { String::new() },
@@ -132,11 +132,11 @@ impl Supervisor<'_> {
             tries += 1;
             let counts = (shape.pds, shape.stores);
             let chosen = ports::choose(flags.host, *ports, counts, earlier.as_ref())?;
-            chosen.taken.iter().for_each(terminal::result);
+            chosen.taken.iter().for_each(text::result);
             Spec::new(self.options, shape.clone()).write(directory)?;
             match self.start_at(chosen.addresses).await {
                 Err(failure) if tries < PORT_TRIES_MAX && lost_a_port(&failure) => {
-                    terminal::result(format_args!("{failure}; trying again"));
+                    text::result(format_args!("{failure}; trying again"));
                     let pause_ms = rand::random_range(0..PORT_PAUSE_MS_MAX);
                     tokio::time::sleep(Duration::from_millis(pause_ms)).await;
                     if self.is_new {
@@ -167,7 +167,7 @@ impl Supervisor<'_> {
         cluster.await_whole(WHOLE_WITHIN).await.map_err(with_logs)?;
         if self.is_new && self.shape.regions > 1 {
             let keys = workload::split_keys_of_table(self.shape.regions, self.shape.api_version);
-            terminal::result(format!("Splitting the table's keys into {} regions", keys.len() + 1));
+            text::result(format!("Splitting the table's keys into {} regions", keys.len() + 1));
             cluster.split_at(&keys, WHOLE_WITHIN).await?;
             cluster.await_whole(WHOLE_WITHIN).await.map_err(with_logs)?;
         }
@@ -183,7 +183,7 @@ impl Supervisor<'_> {
         (self.on_serving)()?;
         loop {
             tokio::time::sleep(LOOK_EVERY).await;
-            cluster.newly_ended().iter().for_each(terminal::result);
+            cluster.newly_ended().iter().for_each(text::result);
         }
     }
 
@@ -208,7 +208,7 @@ impl Supervisor<'_> {
         let tag = directory.tag();
         let runs_dir = directory.runs_dir().filter(|_| flags.runs_dir != Path::new("runs"));
         let runs_dir = runs_dir.map_or(String::new(), |it| {
-            format!(" --runs-dir {}", terminal::shell::shell_word(&it.to_string_lossy()))
+            format!(" --runs-dir {}", text::shell::shell_word(&it.to_string_lossy()))
         });
         let end = if flags.detach { "" } else { "Ctrl-C, or " };
         let lines = [
@@ -221,7 +221,7 @@ impl Supervisor<'_> {
             format!("Stop it:             {end}jepsen-tikv cluster down --tag {tag}{runs_dir}"),
             format!("Directory:           {}", directory.path().display()),
         ];
-        lines.iter().for_each(terminal::result);
+        lines.iter().for_each(text::result);
     }
 }
 
@@ -230,7 +230,7 @@ fn print_start(entry: &ProcessEntry) {
     let pid = entry.process.as_ref().map_or(0, |process| process.pid);
     let kind = if entry.store_id.is_some() { "tikv" } else { "pd" };
     let status = entry.status_addr.map_or_else(String::new, |addr| format!(" (status {addr})"));
-    terminal::result(format_args!("Start {kind} instance: {name} at {addr}{status}, PID {pid}"));
+    text::result(format_args!("Start {kind} instance: {name} at {addr}{status}, PID {pid}"));
 }
 
 /// Returns true if a start failed because another process took the port between our choice and our

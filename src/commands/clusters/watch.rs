@@ -28,9 +28,9 @@ pub async fn command(args: &StatusArgs) -> Result<Exit, Failure> {
     if args.watch {
         watch(look, || own.as_ref().is_some_and(|it| !it.exists()), args.json).await?;
     } else if args.json {
-        terminal::data(format_args!("{:#}", json!(look().await?)));
+        text::data(format_args!("{:#}", json!(look().await?)));
     } else {
-        table::lines(&look().await?).iter().for_each(terminal::result);
+        table::lines(&look().await?).iter().for_each(text::result);
     }
     Ok(Exit::Valid)
 }
@@ -51,7 +51,7 @@ async fn watch(
     // Returns false if the reader is gone. One that is behind misses the round.
     let mut show = |text: String| {
         let Some(bar) = &bar else {
-            return terminal::outlet::Stream::Out.is_behind() || terminal::data(text);
+            return text::outlet::Stream::Out.is_behind() || text::data(text);
         };
         let now = jiff::Timestamp::now().strftime("%H:%M:%S UTC");
         bar.set_message(format!("{text}\n\n{now}, refreshed every second; press Ctrl-C to quit"));
@@ -73,7 +73,7 @@ async fn watch(
     }
     // The last round stays on the screen.
     bar.inspect(ProgressBar::finish_and_clear);
-    last.lines().for_each(terminal::result);
+    last.lines().for_each(text::result);
     Ok(())
 }
 

@@ -43,19 +43,19 @@ pub fn command(args: &CoverageArgs) -> Result<Exit, Failure> {
         let sentence = "there is no such fault on these targets: `jepsen-tikv nemeses` lists them";
         return Err(Failure::usage(sentence));
     }
-    terminal::result(shown.headline());
-    table.lines().iter().for_each(terminal::result);
+    text::result(shown.headline());
+    table.lines().iter().for_each(text::result);
     let events = tables::server_events(&shown, args.fault.as_deref());
     if !events.rows.is_empty() {
-        terminal::result("Events in the stores' logs");
-        events.lines().iter().for_each(terminal::result);
+        text::result("Events in the stores' logs");
+        events.lines().iter().for_each(text::result);
     }
     for line in shown.situations() {
-        terminal::result(line);
+        text::result(line);
     }
     if let Some(path) = &args.html {
         OutputKind::Coverage.write(path, page::html(&shown).as_bytes(), &[])?;
-        terminal::result(format_args!("page     {}", path.display()));
+        text::result(format_args!("page     {}", path.display()));
     }
     Ok(Exit::Valid)
 }

@@ -6,7 +6,7 @@ use super::{
 };
 use judge::coverage::{OperationFate, RegionState, VictimRole};
 use maud::{Markup, html};
-use pages::{Page, THEME_ONLY, parts};
+use report::pages::{Page, THEME_ONLY, parts};
 use std::collections::BTreeSet;
 
 /// Returns the page's whole HTML.

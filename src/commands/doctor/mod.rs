@@ -32,7 +32,7 @@ pub fn command(args: &DoctorArgs) -> Result<Exit, Failure> {
         .collect();
     if args.json {
         let json = serde_json::to_string_pretty(&findings).map_err(Failure::software)?;
-        terminal::data(json);
+        text::data(json);
     } else {
         let width = findings.iter().map(|finding| finding.what.len()).max().unwrap_or_default();
         for finding in &findings {

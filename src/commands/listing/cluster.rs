@@ -5,8 +5,8 @@ use super::{
     seconds,
     words::items,
 };
+use explain::timeline::{Event, Kind, Responder, Role, Timeline};
 use std::collections::BTreeMap;
-use timeline::{Event, Kind, Responder, Role, Timeline};
 
 /// Describes the active faults and the leaders at a time. A key selects its region's leaders.
 pub(super) fn state(timeline: &Timeline, key: Option<&[u8]>, at_ns: u64) -> Vec<String> {

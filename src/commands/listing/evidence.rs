@@ -11,10 +11,10 @@ use checker::{
     Collector, History, KeyVerdict, RangeDetail, Validity,
     trace::{Blame, KeyTrace},
 };
+use explain::timeline::{Recording, Timeline};
 use histories::{Format, Key, Process, ReadError, jsonl::Text};
 use judge::{Assessment, Judging, explaining::run_of};
 use std::{collections::BTreeMap, sync::OnceLock};
-use timeline::{Recording, Timeline};
 
 /// The timeline learns the kind of keys, and regions that no log states, from this many operations.
 const OPERATIONS_MAX: usize = 100_000;

@@ -16,10 +16,10 @@ use crate::{
     failure::{Exit, Failure},
 };
 use evidence::{Evidence, Mark, Marks};
+use explain::timeline::{Recording, Responder, Timeline};
 use histories::{Attempt, EventRef, Process, ReadError, WhatRef, import::number_in_file};
 use row::{Note, Row, Rows};
 use std::collections::BTreeSet;
-use timeline::{Recording, Responder, Timeline};
 use words::{ITEMS_MAX, Words};
 
 const NS_PER_MS: u64 = 1_000_000;
@@ -38,7 +38,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     let key = match args.key.as_deref().map(|it| keys::resolve(args, it)).transpose() {
         Ok(key) => key,
         Err(candidates) => {
-            candidates.into_iter().for_each(terminal::note);
+            candidates.into_iter().for_each(text::note);
             return Ok(Exit::Valid);
         }
     };
@@ -78,12 +78,12 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     }
     listing.rows.flush();
     if listing.has_inferred {
-        terminal::note("a ? marks a store or an event that was inferred, not recorded");
+        text::note("a ? marks a store or an event that was inferred, not recorded");
     }
-    gaps.into_iter().for_each(terminal::note);
+    gaps.into_iter().for_each(text::note);
     visited.map_err(|error| judge::unreadable(&args.run, &error))?;
     if !listing.has_match {
-        terminal::note("no operation matches");
+        text::note("no operation matches");
     }
     Ok(Exit::Valid)
 }
@@ -116,8 +116,10 @@ impl Listing<'_> {
                 && self.args.store.is_none_or(|store| it.store == Some(store))
                 && self.words.key.as_ref().is_none_or(|key| cluster::concerns(timeline, it, key));
             // PD can propose and cancel one operator a hundred times a second.
-            let mut is_new =
-                || it.kind != timeline::Kind::Operator || self.operators.insert(it.text.clone());
+            let mut is_new = || {
+                it.kind != explain::timeline::Kind::Operator
+                    || self.operators.insert(it.text.clone())
+            };
             if is_selected
                 && !cluster::is_step_of_nemesis(it)
                 && (self.words.key.is_none() || is_new())
@@ -166,7 +168,7 @@ impl Listing<'_> {
     /// The stores that responded to an operation, those with a wrong response first.
     fn stores(
         &self,
-        operation: &timeline::Operation,
+        operation: &explain::timeline::Operation,
         event: EventRef<'_>,
         marks: &[Mark],
     ) -> Vec<Responder> {

@@ -80,7 +80,7 @@ impl Rows {
 
     fn print(&mut self) {
         if let Some(lines) = self.due.strip_suffix('\n') {
-            terminal::prepared(lines);
+            text::prepared(lines);
         }
         self.due.clear();
     }
@@ -89,7 +89,7 @@ impl Rows {
 /// Most lines are printable ASCII, which needs no copy.
 fn escaped(line: String) -> String {
     let is_plain = line.bytes().all(|byte| (b' '..=b'~').contains(&byte));
-    if is_plain { line } else { terminal::escaped(line) }
+    if is_plain { line } else { text::escaped(line) }
 }
 
 impl Row<'_> {

@@ -33,7 +33,7 @@ use targets::{
     consent, heal,
     survey::{self, surveyed},
 };
-use terminal::{complain, progress::Progress, shell::shell_command};
+use text::{complain, progress::Progress, shell::shell_command};
 use tokio::runtime::Runtime;
 
 /// The time until the next part if one could not be carried out, or was cut short by what it found.
@@ -227,8 +227,8 @@ impl Measured {
         let serve = |addr| runtime.block_on(metrics::serve(Arc::clone(&metrics), addr));
         let endpoint = addr.map(serve).transpose()?;
         if let Some(endpoint) = &endpoint {
-            terminal::note(format_args!("metrics: {}", endpoint.url()));
-            endpoint.warning().iter().for_each(terminal::note);
+            text::note(format_args!("metrics: {}", endpoint.url()));
+            endpoint.warning().iter().for_each(text::note);
         }
         Ok(Self { metrics, _endpoint: endpoint, runtime })
     }

@@ -21,7 +21,7 @@ use crate::{
     cli::ServeArgs,
     failure::{Exit, Failure},
 };
-use pages::serving;
+use report::pages::serving;
 use run::interrupt::{Interrupt, Urgency};
 use runs::Runs;
 use std::sync::Arc;
@@ -40,14 +40,14 @@ async fn serve(args: &ServeArgs, runs: Arc<Runs>) -> Result<(), Failure> {
     let interrupt = Interrupt::listen().map_err(Failure::software)?;
     let listener = serving::listen("the list of runs", args.addr()).await?;
     let addr = listener.local_addr().map_err(Failure::target_or_disk)?;
-    terminal::result(format_args!("runs:   {}", runs.root().display()));
-    terminal::result(format_args!("open:   http://{addr}/"));
+    text::result(format_args!("runs:   {}", runs.root().display()));
+    text::result(format_args!("open:   http://{addr}/"));
     if !addr.ip().is_loopback() {
-        terminal::note(
+        text::note(
             "anyone who can reach this address can read every run; there is no authentication",
         );
     }
-    terminal::note("press Ctrl-C to stop");
+    text::note("press Ctrl-C to stop");
     let pages = routes::pages(runs, addr);
     tokio::select! {
         never = serving::serve(listener, pages) => match never {},

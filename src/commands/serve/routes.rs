@@ -32,8 +32,8 @@ use axum::{
     routing::get,
 };
 use campaigns::redacted_run::RedactedRun;
-use pages::{serving, visible_data};
 use report::html;
+use report::pages::{serving, visible_data};
 use run_directory::{plain_file, run_archive, run_files};
 use serde::Deserialize;
 use std::{io, net::SocketAddr, sync::Arc};

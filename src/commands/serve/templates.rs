@@ -2,14 +2,14 @@
 
 use super::{comparison::Line, row::RunRow};
 use maud::html;
-use pages::{
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, PercentEncode, utf8_percent_encode};
+use report::pages::{
     Page, THEME_ONLY,
     parts::{
         self,
         TableColumn::{Numbers, Prose},
     },
 };
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, PercentEncode, utf8_percent_encode};
 use run_directory::run_files::RunFile;
 use std::path::Path;
 

@@ -59,7 +59,7 @@ pub async fn drive(table: &Arc<Table>, interrupt: &Interrupt) -> Duration {
 
 /// Prints go-ycsb's lines.
 pub fn report(table: &Table, elapsed: Duration) {
-    table.tally().measurement.lines(elapsed).iter().for_each(terminal::result);
+    table.tally().measurement.lines(elapsed).iter().for_each(text::result);
 }
 
 impl Shared {
@@ -107,7 +107,7 @@ impl Shared {
             Ok(()) => self.table.tally().succeeded += 1,
             Err(error) => {
                 if !self.table.settings.silence {
-                    terminal::result(format_args!("operation err: {error}"));
+                    text::result(format_args!("operation err: {error}"));
                 }
                 self.table.tally().last_error = Some(error);
             }

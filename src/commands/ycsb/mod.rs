@@ -90,7 +90,7 @@ async fn carry_out(
     properties.set("table", &table);
     let settings = YcsbSettings::of(&properties, loads)?;
     for name in settings::unknown_names(&properties) {
-        terminal::note(format_args!("note: ignoring the unknown property {name}"));
+        text::note(format_args!("note: ignoring the unknown property {name}"));
     }
     let pd = pd_endpoints::for_writing(&args.pd, properties.get("tikv.pd"))?;
     pd_endpoints::connect(&pd).await?;
@@ -108,20 +108,20 @@ async fn carry_out(
     let library = pd_endpoints::library(args.client, &pd, settings.api_version, op_timeout);
     let table = Arc::new(Table::new(settings.clone(), library, op_timeout));
     let took = drive::drive(&table, &interrupt).await;
-    terminal::result(RULE);
-    terminal::result(format_args!("Run finished, takes {took:?}"));
+    text::result(RULE);
+    text::result(format_args!("Run finished, takes {took:?}"));
     drive::report(&table, took);
     Ok((settings, std::mem::take(&mut *table.tally()), interrupt.urgency()))
 }
 
 fn say_what_is_done(properties: &Properties, settings: &YcsbSettings) {
     let distribution = properties.text("requestdistribution", "uniform");
-    terminal::result(format_args!(
+    text::result(format_args!(
         "Using request distribution '{distribution}' a keyrange of [{} {}]",
         settings.insert_start,
         settings.last_record()
     ));
-    terminal::result("***************** properties *****************");
+    text::result("***************** properties *****************");
     let unknown = settings::unknown_names(properties);
     for (name, value) in properties.iter() {
         // A file that serves other databases too may have their passwords.
@@ -129,7 +129,7 @@ fn say_what_is_done(properties: &Properties, settings: &YcsbSettings) {
             name.split_once('.').is_some_and(|(of, _)| !["tikv", "measurement"].contains(&of));
         let is_unknown = is_foreign || unknown.contains(&name);
         let value = if is_unknown { "(ignored)".into() } else { without_credentials(value) };
-        terminal::result(format_args!("\"{name}\"=\"{value}\""));
+        text::result(format_args!("\"{name}\"=\"{value}\""));
     }
-    terminal::result(RULE);
+    text::result(RULE);
 }

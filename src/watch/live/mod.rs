@@ -26,7 +26,7 @@ mod watch;
 pub use watch::{End, FaultShown, OperationShown, Past, Tester, TesterSeen, Update};
 
 use crate::failure::Failure;
-use pages::serving;
+use report::pages::serving;
 use std::{convert::Infallible, net::SocketAddr, sync::Arc};
 use targets::observe::{Processes, Sampler};
 use tokio::task::JoinHandle;

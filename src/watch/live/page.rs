@@ -1,7 +1,7 @@
 //! The live page. In: a title, and PD's address. Out: HTML with empty places that `live.js` fills.
 
 use maud::html;
-use pages::{
+use report::pages::{
     Page,
     parts::{
         self,

@@ -14,7 +14,7 @@ use axum::{
     },
     routing::get,
 };
-use pages::serving::loopback_only;
+use report::pages::serving::loopback_only;
 use run_directory::plain_file;
 use std::{convert::Infallible, io::Read, sync::Arc};
 use tokio_stream::{Stream, StreamExt, once, wrappers::BroadcastStream};

@@ -22,7 +22,7 @@ use std::{
     thread::JoinHandle,
     time::Duration,
 };
-use terminal::progress::Progress;
+use text::progress::Progress;
 
 /// The interval of the frames.
 const EVERY: Duration = Duration::from_millis(250);

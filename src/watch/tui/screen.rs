@@ -26,7 +26,7 @@ use std::{
     io::{self, Write, stdin},
     sync::{Mutex, Once, PoisonError},
 };
-use terminal::outlet::Stream;
+use text::outlet::Stream;
 
 /// The terminal's state before it was taken over, until it is restored.
 static TAKEN: Mutex<Option<Taken>> = Mutex::new(None);
@@ -64,7 +64,7 @@ impl Screen {
             std::panic::set_hook(Box::new(move |panic| {
                 give_back();
                 // The message bypasses the queue, and must not land on the alternate screen.
-                terminal::outlet::drain(|stalled| stalled.as_secs() > 0);
+                text::outlet::drain(|stalled| stalled.as_secs() > 0);
                 earlier_hook(panic);
             }));
         });

@@ -4,7 +4,7 @@
 
 use crate::watch::live::{OperationShown, Past, Update};
 use targets::observe::StoreSeen;
-use terminal::{escaped, progress::Progress};
+use text::{escaped, progress::Progress};
 
 /// The most seconds of throughput that are shown, and the most events.
 const SECONDS_MAX: usize = 300;

@@ -36,7 +36,7 @@ use std::{
     process::{Child, ChildStdin, Stdio},
     time::Duration,
 };
-use terminal::progress::Progress;
+use text::progress::Progress;
 use workload::Workload;
 
 #[expect(deprecated, reason = "released paths")]
@@ -214,7 +214,7 @@ pub fn serve(
             write_whole(&order.kept(), &[])?;
         }
         // The campaign reads the output as soon as the run has ended.
-        terminal::outlet::drain(|_| false);
+        text::outlet::drain(|_| false);
         write_whole(&order.ended(), code.to_string().as_bytes())?;
         if interrupt.urgency() != Urgency::None {
             break;

@@ -7,7 +7,6 @@ use run::{HISTORY_SEGMENT_MIB, RunSettings, pace::Free};
 
 /// The options of the stages that execute a plan.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub struct RunOptions {
     /// The options of the run.
     pub settings: RunSettings,

@@ -47,7 +47,7 @@ impl Attempts {
             if let Some(own) = ClusterFile::read(&attempt.run.cluster()).map(|it| it.pd.data_dir)
                 && cluster.replace(own.clone()).is_some_and(|it| it != own)
             {
-                terminal::note(
+                text::note(
                     "warning: a round left its cluster broken, so the next one had a new one",
                 );
             }

@@ -7,7 +7,7 @@ use std::path::Path;
 pub(crate) fn note_unused_corpus(folder: &Path) {
     let corpus = RunDirectory::at(folder.to_owned()).raft_corpus();
     if corpus.exists() {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "note: {} is no longer read or updated, because Raft episodes are not mutated; \
              replay it or delete it",
             shown_path(&corpus)

@@ -157,8 +157,8 @@ impl CoverageMap {
     /// Adds these runs to the coverage of their night, and to that of a runs directory. Returns the
     /// number of combinations and situations that are new in the latter. A failure is only said.
     pub fn save_in_both(mut self, night: &Path, runs_dir: &Path) -> u64 {
-        terminal::complain(self.clone().save(night));
-        terminal::complain(self.save(runs_dir)).unwrap_or_default()
+        text::complain(self.clone().save(night));
+        text::complain(self.save(runs_dir)).unwrap_or_default()
     }
 
     /// The number of combinations and situations that were reached, by any target.
@@ -183,7 +183,7 @@ pub fn count(runs_dir: &Path, plan: &Plan, run: &RunCoverage) {
 
 /// Takes the coverage out of a folder, to count it elsewhere.
 pub fn take(from: &Path) -> CoverageMap {
-    let Some(Some(map)) = terminal::complain(CoverageMap::read(from)) else {
+    let Some(Some(map)) = text::complain(CoverageMap::read(from)) else {
         return CoverageMap::default();
     };
     // A file that stays is counted by nobody.
@@ -216,7 +216,7 @@ impl RunsCounted {
     }
 
     fn save(&mut self) {
-        terminal::complain(self.map.save(&self.runs_dir));
+        text::complain(self.map.save(&self.runs_dir));
         self.saved = Instant::now();
     }
 }

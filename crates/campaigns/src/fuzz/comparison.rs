@@ -27,10 +27,8 @@ struct Cost {
 /// limit of the fuzzing is shared by the defects.
 pub fn compare(fuzzing: &Fuzzing, seeds: u64) -> Result<RunVerdict, CampaignError> {
     let attempts = Attempts::new()?;
-    terminal::result(
-        "| `--defect` | random | guided | ratio | guided first | ratio of operations |",
-    );
-    terminal::result("|---|---|---|---|---|---|");
+    text::result("| `--defect` | random | guided | ratio | guided first | ratio of operations |");
+    text::result("|---|---|---|---|---|---|");
     let defects = &fuzzing.space.defects;
     let share = fuzzing.time_max.map(|time_max| time_max / (defects.len() as u32).max(1));
     for defect in defects {
@@ -47,7 +45,7 @@ pub fn compare(fuzzing: &Fuzzing, seeds: u64) -> Result<RunVerdict, CampaignErro
             }
             pairs.push([by_chance?, guided?]);
         }
-        terminal::result(row(&defect.to_string(), &pairs));
+        text::result(row(&defect.to_string(), &pairs));
     }
     Ok(RunVerdict::Valid)
 }

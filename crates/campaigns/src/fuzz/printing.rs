@@ -27,13 +27,13 @@ pub fn beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
         0 => String::new(),
         count => format!(", {} first", counted(count, "regression")),
     };
-    terminal::result(format_args!(
+    text::result(format_args!(
         "seed {}{part}{earlier}; target: {}",
         fuzzing.seed,
         fuzzing.space.target.described()
     ));
     if let Some(sentence) = regressions.note(&fuzzing.space) {
-        terminal::note(sentence);
+        text::note(sentence);
     }
 }
 
@@ -42,12 +42,12 @@ pub fn note(line: &str) {
     let room = Form::of_stdout().room();
     let (head, rest) = line.split_at(line.floor_char_boundary(room + INDENT));
     if rest.is_empty() {
-        return terminal::note(line);
+        return text::note(line);
     }
     let (head, rest) = line.split_at(head.rfind(' ').unwrap_or(head.len()));
-    terminal::note(head);
+    text::note(head);
     for text in wrapped(rest.trim_start(), room) {
-        terminal::note(format_args!("{:INDENT$}{text}", ""));
+        text::note(format_args!("{:INDENT$}{text}", ""));
     }
 }
 
@@ -135,7 +135,7 @@ pub fn failure(
     crate::next::Next::after(run).print();
     if let Label::Random { run } | Label::Guided { run } = label {
         let seconds = after.as_secs_f64();
-        terminal::result(format_args!("run {run} (seed {seed}) failed after {seconds:.1} s"));
+        text::result(format_args!("run {run} (seed {seed}) failed after {seconds:.1} s"));
     }
     Ok(())
 }
@@ -143,10 +143,10 @@ pub fn failure(
 pub fn totals(ledger: &Ledger, tally: &Tally, elapsed: Duration) {
     let (worked, elapsed) = (tally.effort.worked.as_secs_f64(), elapsed.as_secs_f64());
     let runs = tally.describe();
-    terminal::result(format_args!("{runs}; {worked:.0} s of cluster time in {elapsed:.1} s"));
+    text::result(format_args!("{runs}; {worked:.0} s of cluster time in {elapsed:.1} s"));
     let failed = ledger.records().iter().filter(|it| it.outcome == RunOutcome::Invalid);
     let failed: Vec<String> = failed.map(|it| it.seed.to_string()).collect();
     if !failed.is_empty() {
-        terminal::result(format_args!("seeds that failed: {}", failed.join(", ")));
+        text::result(format_args!("seeds that failed: {}", failed.join(", ")));
     }
 }

@@ -113,7 +113,7 @@ pub(super) fn run<S: Source>(
     }
     crate::compat::note_unused_corpus(runs_dir);
     heal::before_a_run()?;
-    fixes.iter().filter_map(Fix::warning).for_each(terminal::note);
+    fixes.iter().filter_map(Fix::warning).for_each(text::note);
     let bugs: Vec<String> = fixes.iter().map(|it| it.bug.to_owned()).collect();
     let mut shared =
         serde_json::json!({ "seed": seed, "runs": runs_max, "guided": guided, "space": space });
@@ -160,7 +160,7 @@ impl<S: Source> Campaign for Search<'_, S> {
         self.file.keep_up(ledger, &self.scope);
         let Some(mut candidate) = self.next_plan(job, ledger)? else { return Ok(None) };
         printing::start(&candidate, self.started.elapsed());
-        consent::fit_to_cluster(&mut candidate.plan).iter().for_each(terminal::result);
+        consent::fit_to_cluster(&mut candidate.plan).iter().for_each(text::result);
         Ok(Some(Task {
             work: Work::Plan(Box::new(candidate.plan.clone())),
             folder: self.fuzzing.runs_dir.clone(),
@@ -203,7 +203,7 @@ impl<S: Source> Campaign for Search<'_, S> {
         // A leak leaves a run valid, but the summary has the command that replays it.
         if has_failed || !record.bugs.is_empty() {
             attempt.keep(&self.fuzzing.runs_dir);
-            terminal::complain(bug_report::write(&attempt.run));
+            text::complain(bug_report::write(&attempt.run));
             if has_failed {
                 self.report_failure(&candidate, &attempt, remark)?;
             }
@@ -211,7 +211,7 @@ impl<S: Source> Campaign for Search<'_, S> {
             // An unknown run keeps its directory, as does an example of a warning.
             self.discard(attempt);
         } else if candidate.plan.is_round() && record.outcome != RunOutcome::Valid {
-            terminal::note(format_args!("        its files are in {}", shown(&attempt.run)));
+            text::note(format_args!("        its files are in {}", shown(&attempt.run)));
         }
         Ok(Some(record))
     }
@@ -284,7 +284,7 @@ impl<S: Source> Search<'_, S> {
             printing::failure(candidate, attempt, self.started.elapsed())?;
         }
         let unfixed = self.executor.policy.unfixed(attempt.findings());
-        remark.into_iter().chain(unfixed).for_each(terminal::result);
+        remark.into_iter().chain(unfixed).for_each(text::result);
         Ok(())
     }
 
@@ -324,7 +324,7 @@ impl<S: Source> Search<'_, S> {
         let (tally, elapsed) = (ledger.tally(&self.scope), self.started.elapsed());
         let of_all_jobs = elapsed * self.executor.jobs as u32;
         self.source.conclude(ledger, &tally, of_all_jobs, &self.fuzzing.runs_dir);
-        self.warnings.lines(report::Form::of_stdout()).iter().for_each(|it| terminal::prepared(it));
+        self.warnings.lines(report::Form::of_stdout()).iter().for_each(|it| text::prepared(it));
         printing::totals(ledger, &tally, elapsed);
         if self.scope.is_incomplete {
             return tally

@@ -5,7 +5,6 @@ use findings::known;
 
 /// A run that shows a bug on a build that has it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reproducer {
     /// The text of a `plan.json`.
     Plan(&'static str),

@@ -63,7 +63,7 @@ impl Tally {
         let versions = Vec::from_iter(self.effort.versions.clone()).join(" and ");
         let answer = if versions.is_empty() { new } else { format!("{new} in {versions}") };
         let labels = std::iter::once("found").chain(std::iter::repeat(""));
-        let answer = labels.zip(wrapped(&terminal::escaped(answer), form.room()));
+        let answer = labels.zip(wrapped(&text::escaped(answer), form.room()));
         let answer = answer.map(|(label, text)| format!("{label:<9}{text}"));
         answer.chain(self.bugs.iter().flat_map(|it| it.lines(form))).collect()
     }
@@ -71,7 +71,7 @@ impl Tally {
     /// Prints those rows if there is a bug.
     pub fn print_any_bugs(&self) {
         if !self.bugs.is_empty() {
-            self.bug_lines(Form::of_stdout()).iter().for_each(|it| terminal::prepared(it));
+            self.bug_lines(Form::of_stdout()).iter().for_each(|it| text::prepared(it));
         }
     }
 
@@ -81,13 +81,13 @@ impl Tally {
             return;
         }
         let all: Vec<String> = self.objections.iter().map(ToString::to_string).collect();
-        let sentence = terminal::escaped(format!("the result is unknown: {}", all.join("; ")));
+        let sentence = text::escaped(format!("the result is unknown: {}", all.join("; ")));
         for line in wrapped(&sentence, Form::of_stdout().width) {
-            terminal::prepared(&line);
+            text::prepared(&line);
         }
         for it in ledger.records().iter().filter(|it| it.may_hide_failure()).take(LISTED_MAX) {
             let run = run_directory::shown_path(&it.run);
-            terminal::result(format_args!("    {run}: {}", it.reason));
+            text::result(format_args!("    {run}: {}", it.reason));
         }
     }
 
@@ -106,7 +106,7 @@ impl Tally {
         if self.count(RunOutcome::Invalid) == 0 {
             return Err(CampaignError::Interrupted(self.progress(planned, what)));
         }
-        terminal::note(self.progress(planned, what));
+        text::note(self.progress(planned, what));
         Ok(self.verdict)
     }
 }

@@ -80,7 +80,7 @@ impl Sources<'_> {
     fn is_due(&self, saved: &FailingPlan) -> bool {
         let label = saved.label();
         if !self.header.shard.has_name(saved.name.as_bytes()) {
-            terminal::note(format_args!("{label} belongs to another shard"));
+            text::note(format_args!("{label} belongs to another shard"));
             return false;
         }
         // A plan that failed first in this very night is not an earlier failure.
@@ -103,7 +103,7 @@ impl Sources<'_> {
         let unusable = |why| {
             let skipped =
                 Skipped { label: saved.label(), step: step.clone(), reason: Skip::Unusable(why) };
-            terminal::note(format_args!("{} {}", skipped.label, skipped.reason));
+            text::note(format_args!("{} {}", skipped.label, skipped.reason));
             skipped
         };
         let mut plan = Plan::read(&saved.path).map_err(|it| unusable(it.to_string()))?;

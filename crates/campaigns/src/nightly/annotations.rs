@@ -10,7 +10,7 @@ use super::{
     summary::Summary,
 };
 use std::path::Path;
-use terminal::escaped;
+use text::escaped;
 
 /// Returns the lines.
 pub fn lines(summary: &Summary) -> Vec<String> {

@@ -71,7 +71,7 @@ impl Forecast {
         let width = self.rows.iter().map(|it| settings.short_label(it).len()).fold(22, usize::max);
         let print = |time: &str, job: &str, label: &str, contents: &str| {
             let job = if self.jobs > 1 { format!("{job:>3}  ") } else { String::new() };
-            terminal::result(format!("{time:>8}  {job}{label:<width$} {contents}").trim_end());
+            text::result(format!("{time:>8}  {job}{label:<width$} {contents}").trim_end());
         };
         print("about", "job", "run", "");
         for row in self.rows.iter().filter(|it| it.step.role == Role::SelfTest) {
@@ -92,9 +92,9 @@ impl Forecast {
             );
         }
         match markdown::rounds(&self.rows, "would take") {
-            Some(sentence) => terminal::result(sentence),
+            Some(sentence) => text::result(sentence),
             None if matrix.rounds.is_empty() => {}
-            None => terminal::result("no round would fit in the time limit"),
+            None => text::result("no round would fit in the time limit"),
         }
         let mut reasons = BTreeMap::<Skip, usize>::new();
         for it in self.skipped.iter().cloned().chain(matrix.skipped()) {
@@ -108,7 +108,7 @@ impl Forecast {
                 }
                 other => other.to_string(),
             };
-            terminal::result(format_args!("{} {reason}", counted(count, "plan")));
+            text::result(format_args!("{} {reason}", counted(count, "plan")));
         }
     }
 
@@ -119,7 +119,7 @@ impl Forecast {
         let values = goals::values(settings).into_iter();
         let values = values.filter(|it| !self.rows.iter().any(|row| it.is_tested_by(row)));
         for name in standard.chain(values.map(|it| it.name)) {
-            terminal::note(format_args!("warning: without a run for {name}, the exit code is 2"));
+            text::note(format_args!("warning: without a run for {name}, the exit code is 2"));
         }
     }
 }

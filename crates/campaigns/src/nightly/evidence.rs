@@ -63,7 +63,7 @@ impl Evidence {
             return Ok(());
         }
         if row.outcome == RunOutcome::Invalid {
-            terminal::complain(bug_report::write(&run));
+            text::complain(bug_report::write(&run));
         }
         let archive = folders::archive(&self.night, &row.label)?;
         run_archive::write(&run, &row.command, &archive)?;

@@ -2,7 +2,7 @@
 
 use super::matrix::flag_names;
 use crate::CampaignError;
-use terminal::shell::shell_command;
+use text::shell::shell_command;
 
 /// The target flags of the command.
 #[derive(Debug, Default)]

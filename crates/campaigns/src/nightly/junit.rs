@@ -23,7 +23,7 @@ use crate::{
 use findings::Status;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use std::{path::Path, time::Duration};
-use terminal::escaped;
+use text::escaped;
 
 const INTERRUPTED: &str = "the nightly run was interrupted; rerun the same command to resume";
 

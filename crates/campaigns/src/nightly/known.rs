@@ -59,7 +59,7 @@ impl Issues {
             && all.insert(key, identity).is_none()
             && let Ok(json) = serde_json::to_vec_pretty(&all)
         {
-            terminal::complain(write_whole(&self.identities, &json));
+            text::complain(write_whole(&self.identities, &json));
         }
     }
 }

@@ -56,7 +56,7 @@ impl Salvage<'_> {
         }
         let judged = judge::assess_recorded(run, &Judging::default()).ok();
         let mut judged = judged.filter(|it| it.verdict() == RunVerdict::Invalid)?;
-        terminal::complain(judged.write(&run.verdict(), KeysListed::Remarkable));
+        text::complain(judged.write(&run.verdict(), KeysListed::Remarkable));
         Some(judged)
     }
 }
@@ -76,7 +76,7 @@ pub fn record_failures(results: &mut Results) -> Result<(), CampaignError> {
         if let Some(run) = run.filter(|_| row.archive.is_none()) {
             evidence.keep(&run, &mut row, |_| Ok(()))?;
         }
-        terminal::note(format_args!("{} had failed before the interruption", row.label));
+        text::note(format_args!("{} had failed before the interruption", row.label));
         results.ended(row)?;
     }
     Ok(())

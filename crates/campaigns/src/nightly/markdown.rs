@@ -353,7 +353,7 @@ mod tests {
             assert_shows_everything(&page);
             let (code, rest) = code_and_rest(&text(&with_text("TEXT")));
             prop_assert!(rest.iter().all(|it| !it.contains("TEXT")), "{rest:?}");
-            let code = code.iter().map(|it| it.replace("TEXT", &terminal::escaped(&any))).collect();
+            let code = code.iter().map(|it| it.replace("TEXT", &text::escaped(&any))).collect();
             prop_assert_eq!(code_and_rest(&page), (code, rest));
         }
     }

@@ -33,11 +33,10 @@ use jiff::Timestamp;
 use run_directory::latest::follow;
 use run_directory::plain_file;
 use std::path::{Path, PathBuf};
-use terminal::complain;
+use text::complain;
 
 /// The options of a merge.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct MergeOptions {
     /// The folders of the shards: a night's, or one of nights, whose latest is meant.
     pub shards: Vec<PathBuf>,
@@ -74,7 +73,7 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
             }
             _ if has_seeds => {}
             Ok(None) => {
-                terminal::note(format_args!("skipped: {} is missing or empty", file.display()));
+                text::note(format_args!("skipped: {} is missing or empty", file.display()));
             }
             Err(failure) => rejected.push(failure),
         }
@@ -85,7 +84,7 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
         if !lacks_a_shard {
             return Err(failure);
         }
-        terminal::note(format_args!("skipped: {failure}"));
+        text::note(format_args!("skipped: {failure}"));
     }
     if shards.is_empty() {
         return seed_shards::merge(of_seeds, &args.out).map(CommandEnd::Judged);
@@ -241,7 +240,7 @@ fn adopt_triage(shards: &[ShardNight], night: &Path) -> Vec<Triaged> {
 fn copied(file: &str, from: &Path, to: &Path, night: &Path) -> Option<String> {
     let file = folders::inside(from, file)?;
     if let Err(error) = plain_file::open(&file).and_then(|it| folders::copy(it, to)) {
-        terminal::note(format_args!("cannot copy {}: {error}", file.display()));
+        text::note(format_args!("cannot copy {}: {error}", file.display()));
         return None;
     }
     for extension in folders::PAGES.map(|it| it.0) {

@@ -65,7 +65,6 @@ pub use crate::compat::known_crashes;
 pub use given_target::GivenTarget;
 pub use hidden::has_old_secrets;
 pub use merge::{MergeOptions, merge_shards};
-#[doc(hidden)]
 pub use page::{night_at, page_of, write_page};
 pub use settings::{ChosenSettings, NightSettings, Span};
 
@@ -98,12 +97,11 @@ use std::{
 };
 use steps::Steps;
 use targets::Targets;
-use terminal::progress::Progress;
+use text::progress::Progress;
 use triage::Triage;
 
 /// The options of a night.
 #[derive(Debug)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct NightlyOptions {
     /// The settings of the runs.
@@ -127,16 +125,12 @@ pub struct NightlyOptions {
     /// True to list the runs instead of running them.
     pub dry_run: bool,
     /// The number of clusters that run at once.
-    #[doc(hidden)]
     pub jobs: usize,
     /// False to leave new failures without a reproducer.
-    #[doc(hidden)]
     pub triage: bool,
     /// The target on which each reproducer also runs.
-    #[doc(hidden)]
     pub baseline: Option<String>,
     /// The bytes above which old nights lose their runs and archives.
-    #[doc(hidden)]
     pub disk_limit: Option<u64>,
 }
 
@@ -254,7 +248,7 @@ fn triage(
     if let Some(text) = &args.baseline
         && let Err(sentence) = triage.set_baseline(text, read)
     {
-        terminal::note(format_args!("warning: {sentence}"));
+        text::note(format_args!("warning: {sentence}"));
         results.notes.push(sentence);
     }
     Some(triage)
@@ -280,7 +274,7 @@ fn reject_unused_baseline(args: &NightlyOptions) -> Result<(), CampaignError> {
 fn warn_of_watched_rounds(matrix: &Matrix) {
     if matrix.rounds.iter().flat_map(Series::planned).any(|it| it.cell.plan.execution.is_watched())
     {
-        terminal::note("warning: with --live or --metrics, each round starts a new cluster");
+        text::note("warning: with --live or --metrics, each round starts a new cluster");
     }
 }
 
@@ -333,7 +327,7 @@ fn set_jobs(agenda: &mut Agenda, matrix: &Matrix, args: &NightlyOptions) -> Opti
     let is_tikv = args.settings.real_target().is_some();
     match agenda.set_jobs(args.jobs) {
         Some(reason) if args.jobs > 1 => {
-            terminal::note(format_args!("warning: using 1 job, not {}: {reason}", args.jobs));
+            text::note(format_args!("warning: using 1 job, not {}: {reason}", args.jobs));
         }
         None if matrix.cells_and_rounds().count() > args.jobs => {
             spare_jobs::note(args.jobs, is_tikv);
@@ -357,7 +351,7 @@ fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
         Some(true) => format!("the sweep of {}, then random combinations", counted(count, "plan")),
         _ => format!("a matrix of {}", counted(count, "plan")),
     };
-    terminal::result(format_args!("{} s for {tests}", header.settings.budget.ms / 1_000));
+    text::result(format_args!("{} s for {tests}", header.settings.budget.ms / 1_000));
 }
 
 /// Formats a path as a person would type it.

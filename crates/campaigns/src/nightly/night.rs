@@ -24,7 +24,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
-use terminal::progress::Progress;
+use text::progress::Progress;
 
 /// A night in progress.
 pub struct Night<'a> {
@@ -104,7 +104,7 @@ impl Campaign for Night<'_> {
 /// Undoes what a killed run, of this step or an earlier try, has left on the step's attached cluster.
 fn heal_cluster_of(due: &Due) {
     if let Some(test) = due.test() {
-        terminal::complain(targets::heal::on_cluster_of(&test.cell.plan.config.target));
+        text::complain(targets::heal::on_cluster_of(&test.cell.plan.config.target));
     }
 }
 

@@ -16,7 +16,7 @@ use plan::{Plan, config::hidden_words};
 use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt, path::Path};
-use terminal::shell::shell_command;
+use text::shell::shell_command;
 
 impl RunOutcome {
     /// Returns the outcome of an exit code; `None` = the run ended by a signal.
@@ -223,7 +223,6 @@ pub struct NightRow {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Warning>,
     /// The goals that its build ruled out.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lacks: Vec<Warning>,
     /// What it was asked to test, with the results.

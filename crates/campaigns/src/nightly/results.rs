@@ -107,12 +107,12 @@ impl Results {
         let (summary, night) = (self.write()?, shown(&self.folder));
         self.write_issues(&summary)?;
         for line in table::lines(&summary, Path::new(&night), report::Form::of_stdout()) {
-            terminal::prepared(&line);
+            text::prepared(&line);
         }
         if annotate {
-            annotations::lines(&summary).iter().for_each(terminal::result);
+            annotations::lines(&summary).iter().for_each(text::result);
         }
-        terminal::result(format_args!("nightly run: {night}"));
+        text::result(format_args!("nightly run: {night}"));
         Ok(summary)
     }
 }

@@ -6,7 +6,7 @@ use super::{
     settings::SelfTestExtent,
 };
 use crate::ledger::Role;
-use terminal::shell::shell_command;
+use text::shell::shell_command;
 
 /// The self-test needs some luck to catch a defect, so it has a second try.
 const TRIES: u64 = 2;

@@ -245,7 +245,9 @@ impl NightSettings {
             settings,
             fixed,
             jobs: file.remove(JOBS).and_then(|it| it.try_into().ok()),
-            disk_limit: file.remove(DISK_LIMIT).and_then(|it| units::size_bytes(it.as_str()?)),
+            disk_limit: file
+                .remove(DISK_LIMIT)
+                .and_then(|it| text::units::size_bytes(it.as_str()?)),
             triage: file.remove(TRIAGE).and_then(|it| it.try_into().ok()),
             baseline: file.remove(BASELINE).and_then(|it| it.try_into().ok()),
         })
@@ -266,7 +268,7 @@ impl NightSettings {
             }
             if let Some(size) = file.get_mut().remove(DISK_LIMIT) {
                 let size = String::deserialize(toml::de::ValueDeserializer::from(size))?;
-                if units::is_bare(&size) || units::size_bytes(&size).is_none() {
+                if text::units::is_bare(&size) || text::units::size_bytes(&size).is_none() {
                     let reason = format!("disk-limit is {size:?}: use a size such as \"20GiB\"");
                     return Err(<toml::de::Error as serde::de::Error>::custom(reason));
                 }

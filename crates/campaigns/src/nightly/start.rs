@@ -40,9 +40,9 @@ pub fn begin(
         (results.past, results.notes) = nights.past_or_damaged(&results.folder);
         let cut_short = results.journal.interrupted.clone();
         let recorded = leftovers::record_failures(&mut results);
-        terminal::complain(leftovers::remove_data(&results.folder, cut_short.iter()));
+        text::complain(leftovers::remove_data(&results.folder, cut_short.iter()));
         let why_not = if args.fresh || results.journal.header.merged {
-            terminal::complain(recorded);
+            text::complain(recorded);
             Some(if args.fresh { "--fresh was passed" } else { "it is a merge of shards" }.into())
         } else {
             recorded?;
@@ -61,8 +61,8 @@ pub fn begin(
     let (folder, journal) = nights.begin(header)?;
     let shard =
         if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
-    note.iter().for_each(terminal::note);
-    terminal::result(format_args!("seed {seed}{shard}, nightly run {}", shown(&folder)));
+    note.iter().for_each(text::note);
+    text::result(format_args!("seed {seed}{shard}, nightly run {}", shown(&folder)));
     let (past, mut notes) = nights.past_or_damaged(&folder);
     notes.extend(note);
     let results = Results { past, notes, ..Results::new(folder, journal, args.exit_codes) };
@@ -127,14 +127,14 @@ fn resumed(mut results: Results) -> Results {
         results.notes.push("an earlier release of jepsen-tikv ran some of these runs".into());
     }
     let NightJournal { header, rows, interrupted, .. } = &results.journal;
-    terminal::result(format_args!(
+    text::result(format_args!(
         "seed {}, nightly run {}: resuming after an interruption, {} done",
         header.seed,
         shown(&results.folder),
         counted(rows.len(), "step")
     ));
     for label in interrupted {
-        terminal::note(format_args!("{label} was interrupted and will run again"));
+        text::note(format_args!("{label} was interrupted and will run again"));
     }
     results
 }

@@ -108,7 +108,7 @@ impl Steps<'_> {
         let folder = folders::run(&self.evidence.night, label)?;
         // Heals a cluster before the record of an interrupted try is deleted.
         let healed = heal::left_in(&folder)?;
-        healed.failed.iter().chain(&healed.doubtful).for_each(terminal::note);
+        healed.failed.iter().chain(&healed.doubtful).for_each(text::note);
         if let Some(sentence) = healed.in_use.first() {
             return Err(CampaignError::InUse(sentence.clone()));
         }

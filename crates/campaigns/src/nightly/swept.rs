@@ -124,7 +124,7 @@ pub fn fixes(
     for bug in bugs {
         for number in fix_targets(settings) {
             let fix = Fix::new(bug, &space(&settings.targets[number], read)?.0, seed, read)?;
-            fix.warning().into_iter().for_each(terminal::note);
+            fix.warning().into_iter().for_each(text::note);
             let step = Step::new(Role::Fix { bug: bug.clone() }, &settings.target_name(number));
             let label = match settings.targets.len() {
                 1 => format!("fixed.{bug}"),

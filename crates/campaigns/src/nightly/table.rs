@@ -77,7 +77,7 @@ struct Page {
 impl Page {
     fn text(&mut self, label: &str, text: &str) {
         let labels = std::iter::once(label).chain(std::iter::repeat(""));
-        let lines = labels.zip(wrapped(&terminal::escaped(text), self.form.room()));
+        let lines = labels.zip(wrapped(&text::escaped(text), self.form.room()));
         let lines = lines.filter(|_| !text.is_empty());
         self.lines.extend(lines.map(|(label, line)| format!("{label:<9}{line}")));
     }

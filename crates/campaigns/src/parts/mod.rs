@@ -43,7 +43,7 @@ use targets::{
     shared::{SharedCluster, key_mode},
     under_test::UnderTest,
 };
-use terminal::progress::Progress;
+use text::progress::Progress;
 use workload::Workload;
 
 /// The prefix of all parts' keys, unless the user names one.
@@ -107,7 +107,7 @@ pub fn test(
     heal::before_a_run()?;
     let run = RunDirectory::create(runs_dir, &plan.config.name)?;
     write_whole(&run.plan(), &plan.to_json()?)?;
-    terminal::note(format_args!(
+    text::note(format_args!(
         "seed {}, run directory {}, parts of {} s",
         plan.config.seed,
         shown(&run),

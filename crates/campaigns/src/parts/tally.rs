@@ -10,7 +10,7 @@ use plan::Plan;
 use report::{Output, ReportError, RunContext, conclude_with, html};
 use run_directory::{RunDirectory, shown, shown_path};
 use serde::Serialize;
-use terminal::{complain, shell::shell_word};
+use text::{complain, shell::shell_word};
 
 /// One part and its result.
 #[derive(Debug, Serialize)]

@@ -14,7 +14,6 @@ pub use crate::compat::Rate;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::shown_by;
 pub(crate) use likeness::Likeness;
-#[doc(hidden)]
 pub use rounds::after_rounds;
 pub use seeds::seeds;
 
@@ -62,7 +61,7 @@ pub fn many(
     let plan = &consent::obtain(plan)?;
     heal::before_a_run()?;
     let virtual_time = plan.config.target.capabilities().virtual_time;
-    terminal::result(format_args!(
+    text::result(format_args!(
         "{}; target: {}; {}",
         runs(times),
         plan.config.target.described(),
@@ -73,7 +72,7 @@ pub fn many(
         }
     ));
     if plan.execution.is_brief {
-        terminal::result(BRIEF);
+        text::result(BRIEF);
     }
     let (attempts, original) = (&Attempts::new()?, failure_of(from));
     let (coverage, likeness) = (RunsCounted::new(runs_dir), Likeness::default());
@@ -84,7 +83,7 @@ pub fn many(
     let tally = ledger.tally(&Scope::default());
     if tally.runs() > 0 {
         let lines = replays.likeness.lines(&tally, original.as_ref());
-        lines.iter().for_each(terminal::result);
+        lines.iter().for_each(text::result);
         bug_report::note_rate(from, plan, &lines);
         print_next(&ledger, &tally);
     }
@@ -117,9 +116,9 @@ impl Campaign for Replays<'_> {
             return Ok(None);
         }
         let run = &attempt.run;
-        terminal::result(format_args!("{number:>4}: {} ({})", attempt.describe(), shown(run)));
+        text::result(format_args!("{number:>4}: {} ({})", attempt.describe(), shown(run)));
         if record.outcome == RunOutcome::Invalid {
-            terminal::complain(bug_report::write(run));
+            text::complain(bug_report::write(run));
         }
         let is_deterministic = self.plan.config.target.capabilities().virtual_time;
         self.likeness.add(attempt.findings(), is_deterministic.then_some(run))?;
@@ -151,7 +150,6 @@ pub(crate) fn recorded(run: &Path) -> Option<Assessment> {
 
 /// Lets the runs of a plan on real processes end at the failure of the run in a directory, and skip
 /// the checks that cannot show it. Episodes are all replayed.
-#[doc(hidden)]
 pub fn aim(plan: &mut Plan, run: &Path) {
     let is_real = !plan.config.target.capabilities().virtual_time;
     if is_real
@@ -163,7 +161,6 @@ pub fn aim(plan: &mut Plan, run: &Path) {
 }
 
 /// Returns true if a run failed, but only by known bugs. Repeating it is then about those.
-#[doc(hidden)]
 pub fn has_only_known_bugs(run: &Assessment) -> bool {
     run.failure().is_some() && !run.findings().iter().any(findings::Finding::is_new_failure)
 }
@@ -172,7 +169,7 @@ pub fn has_only_known_bugs(run: &Assessment) -> bool {
 pub fn note_other_failure(original: &Failure, replay: &RunDirectory) {
     let Some(replay) = Assessment::read(replay) else { return };
     if replay.failure().is_some() && !original.recurs_in(replay.findings()) {
-        terminal::note("note: this failure is not that of the original run, which did not recur");
+        text::note("note: this failure is not that of the original run, which did not recur");
     }
 }
 

@@ -52,7 +52,7 @@ pub fn after_rounds(
     runs_dir: &Path,
 ) -> Result<RunVerdict, CampaignError> {
     if plan.execution.json {
-        terminal::results_to_stderr();
+        text::results_to_stderr();
     }
     let plan = &consent::obtain(plan)?;
     refuse_place(&plan.started(), runs_dir)?;
@@ -69,14 +69,14 @@ pub fn after_rounds(
     let mut rates = Vec::new();
     for rounds in earlier.growing().filter(|it| !is_shrunk || it.len() == earlier.len()) {
         let rate = replay.measure(&rounds, times.unwrap_or(1))?;
-        rates.extend(rate.filter(|_| times.is_some()).inspect(|it| terminal::result(it)));
+        rates.extend(rate.filter(|_| times.is_some()).inspect(|it| text::result(it)));
         let has_ended = |(relevance, attempt): &(Relevance, Attempt)| {
             *relevance == Relevance::Recurrence || attempt.judged.is_err()
         };
         if replay.attempts.are_interrupted() || replay.foremost.as_ref().is_some_and(has_ended) {
             break;
         }
-        terminal::result(format_args!("the failure did not recur {}", rounds.describe()));
+        text::result(format_args!("the failure did not recur {}", rounds.describe()));
     }
     if !rates.is_empty() {
         bug_report::note_rate(from, plan, &rates);
@@ -110,12 +110,12 @@ impl Replay<'_> {
         let (plan, selection) = (self.plan, rounds.describe());
         let load_ms: u64 = rounds.plans().chain([plan]).map(|it| it.config.time_ms).sum();
         let seconds = (load_ms * u64::from(times)).div_ceil(1_000);
-        terminal::result(format_args!("running the round {selection}: {seconds} s of load"));
+        text::result(format_args!("running the round {selection}: {seconds} s of load"));
         let (mut ledger, mut likeness) = (Ledger::default(), Likeness::default());
         for number in 1..=times {
             let Some(attempt) = self.attempt(rounds)? else { break };
             let run = shown(&attempt.run);
-            terminal::result(format_args!("{number:>4}: {} ({run})", attempt.describe()));
+            text::result(format_args!("{number:>4}: {} ({run})", attempt.describe()));
             if let Ok(judged) = &attempt.judged {
                 coverage::count(self.runs_dir, plan, judged.coverage());
             }
@@ -137,12 +137,12 @@ impl Replay<'_> {
         let review = |number, earlier: Attempt| {
             let line = format!("      earlier round {number}: {}", earlier.describe());
             if earlier.validity() == Validity::Invalid || earlier.judged.is_err() {
-                terminal::result(format_args!("{line} ({})", shown(&earlier.run)));
+                text::result(format_args!("{line} ({})", shown(&earlier.run)));
                 // A known bug on the way is not what the user asked about.
                 let is_new = earlier.findings().iter().any(findings::Finding::is_new_failure);
                 failed.extend(is_new.then_some(earlier));
             } else {
-                terminal::note(line);
+                text::note(line);
                 earlier.discard();
             }
         };
@@ -163,7 +163,7 @@ impl Replay<'_> {
             _ => Relevance::Recurrence,
         };
         if relevance > Relevance::NoFailure {
-            terminal::complain(bug_report::write(&attempt.run));
+            text::complain(bug_report::write(&attempt.run));
         }
         if self.foremost.as_ref().is_none_or(|it| it.0 <= relevance) {
             self.foremost = Some((relevance, attempt));
@@ -177,7 +177,7 @@ impl Replay<'_> {
         let judged = &mut attempt.judged.map_err(CampaignError::NotCarriedOut)?;
         self.original.iter().for_each(|it| note_other_failure(it, run));
         if output.json {
-            terminal::data(judged.json(KeysListed::None)?);
+            text::data(judged.json(KeysListed::None)?);
             return Ok(judged.verdict());
         }
         // Only a run that failed has kept the rounds before it.

@@ -47,7 +47,7 @@ pub fn seeds(
     seeds.file.store(&ledger, &scope);
     let tally = ledger.tally(&scope);
     tally.print_any_bugs();
-    terminal::result(tally.rate());
+    text::result(tally.rate());
     super::print_next(&ledger, &tally);
     if scope.is_incomplete { tally.interrupted(Some(runs), "runs") } else { Ok(tally.verdict) }
 }
@@ -81,7 +81,7 @@ impl Campaign for Seeds<'_> {
             attempt.discard();
             return Ok(None);
         }
-        terminal::result(format_args!("seed {}: {}", record.seed, attempt.describe()));
+        text::result(format_args!("seed {}: {}", record.seed, attempt.describe()));
         if let Ok(judged) = &attempt.judged {
             self.coverage.count(&plan, judged.coverage());
             self.file.coverage.count(&plan, judged.coverage());
@@ -90,7 +90,7 @@ impl Campaign for Seeds<'_> {
             attempt.discard();
         } else {
             attempt.keep(self.runs_dir);
-            terminal::result(format_args!("    {}", shown(&attempt.run)));
+            text::result(format_args!("    {}", shown(&attempt.run)));
         }
         Ok(Some(record))
     }

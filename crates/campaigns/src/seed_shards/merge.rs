@@ -23,22 +23,22 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
     };
     for shard in first.shard.all() {
         let Some(record) = shards.iter().find(|record| record.shard == shard) else {
-            terminal::result(format_args!("shard {shard} is missing"));
+            text::result(format_args!("shard {shard} is missing"));
             continue;
         };
         let ending = if record.over { "" } else { " did not finish" };
-        terminal::result(format_args!("shard {shard}{ending}: {}", record.describe()));
+        text::result(format_args!("shard {shard}{ending}: {}", record.describe()));
         for failed in &record.failed {
             let run = record.runs_dir.join(&failed.run);
-            terminal::result(format_args!("    seed {}: {}", failed.seed, failed.what));
-            terminal::result(format_args!("        {}", run.display()));
+            text::result(format_args!("    seed {}: {}", failed.seed, failed.what));
+            text::result(format_args!("        {}", run.display()));
         }
     }
     let (ledger, scope) = joined(&shards);
     let tally = ledger.tally(&scope);
     tally.print_any_bugs();
     let rest = if scope.is_incomplete { "; the other seeds are unknown" } else { "" };
-    terminal::result(format_args!("{}{rest}", tally.describe()));
+    text::result(format_args!("{}{rest}", tally.describe()));
     if !scope.is_incomplete {
         tally.print_objections(&ledger);
     }
@@ -48,8 +48,8 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
         whole.coverage.add(&shard.coverage);
     }
     whole.store(&ledger, &scope);
-    if terminal::complain(whole.write(out, "seeds.json")).is_some() {
-        terminal::result(format_args!("summary: {}", out.join("seeds.json").display()));
+    if text::complain(whole.write(out, "seeds.json")).is_some() {
+        text::result(format_args!("summary: {}", out.join("seeds.json").display()));
         let mut new = CoverageMap::default();
         for record in &shards {
             if merged_shards::note(out, &format!("{} {}", record.campaign, record.shard), None)?
@@ -58,7 +58,7 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
                 new.add(&record.coverage);
             }
         }
-        terminal::complain(new.save(out));
+        text::complain(new.save(out));
     }
     Ok(tally.verdict)
 }
@@ -86,7 +86,7 @@ fn leave_out_other_builds(shards: &mut Vec<SeedRecord>) {
     let mut changes = Builds::dissenters(&builds).into_iter();
     shards.retain(|it| {
         let Some(change) = changes.next().flatten() else { return true };
-        terminal::result(format_args!(
+        text::result(format_args!(
             "shard {} ({}) does not count, because it had other builds than the rest: {change}",
             it.shard,
             it.describe()

@@ -36,7 +36,7 @@ use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
 };
-use terminal::shell::shell_word;
+use text::shell::shell_word;
 
 const FORMAT: &str = "jepsen-tikv seeds";
 const VERSION: u32 = 1;
@@ -252,7 +252,7 @@ impl SeedRecord {
     fn save(&self) {
         if !self.shard.is_whole() {
             let Shard { number, of } = self.shard;
-            terminal::complain(self.write(&self.runs_dir, &format!("seeds-{number}-of-{of}.json")));
+            text::complain(self.write(&self.runs_dir, &format!("seeds-{number}-of-{of}.json")));
         }
     }
 
@@ -275,7 +275,7 @@ impl SeedRecord {
                 Ok(_) => "written by another version".to_owned(),
                 Err(error) => error.to_string(),
             };
-            terminal::note(format_args!("skipped: {}: {why}", path.display()));
+            text::note(format_args!("skipped: {}: {why}", path.display()));
             None
         };
         entries.map(|entry| entry.path()).filter_map(read).collect()

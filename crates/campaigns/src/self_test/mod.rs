@@ -141,7 +141,6 @@ pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
 }
 
 /// Like [`command`], with `only` in place of the options' field, which cannot name a later defect.
-#[doc(hidden)]
 pub fn of_defects(options: &SelfTest, only: &[AnyDefect]) -> Result<CommandEnd, CampaignError> {
     let tasks = if options.target.is_empty() {
         tasks(only, options.quick)
@@ -160,7 +159,7 @@ pub fn short(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
 fn run(options: &SelfTest, tasks: Vec<Task>) -> Result<CommandEnd, CampaignError> {
     let (seed, count) = (options.seed.unwrap_or_else(|| rand::random::<u32>().into()), tasks.len());
     let attempts = &Attempts::new()?;
-    terminal::result(format_args!("seed {seed}, {}", counted(count, "task")));
+    text::result(format_args!("seed {seed}, {}", counted(count, "task")));
     table::remove(&options.runs_dir);
     let waiting = tasks.into_iter().enumerate().collect();
     let mut tasks = Tasks { options, seed, waiting, rows: BTreeMap::new() };
@@ -248,7 +247,7 @@ impl Campaign for Tasks<'_> {
         if task.judge(result.attempt.judged) && task.row.tries < task.tries_max {
             self.waiting.push_front((place, task));
         } else {
-            terminal::note(task.row.in_short());
+            text::note(task.row.in_short());
             self.rows.insert(place, task.row);
         }
         Ok(None)

@@ -116,7 +116,7 @@ pub fn results(runs_dir: &Path) -> Vec<TaskRow> {
 /// Prints the rows, and one sentence about all of them.
 pub fn print(rows: &[TaskRow]) {
     for line in lines(rows) {
-        terminal::result(line);
+        text::result(line);
     }
 }
 

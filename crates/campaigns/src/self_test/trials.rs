@@ -49,7 +49,6 @@ impl DefectTrial {
 }
 
 /// A [`DefectTrial`] that can also be that of a later defect.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub struct AnyTrial {
     pub(super) defect: AnyDefect,
@@ -253,7 +252,6 @@ pub fn of(defect: Defect) -> DefectTrial {
 }
 
 /// Returns the trial of a released or later defect.
-#[doc(hidden)]
 pub fn of_any(defect: AnyDefect) -> AnyTrial {
     let plan = match defect {
         AnyDefect::Released(defect) => return of(defect).any(),

@@ -14,8 +14,8 @@ use plan::{
     options::Given,
 };
 use run_directory::write_whole;
-use script::TransactionOption;
 use std::{path::Path, time::Duration};
+use transactions::TransactionOption;
 
 /// The name of the episode's file, beside the smallest plan.
 pub const FILE: &str = "episode.json";
@@ -131,7 +131,7 @@ fn search_like(like: &Plan) -> Option<Plan> {
 }
 
 /// Interleavings choose by options what concurrent clients choose by flags.
-fn options(like: &Plan) -> script::Options {
+fn options(like: &Plan) -> transactions::Options {
     let workload = &like.config.workload;
     let chosen = [
         (TransactionOption::AsyncCommit, workload.transactions.async_commit),

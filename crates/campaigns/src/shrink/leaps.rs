@@ -5,7 +5,7 @@
 use super::trees::with_stores;
 use nemesis::Scheduled;
 use plan::{Plan, config::ReplicaRead};
-use script::TransactionOption;
+use transactions::TransactionOption;
 use workload::Workload;
 
 /// The most clients and keys of a small load.

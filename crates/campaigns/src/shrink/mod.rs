@@ -93,7 +93,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     sought.aim(&mut plan);
     printing::beginning(&plan, &journal, &journal_file, deadline);
     let (verdict, steps_before) = (sought.failure.verdict(), journal.len());
-    let say = &mut |line: &str| terminal::note(line);
+    let say = &mut |line: &str| text::note(line);
     let trial = Trial::new(&mut runner, journal, sought, say);
     let mut search = Search { trial, best: plan, folder: &folder, depth: Depth::Smallest };
     let stop = search.run(args.times).err();
@@ -167,7 +167,7 @@ fn first_failure(plan: &Plan, runner: &mut Runner, times: u32) -> Result<Wanted,
             )),
         })?;
         let attempt = tried.attempt;
-        terminal::note(format_args!("the original plan: {}", attempt.describe()));
+        text::note(format_args!("the original plan: {}", attempt.describe()));
         let judged = attempt.judged.as_ref().ok();
         let wanted = judged.and_then(|it| Some(Wanted::of(Sought::of(it)?, plan, it)));
         attempt.discard();

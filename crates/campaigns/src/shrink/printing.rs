@@ -26,7 +26,7 @@ use run_directory::{shown, shown_path};
 use std::path::Path;
 
 fn print(sentence: &str) {
-    report::wrapped(sentence, Form::of_stdout().width).iter().for_each(terminal::result);
+    report::wrapped(sentence, Form::of_stdout().width).iter().for_each(text::result);
 }
 
 pub fn beginning(plan: &Plan, journal: &ShrinkJournal, file: &Path, deadline: Deadline) {
@@ -52,7 +52,7 @@ pub fn beginning(plan: &Plan, journal: &ShrinkJournal, file: &Path, deadline: De
         print(&format!("an attempt takes about {} s; {room}", cost.as_secs()));
     }
     let steps = counted(journal.len(), "step");
-    terminal::result(format_args!("journal {}, {steps} so far", shown_path(file)));
+    text::result(format_args!("journal {}, {steps} so far", shown_path(file)));
 }
 
 /// Prints a failed run of the smallest plan, the plan, its rate and the next steps.
@@ -78,7 +78,7 @@ pub fn result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Camp
             let around = RunContext { run: Some(shown(run)), report, repeat, ..Default::default() };
             report::print_summary(judged, &around, Output::default());
         }
-        terminal::result("");
+        text::result("");
         next = next.examine(run, judged);
     }
     let recorded = trial.journal.rate(&trial.hash(&best)?);
@@ -99,7 +99,7 @@ pub fn result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Camp
     if !target.virtual_time && trial.runner.effort.attempts > 0 {
         print(&effort(trial.runner.effort));
     }
-    terminal::result(format_args!("smallest plan: {}", shown_path(file)));
+    text::result(format_args!("smallest plan: {}", shown_path(file)));
     print(&format!("it has {}", best.describe()));
     if best.fault_count() == 0 && best.kind().has_schedule && !target.virtual_time {
         print("with --fail-fast it ends at its failure, so its length is only an upper limit");

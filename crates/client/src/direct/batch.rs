@@ -68,6 +68,7 @@ impl DirectClient {
                     key: key.clone(),
                     value: value.clone(),
                     error: None,
+                    ..KvPair::default()
                 };
                 let repeated = pairs.last().filter(|_| self.varies());
                 let superseded = repeated.map(|(key, _)| (key.clone(), SUPERSEDED.to_vec()));

@@ -6,7 +6,6 @@
 
 use super::{ANSWER_BYTES_MAX, DirectClient, Route};
 use crate::{ApiVersion, ClientError};
-use change_feed::{Record, Row, RowKind};
 use futures::{
     FutureExt, StreamExt,
     future::BoxFuture,
@@ -31,6 +30,7 @@ use std::{
 use tokio::time::{sleep, timeout};
 use tonic::{Request, client::Grpc};
 use tonic_prost::ProstCodec;
+use transactions::change_feed::{Record, Row, RowKind};
 
 /// From this version on, TiKV sends resolved timestamps in batches and checks the cluster's id.
 const TICDC_VERSION: &str = "8.5.0";

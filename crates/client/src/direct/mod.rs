@@ -35,13 +35,13 @@ use crate::{
     Answer, ApiVersion, Cause, ClientError, Operation, RawKv, ReplicaReads, Reply, RequestOutcome,
     Security,
 };
+use ::transactions::Support;
 pub use batch_commands::{BatchCommands, BatchCounts};
 pub use change_feed::{ChangeFeed, FeedProgress};
 pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, Tls};
 use former::FormerRoutes;
 use futures::future::BoxFuture;
 pub(crate) use pd::timestamps;
-#[doc(hidden)]
 pub use pd::{Pd, PdIntroduction, SafePoint};
 pub use probe::{Probe, ProbeFailure, ProbedRegion};
 use proto::kvrpcpb::Context;
@@ -49,14 +49,12 @@ use proto::tikvpb::tikv_client::TikvClient as StoreClient;
 use proto::{errorpb, keys, metapb};
 use regions::{RegionCache, Route};
 pub use replicas::{ReplicaPages, ReplicaScan};
-use script::Support;
 use std::collections::BTreeMap;
 use std::sync::{
     Arc, Mutex, MutexGuard, OnceLock, PoisonError,
     atomic::{AtomicUsize, Ordering},
 };
 use std::time::Duration;
-#[doc(hidden)]
 pub use transactions::WaitLog;
 pub use transactions::{
     Abandoning, DirectTransactions, LATE_BY_MAX, TransactionEffect, TransactionFeatures,
@@ -173,7 +171,6 @@ impl DirectClient {
     }
 
     /// This client, sending everything to one store, like a client whose routes are wrong.
-    #[doc(hidden)]
     #[must_use]
     pub fn pinned_to(mut self, store: u64) -> Self {
         (self.pinned, self.options.replica_read) = (Some(store), ReadFrom::Leader);

@@ -25,7 +25,6 @@ use super::regions::Route;
 const LATE: &str = "PD did not respond in time";
 
 /// PD's leader, found when it is first needed.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct Pd {
     endpoints: Vec<String>,
@@ -44,7 +43,6 @@ struct Leader {
 }
 
 /// What one member says about its cluster.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct PdIntroduction {
     pub cluster_id: u64,
@@ -52,7 +50,6 @@ pub struct PdIntroduction {
 }
 
 /// PD's response to a new GC safe point.
-#[doc(hidden)]
 #[derive(Debug, PartialEq, Eq)]
 pub enum SafePoint {
     /// The one that PD has now. A service, such as a log backup, can hold it back.

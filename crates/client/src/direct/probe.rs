@@ -23,7 +23,6 @@ const SUFFIX: &[u8] = b"\0probe";
 
 /// What a probe asks for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Probe {
     /// A write. The number must be an old timestamp that no earlier probe had.
     Write(u64),
@@ -39,7 +38,6 @@ pub enum Probe {
 
 /// A key for probes, and what is known about its region.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct ProbedRegion {
     /// The key, as stores take it.
     pub key: Key,
@@ -57,14 +55,12 @@ pub struct ProbedRegion {
 
 /// Why a probe was not served.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct ProbeFailure {
     /// The error, in one line.
     pub message: String,
     /// True if the replica responded, with a region error.
     pub is_response: bool,
     /// True if no connection to the store could be made, or the connection broke.
-    #[doc(hidden)]
     pub is_unreachable: bool,
     /// The store that the replica named as the leader.
     pub leader: Option<u64>,
@@ -83,7 +79,6 @@ impl ProbedRegion {
     }
 
     /// Its bounds, epoch and peers.
-    #[doc(hidden)]
     pub fn description(&self) -> &metapb::Region {
         &self.region
     }
@@ -178,7 +173,6 @@ impl DirectClient {
     }
 
     /// Asks a leader for its own view of a region, which it gives when it rejects a wrong epoch.
-    #[doc(hidden)]
     pub fn leaders_view(
         &self,
         known: &ProbedRegion,
@@ -260,7 +254,10 @@ async fn send(
         (KeyMode::Transactional, _) => {
             // A read at a new timestamp would raise `max_ts`, and so hide bugs.
             let version = if let Probe::StaleRead(timestamp) = probe { timestamp } else { 1 };
-            let response = store.kv_get(GetRequest { context, key, version }).await?.into_inner();
+            let response = store
+                .kv_get(GetRequest { context, key, version, ..GetRequest::default() })
+                .await?
+                .into_inner();
             (response.region_error, response.error.map(|error| format!("{error:?}")))
         }
     })

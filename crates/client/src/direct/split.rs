@@ -23,7 +23,6 @@ struct SplitResponse {
 
 impl DirectClient {
     /// Splits a region at a key in the form of regions' bounds. It tries once, without a deadline.
-    #[doc(hidden)]
     pub fn split_at<'a>(&'a self, bound: &'a [u8]) -> BoxFuture<'a, Result<(), String>> {
         async move {
             let route = self.pd.region(bound).await.map_err(|it| it.message)?;

@@ -67,27 +67,23 @@ impl DirectClient {
     }
 
     /// The regions that a store has on its disk, including the tombstones of former replicas.
-    #[doc(hidden)]
     pub fn stored_regions(&self, store: u64) -> BoxFuture<'_, Result<Vec<u64>, ClientError>> {
         let call = self.ask_store(store, "/debugpb.Debug/GetAllRegionsInStore", ());
         call.map_ok(|it: AllRegions| it.regions).boxed()
     }
 
     /// The lowest safe-ts of a store's replicas. Those that have none yet do not count.
-    #[doc(hidden)]
     pub fn store_safe_ts(&self, store: u64) -> BoxFuture<'_, Result<u64, ClientError>> {
         let call = self.ask_store(store, "/tikvpb.Tikv/GetStoreSafeTS", ());
         call.map_ok(|it: StoreSafeTs| it.safe_ts).boxed()
     }
 
     /// Waits for a store's list of the requests that wait for a lock.
-    #[doc(hidden)]
     pub fn list_waiters(&self, store: u64) -> BoxFuture<'_, Result<(), ClientError>> {
         self.ask_store(store, "/tikvpb.Tikv/GetLockWaitInfo", ()).boxed()
     }
 
     /// A replica's safe-ts and, on the leader, the number of locks that hold it back.
-    #[doc(hidden)]
     pub fn read_progress(
         &self,
         store: u64,
@@ -98,7 +94,6 @@ impl DirectClient {
     }
 
     /// Returns true if a raw key has a value without a TTL. The cluster must have TTLs enabled.
-    #[doc(hidden)]
     pub fn is_permanent<'a>(&'a self, key: &'a [u8]) -> BoxFuture<'a, Result<bool, ClientError>> {
         async move {
             let key = match self.options.api_version {

@@ -7,13 +7,11 @@ const SCHEDULER: &str = "evict-leader-scheduler";
 
 impl PdHttp {
     /// Asks PD to keep leaders off a store until [`Self::end_evictions`].
-    #[doc(hidden)]
     pub async fn evict_leaders(&self, store: u64) -> Result<(), PdHttpError> {
         self.post("schedulers", &json!({ "name": SCHEDULER, "store_id": store })).await
     }
 
     /// Ends all requested evictions, if there are any.
-    #[doc(hidden)]
     pub async fn end_evictions(&self) -> Result<(), PdHttpError> {
         self.remove_scheduler(SCHEDULER).await
     }

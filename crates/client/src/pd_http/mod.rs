@@ -5,7 +5,6 @@
 
 mod answers;
 mod eviction;
-#[doc(hidden)]
 pub mod fuzz_entry_points;
 mod routes;
 mod scheduling;
@@ -108,7 +107,6 @@ impl PdHttp {
     }
 
     /// PD's list of stores, read as any type.
-    #[doc(hidden)]
     pub async fn store_listing<T: DeserializeOwned>(&self) -> Result<T, PdHttpError> {
         self.get("stores").await
     }
@@ -310,14 +308,12 @@ impl PdHttp {
     }
 
     /// Asks PD to add a learner to a region. It happens later, or not at all.
-    #[doc(hidden)]
     pub async fn add_learner(&self, region: u64, store: u64) -> Result<(), PdHttpError> {
         let operator = json!({"name": "add-learner", "region_id": region, "store_id": store});
         self.post("operators", &operator).await
     }
 
     /// Asks PD to give a region exactly these replicas. It happens later, or not at all.
-    #[doc(hidden)]
     pub async fn transfer_region(
         &self,
         region: u64,
@@ -334,7 +330,6 @@ impl PdHttp {
     }
 
     /// Pauses one of PD's checkers, if it has checkers. A pause of 0 s resumes it.
-    #[doc(hidden)]
     pub async fn pause_checker(&self, name: &str, seconds: u64) -> Result<(), PdHttpError> {
         match self.post(&format!("checker/{name}"), &json!({ "delay": seconds })).await {
             Err(PdHttpError::Refused { status: 404, .. }) => Ok(()),

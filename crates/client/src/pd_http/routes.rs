@@ -5,7 +5,6 @@ use reqwest::Method;
 
 impl PdHttp {
     /// Sends a request that may be repeated, and returns the body of the response.
-    #[doc(hidden)]
     pub async fn send(
         &self,
         method: Method,
@@ -19,7 +18,6 @@ impl PdHttp {
 impl PdHttpError {
     /// Returns true if this build does not know the route, operator or scheduler. A status alone
     /// does not tell: 404 is also the response for a region or rule that does not exist.
-    #[doc(hidden)]
     pub fn is_lack(&self) -> bool {
         let Self::Refused { status, message, .. } = self else { return false };
         matches!(

@@ -7,24 +7,20 @@ use std::time::Duration;
 
 impl PdHttp {
     /// With these settings at 0, PD moves no leader or replica for the sake of balance.
-    #[doc(hidden)]
     pub const BALANCING_LIMITS: [&str; 3] =
         ["leader-schedule-limit", "region-schedule-limit", "hot-region-schedule-limit"];
 
     /// The section `schedule` of the leader's settings.
-    #[doc(hidden)]
     pub async fn schedule(&self) -> Result<Value, PdHttpError> {
         self.page("config/schedule").await
     }
 
     /// The names of the running schedulers.
-    #[doc(hidden)]
     pub async fn schedulers(&self) -> Result<Vec<String>, PdHttpError> {
         Ok(serde_json::from_value(self.page("schedulers").await?).unwrap_or_default())
     }
 
     /// Adds a scheduler that takes no arguments, unless PD runs it.
-    #[doc(hidden)]
     pub async fn add_scheduler(&self, name: &str) -> Result<(), PdHttpError> {
         match self.post("schedulers", &json!({ "name": name })).await {
             Err(PdHttpError::Refused { message, .. }) if message.contains("existed") => Ok(()),
@@ -33,13 +29,11 @@ impl PdHttp {
     }
 
     /// Changes several settings of the section `schedule` at once.
-    #[doc(hidden)]
     pub async fn set_schedule(&self, settings: &Value) -> Result<(), PdHttpError> {
         self.post("config/schedule", settings).await
     }
 
     /// The page of metrics of each member that responds in time, in the order of the addresses.
-    #[doc(hidden)]
     pub async fn metrics_of_members(&self, timeout: Duration) -> Vec<Option<String>> {
         let urls = self.bases.iter().map(|it| it.replace("/pd/api/v1", "/metrics"));
         let read = |url: String| async move {

@@ -1,13 +1,12 @@
 //! What a client program supports, by its handshake, and what a run needs from it.
 
 use crate::TransactionalOptions;
-use script::{Options, TransactionOption};
 use serde::Deserialize;
 use std::collections::BTreeSet;
+use transactions::{Options, TransactionOption};
 
 /// The statements and modes without which a run cannot use a program's transactions.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct ProgramNeeds {
     modes: Vec<&'static str>,
     statements: Vec<&'static str>,

@@ -3,7 +3,7 @@
 use histories::{Mode, Step};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use script::{Options, Release, Statement, Support, TransactionOption};
+use transactions::{Options, Release, Statement, Support, TransactionOption};
 
 pub(super) struct Drawing {
     rng: ChaCha8Rng,
@@ -37,6 +37,6 @@ impl Drawing {
         (mode, options): (Mode, &Options),
         steps: &[Step],
     ) -> Vec<Statement> {
-        script::statements(steps, (mode, options), || self.rng.random_bool(0.5))
+        transactions::statements(steps, (mode, options), || self.rng.random_bool(0.5))
     }
 }

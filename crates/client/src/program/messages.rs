@@ -4,10 +4,10 @@
 use super::{process::not_understood, reported};
 use crate::{Answer, Cause, ClientError, RequestOutcome, transactions::seen};
 use histories::{Committed, Key, Mode, Seen, Step, jsonl::Text};
-use script::{Options, Statement};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 use std::time::Duration;
+use transactions::{Options, Statement};
 
 /// A valid response.
 #[derive(Debug, Deserialize)]
@@ -160,7 +160,7 @@ fn line(request: &Json) -> Vec<u8> {
 mod tests {
     use super::*;
     use histories::Scan;
-    use script::TransactionOption;
+    use transactions::TransactionOption;
 
     fn statements() -> Vec<Statement> {
         let scan = Scan { start: b"a".into(), end: b"z".into(), limit: 2, reverse: true };

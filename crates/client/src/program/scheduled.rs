@@ -9,12 +9,11 @@ use super::{
 use crate::{Cause, ClientError, Reply, RequestOutcome, ScriptClient};
 use futures::future::BoxFuture;
 use histories::Key;
-use script::{Options, Script, Statement};
 use std::{any::Any, io, time::Duration};
 use tokio::sync::Mutex;
+use transactions::{Options, Script, Statement};
 
 /// A process that executes scripts. It is killed when this is dropped.
-#[non_exhaustive]
 pub struct ScheduledProgram {
     requests: Mutex<Requests>,
     replies: Mutex<Replies>,

@@ -36,7 +36,6 @@ pub trait ChildProcess: Send {
 
 /// The processes that exited with one status after their handshake, while their stdin was open.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct ProgramExit {
     /// `None` if they only closed a pipe.
     pub status: Option<ExitStatus>,

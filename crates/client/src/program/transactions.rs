@@ -20,17 +20,16 @@ use crate::{
 };
 use futures::future::BoxFuture;
 use histories::{Mode, Seen, Step};
-use script::{Options, Release, Statement};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
 use tokio::time::{Instant, timeout_at};
+use transactions::{Options, Release, Statement};
 
 /// A client whose transactions are executed by processes of another program.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct ProgramTransactions {
     pool: Arc<Pool>,
     lists: bool,

@@ -25,7 +25,6 @@ mod member;
 )]
 mod shell;
 
-#[doc(hidden)]
 pub mod unserved;
 
 use self::core::Refusal;
@@ -120,7 +119,6 @@ pub fn run(config: PdConfig) -> Result<(), PdError> {
 
 /// Serves on the caller's runtime until `until`, and announces its address through `ready`.
 /// Everything is boxed, so that callers do not compile the server again.
-#[doc(hidden)]
 #[inline(never)]
 pub fn serve(
     config: PdConfig,

@@ -25,7 +25,6 @@ mod queue;
 mod routing;
 mod starvation;
 mod store;
-#[doc(hidden)]
 pub mod truth;
 mod wire;
 mod world;
@@ -211,20 +210,17 @@ impl Simulation {
     }
 
     /// Asks PD to add a voter or a learner of a region on a store.
-    #[doc(hidden)]
     pub async fn add_peer(&self, region: u64, store: u64, votes: bool) -> Result<(), String> {
         let order = if votes { Order::AddPeer { store } } else { Order::AddLearner { store } };
         self.order(region, order).await
     }
 
     /// PD's `replica-schedule-limit`.
-    #[doc(hidden)]
     pub fn repair_limit(&self) -> u64 {
         self.world().placement().core().settings().policy().replica_schedule_limit as u64
     }
 
     /// Sets PD's `replica-schedule-limit`. With 0, PD begins no repair of a region's replicas.
-    #[doc(hidden)]
     pub async fn limit_repairs(&self, limit: u64) -> Result<(), String> {
         let change = [("replica-schedule-limit".to_owned(), limit.into())].into_iter().collect();
         self.administer(move |core, _| core.change_settings(&change)).await
@@ -232,7 +228,6 @@ impl Simulation {
 
     /// The highest epoch of a region that any store has applied so far, even if that store has
     /// since been killed or its peer destroyed.
-    #[doc(hidden)]
     pub fn newest_epoch(&self, region: u64) -> Option<metapb::RegionEpoch> {
         let mut epochs = NewestEpochs::default();
         for store in self.world().stores.values() {

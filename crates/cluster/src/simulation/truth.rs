@@ -62,7 +62,6 @@ impl Truth {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Keeps the stores' misbehaviour from now on.
     pub fn keep_truth(&self) {

@@ -72,7 +72,6 @@ pub fn run(config: StoreConfig) -> Result<(), StoreError> {
 
 /// Serves until `stop` is ready. `announce` is called once, when the store serves.
 /// Everything is boxed, so that callers do not compile the server again.
-#[doc(hidden)]
 #[inline(never)]
 pub fn serve(
     config: StoreConfig,

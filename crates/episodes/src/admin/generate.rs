@@ -15,7 +15,7 @@ use super::{
     trace::Trace,
     values,
 };
-use episode_format::admin::is_reserved;
+use plan::episodes::admin::is_reserved;
 use rand::{
     RngExt, SeedableRng,
     seq::{IndexedRandom, SliceRandom},

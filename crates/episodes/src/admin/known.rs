@@ -109,7 +109,7 @@ const CAUSES: &[Cause] = &[
         items: "tikv.*",
         holds: |Case { violation, .. }| {
             let [sent, seen] = [&violation.expected, &violation.seen]
-                .map(|it| it.as_str().and_then(units::duration));
+                .map(|it| it.as_str().and_then(text::units::duration));
             sent.zip(seen).is_some_and(|(sent, seen)| sent.as_millis() * 1_000 == seen.as_micros())
         },
     },

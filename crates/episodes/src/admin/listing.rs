@@ -2,7 +2,7 @@
 //! its items unread, and is named as untested.
 
 use super::{Change, Family, Reply, Request, Server, Servers, View, routes::EVICTIONS, values};
-use episode_format::admin::KEPT_SCHEDULER;
+use plan::episodes::admin::KEPT_SCHEDULER;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -6,7 +6,7 @@
 use super::{
     Change, Family, Servers, Trace, execution::BOTH, fits, listing::Listing, trace::Entry, values,
 };
-use episode_format::admin::STEPS_MAX;
+use plan::episodes::admin::STEPS_MAX;
 use rand::{SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value, json};

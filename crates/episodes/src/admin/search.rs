@@ -10,8 +10,8 @@ use super::{
     shrink::{Episode, Failure, NEW_SECONDS},
     trace::End,
 };
+use crate::searching::{Bench, Failure as _, Failures, Findings, Group};
 use crate::{Observer, Totals, Trouble};
-use episode_search::{Bench, Failure as _, Failures, Findings, Group};
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},

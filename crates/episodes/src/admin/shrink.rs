@@ -4,7 +4,7 @@ use super::{
     Change, Family, Fault, Reply, Server, Step, Trace, finding::Explained, fits, model::Symptom,
     trace::Entry, values::is_zero,
 };
-use episode_search::runs;
+use plan::episodes::runs;
 use std::time::Duration;
 
 /// The time for shrinking a new finding, if the search has that much left.
@@ -200,7 +200,7 @@ fn latest<'a>(all: &[&'a Change], item: &str) -> Vec<&'a Change> {
     (0..all.len()).filter(is_last).map(|at| all[at]).collect()
 }
 
-impl episode_search::Failure for Failure {
+impl crate::searching::Failure for Failure {
     type Episode = Episode;
 
     fn episode(&self) -> &Episode {

@@ -1,7 +1,7 @@
 //! What a history keeps of an episode: each request, its response, and what the servers then showed.
 
 use super::{Family, Step, View, model::VIEWS};
-use episode_format::admin::STEPS_MAX;
+use plan::episodes::admin::STEPS_MAX;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
 

@@ -26,10 +26,10 @@ enum Unit {
 fn quantity(value: &Value) -> Option<(Unit, f64)> {
     match value {
         Value::String(it) if it.ends_with('B') => {
-            Some((Unit::Bytes, units::size_bytes(it)? as f64))
+            Some((Unit::Bytes, text::units::size_bytes(it)? as f64))
         }
         Value::String(it) if it.ends_with(char::is_alphabetic) => {
-            Some((Unit::Microseconds, units::duration(it)?.as_micros() as f64))
+            Some((Unit::Microseconds, text::units::duration(it)?.as_micros() as f64))
         }
         Value::String(it) => Some((Unit::Number, it.parse().ok()?)),
         _ => Some((Unit::Number, value.as_f64()?)),
@@ -135,7 +135,7 @@ pub(super) fn zero(like: &Value) -> Option<Value> {
 /// Returns false if a value, which a plan may have given, is far above the server's own.
 pub(super) fn is_moderate(value: &Value, listed: &Value) -> bool {
     // TiKV also reads `9G` as a size.
-    let size = || Some((Unit::Bytes, units::size_bytes(value.as_str()?)? as f64));
+    let size = || Some((Unit::Bytes, text::units::size_bytes(value.as_str()?)? as f64));
     let most = quantity(listed).map_or(0.0, |it| it.1 * 4.0);
     match quantity(value).or_else(size) {
         Some((Unit::Number, it)) => (0.0..=most.max(100.0)).contains(&it) || value == listed,

@@ -24,7 +24,6 @@ use subject::Subject;
 /// How bad a violation is, from the worst to the least.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Severity {
     /// A client was told something false, or data is lost.
     WrongData,

@@ -6,7 +6,7 @@ use super::{
     scope::Scope,
 };
 use crate::trace::{Call, Event, KeyOp, Method};
-use read_paths::ReadOption;
+use proto::read_paths::ReadOption;
 use std::collections::BTreeSet;
 
 /// The scope of a crash with this message, in this source file if the message names one.

@@ -34,7 +34,6 @@ use std::{cell::OnceCell, collections::BTreeSet};
 
 /// A known bug.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct KnownBug {
     /// Its name in results and in the track record.
     pub name: &'static str,

@@ -9,7 +9,7 @@ use crate::{
     episode::KeyName,
     trace::{Call, LEFT_CLOSED, Method, Read, Response, Trace, Ts},
 };
-use read_paths::ReadOption::{Cached, CheckTs, Paged, ReadCommitted, Reverse};
+use proto::read_paths::ReadOption::{Cached, CheckTs, Paged, ReadCommitted, Reverse};
 use std::ops::Range;
 
 /// The number of a key's records after which a backward scan seeks.

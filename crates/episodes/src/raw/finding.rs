@@ -7,8 +7,8 @@ use super::{
     model::Model,
     rows, shrink,
 };
+use crate::searching::{Failure, Group};
 use crate::{FindingReport, Severity};
-use episode_search::{Failure, Group};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -21,10 +21,9 @@ mod tests;
 mod trace;
 
 pub use data::{Keys, Value};
-pub use episode_format::raw::*;
 pub use finding::RawFinding;
-#[doc(hidden)]
 pub use overlap::has_lasting_read;
+pub use plan::episodes::raw::*;
 pub use search::{Goal, run};
 pub use trace::{Call, Checksum, Pairs, Response, Trace};
 
@@ -47,7 +46,6 @@ pub trait Bed {
     fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble>;
 
     /// Says whether later waves hold each [lasting read](has_lasting_read) inside the stores.
-    #[doc(hidden)]
     fn hold_reads(&mut self, _holds: bool) {}
 
     /// Waits a moment for the exit of a store, which can come after its last response.

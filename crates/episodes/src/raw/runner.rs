@@ -7,8 +7,8 @@ use super::{
     overlap::Overlaps,
     rows, share_wave,
 };
+use crate::searching::{Bench, Failure, Failures, Group};
 use crate::{Observer, Totals, Trouble};
-use episode_search::{Bench, Failure, Failures, Group};
 use std::{cmp::Reverse, time::Duration};
 
 /// A race does not show every time, so a replay executes its sequence up to this often.

@@ -4,8 +4,8 @@
 //! whose data ages from wave to wave.
 
 use super::{Bed, Format, Sequence, Verb, finding::is_slow, generate::Generator, runner::Runner};
+use crate::searching::{Bench, Failure, Findings};
 use crate::{Observer, Totals, Trouble};
-use episode_search::{Bench, Failure, Findings};
 use std::time::Duration;
 
 const TURN_MAX: Duration = Duration::from_secs(100);

@@ -1,7 +1,7 @@
 //! The sequences that are one edit simpler than another: fewer steps, then less data.
 
 use super::{KeyShape, Sequence, Step, Verb};
-use episode_search::runs;
+use plan::episodes::runs;
 
 /// A shorter value would not tell which write made it.
 const BYTES_MIN: u32 = 8;

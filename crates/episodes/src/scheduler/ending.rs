@@ -8,8 +8,8 @@ use crate::{
     trace::{End, Event, Method, Record, Ts},
     transactions::Keys,
 };
-use script::TransactionOption;
 use std::collections::BTreeSet;
+use transactions::TransactionOption;
 
 /// All locks expire in this time, unless a heartbeat extends them.
 const EXPIRY_MS: u32 = 60_000;

@@ -1,7 +1,7 @@
 //! What a reader could have learned about the locks in its way, from their transactions' status.
 
 use crate::trace::{Call, KeyOp, Method, Records, Trace, Ts};
-use read_paths::Query;
+use proto::read_paths::Query;
 use std::collections::BTreeSet;
 
 /// Lets a query pass, or read through, the locks whose outcome at its timestamp is certain.

@@ -6,7 +6,7 @@ use crate::{
     testbed::{RangeRequest, Trouble},
     trace::{Event, RangeDeleted, Record, Records},
 };
-use script::TransactionOption;
+use transactions::TransactionOption;
 
 impl Scheduler<'_> {
     /// The episode's range delete, if it applies. Subscriptions and tables need their data to the end.

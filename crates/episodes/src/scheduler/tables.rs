@@ -13,7 +13,7 @@ use crate::{
     },
     wire,
 };
-use read_paths::{Error, FlashedBack, Query, ReadOption, Reader, Servers, Via};
+use proto::read_paths::{Error, FlashedBack, Query, ReadOption, Reader, Servers, Via};
 
 /// The reader of an episode's tables.
 #[derive(Debug, Default)]
@@ -82,13 +82,15 @@ impl Scheduler<'_> {
                     (self.keys.table(key), self.request(Method::Diagnostics, Some(key)));
                 let start_ts = self.state.trace.calls().map(|it| it.1.request.ts(Ts::Start)).max();
                 self.call(request, |_, it| {
-                    read_paths::inspect(it, &table, start_ts.unwrap_or(1)).map(done)
+                    proto::read_paths::inspect(it, &table, start_ts.unwrap_or(1)).map(done)
                 })
             }
             Step::Compact { key } => {
                 let (table, request) =
                     (self.keys.table(key), self.request(Method::Compact, Some(key)));
-                self.call(request, |_, servers| read_paths::compact(servers, &table).map(done))
+                self.call(request, |_, servers| {
+                    proto::read_paths::compact(servers, &table).map(done)
+                })
             }
             _ => self.call(self.request(Method::LoadIntoMemory, None), |reader, servers| {
                 let note = (!reader.load_into_memory(servers)?).then(|| "not loaded".into());
@@ -142,7 +144,7 @@ impl Scheduler<'_> {
         self.call(request, |reader, servers| {
             let tables = reader.tables().to_vec();
             let FlashedBack { start_ts, commit_ts, left_closed, .. } =
-                read_paths::flash_back(servers, &tables, version, repeats)?;
+                proto::read_paths::flash_back(servers, &tables, version, repeats)?;
             // This checks the constant rows, and puts all later commits after the flashback.
             let flaws = tables
                 .iter()

@@ -5,6 +5,7 @@
 //! one symptom with one cause.
 
 use super::{Runner, coverage};
+use crate::searching::{Bench, Failure, Failures, Group};
 use crate::{
     check::{Symptom, Violation},
     episode::Episode,
@@ -14,7 +15,6 @@ use crate::{
     testbed::Trouble,
     trace::Trace,
 };
-use episode_search::{Bench, Failure, Failures, Group};
 use std::time::Duration;
 
 /// The time for shrinking a new finding during a search, and a known one after it.

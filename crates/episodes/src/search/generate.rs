@@ -19,7 +19,7 @@ use proptest::{
 };
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use script::{Options, TransactionOption};
+use transactions::{Options, TransactionOption};
 
 /// What an episode is about, besides plain writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -308,7 +308,7 @@ pub(super) fn mutate(episode: &mut Episode, other: &Episode, rng: &mut ChaCha8Rn
 mod tests {
     use super::*;
     use crate::shrink::smaller;
-    use episode_search::Shrinker;
+    use plan::episodes::Shrinker;
     use proptest::{strategy::ValueTree, test_runner::TestRunner};
 
     fn generated(options: &[TransactionOption]) -> impl Iterator<Item = Episode> {
@@ -328,7 +328,8 @@ mod tests {
             .collect();
         for options in [&all, &TransactionOption::ALL[..3]] {
             assert!(generated(options).all(|episode| episode.check().is_ok()));
-            let used: script::Options = generated(options).flat_map(|it| it.options()).collect();
+            let used: transactions::Options =
+                generated(options).flat_map(|it| it.options()).collect();
             assert_eq!(used, options.iter().copied().collect());
         }
     }

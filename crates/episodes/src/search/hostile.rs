@@ -11,7 +11,7 @@ use crate::{
 use bytes::Bytes;
 use histories::{Key, Outcome};
 use prost::Message;
-use proto::unreleased::kvrpcpb::{self as kv, MvccInfo};
+use proto::kvrpcpb::{self as kv, MvccInfo};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::json;
@@ -173,7 +173,11 @@ impl Testbed for Hostile {
     fn advance_safe_ts(&mut self, _: &[Key]) -> Result<Vec<u64>, Trouble> {
         unreachable!("it is no TiKV")
     }
-    fn check_feed(&mut self, _: &[Key], _: bool) -> Result<Vec<change_feed::Violation>, Trouble> {
+    fn check_feed(
+        &mut self,
+        _: &[Key],
+        _: bool,
+    ) -> Result<Vec<transactions::change_feed::Violation>, Trouble> {
         Ok(Vec::new())
     }
     fn reset(&mut self, _: &[Key], _: bool) -> Result<(), Trouble> {

@@ -15,6 +15,7 @@ mod tables;
 mod tests;
 mod totals;
 
+use crate::searching::{Bench, Findings};
 use crate::{
     check::{self, Severity},
     episode::Episode,
@@ -24,7 +25,6 @@ use crate::{
     testbed::{Testbed, Trouble},
 };
 use collection::Collection;
-use episode_search::{Bench, Findings};
 use findings::{Failed, failures};
 use guide::Guide;
 use std::time::Duration;
@@ -34,7 +34,6 @@ const TROUBLES_MAX: u32 = 5;
 
 /// What to run.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub enum Goal {
     /// Generated episodes from a seed, for a time.
     Search(u64, Duration),
@@ -50,19 +49,15 @@ pub trait Observer {
     fn found(&mut self, finding: &Finding, is_new: bool);
 
     /// The same for a finding of raw sequences.
-    #[doc(hidden)]
     fn found_raw(&mut self, _finding: &crate::raw::RawFinding, _is_new: bool) {}
 
     /// The same for a finding of administration.
-    #[doc(hidden)]
     fn found_admin(&mut self, _finding: &crate::admin::AdminFinding, _is_new: bool) {}
 
     /// An episode of administration has run.
-    #[doc(hidden)]
     fn administered(&mut self, _trace: &crate::admin::Trace) {}
 
     /// Waits until PD has acted on an order of administration. Returns false if it has not.
-    #[doc(hidden)]
     fn audit(
         &mut self,
         _order: crate::admin::Order,

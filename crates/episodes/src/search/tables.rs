@@ -9,9 +9,9 @@ use crate::{
     testbed::Abilities,
     trace::{End, Method, Trace},
 };
+use proto::read_paths::{Layout, ReadOption, ReadPath, Via};
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use read_paths::{Layout, ReadOption, ReadPath, Via};
 use std::collections::BTreeSet;
 
 /// Numbers of rows, with their weights: the ends of the coprocessor's first three batches, and the

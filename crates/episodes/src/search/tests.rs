@@ -7,7 +7,7 @@ use crate::{
 };
 use bytes::Bytes;
 use histories::{Key, Outcome};
-use proto::unreleased::kvrpcpb::MvccInfo;
+use proto::kvrpcpb::MvccInfo;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, time::Duration};
 
@@ -68,7 +68,11 @@ impl Testbed for Scripted {
     fn advance_safe_ts(&mut self, _: &[Key]) -> Result<Vec<u64>, Trouble> {
         unreachable!("it is no TiKV")
     }
-    fn check_feed(&mut self, _: &[Key], _: bool) -> Result<Vec<change_feed::Violation>, Trouble> {
+    fn check_feed(
+        &mut self,
+        _: &[Key],
+        _: bool,
+    ) -> Result<Vec<transactions::change_feed::Violation>, Trouble> {
         Ok(Vec::new())
     }
     fn feed_gap(&self) -> Option<String> {

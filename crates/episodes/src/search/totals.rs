@@ -7,8 +7,8 @@ use crate::{
     testbed::Abilities,
     trace::{Call, DEADLINE_EXCEEDED, Event, IN_MEMORY, Records, Ts},
 };
-use read_paths::ReadPath;
-use script::TransactionOption;
+use proto::read_paths::ReadPath;
+use transactions::TransactionOption;
 
 pub(super) fn count(totals: &mut Totals, Executed { trace, completion, .. }: &Executed) {
     let note = |count: &mut u64, first: &mut Option<String>, why: &String| {

@@ -6,7 +6,7 @@ use crate::{
     transactions::{Keys, label},
 };
 use prost::Message;
-use proto::unreleased::kvrpcpb::{
+use proto::kvrpcpb::{
     self as kv, Assertion, Context, IsolationLevel, Mutation, Op, PessimisticLockWakeUpMode,
     RequestOrigin, prewrite_request::PessimisticAction,
 };

@@ -9,7 +9,7 @@ use crate::{
 use prost::Message;
 use proto::{
     errorpb,
-    unreleased::kvrpcpb::{self as kv, Action, KvPair, LockInfo, PessimisticLockKeyResultType},
+    kvrpcpb::{self as kv, Action, KvPair, LockInfo, PessimisticLockKeyResultType},
 };
 
 /// Decodes the response to a request. Returns `None` if it is malformed.

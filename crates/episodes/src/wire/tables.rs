@@ -6,8 +6,8 @@ use crate::{
     trace::{Flag, IN_MEMORY, KeyError, Method, Read, Record, Records, Request, Response, Ts},
     transactions::{Keys, label},
 };
-use proto::unreleased::kvrpcpb as kv;
-use read_paths::{Error, Layout, Query, ReadOption, Seen, Table, Via};
+use proto::kvrpcpb as kv;
+use proto::read_paths::{Error, Layout, Query, ReadOption, Seen, Table, Via};
 
 pub(crate) fn method_of(via: Via, table: Layout) -> Method {
     match via {

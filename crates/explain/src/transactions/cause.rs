@@ -5,6 +5,7 @@ use super::{
     rules::{Breach, Rule},
     versions::Versions,
 };
+use crate::timeline::{Event, Kind, Responder, Role};
 use crate::{
     Evidence, Explanation, Happening, Trouble, blame,
     conclusion::{NO_EVENT, dated},
@@ -15,7 +16,6 @@ use crate::{
     words::{length, listed},
 };
 use std::collections::BTreeSet;
-use timeline::{Event, Kind, Responder, Role};
 
 /// The numbers of breaches and of correct transactions that are compared.
 const WRONG_MAX: usize = 1_000;
@@ -145,7 +145,7 @@ fn add_failover(scene: &Scene<'_>, to: &mut Explanation, own: &Sighting<'_>) {
             && role.is_some_and(|it| it.0 == Role::Leader)
     };
     let span = election.at_ns.saturating_sub(other_checks::BEFORE_NS)..=election.at_ns;
-    let is_timeout = election.campaign != Some(timeline::Campaign::Transfer);
+    let is_timeout = election.campaign != Some(crate::timeline::Campaign::Transfer);
     let mut cited =
         Vec::from_iter(evidence::during(scene, span, has_led).pop().filter(|_| is_timeout));
     let faults = cited.iter().map(|it| format!("store-{} {}", it.store.unwrap_or(0), dated(it)));

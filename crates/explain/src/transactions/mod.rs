@@ -157,7 +157,7 @@ fn steps(
             client: Some(it.client),
             text: account.label(txn),
             invoke_ns: it.invoke_ns,
-            finish_ns: it.finish_ns.filter(|_| it.outcome != timeline::Outcome::Info),
+            finish_ns: it.finish_ns.filter(|_| it.outcome != crate::timeline::Outcome::Info),
             server: request.and_then(|it| it.by).as_ref().map(Server::from),
         })
     });

@@ -4,7 +4,6 @@ use crate::{Finding, Kind, Severity};
 
 /// The symptoms of a bug, of which one must fit, and the conditions, of which all must hold.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub struct Matcher<'a> {
     /// Symptom: a finding whose check traced it to this bug's cause.
     pub traced: bool,
@@ -31,7 +30,6 @@ pub struct Matcher<'a> {
 
 /// What matchers need to know of a run.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Circumstances {
     /// The component and the version of each build under test.
     pub versions: Vec<(String, String)>,

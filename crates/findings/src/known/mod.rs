@@ -19,7 +19,6 @@ use crate::{Finding, Severity, excuse::Ground};
 
 /// A bug that this tester has found, or an issue that a user declared.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub struct KnownBug<'a> {
     /// Its name in results.
     pub name: &'a str,
@@ -98,7 +97,6 @@ pub fn withdraw(findings: &mut [Finding], fixed: &[String]) {
 
 impl Finding {
     /// Makes it a finding of a known bug.
-    #[doc(hidden)]
     pub fn excuse_as(&mut self, bug: &str, evidence: &str) {
         self.known = Some(bug.to_owned());
         Ground::KnownBug.explains(format!("{bug}: {evidence}")).apply(self);

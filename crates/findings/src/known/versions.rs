@@ -5,7 +5,6 @@ use std::fmt;
 
 /// A component and a range of its versions.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub struct Affected<'a> {
     /// `tikv` or `pd` as a history's header names them, or the name of a client.
     pub component: &'a str,

@@ -40,14 +40,12 @@ const NS_PER_MS: u64 = 1_000_000;
 
 impl Assessment {
     /// Returns false if a round's audit ended with a discrepancy, even one that is only a warning.
-    #[doc(hidden)]
     pub fn came_to_rest(&self) -> bool {
         self.details.audit.as_ref().is_none_or(|it| !it.has_discrepancy)
     }
 
     /// Says why the audit that a run owed decided nothing: no part examined anything, or one ended
     /// without a result. Returns `None` if it owed none, or if the audit passed or failed.
-    #[doc(hidden)]
     pub fn undecided_audit(&self) -> Option<String> {
         let Details { checks, findings, excused, audit, .. } = &self.details;
         checks.iter().find(|it| it.check == NAME)?.obliged.as_ref()?;

@@ -20,7 +20,6 @@ pub const FIELD: &str = crate::traffic::PROBE;
 /// What a run saw of its client.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct ClientReport {
     /// The client, such as `tikv-client`.
     pub client: String,
@@ -40,7 +39,6 @@ pub struct ClientReport {
 /// How a client did after healing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case")]
-#[non_exhaustive]
 pub enum Recovery {
     /// The cluster did not serve the tester's own client either.
     #[default]
@@ -74,7 +72,6 @@ pub enum Recovery {
 /// The processes of a client program that exited with one status.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct ClientExit {
     /// The status, such as `exit status: 1`.
     pub status: String,

@@ -7,8 +7,8 @@ use crate::{
 };
 use findings::Finding;
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
-use script::evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined};
 use serde::Deserialize;
+use transactions::evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined};
 
 /// The name of the check, of its events, and of the header field that promises them.
 pub const NAME: &str = "range-deletes";

@@ -5,9 +5,9 @@
 
 use super::{ServerEvent, ServerEventCounts};
 use crate::faults_seen::FaultSeen;
+use explain::timeline::Kind;
 use run_directory::RunDirectory;
 use std::collections::BTreeMap;
-use timeline::Kind;
 
 /// The time after a fault's end in which events count as the recovery from it.
 const RECOVERY_NS: u64 = 2_000_000_000;
@@ -20,7 +20,7 @@ impl ServerEventTimes {
     /// Reads the logs of a run. Returns `None` if they have no event, not even the first election.
     pub fn read(run: &RunDirectory) -> Option<Self> {
         let mut times: BTreeMap<ServerEvent, Vec<u64>> = BTreeMap::new();
-        timeline::visit_logged_events(run, &mut |at_ns, kind| {
+        explain::timeline::visit_logged_events(run, &mut |at_ns, kind| {
             let event = match kind {
                 Kind::Elected => ServerEvent::Election,
                 Kind::SnapshotApplied => ServerEvent::Snapshot,

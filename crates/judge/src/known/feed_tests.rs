@@ -2,8 +2,8 @@
 
 use super::tests::transaction;
 use crate::checks::samples::Run;
-use change_feed::{HEADER, REPEATS_OF_A_STALL};
 use serde_json::{Value, json};
+use transactions::change_feed::{HEADER, REPEATS_OF_A_STALL};
 
 fn subscription(id: u64, checkpoint: u64) -> Vec<Value> {
     let subscribed =

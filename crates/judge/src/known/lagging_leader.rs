@@ -25,7 +25,6 @@ use histories::{Event, Operation, Process};
 use std::collections::BTreeMap;
 
 /// The header field of a run whose raw reads go to followers.
-#[doc(hidden)]
 pub const FOLLOWER_READS: &str = "follower-reads";
 /// A slower read is not explained.
 const READ_NS_MAX: u64 = 2_000_000_000;

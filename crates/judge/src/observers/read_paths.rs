@@ -22,14 +22,12 @@ const UNSEEN: &str = "was not seen to serve after healing";
 /// How one read path ended.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct PathReport {
     /// The client that used it.
     pub client: Option<ClientId>,
     /// The result of its reads after healing.
     pub end: PathEnd,
     /// The calls that were left out, because the build lacks them.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub lacking: BTreeSet<String>,
 }
@@ -37,7 +35,6 @@ pub struct PathReport {
 /// The result of a path's reads after healing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case")]
-#[non_exhaustive]
 pub enum PathEnd {
     /// None was made, because the path had never served or the cluster was unhealthy.
     #[default]

@@ -47,7 +47,6 @@ impl Ask {
     }
 
     /// Adds or marks a request that the servers' build rules out. A required one stays required.
-    #[doc(hidden)]
     pub fn note_lack(all: &mut Vec<Self>, topic: Topic, name: &str, why: String) {
         let lack = Self { lacking: true, ..Self::new(topic, name, Evidence::Nothing(why)) };
         match all.iter_mut().find(|it| it.topic == topic && it.name == name) {

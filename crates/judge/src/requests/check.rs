@@ -15,9 +15,9 @@ use crate::{
 };
 use findings::{Finding, Kind, Requested, Severity, Status};
 use histories::{EventRef, Header, WhatRef};
-use script::{Feature, Support, TransactionOption};
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use transactions::{Feature, Support, TransactionOption};
 
 /// The figure of a request that took effect, or the reason why it did not.
 type Effect = Result<String, String>;
@@ -164,7 +164,6 @@ impl RequestCheck {
 
 impl Assessment {
     /// Returns true if the run is vacuous because its stores are too old for a protocol option.
-    #[doc(hidden)]
     pub fn needs_newer_release(&self) -> bool {
         let unmet = self.details.of_kind(Kind::Vacuous).filter_map(|it| it.detail());
         let mut options = unmet.filter_map(|it| it.strip_prefix("--txn-options "));

@@ -9,11 +9,11 @@ use crate::Assessment;
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::read_servers as read;
 use checker::FindingRole;
+use explain::timeline::{Kind, Recording, Timeline};
 use histories::{ReadError, ReadOptions, jsonl::Text};
 use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::RangeInclusive};
-use timeline::{Kind, Recording, Timeline};
 
 /// Lines are kept if they were written this long before the first finding or later.
 const BEFORE_NS: u64 = 10_000_000_000;
@@ -155,7 +155,7 @@ fn last_lines(
         lines.drain(..lines.len().saturating_sub(LINES_MAX));
     };
     let mut lines = Vec::new();
-    timeline::visit_logs_during(run, during, &mut |it| {
+    explain::timeline::visit_logs_during(run, during, &mut |it| {
         if let Some((store, region)) = it.store.zip(it.region.filter(|it| regions.contains(it))) {
             lines.push(SaidLine { region, store, at_ns: it.at_ns, text: Text(it.message.into()) });
         }

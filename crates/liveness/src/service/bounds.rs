@@ -28,7 +28,6 @@ const CPU_RISE_MAX: u64 = 30;
 /// The user's bounds on the service.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct ServiceBounds {
     /// The least throughput, in percent of the baseline.
     pub throughput_min_percent: Option<u64>,

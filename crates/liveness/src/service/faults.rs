@@ -20,7 +20,6 @@ const USUAL_P99_US: u64 = 100_000;
 /// The service around one fault.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct FaultService {
     /// The fault's index in the plan.
     pub fault: u64,

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 /// The service met its goal for a whole window after a fault's start, and then missed it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Relapses {
     /// The time from the fault's start until the first recovery; 0 if the service held at first.
     pub first_back_ms: u64,

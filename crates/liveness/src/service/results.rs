@@ -20,7 +20,6 @@ use serde::{Deserialize, Serialize};
 /// A bound on throughput or latency, as a chart draws it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct ServiceLimit {
     /// [`Check::Throughput`] or [`Check::Latency`].
     pub check: Check,

@@ -14,7 +14,6 @@ const MISSED_MAX: u64 = 2_000;
 /// One record of the service.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct Sample {
     /// The time that it covers.
     pub window_ns: (u64, u64),

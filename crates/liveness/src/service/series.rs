@@ -12,7 +12,6 @@ const SAMPLE_NS_MAX: u64 = 60_000_000_000;
 /// The service in some time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Level {
     /// The length of that time.
     pub length_ms: u64,

@@ -10,12 +10,10 @@ use std::path::PathBuf;
 
 /// How the servers of an attached cluster are found and reached.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Access {
     /// PD names the stores, and those on this machine are found by their ports.
     Local,
     /// The same, and also on other hosts. [`AttachConfig::set_destinations`] checks and sets it.
-    #[non_exhaustive]
     Ssh {
         /// At least one `user@host`.
         destinations: Vec<String>,

@@ -7,7 +7,6 @@ use super::{Access, TargetConfig};
 
 /// What a run may rely on, and do, on a target.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are the columns of a table")]
 pub struct TargetCapabilities {
     /// It runs in virtual time: deterministically, and without processes or sockets.

@@ -142,7 +142,6 @@ impl ClusterShape {
     }
 
     /// Returns the later defects of the store with this number.
-    #[doc(hidden)]
     pub fn later_defects_of(&self, number: u32) -> Vec<LaterDefect> {
         self.defects
             .iter()
@@ -168,7 +167,6 @@ pub fn of_name(name: &str) -> Result<Defect, PlanError> {
 }
 
 /// The released or later defect of this name.
-#[doc(hidden)]
 pub fn any_defect_named(name: &str) -> Result<AnyDefect, PlanError> {
     AnyDefect::every().find(|defect| defect.name() == name).ok_or_else(|| {
         let near = did_you_mean(name, &AnyDefect::every().map(AnyDefect::name).collect::<Vec<_>>());

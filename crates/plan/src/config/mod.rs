@@ -23,7 +23,6 @@ mod workloads;
 pub use access::{Access, encoding::TopologySource};
 pub use capabilities::TargetCapabilities;
 pub use defaults::{FaultTimes, default_name};
-#[doc(hidden)]
 pub use defects::any_defect_named;
 pub use defects::{DefectSpec, of_name as defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
@@ -37,7 +36,7 @@ pub use target::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, Offers, PlaygroundConfig, SecurityConfig,
     TargetConfig,
 };
-pub use terminal::shell::shell_word;
+pub use text::shell::shell_word;
 pub use transactions::{TransactionConfig, TransactionFeature, TransactionMode};
 pub use transport::Transport;
 pub use user_command::{COMMAND_FLAGS, UserCommand, hide_arguments};

@@ -3,7 +3,7 @@
 
 use super::user_command::{COMMAND_FLAGS, UserCommand};
 use crate::PlanError;
-use terminal::shell::shell_command;
+use text::shell::shell_command;
 
 /// The flags whose values are addresses.
 const ADDRESS_FLAGS: [&str; 3] = ["--image", "--pd", "--ssh"];

@@ -199,8 +199,8 @@ fn is_label_text(text: &str) -> bool {
 fn is_quantity(key: &str, text: &str) -> bool {
     let is_of_time = |it: char| it.is_ascii_digit() || ": +-".contains(it);
     !text.contains(|it: char| it != ' ' && it.is_whitespace())
-        && (units::size_bytes(text).or(units::share_ppm(text)).is_some()
-            || units::duration(text).is_some()
+        && (text::units::size_bytes(text).or(text::units::share_ppm(text)).is_some()
+            || text::units::duration(text).is_some()
             || key.ends_with("-times") && text.chars().all(is_of_time))
 }
 

@@ -37,7 +37,6 @@ pub enum WorkloadName {
 /// The definition of a workload. No field has a default.
 #[expect(clippy::struct_excessive_bools, reason = "each is an independent property")]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct WorkloadSpec {
     /// The name on the command line and in plans.
     pub name: &'static str,

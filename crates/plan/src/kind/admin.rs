@@ -1,14 +1,13 @@
 //! Runs in which clients administer the cluster.
 
 use super::{EPISODES_MAX, Interleave, Kind, RAW_SEQUENCES, interleave, saved};
+use crate::episodes::admin::{Fault, STEPS_MAX, Step};
 use crate::{
     Plan,
     config::{ClientName, Config, DiskMode, TargetConfig},
     standard::FRUGAL,
 };
-use episode_format::admin::{Fault, STEPS_MAX, Step};
 
-#[doc(hidden)]
 pub const NEEDS_BINARIES: &str = "--workload admin changes the settings of real servers, restarts them \
                               and deletes their data: use test --target binaries";
 
@@ -24,7 +23,6 @@ const SETTINGS: [&str; 5] = [
 ];
 
 /// Episodes of changes to settings, rules, schedulers and stores, with restarts and elections.
-#[doc(hidden)]
 pub const ADMIN: Kind = Kind {
     flag: Some("workload admin"),
     implies: &[("stores", "2"), ("pd-count", "3"), ("nemesis", "none")],
@@ -46,7 +44,6 @@ pub const ADMIN: Kind = Kind {
 
 impl Plan {
     /// The same plan with these episodes of administration, or without any for a search.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_admin_episodes(&self, episodes: Vec<Vec<Step>>) -> Self {
         let interleave = Some(Interleave { admin: Some(episodes), ..Interleave::default() });
@@ -107,8 +104,8 @@ fn check(plan: &Plan) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::episodes::admin::Change;
     use crate::{Request, config::BinariesConfig, fixtures::attached};
-    use episode_format::admin::Change;
 
     fn requested() -> Plan {
         let (tikv_server, pd_server) = ("tikv".into(), "pd".into());

@@ -1,12 +1,12 @@
 //! Runs whose transactions a scheduler interleaves.
 
 use super::{EPISODES_MAX, Kind, Reduction, SCHEDULE, saved};
+use crate::episodes::{Episode, raw::Sequence};
 use crate::{
     Plan,
     config::{ClientName, Config, ReplicaRead, TransactionConfig, Transport, WorkloadConfig},
     counted,
 };
-use episode_format::{Episode, raw::Sequence};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -52,7 +52,6 @@ const SETTINGS: [&str; 5] = [
 /// sequences of raw calls. They replace the workload and the faults.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Interleave {
     /// The episodes to run once each. If there are none, the seed generates them for `time-ms`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -61,9 +60,8 @@ pub struct Interleave {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sequences: Vec<Sequence>,
     /// Present for `--workload admin`: its episodes, or none if the seed generates them.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub admin: Option<Vec<Vec<episode_format::admin::Step>>>,
+    pub admin: Option<Vec<Vec<crate::episodes::admin::Step>>>,
     /// True if a search of raw sequences keeps to API V1, instead of taking each format in turn.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_api_v1: bool,
@@ -74,7 +72,6 @@ pub struct Interleave {
 
 impl Plan {
     /// Returns true if it has stored interleavings instead of generating them.
-    #[doc(hidden)]
     pub fn replays_episodes(&self) -> bool {
         self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty())
     }

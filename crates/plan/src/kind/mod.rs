@@ -10,20 +10,19 @@ mod raw;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
 pub use admin::{ADMIN, NEEDS_BINARIES as ADMIN_NEEDS_BINARIES};
 pub use concurrent::{SCENARIO, SCHEDULE};
 pub use interleave::{INTERLEAVINGS, Interleave};
 pub use raft::RAFT_FAULTS;
 pub use raw::RAW_SEQUENCES;
 
+use crate::episodes::{Episode, raw::Sequence};
 use crate::{
     Plan, PlanError,
     config::{Config, WorkloadName},
     raft::RaftFaults,
     scenario::ScenarioConfig,
 };
-use episode_format::{Episode, raw::Sequence};
 use run_directory::RunDirectory;
 
 /// The most episodes in a plan.
@@ -33,7 +32,6 @@ const EPISODES_MAX: usize = 1_000;
 pub const ALL: [&Kind; 5] = [&SCHEDULE, &SCENARIO, &INTERLEAVINGS, &RAW_SEQUENCES, &RAFT_FAULTS];
 
 /// All kinds.
-#[doc(hidden)]
 pub fn all() -> impl Iterator<Item = &'static Kind> {
     ALL.into_iter().chain([&ADMIN])
 }
@@ -95,7 +93,6 @@ pub struct Kind {
 type Found = Result<Option<Plan>, PlanError>;
 
 /// What a plan has for the driver of its kind.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub enum Contents<'a> {
     Schedule,
@@ -108,7 +105,6 @@ pub enum Contents<'a> {
 
 /// How a failing plan becomes smaller.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub enum Reduction {
     /// It does not, for this reason.
     Never(&'static str),
@@ -141,7 +137,6 @@ impl Plan {
     }
 
     /// A plan of the size that each of its findings is saved in.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_one_episode(&self) -> Self {
         match self.contents() {
@@ -151,7 +146,6 @@ impl Plan {
         }
     }
 
-    #[doc(hidden)]
     pub fn contents(&self) -> Contents<'_> {
         match (&self.raft_faults, &self.interleave, &self.scenario) {
             (Some(it), ..) => Contents::RaftFaults(it),

@@ -1,6 +1,7 @@
 //! Runs with faults on Raft messages.
 
 use super::{EPISODES_MAX, Found, Kind, Reduction, SCHEDULE, concurrent, saved};
+use crate::episodes::fewer_steps;
 use crate::{
     Plan, PlanError,
     config::{Config, NetworkMode, WorkloadName},
@@ -9,7 +10,6 @@ use crate::{
     raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep},
     stress::{Need, is_set_by_user},
 };
-use episode_search::fewer_steps;
 use run_directory::{
     RunDirectory,
     plain_file::{self, VERDICT_BYTES_MAX},
@@ -109,7 +109,6 @@ fn episodes_of_anomaly(run: &RunDirectory) -> Result<Vec<Vec<RaftStep>>, PlanErr
 
 impl Plan {
     /// Returns true if its schedule or its Raft episodes may stall this pool.
-    #[doc(hidden)]
     pub fn may_stall(&self, pool: crate::Pool) -> bool {
         let names_it =
             |it: &RaftStep| matches!(it, RaftStep::Stall(name, ..) if name == pool.name());

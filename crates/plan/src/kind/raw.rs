@@ -1,11 +1,11 @@
 //! Runs of generated sequences of raw calls.
 
 use super::{EPISODES_MAX, INTERLEAVINGS, Interleave, Kind, interleave, saved};
+use crate::episodes::raw::{Format, Sequence, Setup, Step};
 use crate::{
     Plan,
     config::{ApiVersion, ClientName, ClusterShape, Config, DiskMode, WorkloadName},
 };
-use episode_format::raw::{Format, Sequence, Setup, Step};
 
 /// Sequences of raw calls and background work, each on its own keys.
 pub const RAW_SEQUENCES: Kind = Kind {
@@ -46,7 +46,6 @@ impl Plan {
 
     /// Makes it run each raw sequence this many times if a call races with one of its requests.
     /// Their overlap at the client does not prove that they met in the store.
-    #[doc(hidden)]
     pub fn repeat_races(&mut self, times: usize) {
         if let Some(raw) = &mut self.interleave {
             for sequence in std::mem::take(&mut raw.sequences) {

@@ -59,7 +59,7 @@ fn raft_episodes_shrink_to_the_steps_that_a_failure_needs() {
     let plan = requested(&of(&RAFT_FAULTS)).expect("a plan");
     let Reduction::OfEpisodes(smaller) = plan.kind().reduction else { panic!() };
     let large = plan.with_raft_episodes(vec![vec![Heal], vec![Idle, Split, Heal], vec![Idle]]);
-    let mut tree = episode_search::Shrinker::new(large, smaller);
+    let mut tree = crate::episodes::Shrinker::new(large, smaller);
     let mut has_more = tree.simplify();
     while has_more {
         let steps = tree.current().raft_faults.expect("episodes").episodes.concat();

@@ -79,7 +79,6 @@ impl Plan {
     }
 
     /// Those flags of that command that say what the clients do.
-    #[doc(hidden)]
     pub fn client_flags(&self) -> Vec<String> {
         let options = workload::OPTIONS.iter().chain(transactions::OPTIONS);
         self.printed(options.filter(|option| option.why_moot(self).is_none()))
@@ -97,12 +96,11 @@ impl Plan {
     /// Prints the warnings about aimed faults.
     pub fn warn_of_aims(&self) {
         for warning in self.aim_warnings() {
-            terminal::note(format_args!("warning: {warning}"));
+            text::note(format_args!("warning: {warning}"));
         }
     }
 
     /// Each fault, kind of operation, read path, bound and setting that the plan asks for.
-    #[doc(hidden)]
     pub fn goals(&self) -> Vec<Goal> {
         // Stored episodes use only a part of what their search was asked for.
         let is_strict = self.strict && !(self.kind().lists_episodes)(self);

@@ -11,10 +11,10 @@ use crate::{
     config::{ClientName, Config, ReplicaRead, TransactionFeature, WorkloadName, value_name},
 };
 use findings::Topic;
-use script::TransactionOption;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::BTreeSet;
+use transactions::TransactionOption;
 
 pub(super) const OPTIONS: &[Declaration] = &[
     field!("--txn-mode", config.workload.transactions.mode, goal::traffic)

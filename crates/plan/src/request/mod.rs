@@ -30,7 +30,6 @@ use std::path::Path;
 
 /// The values whose defaults depend on others, and the options outside a [`Config`].
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "they are the flags of the same names")]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct Request {
@@ -63,12 +62,10 @@ pub struct Request {
     /// True if `pause-two` only pauses two followers, and never stands for the standard test.
     pub is_literal: bool,
     /// The options. If they are present, they replace the fields from `name` to `liveness`.
-    #[doc(hidden)]
     pub given: Option<Given>,
 }
 
 impl Request {
-    #[doc(hidden)]
     pub fn of(given: Given) -> Self {
         Self { given: Some(given), ..Self::default() }
     }

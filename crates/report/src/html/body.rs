@@ -10,14 +10,14 @@ use super::{
     facts::{Facts, OperationEnd},
     failures, transactions,
 };
+use crate::pages::parts::{
+    self,
+    TableColumn::{Numbers, Prose},
+};
 use crate::{RunContext, faults::effects, figures::count};
 use checker::Validity;
 use judge::{Assessment, FaultJudged, region_service::worst_gap, traffic::OutcomeCounts};
 use maud::{Markup, PreEscaped, html};
-use pages::parts::{
-    self,
-    TableColumn::{Numbers, Prose},
-};
 
 /// The maximal number of rows shown of a table.
 const ROWS_MAX: usize = 200;
@@ -84,7 +84,7 @@ fn history(page: &PageContent<'_>) -> Markup {
             p.banner id="left-out-operations" {
                 (sentence) " For another selection, run "
                 code {
-                    "jepsen-tikv report " (terminal::shell::shell_word(page.path))
+                    "jepsen-tikv report " (text::shell::shell_word(page.path))
                     " --key KEY --during FROM..TO --open"
                 }
             }

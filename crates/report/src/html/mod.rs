@@ -12,7 +12,6 @@ mod errors;
 mod explorer;
 mod facts;
 mod failures;
-#[doc(hidden)]
 pub mod link;
 mod panels;
 mod process_stretches;
@@ -22,11 +21,11 @@ mod thinned;
 mod transactions;
 
 use crate::ReportError;
+use crate::pages::{Page, visible_data};
 use explorer::{Excerpt, Explored, Reading};
 use facts::Facts;
 use histories::{ReadError, ReadOptions, Source};
 use judge::{Assessment, JudgeError, chances::Chances, ended_early::EndedEarly};
-use pages::{Page, visible_data};
 use plan::Plan;
 use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
@@ -34,7 +33,6 @@ use std::path::{Path, PathBuf};
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{judged, write};
 pub use crate::failures::example;
-#[doc(hidden)]
 pub use explorer::{Focus, key_name};
 
 /// A run's verdict, or the reason why it has none.
@@ -46,7 +44,6 @@ pub fn write_report(run: &RunDirectory, judged: Judged<'_>) -> Result<PathBuf, R
 }
 
 /// Like [`write_report`], with a key and a time that the page must hold.
-#[doc(hidden)]
 pub fn write_focused(
     run: &RunDirectory,
     judged: Judged<'_>,
@@ -67,7 +64,6 @@ pub fn of_history(path: &Path, source: Source, judged: &Assessment) -> Result<St
 }
 
 /// Like [`of_history`], with a key and a time that the page must hold.
-#[doc(hidden)]
 pub fn of_history_focused(
     path: &Path,
     source: Source,

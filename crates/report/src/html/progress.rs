@@ -1,8 +1,8 @@
 //! The times to failover and to full recovery of each fault, plotted below their bounds.
 
+use crate::pages::parts::{self, TableColumn};
 use liveness::{FaultService, FaultTimes, Liveness, seconds};
 use maud::{Markup, html};
-use pages::parts::{self, TableColumn};
 use std::collections::BTreeSet;
 
 const ROWS_MAX: usize = 200;

@@ -46,7 +46,7 @@ pub fn heal_at_ctrl_z() {
     let mut state = state();
     state.heals_at_ctrl_z = true;
     if let Some(handlers) = &state.handlers {
-        terminal::complain(handle(handlers, &SUSPENDING));
+        text::complain(handle(handlers, &SUSPENDING));
     }
 }
 
@@ -54,7 +54,7 @@ pub fn heal_at_ctrl_z() {
 /// every subprocess.
 pub fn keep_exit_statuses() {
     if is_ignored(process::id(), SIGCHLD) {
-        terminal::complain(signal_hook::flag::register(SIGCHLD as i32, Arc::default()));
+        text::complain(signal_hook::flag::register(SIGCHLD as i32, Arc::default()));
     }
 }
 
@@ -123,7 +123,7 @@ fn deliver(signal: Signal) {
     let act = state.at_second_signal.take_if(|_| raised(before) == Urgency::Now);
     drop(state);
     if count == 0 && SUSPENDING.contains(&signal) {
-        terminal::note(format_args!(
+        text::note(format_args!(
             "{signal}: ending the run, because a suspended tester cannot heal the attached cluster"
         ));
     }

@@ -15,7 +15,7 @@ use nemesis::{NemesisReport, Observer};
 use plan::scenario::ScenarioConfig;
 use std::{collections::BTreeMap, sync::Arc};
 use targets::under_test::UnderTest;
-use terminal::progress::Progress;
+use text::progress::Progress;
 use tokio::sync::watch;
 
 /// The working phase of a run.

@@ -9,6 +9,6 @@ pub(super) struct Interleavings(pub Interleave);
 impl Driver for Interleavings {
     fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
         let phase = "interleaving transactions";
-        Box::pin(session.run_scheduler(phase, self.0.clone(), interleave::run_transactions))
+        Box::pin(session.run_scheduler(phase, self.0.clone(), crate::testbeds::run_transactions))
     }
 }

@@ -9,6 +9,6 @@ pub(super) struct RawSequences(pub Interleave);
 impl Driver for RawSequences {
     fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
         let phase = "running raw sequences";
-        Box::pin(session.run_scheduler(phase, self.0.clone(), interleave::run_raw_sequences))
+        Box::pin(session.run_scheduler(phase, self.0.clone(), crate::testbeds::run_raw_sequences))
     }
 }

@@ -32,7 +32,7 @@ use std::{
     time::Duration,
 };
 use targets::under_test::UnderTest;
-use terminal::progress::Progress;
+use text::progress::Progress;
 use tokio::{runtime::Handle, time::Instant};
 
 /// Records and announces findings.
@@ -57,7 +57,7 @@ type Scheduler = fn(
     &Plan,
     Interleave,
     (&Arc<UnderTest>, &Handle),
-    &dyn interleave::History,
+    &dyn crate::testbeds::History,
     &mut dyn Observer,
 ) -> Result<Totals, String>;
 
@@ -194,7 +194,7 @@ impl Observer for Findings {
     }
 
     fn replayed(&mut self, sequence: &[SequenceRow]) {
-        for (number, row) in (1..).zip(sequence).filter(|_| terminal::is_verbose()) {
+        for (number, row) in (1..).zip(sequence).filter(|_| text::is_verbose()) {
             self.progress.line(&format!("{number:>2} {:<7} {}", row.client, row.text()));
         }
     }
@@ -208,7 +208,7 @@ impl Observer for Findings {
     }
 }
 
-impl interleave::History for Recording {
+impl crate::testbeds::History for Recording {
     fn now_ns(&self) -> u64 {
         Self::now_ns(self)
     }

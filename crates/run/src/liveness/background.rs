@@ -8,10 +8,10 @@ use client::{
     direct::{Probe, ProbedRegion},
 };
 use futures::TryFutureExt as _;
-use script::Options;
 use std::{sync::Arc, time::Duration};
 use targets::{observe::Processes, under_test::UnderTest};
 use tokio::time::{sleep, timeout};
+use transactions::Options;
 
 const ATTEMPT_WITHIN: Duration = Duration::from_secs(20);
 /// Safe-ts is not awaited if it advances less often than this.

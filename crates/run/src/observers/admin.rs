@@ -2,9 +2,9 @@
 
 use super::{Client, Observer, Step};
 use crate::session::Session;
+use crate::testbeds::Ports;
 use episodes::admin::Round;
 use futures::{FutureExt, future::BoxFuture};
-use interleave::Ports;
 use std::{
     sync::{Arc, Mutex},
     time::Duration,

@@ -14,7 +14,6 @@ use crate::{
     session::Session,
     stage::{Stage, transactional_options},
 };
-use change_feed::{HEADER, REPEATS_OF_A_STALL, Record};
 use client::{
     DirectTransactions, ScriptClient,
     direct::{ChangeFeed, FeedProgress, LATE_BY_MAX},
@@ -37,11 +36,12 @@ use std::{
     time::Duration,
 };
 use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::UnderTest};
-use terminal::progress::Progress;
+use text::progress::Progress;
 use tokio::{
     sync::watch,
     time::{sleep, timeout},
 };
+use transactions::change_feed::{HEADER, REPEATS_OF_A_STALL, Record};
 
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// The time for resolving the last locks, and then for the feed to catch up.
@@ -170,7 +170,7 @@ impl<'a> Subscribers<'a> {
         let client = transactions(self.stage);
         let settle = async {
             sleep(LATE_BY_MAX).await;
-            let (ranges, options) = ([self.range.clone()], script::Options::new());
+            let (ranges, options) = ([self.range.clone()], transactions::Options::new());
             let now = client.current_timestamp().await;
             while self.stage.workload.is_transactional()
                 && client.resolve_for_gc(&ranges, &options).await.is_err()

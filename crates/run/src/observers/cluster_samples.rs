@@ -8,12 +8,12 @@
 use super::Observer;
 use crate::{clock::Clock, session::Session};
 use cluster::simulation::{SimulatedProcessState, Simulation, store_address};
+use explain::timeline::{RegionBounds, SIMULATED_EPOCH_MS, SampleLines};
 use histories::cluster_sample::{ProcessWord, RegionSeen, Sample, StoreSeen};
 use histories::jsonl::Text;
 use run_directory::RunDirectory;
 use std::{collections::BTreeMap, fs::File, io::Write, sync::Arc, time::Duration};
 use targets::observe::{Processes, Sampler};
-use timeline::{RegionBounds, SIMULATED_EPOCH_MS, SampleLines};
 use tokio::{
     task::JoinHandle,
     time::{MissedTickBehavior, interval},
@@ -121,7 +121,7 @@ impl SimulatedLogs {
         let mut logs: BTreeMap<u64, String> = BTreeMap::new();
         for (at_us, store, region, text) in self.simulation.take_notes() {
             *logs.entry(store).or_default() +=
-                &timeline::format_line((self.start_us + at_us) / 1_000, &text, region);
+                &explain::timeline::format_line((self.start_us + at_us) / 1_000, &text, region);
         }
         for (store, lines) in logs {
             let name = if store == 0 { "pd.log".into() } else { format!("store-{store}.log") };

@@ -12,10 +12,6 @@ use futures::{
     stream::FuturesUnordered,
 };
 use judge::lock_waits::events;
-use script::{
-    TransactionOption,
-    evidence::{Hang, LockRecord},
-};
 use std::{
     collections::BTreeSet,
     convert::Infallible,
@@ -24,6 +20,10 @@ use std::{
 };
 use targets::locks::lock;
 use tokio::time::{sleep, timeout};
+use transactions::{
+    TransactionOption,
+    evidence::{Hang, LockRecord},
+};
 
 const RECORDED_EVERY: Duration = Duration::from_millis(250);
 const ASKED_EVERY: Duration = Duration::from_millis(500);

@@ -8,7 +8,6 @@ use futures::{
     future::{BoxFuture, ok},
 };
 use judge::range_deletes::events;
-use script::TransactionOption::RangeDeletes;
 use std::{
     sync::{Arc, Mutex},
     time::Duration,
@@ -19,6 +18,7 @@ use tokio::{
     task::JoinSet,
     time::{sleep, timeout},
 };
+use transactions::TransactionOption::RangeDeletes;
 
 const BETWEEN_DELETES: Duration = Duration::from_millis(500);
 /// On a healed cluster, the last range delete has ended by then and removed its locks.

@@ -39,7 +39,6 @@ pub fn record(
 }
 
 /// Like [`record`], for tests. Returns what the stores did wrong, which no file of the run states.
-#[doc(hidden)]
 pub fn record_with_truth(plan: &Plan, files: &RunDirectory) -> Result<Vec<Misbehaviour>, RunError> {
     let mut kept = None;
     record_prepared(plan, files, &Interrupt::never(), &mut |it| {

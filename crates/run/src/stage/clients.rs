@@ -42,7 +42,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             idle_op_timeout: self.idle_op_timeout(),
             rate: self.plan.config.workload.rate,
             has_lulls: self.plan.config.target.needs_idle_regions(),
-            are_in_step: self.plan.txn_options.contains(&script::TransactionOption::ShortWaits),
+            are_in_step: self
+                .plan
+                .txn_options
+                .contains(&transactions::TransactionOption::ShortWaits),
             load_batch: self.load_batch(),
             backs_off: self.plan.has_chasers() && self.plan.config.workload.rate.is_none(),
             served: Arc::default(),

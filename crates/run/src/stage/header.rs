@@ -9,8 +9,8 @@ use plan::{
     config::{AtomicMode, ClientName, ReplicaRead},
     key_range::CountedRange,
 };
-use script::TransactionOption;
 use targets::lacks::{Lack, Subject};
+use transactions::TransactionOption;
 use workload::Workload;
 
 /// The header of a plan's history, for any target.

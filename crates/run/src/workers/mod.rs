@@ -25,7 +25,6 @@ use client::{RawKv, ReadFrom, Supervisor, direct::TransactionEffect};
 use futures::future::{try_join, try_join_all};
 use histories::{ClientId, FaultEvent, FaultStep, Key, Operation, Outcome, What, fault::field};
 use plan::config;
-use script::TransactionOption;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::{
@@ -35,6 +34,7 @@ use std::{
     time::Duration,
 };
 use tokio::{sync::watch, task::JoinSet, time::Instant};
+use transactions::TransactionOption;
 use workload::{Request, Workload};
 
 /// The replicas that answer the direct client's reads, as the plan wants it.

@@ -1,5 +1,6 @@
 //! The released [`ClusterProcesses`], as a view of a cluster's parts.
 
+use crate::fuse::{Disk, Lost};
 use crate::{
     UnderTestError,
     clocks::Clocks,
@@ -15,7 +16,6 @@ use crate::{
     state::OwnRecord,
     under_test::{UnderTest, own_processes::OwnProcesses},
 };
-use disk::{Disk, Lost};
 use histories::Key;
 use nemesis::{
     DiskErrors, NetworkPlace, PausedProcesses, ProcessIdentity, RemoteHost, StoreId, shell,
@@ -133,7 +133,6 @@ pub trait ClusterProcesses: std::any::Any + Send + std::fmt::Debug {
     fn terminate(&mut self);
 
     /// Programs can construct no other cluster, and cannot name the types to implement one.
-    #[doc(hidden)]
     fn into_local(self) -> Option<LocalCluster>
     where
         Self: Sized,

@@ -89,17 +89,17 @@ pub fn command(below: Option<&Path>) -> Result<Healed, UnderTestError> {
     }
     healed.doubtful.extend(by_hand::left_below(below.unwrap_or(Path::new("runs"))));
     for sentence in healed.done.iter().chain(&healed.in_use).chain(&healed.doubtful) {
-        terminal::result(format_args!("{sentence}"));
+        text::result(format_args!("{sentence}"));
     }
     if let Some(first) = healed.failed.first() {
         healed.failed[1..]
             .iter()
-            .for_each(|sentence| terminal::note(format_args!("jepsen-tikv: {sentence}")));
+            .for_each(|sentence| text::note(format_args!("jepsen-tikv: {sentence}")));
         return Err(UnderTestError::NotUndone(first.clone()));
     }
     if healed.doubtful.is_empty() && healed.done.is_empty() {
         let place = below.map_or_else(String::new, |below| format!(" in {}", below.display()));
-        terminal::result(format_args!("nothing to heal{place}"));
+        text::result(format_args!("nothing to heal{place}"));
     }
     Ok(healed)
 }
@@ -110,8 +110,8 @@ pub fn before_a_run() -> Result<(), UnderTestError> {
     let Some(state) = StateDirectory::find()? else { return Ok(()) };
     warn_of_unreadable(&state);
     let healed = heal_within(&state, None, Reach::None)?;
-    healed.done.iter().chain(&healed.failed).for_each(terminal::note);
-    MENTIONED.call_once(|| healed.out_of_reach.iter().for_each(terminal::note));
+    healed.done.iter().chain(&healed.failed).for_each(text::note);
+    MENTIONED.call_once(|| healed.out_of_reach.iter().for_each(text::note));
     Ok(())
 }
 
@@ -129,7 +129,7 @@ pub fn on_cluster_of(target: &TargetConfig) -> Result<(), UnderTestError> {
         pd.ok()?.cluster_id().await.ok()
     });
     let healed = heal_within(&state, None, Reach::Only(attach, cluster_id))?;
-    healed.done.iter().chain(&healed.failed).for_each(terminal::note);
+    healed.done.iter().chain(&healed.failed).for_each(text::note);
     Ok(())
 }
 
@@ -138,7 +138,7 @@ pub fn on_cluster_of(target: &TargetConfig) -> Result<(), UnderTestError> {
 pub fn left_in(directory: &Path) -> Result<Healed, UnderTestError> {
     let Some(state) = StateDirectory::find()? else { return Ok(Healed::default()) };
     let healed = heal_within(&state, Some(directory), Reach::None)?;
-    healed.done.iter().for_each(terminal::note);
+    healed.done.iter().for_each(text::note);
     Ok(healed)
 }
 

@@ -10,7 +10,6 @@ use plan::config::AttachConfig;
 
 /// What works on one host.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HostCheck {
     /// The host's name in the topology.
     pub host: String,
@@ -29,7 +28,7 @@ pub fn check(attach: &AttachConfig) -> Result<Vec<HostCheck>, UnderTestError> {
     for host in &mut hosts {
         for (instance, _) in host.servers.extract_if(.., |it| is_removed(it)) {
             let address = instance.address;
-            terminal::note(format_args!("note: skipping {address}, which is marked offline"));
+            text::note(format_args!("note: skipping {address}, which is marked offline"));
         }
     }
     hosts.retain(|host| !host.servers.is_empty());

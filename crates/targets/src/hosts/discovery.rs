@@ -157,12 +157,12 @@ impl Hosts {
             faults.push(deletion.name.into());
         }
         for (why, names) in excluded {
-            terminal::note(format_args!("note: mix leaves out {}: {why}", names.join(", ")));
+            text::note(format_args!("note: mix leaves out {}: {why}", names.join(", ")));
         }
         if let Some(spec) = given.iter().find(|it| matches!(it.fault.victim, Who::Zone(_))) {
             let is_spared = |it: &&Server| it.store().is_none() && it.zone.is_none();
             for host in self.by_host().iter().filter(|it| it.iter().all(is_spared)) {
-                terminal::note(format_args!(
+                text::note(format_args!(
                     "note: {} spares PD on {}: {}",
                     spec.name,
                     host[0].host(),

@@ -158,7 +158,7 @@ impl LifeCycle for Kubelet {
     fn follow_logs(&self, at: &Inspected, copy: &Path, keys: &OwnKeys) {
         let log =
             ContainerLog::from_now(&self.cluster, &self.pod, at.instance.role.name(), copy, keys);
-        *lock(&self.log) = terminal::complain(log);
+        *lock(&self.log) = text::complain(log);
     }
 
     fn copy_logs(&self, at: &Inspected) -> Result<(), String> {

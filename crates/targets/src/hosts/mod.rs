@@ -87,7 +87,6 @@ fn inventory_of(attach: &AttachConfig) -> Result<Option<Box<dyn Inventory>>, Top
 }
 
 /// Parses a topology, for fuzz targets.
-#[doc(hidden)]
 pub fn is_topology(text: &[u8]) -> bool {
     Topology::parse(text, std::path::Path::new("/nonexistent")).is_ok()
 }

@@ -1,6 +1,7 @@
 //! What the nemesis reaches of a local cluster: its processes and their equipment.
 
 use super::{LocalCluster, launcher::Slot};
+use crate::fuse::Disk;
 use crate::{
     UnderTestError,
     clocks::Clocks,
@@ -9,7 +10,6 @@ use crate::{
     network::Network,
     small_disks::SmallDisk,
 };
-use disk::Disk;
 use nemesis::{NetworkPlace, ProcessIdentity, StoreId};
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -1,12 +1,12 @@
 //! Disk faults that terminate processes (power failures, I/O errors), and the restarts after them.
 
 use super::{LocalCluster, launcher::ENDED_ON_ITS_DISK};
+use crate::fuse::Lost;
 use crate::{
     UnderTestError,
     debug_information::{LOADED_WITHIN, LOOK_EVERY, is_loading},
     disks,
 };
-use disk::Lost;
 use nemesis::{DiskErrors, FailingOperation};
 use std::time::{Duration, Instant};
 

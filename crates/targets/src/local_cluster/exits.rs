@@ -4,12 +4,12 @@
 //! fault was healed; it is then a late exit, and has to be restarted.
 
 use super::launcher::{ENDED_ON_ITS_DISK, Slot};
+use crate::fuse::DiskCondition;
 use crate::{
     deployment::EndedProcess,
     exits::{Circumstances, IncarnationLog},
     failpoints::{FAULT_MARKER, USER_MARKER},
 };
-use disk::DiskCondition;
 use histories::fault::ExitKind;
 use nix::sys::signal::Signal;
 use std::{

@@ -7,6 +7,7 @@ use super::{
     addresses::loopback, cluster_file::ProcessEntry, exits::Incarnation,
     reconfiguration::without_consistency_check,
 };
+use crate::fuse::Disk;
 use crate::{
     UnderTestError, binaries,
     clocks::{Clocks, Preloaded},
@@ -19,7 +20,6 @@ use crate::{
     small_disks::SmallDisk,
 };
 use cluster::{pd::MemberPlace, process::Ready};
-use disk::Disk;
 use plan::config::{BinariesConfig, ClusterShape};
 use std::{
     collections::BTreeSet,

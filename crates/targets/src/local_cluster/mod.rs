@@ -152,7 +152,6 @@ impl LocalCluster {
     }
 
     /// Like [`Self::start_killed_pds`], for a caller that expects PD not to come back at times.
-    #[doc(hidden)]
     pub fn start_killed_pds_within(
         &mut self,
         within: std::time::Duration,

@@ -7,6 +7,7 @@ use super::{
     exits::Incarnation,
     launcher::{Foreign, Launcher, Slot, start_pds, start_side_by_side, start_store, store_id},
 };
+use crate::fuse::Disk;
 use crate::{
     UnderTestError, binaries,
     core_share::CoreShare,
@@ -21,7 +22,6 @@ use crate::{
     thread_limits,
 };
 use cluster::pd::MemberPlace;
-use disk::Disk;
 use plan::config::{BinariesConfig, ClusterShape, DiskMode, NetworkMode};
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -113,7 +113,6 @@ impl ActivityCounter {
     }
 
     /// Reads nothing until the end, which is enough if no store restarts.
-    #[doc(hidden)]
     pub fn stop_polling(&mut self) {
         self.polling.abort_all();
     }

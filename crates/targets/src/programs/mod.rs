@@ -153,7 +153,7 @@ impl Programs {
             path
         };
         for warning in warnings.into_iter().filter(|it| self.warned.insert(it.clone())) {
-            terminal::note(format_args!("warning: {warning}"));
+            text::note(format_args!("warning: {warning}"));
         }
         Ok(path)
     }

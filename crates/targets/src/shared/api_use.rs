@@ -50,7 +50,7 @@ impl SharedCluster {
                     "Use its API: `jepsen-tikv test --target attach --pd {} --workload {workload} \
                      --nemesis none`. `monitor` takes --workload too, and `fuzz` and `nightly` \
                      take workloads = [\"{workload}\"] in their settings",
-                    terminal::shell::shell_word(&self.pd_endpoints.join(","))
+                    text::shell::shell_word(&self.pd_endpoints.join(","))
                 ),
                 Some(evidence) => format!(
                     "It already mixes both APIs ({evidence}); docs/attach.md explains the repair"

@@ -7,7 +7,7 @@ use crate::schedulers::{self, Schedulers};
 use client::{PdHttp, PdHttpError};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use terminal::shell::shell_command;
+use text::shell::shell_command;
 
 /// The most differences that are listed for one part of the state.
 const LISTED_MAX: usize = 10;

@@ -27,7 +27,7 @@ pub fn of_directory(directory: &Path) -> Option<LeftRecord> {
 /// Names the records that cannot be read, once in the life of this process.
 pub(crate) fn warn_of_unreadable(state: &StateDirectory) {
     static WARNED: Once = Once::new();
-    WARNED.call_once(|| state.unreadable().iter().for_each(terminal::note));
+    WARNED.call_once(|| state.unreadable().iter().for_each(text::note));
 }
 
 /// Removes the settled record of a removed directory. If that fails, `heal` does it later.

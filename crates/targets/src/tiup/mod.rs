@@ -88,7 +88,7 @@ fn install(tiup: &Path, package: &str, version: &str) -> Result<PathBuf, UnderTe
             })?;
         }
         _ => {
-            terminal::note(format_args!("installing {package} with tiup"));
+            text::note(format_args!("installing {package} with tiup"));
             // Without --force tiup takes the directory of an interrupted download for installed.
             run(tiup, &["install", "--force", package])?;
         }
@@ -114,7 +114,7 @@ fn update_nightly(tiup: &Path, package: &str, binary: &Path) -> Result<(), Under
     if downloaded.is_ok_and(|it| it.elapsed().is_ok_and(|age| age < NIGHTLY_KEPT)) {
         return run(tiup, &["install", package]).map(drop);
     }
-    terminal::note(format_args!("updating {package} with tiup"));
+    text::note(format_args!("updating {package} with tiup"));
     // tiup would overwrite the file in place, which another command may be testing, and it deletes
     // the whole folder if the download fails.
     let previous = component.join(".previous-nightly");

@@ -89,18 +89,18 @@ impl UnderTest {
             Ok::<_, UnderTestError>(done)
         };
         match undone.await {
-            Ok(done) => done.iter().for_each(terminal::note),
-            Err(failure) => terminal::note(format_args!(
+            Ok(done) => done.iter().for_each(text::note),
+            Err(failure) => text::note(format_args!(
                 "{}; run `jepsen-tikv heal` to retry once this process has exited",
                 keys.redact_error(&failure.to_string())
             )),
         }
         let changes = PdState::read(&self.pd).await.changes_since(before);
         if changes.is_empty() {
-            return terminal::note("PD's settings, schedulers, rules and stores are as before");
+            return text::note("PD's settings, schedulers, rules and stores are as before");
         }
-        changes.iter().for_each(terminal::note);
-        let text: String = changes.iter().map(|it| terminal::escaped(it) + "\n").collect();
-        terminal::complain(write_whole(&run.path().join("pd-changes.txt"), text.as_bytes()));
+        changes.iter().for_each(text::note);
+        let text: String = changes.iter().map(|it| text::escaped(it) + "\n").collect();
+        text::complain(write_whole(&run.path().join("pd-changes.txt"), text.as_bytes()));
     }
 }

@@ -12,7 +12,6 @@ use std::collections::BTreeSet;
 
 const CHECK_OFF: &str = r#"{"raftstore.consistency-check-interval":"0s"}"#;
 
-#[doc(hidden)]
 impl UnderTest {
     /// Switches the check off for the rest of the cluster's life. All stores must be running.
     pub async fn end_consistency_checks(&self) -> Result<(), UnderTestError> {

@@ -15,7 +15,6 @@ use plan::{
 
 impl UnderTest {
     /// Finds the lacks of the next run: those of these subjects, and of the tester's settings.
-    #[doc(hidden)]
     pub fn find_lacks<'a>(
         &'a self,
         config: &'a Config,
@@ -38,20 +37,17 @@ impl UnderTest {
     }
 
     /// What [`Self::find_lacks`] found.
-    #[doc(hidden)]
     pub fn lacks(&self) -> Vec<Lack> {
         lock(&self.lacks).clone()
     }
 
     /// Returns why a subject cannot be tested, if it cannot.
-    #[doc(hidden)]
     pub fn lack_of(&self, subject: &Subject) -> Option<String> {
         lock(&self.lacks).iter().find(|it| it.subject == *subject).map(|it| it.why.clone())
     }
 
     /// Returns why one of the paths that the stores' release has is left out. If the build lacks
     /// them all, none is: they are tried and never serve, so the run ends UNKNOWN.
-    #[doc(hidden)]
     pub fn lack_of_path(&self, path: ReadPath, all: &[ReadPath]) -> Option<String> {
         let lack = |it: &ReadPath| self.lack_of(&Subject::ReadPath(*it));
         lack(&path).filter(|_| all.iter().any(|it| lack(it).is_none()))

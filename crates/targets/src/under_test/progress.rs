@@ -29,19 +29,16 @@ impl UnderTest {
     }
 
     /// The longest lease of any store, if all show theirs.
-    #[doc(hidden)]
     pub async fn lease_ms(&self) -> Option<u64> {
         status_pages::lease_ms(&self.pd, self.security(), false).await
     }
 
     /// The same for stores whose lease someone may have shortened since they started.
-    #[doc(hidden)]
     pub async fn longest_possible_lease_ms(&self) -> Option<u64> {
         status_pages::lease_ms(&self.pd, self.security(), true).await
     }
 
     /// The longest time until a removed peer asks PD about itself, if all stores show theirs.
-    #[doc(hidden)]
     pub async fn stale_peer_ms(&self) -> Option<u64> {
         status_pages::stale_peer_ms(&self.pd, self.security()).await
     }
@@ -58,7 +55,6 @@ impl UnderTest {
 
     /// Stops PD from undoing the tester's transfers and moves. The user's own limits stay, and so
     /// does an attached cluster.
-    #[doc(hidden)]
     pub async fn stop_balancing(&self, given: &[plan::config::ServerSetting]) {
         for limit in client::PdHttp::BALANCING_LIMITS {
             if self.attachment.is_none()

@@ -7,7 +7,6 @@ use nemesis::TargetError;
 
 impl UnderTest {
     /// Starts every server that is down, with its data, and forgets the exits that were reported.
-    #[doc(hidden)]
     pub fn restart_crashed(&self) -> BoxFuture<'_, Result<(), TargetError>> {
         async move {
             self.look_for_ended();
@@ -29,7 +28,6 @@ impl UnderTest {
     }
 
     /// Describes a server that has exited since the last run ended. The next run still records it.
-    #[doc(hidden)]
     pub fn unreported_exit(&self) -> Option<String> {
         self.look_for_ended();
         let ended = lock(&self.ended);

@@ -30,7 +30,6 @@ struct Stall {
 
 impl UnderTest {
     /// Returns the pools that can be stalled, or why there are none. The stores must be serving.
-    #[doc(hidden)]
     pub fn stallable_pools(&self) -> Result<Vec<Pool>, String> {
         let find = || {
             if !self.offers.faults.processor {
@@ -50,7 +49,6 @@ impl UnderTest {
 
     /// Stalls a pool until [`Self::end_stall`] is called with this number. It has no effect on a
     /// pool that is stalled already.
-    #[doc(hidden)]
     pub async fn stall(
         &self,
         fault: usize,
@@ -90,13 +88,11 @@ impl UnderTest {
     }
 
     /// Returns true if a stall has stopped a thread in the middle of its work.
-    #[doc(hidden)]
     pub fn stalls_work(&self) -> bool {
         lock(&self.stalls.active).values().any(|it| it.threads.interrupts_work())
     }
 
     /// Ends a stall. Returns its effect in words, if the threads were seen to stop.
-    #[doc(hidden)]
     pub async fn end_stall(&self, fault: usize) -> Option<String> {
         let Stall { threads, subject, .. } = lock(&self.stalls.active).remove(&fault)?;
         let time = spawn_blocking(|| threads.release()).await.ok()??;

@@ -23,7 +23,6 @@ use crate::{
 use rand::RngExt;
 
 /// The stalls that a target has.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stalls {
     None,

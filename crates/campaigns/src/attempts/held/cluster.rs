@@ -159,7 +159,7 @@ impl Held {
         if self.home.rounds().is_dir()
             && let Err(error) = trees::link(&self.home.rounds(), &run.rounds())
         {
-            terminal::note(format_args!("warning: cannot keep the earlier rounds: {error}"));
+            text::note(format_args!("warning: cannot keep the earlier rounds: {error}"));
         }
     }
 
@@ -167,7 +167,7 @@ impl Held {
     pub fn remember(&self, run: &RunDirectory) {
         let kept = RunDirectory::at(self.home.rounds().join(format!("{:04}", self.prefixes.len())));
         if let Err(error) = trees::link(run.path(), kept.path()) {
-            terminal::note(format_args!("warning: cannot keep this round's files: {error}"));
+            text::note(format_args!("warning: cannot keep this round's files: {error}"));
         }
         let _ = std::fs::remove_dir_all(kept.rounds());
     }

@@ -7,7 +7,7 @@ use plan::config::{
     ReplicaRead, TransactionMode, WorkloadName,
 };
 use plan::kind::{self, Kind};
-use script::TransactionOption::{
+use transactions::TransactionOption::{
     self, Deadlines, FairLocking, LockIfExists, MixedLocks, RangeDeletes, ShortWaits,
     StatementRetries,
 };

@@ -125,7 +125,7 @@ impl Scheduled {
         let cut = if probes.is_empty() { Cut::First } else { Cut::Named };
         let mut agenda = Agenda::new(Limit { ms, shard, cut }, tests, Vec::new());
         if let Some(reason) = agenda.set_jobs(jobs as usize).filter(|_| jobs > 1) {
-            terminal::note(format_args!("warning: using 1 job, not {jobs}: {reason}"));
+            text::note(format_args!("warning: using 1 job, not {jobs}: {reason}"));
         }
         Ok(Self { space: sweep.space, agenda, impossible })
     }

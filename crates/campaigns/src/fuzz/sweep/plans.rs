@@ -28,8 +28,8 @@ use plan::{
 };
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use script::{Support, TransactionOption};
 use targets::survey::{surveyed, tikv_version};
+use transactions::{Support, TransactionOption};
 
 /// Each rotation risks `data-key-race`. That is recognised in a snapshot, but looks like any other
 /// corruption in a file of RocksDB or the Raft log.

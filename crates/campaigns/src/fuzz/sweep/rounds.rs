@@ -11,7 +11,7 @@ use nemesis::{Capability, Confirmation, Family, FaultSpec, Verb};
 use plan::config::{ApiVersion, ReplicaRead, WorkloadName};
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use script::TransactionOption;
+use transactions::TransactionOption;
 
 /// The name under which `--probe` and the summaries know all rounds.
 pub const NAME: &str = "rounds";

@@ -39,7 +39,7 @@ impl<'a> Summary<'a> {
     /// `elapsed` is the sum over all jobs.
     pub fn print(&self, space: &Space, elapsed: Duration, runs_dir: &Path) {
         let form = Form::of_stdout();
-        terminal::result("");
+        text::result("");
         if let Some(Objection::MayHideFailure { runs }) = self.tally.objections.first() {
             let runs = crate::plural::counted(*runs, "run");
             // A failure decides the search.
@@ -48,11 +48,11 @@ impl<'a> Summary<'a> {
             } else {
                 "warning"
             };
-            terminal::result(format_args!(
+            text::result(format_args!(
                 "{label}  {runs} came to no verdict, and may hide a failure"
             ));
         }
-        self.tally.bug_lines(form).iter().for_each(|it| terminal::prepared(it));
+        self.tally.bug_lines(form).iter().for_each(|it| text::prepared(it));
         let (mut rows, untested) = (self.tested(space, elapsed), self.untested(space));
         let counts = untested.iter().map(|(what, names)| format!("{what}: {}", names.len()));
         if !untested.is_empty() {
@@ -60,17 +60,16 @@ impl<'a> Summary<'a> {
             let lists =
                 untested.iter().map(|(what, names)| format!("{what}: {}\n", names.join(", ")));
             let file = runs_dir.join(UNTESTED);
-            let written =
-                terminal::complain(write_whole(&file, lists.collect::<String>().as_bytes()));
+            let written = text::complain(write_whole(&file, lists.collect::<String>().as_bytes()));
             rows.extend(
                 written.map(|()| ("", format!("their names are in {}", shown_path(&file)))),
             );
         }
-        terminal::result("");
+        text::result("");
         for (label, text) in rows {
             let labels = std::iter::once(label).chain(std::iter::repeat(""));
             for (label, line) in labels.zip(wrapped(&text, form.room())) {
-                terminal::result(format_args!("{label:<9}{line}"));
+                text::result(format_args!("{label:<9}{line}"));
             }
         }
     }

@@ -10,7 +10,7 @@ use crate::{
     plural::counted,
 };
 use maud::{Markup, html};
-use pages::parts::{self, TableColumn};
+use report::pages::parts::{self, TableColumn};
 use std::{cmp::Reverse, collections::BTreeMap};
 
 const NIGHTS_MAX: usize = 30;

@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{CampaignError, plural::counted};
 use maud::{Markup, html};
-use pages::{Page, THEME_ONLY, parts};
+use report::pages::{Page, THEME_ONLY, parts};
 use run_directory::{latest, write_whole};
 use std::path::{Path, PathBuf};
 
@@ -68,7 +68,6 @@ fn verdict(summary: &Summary) -> Markup {
 }
 
 /// Returns the nightly run that a path names: itself, or the last one in it that has a summary.
-#[doc(hidden)]
 pub fn night_at(path: &Path) -> Option<PathBuf> {
     let is_night = |it: &PathBuf| it.join(summary::FILE).is_file() && it.join(JOURNAL).is_file();
     Some(latest::follow(path)).filter(is_night).or_else(|| all_in(path).into_iter().rfind(is_night))
@@ -76,7 +75,6 @@ pub fn night_at(path: &Path) -> Option<PathBuf> {
 
 /// Returns the page of a stored nightly run, with the nights beside it as they are now. A
 /// downloaded artifact has none, and keeps the page that was written with them.
-#[doc(hidden)]
 pub fn page_of(night: &Path) -> Result<String, CampaignError> {
     let unreadable = |error| CampaignError::Unreadable(night.into(), error);
     let folder = std::fs::canonicalize(night).map_err(unreadable)?;
@@ -99,7 +97,6 @@ pub fn page_of(night: &Path) -> Result<String, CampaignError> {
 }
 
 /// Writes that page, unless it would lose the earlier nights, and returns its path.
-#[doc(hidden)]
 pub fn write_page(night: &Path) -> Result<PathBuf, CampaignError> {
     let file = night.join(FILE);
     // The stored page has them too, and the night's files stay as they are.

@@ -94,7 +94,7 @@ pub fn with_text(text: &str) -> Summary {
 /// Asserts that a text has no character that a terminal obeys or that is invisible, except line
 /// ends.
 pub fn assert_shows_everything(text: &str) {
-    text.lines().for_each(|line| assert_eq!(terminal::escaped(line), line));
+    text.lines().for_each(|line| assert_eq!(text::escaped(line), line));
 }
 
 /// A night of these rows, for tests.

@@ -175,7 +175,7 @@ impl Triage {
         let mut output = std::fs::create_dir_all(&folder)
             .and_then(|()| std::fs::File::create_new(folder.join("output.txt")))
             .map_err(CampaignError::Io)?;
-        let say = &mut |line: &str| _ = writeln!(output, "{}", terminal::escaped(line));
+        let say = &mut |line: &str| _ = writeln!(output, "{}", text::escaped(line));
         let (runner, baseline) = (&mut Runner::new(folder, deadline)?, self.baseline.as_ref());
         let mut course = Course { case: &mut case, runner, baseline, say, result };
         let ended = self.resume(due, targets, results, &mut course).and_then(|best| {

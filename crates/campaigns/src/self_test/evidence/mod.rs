@@ -176,7 +176,6 @@ pub fn of(defect: Defect) -> Accepted {
 }
 
 /// Returns the evidence that shows a released or later defect.
-#[doc(hidden)]
 pub fn of_any(defect: AnyDefect) -> Accepted {
     match defect {
         AnyDefect::Released(defect) => of(defect),
@@ -206,7 +205,7 @@ fn wrong_data(judged: &Assessment) -> impl Iterator<Item = &findings::Finding> {
 fn stale_cas(judged: &Assessment) -> Option<String> {
     let is_from_deposed = |it: &explain::Step| {
         it.part == explain::Part::FirstWrong
-            && it.server.is_some_and(|it| it.role == Some(timeline::Role::StaleLeader))
+            && it.server.is_some_and(|it| it.role == Some(explain::timeline::Role::StaleLeader))
     };
     let explanations = judged.explanations();
     let mut of_cas = explanations.iter().filter(|it| it.operations.contains("cas"));

@@ -17,9 +17,9 @@ mod shapes;
 mod times;
 
 use cluster::read_mode::ReadMode;
-use episode_search::{Shrinker, runs};
 use in_turn::InTurn;
 use nemesis::Verb;
+use plan::episodes::{Shrinker, runs};
 use plan::{
     Plan,
     config::{ApiVersion, Config, Distribution, OperationWeights, Servers, TransactionConfig},

@@ -1,6 +1,6 @@
 //! Plans with fewer server settings or failpoints.
 
-use episode_search::runs;
+use plan::episodes::runs;
 use plan::{Plan, config::TargetConfig};
 use std::ops::Range;
 

@@ -3,7 +3,7 @@
 use super::{calls::Session, refused};
 use crate::{Cause, ClientError};
 use histories::Key;
-use proto::unreleased::kvrpcpb::{CheckSecondaryLocksRequest, LockInfo};
+use proto::kvrpcpb::{CheckSecondaryLocksRequest, LockInfo};
 
 impl Session {
     /// Returns the commit timestamp (0 = rolled back) and the keys that are still locked. Returns

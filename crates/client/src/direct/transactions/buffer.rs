@@ -1,7 +1,7 @@
 //! The changes and locks of a transaction before its commit, and the mutations that they become.
 
 use histories::{Key, Value};
-use proto::unreleased::kvrpcpb::{Assertion, Mutation, Op, prewrite_request::PessimisticAction};
+use proto::kvrpcpb::{Assertion, Mutation, Op, prewrite_request::PessimisticAction};
 use std::collections::BTreeMap;
 
 /// What a transaction has done to each key.

@@ -14,11 +14,11 @@ use futures::future::{BoxFuture, join_all};
 use histories::Key;
 use proto::{
     errorpb, keys,
-    unreleased::kvrpcpb::{self, Context, RequestOrigin},
+    kvrpcpb::{self, Context, RequestOrigin},
 };
-use script::{Options, TransactionOption};
 use std::{future::pending, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};
+use transactions::{Options, TransactionOption};
 
 /// The first wait before a request comes again, and the longest.
 const WAIT_MIN: Duration = Duration::from_millis(10);

@@ -19,10 +19,10 @@ use crate::{
 };
 use futures::future::BoxFuture;
 use histories::{Committed, Key, Mode, Seen, Step};
-use proto::unreleased::kvrpcpb::{BatchRollbackRequest, CommitRequest, CommitRole};
-use script::TransactionOption;
+use proto::kvrpcpb::{BatchRollbackRequest, CommitRequest, CommitRole};
 use std::sync::atomic::Ordering;
 use tokio::time::timeout_at;
+use transactions::TransactionOption;
 
 /// The locks that a failed transaction must remove.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

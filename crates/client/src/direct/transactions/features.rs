@@ -5,13 +5,13 @@
 
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use script::{Options, TransactionOption};
 use std::{
     collections::BTreeMap,
     ops::RangeInclusive,
     sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
+use transactions::{Options, TransactionOption};
 
 /// The longest time by which a late request is delayed.
 pub const LATE_BY_MAX: Duration = Duration::from_secs(2);
@@ -40,7 +40,6 @@ pub struct TransactionFeatures {
 
 /// An observed effect of a feature.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum TransactionEffect {
     /// A store granted a lock in spite of a newer version.
     LockedWithConflict,

@@ -15,11 +15,9 @@ use crate::{Cause, ClientError};
 use futures::{FutureExt, future::BoxFuture};
 use proto::{
     keys::{decoded_bound, encoded},
-    unreleased::kvrpcpb::{
-        CheckTxnStatusRequest, LockInfo, ResolveLockRequest, ScanLockRequest, TxnInfo,
-    },
+    kvrpcpb::{CheckTxnStatusRequest, LockInfo, ResolveLockRequest, ScanLockRequest, TxnInfo},
 };
-use script::{Options, TransactionOption};
+use transactions::{Options, TransactionOption};
 
 impl DirectTransactions {
     /// Returns a new timestamp. Waits for PD without a deadline.

@@ -6,7 +6,7 @@ use super::{
     features::{Pace, SHORT_TTL, TransactionEffect},
 };
 use histories::Key;
-use proto::unreleased::kvrpcpb::{TxnHeartBeatRequest, TxnStatus};
+use proto::kvrpcpb::{TxnHeartBeatRequest, TxnStatus};
 use tokio::{task::JoinSet, time::sleep};
 
 impl Open {

@@ -10,16 +10,16 @@ use futures::{StreamExt, stream};
 use histories::Key;
 use proto::{
     keys::{KeyMode, physical_ms},
-    unreleased::kvrpcpb::{
+    kvrpcpb::{
         Action, CheckTxnStatusRequest, CommitRequest, KeyError, LockInfo, Op,
         PessimisticRollbackRequest, ResolveLockRequest, ScanLockRequest,
     },
 };
-use script::{Options, TransactionOption};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Mutex,
 };
+use transactions::{Options, TransactionOption};
 
 /// The number of decided transactions that a client remembers, as in client-go.
 const DECIDED_MAX: usize = 2048;

@@ -45,11 +45,10 @@ use futures::future::BoxFuture;
 use histories::{Key, Mode, Seen, Step};
 use proto::{
     keys::{KeyMode, composed},
+    kvrpcpb::KeyError,
     pdpb::Timestamp,
-    unreleased::kvrpcpb::KeyError,
 };
 use reads::Snapshot;
-use script::{Options, Script, TransactionOption};
 use std::{
     sync::{
         Arc, OnceLock, Weak,
@@ -61,7 +60,7 @@ use tokio::{
     task::JoinSet,
     time::{Instant, timeout_at},
 };
-#[doc(hidden)]
+use transactions::{Options, Script, TransactionOption};
 pub use wait_log::WaitLog;
 
 /// The time for which locks outlast their transaction, so that none expires under it.

@@ -16,15 +16,15 @@ use super::{
 use crate::{Cause, ClientError};
 use futures::future::{BoxFuture, join_all};
 use histories::{Key, Value};
-use proto::unreleased::kvrpcpb::{
+use proto::kvrpcpb::{
     Assertion, Mutation, Op, PessimisticLockKeyResultType as ResultType, PessimisticLockRequest,
     PessimisticLockResponse, PessimisticLockWakeUpMode, PessimisticRollbackRequest,
 };
-use script::{TransactionOption, evidence::WAIT_MS_MAX};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::{Mutex, Weak},
 };
+use transactions::{TransactionOption, evidence::WAIT_MS_MAX};
 
 /// A script's statement fails after this many attempts. A workload's has a deadline instead.
 const ATTEMPTS_MAX: u32 = 4;

@@ -15,16 +15,16 @@ use super::{
 use crate::{Cause, ClientError, direct::unary};
 use futures::future::{BoxFuture, try_join_all};
 use histories::Key;
-use proto::unreleased::kvrpcpb::{
+use proto::kvrpcpb::{
     AssertionLevel, BroadcastTxnStatusRequest, BroadcastTxnStatusResponse, BufferBatchGetRequest,
     FlushRequest, ResolveLockRequest, TxnStatus,
 };
-use script::TransactionOption;
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
 use tokio::time::{sleep, timeout};
+use transactions::TransactionOption;
 
 /// The time for which stores must still know the status of a transaction whose locks are gone.
 const GRACE_PERIOD: Duration = Duration::from_secs(5);

@@ -17,13 +17,13 @@ use futures::future::{BoxFuture, try_join_all};
 use histories::{Key, Mode};
 use proto::{
     keys::physical_ms,
-    unreleased::kvrpcpb::{
+    kvrpcpb::{
         AssertionLevel, KeyError, LockInfo, Op, PrewriteRequest, PrewriteResponse,
         prewrite_request::ForUpdateTsConstraint, write_conflict::Reason,
     },
 };
-use script::TransactionOption;
 use std::{sync::Mutex, time::Duration};
+use transactions::TransactionOption;
 
 /// The time by which stores may advance the commit timestamp; client-go's default.
 const COMMIT_WINDOW: Duration = Duration::from_secs(2);
@@ -167,8 +167,7 @@ impl Open {
             // checked has no record by which the store would recognise its own earlier commit.
             let conflicting = error.conflict.as_ref().and_then(|it| self.buffer.get(&it.key));
             let is_final = conflicting.is_some_and(Entry::is_committed);
-            let reason =
-                error.conflict.as_ref().map(proto::unreleased::kvrpcpb::WriteConflict::reason);
+            let reason = error.conflict.as_ref().map(proto::kvrpcpb::WriteConflict::reason);
             if reason == Some(Reason::SelfRolledBack)
                 || error.abort.contains("PessimisticLockNotFound")
             {

@@ -14,15 +14,13 @@ use futures::{FutureExt, future::BoxFuture};
 use histories::{Key, Value, jsonl::Text};
 use proto::{
     keys::{decoded_bound, encoded},
-    unreleased::kvrpcpb::{
-        CommitRequest, DeleteRangeRequest, GetRequest, Mutation, PrewriteRequest,
-    },
+    kvrpcpb::{CommitRequest, DeleteRangeRequest, GetRequest, Mutation, PrewriteRequest},
 };
-use script::{
+use std::ops::Range;
+use transactions::{
     Options, TransactionOption,
     evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined},
 };
-use std::ops::Range;
 
 /// The range is from the second key to the last, which it excludes.
 const KEYS: usize = 5;
@@ -32,7 +30,6 @@ const VALUE_BYTES: [usize; 2] = [8, 300];
 impl DirectTransactions {
     /// Writes a few keys with this prefix, locks some, deletes the inner ones as a range, and reads
     /// all. Returns `None` if a write failed, or may yet arrive. It leaves no lock.
-    #[doc(hidden)]
     pub fn delete_own_range<'a>(&'a self, prefix: &'a [u8]) -> BoxFuture<'a, Option<DeletedRange>> {
         async move {
             let mut options = Options::new();

@@ -15,10 +15,10 @@ use futures::{FutureExt, future::BoxFuture};
 use histories::{Key, Mode, Step, Transaction};
 use proto::{
     keys::{KeyMode, decoded_bound, encoded},
-    unreleased::kvrpcpb::{ScanLockRequest, ScanLockResponse, ScanRequest, ScanResponse},
+    kvrpcpb::{ScanLockRequest, ScanLockResponse, ScanRequest, ScanResponse},
 };
-use script::Options;
 use std::{sync::Arc, time::Duration};
+use transactions::Options;
 
 /// The number of keys or locks in one request.
 pub(super) const BATCH: u32 = 256;

@@ -11,12 +11,12 @@ use super::{
 };
 use crate::{ClientError, ReadFrom};
 use histories::{Key, Value};
-use proto::unreleased::kvrpcpb::{
+use proto::kvrpcpb::{
     BatchGetRequest, BatchGetResponse, Context, GetRequest, GetResponse, IsolationLevel, KeyError,
     KvPair,
 };
-use script::TransactionOption;
 use std::collections::{BTreeMap, BTreeSet};
+use transactions::TransactionOption;
 
 /// The state that a read sees, and the replicas that may serve it.
 #[derive(Debug, Clone)]

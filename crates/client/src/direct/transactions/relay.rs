@@ -14,16 +14,15 @@ use crate::{
 use futures::future::BoxFuture;
 use proto::{
     keys,
+    kvrpcpb::LockInfo,
     metapb::{Peer, Region},
-    unreleased::kvrpcpb::LockInfo,
 };
-use script::Options;
 use tonic::{Code, Status};
+use transactions::Options;
 
 type Pending<'a, T> = BoxFuture<'a, Result<T, ClientError>>;
 
 /// The failure of a relayed request.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct RelayError {
     pub error: ClientError,
@@ -62,7 +61,6 @@ impl DirectTransactions {
     }
 
     /// Like [`Self::relay`], for callers to which a rejection is a response.
-    #[doc(hidden)]
     pub fn relay_telling_rejections<'a>(
         &'a self,
         store: Option<u64>,

@@ -13,10 +13,10 @@ use crate::{ApiVersion, ClientError};
 use histories::{Key, Scan, Value};
 use proto::{
     keys::{decoded_bound, encoded},
-    unreleased::kvrpcpb::{KvPair, ScanRequest},
+    kvrpcpb::{KvPair, ScanRequest},
 };
-use script::TransactionOption;
 use std::collections::BTreeMap;
+use transactions::TransactionOption;
 
 /// The most pairs in one response.
 const PAGE: usize = 256;

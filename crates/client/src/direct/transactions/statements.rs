@@ -13,13 +13,13 @@ use crate::{
 };
 use histories::{Key, Mode, Seen, Step, Value};
 use proto::keys::KeyMode;
-use script::{Statement, TransactionOption};
+use transactions::{Statement, TransactionOption};
 
 impl Open {
     /// Turns a workload's steps into statements, as the transaction's options allow.
     pub(super) fn drawn_statements(&self, steps: &[Step]) -> Vec<Statement> {
         let features = &self.session.client.features;
-        script::statements(steps, (self.mode, &self.session.options), || features.chance(50))
+        transactions::statements(steps, (self.mode, &self.session.options), || features.chance(50))
     }
 
     pub(super) async fn execute(&mut self, statements: Vec<Statement>) -> Result<(), ClientError> {

@@ -6,13 +6,12 @@
 use super::{calls::Call, features::locked};
 use futures::{FutureExt, future::BoxFuture};
 use histories::{Key, jsonl::Text};
-use proto::unreleased::kvrpcpb::{
+use proto::kvrpcpb::{
     BatchRollbackRequest, BatchRollbackResponse, CommitRequest, CommitResponse,
     PessimisticLockKeyResultType, PessimisticLockRequest, PessimisticLockResponse,
     PessimisticLockWakeUpMode, PessimisticRollbackRequest, PessimisticRollbackResponse,
     PrewriteRequest, PrewriteResponse, WaitForEntry,
 };
-use script::evidence::{Edge, KEPT_OPEN_MS, LockRecord, Release, Sent, Wait, WaitEnd};
 use std::{
     any::Any,
     collections::BTreeMap,
@@ -22,6 +21,7 @@ use std::{
 };
 use tokio::time::timeout;
 use tonic::Status;
+use transactions::evidence::{Edge, KEPT_OPEN_MS, LockRecord, Release, Sent, Wait, WaitEnd};
 
 type Sending<T> = BoxFuture<'static, Result<T, Status>>;
 

@@ -152,6 +152,7 @@ fn scan(state: &State, ask: &RawScanRequest) -> Vec<KvPair> {
         key: key.clone(),
         value: if ask.key_only { vec![] } else { value.clone() },
         error: None,
+        ..KvPair::default()
     };
     let limit = ask.limit as usize;
     if ask.reverse {
@@ -207,7 +208,7 @@ impl Tikv for FakeStore {
         self.serve(ask.context, false, |state| {
             let found = |key: Vec<u8>| {
                 let value = state.data.get(&key)?.clone();
-                Some(KvPair { key, value, error: None })
+                Some(KvPair { key, value, error: None, ..KvPair::default() })
             };
             let pairs = ask.keys.into_iter().filter_map(found).collect();
             RawBatchGetResponse { pairs, region_error: None }

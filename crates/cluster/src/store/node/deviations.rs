@@ -17,7 +17,6 @@ pub struct Deviation {
 
 /// The kinds of deviation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub enum Act {
     /// It served a read without confirmation. That is wrong if another replica had applied more.
     UnconfirmedRead { region: u64, applied: u64 },

@@ -127,5 +127,5 @@ fn scan<'a>(
 
 fn pair((key, record): (&Vec<u8>, &Record), key_only: bool) -> KvPair {
     let value = if key_only { Vec::new() } else { record.value.clone() };
-    KvPair { error: None, key: key.clone(), value }
+    KvPair { error: None, key: key.clone(), value, ..KvPair::default() }
 }

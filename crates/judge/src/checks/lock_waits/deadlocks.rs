@@ -6,7 +6,7 @@
 
 use super::{Judged, MS, Suspect, at, recent::Recent};
 use crate::{observers::violation, traffic::Window};
-use script::evidence::{Edge, Sent, Wait};
+use transactions::evidence::{Edge, Sent, Wait};
 
 /// The end of a wait reaches the detector of a healthy store well within this time.
 const FORGOTTEN_WITHIN_NS: u64 = 100 * MS;

@@ -25,9 +25,9 @@ use crate::{
 use findings::Finding;
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 use recent::Recent;
-use script::evidence::{Hang, KEPT_OPEN_MS, LockRecord, Release, Wait, WaitEnd};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use transactions::evidence::{Hang, KEPT_OPEN_MS, LockRecord, Release, Wait, WaitEnd};
 
 /// The name of the check, of its events, and of the header field that promises them.
 pub const NAME: &str = "lock-waits";

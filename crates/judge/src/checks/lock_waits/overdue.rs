@@ -9,7 +9,7 @@ use crate::progress::stall;
 use findings::{Finding, Kind, Subject};
 use histories::jsonl::Text;
 use liveness::seconds;
-use script::evidence::{Hang, Sent, WAIT_MARGIN_MS, Wait, WaitEnd};
+use transactions::evidence::{Hang, Sent, WAIT_MARGIN_MS, Wait, WaitEnd};
 
 /// The registered bug in which a waiter's timeout and its wake-up block each other.
 const WAITER_DEADLOCK: &str = "lock-waiter-deadlock";

@@ -1,8 +1,8 @@
 //! The requests that are not yet forgotten, by transaction and by key.
 
 use histories::jsonl::Text;
-use script::evidence::{Release, Sent, Wait};
 use std::collections::BTreeMap;
+use transactions::evidence::{Release, Sent, Wait};
 
 pub(super) struct Recent<'a> {
     by_transaction: BTreeMap<u64, Vec<&'a Wait>>,

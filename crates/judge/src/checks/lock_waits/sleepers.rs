@@ -10,7 +10,7 @@ use super::{Judged, MS, Suspect, at, recent::Recent};
 use crate::{progress::stall, traffic::Window};
 use findings::Kind;
 use histories::jsonl::Text;
-use script::evidence::{Release, Sent, WAIT_MS_MAX, Wait, WaitEnd};
+use transactions::evidence::{Release, Sent, WAIT_MS_MAX, Wait, WaitEnd};
 
 /// A store wakes all waiters 20 ms after a release, unless it is configured otherwise. This must
 /// stay well below the usual timeout of a wait, which is 250 ms.

@@ -15,7 +15,6 @@ use std::path::PathBuf;
 /// Where a cluster's hosts are listed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum TopologySource {
     /// The `meta.yaml` of the cluster that `tiup cluster` knows by this name.
     TiupCluster(String),

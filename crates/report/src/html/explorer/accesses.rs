@@ -10,11 +10,11 @@ use checker::{
     CallKind,
     trace::{Access, Blame, KeyTrace, State, Transition},
 };
+use explain::timeline::{Operation, Outcome, Timeline};
 use histories::import::INITIAL_CLIENT;
 use judge::Assessment;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use timeline::{Operation, Outcome, Timeline};
 
 /// Beyond this number of accesses, valid keys are left out.
 const ACCESSES_MAX: usize = 8_000_000;

@@ -2,13 +2,13 @@
 //!
 //! A list that is too long keeps the items nearest to the time that matters most.
 
+use explain::timeline::Timeline;
 use explain::words::{count, moment, role};
 use histories::StepKind;
 use judge::Assessment;
 use run_directory::RunDirectory;
 use serde_json::{Value, json};
 use std::collections::{BTreeSet, BinaryHeap};
-use timeline::Timeline;
 
 /// The length of each list.
 pub const ITEMS_MAX: usize = 20_000;
@@ -104,7 +104,7 @@ impl Limits {
         let cited = cited.chain(failures.iter().flat_map(|it| &it.repeated).map(|it| &it.log));
         let cited: BTreeSet<_> = cited.map(|it| (it.line, &*it.file)).collect();
         let (mut kept, mut all) = (BinaryHeap::new(), 0);
-        timeline::visit_logs(run, |it| {
+        explain::timeline::visit_logs(run, |it| {
             all += 1;
             let is_cited = cited.iter().any(|own| *own == (it.line, it.file));
             let is_routine = it.region.is_none() && matches!(it.level, "INFO" | "DEBUG");

@@ -5,8 +5,8 @@ use super::{
     tables::{AccessRow, OperationRow, Tables, WRONG},
 };
 use episodes::FindingReport;
+use explain::timeline::Outcome;
 use serde_json::json;
-use timeline::Outcome;
 
 pub fn pack(finding: &FindingReport) -> String {
     let (mut tables, mut clients) = (Tables::default(), Dictionary::default());

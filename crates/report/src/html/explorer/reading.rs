@@ -5,13 +5,13 @@ use super::{
     words::{self, Touch},
 };
 use checker::{Collector, History};
+use explain::timeline::{Recording, Timeline};
 use histories::{
     Answer, AnswerRef, Attempt, EventRef, FaultStep, Key, Operation, OperationRef, OutcomeRef,
     Process, WhatRef,
 };
 use run_directory::RunDirectory;
 use std::collections::BTreeMap;
-use timeline::{Recording, Timeline};
 
 /// The memory that an operation may take on average, and what each of its keys takes at least.
 const BYTES_PER_OPERATION: u64 = 512;

@@ -3,8 +3,8 @@
 //! `scripts/types.js` describes the same fields.
 
 use super::packing::{self, Column, Dictionary};
+use explain::timeline::{Outcome, Responder, Role};
 use serde_json::{Value, json};
-use timeline::{Outcome, Responder, Role};
 
 /// The codes of states. A key's values follow, and 0 means that there is no state.
 pub const ABSENT: i64 = 1;

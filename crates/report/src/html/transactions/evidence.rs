@@ -2,10 +2,10 @@
 //!
 //! In: the evidence. Out: HTML, escaped.
 
+use crate::pages::parts::{self, TableColumn::Prose};
 use crate::{frame::JOINT, transactions::tables};
 use judge::transaction_evidence::{Evidence, Excerpt};
 use maud::{Markup, html};
-use pages::parts::{self, TableColumn::Prose};
 
 /// The most transactions in the table.
 const ROWS_MAX: usize = 50;

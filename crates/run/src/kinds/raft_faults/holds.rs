@@ -6,9 +6,9 @@
 //! - No hold is active while a store shuts down or starts.
 
 use super::locked;
+use crate::raft_faults::Traffic;
 use futures::future::BoxFuture;
 use nemesis::Pool;
-use raft_faults::Traffic;
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},

@@ -14,6 +14,7 @@ mod range;
 mod suspects;
 
 use super::activity::{Activity, Phase};
+use crate::raft_faults::{Proxy, Search, Traffic};
 use crate::{RunError, previews::Source, session::Session, workers::Workers};
 use abandoned::{Peers, REMOVED_WITHIN, Replica};
 use futures::future::{BoxFuture, join_all};
@@ -21,7 +22,6 @@ use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
 use nemesis::{Observer, Pool, abilities::Kills, awake::Instant};
 use plan::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep};
-use raft_faults::{Proxy, Search, Traffic};
 use range::Range;
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -2,11 +2,11 @@
 //! sequences that a real PD can produce.
 
 use super::range::Range;
+use crate::raft_faults::Cast;
 use client::pd_http::{PdHttpError, PdRegion};
 use histories::Key;
 use nemesis::abilities::Operators;
 use plan::raft::RaftStep;
-use raft_faults::Cast;
 use std::time::Duration;
 use tokio::time::sleep;
 

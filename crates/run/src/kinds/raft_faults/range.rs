@@ -1,6 +1,7 @@
 //! One key range: its clients, the steps of its episodes, and the check after each.
 
 use super::{Shared, holds::Hold, locked};
+use crate::raft_faults::Cast;
 use crate::{observers::inspection, replica_comparison, workers::Workers};
 use client::DirectClient;
 use futures::future::{join_all, join3};
@@ -8,7 +9,6 @@ use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
 use judge::{observers::ObserverFindingKind, raft_episodes::RaftEpisode};
 use nemesis::{abilities::Kills, awake::Instant};
 use plan::{config::DiskMode, raft::RaftStep};
-use raft_faults::Cast;
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::watch,

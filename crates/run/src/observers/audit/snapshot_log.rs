@@ -1,9 +1,9 @@
 //! Follows the snapshots in one store's log: which failed, and what else tells their known bugs from
 //! new ones. It knows no files, and decides nothing.
 
+use explain::timeline::Line;
 use judge::audit::FailedSnapshot;
 use std::collections::BTreeMap;
-use timeline::Line;
 
 const ROTATION: &str = "encryption: rotate data key.";
 const RECEIVED: &str = "saving all snapshot files";

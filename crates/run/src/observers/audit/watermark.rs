@@ -21,8 +21,8 @@ use futures::{
 use judge::audit::{Discrepancy, Flaw};
 use nemesis::awake::Instant;
 use plan::config::WorkloadConfig;
-use script::TransactionOption::{AsyncCommit, OnePc};
 use std::time::Duration;
+use transactions::TransactionOption::{AsyncCommit, OnePc};
 
 const DIAGNOSE_AFTER: Duration = Duration::from_secs(3);
 const MVCC_WITHIN: Duration = Duration::from_secs(5);
@@ -49,7 +49,7 @@ impl<'a> Watermark<'a> {
         let diagnoses = stage.plan.is_round() && self.began.elapsed() > DIAGNOSE_AFTER;
         if diagnoses && let Some(transactions) = &self.clients.transactions {
             let all_keys = [(vec![0], vec![0xff])];
-            transactions.resolve_for_gc(&all_keys, &script::Options::new()).await?;
+            transactions.resolve_for_gc(&all_keys, &transactions::Options::new()).await?;
         }
         let (mut stores, mut found) = (live_stores(stage.cluster.pd()).await?, Vec::new());
         stores.retain(|it| it.regions > 0);
@@ -130,7 +130,7 @@ impl Polled for Watermark<'_> {
 
 /// `overlapped-rollback` leaves no sign if GC has removed the record, or safe-ts had already passed
 /// it. So it is ruled out only if this round wrote keys in the region, all with two-phase commits.
-fn of_untraced_lock(workload: &WorkloadConfig, drawn: &script::Options, keys: usize) -> Flaw {
+fn of_untraced_lock(workload: &WorkloadConfig, drawn: &transactions::Options, keys: usize) -> Flaw {
     let always = &workload.transactions;
     let is_two_phase = !(always.async_commit || always.one_pc)
         && [AsyncCommit, OnePc].iter().all(|it| !drawn.contains(it));
@@ -151,7 +151,7 @@ mod tests {
     #[test]
     fn an_untraced_lock_is_a_failure_only_if_the_known_bug_is_ruled_out() {
         let (mut workload, none) =
-            (plan::config::Config::default().workload, script::Options::new());
+            (plan::config::Config::default().workload, transactions::Options::new());
         assert_eq!(of_untraced_lock(&workload, &none, 1), Flaw::StoppedReplica);
         assert_eq!(of_untraced_lock(&workload, &none, 0), Flaw::LaggingStore);
         assert_eq!(of_untraced_lock(&workload, &[OnePc].into(), 1), Flaw::LaggingStore);

@@ -6,9 +6,9 @@ use client::{Cause, ClientError, Reply, RequestOutcome};
 use histories::{Answer, Committed, Operation, Seen, jsonl::Text};
 use judge::{known::restores::Restore, observers::PathEnd};
 use nemesis::awake::Instant;
+use proto::read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -131,7 +131,7 @@ impl PathClient {
         if let Some(via) = via {
             client.read_blocking(read.clone(), || self.reply(via));
         } else {
-            match read_paths::inspect_supported(&mut self.cluster, &self.table, 1) {
+            match proto::read_paths::inspect_supported(&mut self.cluster, &self.table, 1) {
                 Ok(lacking) => {
                     self.tally.reads += 1;
                     self.tally.lacking.extend(lacking.into_iter().map(String::from));
@@ -167,7 +167,7 @@ impl PathClient {
     }
 
     /// Records what a restore met of the mechanisms of known bugs, before the read itself.
-    fn record_restore(&self, seen: &read_paths::Seen) {
+    fn record_restore(&self, seen: &proto::read_paths::Seen) {
         if seen.gc_fences.is_empty() && seen.flushed_locks.is_empty() {
             return;
         }
@@ -183,7 +183,7 @@ impl PathClient {
         self.recording.nemesis_all(restore.events());
     }
 
-    fn read(&mut self, via: Via) -> Result<read_paths::Seen, Error> {
+    fn read(&mut self, via: Via) -> Result<proto::read_paths::Seen, Error> {
         let mut query = Query::at(self.cluster.timestamp()?);
         let options = via.options().iter().copied().filter(|it| !WEAKER.contains(it));
         let drawn: BTreeSet<_> = options.filter(|_| self.rng.random_bool(0.35)).collect();

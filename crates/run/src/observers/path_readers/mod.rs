@@ -27,10 +27,9 @@ use histories::{Mode, Operation, Step, Transaction};
 use judge::observers::{PathEnd, PathReport, READ_PATHS};
 use nemesis::Verb;
 use plan::read_paths::lacking;
+use proto::read_paths::{Error, Query, ReadPath, Reader, Table, Via};
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
-use read_paths::{Error, Query, ReadPath, Reader, Table, Via};
-use script::Feature;
 use std::{
     sync::{Arc, OnceLock},
     time::Duration,
@@ -40,6 +39,7 @@ use tokio::{
     sync::{Mutex, watch},
     task::spawn_blocking,
 };
+use transactions::Feature;
 
 /// TiKV pauses a log backup after retrying a region for about five minutes.
 const LOG_RETRIES_MS: u64 = 240_000;

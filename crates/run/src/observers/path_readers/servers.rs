@@ -1,11 +1,11 @@
 //! The cluster as a concurrent reader sees it: through the direct client, within a deadline.
 
 use crate::stage::{Stage, transactional_options};
+use crate::testbeds::HttpPorts;
 use client::{ClientError, DirectTransactions};
 use futures::FutureExt;
-use interleave::HttpPorts;
-use proto::unreleased::kvrpcpb::LockInfo;
-use read_paths::{Error, Http, Query, Route, Scratch, Server, Servers};
+use proto::kvrpcpb::LockInfo;
+use proto::read_paths::{Error, Http, Query, Route, Scratch, Server, Servers};
 use std::{fmt::Display, sync::Arc, time::Duration};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{

@@ -2,7 +2,7 @@
 
 use histories::ClientId;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, PathEnd, PathReport};
-use read_paths::{Error, ReadPath};
+use proto::read_paths::{Error, ReadPath};
 use std::collections::BTreeSet;
 
 /// What one client did.

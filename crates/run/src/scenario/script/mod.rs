@@ -27,7 +27,7 @@ use std::{
     time::Duration,
 };
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
-use terminal::progress::Progress;
+use text::progress::Progress;
 use tokio::sync::watch;
 
 /// The time between two questions to PD.

@@ -17,7 +17,7 @@ impl Launcher {
         let servers = self.cluster.servers().map_err(Unsuited)?;
         let context =
             self.context.as_ref().map_or_else(String::new, |it| format!(" in the context {it}"));
-        terminal::note(format_args!(
+        text::note(format_args!(
             "will run {} in a pod beside {}{context}",
             self.image, self.cluster
         ));
@@ -25,7 +25,7 @@ impl Launcher {
             && !joined.is_empty()
         {
             let joined = joined.join(", ");
-            terminal::note(format_args!("the test includes {joined}, whose stores share its PD"));
+            text::note(format_args!("the test includes {joined}, whose stores share its PD"));
         }
         let nodes: BTreeSet<_> =
             servers.iter().map(Pod::node).filter(|it| !it.is_empty()).collect();
@@ -43,11 +43,11 @@ impl Launcher {
             count => format!("a privileged agent on each of the servers' {count} nodes"),
         };
         if let Err(why) = self.try_to_create(&agent.map_err(Process)?) {
-            terminal::note(format_args!("note: cannot start {agents}: {}", brief(&why)));
+            text::note(format_args!("note: cannot start {agents}: {}", brief(&why)));
             self.cluster.why_no_agents =
                 Some("the namespace does not admit privileged pods".into());
         } else if consents(&format!("pauses, kills and network faults need {agents}"))? {
-            terminal::note(format_args!("will start {agents}"));
+            text::note(format_args!("will start {agents}"));
             self.cluster.why_no_agents = None;
         }
         Ok(())

@@ -18,7 +18,7 @@ use std::{
     thread::{ScopedJoinHandle, sleep},
     time::{Duration, Instant},
 };
-use terminal::outlet;
+use text::outlet;
 
 const POLL: Duration = Duration::from_millis(100);
 
@@ -97,9 +97,9 @@ impl Session<'_> {
             let status = pod.call(&["status", stream.file]);
             if stream.file == "out" && !status.as_deref().is_ok_and(|it| it != "running") {
                 if stream.is_terminal && std::mem::take(&mut relayed.is_mid_line) {
-                    terminal::note("");
+                    text::note("");
                 }
-                terminal::note("lost the connection to the tester's pod: reconnecting");
+                text::note("lost the connection to the tester's pod: reconnecting");
             }
             let status = status.or_else(|_| self.reconnect(pod, &["status", stream.file]))?;
             let mut words = status.split(' ');

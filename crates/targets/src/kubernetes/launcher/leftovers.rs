@@ -31,7 +31,7 @@ impl Launcher {
                     sleep(Duration::from_secs(1));
                 }
                 pod.fetch(Path::new("."), saved_in).map_err(NotUndone)?;
-                terminal::note(format_args!(
+                text::note(format_args!(
                     "saved an abandoned run's files in {}",
                     saved_in.display()
                 ));
@@ -42,10 +42,7 @@ impl Launcher {
                 )));
             }
             self.remove().map_err(NotUndone)?;
-            terminal::note(format_args!(
-                "removed an earlier run's objects beside {}",
-                self.cluster
-            ));
+            text::note(format_args!("removed an earlier run's objects beside {}", self.cluster));
         }
         Ok(self.undo_lost_run()? || !left.is_empty())
     }
@@ -65,7 +62,7 @@ impl Launcher {
         {
             return Ok(false);
         }
-        terminal::note("a run left changes in the cluster: starting a pod to undo them");
+        text::note("a run left changes in the cluster: starting a pod to undo them");
         let why_no_agents =
             self.cluster.why_no_agents.take_if(|_| copy["data"]["agents"] == "true");
         let task = Task { arguments: vec!["heal".into()], is_aside: true, ..Task::default() };
@@ -84,7 +81,7 @@ impl Launcher {
         if !self.overrides.is_null() {
             words.extend(["--pod-overrides", &overrides]);
         }
-        terminal::shell::shell_command(words)
+        text::shell::shell_command(words)
     }
 
     /// The running pod of a dead launcher. Fails if that launcher lives.

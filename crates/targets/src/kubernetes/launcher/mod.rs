@@ -35,7 +35,6 @@ const REMOVED_WITHIN: Duration = Duration::from_mins(7);
 
 /// A command of the tester, with its files. Paths in the pod are relative.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Task {
     /// The arguments of `jepsen-tikv`.
     pub arguments: Vec<OsString>,
@@ -130,7 +129,7 @@ impl Launcher {
                 )));
             }
         };
-        terminal::complain(
+        text::complain(
             self.remove().map_err(|why| format!("{why}; run `{}`", self.heal_command())),
         );
         code

@@ -81,7 +81,7 @@ impl Session<'_> {
             let printed = retried(|| pod.call(&["jepsen-tikv", "--version"]))
                 .map_err(|why| format!("the tester in the image {image} does not run: {why}"))?;
             if printed != format!("jepsen-tikv {own}") {
-                terminal::note(format_args!(
+                text::note(format_args!(
                     "warning: the image {image} has {printed}, but this is {own}; the test runs \
                      with the image's version"
                 ));

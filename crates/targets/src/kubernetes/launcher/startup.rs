@@ -89,9 +89,7 @@ impl Session<'_> {
                 ));
             }
             if began.elapsed() > EXPLAIN_AFTER && explained != reason {
-                terminal::note(format_args!(
-                    "waiting for the {container}'s pod: {reason} {message}"
-                ));
+                text::note(format_args!("waiting for the {container}'s pod: {reason} {message}"));
                 explained = reason.into();
             }
             let lacks_room = container == "agent" && NO_ROOM.contains(&reason);

@@ -211,10 +211,7 @@ fn faults_stay_within_the_consent_whatever_fails() {
 fn without_the_gate_they_do_not() {
     let found = search(0..SEEDS, false);
     for (violation, seeds) in &found {
-        terminal::note(format_args!(
-            "without the gate, {} of {SEEDS} seeds: {violation}",
-            seeds.len()
-        ));
+        text::note(format_args!("without the gate, {} of {SEEDS} seeds: {violation}", seeds.len()));
     }
     for violation in [
         "too many PD members down",

@@ -60,6 +60,7 @@ fn a_request_of_another_api_or_with_keys_of_another_mode_is_refused_in_tikvs_wor
             context: asking(context),
             key: key.into(),
             version,
+            ..kv::GetRequest::default()
         });
         assert_eq!(refusal(&get), of_get, "{storage:?} {requested:?}");
     }

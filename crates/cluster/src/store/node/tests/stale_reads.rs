@@ -12,6 +12,7 @@ fn commit(stores: &mut Stores, text: &str) -> u64 {
         start_version,
         keys,
         commit_version,
+        ..kv::CommitRequest::default()
     });
     assert_eq!(answer.region_error(), None);
     commit_version
@@ -37,7 +38,12 @@ fn lock(stores: &mut Stores, text: &str) -> u64 {
 /// Reads the key at a store. The error is its safe timestamp.
 fn read(stores: &mut Stores, store: u64, version: u64) -> Result<String, u64> {
     let context = kv::Context { stale_read: true, ..stores.context(store, REGION) };
-    let request = kv::GetRequest { context: Some(context), key: b"k".to_vec(), version };
+    let request = kv::GetRequest {
+        context: Some(context),
+        key: b"k".to_vec(),
+        version,
+        ..kv::GetRequest::default()
+    };
     let id = stores.send(store, request);
     stores.run_ms(50);
     match stores.reply(id).expect("at once") {

@@ -445,7 +445,12 @@ fn a_leader_knows_of_reads_at_its_followers() {
     stores.prewrite(one_pc(start_ts));
     let (start_ts, version) = (stores.ts(), stores.ts() + 1_000);
     let context = kv::Context { replica_read: true, ..stores.context(2, REGION) };
-    let request = kv::GetRequest { context: Some(context), key: b"k".to_vec(), version };
+    let request = kv::GetRequest {
+        context: Some(context),
+        key: b"k".to_vec(),
+        version,
+        ..kv::GetRequest::default()
+    };
     let read = stores.send(2, request);
     stores.run_ms(100);
     assert!(stores.reply(read).is_some());
@@ -463,7 +468,15 @@ fn a_read_at_the_maximum_timestamp_does_not_hide_another_read_from_the_leader() 
     // Both arrive in one step, so they share a read index.
     let reads = [u64::MAX, version].map(|version| {
         let context = kv::Context { replica_read: true, ..stores.context(2, REGION) };
-        stores.send(2, kv::GetRequest { context: Some(context), key: b"k".to_vec(), version })
+        stores.send(
+            2,
+            kv::GetRequest {
+                context: Some(context),
+                key: b"k".to_vec(),
+                version,
+                ..kv::GetRequest::default()
+            },
+        )
     });
     stores.run_ms(100);
     assert!(reads.into_iter().all(|read| stores.reply(read).is_some()));

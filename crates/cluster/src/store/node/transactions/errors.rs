@@ -63,7 +63,8 @@ pub fn not_primary(lock: LockRecord) -> KeyRefusal {
 
 /// Two transactions wait for each other.
 pub fn deadlock(lock_ts: u64, lock_key: Vec<u8>) -> KeyRefusal {
-    let deadlock = Some(kv::Deadlock { lock_ts, lock_key, deadlock_key_hash: 0 });
+    let deadlock =
+        Some(kv::Deadlock { lock_ts, lock_key, deadlock_key_hash: 0, ..kv::Deadlock::default() });
     Box::new(KeyError { deadlock, ..Default::default() })
 }
 

@@ -15,7 +15,12 @@ const MARK: &str = "MvccGetByKey";
 /// The read that stands for the request. It does not raise the store's `max_ts`.
 pub fn as_read(request: MvccGetByKeyRequest) -> GetRequest {
     let context = Context { request_source: MARK.into(), ..request.context.unwrap_or_default() };
-    GetRequest { context: Some(context), key: request.key, version: u64::MAX }
+    GetRequest {
+        context: Some(context),
+        key: request.key,
+        version: u64::MAX,
+        ..GetRequest::default()
+    }
 }
 
 /// The response, from that to the read.

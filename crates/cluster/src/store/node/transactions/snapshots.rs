@@ -112,6 +112,7 @@ impl SnapshotReader<'_> {
                 key: keys::decoded(key),
                 value: if key_only { Vec::new() } else { value },
                 error: None,
+                ..KvPair::default()
             }),
             Err(error) => Some(refused(error)),
         }

@@ -173,7 +173,8 @@ async fn resolve(world: &World, lock: &LockInfo, reader_ts: u64) {
 async fn read(world: &World, key: &str, version: u64, stale_read: bool) -> Account {
     loop {
         let context = Some(kv::Context { stale_read, ..Default::default() });
-        let request = kv::GetRequest { key: key.into(), version, context };
+        let request =
+            kv::GetRequest { key: key.into(), version, context, ..kv::GetRequest::default() };
         let found = ask!(world, key, KvGet, request);
         match found.error.and_then(|error| error.locked) {
             Some(lock) => resolve(world, &lock, version).await,

@@ -1,0 +1,248 @@
+//! Collects the operations of a history, and joins them with the run's other files.
+
+use crate::timeline::{
+    MS, Timeline, alignment, cut, faults::Faults, key_space::KeySpace, logs, offsets::Offsets,
+    replay, requests, routes::Routes, samples::Samples, series::Series,
+};
+use histories::{Attempt, EventRef, OperationRef, OutcomeRef, Process, WhatRef};
+use proto::keys::KeyMode;
+use run_directory::RunDirectory;
+use rustc_hash::FxBuildHasher;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::{BTreeSet, HashMap},
+    ops::Range,
+};
+
+/// The number of keys whose regions are remembered from attempts.
+const SERVED_KEYS_MAX: usize = 100_000;
+const GAPS_MAX: usize = 20;
+
+/// A client's operation, without its keys and values.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Operation {
+    /// The index of its invocation in the history.
+    pub event: u64,
+    /// The client, as the history's file numbers it.
+    pub client: i64,
+    /// Its `f`.
+    pub name: &'static str,
+    /// The time of its invocation.
+    pub invoke_ns: u64,
+    /// The time of its completion, whatever the outcome.
+    pub finish_ns: Option<u64>,
+    /// `Info` if it never completed.
+    pub outcome: Outcome,
+    /// The beginning of its error.
+    pub error: Option<Box<str>>,
+    /// True if it cannot change anything.
+    pub is_read: bool,
+    /// Its part of the timeline's attempts.
+    pub(crate) attempts: Range<u32>,
+}
+
+/// The outcome of an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Outcome {
+    /// It took effect.
+    Ok,
+    /// It took no effect.
+    Fail,
+    /// It may have taken effect.
+    Info,
+}
+
+/// An attempt that names its store.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct StoreAttempt {
+    pub store: u64,
+    pub region: Option<u64>,
+    pub begin_ns: u64,
+    pub end_ns: u64,
+    pub is_ok: bool,
+}
+
+/// A timeline whose history is still being read.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Recording {
+    operations: Vec<Operation>,
+    attempts: Vec<StoreAttempt>,
+    /// The position of each client's open operation.
+    open: HashMap<u64, usize, FxBuildHasher>,
+    served: HashMap<Vec<u8>, Series<u64>, FxBuildHasher>,
+    faults: Faults,
+    /// The open operations of a second reading, by client.
+    followed: HashMap<u64, Operation, FxBuildHasher>,
+}
+
+impl Recording {
+    /// Takes the next event. A completion without its invocation is ignored, so callers can filter.
+    pub fn observe(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
+        match (event.what, event.process) {
+            (WhatRef::FaultInvoke(step), _) => self.faults.observe(event.time_ns, step, false),
+            (WhatRef::FaultComplete(step), _) => self.faults.observe(event.time_ns, step, true),
+            (WhatRef::Invoke(operation), Process::Client(client)) => {
+                self.open.insert(client, self.operations.len());
+                self.operations.push(Operation {
+                    event: event.index,
+                    client: histories::import::number_in_file(client),
+                    name: operation.name(),
+                    invoke_ns: event.time_ns,
+                    finish_ns: None,
+                    outcome: Outcome::Info,
+                    error: None,
+                    is_read: operation.is_read(),
+                    attempts: 0..0,
+                });
+            }
+            (WhatRef::Complete(request, outcome), Process::Client(client)) => {
+                let Some(at) = self.open.remove(&client) else { return };
+                let attempts = self.keep(request, attempts);
+                let operation = &mut self.operations[at];
+                (operation.finish_ns, operation.attempts) = (Some(event.time_ns), attempts);
+                operation.error = event.error.map(|it| cut(it).into());
+                operation.outcome = match outcome {
+                    OutcomeRef::Ok(_) => Outcome::Ok,
+                    OutcomeRef::Fail => Outcome::Fail,
+                    OutcomeRef::Info => Outcome::Info,
+                };
+            }
+            (_, Process::Nemesis) => {}
+        }
+    }
+
+    /// Takes the next event of a second reading, and keeps only the open operations. Returns the one
+    /// that completed, whose responder the timeline can find until the next call.
+    pub fn follow(
+        &mut self,
+        timeline: &mut Timeline,
+        event: EventRef<'_>,
+        attempts: &[Attempt],
+    ) -> Option<Operation> {
+        let Process::Client(client) = event.process else { return None };
+        self.operations.extend(self.followed.remove(&client));
+        self.observe(event, attempts);
+        let operation = self.operations.drain(..).next_back()?;
+        if operation.finish_ns.is_none() {
+            self.open.insert(client, 0);
+            self.followed.insert(client, operation);
+            return None;
+        }
+        timeline.attempts = std::mem::take(&mut self.attempts);
+        timeline.routes.observe(&operation);
+        Some(operation)
+    }
+
+    /// The number of operations so far.
+    pub fn operation_count(&self) -> usize {
+        self.operations.len()
+    }
+
+    /// Reads the logs and samples of the run, if the history has one.
+    pub fn finish(self, run: Option<&RunDirectory>) -> Timeline {
+        let Self { operations, attempts, served, faults, .. } = self;
+        let Faults { mut facts, requests, skews, silences, gap, .. } = faults.finish();
+        let mut gaps = Vec::from_iter(gap);
+        let (mut uncertainty_ns, mut whole) = (0, BTreeSet::new());
+        if let Some(run) = run {
+            let samples = Samples::read(run);
+            let (mut logged, offsets) =
+                (logs::facts(run, &samples, &skews, &mut gaps), Offsets::read(run));
+            gaps.extend(offsets.gap());
+            let writes = operations.iter().filter(|it| it.outcome == Outcome::Ok && !it.is_read);
+            let writes =
+                writes.filter_map(|it| attempts.get(it.attempts.clone().next_back()? as usize));
+            uncertainty_ns = alignment::align(
+                &mut logged.facts,
+                (&silences, writes.filter(|it| it.is_ok)),
+                |store| logged.whole.contains(&store),
+                offsets.uncertainty_ns(),
+                &mut gaps,
+            );
+            if let ms @ 1.. = uncertainty_ns / MS {
+                gaps.push(format!(
+                    "the logs' clocks are uncertain by {ms} ms, as is the order of closer events"
+                ));
+            }
+            let stores = logged.facts.iter().filter_map(|it| it.store);
+            whole.extend(stores.filter(|it| logged.whole.contains(it)));
+            facts.append(&mut logged.facts);
+            facts.extend(samples.facts);
+            gaps.extend(samples.gap);
+        }
+        replay::order(&mut facts);
+        let (mut events, state) = replay::replay(&facts, &mut gaps);
+        requests::attribute(&mut events, requests);
+        let is_transactional = operations.iter().any(|it| it.name == "txn");
+        let mode = if is_transactional { KeyMode::Transactional } else { KeyMode::Raw };
+        let mut keys = KeySpace::of_attempts(served.into_iter().collect());
+        if !keys.add_bounds(&facts, mode, run) {
+            gaps.push("the run has too many splits and merges to follow".to_owned());
+        }
+        if gaps.len() > GAPS_MAX {
+            let others = gaps.drain(GAPS_MAX - 1..).count();
+            gaps.push(format!("the run's files have {others} more gaps"));
+        }
+        let routes = Routes::of(&operations, &events);
+        Timeline {
+            events,
+            operations,
+            attempts,
+            keys,
+            state,
+            routes,
+            gaps,
+            logged: whole,
+            uncertainty_ns,
+        }
+    }
+
+    fn keep(&mut self, request: OperationRef<'_>, attempts: &[Attempt]) -> Range<u32> {
+        let Some(last) = attempts.last() else { return 0..0 };
+        if let (Some(key), Some(region), None) = (only_key(request), last.region, &last.error) {
+            if let Some(regions) = self.served.get_mut(key) {
+                regions.set(last.begin_ns, region);
+            } else if self.served.len() < SERVED_KEYS_MAX {
+                self.served.entry(key.to_vec()).or_default().set(last.begin_ns, region);
+            }
+        }
+        let first = self.attempts.len() as u32;
+        self.attempts.extend(attempts.iter().filter_map(|it| {
+            let Attempt { store, region, begin_ns, end_ns, .. } = *it;
+            Some(StoreAttempt {
+                store: store?,
+                region,
+                begin_ns,
+                end_ns,
+                is_ok: it.error.is_none(),
+            })
+        }));
+        first..self.attempts.len() as u32
+    }
+}
+
+impl Timeline {
+    /// Prepares the timeline for [`Recording::follow`].
+    #[must_use]
+    pub fn without_operations(self) -> Self {
+        let routes = Routes::of(&[], &self.events);
+        Self { operations: Vec::new(), attempts: Vec::new(), routes, ..self }
+    }
+}
+
+fn only_key(operation: OperationRef<'_>) -> Option<&[u8]> {
+    match operation {
+        OperationRef::Get { key }
+        | OperationRef::Put { key, .. }
+        | OperationRef::Delete { key }
+        | OperationRef::Cas { key, .. } => Some(key),
+        OperationRef::Other(histories::Operation::Transaction(transaction)) => {
+            let key = transaction.steps.first()?.key();
+            let is_on_key =
+                |it: &histories::Step| it.key() == key && !matches!(it, histories::Step::Scan(_));
+            transaction.steps.iter().all(is_on_key).then_some(key)
+        }
+        OperationRef::Other(_) => None,
+    }
+}
