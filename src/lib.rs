@@ -105,9 +105,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::SelfTest(args) if args.short => {
             ending(campaigns::self_test::short(&args.self_test()?))
         }
-        cli::Command::SelfTest(args) => {
-            ending(campaigns::self_test::of_defects(&args.self_test()?, &args.defects()?))
-        }
+        cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
         cli::Command::Test(args) => commands::test::command(&args),
         cli::Command::BenchRecording(args) => {
             commands::run_steps::recording_cost(&args.plan(args.config()?)?, &args.runs_dir)

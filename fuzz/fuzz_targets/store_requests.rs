@@ -6,12 +6,9 @@
 //! store's own logic, without sockets and disk.
 #![no_main]
 
-use cluster::{
-    api_version::ApiVersion,
-    profile::Profile,
-    read_mode::ReadMode,
-    simulation::{Simulation, SimulationConfig, store_address},
-};
+use cluster_settings::{api_version::ApiVersion, profile::Profile, read_mode::ReadMode};
+#![no_main]
+use cluster::simulation::{Simulation, SimulationConfig, store_address};
 use http::Request;
 use libfuzzer_sys::fuzz_target;
 use prost::Message;

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::failure::Exit;
 use clap::{Args, Subcommand};
-use cluster::{profile::Profile, read_mode::ReadMode};
+use cluster_settings::{profile::Profile, read_mode::ReadMode};
 use plan::config::ApiVersion;
 use serde::{Deserialize, Serialize};
 use std::{net::IpAddr, path::PathBuf};

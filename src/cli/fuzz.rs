@@ -8,7 +8,7 @@ use super::{
 use crate::failure::{Exit, Failure};
 use campaigns::fuzz::{Fix, FuzzProfile, Fuzzing, Space, probe_names};
 use clap::Args;
-use cluster::read_mode::ReadMode;
+use cluster_settings::read_mode::ReadMode;
 use histories::Shard;
 use nemesis::Deck;
 use plan::config::{ApiVersion, ClientName, Config, DefectSpec, TargetConfig, WorkloadName};

@@ -254,7 +254,7 @@ pub enum Command {
     InternalPd(targets::internal::PdArgs),
     /// Serve as a store of the embedded cluster
     #[command(hide = true)]
-    InternalStore(targets::internal::StoreCommand),
+    InternalStore(targets::internal::StoreArgs),
 }
 
 impl Command {

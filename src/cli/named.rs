@@ -203,27 +203,28 @@ impl NamedArgs {
     }
 
     fn attached(&self, attach: &mut AttachConfig) -> Result<Missing, Failure> {
-        let (mut missing, planned) = (Vec::new(), attach.access());
+        let mut missing = Vec::new();
+        let planned = attach.access.clone();
         if self.hosts.given().is_some() {
             (attach.kill_command, attach.start_command, attach.security) = (None, None, None);
-        } else if matches!(planned, Access::Local | Access::Ssh { .. }) {
+        } else if matches!(planned, Access::Local | Access::Ssh(_)) {
             if self.pd.is_empty() {
                 missing.push(format!("--pd {}", shell_word(&attach.pd.join(","))));
             } else {
                 attach.pd.clone_from(&self.pd);
             }
-            if let Access::Ssh { destinations, .. } = planned
+            if let Access::Ssh(destinations) = planned
                 && self.ssh.is_empty()
             {
                 missing.push(format!("--ssh {}", shell_word(&destinations.join(","))));
             } else {
-                attach.set_destinations(&self.ssh)?;
+                attach.access = Access::by_ssh(&self.ssh);
             }
         } else if let Some((flag, value)) = planned.flags().first() {
             missing.push(format!("--{flag} {}", shell_word(value)));
         }
         let ssh = UserCommand::from(&self.ssh_command);
-        let uses_ssh = attach.access() != Access::Local;
+        let uses_ssh = !attach.access.is_local();
         if self.ssh_command == "ssh" && attach.ssh_command != ssh && uses_ssh {
             missing.push(with_flag("ssh-command", &attach.ssh_command));
         } else {
@@ -275,7 +276,7 @@ impl NamedArgs {
             return Err(Untested::new(flag, "no fault of the plan kills a store; omit it"));
         }
         let names_hosts = !self.ssh.is_empty() || self.hosts.given().is_some();
-        let plans_ssh = planned.access() != Access::Local || planned.ssh_command.reveal() != "ssh";
+        let plans_ssh = !planned.access.is_local() || planned.ssh_command.reveal() != "ssh";
         if self.ssh_command != "ssh" && !names_hosts && !plans_ssh {
             return Err(Untested::new("ssh-command", "no host is reached by ssh; omit it"));
         }

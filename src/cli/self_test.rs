@@ -7,8 +7,7 @@ use super::{
 use crate::failure::{Exit, Failure};
 use campaigns::self_test::SelfTest;
 use clap::Args;
-use cluster::later_defects::AnyDefect;
-use plan::config::any_defect_named;
+use plan::config::defect_named;
 use std::{path::PathBuf, thread::available_parallelism};
 
 /// The flags of `self-test`.
@@ -40,12 +39,7 @@ pub struct SelfTestArgs {
 }
 
 impl SelfTestArgs {
-    /// Returns the defects of `--only`; an unknown one is an error.
-    pub fn defects(&self) -> Result<Vec<AnyDefect>, Failure> {
-        Ok(self.only.iter().map(|name| any_defect_named(name)).collect::<Result<_, _>>()?)
-    }
-
-    /// Returns the self-test's other options.
+    /// Returns the options of the self-test.
     pub fn self_test(&self) -> Result<SelfTest, Failure> {
         let target = self.target.target()?;
         let has_defects = target.capabilities().defects;
@@ -62,7 +56,7 @@ impl SelfTestArgs {
             .chain(self.target.shape_settings()?.words());
         Ok(SelfTest {
             target: if has_defects { Vec::new() } else { words.collect() },
-            only: Vec::new(),
+            only: self.only.iter().map(|name| defect_named(name)).collect::<Result<_, _>>()?,
             quick: self.quick,
             seed: self.seed,
             jobs: if target.capabilities().shared { 1 } else { self.jobs() },
@@ -80,13 +74,13 @@ impl SelfTestArgs {
 #[cfg(test)]
 mod tests {
     use crate::cli::{Command, parse_from};
-    use campaigns::self_test::trials::of_any;
-    use cluster::later_defects::AnyDefect;
+    use campaigns::self_test::trials;
+    use cluster_settings::defects::Defect;
 
     #[test]
     fn every_plan_is_one_that_a_user_can_type() {
-        for defect in AnyDefect::every() {
-            let flags = of_any(defect).plan.flags;
+        for defect in Defect::every() {
+            let flags = trials::of(defect).plan.flags;
             let line = format!("jepsen-tikv test {flags} --seed 1 --defect {}", defect.name());
             let cli = parse_from(line.split(' ')).expect("it parses");
             let Command::Test(args) = cli.command else { panic!("{line}") };
@@ -100,7 +94,7 @@ mod tests {
             let plan = plan::Plan::draw(config).expect("drawn");
             let has_no_faults = flags.contains("--nemesis none") || args.interleave;
             assert_eq!(plan.schedule.is_empty(), has_no_faults, "{flags}");
-            assert!(plan.config.time_ms <= 60_000 && of_any(defect).plan.takes_s <= 60);
+            assert!(plan.config.time_ms <= 60_000 && trials::of(defect).plan.takes_s <= 60);
         }
     }
 }

@@ -5,7 +5,7 @@ use super::suggested::{Suggested, defect_names};
 use super::target::TargetArgs;
 use crate::failure::Failure;
 use clap::Args;
-use cluster::{profile::Profile, read_mode::ReadMode};
+use cluster_settings::{profile::Profile, read_mode::ReadMode};
 use plan::config::{ApiVersion, ClusterShape, Config, DiskMode, NetworkMode};
 use plan::options::{Given, Untested, built_in};
 use serde::Serialize;

@@ -7,7 +7,7 @@ use clap::{
     Arg, Command, Error,
     builder::{PossibleValue, StringValueParser, TypedValueParser},
 };
-use cluster::later_defects::AnyDefect;
+use cluster_settings::defects::Defect;
 use std::ffi::OsStr;
 
 /// The parser, with the function that lists the names for completions.
@@ -38,5 +38,5 @@ pub fn fault_parser() -> impl TypedValueParser<Value = String> {
 
 /// Returns the names of the embedded cluster's defects.
 pub fn defect_names() -> Vec<&'static str> {
-    AnyDefect::every().map(AnyDefect::name).collect()
+    Defect::every().map(Defect::name).collect()
 }

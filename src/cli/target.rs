@@ -9,8 +9,8 @@ use super::{
 use crate::failure::Failure;
 use clap::{Args, ValueEnum};
 use plan::config::{
-    ATTACHED_PREFIX, AttachConfig, BinariesConfig, OwnFailpoint, PlaygroundConfig, SecurityConfig,
-    TargetConfig,
+    ATTACHED_PREFIX, Access, AttachConfig, BinariesConfig, OwnFailpoint, PlaygroundConfig,
+    SecurityConfig, TargetConfig,
 };
 use std::path::{Path, PathBuf};
 use targets::tiup::{self, Component};
@@ -215,7 +215,7 @@ impl TargetArgs {
         };
         let mut attach = AttachConfig {
             pd: self.pd.clone(),
-            ssh: Vec::new(),
+            access: Access::by_ssh(&self.ssh),
             ssh_command: self.ssh_command.clone().into(),
             kill_command: self.kill_command.clone().map(Into::into),
             start_command: self.start_command.clone().map(Into::into),
@@ -226,7 +226,6 @@ impl TargetArgs {
             security,
             found: None,
         };
-        attach.set_destinations(&self.ssh)?;
         self.hosts.apply(&mut attach)?;
         Ok(attach)
     }

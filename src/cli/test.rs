@@ -409,7 +409,7 @@ mod tests {
         *,
     };
     use clap::Parser;
-    use cluster::profile::Profile;
+    use cluster_settings::profile::Profile;
     use plan::config::FaultTimes;
 
     fn config(arguments: &[&str]) -> Result<Config, Failure> {

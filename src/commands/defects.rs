@@ -3,8 +3,8 @@
 
 use crate::failure::{Exit, Failure};
 use campaigns::self_test::{evidence, trials};
-use cluster::later_defects::AnyDefect;
-use plan::config::any_defect_named;
+use cluster_settings::defects::Defect;
+use plan::config::defect_named;
 use report::Form;
 
 /// The column in which the words begin.
@@ -14,7 +14,7 @@ const MARGIN: usize = 33;
 pub fn command(name: Option<&str>) -> Result<Exit, Failure> {
     let width = Form::of_stdout().width.clamp(60, 120);
     let Some(name) = name else {
-        for defect in AnyDefect::every() {
+        for defect in Defect::every() {
             row(defect.name(), defect.breaks(), width);
         }
         text::result("");
@@ -23,14 +23,14 @@ pub fn command(name: Option<&str>) -> Result<Exit, Failure> {
         );
         return Ok(Exit::Valid);
     };
-    let defect = any_defect_named(name)?;
+    let defect = defect_named(name)?;
     row(defect.name(), defect.breaks(), width);
-    let shown = evidence::of_any(defect);
+    let shown = evidence::of(defect);
     row("shown by", shown.evidence, width);
     row("because", shown.reason, width);
     text::result("caught by");
     // One line, so that it can be copied.
-    let flags = trials::of_any(defect).plan.flags;
+    let flags = trials::of(defect).plan.flags;
     text::result(format_args!("  jepsen-tikv test {flags} --defect {name}"));
     Ok(Exit::Valid)
 }

@@ -19,7 +19,7 @@ use crate::{
     failure::{Exit, Failure},
 };
 use client::{Answer, Cause, Operation, RawKv, RequestOutcome, TikvClientOptions};
-use cluster::api_version::ApiVersion;
+use cluster_settings::api_version::ApiVersion;
 use nemesis::{
     NetworkPlace, ProcessState, Region, StoreId,
     abilities::{Cluster, Kills, Operators, Pauses},

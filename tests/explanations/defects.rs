@@ -2,7 +2,7 @@
 
 use super::{assert_one_example, read, step, stored, text, trigger};
 use crate::place::Place;
-use cluster::defects::Defect;
+use cluster_settings::defects::Defect;
 
 /// The store at fault, among those that the client recorded for the example.
 #[derive(Debug, Clone, Copy)]
@@ -18,9 +18,9 @@ enum Store {
 /// The name, the store at fault and the event that exposes it; then the flags of the run. Several
 /// words are alternatives, since an anomaly's name depends on the transactions that happen to run.
 #[expect(clippy::too_many_lines, clippy::match_same_arms, reason = "a table")]
-fn expected(defect: Defect) -> ((&'static str, Store, &'static str), &'static str) {
+fn expected(defect: Defect) -> Option<((&'static str, Store, &'static str), &'static str)> {
     use Store::{Either, Nobody, Reader, Writer};
-    match defect {
+    Some(match defect {
         Defect::StaleRead => (("stale-read", Reader, "resumed"), "--keys 200"),
         Defect::LongLease => (
             ("stale-read", Reader, "resumed"),
@@ -130,12 +130,14 @@ fn expected(defect: Defect) -> ((&'static str, Store, &'static str), &'static st
         Defect::SecondaryCommitsEarly | Defect::CommittedRolledBack => {
             (("episode", Nobody, ""), "--interleave --time 10")
         }
-    }
+        // `score` grades their explanations.
+        Defect::CommitWithoutMajority | Defect::NoFailover | Defect::StaleCas => return None,
+    })
 }
 
 /// Returns the summary if its explanation is not the expected one.
 fn mistake(defect: Defect) -> Option<String> {
-    let ((names, store, events), flags) = expected(defect);
+    let ((names, store, events), flags) = expected(defect)?;
     let first: u64 = std::env::var("EXPLANATION_SEED").map_or(1, |it| it.parse().expect("a seed"));
     let (place, name) = (Place::new(), defect.name());
     let command = if names == "episode" { "test" } else { "simulate" };
@@ -171,7 +173,7 @@ fn every_defect_gets_its_name_its_store_and_its_event() {
 }
 
 fn explained(place: &Place, defect: Defect, seed: u64) -> serde_json::Value {
-    let (name, flags) = (defect.name(), expected(defect).1);
+    let (name, flags) = (defect.name(), expected(defect).expect("a row").1);
     place.expect(&format!("simulate --defect {name} {flags} --fail-fast --seed {seed}"), 1);
     stored(place).remove(0)
 }

@@ -5,10 +5,8 @@
 
 use super::{explanations, scored_runs, step, text};
 use crate::place::Place;
-use cluster::{
-    later_defects::AnyDefect,
-    simulation::truth::{Act, Misbehaviour},
-};
+use cluster::simulation::truth::{Act, Misbehaviour};
+use cluster_settings::defects::Defect;
 use run_directory::RunDirectory;
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, env, fs, path::Path};
@@ -40,7 +38,7 @@ enum Grade {
 }
 
 /// Simulates a run, unless the folder has it already. Returns its truth.
-fn recorded(place: &Place, folder: &Path, defect: AnyDefect, seed: u64) -> Vec<Misbehaviour> {
+fn recorded(place: &Place, folder: &Path, defect: Defect, seed: u64) -> Vec<Misbehaviour> {
     let kept = folder.with_extension("truth.json");
     if let Ok(truth) = fs::read(&kept) {
         return serde_json::from_slice(&truth).expect("the truth");
@@ -146,7 +144,7 @@ fn why_names_the_store_at_fault_and_no_innocent_one() {
     let chosen = env::var("SCORE_DEFECTS")
         .ok()
         .or_else(|| seeds.is_none().then(|| format!("{QUICK},{OF_OTHER_KINDS}")));
-    let is_chosen = |it: &AnyDefect| {
+    let is_chosen = |it: &Defect| {
         chosen.as_ref().is_none_or(|all| all.split(',').any(|name| name == it.name()))
     };
     let runs = env::var_os("SCORE_RUNS").map_or_else(|| place.at("runs"), Into::into);
@@ -158,7 +156,7 @@ fn why_names_the_store_at_fault_and_no_innocent_one() {
     };
     println!("named, suspected, silent, innocent, blameless, passed");
     let (mut all, mut others) = (Vec::new(), Vec::new());
-    for defect in AnyDefect::every().filter(is_chosen) {
+    for defect in Defect::every().filter(is_chosen) {
         let first = all.len();
         for seed in 1..=seeds.unwrap_or(2) {
             let folder = runs.join(format!("{}-{seed}", defect.name()));

@@ -1,34 +1,14 @@
 //! Short simulations that are likely to expose each defect. Leaders move in all of them, so that
 //! there are innocent stores to blame.
 
-use cluster::{
-    defects::Defect,
-    later_defects::{AnyDefect, LaterDefect},
-};
+use cluster_settings::defects::Defect;
 
 const SLOW: &str = "--stores 3 --keys 30 --rate 40 --concurrency 8 --nemesis-interval 1";
 const FOUR: &str = "--stores 4 --keys 30 --rate 40 --concurrency 8 --nemesis-interval 1";
 const BUSY: &str = "--stores 3 --concurrency 4 --nemesis-interval 200ms";
 const LOCKS: &str = "--workload txn-register --txn-mode optimistic --max-txn-length 8 --nemesis-interval 100ms --pause-ms-min 1000 --pause-ms-max 1000 --stores 3 --regions 2 --keys 300 --rate 15 --concurrency 8 --time 20";
 
-pub(super) fn flags(defect: AnyDefect) -> String {
-    match defect {
-        AnyDefect::Released(it) => of_released(it),
-        AnyDefect::Later(LaterDefect::CommitWithoutMajority) => [
-            FOUR,
-            "--replicas 4 --nemesis pause-two --pause-ms-min 1500 --pause-ms-max 1500 --time 10",
-        ],
-        AnyDefect::Later(LaterDefect::NoFailover) => {
-            [SLOW, "--nemesis pause-until-failover --time 20"]
-        }
-        AnyDefect::Later(LaterDefect::StaleCas) => {
-            ["--stores 3 --keys 30 --rate 100 --concurrency 8", "--nemesis pause-two --time 20"]
-        }
-    }
-    .join(" ")
-}
-
-fn of_released(defect: Defect) -> [&'static str; 2] {
+pub(super) fn flags(defect: Defect) -> String {
     match defect {
         Defect::AckBeforeCommit | Defect::LostOnLeaderChange => {
             [SLOW, "--nemesis kill-followers --pause-ms-max 1000 --op-timeout 15 --time 40"]
@@ -93,5 +73,16 @@ fn of_released(defect: Defect) -> [&'static str; 2] {
             "--stores 3",
             "--nemesis kill-leader-last --nemesis-interval 3 --pause-ms-min 100 --pause-ms-max 1000 --regions 8 --concurrency 32 --rate 100 --keys 100 --time 30",
         ],
+        Defect::CommitWithoutMajority => [
+            FOUR,
+            "--replicas 4 --nemesis pause-two --pause-ms-min 1500 --pause-ms-max 1500 --time 10",
+        ],
+        Defect::NoFailover => {
+            [SLOW, "--nemesis pause-until-failover --time 20"]
+        }
+        Defect::StaleCas => {
+            ["--stores 3 --keys 30 --rate 100 --concurrency 8", "--nemesis pause-two --time 20"]
+        }
     }
+    .join(" ")
 }

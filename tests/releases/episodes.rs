@@ -3,7 +3,7 @@
 use super::{WITH_EPISODES, fixture::Fixture, json_fields::assert_documented_kept};
 use plan::{
     Plan,
-    config::{TargetConfig, TopologySource},
+    config::{Access, TargetConfig},
 };
 use serde_json::{Value, json};
 
@@ -68,12 +68,12 @@ fn old_plans_keep_their_topology() {
     for release in WITH_EPISODES {
         let fixture = Fixture::of(release, "plans");
         for (file, topology) in [
-            ("topology.out", TopologySource::File("/hosts.yaml".into())),
-            ("tiup-cluster.out", TopologySource::TiupCluster("old".into())),
+            ("topology.out", Access::Topology("/hosts.yaml".into())),
+            ("tiup-cluster.out", Access::TiupCluster("old".into())),
         ] {
             let plan = Plan::read(&fixture.at(file)).expect(file);
             let TargetConfig::Attach(attach) = &plan.config.target else { panic!("{file}") };
-            assert_eq!(attach.topology(), Some(topology));
+            assert_eq!(attach.access, topology);
             assert_eq!(json!(plan.schedule), fixture.json(file)["schedule"]);
             // The release's kills took the scopes in turn.
             let aims = &json!(plan)["aims"];

@@ -9,12 +9,10 @@
 
 use clap::Parser;
 use cluster::{
-    api_version::ApiVersion,
-    defects::Defects,
     pd::{GroupConfig, MemberPlace, PdConfig},
-    profile::Profile,
     store::StoreConfig,
 };
+use cluster_settings::{api_version::ApiVersion, defects::Defects, profile::Profile};
 use std::{
     ffi::OsStr,
     fs::{File, OpenOptions},
@@ -221,7 +219,7 @@ fn serve_store(flags: TikvFlags) -> Result<(), String> {
         enable_ttl,
         api_version,
         // Real stores have leases; these confirm every read, and no client can see the difference.
-        read: cluster::read_mode::ReadMode::default(),
+        read: cluster_settings::read_mode::ReadMode::default(),
     };
     cluster::store::run(config).map_err(|error| error.to_string())
 }

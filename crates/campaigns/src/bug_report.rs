@@ -8,7 +8,7 @@ use crate::{
     markdown_text::{Place, literal},
     plural::counted,
 };
-use cluster::profile::Profile;
+use cluster_settings::profile::Profile;
 use findings::{known, known_names};
 use judge::Assessment;
 use plan::{

@@ -4,11 +4,11 @@
 //! Each exists so that anyone can see the tester catch it. Store logic asks [`Defects::has`] at the
 //! one place where the defect departs; nothing else in the program may depend on a defect.
 
-use crate::later_defects::LaterDefect;
+use clap::ValueEnum;
 use std::collections::BTreeSet;
 
 /// One departure from correctness.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, ValueEnum)]
 pub enum Defect {
     /// A leader answers reads without confirming that it still leads.
     StaleRead,
@@ -24,12 +24,12 @@ pub enum Defect {
     ApplyTwice,
     /// A leader that is deposed acknowledges the puts that its successor overwrites.
     LostOnLeaderChange,
+    /// A snapshot lacks some keys.
+    ForgetfulSnapshot,
     /// A leader that removes a peer takes two others out of its quorum as well.
     TornMembership,
     /// A vote is forgotten over a restart.
     VoteTwice,
-    /// A snapshot lacks some keys.
-    ForgetfulSnapshot,
     /// A split loses the last key of each new region.
     KeyLostInSplit,
     /// A merge takes in what a peer has of the source, without what it still lacks.
@@ -71,53 +71,28 @@ pub enum Defect {
     RollbackCommits,
     /// A replica answers stale reads beyond its safe timestamp.
     SafeTsIgnored,
+    /// Half of an even number of voters suffice to commit a write or confirm a read.
+    CommitWithoutMajority,
+    /// A follower starts no election when its leader goes silent.
+    NoFailover,
+    /// A leader answers a CAS that finds another value without confirming that it still leads.
+    StaleCas,
 }
 
 /// The defects that are switched on.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Defects {
-    released: BTreeSet<Defect>,
-    later: BTreeSet<LaterDefect>,
-}
+pub struct Defects(BTreeSet<Defect>);
 
 impl Defect {
-    /// Every defect that raw operations show, or PD by itself.
-    pub const ALL: [Self; 19] = [
-        Self::StaleRead,
-        Self::LongLease,
-        Self::FollowerRead,
-        Self::AckBeforeCommit,
-        Self::AckBeforeFsync,
-        Self::ApplyTwice,
-        Self::LostOnLeaderChange,
-        Self::ForgetfulSnapshot,
-        Self::TornMembership,
-        Self::VoteTwice,
-        Self::KeyLostInSplit,
-        Self::MergeBeforeCatchUp,
-        Self::ForgetfulRollback,
-        Self::DeleteResurrects,
-        Self::ScanSkipsBoundary,
-        Self::FailedCasWrites,
-        Self::CasRace,
-        Self::PutReportsFailureButApplies,
-        Self::TimestampsGoBack,
-    ];
+    /// Every defect, in the order of `jepsen-tikv defects`.
+    pub fn every() -> impl Iterator<Item = Self> {
+        Self::value_variants().iter().copied()
+    }
 
-    /// Every defect that only transactions show.
-    pub const TRANSACTIONAL: [Self; 11] = [
-        Self::ReadSkipsLock,
-        Self::SecondaryCommitsEarly,
-        Self::CommittedRolledBack,
-        Self::CommitInThePast,
-        Self::ReadsForgotten,
-        Self::LockLostInSplit,
-        Self::LockLostInSnapshot,
-        Self::GarbageTooEarly,
-        Self::ConflictUnchecked,
-        Self::RollbackCommits,
-        Self::SafeTsIgnored,
-    ];
+    /// Returns true if only transactions show the defect.
+    pub fn is_transactional(self) -> bool {
+        (Self::ReadSkipsLock..=Self::SafeTsIgnored).contains(&self)
+    }
 
     /// The defect's name on the command line.
     pub fn name(self) -> &'static str {
@@ -152,6 +127,9 @@ impl Defect {
             Self::ConflictUnchecked => "conflict-unchecked",
             Self::RollbackCommits => "rollback-commits",
             Self::SafeTsIgnored => "safe-ts-ignored",
+            Self::CommitWithoutMajority => "commit-without-majority",
+            Self::NoFailover => "no-failover",
+            Self::StaleCas => "stale-cas",
         }
     }
 
@@ -242,51 +220,38 @@ impl Defect {
             Self::SafeTsIgnored => {
                 "a replica serves historical reads at any timestamp, even beyond its safe timestamp"
             }
+            Self::CommitWithoutMajority => {
+                "half of an even number of voters suffice to commit a write or confirm a read, so a region serves without a majority"
+            }
+            Self::NoFailover => {
+                "followers start no election when their leader goes silent, so its regions do not serve until it returns"
+            }
+            Self::StaleCas => {
+                "a leader fails a compare-and-swap from its own copy, without confirming its leadership, so a deposed leader returns a stale value"
+            }
         }
-    }
-
-    /// Every variant. `jepsen-tikv defects` also lists defects that this enum lacks.
-    pub fn every() -> impl Iterator<Item = Self> {
-        Self::ALL.into_iter().chain(Self::TRANSACTIONAL)
-    }
-
-    /// Finds the defect of that name.
-    pub fn from_name(name: &str) -> Option<Self> {
-        Self::every().find(|defect| defect.name() == name)
     }
 }
 
 impl Defects {
     /// Returns true if a defect is on.
     pub fn has(&self, defect: Defect) -> bool {
-        self.released.contains(&defect)
+        self.0.contains(&defect)
     }
 
-    /// The defects that are on, in a fixed order.
-    pub fn iter(&self) -> impl Iterator<Item = Defect> + '_ {
-        self.released.iter().copied()
+    /// Returns true if no defect is on.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
     }
 
-    /// Switches these later defects on as well.
-    #[must_use]
-    pub fn with_later(mut self, defects: impl IntoIterator<Item = LaterDefect>) -> Self {
-        self.later.extend(defects);
-        self
-    }
-
-    /// Returns true if a later defect is on.
-    pub fn has_later(&self, defect: LaterDefect) -> bool {
-        self.later.contains(&defect)
-    }
-
-    /// The names of all defects that are on, including the later ones.
+    /// The names of the defects that are on.
     pub fn names(&self) -> Vec<&'static str> {
-        self.iter().map(Defect::name).chain(self.later.iter().map(|it| it.name())).collect()
+        self.0.iter().copied().map(Defect::name).collect()
     }
 }
 
 impl FromIterator<Defect> for Defects {
     fn from_iter<I: IntoIterator<Item = Defect>>(defects: I) -> Self {
-        Self { released: defects.into_iter().collect(), later: BTreeSet::new() }
+        Self(defects.into_iter().collect())
     }
 }

@@ -2,9 +2,7 @@
 //! validate them without depending on the embedded cluster.
 
 pub mod api_version;
-mod compat;
 pub mod defects;
-pub mod later_defects;
 pub mod profile;
 pub mod read_mode;
 pub mod server_checks;

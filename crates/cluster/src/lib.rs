@@ -6,7 +6,6 @@
 //! thread or randomness inside; the drivers provide those. This crate knows nothing of clients,
 //! histories or faults.
 
-mod compat;
 pub mod pd;
 pub mod process;
 #[allow(
@@ -17,7 +16,3 @@ pub mod process;
 pub mod process_clock;
 pub mod simulation;
 pub mod store;
-
-pub use cluster_settings::later_defects;
-pub use cluster_settings::server_checks::foreign_requests;
-pub use cluster_settings::{api_version, defects, profile, read_mode};

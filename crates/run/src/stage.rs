@@ -21,7 +21,7 @@ use crate::{
     workers::Workers,
 };
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
-use cluster::profile::Profile;
+use cluster_settings::profile::Profile;
 use histories::{Recorder, RecorderOptions, fault::ModeEffect};
 use judge::{prefix::Prefix, promises};
 use plan::{Plan, config::Config, key_range::CountedRange};

@@ -75,9 +75,9 @@ impl AttachedCluster {
             let stores = pd.tikv_stores().await?;
             let mut cluster =
                 Self { pd_endpoints, commands: config.commands()?, ..Self::default() };
-            let (access, ssh) = (config.access(), config.ssh_words());
+            let (access, ssh) = (config.access.clone(), config.ssh_words());
             let find = move || {
-                if let Access::Ssh { destinations, .. } = access {
+                if let Access::Ssh(destinations) = access {
                     let reached = SshStores::reach(&ssh, &destinations);
                     cluster.ssh = Arc::new(reached.map_err(UnderTestError::Process)?);
                 }

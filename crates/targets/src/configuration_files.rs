@@ -6,7 +6,7 @@
 //! below the election timeout, and no hibernating regions: with hibernation a short tick alone does
 //! not make failover fast.
 
-use cluster::profile::Profile;
+use cluster_settings::profile::Profile;
 use plan::config::{ApiVersion, BinariesConfig, ClusterShape, DiskMode, ServerSetting};
 use std::path::Path;
 use toml::{Table, Value};

@@ -121,11 +121,11 @@ pub(crate) fn replica_change(from: u32, to: u32) -> [String; 2] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::config::{AttachConfig, Config, TargetConfig, TopologySource};
+    use plan::config::{Access, AttachConfig, Config, TargetConfig};
 
     fn announced(faults: &str) -> (Limits, String) {
         let mut attach = AttachConfig::local("127.0.0.1:1");
-        attach.set_topology(&TopologySource::TiupCluster("a".into()));
+        attach.access = Access::TiupCluster("a".into());
         let target = TargetConfig::Attach(attach);
         let mut config = Config { target, time_ms: 900_000, seed: 1, ..Config::default() };
         config.nemesis.faults = faults.split(',').map(String::from).collect();

@@ -11,14 +11,11 @@ use crate::{
 };
 use clap::Args;
 use cluster::{
-    defects::{Defect, Defects},
-    later_defects::LaterDefect,
     pd::{GroupConfig, MemberPlace, PdConfig},
     process_clock::refuse_before_1970,
-    profile::Profile,
-    read_mode::ReadMode,
     store::StoreConfig,
 };
+use cluster_settings::{defects::Defect, profile::Profile, read_mode::ReadMode};
 use plan::config::ApiVersion;
 use std::{
     ffi::CStr,
@@ -104,16 +101,6 @@ pub struct StoreArgs {
     /// The defects injected into the store.
     #[arg(long, value_parser = plan::config::defect_named)]
     pub defect: Vec<Defect>,
-}
-
-/// The flags of `internal-store`, with those for which the released [`StoreArgs`] has no field.
-#[derive(Debug, Clone, Args)]
-pub struct StoreCommand {
-    #[command(flatten)]
-    pub(crate) released: StoreArgs,
-    /// Further defects injected into the store.
-    #[arg(long, value_enum)]
-    pub(crate) later_defect: Vec<LaterDefect>,
 }
 
 /// The flags of `internal-exec`.
@@ -246,10 +233,6 @@ impl StoreArgs {
 
     /// Serves until terminated.
     pub fn run(self) -> Result<(), UnderTestError> {
-        self.run_with(Vec::new())
-    }
-
-    fn run_with(self, later: Vec<LaterDefect>) -> Result<(), UnderTestError> {
         begin(self.parent_pid, Self::PROGRAM)?;
         let config = StoreConfig {
             store_id: Some(self.store_id),
@@ -265,22 +248,9 @@ impl StoreArgs {
             api_version: self.api_version,
             read: self.read,
             loses_power: self.loses_power,
-            defects: self.defect.into_iter().collect::<Defects>().with_later(later),
+            defects: self.defect.into_iter().collect(),
         };
         cluster::store::run(config).map_err(|error| ended("the store", error))
-    }
-}
-
-impl StoreCommand {
-    /// The arguments that parse to this.
-    pub(crate) fn to_arguments(&self) -> Vec<String> {
-        let later = self.later_defect.iter().map(|it| format!("--later-defect={}", it.name()));
-        self.released.to_arguments().into_iter().chain(later).collect()
-    }
-
-    /// Serves until terminated.
-    pub fn run(self) -> Result<(), UnderTestError> {
-        self.released.run_with(self.later_defect)
     }
 }
 

@@ -25,8 +25,8 @@ impl RunningCluster {
         attach: &AttachConfig,
         security: Option<&Security>,
     ) -> Result<Self, UnderTestError> {
-        Ok(match attach.access() {
-            Access::Local | Access::Ssh { .. } => {
+        Ok(match attach.access {
+            Access::Local | Access::Ssh(_) => {
                 Self::ByPorts(Box::new(AttachedCluster::find(attach, security).await?))
             }
             _ => Self::Listed(Hosts::find(attach, security).await?),

@@ -30,6 +30,7 @@ const TRY_AGAIN_AFTER: Duration = Duration::from_millis(500);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Undo {
+    #[serde(deserialize_with = "plan::config::migrate::attached")]
     attach: AttachConfig,
     pd_endpoints: Vec<String>,
     cluster_id: u64,

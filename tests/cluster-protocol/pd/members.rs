@@ -1,11 +1,8 @@
 //! Three PDs that are one, called over their sockets.
 
 use super::{Running, any_port, client, header, http, start_as};
-use cluster::{
-    defects::Defects,
-    pd::{GroupConfig, MemberPlace, PdConfig},
-    profile::Profile,
-};
+use cluster::pd::{GroupConfig, MemberPlace, PdConfig};
+use cluster_settings::{defects::Defects, profile::Profile};
 use proto::pdpb::{self, pd_client::PdClient};
 use serde_json::{Value, json};
 use std::{

@@ -6,11 +6,8 @@ mod shapes;
 mod tools;
 mod unknown_calls;
 
-use cluster::{
-    defects::Defects,
-    pd::{PdConfig, PdError, serve},
-    profile::Profile,
-};
+use cluster::pd::{PdConfig, PdError, serve};
+use cluster_settings::{defects::Defects, profile::Profile};
 use proto::{
     health::{
         HealthCheckRequest, health_check_response::ServingStatus, health_client::HealthClient,

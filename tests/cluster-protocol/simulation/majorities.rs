@@ -1,12 +1,12 @@
 //! Regions that are held in the middle of a replica change, and the defects of majorities and failover.
 
 use super::*;
-use cluster::{defects::Defects, later_defects::LaterDefect};
+use cluster_settings::defects::{Defect, Defects};
 
 const STORES: [u64; 4] = [1, 2, 3, 4];
 
-fn with(defect: Option<LaterDefect>) -> SimulationConfig {
-    let defects = STORES.map(|store| (store, Defects::default().with_later(defect)));
+fn with(defect: Option<Defect>) -> SimulationConfig {
+    let defects = STORES.map(|store| (store, Defects::from_iter(defect)));
     SimulationConfig { defects: defects.into(), ..config(1) }
 }
 
@@ -50,7 +50,7 @@ fn an_added_peer_stays_until_repairs_are_allowed_and_its_epoch_outlives_the_stor
 
 #[test]
 fn half_of_the_voters_serve_only_with_the_defect_and_lose_nothing() {
-    for defect in [None, Some(LaterDefect::CommitWithoutMajority)] {
+    for defect in [None, Some(Defect::CommitWithoutMajority)] {
         simulated_as(with(defect), async |simulation| {
             hold_fourth_peer(simulation, true).await;
             assert!(put(simulation, "k", "1").await);
@@ -70,7 +70,7 @@ fn half_of_the_voters_serve_only_with_the_defect_and_lose_nothing() {
 #[test]
 fn without_failover_a_region_serves_only_when_its_leader_returns() {
     for kills in [false, true] {
-        simulated_as(with(Some(LaterDefect::NoFailover)), async |simulation| {
+        simulated_as(with(Some(Defect::NoFailover)), async |simulation| {
             whole(simulation).await;
             sleep(Duration::from_secs(30)).await;
             assert!(put(simulation, "k", "1").await);

@@ -4,7 +4,8 @@ mod majorities;
 mod merges;
 mod pds;
 
-use cluster::{api_version::ApiVersion, profile::Profile, read_mode::ReadMode, simulation::*};
+use cluster::simulation::*;
+use cluster_settings::{api_version::ApiVersion, profile::Profile, read_mode::ReadMode};
 use proto::{
     kvrpcpb::{Context, RawGetRequest, RawPutRequest},
     pdpb::{GetRegionRequest, pd_client::PdClient},

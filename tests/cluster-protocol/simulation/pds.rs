@@ -2,7 +2,7 @@
 //! are hurt.
 
 use super::*;
-use cluster::defects::Defect;
+use cluster_settings::defects::Defect;
 
 fn with_pds(seed: u64, pds: u32) -> SimulationConfig {
     SimulationConfig { pds, ..config(seed) }

@@ -2,12 +2,11 @@
 
 use super::pd_stub::PdStub;
 use cluster::{
-    api_version::ApiVersion,
-    defects::Defects,
     process::Ready,
-    profile::Profile,
-    read_mode::ReadMode,
     store::{StoreConfig, StoreError, serve},
+};
+use cluster_settings::{
+    api_version::ApiVersion, defects::Defects, profile::Profile, read_mode::ReadMode,
 };
 use proto::{
     eraftpb::ConfChangeType,

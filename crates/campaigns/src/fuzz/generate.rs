@@ -6,7 +6,7 @@
 
 use super::space::{FuzzProfile, Range, Space};
 use crate::CampaignError;
-use cluster::{api_version::ApiVersion, read_mode::ReadMode};
+use cluster_settings::{api_version::ApiVersion, read_mode::ReadMode};
 use nemesis::{Capability, Deck, Family, FaultSpec, Server};
 use plan::{
     Plan, can_suffer,

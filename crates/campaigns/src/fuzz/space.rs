@@ -7,7 +7,7 @@
 //! allows everything.
 
 use crate::CampaignError;
-use cluster::{api_version::ApiVersion, defects::Defect, read_mode::ReadMode};
+use cluster_settings::{api_version::ApiVersion, defects::Defect, read_mode::ReadMode};
 use plan::{
     can_suffer,
     config::{ClientName, DefectSpec, OperationName, ReplicaRead, TargetConfig, WorkloadName},
@@ -75,9 +75,9 @@ impl Space {
     #[must_use]
     pub fn fitted_to_defects(mut self) -> Self {
         self.read = self.read.or(Self::read_needed_by(&self.defects));
-        // The defects of transactions come last.
-        let first = self.defects.iter().map(|spec| spec.defect).min();
-        if self.profile.workloads.is_empty() && first >= Some(Defect::ReadSkipsLock) {
+        let need_transactions = !self.defects.is_empty()
+            && self.defects.iter().all(|spec| spec.defect.is_transactional());
+        if self.profile.workloads.is_empty() && need_transactions {
             self.profile.workloads = WorkloadName::transactional().collect();
         }
         self

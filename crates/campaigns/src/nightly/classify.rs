@@ -88,7 +88,7 @@ pub fn measure(plan: &Plan, judged: &Assessment, checked: &ChildEnd) -> Measurem
 mod tests {
     use super::*;
     use crate::self_test::trials;
-    use cluster::defects::Defect;
+    use cluster_settings::defects::Defect;
     use std::time::Duration;
 
     fn ended(code: Option<i32>) -> ChildEnd {

@@ -19,7 +19,7 @@ use crate::{
     plural::counted,
 };
 use checker::Validity;
-use cluster::{defects::Defect, later_defects::AnyDefect};
+use cluster_settings::defects::Defect;
 use evidence::Accepted;
 use findings::Kind;
 use judge::{Assessment, RunVerdict};
@@ -32,7 +32,7 @@ use std::{
     time::{Duration, Instant},
 };
 pub use table::{TaskRow, results};
-use trials::{AnyTrial, TrialPlan};
+use trials::{DefectTrial, TrialPlan};
 
 /// The longest run.
 const RUN_MAX: Duration = Duration::from_mins(10);
@@ -136,14 +136,8 @@ pub struct SelfTest {
 
 /// Runs the tasks and prints the table.
 pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
-    let only: Vec<AnyDefect> = options.only.iter().copied().map(AnyDefect::Released).collect();
-    of_defects(options, &only)
-}
-
-/// Like [`command`], with `only` in place of the options' field, which cannot name a later defect.
-pub fn of_defects(options: &SelfTest, only: &[AnyDefect]) -> Result<CommandEnd, CampaignError> {
     let tasks = if options.target.is_empty() {
-        tasks(only, options.quick)
+        tasks(&options.only, options.quick)
     } else {
         Lie::LIES.into_iter().map(Task::lie).chain([Task::correct(trials::LIES)]).collect()
     };
@@ -152,7 +146,7 @@ pub fn of_defects(options: &SelfTest, only: &[AnyDefect]) -> Result<CommandEnd, 
 
 /// Runs only the canary and a correct cluster, for a few seconds each.
 pub fn short(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
-    let canary = Task { tries_max: TRIES_MIN, ..Task::defect(&trials::SHORT.any(), "canary") };
+    let canary = Task { tries_max: TRIES_MIN, ..Task::defect(&trials::SHORT, "canary") };
     run(options, vec![canary, Task::correct(trials::SHORT.plan)])
 }
 
@@ -182,10 +176,10 @@ fn run(options: &SelfTest, tasks: Vec<Task>) -> Result<CommandEnd, CampaignError
 }
 
 /// Returns the canary, the chosen defects, and the correct cluster under the same plans.
-fn tasks(only: &[AnyDefect], quick: bool) -> Vec<Task> {
-    let chosen = AnyDefect::every().filter(|defect| only.is_empty() || only.contains(defect));
-    let trials: Vec<AnyTrial> = chosen
-        .map(trials::of_any)
+fn tasks(only: &[Defect], quick: bool) -> Vec<Task> {
+    let chosen = Defect::every().filter(|defect| only.is_empty() || only.contains(defect));
+    let trials: Vec<DefectTrial> = chosen
+        .map(trials::of)
         // A defect named by the user is tried, quick or not.
         .filter(|trial| trial.quick || !quick || !only.is_empty())
         .collect();
@@ -195,7 +189,7 @@ fn tasks(only: &[AnyDefect], quick: bool) -> Vec<Task> {
             plans.push(trial.plan);
         }
     }
-    let canary = Task { tries_max: 1, ..Task::defect(&trials::CANARY.any(), "canary") };
+    let canary = Task { tries_max: 1, ..Task::defect(&trials::CANARY, "canary") };
     let catches = trials.iter().map(|trial| Task::defect(trial, trial.defect.name()));
     std::iter::once(canary).chain(catches).chain(plans.into_iter().map(Task::correct)).collect()
 }
@@ -273,9 +267,8 @@ impl Task {
         Self { name: name.to_owned(), flaw: Some(flaw), tries_max, row, ..Self::correct(plan) }
     }
 
-    fn defect(trial: &AnyTrial, name: &str) -> Self {
-        let flag = format!("--defect={}", trial.defect.name());
-        Self::flawed(name, trial.plan, (flag, evidence::of_any(trial.defect)))
+    fn defect(trial: &DefectTrial, name: &str) -> Self {
+        Self::flawed(name, trial.plan, (trial.flag(), evidence::of(trial.defect)))
     }
 
     fn lie(lie: Lie) -> Self {
@@ -376,7 +369,7 @@ mod tests {
 
     #[test]
     fn a_defect_is_caught_by_its_own_evidence() {
-        let task = || Task::defect(&trials::of(Defect::FailedCasWrites).any(), "a");
+        let task = || Task::defect(&trials::of(Defect::FailedCasWrites), "a");
         let of = |validity, findings| tried(task(), Ok(judgement(validity, findings)));
         let dirty = |failed| vec![evidence::tests::dirty(failed)];
         assert_eq!(of(Validity::Invalid, dirty(CallKind::Cas)), (Caught, false));
@@ -388,14 +381,14 @@ mod tests {
 
     #[test]
     fn defects_of_majorities_and_failover_must_not_show_as_other_wrong_data() {
-        use cluster::later_defects::LaterDefect::{CommitWithoutMajority, NoFailover};
+        use Defect::{CommitWithoutMajority, NoFailover};
         let found = |check: &str, kind, name: &str| {
             let mut finding = findings::Finding::new(kind, name, "").distinguished_by(name);
             finding.check = check.into();
             finding
         };
         let of = |defect, findings: &[&findings::Finding]| {
-            let mut task = Task::defect(&trials::of_any(AnyDefect::Later(defect)), "a");
+            let mut task = Task::defect(&trials::of(defect), "a");
             let mut judged = Assessment::of_nothing("why");
             judged.details.findings = findings.iter().copied().cloned().collect();
             task.judge(Ok(judged));
@@ -438,7 +431,7 @@ mod tests {
 
     #[test]
     fn the_next_try_is_longer_only_if_faults_were_left_out() {
-        let trial = trials::of(Defect::ForgetfulSnapshot).any();
+        let trial = trials::of(Defect::ForgetfulSnapshot);
         let (mut task, mut escaped) =
             (Task::defect(&trial, "a"), judgement(Validity::Valid, Vec::new()));
         let first = format!("test {} --seed=7 --defect=forgetful-snapshot", trial.plan.flags);
@@ -473,9 +466,9 @@ mod tests {
         let all = tasks(&[], false);
         assert_eq!((&*all[0].name, all[0].tries_max), ("canary", 1));
         let (flawed, correct): (Vec<_>, Vec<_>) = all[1..].iter().partition(|it| it.flaw.is_some());
-        assert_eq!(flawed.len(), AnyDefect::every().count());
+        assert_eq!(flawed.len(), Defect::every().count());
         assert!(flawed.iter().all(|task| correct.iter().any(|it| it.plan == task.plan)));
-        let one = tasks(&[AnyDefect::Released(Defect::LongLease)], true);
+        let one = tasks(&[Defect::LongLease], true);
         assert_eq!(one.len(), 3, "the canary, the defect and the correct cluster: {one:?}");
     }
 }

@@ -161,7 +161,7 @@ fn sum(rows: &[TaskRow]) -> String {
 mod tests {
     use super::*;
     use crate::self_test::trials;
-    use cluster::defects::Defect;
+    use cluster_settings::defects::Defect;
 
     #[test]
     fn a_row_has_what_was_tried_and_what_shows_it() {

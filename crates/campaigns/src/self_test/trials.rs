@@ -4,10 +4,7 @@
 //! plan, and the correct cluster runs under each plan too. The evidence that a plan must bring is
 //! defined in [`super::evidence`].
 
-use cluster::{
-    defects::Defect,
-    later_defects::{AnyDefect, LaterDefect},
-};
+use cluster_settings::defects::Defect;
 
 /// A workload with its faults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,19 +39,6 @@ impl DefectTrial {
     pub fn flag(&self) -> String {
         format!("--defect={}", self.defect.name())
     }
-
-    pub(super) fn any(&self) -> AnyTrial {
-        AnyTrial { defect: AnyDefect::Released(self.defect), plan: self.plan, quick: self.quick }
-    }
-}
-
-/// A [`DefectTrial`] that can also be that of a later defect.
-#[derive(Debug, Clone, Copy)]
-pub struct AnyTrial {
-    pub(super) defect: AnyDefect,
-    /// The plan that catches the defect.
-    pub plan: TrialPlan,
-    pub(super) quick: bool,
 }
 
 const fn plan(flags: &'static str, takes_s: u64) -> TrialPlan {
@@ -219,7 +203,7 @@ pub(super) const SHORT: DefectTrial = DefectTrial {
 /// Returns the trial of a defect.
 pub fn of(defect: Defect) -> DefectTrial {
     let (plan, quick) = match defect {
-        Defect::StaleRead => (STANDARD, true),
+        Defect::StaleRead | Defect::StaleCas => (STANDARD, true),
         Defect::LongLease => (OVERLAP_LEASE, false),
         Defect::FollowerRead => (OVERLAP_DIRECT, false),
         Defect::AckBeforeCommit | Defect::LostOnLeaderChange => (KILL_FOLLOWERS, false),
@@ -247,19 +231,10 @@ pub fn of(defect: Defect) -> DefectTrial {
         Defect::LockLostInSnapshot => (ABANDONED_IN_MOVES, false),
         Defect::ReadsForgotten => (COMMITS_IN_TRANSFERS, false),
         Defect::SafeTsIgnored => (STALE_READS, false),
+        Defect::CommitWithoutMajority => (HALF_PAUSED, true),
+        Defect::NoFailover => (FAILOVER, true),
     };
     DefectTrial { defect, plan, quick }
-}
-
-/// Returns the trial of a released or later defect.
-pub fn of_any(defect: AnyDefect) -> AnyTrial {
-    let plan = match defect {
-        AnyDefect::Released(defect) => return of(defect).any(),
-        AnyDefect::Later(LaterDefect::CommitWithoutMajority) => HALF_PAUSED,
-        AnyDefect::Later(LaterDefect::NoFailover) => FAILOVER,
-        AnyDefect::Later(LaterDefect::StaleCas) => STANDARD,
-    };
-    AnyTrial { defect, plan, quick: true }
 }
 
 #[cfg(test)]
@@ -268,7 +243,7 @@ mod tests {
 
     #[test]
     fn the_quick_half_is_about_a_half() {
-        let quick = AnyDefect::every().filter(|defect| of_any(*defect).quick).count();
+        let quick = Defect::every().filter(|defect| of(*defect).quick).count();
         assert_eq!(quick, 14);
     }
 }

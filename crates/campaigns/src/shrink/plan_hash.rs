@@ -6,7 +6,7 @@
 use crate::CampaignError;
 use plan::{
     Plan,
-    config::{ClientName, TargetConfig},
+    config::{Access, ClientName, TargetConfig},
 };
 use serde_json::{Value, json};
 
@@ -53,13 +53,30 @@ impl PlanText {
         };
         let field = |client| serde_json::to_string(&client).map(|it| format!("\"client\": {it},"));
         let old = format!("{}\n      \"client-retries\": {retries},", field(client)?);
-        let text = String::from_utf8_lossy(&plan.to_json()?).into_owned();
+        let text = serde_json::to_string_pretty(&without_access(plan)?)? + "\n";
         Ok(plan::hash(text.replacen(&field(plan.config.workload.client)?, &old, 1).as_bytes()))
     }
 }
 
-fn with_arguments(plan: &Plan) -> Result<String, CampaignError> {
+/// Returns the plan's file with the field `ssh` or `topology` in the place of `access`.
+fn without_access(plan: &Plan) -> Result<Value, CampaignError> {
     let mut file = serde_json::to_value(plan)?;
+    if let (TargetConfig::Attach(attach), Value::Object(target)) =
+        (&plan.config.target, &mut file["config"]["target"])
+        && let Some(access) = target.shift_remove("access")
+    {
+        let (field, value) = match &attach.access {
+            Access::Ssh(destinations) => ("ssh", json!(destinations)),
+            Access::Topology(file) => ("topology", json!({ "file": file })),
+            _ => ("topology", access),
+        };
+        target.shift_insert(2, field.into(), value);
+    }
+    Ok(file)
+}
+
+fn with_arguments(plan: &Plan) -> Result<String, CampaignError> {
+    let mut file = without_access(plan)?;
     for (flag, command) in plan.config.user_commands() {
         let section = if flag == "--client-command" { "workload" } else { "target" };
         let field = &mut file["config"][section][flag.trim_start_matches('-')];
@@ -70,14 +87,14 @@ fn with_arguments(plan: &Plan) -> Result<String, CampaignError> {
 }
 
 fn with_topology_in_ssh(plan: &Plan) -> Result<String, CampaignError> {
-    let mut file = serde_json::to_value(plan)?;
+    let mut file = without_access(plan)?;
     file.as_object_mut().map(|it| it.shift_remove("aims"));
     if let (TargetConfig::Attach(attach), Value::Object(target)) =
         (&plan.config.target, &mut file["config"]["target"])
-        && let Some(source) = attach.topology()
+        && target.shift_remove("topology").is_some()
     {
-        let ssh = json!([format!("{}={}", source.flag(), source.value())]);
-        target.shift_remove("topology");
+        let (flags, values): (Vec<_>, Vec<_>) = attach.access.flags().into_iter().unzip();
+        let ssh = json!([format!("{}={}", flags[0], values.join(" "))]);
         // It followed `kind` and `pd`.
         target.shift_insert(2, "ssh".into(), ssh);
     }

@@ -28,7 +28,8 @@ mod shell;
 pub mod unserved;
 
 use self::core::Refusal;
-use crate::{defects::Defects, process::Ready, process_clock::ProcessClock, profile::Profile};
+use crate::{process::Ready, process_clock::ProcessClock};
+use cluster_settings::{defects::Defects, profile::Profile};
 use disk::Disk;
 use futures::future::BoxFuture;
 use group::Group;

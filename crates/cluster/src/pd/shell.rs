@@ -13,9 +13,9 @@ use super::{
     disk::Disk,
     group::Group,
 };
-use crate::{
+use crate::process_clock::ProcessClock;
+use cluster_settings::{
     defects::{Defect, Defects},
-    process_clock::ProcessClock,
     profile::Timing,
 };
 use proto::pdpb;
@@ -243,7 +243,8 @@ impl Shell {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{process_clock::Bend, profile::Profile};
+    use crate::process_clock::Bend;
+    use cluster_settings::profile::Profile;
 
     #[test]
     fn timestamps_never_go_back_when_the_wall_clock_does() {

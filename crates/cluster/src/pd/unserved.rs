@@ -4,12 +4,13 @@
 //! driven.
 
 use super::{Disk, Member, PdError, Settings, Shell, routes};
-use crate::{defects::Defects, process_clock::ProcessClock, profile::Profile};
+use crate::process_clock::ProcessClock;
 use axum::{
     Router,
     body::Body,
     http::{Request, StatusCode},
 };
+use cluster_settings::{defects::Defects, profile::Profile};
 use std::{net::Ipv4Addr, path::Path};
 use tower_service::Service;
 

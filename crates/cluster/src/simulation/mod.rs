@@ -29,19 +29,16 @@ pub mod truth;
 mod wire;
 mod world;
 
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::compat::{ConnectionError, Node, PD_ADDRESS, ProcessState, Weather};
 pub use network::{MessageCounts, NetworkCondition, NetworkNode};
 pub use store::SimulatedProcessState;
 pub use wire::{SimulatedConnectionError, Wire, pd_address, store_address};
 
 use crate::{
-    api_version::ApiVersion,
-    defects::Defects,
     pd::core::{Core, Now, Refusal, admin::Order, stores::Condition},
-    profile::Profile,
-    read_mode::ReadMode,
     store::node::epochs::NewestEpochs,
+};
+use cluster_settings::{
+    api_version::ApiVersion, defects::Defects, profile::Profile, read_mode::ReadMode,
 };
 use placement::PdInput;
 use proto::{metapb, pdpb::CheckPolicy};

@@ -12,16 +12,19 @@ use super::{
 };
 use crate::{
     pd::{
-        core::{Core, Message, Now, Refusal, saved::Saved, saved::SavedRegions},
+        core::{
+            Core, Message, Now, Refusal,
+            saved::{Saved, SavedRegions},
+        },
         group::{
             SavedLog,
             member::{self, Leadership, Member},
         },
     },
-    profile::Timing,
     store::node::effects::Input,
 };
 use bytes::Bytes;
+use cluster_settings::profile::Timing;
 use proto::{
     metapb::{Peer, Region, RegionEpoch, Store},
     pdpb,

@@ -41,7 +41,9 @@ mod status;
 mod transport;
 mod writer;
 
-use crate::{api_version::ApiVersion, defects::Defects, profile::Profile, read_mode::ReadMode};
+use cluster_settings::{
+    api_version::ApiVersion, defects::Defects, profile::Profile, read_mode::ReadMode,
+};
 use std::{net::SocketAddr, path::PathBuf};
 
 pub use driver::disk_reserve_bytes;

@@ -18,9 +18,8 @@ use super::{
     service::{Service, TikvCalls},
     status,
 };
-use crate::{
-    defects::Defect, foreign_requests, process::Ready, process_clock::ProcessClock, profile::Timing,
-};
+use crate::{process::Ready, process_clock::ProcessClock};
+use cluster_settings::{defects::Defect, profile::Timing, server_checks::foreign_requests};
 use futures::future::BoxFuture;
 use nix::sys::statvfs::Statvfs;
 use proto::{

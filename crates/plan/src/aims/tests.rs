@@ -1,5 +1,5 @@
 use super::*;
-use crate::config::{AttachConfig, TargetConfig, TopologySource};
+use crate::config::{Access, AttachConfig, TargetConfig};
 use nemesis::{AimedFault, FaultKind};
 use serde_json::json;
 
@@ -11,7 +11,7 @@ fn on(target: TargetConfig, faults: &str) -> Plan {
 
 fn drawn(faults: &str) -> Plan {
     let mut attach = AttachConfig::local("127.0.0.1:1");
-    attach.set_topology(&TopologySource::TiupCluster("a".into()));
+    attach.access = Access::TiupCluster("a".into());
     on(TargetConfig::Attach(attach), faults)
 }
 

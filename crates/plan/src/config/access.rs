@@ -1,23 +1,23 @@
 //! The kinds of attached cluster, by how their servers are found and reached.
 //!
-//! [`AttachConfig::access`] returns the kind, and the target's capabilities follow from it. A kind
-//! that was read from a file takes effect only if the command line names it too.
-
-pub(super) mod encoding;
+//! The target's capabilities follow from the kind. A kind that was read from a file takes effect
+//! only if the command line names it too.
 
 use super::AttachConfig;
+use crate::PlanError;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
 /// How the servers of an attached cluster are found and reached.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Access {
     /// PD names the stores, and those on this machine are found by their ports.
+    #[default]
     Local,
-    /// The same, and also on other hosts. [`AttachConfig::set_destinations`] checks and sets it.
-    Ssh {
-        /// At least one `user@host`.
-        destinations: Vec<String>,
-    },
+    /// The same, and also on these hosts, each given as `user@host`.
+    Ssh(Vec<String>),
     /// The hosts of the cluster that `tiup cluster` knows by this name.
     TiupCluster(String),
     /// The hosts in a file of tiup's format.
@@ -27,16 +27,42 @@ pub enum Access {
         /// `NAMESPACE/CLUSTER`.
         cluster: String,
         /// The tester's image, unless it is the default.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
         image: Option<String>,
     },
 }
 
 impl Access {
+    /// Returns the access that the values of `--ssh` give.
+    pub fn by_ssh(destinations: &[String]) -> Self {
+        if destinations.is_empty() { Self::Local } else { Self::Ssh(destinations.to_vec()) }
+    }
+
+    /// Returns true if no other host is reached.
+    pub fn is_local(&self) -> bool {
+        *self == Self::Local
+    }
+
+    /// Rejects an ssh destination that is not a host. ssh would read some of them as options.
+    pub(super) fn check(&self) -> Result<(), PlanError> {
+        let Self::Ssh(destinations) = self else { return Ok(()) };
+        let is_invalid = |host: &&String| {
+            host.starts_with('-')
+                || host.contains(|c: char| c.is_whitespace() || c.is_control() || c == '=')
+        };
+        match destinations.iter().find(is_invalid) {
+            Some(host) => Err(PlanError::Config(format!(
+                "--ssh {host:?} is not a valid host: use the form user@host"
+            ))),
+            None => Ok(()),
+        }
+    }
+
     /// The flags that name it, without dashes, and their values.
     pub fn flags(&self) -> Vec<(&'static str, String)> {
         match self.clone() {
             Self::Local => Vec::new(),
-            Self::Ssh { destinations } => destinations.into_iter().map(|it| ("ssh", it)).collect(),
+            Self::Ssh(hosts) => hosts.into_iter().map(|host| ("ssh", host)).collect(),
             Self::TiupCluster(name) => vec![("tiup-cluster", name)],
             Self::Topology(path) => vec![("topology", path.display().to_string())],
             Self::Kubernetes { cluster, image } => {
@@ -49,8 +75,8 @@ impl Access {
 impl AttachConfig {
     /// Where the cluster is, for people.
     pub fn location(&self) -> String {
-        match self.access() {
-            Access::Kubernetes { cluster, .. } => cluster,
+        match &self.access {
+            Access::Kubernetes { cluster, .. } => cluster.clone(),
             _ => self.pd.join(","),
         }
     }
@@ -61,15 +87,16 @@ mod tests {
     use super::*;
     use crate::{
         Plan, can_suffer,
-        config::{Config, TargetConfig, TopologySource},
+        config::{Config, TargetConfig},
     };
-    use serde::Deserialize;
     use serde_json::json;
 
+    fn reached_by(access: Access) -> TargetConfig {
+        TargetConfig::Attach(AttachConfig { access, ..AttachConfig::local("10.0.0.1:2379") })
+    }
+
     fn target() -> TargetConfig {
-        let mut attach = AttachConfig::local("10.0.0.1:2379");
-        attach.set_topology(&TopologySource::File("/my hosts=1.yaml".into()));
-        TargetConfig::Attach(attach)
+        reached_by(Access::Topology("/my hosts=1.yaml".into()))
     }
 
     #[test]
@@ -77,46 +104,27 @@ mod tests {
         let pods = |image| Access::Kubernetes { cluster: "a/b".into(), image };
         for (access, expected) in [
             (Access::Local, (false, false)),
-            (Access::Ssh { destinations: vec!["a".into(), "me@b".into()] }, (false, false)),
+            (Access::Ssh(vec!["a".into(), "me@b".into()]), (false, false)),
             (Access::TiupCluster("a".into()), (true, false)),
             (Access::Topology("/a b=c".into()), (true, false)),
             (pods(None), (true, true)),
             (pods(Some("c:1".into())), (true, true)),
         ] {
-            let mut attach = AttachConfig::local("pd:2379");
-            attach.set_access(access.clone());
-            let read = AttachConfig::deserialize(json!(attach)).expect("valid");
-            assert_eq!(read.access(), access);
-            assert_eq!(read.topology().map(Access::from), expected.0.then_some(access));
-            let it = TargetConfig::Attach(read).capabilities();
-            assert_eq!((it.inventory, it.pods), expected);
+            let target = reached_by(access);
+            let read = TargetConfig::deserialize(json!(target)).expect("valid");
+            assert_eq!(read, target);
+            let capabilities = read.capabilities();
+            assert_eq!((capabilities.inventory, capabilities.pods), expected);
         }
     }
 
     #[test]
-    fn a_file_has_the_topology_in_a_field_of_its_own() {
-        let file = json!(target());
-        assert_eq!(
-            (&file["topology"], file.get("ssh")),
-            (&json!({"file": "/my hosts=1.yaml"}), None)
-        );
-        assert_eq!(TargetConfig::deserialize(&file).ok(), Some(target()));
-        for (field, error) in [("ssh", "exclude each other"), ("topologies", "unknown field")] {
-            let mut edited = file.clone();
-            edited[field] = json!(["me@host"]);
-            let found = TargetConfig::deserialize(edited).expect_err(field).to_string();
-            assert!(found.contains(error), "{found}");
+    fn an_ssh_destination_must_be_a_host() {
+        let check = |host: &str| Access::by_ssh(&[host.into()]).check();
+        for host in ["topology=hosts.yaml", "tiup-cluster=a", "-v", "a b"] {
+            assert!(check(host).is_err(), "{host}");
         }
-    }
-
-    #[test]
-    fn an_ssh_destination_cannot_name_a_topology() {
-        let mut attach = AttachConfig::local("127.0.0.1:1");
-        for entry in ["topology=hosts.yaml", "tiup-cluster=a"] {
-            assert!(attach.set_destinations(&[entry.into()]).is_err());
-        }
-        attach.set_destinations(&["me@host".into()]).expect("a host");
-        assert_eq!(json!(attach)["ssh"], json!(["me@host"]));
+        check("me@host").expect("a host");
     }
 
     #[test]
@@ -133,11 +141,8 @@ mod tests {
 
     #[test]
     fn only_a_cluster_on_kubernetes_has_its_pods_deleted() {
-        let mut attach = AttachConfig::local("pd:2379");
-        let source =
-            TopologySource::Kubernetes { cluster: "a/b".into(), image: Some("c:1".into()) };
-        attach.set_topology(&source);
-        let pods = TargetConfig::Attach(attach);
+        let pods =
+            reached_by(Access::Kubernetes { cluster: "a/b".into(), image: Some("c:1".into()) });
         assert_eq!(TargetConfig::deserialize(json!(pods)).ok().as_ref(), Some(&pods));
         assert_eq!(pods.named_words(), ["--kubernetes", "a/b", "--image", "c:1"]);
         for (target, deletes) in [(pods, true), (target(), false)] {

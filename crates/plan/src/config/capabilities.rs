@@ -51,8 +51,8 @@ impl TargetConfig {
             },
             Self::Playground(_) => TargetCapabilities { real_tikv: true, ..none },
             Self::Attach(it) => {
-                let (inventory, pods) = match it.access() {
-                    Access::Local | Access::Ssh { .. } => (false, false),
+                let (inventory, pods) = match it.access {
+                    Access::Local | Access::Ssh(_) => (false, false),
                     Access::TiupCluster(_) | Access::Topology(_) => (true, false),
                     Access::Kubernetes { .. } => (true, true),
                 };

@@ -10,6 +10,7 @@ mod capabilities;
 mod defaults;
 mod defects;
 mod failpoints;
+pub mod migrate;
 mod operations;
 mod private_words;
 mod settings;
@@ -20,11 +21,10 @@ mod transport;
 mod user_command;
 mod workloads;
 
-pub use access::{Access, encoding::TopologySource};
+pub use access::Access;
 pub use capabilities::TargetCapabilities;
 pub use defaults::{FaultTimes, default_name};
-pub use defects::any_defect_named;
-pub use defects::{DefectSpec, of_name as defect_named};
+pub use defects::{DefectSpec, defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
 pub use operations::{OperationName, OperationWeights, parse_weight};
 pub use private_words::{

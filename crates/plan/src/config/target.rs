@@ -33,7 +33,7 @@ pub enum TargetConfig {
     /// Real PD and TiKV, started by `tiup playground`, which the run starts.
     Playground(PlaygroundConfig),
     /// An existing cluster that the run does not start.
-    Attach(AttachConfig),
+    Attach(#[serde(deserialize_with = "super::migrate::attached")] AttachConfig),
 }
 
 /// Real PD and TiKV from their binaries.
@@ -94,12 +94,10 @@ pub struct PlaygroundConfig {
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct AttachConfig {
     /// PD's members, `host:port`; one of them is enough.
-    #[serde(deserialize_with = "bare_addresses")]
     pub pd: Vec<String>,
-    /// The ssh destinations, or another kind of access in encoded form: use [`Self::access`].
-    #[serde(flatten, with = "super::access::encoding::hosts")]
-    #[schemars(with = "super::access::encoding::hosts::Stored", description = "")]
-    pub ssh: Vec<String>,
+    /// How the servers are found and reached.
+    #[serde(default, skip_serializing_if = "Access::is_local")]
+    pub access: Access,
     /// The ssh program and its options.
     #[serde(with = "super::user_command::as_words")]
     #[schemars(with = "Vec<String>")]
@@ -136,13 +134,6 @@ pub struct AttachConfig {
 /// Reads a permission as false, since a file must not give it.
 fn not_allowed<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
     bool::deserialize(deserializer).map(|_| false)
-}
-
-/// Drops the credentials that earlier releases stored.
-fn bare_addresses<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
-    let stored = Vec::<String>::deserialize(from)?;
-    let bare = |address: &String| super::private_words::bare_address("--pd", address).to_owned();
-    Ok(stored.iter().map(bare).collect())
 }
 
 /// The files for a cluster with TLS.
@@ -208,7 +199,7 @@ impl AttachConfig {
     pub fn local(pd: &str) -> Self {
         Self {
             pd: vec![pd.to_owned()],
-            ssh: Vec::new(),
+            access: Access::Local,
             ssh_command: "ssh".into(),
             kill_command: None,
             start_command: None,
@@ -330,18 +321,7 @@ impl TargetConfig {
         let (size, version) = match self {
             Self::Embedded | Self::Simulated => (None, None),
             Self::Attach(it) => {
-                // ssh would take such a host for an option.
-                let strange = |host: &&String| {
-                    host.starts_with('-')
-                        || host.contains(|c: char| c.is_whitespace() || c.is_control())
-                };
-                if let Access::Ssh { destinations } = it.access()
-                    && let Some(host) = destinations.iter().find(strange)
-                {
-                    return Err(PlanError::Config(format!(
-                        "--ssh {host:?} is not a valid host: use the form user@host"
-                    )));
-                }
+                it.access.check()?;
                 it.commands()?;
                 (None, None)
             }
@@ -450,7 +430,7 @@ impl TargetConfig {
     pub fn has_access_of(&self, other: &Self) -> bool {
         let access = |target: &Self| match target {
             Self::Attach(it) => [
-                it.access() != Access::Local,
+                !it.access.is_local(),
                 target.capabilities().inventory,
                 it.security.is_some(),
                 it.kill_command.is_some(),

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     Plan,
-    config::{Access, AttachConfig, BinariesConfig, Config, SecurityConfig, TargetConfig},
+    config::{AttachConfig, BinariesConfig, Config, SecurityConfig, TargetConfig},
 };
 use nemesis::Capability;
 use serde::Serialize;
@@ -47,7 +47,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
         moot: |plan| {
             let target = &plan.config.target;
             let is_local =
-                matches!(target, TargetConfig::Attach(attach) if attach.access() == Access::Local);
+                matches!(target, TargetConfig::Attach(attach) if attach.access.is_local());
             because(is_local || target.capabilities().pods, "no host is reached by ssh")
         },
         ..trusted("--ssh-command", |plan| attached(plan, |it| it.ssh_command.clone()))
@@ -135,7 +135,7 @@ fn second_program(it: &BinariesConfig) -> Option<String> {
 
 fn access(plan: &Plan, flag: &str) -> Value {
     attached(plan, |it| {
-        let own = it.access().flags().into_iter().filter(|it| it.0 == flag);
+        let own = it.access.flags().into_iter().filter(|it| it.0 == flag);
         own.map(|it| it.1).collect::<Vec<_>>()
     })
 }

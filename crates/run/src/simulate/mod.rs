@@ -88,10 +88,7 @@ fn config(plan: &Plan) -> SimulationConfig {
     let shape = &plan.config.cluster;
     // A simulated store's id is its number.
     let defects = (1..=shape.stores)
-        .map(|number| {
-            let defects: cluster::defects::Defects = shape.defects_of(number).into_iter().collect();
-            (u64::from(number), defects.with_later(shape.later_defects_of(number)))
-        })
+        .map(|number| (u64::from(number), shape.defects_of(number).into_iter().collect()))
         .collect();
     SimulationConfig {
         stores: shape.stores,

@@ -158,12 +158,8 @@ mod tests {
     use super::*;
     use crate::{clock::Clock, simulate::wire::Simulated};
     use client::{DirectClient, DirectOptions};
-    use cluster::{
-        api_version::ApiVersion,
-        profile::Profile,
-        read_mode::ReadMode,
-        simulation::{NetworkNode, SimulationConfig, pd_address},
-    };
+    use cluster::simulation::{NetworkNode, SimulationConfig, pd_address};
+    use cluster_settings::{api_version::ApiVersion, profile::Profile, read_mode::ReadMode};
     use histories::{Header, Recorder, RecorderOptions};
     use judge::RunVerdict;
     use std::path::Path;

@@ -8,13 +8,11 @@ use crate::{
     workers::replica_read,
 };
 use client::{Abandoning, DirectClient, DirectOptions, DirectTransactions, RawKv};
-use cluster::{
-    profile::Profile,
-    simulation::{
-        NetworkNode, SimulatedProcessState as Simulated, SimulatedRegion, Simulation, pd_address,
-        store_address,
-    },
+use cluster::simulation::{
+    NetworkNode, SimulatedProcessState as Simulated, SimulatedRegion, Simulation, pd_address,
+    store_address,
 };
+use cluster_settings::profile::Profile;
 use histories::Key;
 use nemesis::{
     Capabilities, DiskErrors, Disturbance, FailingOperation, Pds, Pending, ProcessState, Region,

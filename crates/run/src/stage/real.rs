@@ -8,7 +8,7 @@ use client::{
     direct::{BatchCommands, BatchCounts, Dialed},
     pd_http::ServerBuild,
 };
-use cluster::profile::Profile;
+use cluster_settings::profile::Profile;
 use plan::config::{AtomicMode, ClientName, Config, Transport};
 use std::{sync::Arc, time::Duration};
 use targets::under_test::UnderTest;

@@ -72,7 +72,6 @@ pub(crate) async fn work(client: &dyn ScriptClient, gate: &Gate, job: Job) {
             Ok(()) => RequestOutcome::Ok(Answer::Done),
             Err(error) => RequestOutcome::NotApplied(error),
         },
-        other => unreachable!("no client executes {other:?}"),
     });
 }
 

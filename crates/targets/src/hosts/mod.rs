@@ -39,8 +39,6 @@ pub use describe::{HostCheck, check};
 pub(crate) use describe::{consent, reject_outage};
 pub(crate) use servers::Hosts;
 
-#[expect(deprecated, reason = "their released path")]
-pub use crate::compat::{apply_topology, use_topology};
 use crate::host_shell::in_parallel;
 use crate::kubernetes::Cluster;
 use inventory::Inventory;
@@ -52,7 +50,7 @@ pub use topology::TopologyError;
 /// its certificates.
 pub fn apply_access(attach: &mut AttachConfig, access: Access) -> Result<(), TopologyError> {
     let inventory = inventory_at(&access, &attach.ssh_words())?;
-    attach.set_access(access);
+    attach.access = access;
     let Some(inventory) = inventory else { return Ok(()) };
     attach.pd = inventory.pd_endpoints();
     if attach.security.is_none() {
@@ -83,7 +81,7 @@ fn inventory_at(
 }
 
 fn inventory_of(attach: &AttachConfig) -> Result<Option<Box<dyn Inventory>>, TopologyError> {
-    inventory_at(&attach.access(), &attach.ssh_words())
+    inventory_at(&attach.access, &attach.ssh_words())
 }
 
 /// Parses a topology, for fuzz targets.

@@ -14,7 +14,7 @@ use crate::{
     deployment::EndedProcess,
     groups::{Group, Places},
     held_port::HeldPort,
-    internal::{PdArgs, StoreArgs, StoreCommand},
+    internal::{PdArgs, StoreArgs},
     network::{Network, PortRole, ProcessNumber},
     processes::{ServingProcess, Spawner, StartError, Surroundings},
     small_disks::SmallDisk,
@@ -331,7 +331,7 @@ pub fn start_store(
     if let Some(foreign) = foreign {
         return start_foreign_store(launcher, foreign, pds, slot);
     }
-    let released = StoreArgs {
+    let flags = StoreArgs {
         parent_pid: std::process::id(),
         store_id: u64::from(slot.number),
         pd_endpoints: binaries::joined(pds),
@@ -347,8 +347,7 @@ pub fn start_store(
         loses_power: slot.disk.is_some(),
         defect: shape.defects_of(slot.number),
     };
-    let later_defect = shape.later_defects_of(slot.number);
-    let arguments = StoreCommand { released, later_defect }.to_arguments();
+    let arguments = flags.to_arguments();
     let born = |pid| launcher.born(slot.number, pid);
     let at = launcher.surroundings(slot, &slot.log, &born);
     let started = spawner.start(&slot.name, StoreArgs::PROGRAM, &arguments, &at);

@@ -12,7 +12,7 @@ use crate::{
     CampaignError,
     fuzz::{Space, UPGRADE},
 };
-use cluster::profile::Profile;
+use cluster_settings::profile::Profile;
 use nemesis::{Deck, Failpoint, FaultSpec, Scheduled, Verb, Who};
 use plan::{
     Plan, PlanError, Request, can_suffer,

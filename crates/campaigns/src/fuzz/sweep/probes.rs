@@ -9,7 +9,7 @@ use super::{
     rounds,
 };
 use crate::fuzz::Space;
-use cluster::profile::Profile;
+use cluster_settings::profile::Profile;
 use plan::config::{ApiVersion, DiskMode};
 use std::borrow::Cow;
 

@@ -13,10 +13,7 @@ use crate::plural::counted;
 use checker::{
     AnomalyKind, CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant,
 };
-use cluster::{
-    defects::Defect,
-    later_defects::{AnyDefect, LaterDefect},
-};
+use cluster_settings::defects::Defect;
 use findings::{Kind, Severity};
 use histories::jsonl::Text;
 use judge::{Assessment, FaultJudged};
@@ -170,31 +167,26 @@ pub fn of(defect: Defect) -> Accepted {
             "PD guarantees increasing timestamps and is their only source",
             |judged| judged.details.of_kind(Kind::Timestamps).next().map(|it| it.sentence.clone()),
         ),
+        Defect::CommitWithoutMajority => (
+            "a write that was sent and acknowledged while half of its region's voters were paused; no other check finds wrong data",
+            "no majority can have stored the write, yet it is not lost, because every election needs a voter that has it",
+            only_without_majority,
+        ),
+        Defect::NoFailover => {
+            return Accepted {
+                evidence: "a region exceeds the failover bound while its leader is paused; no check finds wrong data",
+                reason: "a majority of its voters is running and connected, so it only lacks an election",
+                shown: Shown::Stall(liveness::Check::Failover),
+            };
+        }
+        Defect::StaleCas => (
+            "a CAS returned a stale value, and a deposed leader served it",
+            "a CAS goes through the log, so only one that skips it can succeed on a deposed leader",
+            stale_cas,
+        ),
         of_them => return of_transactions(of_them),
     };
     Accepted { evidence, reason, shown: Shown::By(shown) }
-}
-
-/// Returns the evidence that shows a released or later defect.
-pub fn of_any(defect: AnyDefect) -> Accepted {
-    match defect {
-        AnyDefect::Released(defect) => of(defect),
-        AnyDefect::Later(LaterDefect::CommitWithoutMajority) => Accepted {
-            evidence: "a write that was sent and acknowledged while half of its region's voters were paused; no other check finds wrong data",
-            reason: "no majority can have stored the write, yet it is not lost, because every election needs a voter that has it",
-            shown: Shown::By(only_without_majority),
-        },
-        AnyDefect::Later(LaterDefect::NoFailover) => Accepted {
-            evidence: "a region exceeds the failover bound while its leader is paused; no check finds wrong data",
-            reason: "a majority of its voters is running and connected, so it only lacks an election",
-            shown: Shown::Stall(liveness::Check::Failover),
-        },
-        AnyDefect::Later(LaterDefect::StaleCas) => Accepted {
-            evidence: "a CAS returned a stale value, and a deposed leader served it",
-            reason: "a CAS goes through the log, so only one that skips it can succeed on a deposed leader",
-            shown: Shown::By(stale_cas),
-        },
-    }
 }
 
 fn wrong_data(judged: &Assessment) -> impl Iterator<Item = &findings::Finding> {

@@ -105,8 +105,8 @@ fn timestamps_that_go_back_are_shown_by_themselves() {
 
 #[test]
 fn nothing_at_all_shows_no_defect_and_every_row_says_why() {
-    for defect in AnyDefect::every() {
-        let row = of_any(defect);
+    for defect in Defect::every() {
+        let row = of(defect);
         assert_eq!(row.in_run(&judgement(Vec::new(), Vec::new()).into()), None);
         assert!(!row.evidence.is_empty() && !row.reason.is_empty());
     }

@@ -16,7 +16,7 @@ mod settings;
 mod shapes;
 mod times;
 
-use cluster::read_mode::ReadMode;
+use cluster_settings::read_mode::ReadMode;
 use in_turn::InTurn;
 use nemesis::Verb;
 use plan::episodes::{Shrinker, runs};

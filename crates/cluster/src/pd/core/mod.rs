@@ -31,7 +31,7 @@ mod tests;
 
 pub use refusal::Refusal;
 
-use crate::profile::Timing;
+use cluster_settings::profile::Timing;
 use ids::{FIRST_ID, Ids};
 use operator::{Operator, Timeouts};
 use proto::pdpb;

@@ -11,7 +11,7 @@ use super::{
     regions::Region,
     stores::Condition,
 };
-use crate::profile::Timing;
+use cluster_settings::profile::Timing;
 use proto::{metapb, pdpb};
 use std::{
     collections::{BTreeMap, VecDeque},

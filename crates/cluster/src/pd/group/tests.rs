@@ -5,10 +5,8 @@ use super::{
     log::SavedLog,
     member::{Input, Member},
 };
-use crate::{
-    pd::core::{Core, saved::Saved},
-    profile::Profile,
-};
+use crate::pd::core::{Core, saved::Saved};
+use cluster_settings::profile::Profile;
 use raft::eraftpb::Message;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;

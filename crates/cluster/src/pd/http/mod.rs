@@ -13,7 +13,6 @@ mod rules;
 mod stores;
 
 use super::{member::Member, shell::Shell};
-use crate::foreign_requests;
 use axum::{
     Router,
     extract::Request,
@@ -22,6 +21,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::get,
 };
+use cluster_settings::server_checks::foreign_requests;
 use std::{net::IpAddr, sync::Arc};
 
 /// The sources of all answers.

@@ -19,10 +19,8 @@ use super::{
     truth::Truth,
     wire::{Broken, CallResult, SimulatedCall},
 };
-use crate::{
-    defects::Defect,
-    store::node::effects::{Input, NodeConfig, Note, Outputs},
-};
+use crate::store::node::effects::{Input, NodeConfig, Note, Outputs};
+use cluster_settings::defects::Defect;
 use pds::PdEvent;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;

@@ -5,7 +5,7 @@
 //! whatever follows from a lock concerns keys that were checked.
 
 use super::requests::{RequestKind, StoreRequest, StoreResponse};
-use crate::api_version::ApiVersion as StoreApi;
+use cluster_settings::api_version::ApiVersion as StoreApi;
 use proto::{
     keys::{self, KeyMode},
     kvrpcpb::{self, ApiVersion, KeyError, KvPair},

@@ -15,7 +15,7 @@ use super::{
     region_errors,
     requests::{RequestKind, StoreResponse},
 };
-use crate::defects::Defect;
+use cluster_settings::defects::Defect;
 use prost::Message as _;
 use proto::{
     kvrpcpb,

@@ -10,7 +10,9 @@ use super::{
     disk::Batch,
     requests::{StoreRequest, StoreResponse},
 };
-use crate::{api_version::ApiVersion, defects::Defects, profile::Timing, read_mode::ReadMode};
+use cluster_settings::{
+    api_version::ApiVersion, defects::Defects, profile::Timing, read_mode::ReadMode,
+};
 use proto::{metapb, pdpb, raft_serverpb::RaftMessage};
 use std::collections::BTreeMap;
 

@@ -17,7 +17,7 @@
 //! keys to another leader.
 
 use super::{effects::Shared, peer::Peer};
-use crate::{defects::Defect, read_mode::ReadMode};
+use cluster_settings::{defects::Defect, read_mode::ReadMode};
 use raft::{
     CAMPAIGN_TRANSFER,
     eraftpb::{Message, MessageType},

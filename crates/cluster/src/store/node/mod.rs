@@ -34,7 +34,7 @@ mod stale_reads;
 mod tests;
 pub mod transactions;
 
-use crate::{api_version::ApiVersion, defects::Defect, later_defects::LaterDefect};
+use cluster_settings::{api_version::ApiVersion, defects::Defect};
 use command::RegionRecord;
 use deviations::Act;
 use disk::{Batch, StoredRegion};
@@ -154,7 +154,7 @@ impl Node {
         let defects = &self.shared.config.defects;
         if defects.has(Defect::StaleRead)
             || defects.has(Defect::LongLease)
-            || defects.has_later(LaterDefect::StaleCas)
+            || defects.has(Defect::StaleCas)
         {
             for input in self.requests_first(before, inputs) {
                 self.take_in(input);

@@ -23,7 +23,7 @@ use super::{
     stale_reads::SafeTs,
     transactions::commands::Transactions,
 };
-use crate::defects::Defect;
+use cluster_settings::defects::Defect;
 use proto::{
     metapb::{self, Region},
     raft_serverpb::RaftMessage,

@@ -12,7 +12,7 @@ use super::{
     region_errors::{self, Refusal},
     requests::{RequestKind, StoreRequest, StoreResponse},
 };
-use crate::{defects::Defect, later_defects::LaterDefect};
+use cluster_settings::defects::Defect;
 use prost::Message as _;
 use proto::kvrpcpb::RawPutResponse;
 use raft::eraftpb::{Entry, Message, MessageType};
@@ -53,7 +53,7 @@ impl Peer {
         if shared.config.defects.has(Defect::CasRace) {
             action = self.compare_early(action, shared);
         }
-        if shared.config.defects.has_later(LaterDefect::StaleCas)
+        if shared.config.defects.has(Defect::StaleCas)
             && let Some(response) = self.fail_early(&action, shared)
         {
             shared.reply(request_id, response);

@@ -5,7 +5,7 @@
 //! leader can be elected without an entry that half have, or unnoticed by all of that half.
 
 use super::{deviations::Act, effects::Shared, peer::Peer};
-use crate::later_defects::LaterDefect;
+use cluster_settings::defects::Defect;
 use raft::{
     INVALID_ID, StateRole,
     eraftpb::{Message, MessageType},
@@ -52,7 +52,7 @@ impl Peer {
     /// last change was applied: with that entry, they learned that the change is committed.
     fn voters_if_half_suffice(&self, shared: &Shared) -> Option<Vec<u64>> {
         let raft = &self.raw.raft;
-        let applies = shared.config.defects.has_later(LaterDefect::CommitWithoutMajority)
+        let applies = shared.config.defects.has(Defect::CommitWithoutMajority)
             && self.is_leader()
             && !self.gone
             && !raft.has_pending_conf()
@@ -68,7 +68,7 @@ impl Peer {
 
     /// The defect no-failover: returns true if this follower waits for its leader without a timeout.
     pub(super) fn waits_for_ever(&self, shared: &Shared) -> bool {
-        shared.config.defects.has_later(LaterDefect::NoFailover)
+        shared.config.defects.has(Defect::NoFailover)
             && self.raw.raft.state == StateRole::Follower
             && self.raw.raft.leader_id != INVALID_ID
     }

@@ -18,7 +18,7 @@ use super::{
     reads, region_errors,
     requests::{StoreRequest, StoreResponse},
 };
-use crate::{api_version::ApiVersion, defects::Defect};
+use cluster_settings::{api_version::ApiVersion, defects::Defect};
 use proto::metapb::Region;
 use raft::{
     ReadState,

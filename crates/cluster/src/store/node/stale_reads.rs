@@ -20,7 +20,7 @@ use super::{
     effects::Shared, peer::Peer, read_queue::Read, region_errors, requests::StoreRequest,
     transactions::records::Records,
 };
-use crate::defects::Defect;
+use cluster_settings::defects::Defect;
 use proto::kvrpcpb::Op;
 
 /// The shortest time between two questions for a newer safe timestamp (TiKV's

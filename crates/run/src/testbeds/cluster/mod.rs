@@ -168,7 +168,6 @@ impl Cluster {
             ClusterEvent::Subscribe(ranges, is_held) => self.subscribe(ranges, is_held).await,
             ClusterEvent::SafePoint => self.advance_safe_point().await,
             ClusterEvent::Compact => self.compact().await,
-            unknown => unreachable!("no cluster has {unknown:?}"),
         }
     }
 

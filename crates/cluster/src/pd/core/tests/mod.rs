@@ -5,7 +5,7 @@ mod world;
 use super::{
     Core, Refusal, admin::Order, operator::Progress, saved::SavedRegions, stores::Condition,
 };
-use crate::profile::Profile;
+use cluster_settings::profile::Profile;
 use proptest::prelude::*;
 use proto::{
     metapb::{self, PeerRole, StoreState},

@@ -4,7 +4,7 @@
 //! never removes the leader, and leaves a majority of living voters.
 
 use super::super::{Core, Message, Now, operator::Progress};
-use crate::profile::Profile;
+use cluster_settings::profile::Profile;
 use proto::{
     eraftpb::ConfChangeType,
     metapb::{self, PeerRole},

@@ -8,7 +8,7 @@ use super::super::{
     peer::Peer,
     proposals::ENTRY_BYTES_MAX,
 };
-use crate::defects::Defect;
+use cluster_settings::defects::Defect;
 use prost::Message as _;
 use proto::{
     metapb::{self, PeerRole, Region},

@@ -8,7 +8,8 @@ use super::super::{
     effects::Shared,
     peer::Peer,
 };
-use crate::{defects::Defect, store::node::deviations::Act};
+use crate::store::node::deviations::Act;
+use cluster_settings::defects::Defect;
 use proto::metapb::Region;
 use protobuf::Message as _;
 use raft::eraftpb::Entry;

@@ -21,7 +21,7 @@ use super::{
     effects::{Input, NodeConfig, Now, Outgoing, Outputs},
     requests::{StoreRequest, StoreResponse},
 };
-use crate::{
+use cluster_settings::{
     api_version::ApiVersion,
     defects::{Defect, Defects},
     profile::Profile,

@@ -21,10 +21,8 @@ use super::{
     snapshots::{MemoryLocks, SnapshotReader},
     waits::LockWait,
 };
-use crate::{
-    defects::{Defect, Defects},
-    store::node::deviations::Act,
-};
+use crate::store::node::deviations::Act;
+use cluster_settings::defects::{Defect, Defects};
 use proto::kvrpcpb as kv;
 
 /// The transactional state of a leader. It is in memory only: a new leader begins without.
@@ -190,7 +188,9 @@ impl Peer {
         request: &StoreRequest,
         shared: &Shared,
     ) -> Option<Vec<Mutation>> {
-        shared.config.defects.iter().next()?;
+        if shared.config.defects.is_empty() {
+            return None;
+        }
         let (defects, mut max_ts) = (Defects::default(), shared.max_ts);
         let mut evaluation = Evaluation {
             records: Records(&self.raw.store().data),

@@ -10,7 +10,7 @@ use super::{
     keys,
     records::Ended,
 };
-use crate::defects::Defect;
+use cluster_settings::defects::Defect;
 use proto::kvrpcpb::{CommitRequest, ResolveLockRequest};
 
 impl Evaluation<'_> {

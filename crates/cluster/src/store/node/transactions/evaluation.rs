@@ -9,7 +9,7 @@ use super::{
     keys,
     records::{Ended, LockRecord, Records, SHORT_VALUE_BYTES_MAX, WriteRecord},
 };
-use crate::defects::Defects;
+use cluster_settings::defects::Defects;
 use prost::Message as _;
 use proto::kvrpcpb::Op;
 

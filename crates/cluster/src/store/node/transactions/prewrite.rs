@@ -11,7 +11,7 @@ use super::{
     keys,
     records::{Ended, LockRecord, WriteRecord},
 };
-use crate::defects::Defect;
+use cluster_settings::defects::Defect;
 use proto::kvrpcpb::{
     LockInfo, Mutation, Op, PrewriteRequest, PrewriteResponse, prewrite_request::PessimisticAction,
     write_conflict::Reason,

@@ -11,7 +11,7 @@ use super::{
     keys,
     records::{Ended, LockRecord},
 };
-use crate::defects::Defect;
+use cluster_settings::defects::Defect;
 use proto::kvrpcpb::{
     Action, CheckSecondaryLocksRequest, CheckSecondaryLocksResponse, CheckTxnStatusRequest,
     CheckTxnStatusResponse, TxnHeartBeatRequest, TxnHeartBeatResponse,
