@@ -6,7 +6,6 @@
 use crate::{
     faults::FaultsError,
     spec::{FaultSpec, Topology},
-    target::BendableClocks,
 };
 
 /// Something that a fault requires of a target.
@@ -28,8 +27,10 @@ pub enum Capability {
     Network,
     /// Delaying messages on those connections.
     Delays,
-    /// Changing the clocks of processes.
+    /// Changing the clocks of stores.
     Clocks,
+    /// Changing PD's wall clock too.
+    PdClock,
     /// The tester's own file system under each process.
     Fuse,
     /// Slowing a disk, by FUSE or by a cgroup.
@@ -58,53 +59,15 @@ pub enum Capability {
     Threads,
 }
 
-/// The faults that the disks of a cluster can have.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DisksToHurt {
-    /// None.
-    Untouched,
-    /// They can be slow.
-    Slow,
-    /// They can be full.
-    Full,
-    /// They can be slow, hang, be full, fail, and lose what was not synced.
-    All,
-}
+/// A set of [`Capability`]s.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Capabilities(u64);
 
-/// The capabilities and size of a cluster. Kinds that need more are refused, or left out of `mix`.
-#[expect(clippy::struct_excessive_bools, reason = "each is a capability of its own")]
+/// The capabilities and size of a cluster. Faults that need more are rejected, or left out of `mix`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Possible {
-    /// Processes can be paused and resumed.
-    pub pause: bool,
-    /// Processes can be killed and started again.
-    pub kill: bool,
-    /// PD can be asked to move leaders, and to split and merge regions.
-    pub schedule: bool,
-    /// PD can be told how many replicas a region shall have.
-    pub max_replicas: bool,
-    /// PD can be paused and resumed, killed and started again.
-    pub pd: bool,
-    /// Connections between processes can be cut and throttled, and lose messages.
-    pub network: bool,
-    /// Messages between processes can be delayed, if anything can be done to their connections.
-    pub delays: bool,
-    /// The clocks that can be bent.
-    pub clocks: BendableClocks,
-    /// The faults that disks can have.
-    pub disks: DisksToHurt,
-    /// Stores can get less of the processor.
-    pub processor: bool,
-    /// Stores can be frozen.
-    pub freezer: bool,
-    /// Stores can be kept short of memory.
-    pub memory: bool,
-    /// The processes are TiKV's and PD's own binaries, started by the tester.
-    pub binaries: bool,
-    /// The stores are not known to lack failpoints.
-    pub failpoints: bool,
-    /// The user has named a second TiKV binary.
-    pub second_binary: bool,
+    /// What faults can do to it.
+    pub capabilities: Capabilities,
     /// The number of stores.
     pub stores: u32,
     /// The number of replicas of a region.
@@ -113,65 +76,76 @@ pub struct Possible {
     pub pds: u32,
 }
 
+impl Capabilities {
+    /// Returns true if the set contains this capability.
+    pub fn has(self, capability: Capability) -> bool {
+        self.0 & capability.bit() != 0
+    }
+
+    /// Returns the set with these capabilities added.
+    #[must_use]
+    pub fn with(self, added: &[Capability]) -> Self {
+        Self(added.iter().fold(self.0, |bits, capability| bits | capability.bit()))
+    }
+
+    /// Returns the set with these capabilities removed.
+    #[must_use]
+    pub fn without(self, removed: &[Capability]) -> Self {
+        Self(self.0 & !Self::default().with(removed).0)
+    }
+}
+
 impl Capability {
-    /// Returns what the cluster cannot do if it lacks this capability, to follow "cannot".
-    fn missing(self, cluster: &Possible) -> Option<&'static str> {
-        let disks = |also: DisksToHurt| match cluster.disks {
-            DisksToHurt::Untouched => (
-                false,
-                "inject disk faults, which need processes that the run starts and --disk-faults \
-                 auto or fuse",
-            ),
-            disks => (
-                disks == DisksToHurt::All || disks == also,
-                "inject that fault without FUSE: --disk-faults system offers either slow-disk or \
-                 disk-full",
-            ),
-        };
-        let (present, action) = match self {
-            Self::Pause => (cluster.pause, "pause and resume stores"),
-            Self::Kill => (
-                cluster.kill,
+    /// Those that disk faults require.
+    pub const OF_DISKS: [Self; 3] = [Self::Fuse, Self::SlowDisks, Self::FullDisks];
+
+    fn bit(self) -> u64 {
+        1 << self as u32
+    }
+
+    /// Returns what a cluster cannot do if it lacks this capability, to follow "cannot".
+    fn missing(self, cluster: Capabilities) -> Option<&'static str> {
+        if cluster.has(self) {
+            return None;
+        }
+        let has_disk_faults = Self::OF_DISKS.into_iter().any(|disks| cluster.has(disks));
+        Some(match self {
+            Self::Pause => "pause and resume stores",
+            Self::Kill => {
                 "kill and restart stores (--target attach: with --kill-command and \
-                 --start-command)",
-            ),
-            Self::Operators => (cluster.schedule, "move leaders and replicas, split or merge"),
-            Self::MaxReplicas => (cluster.max_replicas, "change the number of replicas"),
-            Self::PdProcess => (cluster.pd, "pause, kill or restart PD"),
-            Self::PdLeadership => (cluster.pd, "transfer PD's leadership"),
-            Self::Network => (
-                cluster.network,
+                 --start-command)"
+            }
+            Self::Operators => "move leaders and replicas, split or merge",
+            Self::MaxReplicas => "change the number of replicas",
+            Self::PdProcess => "pause, kill or restart PD",
+            Self::PdLeadership => "transfer PD's leadership",
+            Self::Network => {
                 "inject network faults, which need processes that the run starts and --network \
-                 auto or proxy",
-            ),
-            Self::Delays => (
-                cluster.delays,
+                 auto or proxy"
+            }
+            Self::Delays => {
                 "delay messages between network namespaces, which many kernels do not support: \
-                 use --network proxy",
-            ),
-            Self::Clocks => {
-                (cluster.clocks != BendableClocks::None, "change the clocks of its processes")
+                 use --network proxy"
             }
-            Self::Fuse => disks(DisksToHurt::All),
-            Self::SlowDisks => disks(DisksToHurt::Slow),
-            Self::FullDisks => disks(DisksToHurt::Full),
-            Self::Cpu => (cluster.processor, "limit the CPU time of its stores"),
-            Self::Threads => {
-                (cluster.processor, "stall the threads of stores that the tester did not start")
+            Self::Clocks | Self::PdClock => "change the clocks of its processes",
+            Self::Fuse | Self::SlowDisks | Self::FullDisks if has_disk_faults => {
+                "inject that fault without FUSE: --disk-faults system offers either slow-disk or \
+                 disk-full"
             }
-            Self::Freezer => (cluster.freezer, "freeze its stores"),
-            Self::Memory => (cluster.memory, "limit the memory of its stores"),
-            Self::Binaries => {
-                (cluster.binaries, "inject a fault that needs real TiKV: use --target binaries")
+            Self::Fuse | Self::SlowDisks | Self::FullDisks => {
+                "inject disk faults, which need processes that the run starts and --disk-faults \
+                 auto or fuse"
             }
-            Self::Failpoints => {
-                (cluster.failpoints, "set failpoints: its TiKV was built without them")
-            }
-            Self::SecondBinary => (cluster.second_binary, "upgrade without --upgrade-to PATH"),
+            Self::Cpu => "limit the CPU time of its stores",
+            Self::Threads => "stall the threads of stores that the tester did not start",
+            Self::Freezer => "freeze its stores",
+            Self::Memory => "limit the memory of its stores",
+            Self::Binaries => "inject a fault that needs real TiKV: use --target binaries",
+            Self::Failpoints => "set failpoints: its TiKV was built without them",
+            Self::SecondBinary => "upgrade without --upgrade-to PATH",
             // The clients are the tester's own.
             Self::ClientProxy | Self::DirectTransactions => return None,
-        };
-        (!present).then_some(action)
+        })
     }
 }
 
@@ -180,7 +154,7 @@ impl FaultSpec {
     /// this number of replicas.
     pub(crate) fn fits(&self, cluster: &Possible, replicas: u32) -> Result<(), FaultsError> {
         let name = self.name;
-        if let Some(what) = self.requires.iter().find_map(|it| it.missing(cluster)) {
+        if let Some(what) = self.requires.iter().find_map(|it| it.missing(cluster.capabilities)) {
             return Err(FaultsError::Unsupported { name, what });
         }
         let least = self.topology;

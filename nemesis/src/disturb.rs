@@ -56,7 +56,8 @@ impl Injection {
     /// Waits until the target has observed the effect of this fault's disturbance. Returns false if
     /// it has not in time.
     pub(crate) async fn await_effect(&self, within: Duration) -> Result<bool, Ended> {
-        let (target, fault) = (self.shared.target.maintenance()?, self.record.fault);
+        let target = &self.shared.target;
+        let fault = self.record.fault;
         let seen =
             || async move { (target.has_taken_effect(fault).await == Ok(true)).then_some(()) };
         Ok(self.shared.until(within, seen).await?.is_some())
@@ -70,7 +71,7 @@ impl Injection {
     ) -> Result<Vec<StoreId>, Ended> {
         let mut choice = self.choose(None).await?;
         if let Verb::Stall(pool) = self.fault.action {
-            let all = self.shared.target.disturbances()?.pools();
+            let all = self.shared.target.pools();
             let drawn = all.choose(&mut self.random).copied();
             // The embedded store's only pool stands for all. Elsewhere, a missing pool is an error.
             let named = pool.filter(|_| all.len() > 1);
@@ -79,8 +80,7 @@ impl Injection {
             (choice.scope.action, choice.scope.seed) =
                 (Some(self.fault.action), self.random.random());
         }
-        let what =
-            disturbance(self.fault.action, &choice, self.shared.target.capabilities().simulated);
+        let what = disturbance(self.fault.action, &choice, self.shared.target.is_simulated());
         let what = what.ok_or_else(|| Ended::Error("its action cannot have this victim".into()))?;
         let stores = choice.scope.stores();
         self.before_stopping(&stores).await;
@@ -105,8 +105,7 @@ impl Injection {
             .with(field::REGION, region.id)
             .with(field::STORES, self.with_true_roles(region, about.iter().map(store)))
             .with(field::LENGTH_MS, length_ms);
-        let cluster = std::sync::Arc::clone(&self.shared.target);
-        let target = cluster.disturbances()?;
+        let target = std::sync::Arc::clone(&self.shared.target);
         let scope = scope.filter(|it| self.fault.has_aim() && !it.victims.is_empty());
         if let Some(scope) = &scope {
             begun = scope.describe(&begun);
@@ -149,7 +148,7 @@ impl Injection {
         let begun = self.with_pool(begun).with(field::FAULT, self.record.fault as u64);
         self.shared.observer.record(What::FaultInvoke(begun));
         let (target, fault) = (&*self.shared.target, self.record.fault);
-        let healing = target.disturbances()?.end_disturbance(fault);
+        let healing = target.end_disturbance(fault);
         let restored = Gate::of(target).heal(fault, &victims, healing).await;
         match &restored {
             Ok(Some(touched)) => {

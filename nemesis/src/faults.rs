@@ -195,37 +195,31 @@ impl Deck {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::target::BendableClocks;
-    use crate::{Capability, DisksToHurt, FaultKind, Faults};
+    use crate::{Capabilities, Capability, Family};
 
-    const SIX: Possible = Possible {
-        pause: true,
-        kill: true,
-        schedule: true,
-        max_replicas: true,
-        pd: true,
-        network: true,
-        delays: true,
-        clocks: BendableClocks::All,
-        disks: DisksToHurt::All,
-        processor: true,
-        freezer: true,
-        memory: true,
-        binaries: true,
-        failpoints: true,
-        second_binary: true,
-        stores: 6,
-        replicas: 3,
-        pds: 3,
-    };
+    /// Six stores on which every fault is possible.
+    fn six() -> Possible {
+        let required = FaultSpec::all().iter().map(|spec| spec.requires);
+        let capabilities = required.fold(Capabilities::default(), Capabilities::with);
+        Possible { capabilities, stores: 6, replicas: 3, pds: 3 }
+    }
 
-    fn names(faults: &Faults) -> Vec<&'static str> {
-        faults.kinds.iter().map(|kind| kind.name()).collect()
+    fn lacking(removed: &[Capability]) -> Possible {
+        Possible { capabilities: six().capabilities.without(removed), ..six() }
+    }
+
+    /// The faults of a deck that need no hosts, zones or pods.
+    fn names(deck: &Deck) -> Vec<&'static str> {
+        deck.specs.iter().filter(|spec| spec.search.weight > 0).map(|spec| spec.name).collect()
+    }
+
+    fn names_where(test: impl Fn(&FaultSpec) -> bool) -> Vec<&'static str> {
+        FaultSpec::searchable().filter(|spec| test(spec)).map(|spec| spec.name).collect()
     }
 
     #[test]
     fn a_wrong_name_suggests_the_nearest_ones() {
-        let said = |name| did_you_mean(name, &Faults::known_names());
+        let said = |name| did_you_mean(name, &Deck::known_names());
         assert_eq!(
             said("pause"),
             " (did you mean pause-one, pause-two, pause-two-any, pause-leader, pause-overlap, \
@@ -241,77 +235,78 @@ mod tests {
 
     #[test]
     fn names_become_faults() {
-        for name in Faults::known_names() {
-            assert!(Faults::parse(&[name]).is_ok(), "{name}");
+        for name in Deck::known_names() {
+            assert!(Deck::parse(&[name]).is_ok(), "{name}");
         }
-        assert!(Faults::parse(&["none"]).expect("known").kinds.is_empty());
-        let both = Faults::parse(&["replicas", "pause-two", "replicas"]).expect("known");
+        assert!(Deck::parse(&["none"]).expect("known").specs.is_empty());
+        let both = Deck::parse(&["replicas", "pause-two", "replicas"]).expect("known");
         assert_eq!(names(&both), ["pause-two", "replicas"]);
-        assert!(both.raises_replicas_first());
-        let mix = Faults::parse(&["mix"]).expect("known");
-        assert_eq!(mix.kinds, FaultKind::ALL);
-        assert!(mix.overlap && !mix.raises_replicas_first());
+        assert!(both.raised_first().is_some());
+        let mix = Deck::parse(&["mix"]).expect("known");
+        assert_eq!(names(&mix), names_where(|_| true));
+        assert!(mix.overlap && mix.raised_first().is_none());
     }
 
     #[test]
     fn an_unknown_name_is_answered_with_the_nearest_one() {
-        let error = Faults::parse(&["pause-too"]).expect_err("unknown").to_string();
+        let error = Deck::parse(&["pause-too"]).expect_err("unknown").to_string();
         assert!(error.contains("\"pause-too\" (did you mean pause-two?)"), "{error}");
     }
 
     #[test]
     fn what_does_not_fit_is_refused_or_left_out_of_a_mix() {
-        let four = Possible { stores: 4, ..SIX };
-        let error = Faults::parse(&["replicas"]).expect("known").fit(&four).expect_err("too small");
+        let four = Possible { stores: 4, ..six() };
+        let error = Deck::parse(&["replicas"]).expect("known").fit(&four).expect_err("too small");
         assert!(error.to_string().contains("5 stores"), "{error}");
-        let mix = Faults::parse(&["mix"]).expect("known").fit(&four).expect("fits");
-        assert!(!mix.kinds.contains(&FaultKind::Replicas));
-        let attached = Possible { kill: false, ..SIX };
-        let error = Faults::parse(&["kill-one"]).expect("known").fit(&attached).expect_err("no");
+        let mix = Deck::parse(&["mix"]).expect("known").fit(&four).expect("fits");
+        assert!(!names(&mix).contains(&"replicas"));
+        let attached = lacking(&[Capability::Kill]);
+        let error = Deck::parse(&["kill-one"]).expect("known").fit(&attached).expect_err("no");
         assert!(error.to_string().contains("cannot kill"), "{error}");
-        let single = Possible { replicas: 1, ..SIX };
-        assert!(Faults::parse(&["pause-two"]).expect("known").fit(&single).is_err());
-        assert!(Faults::parse(&["pause-two", "replicas"]).expect("known").fit(&single).is_ok());
-        assert!(Faults::parse(&["pause-leader"]).expect("known").fit(&single).is_ok());
+        let single = Possible { replicas: 1, ..six() };
+        assert!(Deck::parse(&["pause-two"]).expect("known").fit(&single).is_err());
+        assert!(Deck::parse(&["pause-two", "replicas"]).expect("known").fit(&single).is_ok());
+        assert!(Deck::parse(&["pause-leader"]).expect("known").fit(&single).is_ok());
     }
 
     #[test]
     fn what_the_target_cannot_do_is_refused_and_left_out_of_a_mix() {
-        let plain = Possible { disks: DisksToHurt::Untouched, clocks: BendableClocks::None, ..SIX };
-        let is_missing = |kind: &FaultKind| kind.hurts_disks() || kind.hurts_clocks();
-        for kind in FaultKind::ALL.into_iter().filter(is_missing) {
-            let parsed = || Faults::parse(&[kind.name()]).expect("known");
+        let plain = lacking(&[&Capability::OF_DISKS[..], &[Capability::Clocks]].concat());
+        let is_missing = |spec: &FaultSpec| matches!(spec.family, Family::Disk | Family::Clock);
+        for name in names_where(is_missing) {
+            let parsed = || Deck::parse(&[name]).expect("known");
             let error = parsed().fit(&plain).expect_err("not possible").to_string();
-            assert!(error.contains(kind.name()) && error.contains("cannot"), "{error}");
-            assert_eq!(parsed().fit(&SIX).expect("fits").kinds, [kind]);
+            assert!(error.contains(name) && error.contains("cannot"), "{error}");
+            assert_eq!(names(&parsed().fit(&six()).expect("fits")), [name]);
         }
-        let mix = || Faults::parse(&["mix"]).expect("known");
-        let everywhere = FaultKind::ALL.into_iter().filter(|kind| !is_missing(kind));
-        assert_eq!(mix().fit(&plain).expect("fits").kinds, everywhere.collect::<Vec<_>>());
-        assert_eq!(mix().fit(&SIX).expect("fits").kinds, FaultKind::ALL);
-        for (disks, kind) in
-            [(DisksToHurt::Slow, FaultKind::SlowDisk), (DisksToHurt::Full, FaultKind::DiskFull)]
+        let mix =
+            |cluster| names(&Deck::parse(&["mix"]).expect("known").fit(&cluster).expect("fits"));
+        assert_eq!(mix(plain), names_where(|spec| !is_missing(spec)));
+        assert_eq!(mix(six()), names_where(|_| true));
+        let of_disks = names_where(|spec| spec.family == Family::Disk);
+        for (removed, left) in
+            [(Capability::FullDisks, "slow-disk"), (Capability::SlowDisks, "disk-full")]
         {
-            let mixed = mix().fit(&Possible { disks, ..SIX }).expect("fits").kinds;
-            let of_disks = mixed.into_iter().filter(|kind| kind.hurts_disks());
-            assert_eq!(of_disks.collect::<Vec<_>>(), [kind]);
+            let mut mixed = mix(lacking(&[Capability::Fuse, removed]));
+            mixed.retain(|name| of_disks.contains(name));
+            assert_eq!(mixed, [left]);
         }
-        let three = Possible { stores: 3, ..SIX };
-        let error = Faults::parse(&["partition-ring"]).expect("known").fit(&three);
+        let three = Possible { stores: 3, ..six() };
+        let error = Deck::parse(&["partition-ring"]).expect("known").fit(&three);
         assert!(error.expect_err("too small").to_string().contains("4 stores"));
     }
 
     #[test]
     fn a_fault_can_be_offered_on_real_binaries_only() {
-        let spec = FaultSpec { requires: &[Capability::Binaries], ..*FaultKind::KillOne.spec() };
-        assert_eq!(spec.fits(&SIX, 3), Ok(()));
-        let embedded = Possible { binaries: false, ..SIX };
+        let spec = FaultSpec::named("compact").expect("known");
+        assert_eq!(spec.fits(&six(), 3), Ok(()));
+        let embedded = lacking(&[Capability::Binaries]);
         assert!(matches!(spec.fits(&embedded, 3), Err(FaultsError::Unsupported { .. })));
     }
 
     #[test]
     fn a_lost_majority_is_said_aloud() {
-        let said = |list: &[&str]| Faults::parse(list).expect("known").warnings(&SIX);
+        let said = |list: &[&str]| Deck::parse(list).expect("known").warnings(&six());
         let [sentence] = said(&["pause-two"]).try_into().expect("one sentence");
         assert!(sentence.contains("pause-two takes down 2 of a region's 3 replicas"), "{sentence}");
         assert!(sentence.contains("unavailability is expected"), "{sentence}");

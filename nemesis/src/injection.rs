@@ -46,7 +46,6 @@ pub(crate) async fn inject(
         domain: None,
         pause_fields: serde_json::Map::new(),
         before: Vec::new(),
-        leaders_stay: false,
         shared,
     };
     let carried_out = injection.act().await;
@@ -68,8 +67,6 @@ pub(crate) struct Injection {
     pub(crate) pause_fields: serde_json::Map<String, serde_json::Value>,
     /// The workload's regions when the fault began.
     pub(crate) before: Vec<Region>,
-    /// True if the fault would move leaders and the target cannot.
-    pub(crate) leaders_stay: bool,
 }
 
 /// The reason for a fault's early end.
@@ -107,7 +104,7 @@ impl Injection {
         mut pick: impl FnMut(&SharedState, &[Region], Pds, &mut ChaCha8Rng) -> Option<T>,
     ) -> Result<T, Ended> {
         // A real PD's election can take that long by itself.
-        let awaits_election = is_of_pd && !self.shared.target.capabilities().simulated;
+        let awaits_election = is_of_pd && !self.shared.target.is_simulated();
         let deadline = Instant::now() + CHOICE_PATIENCE * if awaits_election { 2 } else { 1 };
         loop {
             let pds = if is_of_pd {
@@ -190,15 +187,15 @@ impl Injection {
         let mut effect = self.domain.take().map(|domain| format!("killed {domain}"));
         let target = &self.shared.target;
         let done = match (how, self.fault.action) {
-            (Down::Paused, _) => target.pauses()?.pause(stores.to_vec()).await,
+            (Down::Paused, _) => target.pause(stores.to_vec()).await,
             (_, action) if action != Verb::Kill && Down::by(action).is_some() => {
-                let ended = target.kills()?.end_by(action, stores.to_vec()).await;
+                let ended = target.end_by(action, stores.to_vec()).await;
                 ended.map(|(seen, description)| {
                     effect = description.or(effect.take());
                     seen
                 })
             }
-            _ => target.kills()?.kill(stores.to_vec()).await,
+            _ => target.kill(stores.to_vec()).await,
         };
         self.shared.set_impairing(true);
         for (hurt, seen) in self.record.hurt[place..].iter_mut().zip(done.iter().flatten()) {
@@ -297,9 +294,6 @@ impl Injection {
         if let Some(region) = region.filter(|_| self.record.begun_ns.is_none()) {
             step.set(field::LEADER, region.leader);
             step.set(field::VOTERS, region.voters.clone());
-            if self.leaders_stay {
-                step.set(field::LEADERS_STAY, true);
-            }
         }
         self.tell_clients(&step);
         let at_ns = self.shared.observer.record(What::FaultInvoke(step));

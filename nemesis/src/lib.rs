@@ -1,7 +1,7 @@
 //! Faults: their kinds, times and victims, and the healing that always follows.
 //!
 //! Flow: fault names → [`Deck`] → [`Deck::deal`] (pure, seeded, part of plan.json) → [`run_with`],
-//! which chooses victims at the moment of injection, acts through a cluster's [`abilities`] and
+//! which chooses victims at the moment of injection, acts through a [`Cluster`] and
 //! gives one [`FaultRecord`] per fault. Events of a history go to the [`Observer`].
 //!
 //! A [`Fault`] is a value, and a name is one row of `table`.
@@ -12,12 +12,12 @@
 //! This crate does not know which cluster it hurts, what the clients do, or how a history is
 //! judged.
 
-pub mod abilities;
 mod action;
 mod admission;
 pub mod awake;
 mod capability;
 mod choice;
+mod cluster;
 mod compat;
 mod disturb;
 mod disturbance;
@@ -37,7 +37,6 @@ mod options;
 mod paused;
 mod process;
 mod record;
-mod remote;
 mod round;
 mod run;
 mod schedule;
@@ -52,10 +51,9 @@ mod table;
 mod target;
 
 pub use action::{DiskErrors, FailingOperation, Shape};
-pub use capability::{Capability, DisksToHurt, Possible};
-pub use compat::{AimedFault, Aims, Faults, ScheduleConfig, Target, run, run_within, schedule};
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use compat::{Place, Role};
+pub use capability::{Capabilities, Capability, Possible};
+pub use cluster::{ChangeSteps, Churn, Cluster};
+pub use compat::{AimedFault, Aims};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
 pub use failpoint::{Failpoint, Requests};
 pub use families::Operation;
@@ -74,7 +72,6 @@ pub use options::{RegionReport, RegionWatch};
 pub use paused::{PauseError, PausedProcesses, Signalled};
 pub use process::{ProcessIdentity, ProcessState, SignalError};
 pub use record::{FaultRecord, Hurt, RegionChange, StoreRole, region_change};
-pub use remote::RemoteHost;
 pub use run::{NemesisReport, Observer, run_with};
 pub use schedule::{FAULTS_MAX, Pace, standard_schedule};
 pub use schedule::{Stalls, schedule_with_races};
@@ -83,7 +80,4 @@ pub use spec::{
     Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost,
 };
 pub use stored_form::{Action, PlannedFault, Whom};
-pub use target::{
-    BendableClocks, Capabilities, FailureDomain, Pds, Pending, Region, RegionId, SeenProcess,
-    Store, StoreId, TargetError,
-};
+pub use target::{Pds, Pending, Region, RegionId, SeenProcess, Store, StoreId, TargetError};

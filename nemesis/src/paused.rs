@@ -12,7 +12,7 @@
 
 use crate::{
     journal::{Journal, JournalError, await_resumed},
-    process::{ProcessIdentity, ProcessState, signal_all},
+    process::{ProcessIdentity, ProcessState},
 };
 use nix::sys::signal::Signal;
 use std::{
@@ -91,7 +91,8 @@ impl PausedProcesses {
         inner.paused.extend(processes.iter().cloned());
         // Nothing stands between these signals: that makes it one instant.
         let at = Instant::now();
-        let sent = signal_all(processes, Signal::SIGSTOP);
+        let sent: Vec<_> =
+            processes.iter().map(|process| process.signal(Signal::SIGSTOP)).collect();
         for (process, sent) in processes.iter().zip(sent) {
             if let Err(refusal) = sent {
                 inner.resume(processes);
@@ -165,7 +166,8 @@ impl PausedProcesses {
 impl Inner {
     fn resume(&mut self, processes: &[ProcessIdentity]) -> Vec<Result<Signalled, String>> {
         let at = Instant::now();
-        let sent = signal_all(processes, Signal::SIGCONT);
+        let sent: Vec<_> =
+            processes.iter().map(|process| process.signal(Signal::SIGCONT)).collect();
         let seen: Vec<_> = processes
             .iter()
             .zip(sent)

@@ -1,12 +1,9 @@
 //! One process, named so that it cannot be confused with a later one of the same PID.
 //!
 //! In: a PID. Out: the process's identity ([`ProcessIdentity`]) and state ([`ProcessState`]), read
-//! from `/proc`; signals, sent only to the intended process. A process on another host is reached
-//! by `remote`. Knows nothing of stores.
+//! from `/proc`; signals, sent only to the intended process. Knows nothing of stores.
 
 #![expect(clippy::disallowed_types, reason = "real processes are not simulated")]
-
-use crate::remote::RemoteHost;
 
 use nix::{
     errno::Errno,
@@ -22,8 +19,6 @@ use thiserror::Error;
 
 /// The interval between two looks at a process that is to change its state.
 const POLL: Duration = Duration::from_millis(1);
-/// The interval between two looks at a process of another host, each of which costs a connection.
-const REMOTE_POLL: Duration = Duration::from_millis(50);
 
 /// The unique identity of a process: PIDs are reused, the pair of PID and start time within one
 /// boot is not.
@@ -35,12 +30,9 @@ pub struct ProcessIdentity {
     pub start_ticks: u64,
     /// The name of the command, for people.
     pub command: String,
-    /// The program that it runs; `None` = it may not be read, or the process is on another host.
+    /// The program that it runs; `None` = it may not be read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub executable: Option<String>,
-    /// The host of the process; `None` = this one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub host: Option<Box<RemoteHost>>,
 }
 
 /// The reason that a signal was not sent.
@@ -98,7 +90,7 @@ impl ProcessIdentity {
         let words = command.split(|&byte| byte == 0).filter(|word| !word.is_empty());
         let command = words.map(String::from_utf8_lossy).take(4).collect::<Vec<_>>().join(" ");
         let executable = executable(pid);
-        Some(Self { pid, start_ticks: stat.start_ticks, command, executable, host: None })
+        Some(Self { pid, start_ticks: stat.start_ticks, command, executable })
     }
 
     /// Identifies this process.
@@ -106,12 +98,8 @@ impl ProcessIdentity {
         Self::of(std::process::id())
     }
 
-    /// Reads the state of the process. A host that does not answer counts as one whose processes
-    /// run, since nothing is known.
+    /// Reads the state of the process.
     pub fn state(&self) -> ProcessState {
-        if let Some(host) = &self.host {
-            return host.state(self).unwrap_or(ProcessState::Running);
-        }
         let own = Stat::read(&format!("/proc/{}/stat", self.pid));
         if own.is_none_or(|own| own.start_ticks != self.start_ticks || dead(own.state)) {
             return ProcessState::Gone;
@@ -129,7 +117,7 @@ impl ProcessIdentity {
     /// The reason to believe that another process may have this PID and start time; `None` = there
     /// is none.
     pub fn doubt(&self) -> Option<String> {
-        let meant = self.executable.as_ref().filter(|_| self.host.is_none())?;
+        let meant = self.executable.as_ref()?;
         match executable(self.pid) {
             Some(now) if now == *meant => None,
             Some(now) => Some(format!("it runs {now}, not {meant}")),
@@ -138,10 +126,10 @@ impl ProcessIdentity {
     }
 
     /// The processes of the group that this process leads or led: as long as one is left, no other
-    /// group has its number. Empty if the PID was reused, or the process is on another host.
+    /// group has its number. Empty if the PID was reused.
     pub fn group(&self) -> Vec<Self> {
         let leader = Self::of(self.pid);
-        if self.host.is_some() || leader.is_some_and(|it| it.start_ticks != self.start_ticks) {
+        if leader.is_some_and(|it| it.start_ticks != self.start_ticks) {
             return Vec::new();
         }
         let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
@@ -156,11 +144,8 @@ impl ProcessIdentity {
         pids.filter(is_in_group).filter_map(Self::of).collect()
     }
 
-    /// The user id of the process's owner; `None` = the process is gone, or on another host.
+    /// The user id of the process's owner; `None` = the process is gone.
     pub fn owner(&self) -> Option<u32> {
-        if self.host.is_some() {
-            return None;
-        }
         let status = fs::read_to_string(format!("/proc/{}/status", self.pid)).ok()?;
         let line = status.lines().find_map(|line| line.strip_prefix("Uid:"))?;
         line.split_ascii_whitespace().nth(1)?.parse().ok()
@@ -168,9 +153,6 @@ impl ProcessIdentity {
 
     /// Sends a signal if the PID still belongs to this process. Returns true if it did.
     pub fn signal(&self, signal: Signal) -> Result<bool, SignalError> {
-        if let Some(host) = &self.host {
-            return host.signal(signal, self).map_err(SignalError);
-        }
         if self.state() == ProcessState::Gone {
             return Ok(false);
         }
@@ -194,25 +176,9 @@ impl ProcessIdentity {
             if wanted(state) || Instant::now() >= deadline {
                 return state;
             }
-            std::thread::sleep(if self.host.is_some() { REMOTE_POLL } else { POLL });
+            std::thread::sleep(POLL);
         }
     }
-}
-
-/// Sends a signal to processes in the same instant: to local ones without a delay between, to
-/// others concurrently.
-pub(crate) fn signal_all(
-    processes: &[ProcessIdentity],
-    signal: Signal,
-) -> Vec<Result<bool, SignalError>> {
-    if processes.iter().all(|process| process.host.is_none()) {
-        return processes.iter().map(|process| process.signal(signal)).collect();
-    }
-    std::thread::scope(|scope| {
-        let sends: Vec<_> =
-            processes.iter().map(|it| scope.spawn(move || it.signal(signal))).collect();
-        sends.into_iter().map(|send| send.join().unwrap_or(Ok(false))).collect()
-    })
 }
 
 fn dead(state: char) -> bool {
@@ -221,8 +187,7 @@ fn dead(state: char) -> bool {
 
 impl fmt::Display for ProcessIdentity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "process {} ({})", self.pid, self.command)?;
-        self.host.as_ref().map_or(Ok(()), |host| write!(f, " on {host}"))
+        write!(f, "process {} ({})", self.pid, self.command)
     }
 }
 

@@ -8,8 +8,7 @@
 //! - every wait also ends when the switch is thrown.
 
 use crate::{
-    Scheduled, Verb,
-    abilities::Cluster,
+    Cluster, Scheduled, Verb,
     gate::Gate,
     injection::inject,
     options::Options,
@@ -53,8 +52,7 @@ pub trait Observer: Send + Sync {
     ///
     /// Beginnings name the victims (`stores` by `id`, `address`, `pid` and `role`, or `region`,
     /// `from`, `to`) and the length (`length_ms`). The first one also names the region's leader at
-    /// that time and the stores that could lead it (`leader`, `voters`). It has `leaders-stay` if
-    /// leaders should have been moved and cannot be.
+    /// that time and the stores that could lead it (`leader`, `voters`).
     ///
     /// Completions say what was seen. `stores` have the `state` of their processes and the time of
     /// the signal that led to it (`signalled_ns`; the completion's own time is that of the

@@ -6,9 +6,7 @@
 //! another one paused.
 
 use crate::{
-    Verb,
-    abilities::Cluster,
-    awake,
+    Cluster, Verb, awake,
     disturbance::{Disturbance, NetworkPlace},
     families::ChurnState,
     gate::{Gate, Harm},
@@ -325,7 +323,7 @@ impl SharedState {
 
     /// Notes the number of replicas to restore at the end of the run.
     pub(crate) async fn note_initial_replicas(&self) {
-        match async { self.target.operators()?.max_replicas().await }.await {
+        match self.target.max_replicas().await {
             Ok(initial) => self.note_replicas(initial, initial),
             Err(error) => tracing::warn!(%error, "the number of replicas is not known"),
         }
@@ -405,7 +403,7 @@ impl SharedState {
                 .with(field::FROM, u64::from(wanted))
                 .with(field::TO, u64::from(initial));
             let restore = || async {
-                match self.target.operators()?.set_max_replicas(initial).await {
+                match self.target.set_max_replicas(initial).await {
                     Err(TargetError::ChangedByOthers(_)) => Ok(()),
                     restored => restored,
                 }
@@ -428,8 +426,8 @@ impl SharedState {
         stores: Vec<StoreId>,
     ) -> Result<Vec<SeenProcess>, TargetError> {
         match how {
-            Down::Paused => self.target.pauses()?.resume(stores).await,
-            _ => self.target.kills()?.start(stores).await,
+            Down::Paused => self.target.resume(stores).await,
+            _ => self.target.start(stores).await,
         }
     }
 
@@ -439,8 +437,7 @@ impl SharedState {
         let mut unhealed = Vec::new();
         for (fault, each) in left {
             let (_, step) = each[0].steps();
-            let restore =
-                || async { self.target.disturbances()?.end_disturbance(fault).await.map(|_| ()) };
+            let restore = || async { self.target.end_disturbance(fault).await.map(|_| ()) };
             match self.heal_step(FaultEvent::new(step.clone()), restore).await {
                 Ok(()) => self.note_disturbance_ended(fault),
                 Err(error) => unhealed.push(format!("{} failed: {error}", step.name())),

@@ -116,8 +116,25 @@ pub fn output(mut command: Command, input: &[u8], patience: Duration) -> io::Res
 
 #[cfg(test)]
 mod tests {
-    use super::LIBRARY;
+    use super::*;
     use std::collections::BTreeSet;
+
+    fn run(script: &str) -> io::Result<Vec<u8>> {
+        output(command(&[], &["sh", "-c", script]), &[], Duration::from_secs(20))
+    }
+
+    #[test]
+    fn output_longer_than_a_pipe_holds_is_read_to_its_end() {
+        // Six stores of a hundred threads each produce this much output.
+        let output = run("head -c 300000 /dev/zero; echo over >&2").expect("it succeeds");
+        assert_eq!(output.len(), 300_000);
+    }
+
+    #[test]
+    fn the_last_complaint_says_why_a_command_failed() {
+        let error = run("echo first >&2; echo refused >&2; exit 255").expect_err("it fails");
+        assert_eq!(error.to_string(), "refused");
+    }
 
     /// The scripts share one shell, in which a second definition silently replaces the first.
     #[test]

@@ -1,11 +1,11 @@
-//! What a cluster tells a nemesis through its [abilities](crate::abilities).
+//! What a [`Cluster`] tells a nemesis.
 //!
 //! Stores are named by id everywhere. The answer to a fault is the *observed* state of the process,
 //! not the fact that a signal was sent.
 
 #![expect(clippy::disallowed_types, reason = "the time of a signal to a real process")]
 
-use crate::{abilities::Cluster, process::ProcessState};
+use crate::{Cluster, process::ProcessState};
 use serde::Serialize;
 use std::{pin::Pin, sync::Arc, time::Instant};
 use thiserror::Error;
@@ -59,45 +59,6 @@ pub struct Pds {
     pub count: u32,
     /// The leader, counted from 1; `None` = nobody leads now.
     pub leader: Option<u32>,
-}
-
-/// The clocks of a target's processes that can be bent.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum BendableClocks {
-    /// None.
-    None,
-    /// The wall clocks of stores and the rate of their lease clocks, but not PD's clock.
-    WallClocksOfStores,
-    /// The clocks of all processes, and the rate of each.
-    All,
-}
-
-/// The capabilities of a target.
-#[expect(clippy::struct_excessive_bools, reason = "each is a capability of its own")]
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Capabilities {
-    /// Pause and resume stores.
-    pub pause: bool,
-    /// Kill stores and start them again.
-    pub kill: bool,
-    /// Ask PD to move leaders, and to split and merge regions.
-    pub schedule: bool,
-    /// Tell PD how many replicas a region shall have.
-    pub max_replicas: bool,
-    /// Pause and resume PD, kill it and start it again.
-    pub pd: bool,
-    /// Cut, delay and throttle connections between processes.
-    pub network: bool,
-    /// The clocks that can be bent.
-    pub clocks: BendableClocks,
-    /// Slow disks down, hang, fill and fail them, and take from them what was not synced.
-    pub disks: bool,
-    /// Leave stores little of the processor.
-    pub processor: bool,
-    /// Freeze stores, and keep them short of memory.
-    pub groups: bool,
-    /// True for a simulation.
-    pub simulated: bool,
 }
 
 /// The observed state of a store's process after an action on it.
@@ -156,20 +117,3 @@ impl Drop for ResumeOnDrop {
     }
 }
 
-/// Servers that fail together: those of a host, or of a zone.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FailureDomain {
-    /// The domain in words: `host 10.0.1.5`.
-    pub name: String,
-    /// Its stores.
-    pub stores: Vec<StoreId>,
-    /// One of its PD members. When the fault kills that one, the target kills the others too.
-    pub pd: Option<crate::NetworkPlace>,
-}
-
-impl FailureDomain {
-    /// Creates a domain.
-    pub fn new(name: String, stores: Vec<StoreId>, pd: Option<crate::NetworkPlace>) -> Self {
-        Self { name, stores, pd }
-    }
-}

@@ -79,7 +79,7 @@ mod tests {
 
     #[test]
     fn no_name_of_ours_is_taken_for_an_alias() {
-        for name in nemesis::Faults::known_names().into_iter().chain(["no-kill-all", "quake"]) {
+        for name in nemesis::Deck::known_names().into_iter().chain(["no-kill-all", "quake"]) {
             assert_eq!(super::fault_name(name), name);
         }
     }

@@ -212,7 +212,7 @@ pub(super) fn targets() -> [TargetConfig; 5] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use nemesis::{FaultKind, Faults};
+    use nemesis::FaultKind;
 
     #[test]
     fn the_manual_has_the_current_reference() {
@@ -263,7 +263,7 @@ mod tests {
     #[test]
     fn the_list_has_every_name_once_and_fits_the_terminal() {
         let lines = list(100);
-        for name in Faults::known_names() {
+        for name in Deck::known_names() {
             let of_it = lines.iter().filter(|line| line.starts_with(&format!("  {name} ")));
             assert_eq!(of_it.count(), 1, "{name}");
         }

@@ -21,8 +21,7 @@ use crate::{
 use client::{Answer, Cause, Operation, RawKv, RequestOutcome, TikvClientOptions};
 use cluster_settings::api_version::ApiVersion;
 use nemesis::{
-    NetworkPlace, ProcessState, Region, StoreId,
-    abilities::{Cluster, Kills, Operators, Pauses},
+    Cluster, NetworkPlace, ProcessState, Region, StoreId,
     gate::{self, Harm},
 };
 use plan::{
@@ -310,9 +309,6 @@ async fn split(config: &Config, target: &UnderTest) -> Tried {
 }
 
 async fn transfer(target: &UnderTest) -> Tried {
-    if !target.offers().faults.schedule {
-        return Ok(Limits("PD operators are not used on this target".into()));
-    }
     let request = async |region, to| {
         target.gate().admit(gate::Step::request(0)).await?;
         Ok(target.transfer_leader(region, to).await.map_err(|error| error.to_string()))
@@ -325,7 +321,7 @@ async fn replicas(config: &Config, target: &UnderTest, stores: usize) -> Tried {
     if (stores as u32) < to {
         return Ok(Limits(format!("{to} replicas need {to} stores, there are {stores}")));
     }
-    if !target.offers().faults.max_replicas {
+    if !target.supports(nemesis::Capability::MaxReplicas) {
         return Ok(Limits("PD's placement rules are customised".into()));
     }
     target.gate().admit(gate::Step::request(0)).await?;
@@ -346,7 +342,7 @@ async fn replicas(config: &Config, target: &UnderTest, stores: usize) -> Tried {
 }
 
 async fn pause(config: &Config, target: &UnderTest) -> Tried {
-    if !target.offers().faults.pause {
+    if !target.supports(nemesis::Capability::Pause) {
         let TargetConfig::Attach(attach) = &config.target else {
             return Ok(Limits(String::new()));
         };
@@ -371,7 +367,7 @@ async fn pause(config: &Config, target: &UnderTest) -> Tried {
 }
 
 async fn kill(target: &UnderTest, can_kill: bool) -> Tried {
-    if !target.offers().faults.kill || !can_kill {
+    if !target.supports(nemesis::Capability::Kill) || !can_kill {
         return Ok(Limits("the tester cannot restart stores that it did not start".into()));
     }
     let store = follower(target).await?;

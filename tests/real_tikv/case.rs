@@ -5,7 +5,7 @@
 //! every fault and a fast one does not idle.
 
 use crate::place::Place;
-use nemesis::{FaultKind, Faults, PlannedFault, ScheduleConfig};
+use nemesis::{Deck, FaultKind, Pace, PlannedFault};
 use plan::Plan;
 use serde_json::{Value, json};
 
@@ -77,8 +77,7 @@ impl Case {
 
 /// A fault as the nemesis draws it from a fixed seed, with these overrides.
 fn planned(kind: FaultKind, overrides: &str) -> PlannedFault {
-    let drawn = nemesis::schedule(&ScheduleConfig {
-        faults: Faults::parse(&[kind.name()]).expect("a fault"),
+    let drawn = Deck::parse(&[kind.name()]).expect("a fault").deal(&Pace {
         replicas: 3,
         interval_ms: GAP_MS,
         pause_ms_min: LENGTH_MS,
@@ -88,7 +87,8 @@ fn planned(kind: FaultKind, overrides: &str) -> PlannedFault {
         requests: nemesis::Requests::default(),
         duration_ms: TIME_MS_MAX,
         seed: 1,
-    })[0];
+    })[0]
+        .stored();
     let mut action = json!(drawn.what);
     for pair in overrides.split_whitespace() {
         let (field, value) = pair.split_once('=').expect("field=value");

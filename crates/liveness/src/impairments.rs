@@ -76,7 +76,7 @@ impl Impairments {
     pub(crate) fn invoked(&mut self, step: &FaultEvent, at_ns: u64, watches_pd: bool) {
         let fault = step.get(field::FAULT);
         self.names.extend(fault.zip(step.get(field::NAME)));
-        if step.step.name() == FaultStep::START_CHURN {
+        if step.step == FaultStep::StartChurn {
             self.churn_ns.get_or_insert(at_ns);
             return;
         }

@@ -9,8 +9,8 @@ use crate::{
     scenario::{ScenarioConfig, ScenarioName},
 };
 use nemesis::{
-    BendableClocks, Capabilities, Capability, Deck, DisksToHurt, FAULTS_MAX, Family, Fault,
-    FaultSpec, FaultsError, Pace, Possible, Requests, Scheduled, Verb, Who,
+    Capability, Deck, FAULTS_MAX, Family, Fault, FaultSpec, FaultsError, Pace, Possible, Requests,
+    Scheduled, Verb, Who,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -58,7 +58,8 @@ impl Plan {
     pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
         let deck = self.configured_faults()?;
         let mut warnings = if self.is_standard_test() {
-            let lacks_stalls = self.provokes_races() && !possible(&self.config).processor;
+            let lacks_stalls =
+                self.provokes_races() && !self.config.target.supports(Capability::Threads);
             let why = "running without stalls, which need --target binaries";
             Vec::from_iter(lacks_stalls.then(|| why.into()))
         } else {
@@ -121,9 +122,8 @@ impl Plan {
             disk: of_system && has(Capability::SlowDisks),
         };
         config.cluster.small_disks = of_system && has(Capability::FullDisks);
-        let clocks = config.target.offers().faults.clocks;
         config.cluster.wall_clocks =
-            clocks == BendableClocks::WallClocksOfStores && has(Capability::Clocks);
+            config.target.capabilities().controls_tikv() && has(Capability::Clocks);
     }
 
     pub(crate) fn skews_clocks(&self) -> bool {
@@ -142,7 +142,7 @@ pub(crate) fn pace(config: &Config, clock_drift_percent: Option<u32>) -> Pace {
     (pace.replicas, pace.interval_ms) = (config.cluster.replicas, nemesis.interval_ms);
     (pace.pause_ms_min, pace.pause_ms_max) = (nemesis.pause_ms_min, nemesis.pause_ms_max);
     pace.drift_ppm_max = clock_drift::drawn_ppm_max(config, clock_drift_percent);
-    pace.all_clocks = possible(config).clocks == BendableClocks::All;
+    pace.all_clocks = config.target.supports(Capability::PdClock);
     pace.requests = requests(&config.workload);
     (pace.duration_ms, pace.seed) = (config.time_ms, config.seed);
     pace
@@ -171,52 +171,33 @@ fn possible_in<S: AsRef<str>>(
     shape: &ClusterShape,
     names: &[S],
 ) -> Possible {
-    let Capabilities { pause, kill, schedule, max_replicas, pd, network, clocks, .. } =
-        target.offers().faults;
-    let Capabilities { disks, processor, groups, simulated, .. } = target.offers().faults;
-    let ClusterShape { stores, replicas, pds, .. } = *shape;
+    use Capability::{Clocks, Delays, Freezer, FullDisks, Fuse, Memory, Network, SlowDisks};
+    let is_simulated = target.capabilities().virtual_time;
+    let asks_for = |capability| is_simulated || names_fault_requiring(names, capability);
+    let mut lacking = Vec::new();
     // Few users may make control groups, so `mix` alone does not ask for them.
-    let asks_for = |capability| simulated || names_fault_requiring(names, capability);
-    let freezer = groups && asks_for(Capability::Freezer);
-    let memory = groups && asks_for(Capability::Memory);
+    lacking.extend([Freezer, Memory].into_iter().filter(|group| !asks_for(*group)));
     // Clock faults change the lease and the log times of real stores, so `mix` alone omits them.
-    let clocks = match clocks {
-        BendableClocks::WallClocksOfStores if !asks_for(Capability::Clocks) => BendableClocks::None,
-        clocks => clocks,
-    };
-    let network = network && shape.network != NetworkMode::Direct;
-    let delays = shape.network != NetworkMode::Namespaces;
-    // A file system costs throughput and needs FUSE, so `mix` alone does not ask for it.
-    let is_requested = || simulated || target.capabilities().inventory || names_disk_faults(names);
-    let disks = match shape.disk_faults {
-        _ if !disks => DisksToHurt::Untouched,
-        DiskMode::Auto if !is_requested() => DisksToHurt::Untouched,
-        DiskMode::Off if !simulated => DisksToHurt::Untouched,
-        // Data that are in memory lie on no device that could be slow.
-        DiskMode::System if asks_for(Capability::FullDisks) => DisksToHurt::Full,
-        DiskMode::System => DisksToHurt::Slow,
-        DiskMode::Auto | DiskMode::Fuse | DiskMode::Off => DisksToHurt::All,
-    };
-    Possible {
-        pause,
-        kill,
-        schedule,
-        max_replicas,
-        pd,
-        network,
-        delays,
-        clocks,
-        disks,
-        processor,
-        freezer,
-        memory,
-        binaries: target.capabilities().controls_tikv(),
-        failpoints: target.capabilities().failpoints,
-        second_binary: target.capabilities().upgrades,
-        stores,
-        replicas,
-        pds,
+    if target.capabilities().real_tikv && !asks_for(Clocks) {
+        lacking.push(Clocks);
     }
+    match shape.network {
+        NetworkMode::Direct => lacking.push(Network),
+        NetworkMode::Namespaces => lacking.push(Delays),
+        _ => {}
+    }
+    // A file system costs throughput and needs FUSE, so `mix` alone does not ask for it.
+    let wants_disks = is_simulated || target.capabilities().inventory || names_disk_faults(names);
+    match shape.disk_faults {
+        DiskMode::Auto if !wants_disks => lacking.extend(Capability::OF_DISKS),
+        DiskMode::Off if !is_simulated => lacking.extend(Capability::OF_DISKS),
+        // Data that are in memory lie on no device that could be slow.
+        DiskMode::System if asks_for(FullDisks) => lacking.extend([Fuse, SlowDisks]),
+        DiskMode::System => lacking.extend([Fuse, FullDisks]),
+        DiskMode::Auto | DiskMode::Fuse | DiskMode::Off => {}
+    }
+    let ClusterShape { stores, replicas, pds, .. } = *shape;
+    Possible { capabilities: target.fault_capabilities().without(&lacking), stores, replicas, pds }
 }
 
 /// Returns true if one of these names is of a fault of disks.

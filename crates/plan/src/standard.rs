@@ -9,7 +9,7 @@ use crate::{
     faults::{pace, possible, without_faults},
 };
 use cluster_settings::profile::Profile;
-use nemesis::{Deck, Fault, Stalls, Verb, Who};
+use nemesis::{Capability, Deck, Fault, Stalls, Verb, Who};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -179,11 +179,13 @@ impl Plan {
             + u64::from(self.liveness.idle_regions)
             + cluster.region_max_keys.map_or(0, |most| workload.keys / most.max(1));
         let mut possible = possible(&self.config);
-        possible.max_replicas &= regions <= RESIZED_REGIONS_MAX;
+        if regions > RESIZED_REGIONS_MAX {
+            possible.capabilities = possible.capabilities.without(&[Capability::MaxReplicas]);
+        }
         let is_tikv = target.capabilities().real_tikv;
         let has_experiment =
             *time_ms >= if is_tikv { EXPERIMENT_ON_TIKV_MS } else { EXPERIMENT_MS };
-        let stalls = match (possible.processor, is_tikv) {
+        let stalls = match (target.supports(Capability::Threads), is_tikv) {
             (false, _) => Stalls::None,
             (_, false) => Stalls::OfWriter,
             (_, true) => Stalls::OfAllPools,

@@ -24,7 +24,7 @@ pub fn obtain_for_parts(
     parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
 ) -> Result<Plan, UnderTestError> {
     let builds = builds_for(plan)?;
-    let has_disks = plan.config.target.offers().faults.disks;
+    let has_disks = plan.config.target.supports(nemesis::Capability::Fuse);
     let timing = if has_disks { survey::timing(&plan.config)? } else { None };
     let risks_of = |plan: &Plan| {
         let mut risks = known_crashes::risks(plan, &builds);

@@ -211,23 +211,14 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         | FaultStep::Split
         | FaultStep::Merge
         | FaultStep::MaxReplicas => change_by_pd(invoked, seen)?,
-        _ if invoked.step.name() == FaultStep::START_CHURN => {
-            "began churn: regions move, merge and split at random".to_owned()
-        }
-        _ if invoked.step.name() == FaultStep::STOP_CHURN => ended("ended churn", seen),
-        // Observations say so themselves.
-        FaultStep::Quiet
-        | FaultStep::Timestamps
-        | FaultStep::ClientsWork
-        | FaultStep::IdleClients
-        | FaultStep::Recovery
-        | FaultStep::EndedEarly
-        | FaultStep::EndedByItself
-        | FaultStep::NotWhole
-        | FaultStep::ModeEffect
-        | FaultStep::ReplicaComparison
-        | FaultStep::ServerActivity
-        | FaultStep::Other(_) => return None,
+        FaultStep::StartChurn => "began churn: regions move, merge and split at random".to_owned(),
+        FaultStep::StopChurn => ended("ended churn", seen),
+        _ => match invoked.step.kind() {
+            StepKind::Disturbs => format!("{} on {}", invoked.step.name(), of(invoked)),
+            StepKind::Restores => ended(invoked.step.name(), seen),
+            // Observations print their own lines.
+            _ => return None,
+        },
     };
     Some(match seen.get(field::ERROR) {
         Some(error) => format!("{said}: failed: {error}"),

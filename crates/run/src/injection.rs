@@ -12,7 +12,7 @@ use futures::{
     FutureExt,
     future::{BoxFuture, OptionFuture},
 };
-use nemesis::{Limits, NemesisReport, Observer, PauseHooks, Region, StoreId, abilities::Cluster};
+use nemesis::{Cluster, Limits, NemesisReport, Observer, PauseHooks, Region, StoreId};
 use plan::{config::ClientName, key_range::CountedRange};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;

@@ -10,7 +10,7 @@ use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, RegionChange, StoreRole},
 };
-use nemesis::{Fault, Observer, Verb, abilities::Cluster};
+use nemesis::{Cluster, Fault, Observer, Verb};
 use std::{
     collections::BTreeMap,
     sync::{Mutex, PoisonError},

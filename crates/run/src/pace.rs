@@ -70,7 +70,7 @@ pub async fn paced(
         paced = paced.without_faults(|fault| fault.action == Verb::HungDisk);
         progress.line(&known_crashes::left_out_line(&risk));
     }
-    if !target.offers().defects {
+    if !target.is_embedded() {
         let NemesisConfig { interval_ms, pause_ms_min, pause_ms_max, .. } = paced.config.nemesis;
         let [interval, min, max] = [interval_ms, pause_ms_min, pause_ms_max].map(seconds);
         let lengths = if min == max {

@@ -3,9 +3,6 @@
 //! In: a plan. Out: sentences on stdout, and the confirmation: from the flag, or typed at the
 //! terminal.
 
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::ask;
-
 use crate::{
     UnderTestError, hosts,
     impact::{Impact, already_down, replica_change},
@@ -141,8 +138,11 @@ pub fn obtain_for_check(plan: &Plan, transactions: bool) -> Result<Option<Limits
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(None) };
     let mut lines = sentences(plan, attach, &Impact::default());
     lines.truncate(2);
-    let pause =
-        if plan.config.target.offers().faults.pause { "pause one store briefly, and " } else { "" };
+    let pause = if plan.config.target.supports(Capability::Pause) {
+        "pause one store briefly, and "
+    } else {
+        ""
+    };
     lines.push(format!("will {pause}move one leader"));
     let replicas = plan.config.cluster.replicas;
     if plan.config.cluster.stores >= replicas + 2 {
@@ -239,7 +239,7 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
     );
     let transactions = config.workload.name.is_transactional();
     said.extend(lasting_effects(attach, transactions, plan.is_destructive()));
-    let cuts_stores = config.target.offers().faults.network;
+    let cuts_stores = config.target.supports(Capability::Network);
     let has = |family| impact.faults.iter().any(|it| it.family() == family);
     if has(Family::Disk) || cuts_stores && has(Family::Network) {
         said.push(

@@ -72,7 +72,7 @@ impl Leases {
 }
 
 fn recorded((shell, servers): &(Arc<Shell>, BTreeMap<String, String>)) -> RecordedHost {
-    RecordedHost { login: shell.login.clone(), servers: servers.clone(), paused: BTreeMap::new() }
+    RecordedHost::new(shell.login.clone(), servers.clone())
 }
 
 impl Drop for Leases {

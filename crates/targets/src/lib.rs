@@ -11,7 +11,6 @@ pub mod builds;
 mod churn;
 mod client_programs;
 pub mod clocks;
-mod compat;
 mod configuration_check;
 mod configuration_files;
 pub mod consent;
@@ -71,7 +70,6 @@ mod user_commands;
 pub mod wholeness;
 
 pub use client_programs::client_process_id;
-pub use compat::processes::ClusterProcesses;
 pub use deployment::Deployment;
 pub use error::UnderTestError;
 

@@ -47,7 +47,7 @@ pub(crate) fn threads_of(process: &ProcessIdentity) -> Vec<(String, Pid)> {
     };
     let mut all: Vec<_> = entries.flatten().filter_map(thread).collect();
     all.sort();
-    let now = ProcessIdentity::of(process.pid).filter(|_| process.host.is_none());
+    let now = ProcessIdentity::of(process.pid);
     if now.is_some_and(|it| it.start_ticks == process.start_ticks) { all } else { Vec::new() }
 }
 

@@ -75,11 +75,6 @@ pub fn needed_by_default() -> u64 {
     needed(stores, CoreShare::of(stores, &[]))
 }
 
-/// Returns the number of such runs that the limits allow at once, if there is a limit.
-pub fn clusters_that_fit() -> Option<u64> {
-    Some(left()?.count / needed_by_default())
-}
-
 /// Warns if a cluster will not fit. That is an estimate, so the run goes on.
 pub(crate) fn warn_of_shortage(stores: u32, share: CoreShare) {
     let needed = needed(stores, share);

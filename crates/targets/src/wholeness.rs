@@ -30,24 +30,6 @@ pub fn missing(
     gap(regions).or_else(|| regions.iter().find_map(|region| missing_of(region, replicas)))
 }
 
-/// The first missing part of the given regions and the stores that are up, on a shared cluster.
-#[deprecated(note = "ignores placement rules and TiFlash; use `ObservedCluster::missing`")]
-pub fn missing_of_some(
-    stores: &[PdStore],
-    regions: &[PdRegion],
-    stores_wanted: usize,
-    replicas: u64,
-) -> Option<String> {
-    let up = stores.iter().filter(|store| store.state == "Up").count();
-    if up < stores_wanted {
-        return Some(format!("{up} of {stores_wanted} stores are up"));
-    }
-    if regions.is_empty() {
-        return Some("no region holds the keys".into());
-    }
-    regions.iter().find_map(|region| missing_of(region, replicas))
-}
-
 /// The first gap or overlap between regions that are ordered by key.
 pub fn gap(regions: &[PdRegion]) -> Option<String> {
     let mut bound = Some(Vec::new());

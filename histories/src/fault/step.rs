@@ -30,7 +30,7 @@ macro_rules! steps {
             pub fn kind(&self) -> StepKind {
                 match self {
                     $(Self::$step => StepKind::$kind,)+
-                    Self::Other(name) => Self::kind_of_later(name),
+                    Self::Other(_) => StepKind::Unknown,
                 }
             }
         }
@@ -44,20 +44,6 @@ macro_rules! steps {
             }
         }
     };
-}
-
-/// The variants were released and cannot grow, so a later step is [`FaultStep::Other`] with its name.
-impl FaultStep {
-    pub const START_CHURN: &str = "start-churn";
-    pub const STOP_CHURN: &str = "stop-churn";
-
-    fn kind_of_later(name: &str) -> StepKind {
-        match name {
-            Self::START_CHURN => StepKind::Disturbs,
-            Self::STOP_CHURN => StepKind::Restores,
-            _ => StepKind::Unknown,
-        }
-    }
 }
 
 steps! {
@@ -137,6 +123,10 @@ steps! {
     StartOperation "start-operation" Disturbs,
     /// The operation is completed.
     StopOperation "stop-operation" Restores,
+    /// PD begins to move and merge regions at random, while the tester splits them.
+    StartChurn "start-churn" Disturbs,
+    /// PD's schedulers and settings are restored.
+    StopChurn "stop-churn" Restores,
     /// PD is paused.
     PausePd "pause-pd" Disturbs,
     /// PD is resumed.

@@ -188,9 +188,8 @@ impl Injection {
 
     /// Moves leadership to a store that was hurt least often as a leader. Returns the region.
     async fn move_leadership(&mut self) -> Result<Chosen, Ended> {
-        self.leaders_stay = !self.shared.target.capabilities().schedule;
         // Churn gives every store its turn, and a request would replace one of its operators.
-        let can_move = !self.leaders_stay && !self.is_under_churn();
+        let can_move = !self.is_under_churn();
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
             choose_next_leader(regions, &shared.down(), &shared.leaders_hurt(), can_move, random)
         };
@@ -212,7 +211,7 @@ impl Injection {
             .with(field::FROM, region.leader)
             .with(field::TO, to);
         self.shared.observer.record(What::FaultInvoke(step.clone()));
-        match self.shared.target.operators()?.transfer_leader(region.id, to).await {
+        match self.shared.target.transfer_leader(region.id, to).await {
             Ok(()) => step.set(field::MOVED, self.await_leader(region.id, to).await?),
             Err(error) => step.set(field::ERROR, error.to_string()),
         }

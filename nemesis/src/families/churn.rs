@@ -7,7 +7,7 @@
 mod tests;
 
 use crate::{
-    abilities::Churn,
+    Churn,
     injection::{Ended, Injection},
     shared_state::SharedState,
     target::TargetError,
@@ -88,7 +88,7 @@ impl Injection {
             churn.prepare().await?;
         }
         shared.churn(|it| it.has_begun = true);
-        let start = FaultEvent::new(FaultStep::START_CHURN.into());
+        let start = FaultEvent::new(FaultStep::StartChurn);
         self.begin(start.clone().with(field::LENGTH_MS, self.fault.length_ms));
         self.complete(start);
 
@@ -108,7 +108,7 @@ impl Injection {
         churn: &dyn Churn,
         last_failure: Option<TargetError>,
     ) -> Result<(), TargetError> {
-        let stop = FaultEvent::new(FaultStep::STOP_CHURN.into());
+        let stop = FaultEvent::new(FaultStep::StopChurn);
         let stop = stop.with(field::FAULT, self.record.fault as u64);
         self.shared.observer.record(What::FaultInvoke(stop));
         let steady = async {
@@ -120,7 +120,7 @@ impl Injection {
         let _ = timeout(STEADY_WITHIN, steady).await;
         let (counts, restored) = (churn.count().await, restore(churn).await);
 
-        let mut stopped = FaultEvent::read(FaultStep::STOP_CHURN, json!({ "finished": counts }));
+        let mut stopped = FaultEvent::read(FaultStep::StopChurn, json!({ "finished": counts }));
         // Leaders also move, and regions split, while PD cannot change a single replica.
         let is_confirmed = counts.replica_moves + counts.merges > 0;
         if is_confirmed {

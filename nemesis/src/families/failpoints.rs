@@ -227,8 +227,7 @@ impl Injection {
     /// Returns false if the peer was not removed.
     async fn remove_and_await_peer(&self, store: StoreId, region: &Region) -> Result<bool, Ended> {
         let (target, id) = (&self.shared.target, region.id);
-        let maintenance = target.maintenance()?;
-        maintenance.remove_replica(id, store).await?;
+        target.remove_replica(id, store).await?;
         let has_voter = || async move {
             let regions = target.regions().await.ok()?;
             Some(regions.iter().find(|it| it.id == id)?.voters.contains(&store))
@@ -241,7 +240,7 @@ impl Injection {
             matches!(self.disturbance, Some((Disturbance::Failpoint { delay_ms: None, .. }, _)));
         let fault = self.record.fault;
         let is_back = || async move {
-            if crashes && maintenance.has_taken_effect(fault).await == Ok(true) {
+            if crashes && target.has_taken_effect(fault).await == Ok(true) {
                 return Some(());
             }
             has_voter().await?.then_some(())
@@ -260,12 +259,11 @@ fn others_down(shared: &SharedState, own: StoreId) -> BTreeSet<StoreId> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{Action, Failpoint, Faults, Requests, ScheduleConfig, schedule};
+    use crate::{Deck, Failpoint, Pace, Requests, Verb};
     use std::collections::BTreeSet;
 
     fn drawn(requests: Requests) -> BTreeSet<(&'static str, bool)> {
-        let config = ScheduleConfig {
-            faults: Faults::parse(&["failpoint"]).expect("known"),
+        let pace = Pace {
             replicas: 3,
             interval_ms: 100,
             pause_ms_min: 100,
@@ -277,10 +275,11 @@ mod tests {
             seed: 1,
         };
         let point = |action| match action {
-            Action::Failpoint { point, delay_ms, .. } => (point.name(), delay_ms.is_none()),
+            Verb::Failpoint { point, delay_ms } => (point.name(), delay_ms.is_none()),
             other => panic!("{other:?}"),
         };
-        schedule(&config).into_iter().map(|fault| point(fault.what)).collect()
+        let schedule = Deck::parse(&["failpoint"]).expect("known").deal(&pace);
+        schedule.into_iter().map(|scheduled| point(scheduled.fault.action)).collect()
     }
 
     #[test]

@@ -121,7 +121,7 @@ impl Injection {
             }
             self.pause_stores(before.region, &[leader], 0).await?;
             self.request_swap(change).await?;
-            self.shared.target.operators()?.cancel_operator(before.region).await?;
+            self.shared.target.cancel_operator(before.region).await?;
             self.heal(Down::Paused, &self.taken_as(Down::Paused)).await?;
             let is_joint = |it: &RegionReport| !it.members.outgoing.is_empty();
             if let Some(joint) = self.await_members(change, JOINT_PATIENCE, is_joint).await? {
@@ -148,7 +148,7 @@ impl Injection {
     async fn remove_unnoticed(&mut self, change: &Move) -> Result<Option<Membership>, Ended> {
         let Move { region, from, to } = change;
         self.pause_stores(region.id, &[*from], 0).await?;
-        self.shared.target.operators()?.move_replica(region.id, *from, *to).await?;
+        self.shared.target.move_replica(region.id, *from, *to).await?;
         self.await_members(change, STEP_PATIENCE, |it| !it.members.stores().contains(from)).await
     }
 

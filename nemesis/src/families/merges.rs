@@ -105,7 +105,7 @@ impl Injection {
         target: &Region,
         patience_ms: u64,
     ) -> Result<bool, Ended> {
-        let cluster = self.shared.target.operators()?;
+        let cluster = &self.shared.target;
         self.ask_to_merge(source, target).await?;
         self.hold(PREPARES_WITHIN_MS).await?;
         // PD keeps the target as it is until the merge is over, so it has to forget about it.
@@ -154,13 +154,12 @@ impl Injection {
     async fn ask_to_merge(&self, source: &Region, target: &Region) -> Result<(), Ended> {
         let shared = &self.shared;
         let (source, target) = (source.id, target.id);
-        let agreed =
-            || async move { shared.target.operators().ok()?.merge(source, target).await.ok() };
+        let agreed = || async move { shared.target.merge(source, target).await.ok() };
         if shared.until(AGREES_WITHIN, agreed).await?.is_some() {
             return Ok(());
         }
         // The last refusal says why.
-        Ok(shared.in_time(shared.target.operators()?.merge(source, target)).await??)
+        Ok(shared.in_time(shared.target.merge(source, target)).await??)
     }
 
     async fn await_merge(&self, source: &Region, target: RegionId) -> Result<bool, Ended> {
@@ -222,7 +221,7 @@ impl Injection {
             .with(field::REGION, region)
             .with(field::COUNT_BEFORE, before as u64);
         self.shared.observer.record(What::FaultInvoke(step.clone()));
-        let regions = match self.shared.target.operators()?.split(region).await {
+        let regions = match self.shared.target.split(region).await {
             Ok(()) => self.await_split(region).await?,
             Err(error) => return Err(error.into()),
         };
@@ -253,12 +252,12 @@ impl Injection {
             .with(field::TO, to);
         self.shared.observer.record(What::FaultInvoke(step.clone()));
         let deadline = tokio::time::Instant::now() + patience;
-        let mut accepted = self.shared.target.operators()?.transfer_leader(region, to).await;
+        let mut accepted = self.shared.target.transfer_leader(region, to).await;
         while accepted.is_err()
             && tokio::time::Instant::now() < deadline
             && self.hold(ASK_AGAIN_MS).await.is_ok()
         {
-            accepted = self.shared.target.operators()?.transfer_leader(region, to).await;
+            accepted = self.shared.target.transfer_leader(region, to).await;
         }
         match accepted {
             Ok(()) => step.set(field::MOVED, self.await_leader(region, to).await?),

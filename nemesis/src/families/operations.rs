@@ -115,9 +115,7 @@ impl Injection {
         stores.shuffle(&mut self.random);
         let (mut obstacle, last) = (None, stores.last().copied());
         for store in stores {
-            if let Err(error) =
-                self.shared.target.maintenance()?.may_operate(operation, Some(store)).await
-            {
+            if let Err(error) = self.shared.target.may_operate(operation, Some(store)).await {
                 obstacle = Some(error);
                 continue;
             }
@@ -160,17 +158,17 @@ impl Injection {
         let shared = &self.shared;
         let is_safe = || async move {
             shared.down().is_empty().then_some(())?;
-            shared.target.maintenance().ok()?.may_operate(operation, None).await.ok()
+            shared.target.may_operate(operation, None).await.ok()
         };
         if shared.until(SAFE_WITHIN, is_safe).await?.is_none() {
-            shared.target.maintenance()?.may_operate(operation, None).await?;
+            shared.target.may_operate(operation, None).await?;
         }
         Ok(())
     }
 
     async fn add_store(&mut self) -> Result<(), Ended> {
         let operation = Operation::Add;
-        self.shared.target.maintenance()?.may_operate(operation, None).await?;
+        self.shared.target.may_operate(operation, None).await?;
         let before = self.store_ids().await?;
         self.begin_disturbance(0).await?;
         let Some(new) = self.store_since(&before).await? else { return Ok(()) };

@@ -9,7 +9,7 @@ impl Injection {
         self.admit_request().await?;
         let step = FaultEvent::new(FaultStep::TransferPdLeader);
         self.begin(step.clone());
-        let moved = self.shared.target.operators()?.transfer_pd_leader().await;
+        let moved = self.shared.target.transfer_pd_leader().await;
         let mut ended = step;
         match &moved {
             Ok(Some(change)) => {

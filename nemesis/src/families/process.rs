@@ -10,9 +10,8 @@ use crate::{
 
 impl Injection {
     pub(super) async fn down(&mut self, how: Down) -> Result<(), Ended> {
-        let mut choice = self.choose(Some(how)).await?;
-        self.widen_to_failure_domain(&mut choice);
-        let (Choice { region, scope, domain, .. }, length_ms) = (choice, self.fault.length_ms);
+        let Choice { region, scope, domain, .. } = self.choose(Some(how)).await?;
+        let length_ms = self.fault.length_ms;
         self.domain = domain.filter(|_| how == Down::Killed);
         let whole =
             Step { fault: self.record.fault, harm: how.harm(), victims: scope.victims.clone() };

@@ -52,7 +52,7 @@ impl Injection {
         let step = || FaultEvent::new(FaultStep::TransferLeader);
         let begun = step().with(field::REGION, region.id).with(field::FROM, region.leader);
         self.begin(begun.with(field::TO, to));
-        let moved = match self.shared.target.operators()?.transfer_leader(region.id, to).await {
+        let moved = match self.shared.target.transfer_leader(region.id, to).await {
             // A leader that did not move in time had no effect; the comparison will show that.
             Ok(()) => self.await_leader(region.id, to).await.map(|_| ()),
             Err(error) => Err(error.into()),
@@ -82,7 +82,7 @@ impl Injection {
         let step = || FaultEvent::new(FaultStep::MoveReplica);
         let begun = step().with(field::REGION, region.id).with(field::FROM, from);
         self.begin(begun.with(field::TO, to));
-        let request = self.shared.target.operators()?.move_replica(region.id, from, to).await;
+        let request = self.shared.target.move_replica(region.id, from, to).await;
         let moved = match request {
             Ok(()) => self.await_replica(region.id, from, to).await,
             Err(error) => Err(error.into()),
@@ -143,7 +143,7 @@ impl Injection {
         self.admit_request().await?;
         let step = FaultEvent::new(FaultStep::Split).with(field::REGION, region.id);
         self.begin(step.clone());
-        let (done, regions) = match self.shared.target.operators()?.split(region.id).await {
+        let (done, regions) = match self.shared.target.split(region.id).await {
             Ok(()) => match self.await_split(region.id).await {
                 Ok(regions) => (Ok(()), regions),
                 Err(ended) => (Err(ended), None),
@@ -185,8 +185,7 @@ impl Injection {
         let result = self.shared.until(timeout, poll).await;
         if !matches!(result, Ok(Some(_))) {
             for region in regions {
-                let withdrawn =
-                    self.shared.in_time(self.shared.target.operators()?.withdraw_request(*region));
+                let withdrawn = self.shared.in_time(self.shared.target.withdraw_request(*region));
                 if let Ok(Err(error)) = withdrawn.await {
                     tracing::debug!(region, %error, "the operator was not cancelled");
                 }
@@ -205,7 +204,7 @@ impl Injection {
         let step = || FaultEvent::new(FaultStep::MaxReplicas);
         let wanted = u64::from(to);
         self.begin(step().with(field::FROM, u64::from(from)).with(field::TO, wanted));
-        let settled = match shared.target.operators()?.set_max_replicas(to).await {
+        let settled = match shared.target.set_max_replicas(to).await {
             Ok(()) => self.await_replicas(to).await,
             Err(error) => {
                 // If this was the way back, the final healing must try again.

@@ -1,5 +1,5 @@
 use super::{victims::Roles, *};
-use crate::{AimedFault, Deck, Faults, NetworkPlace, Pace, Region};
+use crate::{Deck, NetworkPlace, Pace, Region};
 
 /// Three members and six stores in three zones.
 fn servers() -> Vec<Server> {
@@ -9,10 +9,6 @@ fn servers() -> Vec<Server> {
         .zip(zones)
         .map(|(it, zone)| Server { zone: Some(zone.into()), ..Server::new(it) })
         .collect()
-}
-
-fn aimed(text: &str) -> AimedFault {
-    text.parse().expect(text)
 }
 
 #[test]
@@ -37,7 +33,7 @@ fn a_victim_stands_for_the_servers_that_have_its_role_or_name() {
         let found: Vec<_> = choices.iter().map(|it| names(&it.0).join(" ")).collect();
         assert_eq!(found.join(" | "), expected, "{text}");
     }
-    assert_eq!(aimed("kill-zone").check(&all), Ok(2));
+    assert_eq!(Fault::named("kill-zone").expect("known").check(&all), Ok(2));
 }
 
 #[test]
@@ -66,31 +62,19 @@ fn what_cannot_work_is_rejected_with_what_can() {
         ("partition@leader/leader", "the other end"),
         ("partition@zone-a/store-4", "the other end"),
     ] {
-        let error = text.parse().and_then(|it: AimedFault| it.check(&servers())).expect_err(text);
+        let error =
+            FaultSpec::aimed(text).and_then(|spec| spec.fault.check(&servers())).expect_err(text);
         assert!(error.contains(expected), "{text}: {error}");
     }
 }
 
 #[test]
 fn every_example_of_a_size_changes_its_action() {
-    for (action, sizes) in AimedFault::actions().filter(|it| it.0 != "stall") {
-        for aim in sizes.iter().map(|size| aimed(&format!("{action}@leader={size}"))) {
-            let config = crate::ScheduleConfig {
-                faults: Faults::parse(&[aim.text()]).expect("known"),
-                replicas: 3,
-                interval_ms: 1_000,
-                pause_ms_min: 1_000,
-                pause_ms_max: 9_000,
-                drift_ppm_max: 0,
-                all_clocks: true,
-                requests: crate::Requests::default(),
-                duration_ms: 60_000,
-                seed: 1,
-            };
-            assert!(
-                crate::schedule(&config).iter().any(|it| aim.sized(it.what) != it.what),
-                "{aim:?}"
-            );
+    let actions = |name: &str| dealt(name).into_iter().map(|scheduled| scheduled.fault.action);
+    for (action, _, sizes) in Verb::WORDS {
+        let drawn = format!("{action}@leader");
+        for size in *sizes {
+            assert!(actions(&format!("{drawn}={size}")).ne(actions(&drawn)), "{drawn}={size}");
         }
     }
 }

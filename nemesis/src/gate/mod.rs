@@ -11,7 +11,7 @@ mod rules;
 
 pub use rules::{Evidence, Harm, Outage, Step};
 
-use crate::{Limits, NetworkPlace, Pending, TargetError, abilities::Cluster, awake};
+use crate::{Cluster, Limits, NetworkPlace, Pending, TargetError, awake};
 use futures::{FutureExt, future::BoxFuture};
 use rules::{Decision, State};
 use std::{

@@ -1,12 +1,11 @@
 //! Properties of every schedule, tested with random configurations.
 
 use super::STEP_MS_MIN;
-use crate::{Action, DiskErrors, FaultKind, Faults, PlannedFault, ScheduleConfig, Whom, schedule};
+use crate::{Deck, DiskErrors, FaultSpec, Pace, Scheduled, Verb, Who};
 use proptest::prelude::*;
 
-fn config(names: &[&str], duration_ms: u64, seed: u64) -> ScheduleConfig {
-    ScheduleConfig {
-        faults: Faults::parse(names).expect("known"),
+fn pace(duration_ms: u64, seed: u64) -> Pace {
+    Pace {
         replicas: 3,
         interval_ms: 3_000,
         pause_ms_min: 300,
@@ -19,29 +18,39 @@ fn config(names: &[&str], duration_ms: u64, seed: u64) -> ScheduleConfig {
     }
 }
 
-fn end_ms(fault: &PlannedFault) -> u64 {
-    fault.begin_ms + fault.what.expected_ms()
+/// Deals the faults of these names that need no hosts, zones or pods.
+fn schedule(names: &[&str], pace: &Pace) -> Vec<Scheduled> {
+    let mut deck = Deck::parse(names).expect("known");
+    deck.specs.retain(|spec| spec.search.weight > 0);
+    deck.deal(pace)
+}
+
+fn names() -> Vec<&'static str> {
+    FaultSpec::searchable().map(|spec| spec.name).collect()
+}
+
+fn end_ms(scheduled: &Scheduled) -> u64 {
+    scheduled.begin_ms + scheduled.fault.expected_ms()
 }
 
 proptest! {
     #[test]
     fn a_seed_determines_the_schedule(seed: u64) {
-        let config = config(&["mix"], 60_000, seed);
-        prop_assert_eq!(schedule(&config), schedule(&config));
+        let pace = pace(60_000, seed);
+        prop_assert_eq!(schedule(&["mix"], &pace), schedule(&["mix"], &pace));
     }
 
     #[test]
     fn only_enabled_faults_occur_and_leave_time_before_and_after(
-        seed: u64, duration_ms in 10_000_u64..120_000, kind in 0_usize..FaultKind::ALL.len(),
+        seed: u64, duration_ms in 10_000_u64..120_000, name in prop::sample::select(names()),
     ) {
-        let kind = FaultKind::ALL[kind];
-        let planned = schedule(&config(&[kind.name()], duration_ms, seed));
+        let planned = schedule(&[name], &pace(duration_ms, seed));
         prop_assert!(!planned.is_empty());
         prop_assert!(planned[0].begin_ms >= 1_000);
         for fault in &planned {
-            prop_assert_eq!(fault.kind, kind);
+            prop_assert_eq!(fault.fault.name, name);
             prop_assert!(fault.begin_ms + 1_000 <= duration_ms);
-            if !matches!(fault.what, Action::MaxReplicas { .. }) {
+            if !matches!(fault.fault.action, Verb::MaxReplicas { .. }) {
                 prop_assert!(end_ms(fault) + 1_000 <= duration_ms);
             }
         }
@@ -52,14 +61,14 @@ proptest! {
 
     #[test]
     fn replicas_in_a_combination_come_first_and_go_last(seed: u64) {
-        let planned = schedule(&config(&["replicas", "pause-two"], 20_000, seed));
+        let planned = schedule(&["replicas", "pause-two"], &pace(20_000, seed));
         let (first, last) = (&planned[0], &planned[planned.len() - 1]);
         prop_assert!(first.required);
-        prop_assert_eq!(first.what, Action::MaxReplicas { to: 5 });
-        prop_assert_eq!(last.what, Action::MaxReplicas { to: 3 });
+        prop_assert_eq!(first.fault.action, Verb::MaxReplicas { to: 5 });
+        prop_assert_eq!(last.fault.action, Verb::MaxReplicas { to: 3 });
         prop_assert!(planned.len() >= 3);
         for fault in &planned[1..planned.len() - 1] {
-            prop_assert_eq!(fault.kind, FaultKind::PauseTwo);
+            prop_assert_eq!(fault.fault.name, "pause-two");
             prop_assert!(fault.begin_ms > first.begin_ms);
         }
     }
@@ -69,15 +78,15 @@ proptest! {
         seed: u64, duration_ms in 1_u64..100_000, interval_ms in 0_u64..5_000,
         pause_ms_min in 0_u64..5_000, more_ms in 0_u64..5_000,
     ) {
-        let config = ScheduleConfig {
+        let pace = Pace {
             interval_ms, pause_ms_min, pause_ms_max: pause_ms_min + more_ms,
-            ..config(&["mix"], duration_ms, seed)
+            ..pace(duration_ms, seed)
         };
-        let planned = schedule(&config);
+        let planned = schedule(&["mix"], &pace);
         prop_assert!(!planned.is_empty());
         prop_assert!(planned.len() as u64 <= 2 + duration_ms / STEP_MS_MIN);
-        let mut replicas = planned.iter().filter_map(|fault| match fault.what {
-            Action::MaxReplicas { to } => Some(to),
+        let mut replicas = planned.iter().filter_map(|fault| match fault.fault.action {
+            Verb::MaxReplicas { to } => Some(to),
             _ => None,
         });
         prop_assert_eq!(replicas.next_back().unwrap_or(3), 3);
@@ -86,19 +95,19 @@ proptest! {
 
 #[test]
 fn four_minutes_of_mix_have_every_kind_and_overlaps() {
-    let planned = schedule(&config(&["mix"], 240_000, 7));
-    for kind in FaultKind::ALL {
-        assert!(planned.iter().any(|fault| fault.kind == kind), "{}", kind.name());
+    let planned = schedule(&["mix"], &pace(240_000, 7));
+    for name in names() {
+        assert!(planned.iter().any(|scheduled| scheduled.fault.name == name), "{name}");
     }
     assert!(planned.windows(2).any(|pair| pair[1].begin_ms < end_ms(&pair[0])));
 }
 
 #[test]
 fn choreographies_alone_are_as_many_as_a_region_has_voters() {
-    for kind in FaultKind::ALL.into_iter().filter(|kind| kind.is_choreography()) {
+    for spec in FaultSpec::searchable().filter(|spec| spec.fault.action.is_choreography()) {
         for seed in 0..100 {
-            let planned = schedule(&config(&[kind.name()], 25_000, seed));
-            assert!(planned.len() >= 3, "{}: {planned:?}", kind.name());
+            let planned = schedule(&[spec.name], &pace(25_000, seed));
+            assert!(planned.len() >= 3, "{}: {planned:?}", spec.name);
         }
     }
 }
@@ -106,32 +115,31 @@ fn choreographies_alone_are_as_many_as_a_region_has_voters() {
 #[test]
 fn ten_seconds_have_a_whole_fault() {
     for seed in 0..100 {
-        let planned = schedule(&config(&["pause-two"], 10_000, seed));
-        let Action::Pause { whom: Whom::TwoFollowers, length_ms } = planned[0].what else {
-            panic!("{planned:?}")
-        };
-        assert!((300..=4_000).contains(&length_ms));
+        let planned = schedule(&["pause-two"], &pace(10_000, seed));
+        assert!(planned[0].fault.is(Verb::Pause, Who::TwoFollowers), "{planned:?}");
+        assert!((300..=4_000).contains(&planned[0].fault.length_ms));
     }
 }
 
 #[test]
 fn a_schedule_survives_its_json() {
-    let planned = schedule(&config(&["mix"], 120_000, 3));
+    let planned = schedule(&["mix"], &pace(120_000, 3));
+    let planned: Vec<_> = planned.iter().map(Scheduled::stored).collect();
     let json = serde_json::to_string(&planned).expect("written");
-    let again: Vec<PlannedFault> = serde_json::from_str(&json).expect("read");
+    let again: Vec<crate::PlannedFault> = serde_json::from_str(&json).expect("read");
     assert_eq!(again, planned);
 }
 
 #[test]
 fn each_kind_of_disk_error_has_its_turn_whichever_is_the_first() {
     for seed in 0..7 {
-        let planned = schedule(&config(&["disk-error"], 120_000, seed));
-        let errors = |fault: &PlannedFault| match fault.what {
-            Action::DiskError { operation, once, .. } => (operation, once),
+        let planned = schedule(&["disk-error"], &pace(120_000, seed));
+        let errors = |fault: &Scheduled| match fault.fault.action {
+            Verb::DiskError(errors) => errors,
             other => panic!("{other:?}"),
         };
         let first: Vec<_> = planned.iter().take(DiskErrors::ALL.len()).map(errors).collect();
-        let all = DiskErrors::ALL.map(|it| (it.operation, it.once));
+        let all = DiskErrors::ALL;
         assert!(all.iter().all(|it| first.contains(it)), "{seed}: {first:?}");
         assert_eq!(first[0], all[seed as usize % all.len()]);
     }

@@ -7,8 +7,8 @@
 
 use histories::What;
 use nemesis::{
-    BendableClocks, Capabilities, DiskErrors, Disturbance, Observer, Pending, ProcessState, Region,
-    RegionId, SeenProcess, Store, StoreId, Target, TargetError,
+    Disturbance, Observer, Pending, ProcessState, Region, RegionId, Scope, SeenProcess, Server,
+    Store, StoreId, TargetError, Verb,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -45,14 +45,10 @@ pub struct Cluster {
     pub pd_delay: Duration,
     /// If set, PD has three members, and no leader until the second is elected at this time.
     pub pd_elected_at: Option<Instant>,
-    /// The stores that every `kill-one` kills together.
-    pub zone: Option<Vec<StoreId>>,
     /// Calls of this name fail.
     pub broken: Option<&'static str>,
     /// The stops of this store are not obeyed.
     pub unstoppable: Option<StoreId>,
-    /// Leaders cannot be moved on request.
-    pub cannot_schedule: bool,
     /// A split moves the leader.
     pub balances: bool,
     split_at: Option<Instant>,
@@ -87,10 +83,8 @@ impl Fake {
             calls: Vec::new(),
             pd_delay: Duration::ZERO,
             pd_elected_at: None,
-            zone: None,
             broken: None,
             unstoppable: None,
-            cannot_schedule: false,
             balances: false,
             split_at: None,
             leaders_differ: false,
@@ -198,25 +192,18 @@ impl Cluster {
     }
 }
 
-impl Target for Fake {
-    fn failure_domain(&self, _: usize, _: StoreId) -> Option<nemesis::FailureDomain> {
-        Some(nemesis::FailureDomain::new("zone a".into(), self.now().zone.clone()?, None))
+impl nemesis::Cluster for Fake {
+    fn is_simulated(&self) -> bool {
+        true
     }
 
-    fn capabilities(&self) -> Capabilities {
-        Capabilities {
-            pause: true,
-            kill: true,
-            schedule: !self.now().cannot_schedule,
-            max_replicas: true,
-            pd: true,
-            network: true,
-            clocks: BendableClocks::All,
-            disks: true,
-            processor: true,
-            groups: true,
-            simulated: true,
+    /// All stores are in one zone.
+    fn servers(&self) -> Pending<'_, Vec<Server>> {
+        let mut servers = Server::all(1, 1..=6);
+        for server in servers.iter_mut().filter(|server| server.store().is_some()) {
+            server.zone = Some("a".into());
         }
+        Box::pin(async { Ok(servers) })
     }
 
     fn stores(&self) -> Pending<'_, Vec<Store>> {
@@ -348,15 +335,18 @@ impl Target for Fake {
         Box::pin(async move { self.now().call("cancel", format!("cancel {region}")) })
     }
 
-    fn fail_disks(
+    fn end_by(
         &self,
+        action: Verb,
         stores: Vec<StoreId>,
-        errors: DiskErrors,
     ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
+        let Verb::DiskError(errors) = action else {
+            return Box::pin(async { Err(TargetError::Unsupported("end stores in this way")) });
+        };
         Box::pin(async move { Ok((self.change("fail-disks", &stores)?, errors.describe(1))) })
     }
 
-    fn disturb(&self, fault: usize, what: Disturbance) -> Pending<'_, ()> {
+    fn disturb(&self, fault: usize, what: Disturbance, _: Option<Scope>) -> Pending<'_, ()> {
         Box::pin(async move {
             let mut cluster = self.now();
             cluster.call("disturb", what.steps().0.into())?;

@@ -1,30 +1,25 @@
 //! A schedule stays within its limits, whatever the cluster does.
 
-use super::{Fake, Notes, pause, planned};
-use nemesis::{Action, FaultKind, FaultRecord, Limits, PlannedFault, Whom};
+use super::{Fake, Notes, pause, planned, sized};
+use nemesis::{Deck, FaultRecord, Limits, Options, Pace, Scheduled, Verb, Who, run_with};
 use std::{sync::Arc, time::Duration};
 use tokio::{sync::watch, time::sleep};
 
-fn needed(faults: &[PlannedFault]) -> Limits {
-    Limits::of(faults, (6, 3), &|_| 1)
+fn needed(faults: &[Scheduled]) -> Limits {
+    Limits::of_faults(faults, (6, 3), &|_| 1)
 }
 
-fn kill(whom: Whom) -> PlannedFault {
-    planned(0, FaultKind::KillOne, Action::Kill { whom, length_ms: 30_000 })
-}
-
-fn overlapping(fault: PlannedFault) -> PlannedFault {
-    PlannedFault { overlaps: true, ..fault }
+fn overlapping(fault: Scheduled) -> Scheduled {
+    Scheduled { overlaps: true, ..fault }
 }
 
 /// Also returns the most stores that the cluster had down at once.
-async fn run(fake: Fake, faults: &[PlannedFault], limits: Limits) -> (Vec<FaultRecord>, usize) {
+async fn run(fake: Fake, faults: &[Scheduled], limits: Limits) -> (Vec<FaultRecord>, usize) {
     let (fake, (_switch, stop)) = (Arc::new(fake), watch::channel(false));
     let notes = Arc::new(Notes::new());
-    let mut run = nemesis::run_within(
+    let mut run = run_with(
         faults,
-        nemesis::Aims::new(),
-        Some(limits),
+        Options { limits: Some(limits), ..Options::default() },
         Arc::clone(&fake) as _,
         notes,
         stop,
@@ -48,23 +43,22 @@ fn length_ms(record: &FaultRecord) -> u64 {
 
 #[test]
 fn overlapping_faults_and_failure_domains_add_up() {
-    let (one, two) = (kill(Whom::One), pause(0, Whom::Two, 500));
+    let (one, two) = (planned(0, "kill-one", 30_000), pause(0, Who::Two, 500));
     assert_eq!((needed(&[one, two]).stores_down, needed(&[one, two]).fault_ms), (2, 32_000));
     assert_eq!(needed(&[one, overlapping(two), one]).stores_down, 3);
-    assert_eq!(Limits::of(&[one, overlapping(two)], (6, 3), &|_| 5).stores_down, 6);
-    assert_eq!(needed(&[planned(0, FaultKind::Split, Action::Split)]), Limits::default());
+    assert_eq!(Limits::of_faults(&[one, overlapping(two)], (6, 3), &|_| 5).stores_down, 6);
+    assert_eq!(needed(&[planned(0, "split", 0)]), Limits::default());
 }
 
 #[tokio::test(start_paused = true)]
 async fn its_own_limits_take_nothing_from_a_schedule() {
-    let (election_wait_ms_max, length_ms) = (10_000, 3_000);
-    for action in [
-        Action::Kill { whom: Whom::All, length_ms },
-        Action::PauseOverlap { election_wait_ms_max, serve_ms: 1_000, length_ms },
-        Action::KillLeaderLast { alone_ms: 1_000, length_ms },
-        Action::HungDisk { whom: Some(Whom::One), length_ms },
+    for (name, action) in [
+        ("kill-all", Verb::Kill),
+        ("pause-overlap", Verb::PauseOverlap { election_ms: 10_000, serve_ms: 1_000 }),
+        ("kill-leader-last", Verb::KillLeaderLast { alone_ms: 1_000 }),
+        ("hung-disk", Verb::HungDisk),
     ] {
-        let faults = [planned(0, FaultKind::KillOne, action)];
+        let faults = [sized(0, name, action, 3_000)];
         let unlimited = super::run_one(&Arc::new(Fake::of_six()), faults[0]).await;
         assert_eq!(run(Fake::of_six(), &faults, needed(&faults)).await.0, [unlimited]);
     }
@@ -72,15 +66,14 @@ async fn its_own_limits_take_nothing_from_a_schedule() {
 
 #[tokio::test(start_paused = true)]
 async fn a_longer_fault_is_healed_at_the_limit_and_the_next_one_follows() {
-    let hang = Action::HungDisk { whom: Some(Whom::One), length_ms: 90_000 };
-    let faults = [pause(0, Whom::One, 90_000), planned(0, FaultKind::HungDisk, hang)];
-    let (records, _) = run(Fake::of_six(), &faults, needed(&[pause(0, Whom::One, 1_000)])).await;
+    let faults = [pause(0, Who::One, 90_000), planned(0, "hung-disk", 90_000)];
+    let (records, _) = run(Fake::of_six(), &faults, needed(&[pause(0, Who::One, 1_000)])).await;
     assert_eq!(records.iter().map(length_ms).collect::<Vec<_>>(), [3_000, 3_000]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_slow_pd_does_not_delay_the_healing() {
-    let (fake, faults) = (Fake::of_six(), [pause(0, Whom::One, 1_000)]);
+    let (fake, faults) = (Fake::of_six(), [pause(0, Who::One, 1_000)]);
     fake.now().pd_delay = Duration::from_secs(14);
     let (records, _) = run(fake, &faults, needed(&faults)).await;
     assert_eq!((length_ms(&records[0]), records[0].confirmed()), (3_000, true));
@@ -88,20 +81,19 @@ async fn a_slow_pd_does_not_delay_the_healing() {
 
 #[tokio::test(start_paused = true)]
 async fn a_region_with_more_voters_than_announced_takes_no_more_stores_down() {
-    let action = Action::KillLeaderLast { alone_ms: 500, length_ms: 500 };
-    let faults = [planned(0, FaultKind::KillLeaderLast, action)];
-    let of_two_voters = Limits::of(&faults, (6, 2), &|_| 1);
+    let faults = [sized(0, "kill-leader-last", Verb::KillLeaderLast { alone_ms: 500 }, 500)];
+    let of_two_voters = Limits::of_faults(&faults, (6, 2), &|_| 1);
     assert_eq!(run(Fake::of_six(), &faults, needed(&faults)).await.1, 3);
     assert_eq!(run(Fake::of_six(), &faults, of_two_voters).await.1, 2);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_kill_of_a_zone_above_the_limit_kills_one_store() {
-    let faults = [kill(Whom::One)];
-    let mut limits = Limits::of(&faults, (6, 3), &|_| 6);
-    for (allowed, killed) in [(6, 6), (5, 1)] {
-        let fake = Fake::of_six();
-        (fake.now().zone, limits.stores_killed) = (Some((1..=6).collect()), allowed);
-        assert_eq!(run(fake, &faults, limits).await.1, killed);
+async fn a_kill_of_a_zone_above_the_limit_kills_no_store() {
+    let pace = Pace { pause_ms_min: 1_000, duration_ms: 10_000, ..Pace::default() };
+    let faults = [Deck::parse(&["kill-zone"]).expect("known").deal(&pace)[0]];
+    let mut limits = Limits::of_faults(&faults, (6, 3), &|_| 6);
+    for (allowed, killed) in [(6, 6), (5, 0)] {
+        limits.stores_killed = allowed;
+        assert_eq!(run(Fake::of_six(), &faults, limits).await.1, killed);
     }
 }

@@ -7,26 +7,65 @@ mod limits;
 use fake::{Fake, Notes};
 use histories::{What, fault::field};
 use nemesis::{
-    Action, Disturbance, FailingOperation, FaultKind, FaultRecord, Faults, NemesisReport,
-    PlannedFault, ScheduleConfig, Shape, Whom, schedule,
+    Deck, DiskErrors, Disturbance, FailingOperation, Fault, FaultRecord, NemesisReport, Options,
+    Pace, Scheduled, Verb, Who, run_with,
 };
 use std::{sync::Arc, time::Duration};
 use tokio::{sync::watch, time::sleep};
 
-fn planned(begin_ms: u64, kind: FaultKind, what: Action) -> PlannedFault {
-    PlannedFault { begin_ms, kind, what, overlaps: false, required: false, draw: 7 }
+/// A named fault whose action has no size.
+fn planned(begin_ms: u64, name: &str, length_ms: u64) -> Scheduled {
+    Scheduled::new(begin_ms, Fault::named(name).expect(name).lasting(length_ms), 7)
 }
 
-fn pause(begin_ms: u64, whom: Whom, length_ms: u64) -> PlannedFault {
-    planned(begin_ms, FaultKind::PauseOne, Action::Pause { whom, length_ms })
+/// A named fault with the sizes of this action.
+fn sized(begin_ms: u64, name: &str, action: Verb, length_ms: u64) -> Scheduled {
+    let mut scheduled = planned(begin_ms, name, length_ms);
+    scheduled.fault.action = action;
+    scheduled
 }
 
-async fn run(fake: &Arc<Fake>, notes: &Arc<Notes>, faults: &[PlannedFault]) -> NemesisReport {
+fn pause(begin_ms: u64, victim: Who, length_ms: u64) -> Scheduled {
+    let name = match victim {
+        Who::Leader => "pause-leader",
+        Who::Two => "pause-two-any",
+        Who::TwoFollowers => "pause-two",
+        _ => "pause-one",
+    };
+    planned(begin_ms, name, length_ms)
+}
+
+fn overlap(begin_ms: u64, election_ms: u64, length_ms: u64) -> Scheduled {
+    sized(begin_ms, "pause-overlap", Verb::PauseOverlap { election_ms, serve_ms: 500 }, length_ms)
+}
+
+fn kill_followers() -> Scheduled {
+    sized(0, "kill-followers", Verb::KillFollowers { alone_ms: 500, election_ms: 10_000 }, 300)
+}
+
+/// Deals the faults of these names that need no hosts, zones or pods.
+fn dealt(names: &[&str], interval_ms: u64, duration_ms: u64, seed: u64) -> Vec<Scheduled> {
+    let mut deck = Deck::parse(names).expect("known");
+    deck.specs.retain(|spec| spec.search.weight > 0);
+    deck.deal(&Pace {
+        replicas: 3,
+        interval_ms,
+        pause_ms_min: 300,
+        pause_ms_max: 4_000,
+        drift_ppm_max: 200_000,
+        all_clocks: true,
+        requests: nemesis::Requests::default(),
+        duration_ms,
+        seed,
+    })
+}
+
+async fn run(fake: &Arc<Fake>, notes: &Arc<Notes>, faults: &[Scheduled]) -> NemesisReport {
     let (_switch, stop) = watch::channel(false);
-    nemesis::run(faults, Arc::clone(fake) as _, Arc::clone(notes) as _, stop).await
+    run_with(faults, Options::default(), Arc::clone(fake) as _, Arc::clone(notes) as _, stop).await
 }
 
-async fn run_one(fake: &Arc<Fake>, fault: PlannedFault) -> FaultRecord {
+async fn run_one(fake: &Arc<Fake>, fault: Scheduled) -> FaultRecord {
     let report = run(fake, &Arc::new(Notes::new()), &[fault]).await;
     assert!(report.unhealed.is_empty());
     let [record] = report.records.try_into().expect("one record");
@@ -37,7 +76,7 @@ async fn run_one(fake: &Arc<Fake>, fault: PlannedFault) -> FaultRecord {
 async fn a_long_stop_moves_the_leader_and_a_short_one_does_not() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
     let report =
-        run(&fake, &notes, &[pause(1_000, Whom::Leader, 300), pause(5_000, Whom::Leader, 3_000)])
+        run(&fake, &notes, &[pause(1_000, Who::Leader, 300), pause(5_000, Who::Leader, 3_000)])
             .await;
     let [short, long] = report.records.try_into().expect("two records");
     assert_eq!(short.describe_effect(), "no effect on the cluster");
@@ -63,7 +102,7 @@ async fn a_long_stop_moves_the_leader_and_a_short_one_does_not() {
 #[tokio::test(start_paused = true)]
 async fn an_election_that_ends_just_after_the_fault_is_its_effect() {
     let fake = Arc::new(Fake::of_six());
-    let record = run_one(&fake, pause(0, Whom::Leader, 1_400)).await;
+    let record = run_one(&fake, pause(0, Who::Leader, 1_400)).await;
     assert_eq!(record.describe_effect(), "leader of region 2 moved from store-1 to store-2");
     assert_eq!(record.regions[0].leader_after, Some(2));
     assert_eq!(record.ended_ns, Some(1_400_000_000), "in force until it was resumed");
@@ -76,8 +115,7 @@ async fn a_fault_on_the_leader_of_pd_waits_for_its_election() {
         let fake = Arc::new(Fake::of_six());
         fake.now().pd_elected_at =
             Some(tokio::time::Instant::now() + Duration::from_secs(election_s));
-        let what = Action::PausePd { leader: true, length_ms: 500 };
-        let record = run_one(&fake, planned(0, FaultKind::PausePdLeader, what)).await;
+        let record = run_one(&fake, planned(0, "pause-pd-leader", 500)).await;
         assert_eq!(record.error.as_deref(), error);
         assert_eq!(record.begun_ns.map(|ns| ns / 1_000_000_000), begun_s);
     }
@@ -89,8 +127,8 @@ async fn second_begins_s(serves_after_s: u64, overlaps: bool) -> f64 {
     let mut notes = Notes::new();
     notes.serves_after = Some(Duration::from_secs(serves_after_s));
     let notes = Arc::new(notes);
-    let second = PlannedFault { overlaps, ..pause(2_000, Whom::Leader, 300) };
-    let faults = [pause(1_000, Whom::Leader, 300), second];
+    let second = Scheduled { overlaps, ..pause(2_000, Who::Leader, 300) };
+    let faults = [pause(1_000, Who::Leader, 300), second];
     let report = run(&Arc::new(Fake::of_six()), &notes, &faults).await;
     report.records[1].begun_ns.expect("begun") as f64 / 1e9
 }
@@ -113,7 +151,7 @@ async fn the_next_fault_waits_until_clients_are_served_again_unless_it_is_to_ove
 async fn a_store_that_does_not_stop_is_an_error() {
     let fake = Arc::new(Fake::of_six());
     fake.now().unstoppable = Some(1);
-    let record = run_one(&fake, pause(0, Whom::Leader, 500)).await;
+    let record = run_one(&fake, pause(0, Who::Leader, 500)).await;
     assert_eq!(record.error.as_deref(), Some("store-1 is running, not stopped, after pause"));
     assert!(!record.confirmed());
     assert_eq!(fake.calls(), ["pause [1]", "resume [1]"]);
@@ -122,7 +160,7 @@ async fn a_store_that_does_not_stop_is_an_error() {
 #[tokio::test(start_paused = true)]
 async fn two_followers_of_three_leave_no_majority() {
     let fake = Arc::new(Fake::of_six());
-    let record = run_one(&fake, pause(0, Whom::TwoFollowers, 1_000)).await;
+    let record = run_one(&fake, pause(0, Who::TwoFollowers, 1_000)).await;
     assert!(!record.majority_left);
     assert_eq!(record.describe_effect(), "a region had no majority");
     assert_eq!(record.hurt.len(), 2);
@@ -132,20 +170,7 @@ async fn two_followers_of_three_leave_no_majority() {
 #[tokio::test(start_paused = true)]
 async fn replicas_are_raised_before_two_followers_stop() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
-    let faults = Faults::parse(&["replicas", "pause-two"]).expect("known");
-    let config = ScheduleConfig {
-        faults,
-        replicas: 3,
-        interval_ms: 3_000,
-        pause_ms_min: 300,
-        pause_ms_max: 4_000,
-        drift_ppm_max: 200_000,
-        all_clocks: true,
-        requests: nemesis::Requests::default(),
-        duration_ms: 30_000,
-        seed: 5,
-    };
-    let report = run(&fake, &notes, &schedule(&config)).await;
+    let report = run(&fake, &notes, &dealt(&["replicas", "pause-two"], 3_000, 30_000, 5)).await;
     let pauses: Vec<_> = report.records.iter().filter(|it| it.name == "pause-two").collect();
     assert!(!pauses.is_empty());
     for record in pauses {
@@ -161,13 +186,11 @@ async fn replicas_are_raised_before_two_followers_stop() {
 #[tokio::test(start_paused = true)]
 async fn what_depends_on_replicas_is_not_injected_without_them() {
     let fake = Arc::new(Fake::of_six());
-    let required = PlannedFault {
-        required: true,
-        ..planned(0, FaultKind::Replicas, Action::MaxReplicas { to: 9 })
-    };
+    let required =
+        Scheduled { required: true, ..sized(0, "replicas", Verb::MaxReplicas { to: 9 }, 0) };
     fake.now().broken = Some("max-replicas");
     let report =
-        run(&fake, &Arc::new(Notes::new()), &[required, pause(1, Whom::TwoFollowers, 5)]).await;
+        run(&fake, &Arc::new(Notes::new()), &[required, pause(1, Who::TwoFollowers, 5)]).await;
     assert_eq!(report.records[0].error.as_deref(), Some("max-replicas is broken"));
     assert_eq!(report.records[1].describe_effect(), "not injected");
     assert_eq!(report.records[1].error.as_deref(), Some("the preceding replicas failed"));
@@ -178,9 +201,7 @@ async fn what_depends_on_replicas_is_not_injected_without_them() {
 #[tokio::test(start_paused = true)]
 async fn an_overlap_leaves_the_first_leader_alone_with_old_state() {
     let fake = Arc::new(Fake::of_six());
-    let what =
-        Action::PauseOverlap { election_wait_ms_max: 10_000, serve_ms: 500, length_ms: 2_000 };
-    let record = run_one(&fake, planned(0, FaultKind::PauseOverlap, what)).await;
+    let record = run_one(&fake, overlap(0, 10_000, 2_000)).await;
     assert_eq!(fake.calls(), ["pause [1]", "pause [2, 3]", "resume [1]", "resume [2, 3]"]);
     assert_eq!(record.error, None);
     assert!(record.effects[0].contains("store-1 ran alone with stale state"));
@@ -190,9 +211,7 @@ async fn an_overlap_leaves_the_first_leader_alone_with_old_state() {
 #[tokio::test(start_paused = true)]
 async fn an_overlap_without_another_leader_ends_with_the_first_stop() {
     let fake = Arc::new(Fake::of_six());
-    let what =
-        Action::PauseOverlap { election_wait_ms_max: 1_000, serve_ms: 500, length_ms: 2_000 };
-    let record = run_one(&fake, planned(0, FaultKind::PauseOverlap, what)).await;
+    let record = run_one(&fake, overlap(0, 1_000, 2_000)).await;
     let tries = ["pause [1]", "resume [1]"].repeat(3);
     assert_eq!(fake.calls(), tries, "it begins again until another leader serves");
     assert_eq!(record.error.as_deref(), Some("no other leader acknowledged writes in time"));
@@ -201,9 +220,7 @@ async fn an_overlap_without_another_leader_ends_with_the_first_stop() {
 
 /// Overlaps as many as there are voters, and whom each of them stopped first.
 async fn first_paused_by_overlaps(fake: &Arc<Fake>, notes: &Arc<Notes>) -> Vec<String> {
-    let what =
-        Action::PauseOverlap { election_wait_ms_max: 10_000, serve_ms: 500, length_ms: 1_000 };
-    let faults = [0, 10_000, 20_000].map(|at| planned(at, FaultKind::PauseOverlap, what));
+    let faults = [0, 10_000, 20_000].map(|at| overlap(at, 10_000, 1_000));
     let report = run(fake, notes, &faults).await;
     assert!(report.records.iter().all(FaultRecord::confirmed), "{report:?}");
     let calls = fake.calls();
@@ -231,23 +248,10 @@ async fn choreographies_move_leadership_until_every_voter_was_hurt_as_a_leader()
 }
 
 #[tokio::test(start_paused = true)]
-async fn where_leaders_cannot_be_moved_the_choreography_says_so() {
-    let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
-    fake.now().cannot_schedule = true;
-    first_paused_by_overlaps(&fake, &notes).await;
-    assert!(!fake.calls().iter().any(|call| call.starts_with("transfer-leader")));
-    let events = notes.events.lock().expect("events");
-    let What::FaultInvoke(fault) = &events[0] else { panic!("{events:?}") };
-    assert_eq!(fault.value()["leaders-stay"], true);
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_leader_that_has_just_changed_its_region_is_hurt_before_leadership_moves() {
     let fake = Arc::new(Fake::of_six());
-    let what =
-        Action::PauseOverlap { election_wait_ms_max: 10_000, serve_ms: 500, length_ms: 1_000 };
-    let overlap = |at| planned(at, FaultKind::PauseOverlap, what);
-    let moved = planned(10_000, FaultKind::MoveReplica, Action::MoveReplica);
+    let overlap = |at| overlap(at, 10_000, 1_000);
+    let moved = planned(10_000, "move-replica", 0);
     run(&fake, &Arc::new(Notes::new()), &[overlap(0), moved, overlap(20_000)]).await;
     let calls = fake.calls();
     let at = calls.iter().position(|call| call.starts_with("move-replica")).expect("moved");
@@ -257,9 +261,7 @@ async fn a_leader_that_has_just_changed_its_region_is_hurt_before_leadership_mov
 #[tokio::test(start_paused = true)]
 async fn a_leader_with_writes_that_nobody_else_has_is_stopped_until_another_one_leads() {
     let fake = Arc::new(Fake::of_six());
-    let what =
-        Action::KillFollowers { alone_ms: 500, election_wait_ms_max: 10_000, length_ms: 300 };
-    let record = run_one(&fake, planned(0, FaultKind::KillFollowers, what)).await;
+    let record = run_one(&fake, kill_followers()).await;
     assert_eq!(fake.calls(), ["kill [2, 3]", "pause [1]", "start [2, 3]", "resume [1]"]);
     assert_eq!(record.error, None);
     assert!(record.confirmed() && !record.majority_left, "{record:?}");
@@ -270,9 +272,7 @@ async fn a_leader_with_writes_that_nobody_else_has_is_stopped_until_another_one_
 #[tokio::test(start_paused = true)]
 async fn without_such_writes_it_begins_again_and_ends_with_the_reason() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::silent()));
-    let what =
-        Action::KillFollowers { alone_ms: 500, election_wait_ms_max: 10_000, length_ms: 300 };
-    let report = run(&fake, &notes, &[planned(0, FaultKind::KillFollowers, what)]).await;
+    let report = run(&fake, &notes, &[kill_followers()]).await;
     let tries = ["kill [2, 3]", "start [2, 3]"].repeat(3);
     assert_eq!(fake.calls(), tries);
     let error = report.records[0].error.as_deref();
@@ -282,8 +282,7 @@ async fn without_such_writes_it_begins_again_and_ends_with_the_reason() {
 #[tokio::test(start_paused = true)]
 async fn a_leader_is_moved_on_request() {
     let fake = Arc::new(Fake::of_six());
-    let record =
-        run_one(&fake, planned(0, FaultKind::TransferLeader, Action::TransferLeader)).await;
+    let record = run_one(&fake, planned(0, "transfer-leader", 0)).await;
     assert_ne!(fake.now().leader, 1);
     assert!(record.confirmed() && record.describe_effect().contains("moved from store-1"));
 }
@@ -291,8 +290,7 @@ async fn a_leader_is_moved_on_request() {
 #[tokio::test(start_paused = true)]
 async fn every_store_is_killed_and_started_again() {
     let fake = Arc::new(Fake::of_six());
-    let kill = Action::Kill { whom: Whom::All, length_ms: 1_000 };
-    let record = run_one(&fake, planned(500, FaultKind::KillAll, kill)).await;
+    let record = run_one(&fake, planned(500, "kill-all", 1_000)).await;
     assert_eq!(fake.calls(), ["kill [1, 2, 3, 4, 5, 6]", "start [1, 2, 3, 4, 5, 6]"]);
     assert!(record.confirmed() && !record.majority_left, "{record:?}");
 }
@@ -300,8 +298,8 @@ async fn every_store_is_killed_and_started_again() {
 #[tokio::test(start_paused = true)]
 async fn a_leader_is_killed_after_its_followers_and_all_are_started_together() {
     let fake = Arc::new(Fake::of_six());
-    let kill = Action::KillLeaderLast { alone_ms: 500, length_ms: 1_000 };
-    let record = run_one(&fake, planned(500, FaultKind::KillLeaderLast, kill)).await;
+    let action = Verb::KillLeaderLast { alone_ms: 500 };
+    let record = run_one(&fake, sized(500, "kill-leader-last", action, 1_000)).await;
     assert_eq!(fake.calls(), ["kill [2, 3]", "kill [1]", "start [2, 3, 1]"]);
     assert!(record.confirmed() && !record.majority_left, "{record:?}");
     let lasted_ms = (record.ended_ns.expect("ended") - record.begun_ns.expect("begun")) / 1_000_000;
@@ -311,7 +309,7 @@ async fn a_leader_is_killed_after_its_followers_and_all_are_started_together() {
 #[tokio::test(start_paused = true)]
 async fn a_replica_moves_on_request() {
     let fake = Arc::new(Fake::of_six());
-    let record = run_one(&fake, planned(500, FaultKind::MoveReplica, Action::MoveReplica)).await;
+    let record = run_one(&fake, planned(500, "move-replica", 0)).await;
     assert!(record.confirmed(), "{record:?}");
     assert!(record.effects[0].starts_with("region 2 moved from store-"), "{record:?}");
 }
@@ -321,11 +319,17 @@ async fn the_switch_ends_a_fault_early_and_heals() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
     let (switch, stop) = watch::channel(false);
     let faults = [
-        planned(0, FaultKind::Replicas, Action::MaxReplicas { to: 5 }),
-        planned(5_000, FaultKind::KillTwo, Action::Kill { whom: Whom::Two, length_ms: 60_000 }),
-        pause(100_000, Whom::One, 5),
+        sized(0, "replicas", Verb::MaxReplicas { to: 5 }, 0),
+        planned(5_000, "kill-two", 60_000),
+        pause(100_000, Who::One, 5),
     ];
-    let ended = nemesis::run(&faults, Arc::clone(&fake) as _, Arc::clone(&notes) as _, stop);
+    let ended = run_with(
+        &faults,
+        Options::default(),
+        Arc::clone(&fake) as _,
+        Arc::clone(&notes) as _,
+        stop,
+    );
     let throw = async {
         sleep(Duration::from_secs(8)).await;
         switch.send_replace(true);
@@ -341,7 +345,7 @@ async fn the_switch_ends_a_fault_early_and_heals() {
 #[tokio::test(start_paused = true)]
 async fn a_nemesis_that_is_dropped_resumes_everybody() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
-    let faults = [pause(0, Whom::Leader, 60_000)];
+    let faults = [pause(0, Who::Leader, 60_000)];
     let ended = tokio::time::timeout(Duration::from_secs(5), run(&fake, &notes, &faults)).await;
     assert!(ended.is_err(), "it was dropped");
     assert_eq!(fake.calls().last().map(String::as_str), Some("resume-all-now"));
@@ -352,8 +356,9 @@ async fn a_nemesis_that_is_dropped_resumes_everybody() {
 async fn a_bug_in_one_fault_is_told_and_the_others_go_on() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
     fake.now().broken = Some("kill");
-    let kill = planned(0, FaultKind::KillOne, Action::Kill { whom: Whom::Leader, length_ms: 5 });
-    let report = run(&fake, &notes, &[kill, pause(5_000, Whom::One, 1_000)]).await;
+    let mut kill = planned(0, "kill-one", 5);
+    kill.fault.victim = Who::Leader;
+    let report = run(&fake, &notes, &[kill, pause(5_000, Who::One, 1_000)]).await;
     let error = report.records[0].error.as_deref().expect("told");
     assert!(error.contains("the nemesis itself failed"), "{error}");
     assert!(fake.calls().contains(&"start [1]".to_owned()), "it might have been killed");
@@ -364,7 +369,7 @@ async fn a_bug_in_one_fault_is_told_and_the_others_go_on() {
 async fn what_cannot_be_healed_is_said() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
     fake.now().broken = Some("resume");
-    let report = run(&fake, &notes, &[pause(0, Whom::Leader, 5)]).await;
+    let report = run(&fake, &notes, &[pause(0, Who::Leader, 5)]).await;
     assert_eq!(report.unhealed, ["store-1 could not be healed: resume is broken"]);
     assert_eq!(report.records[0].error.as_deref(), Some("resume is broken"));
 }
@@ -373,19 +378,7 @@ async fn what_cannot_be_healed_is_said() {
 async fn a_mix_of_any_seed_leaves_nobody_down() {
     for seed in 0..200 {
         let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
-        let config = ScheduleConfig {
-            faults: Faults::parse(&["mix"]).expect("known"),
-            replicas: 3,
-            interval_ms: 2_000,
-            pause_ms_min: 300,
-            pause_ms_max: 4_000,
-            drift_ppm_max: 200_000,
-            all_clocks: true,
-            requests: nemesis::Requests::default(),
-            duration_ms: 60_000,
-            seed,
-        };
-        let faults = schedule(&config);
+        let faults = dealt(&["mix"], 2_000, 60_000, seed);
         let report = run(&fake, &notes, &faults).await;
         assert_eq!(report.records.len(), faults.len());
         assert!(report.unhealed.is_empty());
@@ -406,14 +399,14 @@ async fn a_mix_of_any_seed_leaves_nobody_down() {
 #[tokio::test(start_paused = true)]
 async fn a_region_is_split_on_request_and_one_that_cannot_be_is_said_so() {
     let fake = Arc::new(Fake::of_six());
-    let record = run_one(&fake, planned(0, FaultKind::Split, Action::Split)).await;
+    let record = run_one(&fake, planned(0, "split", 0)).await;
     assert_eq!(fake.calls(), ["split 2"]);
     assert_eq!(record.describe_effect(), "region 2 was split: 1 regions became 2");
     assert!(record.confirmed());
 
     let fake = Arc::new(Fake::of_six());
     fake.now().indivisible = true;
-    let record = run_one(&fake, planned(0, FaultKind::Split, Action::Split)).await;
+    let record = run_one(&fake, planned(0, "split", 0)).await;
     assert_eq!(record.describe_effect(), "no effect on the cluster");
     assert!(record.error.is_none() && !record.confirmed());
 }
@@ -421,7 +414,7 @@ async fn a_region_is_split_on_request_and_one_that_cannot_be_is_said_so() {
 #[tokio::test(start_paused = true)]
 async fn a_sole_region_is_split_so_that_two_can_merge() {
     let fake = Arc::new(Fake::of_six());
-    let record = run_one(&fake, planned(0, FaultKind::Merge, Action::Merge)).await;
+    let record = run_one(&fake, planned(0, "merge", 0)).await;
     let calls = fake.calls();
     assert_eq!(calls[0], "split 2");
     assert!(matches!(&calls[1..], [merge] if merge.starts_with("merge ")), "{calls:?}");
@@ -430,7 +423,7 @@ async fn a_sole_region_is_split_so_that_two_can_merge() {
 
     let fake = Arc::new(Fake::of_six());
     fake.now().indivisible = true;
-    let record = run_one(&fake, planned(0, FaultKind::Merge, Action::Merge)).await;
+    let record = run_one(&fake, planned(0, "merge", 0)).await;
     assert_eq!(record.error.as_deref(), Some("no two regions can merge, and none was split"));
 }
 
@@ -438,8 +431,7 @@ async fn a_sole_region_is_split_so_that_two_can_merge() {
 async fn a_store_that_missed_a_merge_leads_after_it() {
     let fake = Arc::new(Fake::of_six());
     fake.now().regions = 2;
-    let what = Action::MergeLagging;
-    let record = run_one(&fake, planned(0, FaultKind::MergeLagging, what)).await;
+    let record = run_one(&fake, planned(0, "merge-lagging", 0)).await;
     let calls = fake.calls();
     let [apart, kill, merge, start, lead] = &calls[..] else { panic!("{calls:?}") };
     assert!(apart.starts_with("transfer-leader ") && merge.starts_with("merge "), "{calls:?}");
@@ -454,8 +446,7 @@ async fn a_store_that_missed_a_merge_leads_after_it() {
 async fn leaders_are_apart_before_a_store_is_killed_after_a_split() {
     let fake = Arc::new(Fake::of_six());
     fake.now().balances = true;
-    let what = Action::MergeLagging;
-    let record = run_one(&fake, planned(0, FaultKind::MergeLagging, what)).await;
+    let record = run_one(&fake, planned(0, "merge-lagging", 0)).await;
     let calls = fake.calls();
     let names: Vec<&str> = calls.iter().filter_map(|call| call.split(' ').next()).collect();
     let (apart, last) = ("transfer-leader", "transfer-leader");
@@ -468,8 +459,8 @@ async fn a_merge_is_rolled_back_when_its_target_is_split() {
     let fake = Arc::new(Fake::of_six());
     fake.now().regions = 2;
     fake.now().leaders_differ = true;
-    let what = Action::MergeRollback { election_wait_ms_max: 5_000 };
-    let record = run_one(&fake, planned(0, FaultKind::MergeRollback, what)).await;
+    let action = Verb::MergeRollback { election_ms: 5_000 };
+    let record = run_one(&fake, sized(0, "merge-rollback", action, 0)).await;
     let calls = fake.calls();
     let names: Vec<&str> = calls.iter().filter_map(|call| call.split(' ').next()).collect();
     assert_eq!(names, ["transfer-leader", "pause", "merge", "cancel", "split", "resume"]);
@@ -477,9 +468,8 @@ async fn a_merge_is_rolled_back_when_its_target_is_split() {
     assert!(record.describe_effect().contains(" was rolled back"), "{record:?}");
 }
 
-fn partition(length_ms: u64) -> PlannedFault {
-    let what = Action::Partition { shape: Shape::Leader, length_ms };
-    planned(1_000, FaultKind::PartitionLeader, what)
+fn partition(length_ms: u64) -> Scheduled {
+    planned(1_000, "partition-leader", length_ms)
 }
 
 #[tokio::test(start_paused = true)]
@@ -505,7 +495,13 @@ async fn a_disturbance_is_healed_when_the_run_ends_early_and_said_if_it_cannot_b
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
     let (switch, stop) = watch::channel(false);
     let faults = [partition(60_000)];
-    let nemesis = nemesis::run(&faults, Arc::clone(&fake) as _, Arc::clone(&notes) as _, stop);
+    let nemesis = run_with(
+        &faults,
+        Options::default(),
+        Arc::clone(&fake) as _,
+        Arc::clone(&notes) as _,
+        stop,
+    );
     let (report, ()) = tokio::join!(nemesis, async {
         sleep(Duration::from_secs(2)).await;
         assert!(matches!(fake.now().disturbed.get(&0), Some(Disturbance::Cut(_))));
@@ -523,9 +519,10 @@ async fn a_disturbance_is_healed_when_the_run_ends_early_and_said_if_it_cannot_b
 #[tokio::test(start_paused = true)]
 async fn a_disk_that_fails_ends_its_store_which_is_started_again() {
     let fake = Arc::new(Fake::of_six());
-    let operation = FailingOperation::Read;
-    let what = Action::DiskError { whom: Whom::Leader, operation, once: true, length_ms: 3_000 };
-    let record = run_one(&fake, planned(0, FaultKind::DiskError, what)).await;
+    let errors = DiskErrors { operation: FailingOperation::Read, once: true };
+    let mut fault = sized(0, "disk-error", Verb::DiskError(errors), 3_000);
+    fault.fault.victim = Who::Leader;
+    let record = run_one(&fake, fault).await;
     assert_eq!(fake.calls(), ["fail-disks [1]", "start [1]"]);
     assert!(record.effects.contains(&"1 read failed".to_owned()), "{record:?}");
     assert!(record.confirmed(), "{record:?}");

@@ -4,8 +4,8 @@
 //! one that runs. If several run, the tag is required.
 
 use super::{
-    adoption,
     directory::ClusterDirectory,
+    migrate,
     spec::{Life, Spec},
 };
 use crate::failure::{Exit, Failure};
@@ -72,18 +72,18 @@ pub fn foreign(directory: &ClusterDirectory) -> Failure {
 
 /// Refuses to start a cluster in a directory that somebody else may have made, unless the user
 /// agrees at the terminal. Data and logs are written there, and its file names may lead anywhere.
-/// A stopped cluster of a release without state records is started if it passes [`adoption::check`].
+/// A stopped cluster of a release without state records is started if it passes [`migrate::check`].
 pub fn refuse_foreign(directory: &ClusterDirectory, host: IpAddr) -> Result<(), Failure> {
     directory.check_no_link()?;
     let (life, None) = Life::of(directory) else { return Ok(()) };
-    let reason = match (life, adoption::predates_records(directory)) {
+    let reason = match (life, migrate::predates_records(directory)) {
         (Life::Foreign, false) => "you did not start this cluster with this XDG_STATE_HOME; \
             inspect it and remove it manually, or use another --tag"
             .to_owned(),
         (Life::Foreign, true) => "it is running under an earlier release; stop it with \
             `cluster down` of that release first"
             .to_owned(),
-        (_, true) => match adoption::check(directory, host) {
+        (_, true) => match migrate::check(directory, host) {
             Ok(()) => return Ok(()),
             Err(reason) => format!("an earlier release created it, but {reason}"),
         },

@@ -3,7 +3,7 @@
 //! In: a tag, or all. Out: directories that are gone. Never removes a cluster that runs, a
 //! directory that is not a cluster's, or anything behind a symbolic link.
 
-use super::{adoption, choice, directory::ClusterDirectory, spec::Life};
+use super::{choice, directory::ClusterDirectory, migrate, spec::Life};
 use crate::{
     cli::CleanArgs,
     failure::{Exit, Failure},
@@ -60,7 +60,7 @@ fn clean(directory: &ClusterDirectory) -> Result<(), Failure> {
             }
         }
         // It only looks as if it ran because this process holds its lock.
-        Life::Foreign if adoption::predates_records(directory) => {}
+        Life::Foreign if migrate::predates_records(directory) => {}
         Life::Foreign => {
             if !choice::agrees(directory, "to remove it anyway")? {
                 return Err(choice::foreign(directory));

@@ -7,7 +7,6 @@
 //! through the supervisor's [`control`] socket, and end it by a signal to the supervisor. Knows
 //! nothing of tests, histories or verdicts.
 
-mod adoption;
 mod choice;
 mod clean;
 mod config;
@@ -15,6 +14,7 @@ mod control;
 mod detach;
 mod directory;
 mod down;
+mod migrate;
 pub(crate) mod options;
 mod ports;
 mod processes;

@@ -9,7 +9,7 @@
 //! taken only from the user's state directory ([`targets::state`]), because a directory may come
 //! from somebody else.
 
-use super::{adoption, directory::ClusterDirectory, options::ClusterOptions};
+use super::{directory::ClusterDirectory, migrate, options::ClusterOptions};
 use crate::failure::Failure;
 use nemesis::ProcessIdentity;
 use plan::config::ClusterShape;
@@ -133,7 +133,7 @@ impl Life {
             Some(record) if record.lives() => Self::Up,
             Some(record) if record.record.is_settled() => Self::Down,
             Some(_) => Self::SupervisorGone,
-            None if adoption::predates_records(directory) && !directory.is_locked() => Self::Down,
+            None if migrate::predates_records(directory) && !directory.is_locked() => Self::Down,
             None if directory.spec().exists() => Self::Foreign,
             None => Self::Down,
         };

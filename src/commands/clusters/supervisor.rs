@@ -5,7 +5,7 @@
 //! once on a second one. However it ends, the kernel ends its processes with it. Data is kept if
 //! the cluster has a tag, otherwise removed at the end, as `tiup playground` does.
 
-use super::{adoption, control, options::ClusterOptions, ports, spec::Spec};
+use super::{control, migrate, options::ClusterOptions, ports, spec::Spec};
 use crate::{
     commands::{block_on, quantity},
     failure::{Exit, Failure},
@@ -50,8 +50,8 @@ pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, 
         )));
     };
     let mut earlier = Spec::read(directory)?;
-    if let Some(spec) = earlier.as_mut().filter(|_| adoption::predates_records(directory)) {
-        spec.shape = adoption::migrated(&spec.shape);
+    if let Some(spec) = earlier.as_mut().filter(|_| migrate::predates_records(directory)) {
+        spec.shape = migrate::migrated(&spec.shape);
         text::result(format_args!("Adopting the cluster {tag} of an earlier release"));
     }
     if earlier.is_none() && directory.data().exists() {
@@ -155,7 +155,7 @@ impl Supervisor<'_> {
         let own = Arc::clone(&record);
         let start = move || LocalCluster::start_at(&shape, (&path, own), &addresses, &print_start);
         let no_keys = (Vec::new(), Vec::new());
-        Ok(UnderTest::of_local(TargetConfig::Embedded.offers(), record, no_keys, start).await?)
+        Ok(UnderTest::of_local(&TargetConfig::Embedded, record, no_keys, start).await?)
     }
 
     /// Waits until the cluster is whole, says so, and watches its processes forever.

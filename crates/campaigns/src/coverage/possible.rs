@@ -4,7 +4,7 @@
 //! specification. A read that fails took no effect, so its fate is never unknown.
 
 use judge::coverage::{CoverageCell, OperationFate, RegionState, VictimRole};
-use nemesis::{BendableClocks, Capability, Family, FaultSpec, Victim};
+use nemesis::{Capability, Family, FaultSpec, Victim};
 use plan::{
     can_suffer,
     config::{OperationName, TargetConfig},
@@ -17,7 +17,7 @@ pub fn possible(target: &TargetConfig) -> impl Iterator<Item = CoverageCell> {
     let kinds = FaultSpec::searchable().filter(meets);
     let kinds = kinds.filter(|kind| can_suffer(target, kind.name).is_ok());
     // The wall clock of a real PD cannot be set.
-    let has_pd_clock = target.offers().faults.clocks == BendableClocks::All;
+    let has_pd_clock = target.supports(Capability::PdClock);
     let can_be = move |kind: &FaultSpec, victim: &VictimRole| {
         has_pd_clock || kind.family != Family::Clock || *victim != VictimRole::Pd
     };

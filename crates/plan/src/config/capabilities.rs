@@ -1,9 +1,10 @@
 //! What each kind of target can do.
 //!
 //! In: a [`TargetConfig`]. Out: its [`TargetCapabilities`], which other code consults instead of
-//! the kind. The faults that a target supports are in [`Offers`](super::Offers).
+//! the kind. From those follow the [`Capabilities`] that faults require.
 
 use super::{Access, TargetConfig};
+use nemesis::{Capabilities, Capability};
 
 /// What a run may rely on, and do, on a target.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -59,6 +60,50 @@ impl TargetConfig {
                 TargetCapabilities { real_tikv: true, shared: true, inventory, pods, ..none }
             }
         }
+    }
+
+    /// Returns true if faults that require this capability can run on such a target.
+    pub fn supports(&self, capability: Capability) -> bool {
+        self.fault_capabilities().has(capability)
+    }
+
+    /// Returns what faults can do to such a target, if the plan's cluster is set up for it.
+    pub fn fault_capabilities(&self) -> Capabilities {
+        use Capability::{
+            Binaries, Clocks, Cpu, Delays, Failpoints, Freezer, Kill, MaxReplicas, Memory, Network,
+            Operators, Pause, PdClock, PdLeadership, PdProcess, SecondBinary, Threads,
+        };
+        let target = self.capabilities();
+        let mut all = Capabilities::default().with(&[Pause, Operators, MaxReplicas, Delays]);
+        // A store that tiup playground started could be started again only by tiup.
+        let controls_processes = target.own_processes || target.virtual_time;
+        if controls_processes || target.inventory {
+            all = all.with(&[Kill, PdProcess, PdLeadership, Network]).with(&Capability::OF_DISKS);
+        }
+        if controls_processes {
+            all = all.with(&[Clocks, Cpu, Threads, Freezer, Memory]);
+        }
+        for (is_present, capability) in [
+            (!target.real_tikv, PdClock),
+            (target.controls_tikv(), Binaries),
+            (target.failpoints, Failpoints),
+            (target.upgrades, SecondBinary),
+        ] {
+            if is_present {
+                all = all.with(&[capability]);
+            }
+        }
+        let Self::Attach(attach) = self else { return all };
+        if attach.kill_command.is_some() && attach.start_command.is_some() {
+            all = all.with(&[Kill]);
+        }
+        if attach.found.as_ref().is_some_and(|found| !found.pause) {
+            all = all.without(&[Pause]);
+        }
+        if attach.found.as_ref().is_some_and(|found| !found.max_replicas) {
+            all = all.without(&[MaxReplicas]);
+        }
+        all
     }
 }
 

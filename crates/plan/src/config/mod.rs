@@ -33,7 +33,7 @@ pub use private_words::{
 };
 pub use settings::{ServerSetting, Servers, SettingError};
 pub use target::{
-    ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, Offers, PlaygroundConfig, SecurityConfig,
+    ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, PlaygroundConfig, SecurityConfig,
     TargetConfig,
 };
 pub use text::shell::shell_word;
@@ -470,13 +470,13 @@ impl Config {
         self.cluster.check()?;
         self.target.check()?;
         self.target.check_settings(self.cluster.stores)?;
-        if !self.cluster.defects.is_empty() && !self.target.offers().defects {
+        if !self.cluster.defects.is_empty() && !self.target.capabilities().defects {
             return Err(PlanError::Config(format!(
                 "--defect applies only to the embedded cluster, not to --target {}: omit it",
                 self.target.name()
             )));
         }
-        if self.cluster.pds > 1 && !self.target.offers().faults.pd {
+        if self.cluster.pds > 1 && !self.target.supports(nemesis::Capability::PdProcess) {
             return Err(PlanError::Config(format!(
                 "--pd {} needs processes that the run starts; --target {} has none: omit it",
                 self.cluster.pds,

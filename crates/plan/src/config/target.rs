@@ -1,14 +1,13 @@
 //! The kinds of target, and the faults that each supports.
 //!
 //! In: values as the command line gives them. Out: a [`TargetConfig`], part of the plan, and its
-//! [`Offers`], against which a plan is checked before anything starts.
+//! [`TargetConfig::fault_capabilities`], against which a plan is checked before anything starts.
 
 use super::stress::Stress;
 use super::{
     Access, OwnFailpoint, ServerSetting, Servers, UserCommand, failpoints::FAILPOINTS_MAX,
 };
 use crate::PlanError;
-use nemesis::BendableClocks;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -160,15 +159,6 @@ pub struct Found {
     pub max_replicas: bool,
 }
 
-/// The faults and defects that a target supports.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Offers {
-    /// The capabilities for its nemesis.
-    pub faults: nemesis::Capabilities,
-    /// True if its stores can have defects.
-    pub defects: bool,
-}
-
 impl AttachConfig {
     /// The words of the commands that kill stores and start them again; `None` = there are none.
     /// Refuses one without the other, and one that names no store.
@@ -248,59 +238,6 @@ impl TargetConfig {
             Self::Playground(_) => "playground",
             Self::Attach(_) => "attach",
         }
-    }
-
-    /// The faults and defects that the target supports.
-    pub fn offers(&self) -> Offers {
-        let all = nemesis::Capabilities {
-            pause: true,
-            kill: true,
-            schedule: true,
-            max_replicas: true,
-            pd: true,
-            network: true,
-            clocks: BendableClocks::All,
-            disks: true,
-            processor: true,
-            groups: true,
-            simulated: false,
-        };
-        let faults = match self {
-            Self::Embedded => all,
-            Self::Simulated => nemesis::Capabilities { simulated: true, ..all },
-            Self::Binaries(_) => {
-                nemesis::Capabilities { clocks: BendableClocks::WallClocksOfStores, ..all }
-            }
-            // A store that tiup started could be started again only by tiup.
-            Self::Playground(_) => nemesis::Capabilities {
-                kill: false,
-                pd: false,
-                network: false,
-                clocks: BendableClocks::None,
-                disks: false,
-                processor: false,
-                groups: false,
-                ..all
-            },
-            Self::Attach(attach) => {
-                let (found, has_hosts) = (attach.found.as_ref(), self.capabilities().inventory);
-                nemesis::Capabilities {
-                    pause: found.is_none_or(|found| found.pause),
-                    kill: has_hosts
-                        || attach.kill_command.is_some() && attach.start_command.is_some(),
-                    schedule: true,
-                    max_replicas: found.is_none_or(|found| found.max_replicas),
-                    pd: has_hosts,
-                    network: has_hosts,
-                    clocks: BendableClocks::None,
-                    disks: has_hosts,
-                    processor: false,
-                    groups: false,
-                    simulated: false,
-                }
-            }
-        };
-        Offers { faults, defects: self.capabilities().defects }
     }
 
     /// The target's place and origin, for people: "embedded cluster", "attached cluster at …".

@@ -7,7 +7,7 @@ use histories::{
     cluster_sample::ProcessWord,
     fault::field::{self, StoreRole, StoreSaid},
 };
-use nemesis::{Deck, Observer, TargetError, abilities::Cluster};
+use nemesis::{Cluster, Deck, Observer, TargetError};
 use std::time::Duration;
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 

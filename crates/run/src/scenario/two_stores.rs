@@ -3,7 +3,7 @@
 //! a new one can be put.
 
 use super::script::{Script, ScriptEnd, described, pid};
-use nemesis::{Region, Store, abilities::Operators, awake::Instant};
+use nemesis::{Cluster, Region, Store, awake::Instant};
 use plan::scenario::ScenarioConfig;
 
 /// The number of replicas that survives two paused stores.

@@ -15,11 +15,10 @@ use cluster::simulation::{
 use cluster_settings::profile::Profile;
 use histories::Key;
 use nemesis::{
-    Capabilities, DiskErrors, Disturbance, FailingOperation, Pds, Pending, ProcessState, Region,
-    RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
-    abilities::{self, ChangeSteps, Cluster, Kills, Operators, Pauses},
+    ChangeSteps, Cluster, DiskErrors, Disturbance, FailingOperation, Pds, Pending, ProcessState,
+    Region, RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
 };
-use plan::config::{AtomicMode, Config, TargetConfig};
+use plan::config::{AtomicMode, Config};
 use std::{
     sync::{
         Arc, Mutex, MutexGuard, PoisonError,
@@ -170,8 +169,8 @@ fn obeyed<'a>(order: impl Future<Output = Result<(), String>> + Send + 'a) -> Pe
 }
 
 impl Cluster for SimulatedTarget {
-    fn capabilities(&self) -> Capabilities {
-        TargetConfig::Simulated.offers().faults
+    fn is_simulated(&self) -> bool {
+        true
     }
 
     fn stores(&self) -> Pending<'_, Vec<Store>> {
@@ -209,28 +208,10 @@ impl Cluster for SimulatedTarget {
         self.simulation.resume(&all);
     }
 
-    fn pauses(&self) -> Result<&dyn Pauses, TargetError> {
-        Ok(self)
-    }
-
-    fn kills(&self) -> Result<&dyn Kills, TargetError> {
-        Ok(self)
-    }
-
     fn change_steps(&self) -> Result<&dyn ChangeSteps, TargetError> {
         Ok(self)
     }
 
-    fn operators(&self) -> Result<&dyn Operators, TargetError> {
-        Ok(self)
-    }
-
-    fn disturbances(&self) -> Result<&dyn abilities::Disturbances, TargetError> {
-        Ok(self)
-    }
-}
-
-impl Pauses for SimulatedTarget {
     fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.simulation.pause(&stores);
         at_once(Ok(self.seen(&stores)))
@@ -240,9 +221,7 @@ impl Pauses for SimulatedTarget {
         self.simulation.resume(&stores);
         at_once(Ok(self.seen(&stores)))
     }
-}
 
-impl Kills for SimulatedTarget {
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.simulation.kill(&stores);
         at_once(Ok(self.seen(&stores)))
@@ -269,9 +248,7 @@ impl Kills for SimulatedTarget {
         self.simulation.start(&stores);
         at_once(Ok(self.seen(&stores)))
     }
-}
 
-impl Operators for SimulatedTarget {
     fn transfer_leader(&self, region: RegionId, to: StoreId) -> Pending<'_, ()> {
         obeyed(self.simulation.transfer_leader(region, to))
     }
@@ -333,23 +310,7 @@ impl Operators for SimulatedTarget {
             Ok(moved.ok().map(|()| format!("pd{to} leads PD instead of pd{leader}")))
         })
     }
-}
 
-impl ChangeSteps for SimulatedTarget {
-    fn repair_limit(&self) -> Pending<'_, u64> {
-        at_once(Ok(self.simulation.repair_limit()))
-    }
-
-    fn limit_repairs(&self, limit: u64) -> Pending<'_, ()> {
-        obeyed(self.simulation.limit_repairs(limit))
-    }
-
-    fn add_replica(&self, region: RegionId, store: StoreId, votes: bool) -> Pending<'_, ()> {
-        obeyed(self.simulation.add_peer(region, store, votes))
-    }
-}
-
-impl abilities::Disturbances for SimulatedTarget {
     fn disturb(&self, fault: usize, what: Disturbance, scope: Option<Scope>) -> Pending<'_, ()> {
         match what {
             Disturbance::AbandonTransactions => self.abandoning.begin(fault),
@@ -365,6 +326,20 @@ impl abilities::Disturbances for SimulatedTarget {
             return at_once(Ok(self.abandoning.end(fault)));
         }
         at_once(Ok(self.disturbances().end(&self.simulation, fault)))
+    }
+}
+
+impl ChangeSteps for SimulatedTarget {
+    fn repair_limit(&self) -> Pending<'_, u64> {
+        at_once(Ok(self.simulation.repair_limit()))
+    }
+
+    fn limit_repairs(&self, limit: u64) -> Pending<'_, ()> {
+        obeyed(self.simulation.limit_repairs(limit))
+    }
+
+    fn add_replica(&self, region: RegionId, store: StoreId, votes: bool) -> Pending<'_, ()> {
+        obeyed(self.simulation.add_peer(region, store, votes))
     }
 }
 

@@ -112,7 +112,7 @@ pub fn run_transactions(
 
 fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     let mut abilities = Abilities::default();
-    abilities.is_tikv = !target.offers().defects;
+    abilities.is_tikv = !target.is_embedded();
     abilities.hides_safe_ts = target.lack_of(&Subject::SafeTs).is_some();
     abilities.lacks_gc = target.lack_of(&Subject::EpisodeGc).is_some();
     abilities.has_change_feed = plan.change_feed;

@@ -174,9 +174,10 @@ fn a_pause_that_an_earlier_release_recorded_without_a_timer_is_healed() {
     let store = Store::start();
     let shell = Shell::local();
     let found = shell.call(&["find_by_port", &store.port.to_string()]).expect("a reply");
-    let paused = found.processes().map(|process| ("store-1".to_owned(), process)).collect();
+    let process = found.processes().next().expect("the store");
     store.identity().signal(nix::sys::signal::SIGSTOP).expect("paused");
-    let host = RecordedHost { login: shell.login.clone(), servers: [].into(), paused };
+    let stored = serde_json::json!({ "login": shell.login, "servers": {}, "paused": { "store-1": process } });
+    let host: RecordedHost = serde_json::from_value(stored).expect("an entry");
     assert_eq!(host.undo().expect("undone"), ["resumed store-1 on here"]);
     assert_eq!(store.identity().state(), Running);
 }

@@ -11,7 +11,6 @@
 //! `orders` is the pipe to one process of ours; `library` alters the clocks of real stores, through
 //! the shared memory of `control`.
 
-mod compat;
 mod control;
 mod library;
 mod orders;
@@ -19,8 +18,6 @@ mod orders;
 use crate::locks::lock;
 use crate::network::{self, ProcessNumber};
 use cluster::process_clock::{Bend, ClockReadings};
-#[expect(deprecated, reason = "its released path")]
-pub use compat::find_library;
 pub use library::{Preloaded, refuse_without_library};
 use nemesis::{ClockError, Disturbance, NetworkPlace, StoreId, clock_off};
 pub use orders::Orders;

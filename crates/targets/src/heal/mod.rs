@@ -5,9 +5,9 @@
 //! the processes of a living tester, and processes whose identity is not certain. Healing runs at
 //! every start, but changes an attached cluster only if the command was given that cluster.
 //! `jepsen-tikv heal` reaches all clusters, and also looks for files of earlier versions and of
-//! others (`by_hand`).
+//! others (`migrate`).
 
-mod by_hand;
+mod migrate;
 
 use crate::{
     UnderTestError,
@@ -87,7 +87,7 @@ pub fn command(below: Option<&Path>) -> Result<Healed, UnderTestError> {
     if healed.in_use.is_empty() {
         healed.done.extend(crate::kubernetes::undo_copy::heal()?);
     }
-    healed.doubtful.extend(by_hand::left_below(below.unwrap_or(Path::new("runs"))));
+    healed.doubtful.extend(migrate::left_below(below.unwrap_or(Path::new("runs"))));
     for sentence in healed.done.iter().chain(&healed.in_use).chain(&healed.doubtful) {
         text::result(format_args!("{sentence}"));
     }

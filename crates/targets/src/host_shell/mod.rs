@@ -9,6 +9,7 @@ mod agent_tests;
 #[cfg(test)]
 mod disk_tests;
 
+mod migrate;
 mod recorded;
 #[cfg(test)]
 pub mod simulated;

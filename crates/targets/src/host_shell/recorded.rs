@@ -1,6 +1,6 @@
 //! A host's entry in the undo record, and the undoing of what a run left there.
 
-use super::{Login, Process, Shell, Transport, waiting::retried};
+use super::{Login, Shell, Transport, migrate::UntimedPauses, waiting::retried};
 use crate::user_commands;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
@@ -15,12 +15,16 @@ pub struct RecordedHost {
     pub login: Login,
     /// The addresses of its servers, by name.
     pub servers: BTreeMap<String, String>,
-    /// The servers that may be paused, by name. Only earlier releases paused without a timer.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub paused: BTreeMap<String, Process>,
+    #[serde(default, skip_serializing_if = "UntimedPauses::is_empty")]
+    paused: UntimedPauses,
 }
 
 impl RecordedHost {
+    /// The entry of a host with these servers.
+    pub fn new(login: Login, servers: BTreeMap<String, String>) -> Self {
+        Self { login, servers, paused: UntimedPauses::default() }
+    }
+
     /// Undoes the faults that are left, and returns them in words.
     pub fn undo(&self) -> Result<Vec<String>, String> {
         let undone = self.undo_through(&Shell::new(self.login.clone())?)?;
@@ -33,9 +37,7 @@ impl RecordedHost {
         if !shell.exists() {
             return Ok(Vec::new());
         }
-        if !self.paused.is_empty() {
-            shell.signal("resume", &self.paused)?;
-        }
+        let resumed = self.paused.resume(shell)?.map(|name| ("pause", name));
         let undo = || shell.call(&["undo_all"]);
         // An agent is reached through the API server, which may be restarting.
         let is_agent = matches!(self.login.transport, Transport::Exec(_)) && super::is_in_pod();
@@ -47,7 +49,6 @@ impl RecordedHost {
             "network" => Some(format!("removed the rules of a network fault on {host}")),
             _ => None,
         };
-        let resumed = self.paused.keys().map(|name| ("pause", name.as_str()));
         let undone = undone.0.lines().filter_map(|line| line.split_once('-'));
         Ok(resumed.chain(undone).filter_map(describe).collect())
     }

@@ -30,7 +30,7 @@ pub fn heal() -> Result<Vec<String>, UnderTestError> {
     let copy = retried(|| cluster.get(&["configmap", &name])).map_err(UnderTestError::NotUndone)?;
     let Some(text) = copy["data"]["undo"].as_str() else { return Ok(Vec::new()) };
     let undo = || {
-        let undo: Undo = serde_json::from_str(text)?;
+        let undo = serde_json::from_str::<Undo>(text)?.migrated();
         let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
         runtime.block_on(undo.carry_out(std::time::Duration::from_mins(1)))
     };

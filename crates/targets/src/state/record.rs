@@ -164,12 +164,14 @@ impl LeftRecord {
         }
         let record = serde_json::from_slice::<TesterRecord>(&text).ok();
         let record = record.filter(|it| it.format == FORMAT && it.version == VERSION);
-        record.map(|record| Self { folder: folder.to_owned(), record }).ok_or_else(|| {
+        let mut record = record.ok_or_else(|| {
             format!(
                 "{place} is not a record of this version: run heal with the version that wrote \
                  it, or remove that directory"
             )
-        })
+        })?;
+        record.attached = record.attached.map(Undo::migrated);
+        Ok(Self { folder: folder.to_owned(), record })
     }
 
     /// The path of the journal of paused processes.

@@ -52,7 +52,7 @@ impl UnderTest {
     }
 
     async fn make_zones(&self, zones: &BTreeMap<StoreId, String>) -> Result<(), UnderTestError> {
-        if self.offers.defects {
+        if self.is_embedded() {
             // The embedded PD knows no labels, so its balancing would undo the spread.
             self.pd.set_setting("region-schedule-limit", &0.into()).await?;
         } else {
@@ -83,7 +83,7 @@ impl UnderTest {
     /// Asks for one move in each region that needs one. Returns true if none does.
     async fn spread(&self, zones: &BTreeMap<StoreId, String>) -> Result<bool, PdHttpError> {
         // It may have begun a move before its balancing was stopped.
-        let mut is_spread = !self.offers.defects || self.pd.operators().await?.is_empty();
+        let mut is_spread = !self.is_embedded() || self.pd.operators().await?.is_empty();
         for region in self.pd.regions().await? {
             let voters = region.voter_stores();
             let mates =

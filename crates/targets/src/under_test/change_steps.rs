@@ -4,7 +4,7 @@ use super::{
     UnderTest,
     faults::{failed, until_accepted},
 };
-use nemesis::{Pending, RegionId, StoreId, abilities::ChangeSteps};
+use nemesis::{ChangeSteps, Pending, RegionId, StoreId};
 
 const REPAIR_LIMIT: &str = "replica-schedule-limit";
 /// The checkers that ignore that limit, and a pause that outlasts any fault.

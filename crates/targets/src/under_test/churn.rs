@@ -3,7 +3,7 @@
 use super::{UnderTest, faults::failed};
 use crate::{churn::SplitPoints, locks::lock};
 use futures::{FutureExt, TryFutureExt, future::BoxFuture};
-use nemesis::{ChurnCounts, Pending, abilities::Churn};
+use nemesis::{Churn, ChurnCounts, Pending};
 
 impl Churn for UnderTest {
     fn prepare(&self) -> Pending<'_, ()> {

@@ -197,7 +197,7 @@ impl UnderTest {
 
     /// Restarts a real store that exited because a fault stalled its disk. Returns true if it did.
     async fn restart_after_stall(&self, fault: usize) -> Result<bool, TargetError> {
-        let Some(store) = self.disks.stalled_store(fault).filter(|_| !self.offers.defects) else {
+        let Some(store) = self.disks.stalled_store(fault).filter(|_| !self.is_embedded()) else {
             return Ok(false);
         };
         let _pd_runs = self.disturbances.with_pd().await?;

@@ -13,10 +13,9 @@ use crate::{
 use client::pd_http::{PdHttpError, PdRegion};
 use histories::Key;
 use nemesis::{
-    Capabilities, Disturbance, NetworkPlace, Operation, Pds, Pending, ProcessIdentity, Region,
-    RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
-    abilities::{ChangeSteps, Churn, Cluster, Disturbances, Kills, Maintenance, Operators, Pauses},
-    gate::Guarded,
+    ChangeSteps, Churn, Cluster, Disturbance, NetworkPlace, Operation, Pds, Pending,
+    ProcessIdentity, Region, RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError,
+    Verb, gate::Guarded,
 };
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -68,10 +67,6 @@ impl UnderTest {
 }
 
 impl Cluster for UnderTest {
-    fn capabilities(&self) -> Capabilities {
-        self.offers.faults
-    }
-
     fn stores(&self) -> Pending<'_, Vec<Store>> {
         let store = |(id, place): (&StoreId, &StorePlace)| Store {
             id: *id,
@@ -129,22 +124,6 @@ impl Cluster for UnderTest {
         self.attachment.is_some().then_some(self)
     }
 
-    fn pauses(&self) -> Result<&dyn Pauses, TargetError> {
-        Ok(self)
-    }
-
-    fn kills(&self) -> Result<&dyn Kills, TargetError> {
-        Ok(self)
-    }
-
-    fn operators(&self) -> Result<&dyn Operators, TargetError> {
-        Ok(self)
-    }
-
-    fn disturbances(&self) -> Result<&dyn Disturbances, TargetError> {
-        Ok(self)
-    }
-
     fn change_steps(&self) -> Result<&dyn ChangeSteps, TargetError> {
         match self.attachment {
             Some(_) => Err(TargetError::Unsupported("hold a replica change")),
@@ -153,18 +132,12 @@ impl Cluster for UnderTest {
     }
 
     fn churn(&self) -> Result<&dyn Churn, TargetError> {
-        if self.attachment.is_some() || self.offers.defects {
+        if self.attachment.is_some() || self.is_embedded() {
             return Err(TargetError::Unsupported("run PD's random schedulers"));
         }
         Ok(self)
     }
 
-    fn maintenance(&self) -> Result<&dyn Maintenance, TargetError> {
-        Ok(self)
-    }
-}
-
-impl Pauses for UnderTest {
     fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.control(Control::Pause, stores)
     }
@@ -172,9 +145,7 @@ impl Pauses for UnderTest {
     fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.control(Control::Resume, stores)
     }
-}
 
-impl Kills for UnderTest {
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.control(Control::Kill, stores)
     }
@@ -217,9 +188,7 @@ impl Kills for UnderTest {
             self.control(Control::Start, stores).await
         })
     }
-}
 
-impl Operators for UnderTest {
     fn transfer_leader(&self, region: RegionId, to: StoreId) -> Pending<'_, ()> {
         Box::pin(until_accepted(move || self.pd.transfer_leader(region, to)))
     }
@@ -280,9 +249,7 @@ impl Operators for UnderTest {
             Ok(moved.ok().map(|()| format!("{to} leads PD instead of {from}")))
         })
     }
-}
 
-impl Disturbances for UnderTest {
     fn disturb(&self, fault: usize, what: Disturbance, scope: Option<Scope>) -> Pending<'_, ()> {
         match scope {
             Some(scope) => Box::pin(self.begin_aimed(fault, what, scope)),
@@ -301,9 +268,7 @@ impl Disturbances for UnderTest {
     fn end_disturbance(&self, fault: usize) -> Pending<'_, Option<String>> {
         Box::pin(self.end_aimed(fault))
     }
-}
 
-impl Maintenance for UnderTest {
     fn may_operate(&self, operation: Operation, store: Option<StoreId>) -> Pending<'_, ()> {
         Box::pin(self.check_operation(operation, store))
     }

@@ -1,7 +1,7 @@
 //! The cluster under test, as seen by a run and its nemesis: PD's view of it, and its processes.
 //!
 //! In: a started cluster and the range of the workload's keys. Out: an [`ObservedCluster`], and (in
-//! `faults`) the [`nemesis::abilities`]. Everything is bounded in time. It knows
+//! `faults`) a [`nemesis::Cluster`]. Everything is bounded in time. It knows
 //! nothing of workloads or verdicts. The kind of the cluster matters only for starting and ending
 //! its processes (`deployment`).
 
@@ -64,9 +64,9 @@ use client::{
 use disturbances::Disturbances;
 use futures::{FutureExt, future::BoxFuture};
 use histories::Key;
-use nemesis::{NetworkPlace, PausedProcesses, ProcessState, StoreId};
+use nemesis::{Capabilities, Capability, NetworkPlace, PausedProcesses, ProcessState, StoreId};
 use own_processes::OwnProcesses;
-use plan::config::{AttachConfig, ClusterShape, Config, Lie, Offers, TargetConfig};
+use plan::config::{AttachConfig, ClusterShape, Config, Lie, TargetConfig};
 use run_directory::RunDirectory;
 use std::{
     collections::BTreeMap,
@@ -90,7 +90,8 @@ const ASK_AGAIN: Duration = Duration::from_secs(1);
 #[derive(Debug)]
 pub struct UnderTest {
     pub(crate) own: Arc<OwnProcesses>,
-    offers: Offers,
+    capabilities: Capabilities,
+    is_embedded: bool,
     pd: PdHttp,
     pd_endpoints: Vec<String>,
     places: Arc<Mutex<BTreeMap<StoreId, StorePlace>>>,
@@ -151,7 +152,6 @@ impl UnderTest {
     ) -> BoxFuture<'a, Result<Self, UnderTestError>> {
         async move {
             let (shape, run_path) = (config.cluster.clone(), run.path().to_owned());
-            let offers = config.target.offers();
             crate::programs::hold(config)?;
             refuse_without_disks(config)?;
             refuse_without_library(config)?;
@@ -167,7 +167,7 @@ impl UnderTest {
                 let (programs, record) = (programs.clone(), OwnRecord::of_run(&run_path)?);
                 let own = Arc::clone(&record);
                 let start = move || LocalCluster::start_binaries(&programs, &shape, &run_path, own);
-                let target = Self::of_local(offers, record, range, start).await?;
+                let target = Self::of_local(&config.target, record, range, start).await?;
                 crate::debug_information::await_loaded(&target.real_stores_here()).await;
                 Ok(target)
             }
@@ -175,7 +175,7 @@ impl UnderTest {
                 let record = OwnRecord::of_run(&run_path)?;
                 let own = Arc::clone(&record);
                 let cluster = Playground::start(playground, &shape, &run_path, own).await?;
-                Self::around(offers, record, range, Box::new(|| Ok(Parts::of(cluster)))).await
+                Self::around(&config.target, record, range, Box::new(|| Ok(Parts::of(cluster)))).await
             }
             TargetConfig::Attach(attach) => {
                 Self::attach(attach, config, run, range).await
@@ -211,7 +211,7 @@ impl UnderTest {
         let own = Arc::clone(&record);
         let keys = OwnKeys::of(config);
         let join = Box::new(move || cluster.join(own, &keys));
-        let mut found = Self::around(config.target.offers(), record, range, join).await?;
+        let mut found = Self::around(&config.target, record, range, join).await?;
         found.pd = PdHttp::of_members(&found.pd_endpoints, PD_PATIENCE, security.as_ref())?;
         found.security = security;
         let pd = (&found.pd, found.pd_endpoints.as_slice());
@@ -235,7 +235,7 @@ impl UnderTest {
 
     /// Asks PD for the builds of real servers. A run goes on without them.
     pub async fn read_builds(&self) {
-        if self.offers.defects {
+        if self.is_embedded() {
             return;
         }
         match self.pd.builds().await {
@@ -329,9 +329,14 @@ impl UnderTest {
         self.on_local(move |cluster| cluster.stop_store(store)).await.map(drop)
     }
 
-    /// The faults and defects that the target supports.
-    pub fn offers(&self) -> Offers {
-        self.offers
+    /// Returns true if faults that require this capability can run on it.
+    pub fn supports(&self, capability: Capability) -> bool {
+        self.capabilities.has(capability)
+    }
+
+    /// Returns true for the embedded cluster, and false for real TiKV.
+    pub fn is_embedded(&self) -> bool {
+        self.is_embedded
     }
 
     /// PD's admin API.
@@ -347,10 +352,9 @@ impl UnderTest {
     ) -> BoxFuture<'a, Result<Self, UnderTestError>> {
         async move {
             let (shape, run_path) = (shape.clone(), run.path().to_owned());
-            let offers = TargetConfig::Embedded.offers();
             let record = OwnRecord::of_run(&run_path)?;
             let own = Arc::clone(&record);
-            Self::of_local(offers, record, range, move || {
+            Self::of_local(&TargetConfig::Embedded, record, range, move || {
                 LocalCluster::start(&shape, &run_path, own)
             })
             .await
@@ -360,16 +364,16 @@ impl UnderTest {
 
     /// Builds the target from the cluster that `start` makes, which may block.
     pub async fn of_local(
-        offers: Offers,
+        target: &TargetConfig,
         record: Arc<OwnRecord>,
         range: (Key, Key),
         start: impl FnOnce() -> Result<LocalCluster, UnderTestError> + Send + 'static,
     ) -> Result<Self, UnderTestError> {
-        Self::around(offers, record, range, Box::new(|| start().map(Parts::local))).await
+        Self::around(target, record, range, Box::new(|| start().map(Parts::local))).await
     }
 
     async fn around(
-        offers: Offers,
+        target: &TargetConfig,
         record: Arc<OwnRecord>,
         range: (Key, Key),
         start: Box<dyn FnOnce() -> Result<Parts, UnderTestError> + Send>,
@@ -397,8 +401,10 @@ impl UnderTest {
                 Arc::new(SshMachines { stores: it.clone(), here: own.clone() })
             }
         };
+        let is_embedded = !target.capabilities().real_tikv;
         Ok(Self {
-            offers,
+            capabilities: target.fault_capabilities(),
+            is_embedded,
             churner: Churner::new(pd.clone(), pd_endpoints.clone()),
             pd,
             pd_endpoints,
@@ -422,7 +428,7 @@ impl UnderTest {
             range: Mutex::new(range),
             keys: Mutex::default(),
             // Only the embedded PD guarantees a number; for real ones it depends on the version.
-            regions_min: Mutex::new(if offers.defects { NEW_CLUSTER_REGIONS } else { 0 }),
+            regions_min: Mutex::new(if is_embedded { NEW_CLUSTER_REGIONS } else { 0 }),
             builds: Mutex::default(),
             lacks: Mutex::default(),
             security: None,

@@ -30,10 +30,10 @@ impl UnderTest {
     }
 
     pub(super) fn real_stores_here(&self) -> Vec<ProcessIdentity> {
-        let mut stores: Vec<ProcessIdentity> =
-            lock(&self.places).values().filter_map(|it| it.process.clone()).collect();
-        stores.retain(|it| it.host.is_none() && !self.offers().defects);
-        stores
+        if self.is_embedded() {
+            return Vec::new();
+        }
+        lock(&self.places).values().filter_map(|place| place.process.clone()).collect()
     }
 }
 

@@ -20,7 +20,7 @@ impl UnderTest {
     /// Reads the timers from the configuration of the running servers.
     pub async fn timing(&self) -> Timing {
         let mut timing = status_pages::timing(&self.pd, self.security()).await;
-        if self.offers.defects {
+        if self.is_embedded() {
             // An embedded PD needs no report from a leader.
             timing.peer_down_ms = 0;
             timing.pd_election_ms = timing.pd_election_ms.max(Some(timing.election_min_ms));

@@ -32,7 +32,7 @@ impl UnderTest {
     /// Returns the pools that can be stalled, or why there are none. The stores must be serving.
     pub fn stallable_pools(&self) -> Result<Vec<Pool>, String> {
         let find = || {
-            if !self.offers.faults.processor {
+            if !self.supports(nemesis::Capability::Threads) {
                 return Err("the tester did not start these stores".into());
             }
             let stores = lock(&self.places).clone().into_values().filter_map(|it| it.process);

@@ -1,9 +1,7 @@
 use super::*;
 use crate::{
-    Capabilities, Deck, Fault, NemesisReport, Observer, Options, Pace, Pending, ProcessState,
-    Region, Scheduled, SeenProcess, Server, Store, StoreId,
-    abilities::{Cluster, Pauses},
-    run_with,
+    Cluster, Deck, Fault, NemesisReport, Observer, Options, Pace, Pending, ProcessState, Region,
+    Scheduled, SeenProcess, Server, Store, StoreId, run_with,
 };
 use futures::future::BoxFuture;
 use std::{ops::Range, sync::Mutex};
@@ -34,10 +32,6 @@ impl Fake {
 }
 
 impl Cluster for Fake {
-    fn capabilities(&self) -> Capabilities {
-        unreachable!("these faults do not ask")
-    }
-
     fn stores(&self) -> Pending<'_, Vec<Store>> {
         self.call("stores", Vec::new())
     }
@@ -53,12 +47,16 @@ impl Cluster for Fake {
 
     fn resume_all_now(&self) {}
 
-    fn pauses(&self) -> Result<&dyn Pauses, TargetError> {
+    fn churn(&self) -> Result<&dyn Churn, TargetError> {
         Ok(self)
     }
 
-    fn churn(&self) -> Result<&dyn Churn, TargetError> {
-        Ok(self)
+    fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
+        self.call("pause", seen(stores, ProcessState::Paused))
+    }
+
+    fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
+        self.call("resume", seen(stores, ProcessState::Running))
     }
 }
 
@@ -67,16 +65,6 @@ fn seen(stores: Vec<StoreId>, state: ProcessState) -> Vec<SeenProcess> {
         .into_iter()
         .map(|store| SeenProcess { store, pid: None, state, signalled: None })
         .collect()
-}
-
-impl Pauses for Fake {
-    fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        self.call("pause", seen(stores, ProcessState::Paused))
-    }
-
-    fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        self.call("resume", seen(stores, ProcessState::Running))
-    }
 }
 
 impl Churn for Fake {

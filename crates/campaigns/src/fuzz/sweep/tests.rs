@@ -67,7 +67,7 @@ fn a_retired_probe_runs_only_by_name_and_another_sends_its_operations() {
 fn every_fault_of_a_probe_exists() {
     for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
         for name in probe.faults.split(',').filter(|name| !name.is_empty()) {
-            assert!(nemesis::Faults::known_names().contains(&name), "{}: {name}", probe.name);
+            assert!(nemesis::Deck::known_names().contains(&name), "{}: {name}", probe.name);
         }
     }
 }

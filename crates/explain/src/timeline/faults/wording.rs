@@ -23,12 +23,8 @@ pub(super) fn of_step(line: &FaultEvent, has_store: bool) -> (Kind, String) {
         (Step::StartPd, _) => pd("restarted"),
         (Step::StartAbandoning, _) => plain(Kind::Disturbed, "clients began to abandon commits"),
         (Step::StopAbandoning, _) => plain(Kind::Restored, "clients finished their commits again"),
-        (step, _) if step.name() == Step::START_CHURN => {
-            plain(Kind::Disturbed, "PD began to shuffle regions")
-        }
-        (step, _) if step.name() == Step::STOP_CHURN => {
-            plain(Kind::Restored, "PD stopped shuffling regions")
-        }
+        (Step::StartChurn, _) => plain(Kind::Disturbed, "PD began to shuffle regions"),
+        (Step::StopChurn, _) => plain(Kind::Restored, "PD stopped shuffling regions"),
         (_, StepKind::AsksPd) => {
             let request = request(line).unwrap_or_else(|| format!("run {}", line.step.name()));
             (Kind::Requested, format!("PD was asked to {request}"))

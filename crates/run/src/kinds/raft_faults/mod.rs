@@ -20,7 +20,7 @@ use abandoned::{Peers, REMOVED_WITHIN, Replica};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
-use nemesis::{Observer, Pool, abilities::Kills, awake::Instant};
+use nemesis::{Cluster, Observer, Pool, awake::Instant};
 use plan::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep};
 use range::Range;
 use std::{

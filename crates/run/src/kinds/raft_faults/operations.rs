@@ -5,7 +5,7 @@ use super::range::Range;
 use crate::raft_faults::Cast;
 use client::pd_http::{PdHttpError, PdRegion};
 use histories::Key;
-use nemesis::abilities::Operators;
+use nemesis::Cluster;
 use plan::raft::RaftStep;
 use std::time::Duration;
 use tokio::time::sleep;

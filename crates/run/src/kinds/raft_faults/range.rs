@@ -7,7 +7,7 @@ use client::DirectClient;
 use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
 use judge::{observers::ObserverFindingKind, raft_episodes::RaftEpisode};
-use nemesis::{abilities::Kills, awake::Instant};
+use nemesis::{Cluster, awake::Instant};
 use plan::{config::DiskMode, raft::RaftStep};
 use std::{sync::Arc, time::Duration};
 use tokio::{

@@ -9,8 +9,7 @@ use histories::{
     fault::field::{self, RegionChange, StoreRole, StoreSaid, ThroughputMeasured},
 };
 use nemesis::{
-    NetworkPlace, ProcessState, Region, StepRequest, Store, StoreId,
-    abilities::{Cluster, Operators, Pauses},
+    Cluster, NetworkPlace, ProcessState, Region, StepRequest, Store, StoreId,
     gate::{Harm, Step},
     region_change,
 };

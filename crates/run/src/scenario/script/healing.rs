@@ -1,7 +1,7 @@
 //! The healing of a script's faults: in order at its end, or at once when the script is dropped.
 
 use super::Script;
-use nemesis::abilities::{Cluster, Operators};
+use nemesis::Cluster;
 use std::sync::Arc;
 
 impl Script {

@@ -17,9 +17,7 @@ use histories::{
     fault::field::{self, WindowNs},
 };
 use judge::key_count::KeyCounts;
-use nemesis::{
-    Observer, Region, SharedState, Store, TargetError, abilities::Cluster, awake::Instant,
-};
+use nemesis::{Cluster, Observer, Region, SharedState, Store, TargetError, awake::Instant};
 use plan::{key_range::CountedRange, scenario::ScenarioConfig};
 use std::{
     collections::BTreeMap,

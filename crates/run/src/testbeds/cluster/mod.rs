@@ -16,7 +16,7 @@ use bytes::Bytes;
 use client::{ApiVersion, PdHttp};
 use episodes::{ClusterEvent, Trouble};
 use histories::Key;
-use nemesis::{abilities::Kills, awake::Instant};
+use nemesis::{Cluster as _, awake::Instant};
 use plan::Plan;
 use proto::keys::{KeyMode, physical_ms};
 use std::{

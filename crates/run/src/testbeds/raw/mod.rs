@@ -89,7 +89,7 @@ impl Bed for RawCluster<'_> {
     }
 
     fn is_tikv(&self) -> bool {
-        !self.link.target.offers().defects
+        !self.link.target.is_embedded()
     }
 
     fn discard_data(&mut self) {

@@ -4,9 +4,8 @@ use super::world::World;
 use crate::{locks::lock, under_test::UnderTest};
 use futures::future::BoxFuture;
 use nemesis::{
-    Capabilities, Disturbance, Pds, Pending, ProcessState, Region, RegionId, Scope, SeenProcess,
-    Server, Store, StoreId, TargetError, Verb,
-    abilities::{Cluster, Disturbances, Kills, Operators, Pauses},
+    Cluster, Disturbance, Pds, Pending, ProcessState, Region, RegionId, Scope, SeenProcess, Server,
+    Store, StoreId, TargetError, Verb,
     gate::{Guarded, Ledger, Outage, Step},
 };
 use std::sync::{Arc, Mutex};
@@ -56,10 +55,6 @@ impl Simulated {
 }
 
 impl Cluster for Simulated {
-    fn capabilities(&self) -> Capabilities {
-        self.real.capabilities()
-    }
-
     fn stores(&self) -> Pending<'_, Vec<Store>> {
         self.real.stores()
     }
@@ -90,41 +85,6 @@ impl Cluster for Simulated {
         self.has_gate.then_some(self)
     }
 
-    fn pauses(&self) -> Result<&dyn Pauses, TargetError> {
-        Ok(self)
-    }
-
-    fn kills(&self) -> Result<&dyn Kills, TargetError> {
-        Ok(self)
-    }
-
-    fn operators(&self) -> Result<&dyn Operators, TargetError> {
-        Ok(self)
-    }
-
-    fn disturbances(&self) -> Result<&dyn Disturbances, TargetError> {
-        Ok(self)
-    }
-}
-
-impl Guarded for Simulated {
-    fn ledger(&self) -> &Ledger {
-        self.real.ledger()
-    }
-
-    fn outages(&self) -> BoxFuture<'_, Vec<Outage>> {
-        self.timed(async {
-            let view = self.ask_pd(false, |world| world.pd_view()).await;
-            self.real.outages_given(view.map_err(|it| it.to_string())).await
-        })
-    }
-
-    fn check_return<'a>(&'a self, step: &'a Step) -> Pending<'a, ()> {
-        self.timed(self.real.check_return(step))
-    }
-}
-
-impl Pauses for Simulated {
     fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.timed(self.real.pause(stores))
     }
@@ -132,15 +92,13 @@ impl Pauses for Simulated {
     fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.healing(self.real.resume(stores))
     }
-}
 
-impl Kills for Simulated {
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.timed(self.real.kill(stores))
     }
 
     fn start(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        self.healing(Kills::start(&self.real, stores))
+        self.healing(Cluster::start(&self.real, stores))
     }
 
     fn end_by(
@@ -150,21 +108,8 @@ impl Kills for Simulated {
     ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
         self.timed(self.real.end_by(action, stores))
     }
-}
 
-impl Disturbances for Simulated {
-    fn disturb(&self, fault: usize, what: Disturbance, scope: Option<Scope>) -> Pending<'_, ()> {
-        lock(&self.world).check_injection();
-        self.timed(self.real.disturb(fault, what, scope))
-    }
-
-    fn end_disturbance(&self, fault: usize) -> Pending<'_, Option<String>> {
-        self.healing(Disturbances::end_disturbance(&self.real, fault))
-    }
-}
-
-/// PD accepts operators, and never finishes one.
-impl Operators for Simulated {
+    // PD accepts operators, and never finishes one.
     fn transfer_leader(&self, _: RegionId, _: StoreId) -> Pending<'_, ()> {
         self.ask_pd(true, |_| ())
     }
@@ -195,5 +140,31 @@ impl Operators for Simulated {
 
     fn transfer_pd_leader(&self) -> Pending<'_, Option<String>> {
         self.ask_pd(true, |_| None)
+    }
+
+    fn disturb(&self, fault: usize, what: Disturbance, scope: Option<Scope>) -> Pending<'_, ()> {
+        lock(&self.world).check_injection();
+        self.timed(self.real.disturb(fault, what, scope))
+    }
+
+    fn end_disturbance(&self, fault: usize) -> Pending<'_, Option<String>> {
+        self.healing(Cluster::end_disturbance(&self.real, fault))
+    }
+}
+
+impl Guarded for Simulated {
+    fn ledger(&self) -> &Ledger {
+        self.real.ledger()
+    }
+
+    fn outages(&self) -> BoxFuture<'_, Vec<Outage>> {
+        self.timed(async {
+            let view = self.ask_pd(false, |world| world.pd_view()).await;
+            self.real.outages_given(view.map_err(|it| it.to_string())).await
+        })
+    }
+
+    fn check_return<'a>(&'a self, step: &'a Step) -> Pending<'a, ()> {
+        self.timed(self.real.check_return(step))
     }
 }

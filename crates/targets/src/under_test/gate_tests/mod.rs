@@ -165,12 +165,8 @@ async fn violations(seed: u64, has_gate: bool) -> BTreeSet<&'static str> {
         simulated::use_on_this_thread(transport);
         RunningCluster::Listed(hosts).join(own, &crate::redaction::tests::own_keys())
     });
-    let real = UnderTest::around(
-        TargetConfig::Embedded.offers(),
-        Arc::clone(&record),
-        Default::default(),
-        join,
-    );
+    let real =
+        UnderTest::around(&TargetConfig::Embedded, Arc::clone(&record), Default::default(), join);
     let cluster = Arc::new(Simulated { real: real.await.expect("joined"), world, has_gate });
     assert_eq!(recorded_hosts(&record).len(), SERVERS.len());
     let grace = if lock(&cluster.world).is_calm { CALM_ENDS_WITHIN } else { ENDS_WITHIN };

@@ -9,7 +9,7 @@ use futures::{
     FutureExt,
     future::{BoxFuture, join_all},
 };
-use nemesis::{RegionId, StoreId, TargetError, abilities::Cluster};
+use nemesis::{Cluster, RegionId, StoreId, TargetError};
 use proto::debugpb::{
     BottommostLevelCompaction, CompactRequest, Db, GetRegionPropertiesRequest,
     debug_client::DebugClient,

@@ -6,6 +6,8 @@
 //! was killed. Repeating it does no harm. A cluster with another id is left alone. `attached.json`
 //! in the run directory describes the changes for people.
 
+mod migrate;
+
 use crate::{
     UnderTestError,
     shared::{KeyMode, SharedCluster, boundaries},
@@ -45,7 +47,6 @@ pub struct Undo {
     prefix: String,
     #[serde(default, skip_serializing_if = "ApiVersion::is_default")]
     api_version: ApiVersion,
-    /// Empty in records of earlier versions, which wrote raw keys and did not undo their splits.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     ranges: Vec<WrittenRange>,
 }
@@ -56,7 +57,8 @@ pub struct Undo {
 struct WrittenRange {
     transactional: bool,
     /// The region boundaries in the range before the run, in hexadecimal. All others are ours.
-    boundaries_before: Vec<String>,
+    /// If they are unknown, no region is merged.
+    boundaries_before: Option<Vec<String>>,
 }
 
 impl WrittenRange {
@@ -91,7 +93,7 @@ impl Undo {
         pd: &PdHttp,
         mode: KeyMode,
     ) -> Result<(), UnderTestError> {
-        let boundaries_before = boundaries::existing(pd, &self.range(mode)).await?;
+        let boundaries_before = Some(boundaries::existing(pd, &self.range(mode)).await?);
         let transactional = mode == KeyMode::Transactional;
         self.ranges.push(WrittenRange { transactional, boundaries_before });
         Ok(())
@@ -99,15 +101,8 @@ impl Undo {
 
     /// Returns true if `max-replicas` has this value from before the run, or from us.
     pub(crate) fn expects_replicas(&self, replicas: u64) -> bool {
-        self.max_replicas.is_none_or(|before| before == replicas) || self.has_set_replicas(replicas)
-    }
-
-    fn has_set_replicas(&self, replicas: u64) -> bool {
-        if self.own_replicas.is_empty() && !self.leaves_replicas {
-            // Earlier releases did not record their value. Faults added two, and a scenario set 5.
-            return self.max_replicas.is_some_and(|before| replicas == before + 2 || replicas == 5);
-        }
-        self.own_replicas.contains(&replicas)
+        self.max_replicas.is_none_or(|before| before == replicas)
+            || self.own_replicas.contains(&replicas)
     }
 
     /// Notes the values that we have given to `max-replicas`, or are about to.
@@ -223,9 +218,6 @@ impl Undo {
             return Ok(None);
         }
         let cluster = SharedCluster::new(members, security, self.api_version)?;
-        if self.ranges.is_empty() {
-            cluster.delete_keys(KeyMode::Raw, &self.prefix).await?;
-        }
         for written in &self.ranges {
             cluster.delete_keys(written.mode(), &self.prefix).await?;
         }
@@ -240,13 +232,13 @@ impl Undo {
         let pd = PdHttp::of_members(members, PD_PATIENCE, security)?;
         let mut merged = 0;
         for written in &self.ranges {
+            let Some(boundaries_before) = &written.boundaries_before else { continue };
             let range = self.range(written.mode());
             // A run that changes only its keys creates no operators.
             if self.max_replicas.is_some() {
                 boundaries::cancel_operators(&pd, &range).await?;
             }
-            merged +=
-                boundaries::restore(&pd, &range, &written.boundaries_before, PATIENCE).await?;
+            merged += boundaries::restore(&pd, &range, boundaries_before, PATIENCE).await?;
         }
         let splits = if merged == 1 { "split" } else { "splits" };
         Ok((merged > 0).then(|| format!("merged back {merged} region {splits}")))
@@ -263,7 +255,7 @@ impl Undo {
         loop {
             let restored = match pd.max_replicas().await {
                 Ok(now) if now == wanted => return Ok(None),
-                Ok(now) if !self.has_set_replicas(now) => {
+                Ok(now) if !self.own_replicas.contains(&now) => {
                     return Ok(Some(format!(
                         "kept max-replicas at {now}, which another user has set (it was {wanted})"
                     )));
@@ -294,13 +286,13 @@ mod tests {
             "attach": AttachConfig::local("a:1"), "pd-endpoints": ["a:1", "b:1"], "cluster-id": 7,
             "max-replicas": 3, "prefix": "p/",
         });
-        serde_json::from_value(record).expect("a record")
+        serde_json::from_value::<Undo>(record).expect("a record").migrated()
     }
 
     #[test]
     fn a_value_is_ours_only_from_our_change_until_our_next_one() {
         let mut undo = released();
-        let ours = |undo: &Undo| (1..9).filter(|n| undo.has_set_replicas(*n)).collect::<Vec<_>>();
+        let ours = |undo: &Undo| undo.own_replicas.clone();
         assert_eq!(ours(&undo), [5]);
         undo.note_replicas(&[3, 7]);
         assert_eq!(ours(&undo), [7]);

@@ -5,9 +5,8 @@
 //! `{"format":"jepsen-tikv journal","version":2,"machine":{"boot_id":…,"machine_id":…,`
 //! `"pid_namespace":…},"tester":{"pid":…,"start_ticks":…,"command":…}}`. Every other line is one of
 //! two. `{"stopping":PROCESS}` is on disk *before* the process is paused; `{"resumed":PROCESS}` is
-//! written after it was resumed. A process has the shape of `tester`, with `host` if an earlier
-//! release paused it over ssh. A torn last line was written by a tester that had not yet paused the
-//! process, so it is dropped.
+//! written after it was resumed. A process has the shape of `tester`. A torn last line was written
+//! by a tester that had not yet paused the process, so it is dropped.
 //!
 //! A process whose last line is `stopping` may be paused. It is resumed only if its machine was not
 //! booted since, the PID's start time and program are unchanged, and the tester no longer lives. A
@@ -15,6 +14,8 @@
 //!
 //! A reader of a journal acts on its contents, including an ssh command: only files of the user's
 //! own state directory may be read.
+
+mod migrate;
 
 use crate::{
     machine::{Machine, Whereabouts},
@@ -49,10 +50,10 @@ struct JournalHeader {
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Line {
+enum Line<Process = ProcessIdentity> {
     #[serde(rename = "stopping")]
-    Pausing(ProcessIdentity),
-    Resumed(ProcessIdentity),
+    Pausing(Process),
+    Resumed(Process),
 }
 
 /// An error of a journal.
@@ -150,22 +151,24 @@ impl Journal {
 }
 
 /// The contents of a journal.
-struct Said {
+struct Contents {
     header: Option<JournalHeader>,
     paused: BTreeSet<ProcessIdentity>,
+    remote: migrate::RemotePauses,
     malformed: Vec<String>,
     /// The number of bytes that are whole lines.
     whole: u64,
     torn_tail: bool,
 }
 
-fn read(path: &Path) -> Result<Said, JournalError> {
+fn read(path: &Path) -> Result<Contents, JournalError> {
     let text = histories::plain_file::read(path, BYTES_MAX)
         .map_err(|source| JournalError::Io { path: path.to_owned(), source })?;
     let whole = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
-    let mut said = Said {
+    let mut contents = Contents {
         header: None,
         paused: BTreeSet::new(),
+        remote: migrate::RemotePauses::default(),
         malformed: Vec::new(),
         whole: whole as u64,
         torn_tail: whole < text.len(),
@@ -175,12 +178,12 @@ fn read(path: &Path) -> Result<Said, JournalError> {
     for (position, line) in lines.enumerate() {
         let mut refuse = |reason: String| {
             let (path, line) = (path.display(), position + 1);
-            said.malformed.push(format!("{path}, line {line}, is malformed: {reason}"));
+            contents.malformed.push(format!("{path}, line {line}, is malformed: {reason}"));
         };
         if position == 0 {
             match serde_json::from_slice::<JournalHeader>(line) {
                 Ok(header) if header.format == FORMAT && header.version == VERSION => {
-                    said.header = Some(header);
+                    contents.header = Some(header);
                 }
                 Ok(header) => refuse(format!(
                     "unsupported format {:?}, version {}",
@@ -190,37 +193,38 @@ fn read(path: &Path) -> Result<Said, JournalError> {
             }
             continue;
         }
-        match serde_json::from_slice(line) {
-            Ok(Line::Pausing(process)) => {
-                said.paused.insert(process);
+        match contents.remote.read_line(line) {
+            Ok(None) => {}
+            Ok(Some(Line::Pausing(process))) => {
+                contents.paused.insert(process);
             }
-            Ok(Line::Resumed(process)) => {
-                said.paused.remove(&process);
+            Ok(Some(Line::Resumed(process))) => {
+                contents.paused.remove(&process);
             }
             Err(error) => refuse(error.to_string()),
         }
     }
-    Ok(said)
+    Ok(contents)
 }
 
 /// The processes that a journal lists as paused, whether or not its tester lives.
 pub fn left_paused(path: &Path) -> Result<Vec<ProcessIdentity>, JournalError> {
-    read(path).map(|said| said.paused.into_iter().collect())
+    read(path).map(|contents| contents.paused.into_iter().collect())
 }
 
 /// Resumes the processes that the journal's tester left paused, if that tester is gone. Safe to
 /// call again. `noted` is the machine that the tester ran on, as far as it is known from elsewhere:
 /// a header may be damaged.
 pub fn heal(path: &Path, noted: Option<&Machine>) -> Result<HealReport, JournalError> {
-    let said = read(path)?;
+    let contents = read(path)?;
     let mut report = HealReport {
-        torn_tail: said.torn_tail,
-        malformed: said.malformed,
+        torn_tail: contents.torn_tail,
+        malformed: contents.malformed,
         ..HealReport::default()
     };
-    let machine = said.header.as_ref().map(|header| &header.machine).or(noted);
+    let machine = contents.header.as_ref().map(|header| &header.machine).or(noted);
     let whereabouts = machine.map_or(Whereabouts::Elsewhere, Machine::whereabouts);
-    if let Some(JournalHeader { tester, .. }) = said.header
+    if let Some(JournalHeader { tester, .. }) = contents.header
         && whereabouts == Whereabouts::Here
         && ProcessIdentity::own().as_ref() != Some(&tester)
         && tester.state() != ProcessState::Gone
@@ -228,10 +232,8 @@ pub fn heal(path: &Path, noted: Option<&Machine>) -> Result<HealReport, JournalE
         report.tester_lives = Some(tester);
         return Ok(report);
     }
-    for process in said.paused {
+    for process in contents.paused {
         let doubt = match whereabouts {
-            // Processes of other hosts carry their host's boot themselves.
-            _ if process.host.is_some() => None,
             Whereabouts::Here if process.state() == ProcessState::Gone => continue,
             Whereabouts::Here => process.doubt(),
             Whereabouts::EarlierBoot => continue,
@@ -252,12 +254,13 @@ pub fn heal(path: &Path, noted: Option<&Machine>) -> Result<HealReport, JournalE
         }
     }
     if report.torn_tail || !report.resumed.is_empty() {
-        let noted = note_healed(path, said.whole, &report.resumed);
+        let noted = note_healed(path, contents.whole, &report.resumed);
         // Healing again does no harm, so a full or read-only disk is no reason to fail.
         if let Err(error) = noted {
             tracing::warn!(%error, "cannot record the resumed processes");
         }
     }
+    contents.remote.resume(&mut report);
     Ok(report)
 }
 
