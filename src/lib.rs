@@ -15,7 +15,7 @@ mod logging;
 mod watch;
 
 use crate::{
-    cli::defaults::{CommandLine, environment},
+    cli::defaults::CommandLine,
     failure::{Exit, Failure, ending, process_limit},
 };
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
@@ -26,7 +26,6 @@ use targets::survey::surveyed;
 /// All of the program: reads the command line, does what it says, and tells how it ended.
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
-    environment::normalize();
     run_directory::tester::announce(env!("COMMIT"));
     targets::own_program::restore_name();
     run::open_files::allow_all();

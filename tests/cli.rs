@@ -335,7 +335,7 @@ fn bash_completes_commands_flags_and_the_names_of_faults() {
         ("jepsen-tikv nem", "nemeses"),
         ("jepsen-tikv test --nemesis partition-r", "partition-ring"),
         ("jepsen-tikv test --defect stale", "stale-read"),
-        ("jepsen-tikv nightly --budg", "--budget"),
+        ("jepsen-tikv nightly --time-l", "--time-limit"),
         ("jepsen-tikv cluster up --prof", "--profile"),
     ] {
         let offered = completed(line);

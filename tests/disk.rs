@@ -152,7 +152,7 @@ fn a_correct_cluster_is_valid_with_flipped_bits_and_a_bad_disk_under_pd() {
         let kinds = "flip-bit,slow-pd-disk,hung-pd-disk";
         // PD writes every few seconds, so a short fault would meet nothing.
         let arguments = format!(
-            "test --nemesis {kinds} --pd {pds} --keys 20 --rate 30 --concurrency 4 --op-timeout 5 \
+            "test --nemesis {kinds} --pd-count {pds} --keys 20 --rate 30 --concurrency 4 --op-timeout 5 \
              --pause-ms-min 5500 --pause-ms-max 6500 --nemesis-interval 1 --stores 3 --seed 1 \
              {LARGE_VALUES}"
         );

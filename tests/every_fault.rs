@@ -231,7 +231,7 @@ fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
         let workload = if transacts { "bank" } else { "register" };
         let pds = if kind.topology.pds > 1 || name.contains("@pd") { 3 } else { 1 };
         let (code, said) = place.run(&format!(
-            "simulate --nemesis {name} --workload {workload} --pd {pds} --stores 5 --rate 40 \
+            "simulate --nemesis {name} --workload {workload} --pd-count {pds} --stores 5 --rate 40 \
              --time 20 --seed 1"
         ));
         assert_eq!(code, Some(0), "{name}: {said}");

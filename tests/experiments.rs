@@ -44,7 +44,7 @@ fn aimed_faults_hit_their_victims_and_leave_a_correct_cluster_valid() {
     ];
     let names = faults.each_ref().map(|it| it.0).join(",");
     let test = format!(
-        "test --nemesis {names} --stores 4 --zones 3 --pd 3 --keys 20 --rate 50 --concurrency 4 \
+        "test --nemesis {names} --stores 4 --zones 3 --pd-count 3 --keys 20 --rate 50 --concurrency 4 \
          --pause-ms-min 2500 --pause-ms-max 3000 --seed 1"
     );
     let (code, said) = place.run_until(&test, |it| {

@@ -174,15 +174,12 @@ fn a_variable_that_is_not_text_is_named() {
 }
 
 #[test]
-fn an_unusable_number_of_worker_threads_counts_as_unset() {
+fn an_unusable_number_of_worker_threads_is_named() {
     let place = Place::new();
-    script(&place, "server", r#"echo "${TOKIO_WORKER_THREADS-unset}" >seen; exit 1"#);
-    let target = "--target binaries --tikv-server ./server --pd-server ./server";
-    for (value, seen) in [("", "unset"), ("0", "unset"), ("2", "2"), ("auto", "unset")] {
-        let mut test = place.command(&format!("test {SMALL} --nemesis none {target}"));
-        let (code, said) = outcome(test.env("TOKIO_WORKER_THREADS", value));
-        assert_eq!(code, Some(74), "{said}");
-        assert_eq!(fs::read_to_string(place.at("seen")).expect(&said).trim(), seen);
+    for (value, expected) in [("", 64), ("0", 64), ("2", 0), ("auto", 64)] {
+        let (code, said) = outcome(place.command("plan draw").env("TOKIO_WORKER_THREADS", value));
+        assert_eq!(code, Some(expected), "{said}");
+        assert_eq!(said.contains("TOKIO_WORKER_THREADS"), expected == 64, "{said}");
     }
 }
 

@@ -197,7 +197,7 @@ fn what_cannot_be_shrunk_or_fuzzed_is_refused_in_one_sentence() {
     transcript.run("-q shrink sound.json --simulate", 2);
     transcript.run("shrink none.json", 66);
     transcript.write("profile.toml", "stores = [5, 3]\n");
-    transcript.run("fuzz --profile profile.toml", 65);
+    transcript.run("fuzz --fuzz-profile profile.toml", 65);
     transcript.run("fuzz --simulate --target embedded", 64);
     std::fs::create_dir_all(dir.join("runs")).expect("made");
     let seeds = dir.join("runs/fuzz-regressions.jsonl");
@@ -217,7 +217,7 @@ fn real_processes_are_fuzzed_replayed_and_shrunk() {
                    operations = [\"get\", \"cas\"]\nfaults = [\"transfer-leader\"]\n";
     std::fs::write(dir.path().join("profile.toml"), profile).expect("written");
     let arguments =
-        "fuzz --runs 3 --seed 1 --profile profile.toml --defect failed-cas-writes".split(' ');
+        "fuzz --runs 3 --seed 1 --fuzz-profile profile.toml --defect failed-cas-writes".split(' ');
     let found = said(dir.path(), &arguments.collect::<Vec<_>>(), 1);
     assert!(found.contains("embedded cluster"), "{found}");
     let run = std::fs::canonicalize(dir.path().join("runs/latest")).expect("a run");

@@ -110,13 +110,13 @@ fn several_pds_and_files_suffer_their_faults_and_keep_their_promises() {
     for (seed, (kind, effect)) in (1..).zip(OF_PD_AND_FILES) {
         let lengths = if kind == "transfer-pd-leader" { "" } else { "--fault-length 3s..5s" };
         let flags = format!(
-            "simulate --pd 3 --workload register --rate 30 --time 20 --nemesis-interval 1 \
+            "simulate --pd-count 3 --workload register --rate 30 --time 20 --nemesis-interval 1 \
              {lengths} --seed {seed} --nemesis {kind}"
         );
         let verdict = judged(&flags, 0);
         assert!(verdict["faults"].to_string().contains(effect), "{kind}: {}", verdict["faults"]);
     }
-    let forgetful = "simulate --pd 3 --workload register --rate 30 --time 20 --pause-ms-min 3000 \
+    let forgetful = "simulate --pd-count 3 --workload register --rate 30 --time 20 --pause-ms-min 3000 \
                      --seed 1 --nemesis kill-pd-leader --defect timestamps-go-back";
     judged(forgetful, 1);
 }

@@ -31,7 +31,6 @@
 mod call;
 mod check;
 mod collect;
-mod compat;
 mod counterexample;
 mod engine;
 mod faults;
@@ -55,8 +54,6 @@ mod verdict;
 
 pub use check::{ReadAgain, check};
 pub use collect::Collector;
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use compat::Operations;
 pub use history::History;
 pub use options::{Budget, Engine, Model, Options};
 pub use padding::{split_tag, with_tag_apart};

@@ -31,7 +31,7 @@ pub(crate) struct Beginning {
     pub(crate) is_lines: bool,
 }
 
-/// Examines the beginning of a source, and removes a byte order mark from it.
+/// Examines the beginning of a source.
 pub(crate) fn look(
     source: &mut Peeked<impl BufRead>,
     named: Option<Format>,
@@ -43,9 +43,6 @@ pub(crate) fn look(
     }
     if let Some(reason) = no_text(source.held()) {
         return Err(ReadError::Foreign { reason: reason.to_owned() });
-    }
-    if source.held().starts_with(b"\xef\xbb\xbf") {
-        source.advance(3);
     }
     // Its line break stays, and with it the numbers of all lines.
     source.advance(banner_length(source.held()));
@@ -111,16 +108,9 @@ enum Recognised {
 
 /// The reason that bytes are no text; `None` if they are text.
 fn no_text(beginning: &[u8]) -> Option<&'static str> {
-    let utf_16 = "it is UTF-16 text: convert it to UTF-8 (iconv -f UTF-16 -t UTF-8)";
     match beginning {
         [] => Some("the file is empty"),
-        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => {
-            Some("it is UTF-32 text: convert it to UTF-8 (iconv -f UTF-32 -t UTF-8)")
-        }
-        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => Some(utf_16),
-        [0, second, ..] if *second != 0 => Some(utf_16),
-        [first, 0, ..] if *first != 0 => Some(utf_16),
-        _ if beginning.contains(&0) => Some("it is binary data, not text"),
+        _ if beginning.contains(&0) => Some("it is binary data, or text that is not UTF-8"),
         _ => None,
     }
 }

@@ -15,7 +15,6 @@
 mod beginning;
 pub mod borrowed;
 pub mod cluster_sample;
-mod compat;
 mod compressed;
 mod edn;
 pub mod error;
@@ -42,8 +41,6 @@ pub mod transaction;
 mod window;
 
 pub use borrowed::{AnswerRef, EventRef, OperationRef, OutcomeRef, WhatRef};
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use compat::Record;
 pub use compressed::decompressed;
 pub use error::{MalformedReason, ReadError};
 pub use event::{Attempt, ClientId, Event, Header, Outcome, Process, What};

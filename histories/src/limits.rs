@@ -3,7 +3,7 @@
 //! `crates/run-directory/README.md` lists them. Each rejection names its limit.
 
 use std::fmt;
-use std::io::{self, BufRead, Read};
+use std::io::{self, Read};
 
 use nix::sys::resource::{Resource, getrlimit};
 
@@ -108,18 +108,6 @@ impl<R: Read> Read for MemoryGuard<R> {
         let bytes = self.source.read(buffer)?;
         self.unchecked_bytes += bytes;
         Ok(bytes)
-    }
-}
-
-impl<R: BufRead> BufRead for MemoryGuard<R> {
-    fn fill_buf(&mut self) -> io::Result<&[u8]> {
-        self.check()?;
-        self.source.fill_buf()
-    }
-
-    fn consume(&mut self, bytes: usize) {
-        self.unchecked_bytes += bytes;
-        self.source.consume(bytes);
     }
 }
 

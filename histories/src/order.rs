@@ -14,8 +14,6 @@ use std::collections::HashMap;
 use rustc_hash::FxBuildHasher;
 
 use crate::borrowed::OperationRef;
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::compat::Order;
 use crate::error::MalformedReason;
 use crate::event::{ClientId, Event, Process, What};
 use crate::open_operation::OpenOperation;

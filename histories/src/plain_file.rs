@@ -6,7 +6,6 @@
 //! are refused, each with an error that says so. A path that the user names on the command line may
 //! be any of these and is not opened here.
 
-use std::borrow::Cow;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read};
 use std::os::unix::fs::OpenOptionsExt;
@@ -44,48 +43,6 @@ pub fn read(path: &Path, bytes_max: u64) -> io::Result<Vec<u8>> {
 /// or a pipe.
 pub fn read_named(path: &Path, bytes_max: u64) -> io::Result<Vec<u8>> {
     read_opened(File::open(path)?, bytes_max)
-}
-
-/// Reads the whole text that the user names, if it is not larger than `bytes_max`. It may be a link
-/// or a pipe.
-pub fn read_named_to_string(path: &Path, bytes_max: u64) -> io::Result<String> {
-    let bytes = read_named(path, bytes_max)?;
-    String::from_utf8(without_mark(&bytes)?.to_vec()).map_err(|error| {
-        let before = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-        let line = memchr::memchr_iter(b'\n', before).count() + 1;
-        refused(&format!("it is not UTF-8 text (line {line})"))
-    })
-}
-
-/// Like [`read_named_to_string`], for settings. A file that is not UTF-8 is read as Latin-1 if only
-/// its comments are affected, and carriage returns alone end lines too.
-pub fn read_settings(path: &Path, bytes_max: u64) -> io::Result<String> {
-    let bytes = read_named(path, bytes_max)?;
-    let bytes = without_mark(&bytes)?;
-    let bytes = match std::str::from_utf8(bytes) {
-        Ok(text) => Cow::Borrowed(text),
-        Err(_) => bytes.iter().copied().map(char::from).collect(),
-    };
-    let text = bytes.replace("\r\n", "\n").replace('\r', "\n");
-    let is_guessed = |line: &str| {
-        let code = line.split('#').next().unwrap_or_default().trim_start();
-        matches!(bytes, Cow::Owned(_)) && !code.is_ascii() && !code.starts_with('!')
-    };
-    match text.lines().position(is_guessed) {
-        Some(line) => Err(refused(&format!("it is not UTF-8 text (line {})", line + 1))),
-        None => Ok(text),
-    }
-}
-
-/// Removes UTF-8's byte order mark, and rejects UTF-16.
-pub fn without_mark(bytes: &[u8]) -> io::Result<&[u8]> {
-    match bytes {
-        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] | [1..=0x7f, 0, ..] => {
-            Err(refused("it is UTF-16 text: save it as UTF-8"))
-        }
-        [0xef, 0xbb, 0xbf, rest @ ..] => Ok(rest),
-        _ => Ok(bytes),
-    }
 }
 
 fn read_opened(file: File, bytes_max: u64) -> io::Result<Vec<u8>> {

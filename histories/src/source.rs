@@ -4,8 +4,10 @@
 //! In: a path, and the user's options. Out: a [`Source`]: the header, then every event, once.
 
 use std::fmt;
-use std::io::{BufRead, Read};
+use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
+
+use encoding_rs_io::DecodeReaderBytesBuilder;
 
 use crate::beginning::{self, Beginning};
 use crate::borrowed::EventRef;
@@ -256,7 +258,7 @@ fn opened(
     (bytes, position): (Box<dyn BufRead + Send>, Position),
     options: ReadOptions,
 ) -> Result<Source, ReadError> {
-    let mut bytes = Peeked::new(Box::new(MemoryGuard::new(bytes)) as Box<dyn BufRead + Send>);
+    let mut bytes = Peeked::new(decoded(MemoryGuard::new(bytes)));
     let detected = beginning::look(&mut bytes, options.format).map_err(|error| {
         if position.is_compressed() { compressed::cause(error, &mut bytes) } else { error }
     });
@@ -274,6 +276,13 @@ fn opened(
     importer.is_compressed = position.is_compressed();
     let events = Events::Imported(Box::new(importer));
     Ok(Source { header: Header::default(), format, position, places: Vec::new(), events })
+}
+
+/// Returns a text in UTF-8, without a byte order mark. UTF-8 passes unchecked and without a copy,
+/// because the parsers check it, and name the line at fault.
+fn decoded(bytes: impl Read + Send + 'static) -> Box<dyn BufRead + Send> {
+    let text = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(bytes);
+    Box::new(BufReader::with_capacity(compressed::BUFFER_BYTES, text))
 }
 
 fn open_etcd(path: &Path, bytes: impl Read, position: Position) -> Result<Source, ReadError> {
@@ -346,7 +355,7 @@ fn open_clients(folder: &Path, files: &[PathBuf]) -> Result<Source, ReadError> {
     for file in files {
         let (bytes, read) = jsonl::open_found(file)?;
         let name = file.strip_prefix(folder).unwrap_or(file).display().to_string();
-        let mut bytes = Peeked::new(bytes);
+        let mut bytes = Peeked::new(decoded(bytes));
         if bytes.hold(1)? && bytes.held().is_empty() {
             let reason = format!(
                 "{name} is empty: etcd's tests write no file for a client without operations, so \

@@ -74,7 +74,10 @@ fn every_kind_is_read_compressed_as_it_is_read_plain() {
         let marked =
             [b"\xef\xbb\xbf".as_slice(), bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&bytes)]
                 .concat();
-        for variant in [gzip(&bytes), zstd(&bytes), marked] {
+        let wide =
+            str::from_utf8(&marked).map(|text| text.encode_utf16().flat_map(u16::to_le_bytes));
+        let wide = wide.ok().map(Vec::from_iter);
+        for variant in [gzip(&bytes), zstd(&bytes), marked].into_iter().chain(wide) {
             std::fs::write(file.path(), variant).expect("written");
             assert_eq!(said(file.path()), plain, "{}", path.display());
             compared += 1;
@@ -108,7 +111,6 @@ fn a_refusal_names_the_cause() {
     let path = folder.path().join("history");
     let history = "{:process 0, :type :invoke, :f :read, :value nil}\n".repeat(100);
     let utf_16: Vec<u8> = history.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let big_endian: Vec<u8> = history.encode_utf16().flat_map(u16::to_be_bytes).collect();
     let cut = |bytes: Vec<u8>| bytes[..bytes.len() - 10].to_vec();
     let damaged = |mut bytes: Vec<u8>, at: usize| {
         bytes[at..at + 4].fill(0xff);
@@ -118,10 +120,7 @@ fn a_refusal_names_the_cause() {
         (Vec::new(), "the file is empty"),
         (b" \n\t\n".to_vec(), "only whitespace"),
         (zstd(b""), "the file is empty"),
-        (utf_16.clone(), "UTF-16"),
-        ([b"\xff\xfe".to_vec(), utf_16].concat(), "UTF-16"),
-        ([b"\xfe\xff".to_vec(), big_endian.clone()].concat(), "UTF-16"),
-        (big_endian, "UTF-16"),
+        (utf_16, "not UTF-8"),
         (b"{:process 0 \0".to_vec(), "binary data"),
         (b"{\"Input\":1,\"Call\":\"\xff\"}".to_vec(), "line 1 is not UTF-8"),
         (b"PK\x03\x04........".to_vec(), "zip archive"),
@@ -131,7 +130,7 @@ fn a_refusal_names_the_cause() {
         (gzip(&gzip(history.as_bytes())), "compressed twice"),
         (gzip(&zstd(history.as_bytes())), "compressed twice"),
         (zstd(b"BZh9........"), "bzip2"),
-        ([b"\xff\xfe\0\0".to_vec(), b"{\0\0\0".to_vec()].concat(), "UTF-32"),
+        ([b"\xff\xfe\0\0".to_vec(), b"{\0\0\0".to_vec()].concat(), "not UTF-8"),
         (b"\xfd7zXZ\0....".to_vec(), "xz"),
         (damaged(gzip(history.as_bytes()), 20), "gzip and damaged"),
         (damaged(zstd(history.as_bytes()), 6), "zstd and damaged"),

@@ -4,10 +4,10 @@
 //! that only sleeps wakes far too late. Every reader makes the same test first, so none sees the time
 //! after a suspension without the suspension. A deadline for the cluster uses this [`Instant`].
 
+use parking_lot::Mutex;
 use std::{
     io,
     ops::{Add, Sub},
-    sync::{Mutex, PoisonError},
     time::Duration,
 };
 use tokio::{
@@ -26,7 +26,7 @@ pub type Suspension = (time::Instant, time::Instant);
 
 /// Detects suspensions from now on.
 pub fn watch() -> io::Result<()> {
-    let mut watch = WATCH.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut watch = WATCH.lock();
     if watch.is_none() {
         std::thread::Builder::new().name("awake".into()).spawn(|| {
             while read(|_| ()).is_some() {
@@ -102,7 +102,7 @@ fn read<T>(look: impl FnOnce(&Watch) -> T) -> Option<T> {
     if Handle::try_current().is_ok_and(|it| it.runtime_flavor() == RuntimeFlavor::CurrentThread) {
         return None;
     }
-    let mut watch = WATCH.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut watch = WATCH.lock();
     let watch = watch.as_mut()?;
     watch.advance(time::Instant::now());
     Some(look(watch))

@@ -15,10 +15,10 @@ use crate::{
     process::{ProcessIdentity, ProcessState},
 };
 use nix::sys::signal::Signal;
+use parking_lot::Mutex;
 use std::{
     collections::BTreeSet,
     path::Path,
-    sync::{Mutex, MutexGuard, PoisonError, TryLockError},
     time::{Duration, Instant},
 };
 use thiserror::Error;
@@ -83,7 +83,7 @@ impl PausedProcesses {
     /// all are seen stopped or gone, a few seconds at most. If one cannot be signalled, none stays
     /// stopped.
     pub fn pause(&self, processes: &[ProcessIdentity]) -> Result<Vec<Signalled>, PauseError> {
-        let mut inner = self.lock();
+        let mut inner = self.inner.lock();
         if inner.closed {
             return Err(PauseError::Closed);
         }
@@ -109,7 +109,7 @@ impl PausedProcesses {
 
     /// Resumes processes in the same instant and returns the state of each afterwards.
     pub fn resume(&self, processes: &[ProcessIdentity]) -> Result<Vec<Signalled>, PauseError> {
-        let seen = self.lock().resume(processes);
+        let seen = self.inner.lock().resume(processes);
         processes
             .iter()
             .zip(seen)
@@ -122,7 +122,7 @@ impl PausedProcesses {
     /// Lets a process stand still or run for a slice of time, unless a fault has it paused. Returns
     /// true if it was signalled. Nothing is noted: this is for processes that end with the tester.
     pub fn slice(&self, process: &ProcessIdentity, runs: bool) -> bool {
-        let inner = self.lock();
+        let inner = self.inner.lock();
         if inner.paused.contains(process) || (inner.closed && !runs) {
             return false;
         }
@@ -133,18 +133,8 @@ impl PausedProcesses {
     /// Resumes every paused process without a runtime and refuses later pauses: the last way out.
     /// Returns the resumed processes.
     pub fn resume_all(&self) -> Vec<ProcessIdentity> {
-        let deadline = Instant::now() + LOCK_PATIENCE;
-        let mut inner = loop {
-            match self.inner.try_lock() {
-                Ok(inner) => break inner,
-                Err(TryLockError::Poisoned(poisoned)) => break poisoned.into_inner(),
-                Err(TryLockError::WouldBlock) if Instant::now() < deadline => {
-                    std::thread::sleep(Duration::from_millis(1));
-                }
-                // The holder of the lock is stuck; the journal lets `heal` do what this cannot.
-                Err(TryLockError::WouldBlock) => return Vec::new(),
-            }
-        };
+        // If the holder of the lock is stuck, the journal lets `heal` do what this cannot.
+        let Some(mut inner) = self.inner.try_lock_for(LOCK_PATIENCE) else { return Vec::new() };
         let paused: Vec<_> = inner.paused.iter().cloned().collect();
         inner.closed = true;
         inner.resume(&paused);
@@ -153,13 +143,7 @@ impl PausedProcesses {
 
     /// The processes that are paused now.
     pub fn paused(&self) -> Vec<ProcessIdentity> {
-        self.lock().paused.iter().cloned().collect()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Inner> {
-        // Each step leaves `paused` a superset of the stopped processes, so it is right also after
-        // a panic.
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.lock().paused.iter().cloned().collect()
     }
 }
 

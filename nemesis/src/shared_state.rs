@@ -22,9 +22,10 @@ use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, StoreSaid},
 };
+use parking_lot::Mutex;
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::Duration,
 };
 use tokio::{sync::watch, time::Instant};
@@ -164,14 +165,14 @@ impl SharedState {
 
     /// Notes whether this handle's fault impairs a server. Its deadline runs for as long as it does.
     pub(crate) fn set_impairing(&self, impairs: bool) {
-        let mut deadline = self.deadline.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut deadline = self.deadline.lock();
         let length = self.options.limits.map(|it| Duration::from_millis(it.fault_ms));
         *deadline = deadline.or_else(|| Instant::now().checked_add(length?)).filter(|_| impairs);
     }
 
     /// Drops a wait or a request to PD at the fault's deadline.
     pub(crate) async fn in_time<T>(&self, wait: impl Future<Output = T>) -> Result<T, CutShort> {
-        let deadline = *self.deadline.lock().unwrap_or_else(PoisonError::into_inner);
+        let deadline = *self.deadline.lock();
         match deadline {
             Some(deadline) => tokio::time::timeout_at(deadline, wait).await.or(Err(CutShort)),
             None => Ok(wait.await),
@@ -224,7 +225,7 @@ impl SharedState {
         down: Down,
         choose: impl FnOnce(&BTreeSet<StoreId>) -> Option<(T, Vec<StoreId>)>,
     ) -> Option<(T, Vec<StoreId>)> {
-        let mut records = self.records();
+        let mut records = self.records.lock();
         let (choice, stores) = choose(&records.out_of_reach())?;
         let all = records.down.iter().chain(stores.iter().map(|store| (store, &down)));
         let all = all.map(|(store, how)| (NetworkPlace::Store(*store), how.harm()));
@@ -237,23 +238,23 @@ impl SharedState {
 
     /// Notes that these stores are about to be paused.
     pub fn note_paused(&self, stores: &[StoreId]) {
-        self.records().down.extend(stores.iter().map(|store| (*store, Down::Paused)));
+        self.records.lock().down.extend(stores.iter().map(|store| (*store, Down::Paused)));
     }
 
     /// The stores that are down now, or frozen.
     pub fn down(&self) -> BTreeSet<StoreId> {
-        self.records().out_of_reach()
+        self.records.lock().out_of_reach()
     }
 
     /// Gives stores back; they run again.
     pub fn give_back(&self, stores: &[StoreId]) {
-        self.records().down.retain(|store, _| !stores.contains(store));
+        self.records.lock().down.retain(|store, _| !stores.contains(store));
     }
 
     /// Notes that a fault is in force from now on, or has just taken more stores. If that leaves a
     /// region without a majority, every fault in force is marked.
     pub(crate) fn in_force(&self, record: &FaultRecord, regions: &[Region]) {
-        let mut records = self.records();
+        let mut records = self.records.lock();
         let fresh = InForce { name: record.name, majority_left: true };
         records.in_force.entry(record.fault).or_insert(fresh);
         let cuts = records.disturbed.values().flatten().flat_map(Disturbance::cuts).copied();
@@ -268,7 +269,7 @@ impl SharedState {
 
     /// Notes that a fault is over. Returns true if it left a majority all the time.
     pub(crate) fn over(&self, record: &FaultRecord) -> bool {
-        let mut records = self.records();
+        let mut records = self.records.lock();
         let ended = records.in_force.remove(&record.fault);
         self.publish(&records);
         ended.is_none_or(|fault| fault.majority_left)
@@ -281,29 +282,29 @@ impl SharedState {
 
     /// Notes that a choreography has hurt a store as a leader.
     pub(crate) fn note_led(&self, leader: StoreId) {
-        let mut records = self.records();
+        let mut records = self.records.lock();
         *records.leaders_hurt.times.entry(leader).or_default() += 1;
         records.leaders_hurt.changed = None;
     }
 
     /// Notes that a region's membership was changed by its leader.
     pub(crate) fn note_changed(&self, region: RegionId, leader: StoreId) {
-        self.records().leaders_hurt.changed = Some((region, leader));
+        self.records.lock().leaders_hurt.changed = Some((region, leader));
     }
 
     /// The leaders that choreographies have hurt so far.
     pub(crate) fn leaders_hurt(&self) -> LeadersHurt {
-        self.records().leaders_hurt.clone()
+        self.records.lock().leaders_hurt.clone()
     }
 
     /// Reads or changes the current round.
     pub(crate) fn round<T>(&self, access: impl FnOnce(&mut Round) -> T) -> T {
-        access(&mut self.records().round)
+        access(&mut self.records.lock().round)
     }
 
     /// Reads or changes the state of churn.
     pub(crate) fn churn<T>(&self, access: impl FnOnce(&mut ChurnState) -> T) -> T {
-        access(&mut self.records().churn)
+        access(&mut self.records.lock().churn)
     }
 
     /// Each store's turns as leader. It is empty unless leaders rotate.
@@ -313,12 +314,12 @@ impl SharedState {
 
     /// Notes the disturbance that a fault is about to begin.
     pub(crate) fn note_disturbed(&self, fault: usize, each: Vec<Disturbance>) {
-        self.records().disturbed.insert(fault, each);
+        self.records.lock().disturbed.insert(fault, each);
     }
 
     /// Notes that a fault's disturbance is over.
     pub(crate) fn note_disturbance_ended(&self, fault: usize) {
-        self.records().disturbed.remove(&fault);
+        self.records.lock().disturbed.remove(&fault);
     }
 
     /// Notes the number of replicas to restore at the end of the run.
@@ -332,40 +333,41 @@ impl SharedState {
     /// Notes the number of replicas wanted from now on. Returns the number before; `None` = the
     /// number to restore is unknown.
     pub(crate) fn want_replicas(&self, replicas: u32) -> Option<u32> {
-        let mut records = self.records();
+        let mut records = self.records.lock();
         let noted = records.replicas.as_mut()?;
         Some(std::mem::replace(&mut noted.wanted, replicas))
     }
 
     /// Notes a change of the number of replicas. The first `from` is restored at the end.
     pub fn note_replicas(&self, from: u32, to: u32) {
-        self.records().replicas.get_or_insert(Replicas { initial: from, wanted: to }).wanted = to;
+        self.records.lock().replicas.get_or_insert(Replicas { initial: from, wanted: to }).wanted =
+            to;
     }
 
     /// The number of replicas to restore and the one wanted now, if they differ.
     pub fn changed_replicas(&self) -> Option<(u32, u32)> {
-        let Replicas { initial, wanted } = self.records().replicas?;
+        let Replicas { initial, wanted } = self.records.lock().replicas?;
         (initial != wanted).then_some((initial, wanted))
     }
 
     /// The number of replicas wanted now.
     pub(crate) fn wanted_replicas(&self) -> Option<u32> {
-        self.records().replicas.map(|replicas| replicas.wanted)
+        self.records.lock().replicas.map(|replicas| replicas.wanted)
     }
 
     /// Keeps PD from correcting the replicas of any region.
     pub(crate) async fn suspend_repairs(&self) -> Result<(), TargetError> {
         let pd = self.target.change_steps()?;
         let limit = pd.repair_limit().await?;
-        self.records().repair_limit.get_or_insert(limit);
+        self.records.lock().repair_limit.get_or_insert(limit);
         pd.limit_repairs(0).await
     }
 
     /// Undoes [`Self::suspend_repairs`], if that is still to be done.
     pub(crate) async fn resume_repairs(&self) -> Result<(), TargetError> {
-        let Some(limit) = self.records().repair_limit else { return Ok(()) };
+        let Some(limit) = self.records.lock().repair_limit else { return Ok(()) };
         self.target.change_steps()?.limit_repairs(limit).await?;
-        self.records().repair_limit = None;
+        self.records.lock().repair_limit = None;
         Ok(())
     }
 
@@ -373,7 +375,7 @@ impl SharedState {
     /// failures in sentences; `verb` says in them what a store could not be.
     pub async fn heal(&self, verb: &str) -> Vec<String> {
         let of = |wanted| {
-            let records = self.records();
+            let records = self.records.lock();
             let down = records.down.iter().filter(|(_, down)| **down == wanted);
             down.map(|(store, _)| *store).collect::<Vec<_>>()
         };
@@ -433,7 +435,7 @@ impl SharedState {
 
     /// Ends every disturbance that is left. Returns the failures in sentences.
     async fn end_disturbances(&self) -> Vec<String> {
-        let left = self.records().disturbed.clone();
+        let left = self.records.lock().disturbed.clone();
         let mut unhealed = Vec::new();
         for (fault, each) in left {
             let (_, step) = each[0].steps();
@@ -466,10 +468,6 @@ impl SharedState {
         }
         self.observer.record(What::FaultComplete(step));
         healed
-    }
-
-    fn records(&self) -> MutexGuard<'_, Records> {
-        self.records.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -45,8 +45,13 @@ const OF_REAL_RUNS: [&str; 24] = [
 /// The flags of `simulate` that are not about the plan's contents, besides those about output.
 const BESIDE_A_PLAN: [&str; 4] = ["--seed", "--runs", "--shard", "--fail-fast"];
 /// Values that ask for what a command does anyway, although clap has no default for their flags.
-const IMPLIED: [(&str, &str); 5] =
-    [("--client", "direct"), ("--pd", "1"), ("--zones", "0"), ("--regions", "1"), ("--jobs", "1")];
+const IMPLIED: [(&str, &str); 5] = [
+    ("--client", "direct"),
+    ("--pd-count", "1"),
+    ("--zones", "0"),
+    ("--regions", "1"),
+    ("--jobs", "1"),
+];
 
 /// Removes the flags that a command never uses from its short and long help.
 pub fn hide_others(command: Command, command_path: &str) -> Command {
@@ -118,7 +123,6 @@ fn why_never_used(command_path: &str, flag: &str) -> Option<&'static str> {
 /// Says why a command has no use for a flag alongside its other flags, and what to do.
 fn why_unused(running: &Running<'_>, flag: &str) -> Option<&'static str> {
     let target = running.value("target").unwrap_or_default();
-    let is_pd_count = running.value("pd").is_some_and(|pd| pd.parse::<u32>().is_ok());
     let is_simulated = running.value("simulate") == Some("true");
     let names_hosts = ["ssh", "topology", "tiup_cluster"]
         .into_iter()
@@ -132,13 +136,10 @@ fn why_unused(running: &Running<'_>, flag: &str) -> Option<&'static str> {
         (_, "--ssh-command") if target == "attach" && !names_hosts => {
             "no host is reached by ssh without --ssh, --topology or --tiup-cluster; omit it"
         }
-        ("fuzz" | "self-test", "--pd") if is_pd_count && target != "attach" => {
+        ("fuzz" | "self-test", "--pd-count") if target != "attach" => {
             "each run chooses its number of PDs; omit it"
         }
-        ("fuzz", _)
-            if is_simulated
-                && (flag == "--pd" || !targets_of(flag).contains(&TargetName::Embedded)) =>
-        {
+        ("fuzz", _) if is_simulated && !targets_of(flag).contains(&TargetName::Embedded) => {
             "it cannot be simulated; omit it, or --simulate"
         }
         ("fuzz", "--read")
@@ -190,7 +191,7 @@ fn flag_of(arg: &Arg) -> String {
 pub(super) mod tests {
     use crate::cli::defaults;
 
-    /// The flags that a command's short or long help has a row for, with their visible aliases.
+    /// The flags that a command's short or long help has a row for.
     pub fn listed(command_path: &[&str], is_long: bool) -> Vec<String> {
         let mut root = defaults::command();
         root.build();
@@ -202,7 +203,7 @@ pub(super) mod tests {
             clap::Arg::is_hide_short_help_set
         };
         let shown = command.get_arguments().filter(|it| !it.is_hide_set() && !is_hidden(it));
-        let names = shown.filter_map(clap::Arg::get_long_and_visible_aliases).flatten();
+        let names = shown.filter_map(clap::Arg::get_long);
         names.map(|it| format!("--{it}")).collect()
     }
 

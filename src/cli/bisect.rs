@@ -14,7 +14,7 @@ use plan::{
     Plan,
     config::{BinariesConfig, PlaygroundConfig, TargetConfig},
 };
-use run_directory::plain_file::{SMALL_BYTES_MAX, read_settings};
+use run_directory::plain_file::read_text;
 use std::path::{Path, PathBuf};
 
 /// The flags of `bisect`.
@@ -59,10 +59,10 @@ impl BisectArgs {
 
     fn versions(&self) -> Result<Vec<Version>, Failure> {
         let file = self.versions.display();
-        let text = read_settings(&self.versions, SMALL_BYTES_MAX).map_err(|error| {
+        let text = read_text(&self.versions).map_err(|error| {
             Failure::new(Exit::of_unread(&error), format!("cannot read {file}: {error}"))
         })?;
-        let lines = text.lines().map(str::trim);
+        let lines = text.split(['\n', '\r']).map(str::trim);
         let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
         let versions = lines.map(version).collect::<Result<Vec<Version>, Failure>>()?;
         if versions.is_empty() {

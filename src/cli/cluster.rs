@@ -72,10 +72,10 @@ pub struct UpArgs {
     #[command(flatten)]
     pub components: ComponentArgs,
     /// Number of stores [default: 6, or as many as the tag's data has]
-    #[arg(long, value_name = "N", alias = "stores")]
+    #[arg(long, value_name = "N")]
     pub kv: Option<u32>,
     /// Number of PDs; 3 tolerate a failure [default: 1, or as many as the tag's data has]
-    #[arg(long, value_name = "N", visible_alias = "pd-count")]
+    #[arg(long, value_name = "N")]
     #[arg(hide_short_help = true)]
     pub pd: Option<u32>,
     /// The cluster's tag; its data is kept and reused [default: random, and the data is removed on
@@ -100,7 +100,7 @@ pub struct UpArgs {
     #[arg(hide_short_help = true)]
     pub without_monitor: bool,
     /// Return once the cluster is ready, and leave it running until `cluster down`
-    #[arg(short = 'd', long, visible_alias = "background")]
+    #[arg(short = 'd', long)]
     pub detach: bool,
     /// Number of replicas of a region [default: 3, or as many as there are stores]
     #[arg(long, value_name = "N")]

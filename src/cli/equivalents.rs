@@ -1,24 +1,11 @@
-//! Jepsen's words on our command line: aliases where the meaning is the same, and hints where it
-//! is not. `docs/glossary.md` has the table.
+//! Jepsen's words on our command line: its names of faults, and hints for its flags that have no
+//! alias. `docs/glossary.md` has the table.
 
 use clap::{
-    Command, Error,
+    Error,
     error::{ContextKind, ErrorKind},
 };
 use nemesis::Deck;
-
-/// Adds the aliases of flags to a command and to those below it.
-pub fn with_aliases(command: Command) -> Command {
-    let counts_tests = ["simulate", "fuzz", "replay"].contains(&command.get_name());
-    let has_limit = command.get_arguments().any(|it| it.get_long() == Some("for"));
-    let has_time = ["test", "simulate", "draw"].contains(&command.get_name()) && !has_limit;
-    command.mut_subcommands(with_aliases).mut_args(|arg| match arg.get_long() {
-        Some("for") => arg.alias("time-limit"),
-        Some("time") if has_time => arg.alias("time-limit"),
-        Some("runs" | "times") if counts_tests => arg.alias("test-count"),
-        _ => arg,
-    })
-}
 
 /// Returns our name of a fault: `mix` for `all`, and `kill@leader` for `kill-leader`.
 pub fn fault_name(name: &str) -> String {
@@ -61,6 +48,7 @@ mod tests {
             ("simulate", "--time-limit 9 --test-count 2", "--time 9 --runs 2"),
             ("fuzz", "--time-limit 9 --nemesis all", "--for 9 --nemesis mix"),
             ("shrink run", "--time-limit 9", "--for 9"),
+            ("nightly", "--budget 9", "--time-limit 9"),
             ("replay run", "--test-count 2", "--times 2"),
             (
                 "test",

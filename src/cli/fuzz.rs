@@ -25,10 +25,10 @@ pub struct FuzzArgs {
     #[arg(long, conflicts_with = "target")]
     pub simulate: bool,
     /// Maximum number of runs [default: 100, or no limit with --for]
-    #[arg(long, value_name = "N")]
+    #[arg(long, alias = "test-count", value_name = "N")]
     pub runs: Option<u64>,
     /// Time limit (seconds, or with a unit: 30m)
-    #[arg(long = "for", value_name = "TIME", value_parser = parse_ms)]
+    #[arg(long = "for", alias = "time-limit", value_name = "TIME", value_parser = parse_ms)]
     pub for_ms: Option<u64>,
     /// Random seed of the plans [default: random, and printed]
     #[arg(long)]
@@ -61,7 +61,7 @@ pub struct FuzzArgs {
     #[arg(long)]
     pub keep_runs: bool,
     /// Fuzz profile: a file that restricts the generated plans (docs/fuzzing.md)
-    #[arg(long, value_name = "FILE", visible_alias = "fuzz-profile")]
+    #[arg(long = "fuzz-profile", value_name = "FILE")]
     pub profile: Option<PathBuf>,
     /// Faults to use, separated by commas [default: the fuzz profile's, or all]
     #[arg(long, value_name = "FAULTS", value_delimiter = ',')]

@@ -50,7 +50,6 @@ mod shape;
 mod shell;
 mod shrink;
 mod simulate;
-mod spellings;
 mod suggested;
 mod target;
 mod target_check;
@@ -110,7 +109,7 @@ pub const VERSION: &str = env!("VERSION_WITH_COMMIT");
 
 /// The parsed command line.
 #[derive(Debug, Parser)]
-#[command(name = "jepsen-tikv", version = VERSION, mut_subcommands(equivalents::with_aliases))]
+#[command(name = "jepsen-tikv", version = VERSION)]
 #[command(about = "Jepsen-style tester for TiKV: injects faults and checks that it stays correct")]
 pub struct Cli {
     /// The amount of messages beside the results
@@ -160,7 +159,6 @@ pub enum Command {
     /// Load records as `go-ycsb load tikv` does
     Load(YcsbArgs),
     /// Run a workload as `go-ycsb run tikv` does
-    #[command(alias = "run")]
     Ycsb(YcsbArgs),
     /// Count the distinct keys in all regions
     Count(CountArgs),
@@ -226,7 +224,6 @@ pub enum Command {
     /// Run the self-test, earlier failures and a broad set of tests, within a time limit
     Nightly(Box<NightlyArgs>),
     /// Check a running cluster continuously, with few operations and no faults
-    #[command(alias = "watch")]
     Monitor(Box<MonitorArgs>),
     /// Measure what recording costs (docs/benchmarks.md)
     #[command(hide = true)]
@@ -330,8 +327,7 @@ fn parse_with<T: Into<OsString> + Clone>(
         if error.use_stderr() {
             return usage_failure(&unparsed, &arguments, error);
         }
-        let shown = spellings::one_each(unparsed.clone()).try_get_matches_from(&arguments).err();
-        shown.filter(|it| !it.use_stderr()).unwrap_or(error).exit()
+        error.exit()
     };
     let matches = command.try_get_matches_from_mut(&arguments).map_err(refused)?;
     applicable::refuse_others(&running::Running::of(&command, &matches))?;

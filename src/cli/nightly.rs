@@ -23,7 +23,7 @@ pub struct NightlyArgs {
     pub config: Option<PathBuf>,
     /// Total time limit, including the self-test except with --shard (seconds, or with a unit: 10m,
     /// 6h) [default: 1h]
-    #[arg(long, value_name = "TIME", value_parser = parse_ms, visible_alias = "time-limit")]
+    #[arg(long = "time-limit", alias = "budget", value_name = "TIME", value_parser = parse_ms)]
     pub budget: Option<u64>,
     /// Number of clusters that run at once; allow two cores for each [default: 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]

@@ -76,7 +76,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--operations get=3,put=2,cas=1", "--workload register", InFile),
     ("--p99-max 200ms", "", InFile),
     ("--pause-ms-max 9000", "", InFile),
-    ("--pd 3", "", InFile),
+    ("--pd-count 3", "", InFile),
     ("--pd-config DIR/pd.toml", REAL, InFile),
     ("--pd-port 4000", "", InFile),
     ("--pd-server /bin/true", REAL, InFile),

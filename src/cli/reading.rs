@@ -21,6 +21,7 @@ pub struct ReadArgs {
         require_equals = true,
         default_missing_value = "true"
     )]
+    #[arg(value_parser = clap::builder::BoolishValueParser::new())]
     pub independent: Option<bool>,
     /// What orders the operations in EDN, JSON and text logs [default: detected]
     #[arg(long, value_enum, hide_short_help = true)]

@@ -53,7 +53,7 @@ const VALUES: [(&str, &str); 32] = [
     ("patience", "60 300"),
     ("pause-ms-max", "4000 30000 200"),
     ("pause-ms-min", "300 4000 9000 100"),
-    ("pd", "1 3"),
+    ("pd-count", "1 3"),
     ("prefix", "jepsen-tikv/ t-jepsen- -p;q"),
     ("rate", "200 96 8"),
     ("read-staleness", "0 1500ms 90"),

@@ -17,7 +17,7 @@ pub struct ReplayArgs {
     pub run: PathBuf,
     /// Number of runs; prints how many of them failed, and whether in the same way as the given run
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
-    #[arg(conflicts_with_all = ["live", "metrics", "tui"])]
+    #[arg(alias = "test-count", conflicts_with_all = ["live", "metrics", "tui"])]
     pub times: Option<u32>,
     /// Run in virtual time, regardless of the plan's target
     #[arg(long, conflicts_with_all = ["live", "metrics", "tui"])]
@@ -26,6 +26,7 @@ pub struct ReplayArgs {
     /// with --times at its failure]
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true)]
     #[arg(default_missing_value = "true")]
+    #[arg(value_parser = clap::builder::BoolishValueParser::new())]
     pub fail_fast: Option<bool>,
     /// Programs and hosts of the plan
     #[command(flatten)]

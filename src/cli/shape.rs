@@ -82,7 +82,7 @@ impl ShapeArgs {
     pub fn on(&self, target: &TargetArgs) -> Result<Config, Failure> {
         let seed = u64::from(rand::random::<u32>());
         let mut config = Config { seed, target: target.target()?, ..Config::default() };
-        config.cluster.pds = target.pds()?;
+        config.cluster.pds = target.pd_count.unwrap_or(1);
         config.workload.prefix = target.prefix()?;
         config.nemesis.faults.clear();
         Ok(Given::of(self)?.applied_to(config)?)

@@ -2,10 +2,7 @@
 //!
 //! In: a shell's name, or a folder. Out: a script on stdout; pages on stdout or in the folder.
 
-use super::{
-    defaults::{self, leaked},
-    spellings,
-};
+use super::defaults::{self, leaked};
 use crate::failure::{Exit, Failure};
 use clap::{Args, Command};
 use clap_complete::Shell;
@@ -60,7 +57,7 @@ impl ManArgs {
     pub fn run(&self) -> Result<Exit, Failure> {
         let Some(folder) = &self.out else {
             let mut page = Vec::new();
-            clap_mangen::Man::new(spellings::one_each(defaults::command()))
+            clap_mangen::Man::new(defaults::command())
                 .render(&mut page)
                 .map_err(Failure::software)?;
             return to_stdout(&page);
@@ -68,7 +65,7 @@ impl ManArgs {
         std::fs::create_dir_all(folder).map_err(|error| {
             Failure::target_or_disk(format!("cannot write pages to {}: {error}", folder.display()))
         })?;
-        let mut command = spellings::one_each(defaults::command()).disable_help_subcommand(true);
+        let mut command = defaults::command().disable_help_subcommand(true);
         command.build();
         write_pages(&command, folder)?;
         text::result(format_args!("wrote the manual pages to {}", folder.display()));

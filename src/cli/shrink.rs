@@ -22,7 +22,7 @@ pub struct ShrinkArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub attempts_per_step: Option<u32>,
     /// Time limit for the whole command (seconds, or with a unit: 30m); rerun it to continue
-    #[arg(long = "for", value_name = "TIME", value_parser = parse_ms)]
+    #[arg(long = "for", alias = "time-limit", value_name = "TIME", value_parser = parse_ms)]
     pub for_ms: Option<u64>,
     /// Number of runs of the smallest plan at the end, to measure its failure rate, as far as
     /// --for allows. A plan that fails too rarely is replaced by its predecessor. A simulation

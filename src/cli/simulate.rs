@@ -21,7 +21,7 @@ pub struct SimulateArgs {
     pub plan: Option<PathBuf>,
     /// Number of runs, with consecutive seeds from --seed; prints how many failed
     #[arg(long, value_name = "N", conflicts_with_all = ["json", "details", "per_key"])]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    #[arg(alias = "test-count", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub runs: Option<u64>,
     /// Execute the I-th of N equal parts of the runs (docs/many-machines.md)
     #[arg(long, value_name = "I/N", requires_all = ["runs", "seed"], hide_short_help = true)]

@@ -61,13 +61,12 @@ pub struct TargetArgs {
     #[arg(long, value_name = "VERSION")]
     #[arg(hide_short_help = true)]
     pub version: Option<String>,
-    /// attach: PD's address; others: the number of PDs
-    ///
-    /// With --target attach it takes PD's endpoints, and one is enough. Otherwise, write --pd-count
-    /// for the number of PDs to start; 3 tolerate a failure.
-    #[arg(long, value_delimiter = ',', value_name = "N|HOST:PORT", hide_short_help = true)]
-    #[arg(visible_alias = "pd-count")]
+    /// attach: PD's address; one is enough
+    #[arg(long, value_delimiter = ',', value_name = "HOST:PORT", hide_short_help = true)]
     pub pd: Vec<String>,
+    /// Number of PDs to start; 3 tolerate a failure [default: 1]
+    #[arg(long, value_name = "N", hide_short_help = true)]
+    pub pd_count: Option<u32>,
     #[command(flatten)]
     hosts: TopologyArgs,
     /// attach: ssh destination of a store's host, for sending signals (may be repeated)
@@ -174,18 +173,6 @@ impl TargetArgs {
         Ok(&self.settings.given(self.region_split_size.as_deref())?.shape)
     }
 
-    /// Returns the number of PDs to start.
-    pub fn pds(&self) -> Result<u32, Failure> {
-        match (self.target, self.pd.as_slice()) {
-            (TargetName::Attach, _) | (_, []) => Ok(1),
-            (_, [count]) if let Ok(count) = count.parse() => Ok(count),
-            _ => Err(Failure::usage(format!(
-                "--pd {} is not a valid number of PDs; endpoints need --target attach",
-                self.pd.join(",")
-            ))),
-        }
-    }
-
     fn attach(&self) -> Result<AttachConfig, Failure> {
         if self.pd.is_empty() && self.hosts.given().is_none() {
             return Err(Failure::usage(
@@ -249,6 +236,12 @@ impl TargetArgs {
     }
 
     fn refuse_foreign_flags(&self) -> Result<(), Failure> {
+        // tiup playground's --pd is a number.
+        if let [count] = &self.pd[..]
+            && count.parse::<u32>().is_ok()
+        {
+            return Err(Failure::usage(format!("--pd takes an address: use --pd-count {count}")));
+        }
         let settings = self.settings.first_given();
         let given = [
             (settings.unwrap_or_default(), settings.is_some()),
@@ -258,7 +251,8 @@ impl TargetArgs {
             ("--pd-server", self.pd_server.is_some()),
             ("--region-split-size", self.region_split_size.is_some()),
             ("--version", self.version.is_some()),
-            ("--pd", self.pds().is_err()),
+            ("--pd", !self.pd.is_empty()),
+            ("--pd-count", self.pd_count.is_some()),
             (self.hosts.given().unwrap_or_default(), self.hosts.given().is_some()),
             ("--ssh", !self.ssh.is_empty()),
             ("--ssh-command", self.ssh_command != "ssh"),
@@ -272,10 +266,8 @@ impl TargetArgs {
             ("--allow-mixed-apis", self.allow_mixed_apis),
             ("--keep-keys", self.keep_keys),
         ];
-        // A --pd that is no number has endpoints.
-        let targets =
-            |flag| if flag == "--pd" { &[TargetName::Attach][..] } else { targets_of(flag) };
-        let mut given = given.into_iter().filter(|it| it.1).map(|(flag, _)| (flag, targets(flag)));
+        let mut given =
+            given.into_iter().filter(|it| it.1).map(|(flag, _)| (flag, targets_of(flag)));
         let Some((flag, of)) = given.find(|(_, of)| !of.contains(&self.target)) else {
             return Ok(());
         };
@@ -296,7 +288,8 @@ pub(super) fn targets_of(flag: &str) -> &'static [TargetName] {
         "--tikv-server" | "--pd-server" | "--upgrade-to" | "--failpoint" | "--tikv-config"
         | "--pd-config" | "--set" | "--stress" => &[TargetName::Binaries],
         "--region-split-size" | "--version" => &[TargetName::Binaries, TargetName::Playground],
-        "--tiup-cluster" | "--topology" | "--kubernetes" | "--ssh" | "--ssh-command"
+        "--pd-count" => &[TargetName::Embedded, TargetName::Binaries, TargetName::Playground],
+        "--pd" | "--tiup-cluster" | "--topology" | "--kubernetes" | "--ssh" | "--ssh-command"
         | "--kill-command" | "--start-command" | "--ca" | "--cert" | "--key" | "--allow-faults"
         | "--allow-crash" | "--allow-mixed-apis" | "--keep-keys" => &[TargetName::Attach],
         _ => TargetName::value_variants(),

@@ -60,7 +60,7 @@ mod tests {
         let plan =
             |flags: &str| read_test_flags(&words(format!("test --nemesis none --seed 1 {flags}")));
         for flags in [
-            "--pd 3 --prefix=-a",
+            "--pd-count 3 --prefix=-a",
             "--target binaries --tikv-server /bin/false --pd-server /bin/false --stress \
              --set gc.batch-keys=1 --set 2:gc.batch-keys=2",
             "--target attach --pd 127.0.0.1:1,127.0.0.1:2 --keep-keys \

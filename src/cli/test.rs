@@ -34,7 +34,9 @@ pub const RUNS_TRIED: usize = 50;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize)]
 #[serde(into = "bool")]
 pub enum Switch {
+    #[value(aliases = ["true", "yes", "1"])]
     On,
+    #[value(aliases = ["false", "no", "0"])]
     Off,
 }
 
@@ -202,6 +204,7 @@ pub struct TestArgs {
     ///
     /// --time-limit is another name for it.
     #[arg(long, default_value = built_in("--time"), value_parser = parse_ms, help_heading = "Time")]
+    #[arg(alias = "time-limit")]
     pub time: u64,
     /// Random seed [default: random, and printed]
     #[arg(long, help_heading = "Time")]

@@ -14,13 +14,7 @@ pub struct YcsbArgs {
     pub db: Option<String>,
     /// Java property file, or workloada to workloadf; repeat it or use commas for several (the last
     /// wins)
-    #[arg(
-        short = 'P',
-        long = "property_file",
-        value_name = "FILE",
-        alias = "property-file",
-        value_delimiter = ','
-    )]
+    #[arg(short = 'P', long = "property_file", value_name = "FILE", value_delimiter = ',')]
     pub property_files: Vec<String>,
     /// A property, with go-ycsb's names and defaults; overrides files
     #[arg(short = 'p', long = "prop", value_name = "NAME=VALUE")]

@@ -2,9 +2,10 @@
 //!
 //! In: the checks and their results. Out: a line for each check, and the failed ones.
 
-use report::{Form, wrapped};
+use report::Form;
 use serde::Serialize;
 use std::io::IsTerminal;
+use text::words::wrapped;
 
 /// In a narrower space than this, wrapping makes a text harder to read.
 const ROOM_MIN: usize = 40;

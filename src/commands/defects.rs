@@ -38,7 +38,7 @@ pub fn command(name: Option<&str>) -> Result<Exit, Failure> {
 /// Prints words beside their label.
 fn row(label: &str, text: &str, width: usize) {
     let labels = std::iter::once(label).chain(std::iter::repeat(""));
-    for (label, line) in labels.zip(report::wrapped(text, width - MARGIN)) {
+    for (label, line) in labels.zip(text::words::wrapped(text, width - MARGIN)) {
         text::result(format_args!("{label:MARGIN$}{line}"));
     }
 }

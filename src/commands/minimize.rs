@@ -16,7 +16,7 @@ use checker::Counterexample;
 use judge::{Assessment, Judging, counterexamples};
 use run_directory::RunDirectory;
 use std::sync::OnceLock;
-use text::complain;
+use text::{complain, words::counted};
 
 /// Minimizes a history. Ends like `check`: with the code for invalid if a counterexample was found.
 pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
@@ -71,8 +71,8 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
         let count = found.operations.len();
         let all = key.map_or(judgement.operation_count(), |key| key.calls);
         text::result(format_args!(
-            "{count} operation{} instead of {}: {}",
-            if count == 1 { "" } else { "s" },
+            "{} instead of {}: {}",
+            counted(count, "operation"),
             all,
             args.output.display()
         ));
@@ -92,7 +92,7 @@ fn describe(judged: &Assessment, of: &str, found: &Counterexample, is_key: bool)
         return lines.iter().for_each(|line| text::prepared(line));
     }
     let sentence = format!("{}{of}: {}", if is_key { "key " } else { "" }, found.sentence);
-    report::wrapped(&sentence, form.width).iter().for_each(text::result);
+    text::words::wrapped(&sentence, form.width).iter().for_each(text::result);
     for line in &found.drawing {
         text::result(format_args!("  {line}"));
     }

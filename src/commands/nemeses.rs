@@ -58,7 +58,7 @@ fn list(width: usize) -> Vec<String> {
         lines.extend([String::new(), offered]);
         for (name, effect) in faults {
             let names = std::iter::once(name).chain(std::iter::repeat(""));
-            let effects = report::wrapped(&effect, width.clamp(60, 120) - MARGIN);
+            let effects = text::words::wrapped(&effect, width.clamp(60, 120) - MARGIN);
             lines.extend(
                 names
                     .zip(effects)

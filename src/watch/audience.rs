@@ -14,16 +14,14 @@ use crate::{
     },
 };
 use histories::Outcome;
+use parking_lot::Mutex;
 use plan::Plan;
 use run::{
     RunError,
     audience::{Audience, Joining, Listeners, Running},
     listener::{Listener, RunEvent},
 };
-use std::{
-    net::SocketAddr,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-};
+use std::{net::SocketAddr, sync::Arc};
 use text::progress::Progress;
 use tokio::runtime::Runtime;
 
@@ -66,7 +64,7 @@ impl Watching {
             tester: Some(tester.clone()),
         })?;
         if let Some(seen) = &self.seen {
-            *seen.lock().unwrap_or_else(PoisonError::into_inner) = Some(watched.past());
+            *seen.lock() = Some(watched.past());
         }
         if let Some(addr) = self.live {
             // The run's own runtime ends before there is a verdict.
@@ -77,7 +75,7 @@ impl Watching {
             match serving.await.map_err(Failure::software).flatten() {
                 Ok(live) => {
                     running.progress.address(&format!("live:   {}", live.url()));
-                    *self.page() = Some((runtime, live));
+                    *self.page.lock() = Some((runtime, live));
                 }
                 Err(failure) => {
                     runtime.shutdown_background();
@@ -88,13 +86,9 @@ impl Watching {
         Ok(Some(Arc::new(Shown { tester, watched })))
     }
 
-    fn page(&self) -> MutexGuard<'_, Option<(Runtime, Live)>> {
-        self.page.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// The page that is still there when the run is over. To be called outside of a runtime.
     pub fn ended_page(self) -> EndedPage {
-        EndedPage::of(self.page().take())
+        EndedPage::of(self.page.lock().take())
     }
 }
 

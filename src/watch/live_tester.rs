@@ -6,10 +6,11 @@
 use crate::watch::live::{FaultShown, OperationShown, Tester, TesterSeen};
 use histories::{Event, Process, What};
 use judge::faults_seen::{FaultFinder, FaultSeen};
+use parking_lot::Mutex;
 use run::recording::Recording;
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, PoisonError},
+    sync::Arc,
     time::{Instant, SystemTime, UNIX_EPOCH},
 };
 use text::progress::Progress;
@@ -42,23 +43,19 @@ impl LiveTester {
         let process = Process::Nemesis;
         let what = what.clone();
         let event = Event { index: 0, time_ns, process, what, error: None, attempts: vec![] };
-        self.faults().finder.observe(event.borrowed());
+        self.faults.lock().finder.observe(event.borrowed());
     }
 
     /// Sets the faults in force now.
     pub fn in_force(&self, names: &[String]) {
-        names.clone_into(&mut self.faults().in_force);
-    }
-
-    fn faults(&self) -> std::sync::MutexGuard<'_, Faults> {
-        self.faults.lock().unwrap_or_else(PoisonError::into_inner)
+        names.clone_into(&mut self.faults.lock().in_force);
     }
 }
 
 impl Tester for LiveTester {
     fn look(&self) -> TesterSeen {
         let apart_s = {
-            let mut looked = self.looked.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut looked = self.looked.lock();
             let apart = looked.elapsed();
             *looked = Instant::now();
             apart.as_secs_f64().max(1e-3)
@@ -79,7 +76,7 @@ impl Tester for LiveTester {
             }
         }
         let (phase, elapsed, length) = self.progress.current();
-        let faults = self.faults();
+        let faults = self.faults.lock();
         // The start of the run's clock, in the page's time.
         let zero_ms = unix_ms().saturating_sub(self.recording.now_ns() / 1_000_000);
         let all = faults.finder.clone().finish();

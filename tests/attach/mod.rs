@@ -38,7 +38,7 @@ fn every_command(bystander: &Bystander, fitting: &str, other: &str) {
                 "test ATTACH {SMALL} --workload {workload} --regions 3 --nemesis none --time 2"
             ),
             format!("monitor ATTACH --workload {workload} --concurrency 1 --part 9 --parts 1"),
-            "fuzz ATTACH --profile fuzz.toml --runs 1 --seed 1".to_owned(),
+            "fuzz ATTACH --fuzz-profile fuzz.toml --runs 1 --seed 1".to_owned(),
         ]
     };
     let [test, monitor, fuzz] = commands(fitting);

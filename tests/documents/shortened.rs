@@ -101,8 +101,8 @@ pub fn shortened(command: &str, pd: &str) -> String {
                 add("--stores 3");
             }
         }
-        "fuzz" if given("--seed") => add("--profile small.toml"),
-        "fuzz" => add("--profile small.toml --seed 1"),
+        "fuzz" if given("--seed") => add("--fuzz-profile small.toml"),
+        "fuzz" => add("--fuzz-profile small.toml --seed 1"),
         "scenario" if given("two-stores") => add("--window 1 --gap-max 5m --keys 100"),
         "scenario" => add("--window 1 --keys 100"),
         "shrink" if given("--for") => add("--attempts-per-step 1 --times 1"),

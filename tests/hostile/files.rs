@@ -216,7 +216,7 @@ fn what_the_user_names_may_be_a_pipe_or_a_link() {
         &["plan", "check", "endless"],
         &["--config", "endless", "plan", "draw"],
         &["nightly", "--config", "endless"],
-        &["fuzz", "--simulate", "--runs", "1", "--profile", "endless"],
+        &["fuzz", "--simulate", "--runs", "1", "--fuzz-profile", "endless"],
         &["load", "-P", "endless"],
     ] {
         let output = run(dir.path(), arguments);

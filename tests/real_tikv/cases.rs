@@ -84,7 +84,7 @@ cases! {
         LoseMessages "lost_per_mille=200" => "lost",
         PartitionClient "" => "held back",
     ]
-    pds: "--workload txn-register --pd 3" [
+    pds: "--workload txn-register --pd-count 3" [
         TransferPdLeader "" => "pd",
         PausePd "" => "was paused",
         KillPd "length_ms=500" => "was down",

@@ -195,7 +195,7 @@ def experiments():
     binaries = "--target binaries --tikv-server /bin/false --pd-server /bin/false"
     run("plans", f"plan draw {binaries} --workload bank --read-paths all --seed 1", "read-paths")
     run("plans", f"plan draw {binaries} --nemesis clock-skew --clock-drift 20 --seed 1", "drift")
-    run("plans", "plan draw --pd 3 --nemesis delay@pd-leader=50ms,partition@leader/pd-leader --seed 1", "aims")
+    run("plans", "plan draw --pd-count 3 --nemesis delay@pd-leader=50ms,partition@leader/pd-leader --seed 1", "aims")
     # As above, these are edited and then checked by the release.
     plan = json.loads(run("plans", "plan draw --nemesis kill@leader --time 60 --seed 1"))
     pods = {"kubernetes": {"cluster": "tidb/basic", "image": "tester:old"}}

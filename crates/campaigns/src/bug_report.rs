@@ -6,7 +6,6 @@ use crate::{
     CampaignError,
     earlier_rounds::{self, EarlierRounds},
     markdown_text::{Place, literal},
-    plural::counted,
 };
 use cluster_settings::profile::Profile;
 use findings::{known, known_names};
@@ -25,6 +24,7 @@ use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
 };
+use text::words::counted;
 
 const FILE: &str = "bug-report.md";
 /// The name of the file with the result of shrinking.

@@ -5,7 +5,7 @@
 //! else's, so an earlier round takes its cluster and its programs from the last one, whose
 //! programs the user has named.
 
-use crate::{CampaignError, plural::counted};
+use crate::CampaignError;
 use plan::{Plan, config::ClusterShape};
 use run_directory::{RunDirectory, shown_path, write_whole};
 use std::{
@@ -13,6 +13,7 @@ use std::{
     ops::Range,
     path::{Path, PathBuf},
 };
+use text::words::counted;
 
 /// The name of the file with the result of shrinking.
 pub(crate) const SMALLEST_PLAN: &str = "smallest-plan.json";
@@ -135,7 +136,7 @@ impl EarlierRounds {
 /// Returns a sentence about the earlier rounds of the plan in this file, if it has any.
 pub(crate) fn mention(file: &Path) -> Option<String> {
     let count = numbers(&folder_of(file)?).ok().filter(|it| !it.is_empty())?.len();
-    let rounds = counted(count as u64, "earlier round");
+    let rounds = counted(count, "earlier round");
     Some(if file.ends_with(SMALLEST_PLAN) {
         format!(
             "Attach `{SMALLEST_ROUNDS}/` too: it has {rounds}, which `replay` runs first on the same cluster."

@@ -14,16 +14,14 @@ use crate::{
     ledger::{Ledger, Policy, Record},
 };
 use findings::Finding;
+use parking_lot::Mutex;
 use plan::Plan;
 use run_directory::{RunDirectory, latest};
 use std::{
     collections::BTreeSet,
     panic::resume_unwind,
     path::PathBuf,
-    sync::{
-        Mutex, PoisonError,
-        atomic::{AtomicBool, Ordering::Relaxed},
-    },
+    sync::atomic::{AtomicBool, Ordering::Relaxed},
     thread::ScopedJoinHandle,
     time::Duration,
 };
@@ -124,7 +122,7 @@ impl<'a> Executor<'a> {
     ) -> Result<(), CampaignError> {
         let _jobs = targets::core_share::Jobs::begin(self.jobs);
         let (shared, has_failed) = (Mutex::new((campaign, ledger)), AtomicBool::new(false));
-        let lock = || shared.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock = || shared.lock();
         let next = |job| {
             let (campaign, ledger) = &mut *lock();
             let mut task = campaign.next(job, ledger)?;
@@ -227,7 +225,7 @@ impl<'a> Executor<'a> {
 fn name_new_lacks(attempt: &Attempt, named: &Mutex<BTreeSet<String>>) {
     for lack in attempt.judged.iter().flat_map(|it| &it.details.lacks) {
         let line = format!("not tested: {}: {}", lack.name, lack.detail);
-        if named.lock().unwrap_or_else(PoisonError::into_inner).insert(line.clone()) {
+        if named.lock().insert(line.clone()) {
             text::note(line);
         }
     }

@@ -28,7 +28,6 @@ pub mod nightly;
 pub mod old_secrets;
 mod own_history;
 pub mod parts;
-mod plural;
 pub mod redacted_run;
 pub mod replay;
 pub mod seed_shards;

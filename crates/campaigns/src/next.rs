@@ -6,7 +6,7 @@ use plan::{Plan, kind::Reduction};
 use report::Form;
 use run_directory::{RunDirectory, shown_path};
 use std::{collections::BTreeSet, path::Path};
-use text::shell::shell_word;
+use text::{shell::shell_word, words::decimal_seconds};
 
 /// Events are listed from at most this long before a failure began.
 const BEFORE_NS: u64 = 30_000_000_000;
@@ -57,7 +57,8 @@ impl Next {
             let recent = recent.chain(it.trigger().map(|it| it.at_ns)).chain(it.since_ns);
             let lead_ns = if it.marked.is_empty() { 0 } else { SIGNAL_NS };
             let from_ms = recent.fold(to_ns, u64::min).saturating_sub(lead_ns) / 1_000_000;
-            let [from, to] = [from_ms, to_ns / 1_000_000].map(seconds);
+            let [from, to] = [from_ms, to_ns / 1_000_000]
+                .map(|ms| decimal_seconds(ms.saturating_mul(1_000_000), 3));
             let (run, key) = (path_word(run.path()), shell_word(&key.to_string()));
             let joint = if key.trim_start_matches('\'').starts_with('-') { '=' } else { ' ' };
             let clients = clients_flag(&it.example.iter().filter_map(|it| it.client).collect());
@@ -135,10 +136,6 @@ impl Next {
     }
 }
 
-fn seconds(ms: u64) -> String {
-    format!("{}.{:03}", ms / 1_000, ms % 1_000)
-}
-
 /// Selects the events of a failure without a key, and its example. A stall without one is listed
 /// until it has begun, since nothing happens afterwards.
 fn selection(it: &Explanation) -> Option<String> {
@@ -151,7 +148,8 @@ fn selection(it: &Explanation) -> Option<String> {
     let end_ns =
         if step.is_some() { it.until_ns } else { it.at_ns.filter(|_| it.until_ns.is_none()) };
     let to_ns = times.chain(end_ns).fold(since_ns, u64::max);
-    let [from, to] = [from_ns.saturating_sub(SIGNAL_NS), to_ns].map(|ns| seconds(ns / 1_000_000));
+    let [from, to] = [from_ns.saturating_sub(SIGNAL_NS), to_ns]
+        .map(|ns| decimal_seconds(ns - ns % 1_000_000, 3));
     let is_own = |store: &u64| {
         step.is_none_or(|it| it.server.is_some_and(|it| it.store == *store))
             && it.trigger().is_none_or(|it| it.store == Some(*store))

@@ -22,7 +22,7 @@ pub fn crowding(jobs: usize) -> Option<String> {
     (jobs > 1 && cores < jobs * CORES_PER_JOB).then(|| {
         format!(
             "{jobs} jobs shared {}, which can leave runs undecided: allow {CORES_PER_JOB} cores for each",
-            crate::plural::counted(cores, "core")
+            text::words::counted(cores, "core")
         )
     })
 }

@@ -1,9 +1,7 @@
 //! Lists the warnings among the doubts of a search's runs, each once.
 
-use crate::{
-    ledger::{Doubt, Warning},
-    plural::counted,
-};
+use crate::ledger::{Doubt, Warning};
+use text::words::counted;
 
 /// So many runs with the same warning keep their files.
 pub const EXAMPLES_MAX: usize = 3;
@@ -42,7 +40,7 @@ impl Warnings {
         let mut lines = Vec::new();
         for Warned { first, place, runs } in &self.0 {
             let labels = std::iter::once("warning").chain(std::iter::repeat(""));
-            let mut texts = report::wrapped(&text::escaped(first.to_string()), form.room());
+            let mut texts = text::words::wrapped(&text::escaped(first.to_string()), form.room());
             texts.push(text::escaped(format!("in {}, first {place}", counted(*runs, "run"))));
             lines.extend(labels.zip(texts).map(|(label, text)| format!("{label:<9}{text}")));
         }

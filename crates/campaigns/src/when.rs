@@ -12,15 +12,13 @@ use judge::{
     Assessment, RunVerdict,
     chances::{Chances, Moment, Way},
 };
+use parking_lot::Mutex;
 use plan::{Branch, Plan};
 use run::consent;
 use run_directory::RunDirectory;
 use std::{
     path::PathBuf,
-    sync::{
-        Mutex, PoisonError,
-        atomic::{AtomicU32, Ordering},
-    },
+    sync::atomic::{AtomicU32, Ordering},
     thread::available_parallelism,
 };
 use targets::heal;
@@ -125,7 +123,7 @@ impl Search {
                     }
                     Err(failure) => {
                         begun.store(self.branches, Ordering::Relaxed);
-                        *broken.lock().unwrap_or_else(PoisonError::into_inner) = Some(failure);
+                        *broken.lock() = Some(failure);
                     }
                 }
             }
@@ -136,7 +134,7 @@ impl Search {
             Way::ShorterRuns => 1,
         };
         std::thread::scope(|scope| (0..threads).for_each(|_| drop(scope.spawn(work))));
-        match broken.into_inner().unwrap_or_else(PoisonError::into_inner) {
+        match broken.into_inner() {
             Some(failure) if !attempts.are_interrupted() => Err(failure),
             _ => Ok(failed.into_inner()),
         }

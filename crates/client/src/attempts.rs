@@ -1,7 +1,7 @@
 //! The attempts of one request, kept outside its future: when the deadline drops the future, the
 //! attempts that were sent are still known.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 /// One RPC to a store on behalf of a request.
@@ -41,7 +41,7 @@ impl AttemptLog {
     /// Records the begin of an attempt. It must be called before anything is handed to the
     /// connection.
     pub(crate) fn begin(&self, store: Option<u64>, region: Option<u64>) -> Begun {
-        let mut entries = self.lock();
+        let mut entries = self.entries.lock();
         if entries.len() == ATTEMPTS_MAX {
             return Begun(None);
         }
@@ -53,7 +53,7 @@ impl AttemptLog {
 
     pub(crate) fn end(&self, begun: &Begun, error: Option<String>) {
         let Some(index) = begun.0 else { return };
-        let entry = &mut self.lock()[index];
+        let entry = &mut self.entries.lock()[index];
         entry.attempt.ended = Instant::now();
         entry.attempt.error = error;
         entry.open = false;
@@ -61,17 +61,22 @@ impl AttemptLog {
 
     /// Returns true if a request may have left this process.
     pub(crate) fn any(&self) -> bool {
-        !self.lock().is_empty()
+        !self.entries.lock().is_empty()
     }
 
     /// The regions of attempts that have not ended.
     pub(crate) fn open_regions(&self) -> Vec<u64> {
-        self.lock().iter().filter(|entry| entry.open).filter_map(|e| e.attempt.region).collect()
+        self.entries
+            .lock()
+            .iter()
+            .filter(|entry| entry.open)
+            .filter_map(|e| e.attempt.region)
+            .collect()
     }
 
     /// All attempts; those still open end now, at the deadline.
     pub(crate) fn finish(self) -> Vec<RpcAttempt> {
-        let entries = self.entries.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let entries = self.entries.into_inner();
         let now = Instant::now();
         let close = |mut entry: Entry| {
             if entry.open {
@@ -81,10 +86,6 @@ impl AttemptLog {
             entry.attempt
         };
         entries.into_iter().map(close).collect()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Vec<Entry>> {
-        self.entries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -15,7 +15,6 @@
 
 mod attempts;
 mod cause;
-mod compat;
 pub mod direct;
 pub mod fate;
 mod keyspace;
@@ -31,8 +30,6 @@ mod transactions;
 
 pub use attempts::RpcAttempt;
 pub use cause::{Cause, RegionErrorKind};
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use compat::{Attempt, Outcome, Request, Response, use_ring};
 pub use direct::{Abandoning, DirectClient, DirectOptions, DirectTransactions, ReadFrom};
 pub use histories::{Answer, Operation};
 pub use keyspace::spoken_api;

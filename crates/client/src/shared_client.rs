@@ -5,8 +5,9 @@
 //! crate could not make, or a PD that hangs, may stick for ever: only a fresh client helps.
 
 use crate::Cause;
+use parking_lot::Mutex;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The number of calls in a row that miss their deadline after which the client itself is suspected
 /// and replaced.
@@ -35,21 +36,21 @@ impl<C> SharedClient<C> {
         &self,
         connect: impl Future<Output = Result<C, E>>,
     ) -> Result<Arc<C>, E> {
-        if let Some(client) = &*self.current() {
+        if let Some(client) = &*self.current.lock() {
             return Ok(Arc::clone(client));
         }
         let _one_at_a_time = self.connecting.lock().await;
-        if let Some(client) = &*self.current() {
+        if let Some(client) = &*self.current.lock() {
             return Ok(Arc::clone(client));
         }
         let client = Arc::new(connect.await?);
-        *self.current() = Some(Arc::clone(&client));
+        *self.current.lock() = Some(Arc::clone(&client));
         Ok(client)
     }
 
     /// Takes a client out of use, unless another one took its place already.
     pub(crate) fn replace(&self, suspect: &Arc<C>) {
-        let mut current = self.current();
+        let mut current = self.current.lock();
         if current.as_ref().is_some_and(|current| Arc::ptr_eq(current, suspect)) {
             *current = None;
         }
@@ -68,9 +69,5 @@ impl<C> SharedClient<C> {
             self.missed_deadlines.store(0, Ordering::Relaxed);
             self.replace(client);
         }
-    }
-
-    fn current(&self) -> MutexGuard<'_, Option<Arc<C>>> {
-        self.current.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -3,9 +3,9 @@
 use crate::{
     circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight, predicate},
     scene::{SECOND_NS, Scene, Sighting},
-    words::{count, counted},
 };
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::{count, counted};
 
 /// The share of wrong reads that must have a circumstance. Inferred stores are not always right.
 const SHARED_MIN: f64 = 0.7;

@@ -10,11 +10,12 @@ use crate::{
     copies::{Copies, shown},
     crash, evidence,
     scene::{Request, Scene, Sighting, spread},
-    words::{counted, listed, stores},
+    words::stores,
 };
 use findings::Kind;
 use histories::fault::{ReplicaComparison, ReplicaDifference, ReplicaEntry};
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::{counted, listed};
 
 const NAMED_MAX: usize = 3;
 const COMPARED_MAX: usize = 400;
@@ -108,8 +109,7 @@ fn of_keys<'a>(
     let rank = |it: &&Copies<'_>| (it.wrong.is_empty(), std::cmp::Reverse(alike(it)), is_late(it));
     let Some(example) = all.iter().min_by_key(rank) else { return };
     let ReplicaDifference { key, region, replicas, .. } = example.difference;
-    to.headline =
-        format!("replicas differ on {}", counted(comparison.differing_keys as usize, "key"));
+    to.headline = format!("replicas differ on {}", counted(comparison.differing_keys, "key"));
     to.sentence = format!("the key holds {}", states(example.difference));
     (to.key, to.region, to.at_ns) = (Some(key.clone()), Some(*region), case.ended_ns);
     to.example = example.last.iter().map(|it| it.0.clone()).collect();

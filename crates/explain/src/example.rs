@@ -6,12 +6,13 @@ use crate::{
     Part, Server, Step,
     scene::Scene,
     symptom::{Incident, Symptom},
-    words::{counted, length},
+    words::length,
 };
 use checker::{
     CallKind,
     trace::{Access, Blame, Conflict, KeyTrace, State},
 };
+use text::words::counted;
 
 /// The number of characters quoted of an error.
 const ERROR_MAX: usize = 120;

@@ -2,11 +2,11 @@
 
 use crate::timeline::Kind;
 use crate::{
-    DetailKind, Explanation, Marked, Part, Served, Server, Step, blame, evidence,
-    scene::Scene,
-    words::{counted, stores},
+    DetailKind, Explanation, Marked, Part, Served, Server, Step, blame, evidence, scene::Scene,
+    words::stores,
 };
 use std::collections::BTreeSet;
+use text::words::counted;
 
 const MARKED_MAX: usize = 1_000;
 

@@ -6,9 +6,9 @@
 use crate::{
     Case,
     symptom::{Incident, Symptom},
-    words::count,
 };
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::count;
 
 pub(crate) struct Names<'i, 'a> {
     by_symptom: BTreeMap<Symptom, Vec<&'i Incident<'a>>>,

@@ -6,11 +6,11 @@ use crate::{
     spans::{before, blame_pd},
     stall,
     trouble::{Evidence, Trouble},
-    words::counted,
 };
 use checker::Validity;
 use findings::{Finding, Kind};
 use std::collections::BTreeSet;
+use text::words::counted;
 
 /// The events of this much time before a finding are listed.
 pub(crate) const BEFORE_NS: u64 = 30 * SECOND_NS;

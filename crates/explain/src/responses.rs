@@ -9,7 +9,6 @@ use crate::{
     naming::Names,
     scene::{Scene, Sighting, spread},
     symptom::{Incident, Symptom},
-    words::counted,
 };
 use checker::{
     Validity,
@@ -17,6 +16,7 @@ use checker::{
 };
 use histories::jsonl::Text;
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::counted;
 
 /// The sizes of the samples that are compared.
 const WRONG_MAX: usize = 200;

@@ -1,7 +1,8 @@
 //! Lists the events of a span of time, for failures that have no wrong read to compare.
 
-use crate::{Explanation, evidence, scene::Scene, words::listed};
+use crate::{Explanation, evidence, scene::Scene};
 use std::ops::RangeInclusive;
+use text::words::listed;
 
 /// A restart is a kill, a start and an election.
 const PD_EVENTS_MAX: usize = 3;

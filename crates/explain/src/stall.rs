@@ -9,9 +9,10 @@ use crate::{
     conclusion::dated,
     evidence, other_checks,
     scene::{SECOND_NS, Scene},
-    words::{counted, listed, stores},
+    words::stores,
 };
 use std::{collections::BTreeSet, ops::RangeInclusive};
+use text::words::{counted, listed};
 
 /// The events of this much time before a stall are listed too.
 const BEFORE_NS: u64 = 5 * SECOND_NS;

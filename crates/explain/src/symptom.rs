@@ -1,18 +1,16 @@
 //! Names a wrong response by what it returned, and by what the key's later reads returned.
 
+use crate::scene::{Request, SECOND_NS, Scene, Sighting};
 use crate::timeline::{
     Kind::{Elected, SnapshotApplied},
     Role,
-};
-use crate::{
-    scene::{Request, SECOND_NS, Scene, Sighting},
-    words::counted,
 };
 use checker::{
     FindingKind,
     trace::{Access, Blame, KeyTrace, State, Wrong},
 };
 use findings::Kind;
+use text::words::counted;
 
 /// What went wrong, the most specific first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,18 +1,7 @@
-//! Numbers, times and lists as people read them.
+//! Times, stores and roles as an explanation names them.
 
 use crate::timeline::{Repetition, Role};
-
-/// A count in groups of three digits.
-pub fn count(number: u64) -> String {
-    let digits = number.to_string();
-    let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
-    groups.collect::<Vec<_>>().join(",")
-}
-
-/// A number with its noun: "1 key", "2 keys".
-pub fn counted(number: usize, thing: &str) -> String {
-    format!("{} {thing}{}", count(number as u64), if number == 1 { "" } else { "s" })
-}
+use text::words::{count, listed};
 
 /// A time on the run's clock, to the millisecond.
 pub fn moment(ns: u64) -> String {
@@ -26,15 +15,6 @@ pub fn length(ns: u64) -> String {
         1_000_000..1_000_000_000 => format!("{} ms", ns / 1_000_000),
         1_000_000_000..100_000_000_000 => format!("{:.1} s", ns as f64 / 1e9),
         _ => format!("{} s", count(ns / 1_000_000_000)),
-    }
-}
-
-/// "a", "a and b", or "a, b and c".
-pub fn listed(things: &[String]) -> String {
-    match things {
-        [] => String::new(),
-        [only] => only.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
     }
 }
 

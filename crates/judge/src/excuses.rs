@@ -84,8 +84,11 @@ fn dismiss(kind: Kind, evidence: &str, details: &mut Details) {
 /// nothing more, while an earlier stall still counts.
 fn dismiss_after_hang(details: &mut Details) {
     let Some(hang) = details.lock_waits.as_ref().and_then(|it| it.hang) else { return };
-    let evidence =
-        format!("store-{} hung after {}", hang.store, liveness::seconds(hang.since_ns / 1_000_000));
+    let evidence = format!(
+        "store-{} hung after {}",
+        hang.store,
+        text::words::seconds(hang.since_ns / 1_000_000)
+    );
     for finding in std::mem::take(&mut details.findings) {
         let follows = matches!(finding.severity, Severity::Stall | Severity::Undecided)
             && (finding.check != crate::lock_waits::NAME || finding.kind == Kind::MissingEvidence)

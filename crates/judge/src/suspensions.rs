@@ -13,8 +13,8 @@ use crate::{
     },
 };
 use histories::{FaultEvent, Header, What};
-use liveness::seconds;
 use std::collections::BTreeSet;
+use text::words::seconds;
 
 /// The events of a suspension that began at this time, and ends with them.
 pub fn events(begin_ns: u64) -> [What; 2] {

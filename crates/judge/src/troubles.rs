@@ -2,14 +2,12 @@
 
 use crate::{Assessment, crashes::ServerCrash, named::Named, observers};
 use explain::timeline::Timeline;
-use explain::{
-    Awaited, Detail, DetailKind, Evidence, Exit, Stall, Trouble,
-    words::{counted, listed},
-};
+use explain::{Awaited, Detail, DetailKind, Evidence, Exit, Stall, Trouble};
 use findings::{Finding, Kind, Subject};
 use liveness::{Check, Violation};
 use run_directory::RunDirectory;
 use std::collections::BTreeSet;
+use text::words::{counted, listed};
 
 const NS_PER_MS: u64 = 1_000_000;
 /// The number of stalls for which the logs are read again.
@@ -172,7 +170,7 @@ fn of_crash(crash: &ServerCrash) -> Vec<Detail> {
     all.extend((!places.is_empty()).then(|| DetailKind::Source.of(places.join(" · "))));
     if crash.count > 1 {
         let processes = listed(&crash.processes.iter().cloned().collect::<Vec<_>>());
-        let times = counted(crash.count as usize, "time");
+        let times = counted(crash.count, "time");
         all.push(DetailKind::Again.of(cut(&format!("{times} in total, on {processes}"))));
     }
     all.extend(diagnosis.repair.iter().map(|it| DetailKind::Repair.of(it)));

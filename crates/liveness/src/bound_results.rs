@@ -10,9 +10,10 @@ use crate::{
     observation::{FAILOVER_MAX, Outage, Setup},
     result::{FaultTimes, Liveness, Violation},
     stretch::{Failover, Stretch},
-    timing::{Check, seconds},
+    timing::Check,
 };
 use findings::{Requested, Status, Topic};
+use text::words::seconds;
 
 /// Why a bound was not tested, if an absent process explains its violation.
 pub(crate) const ABSENT: &str = "a server had exited or was stopped";

@@ -15,12 +15,13 @@ use crate::{
     pd::Issued,
     result::{FaultTimes, Liveness},
     service::{self, Series, faults::Periods},
-    timing::{Check, seconds},
+    timing::Check,
 };
 use evidence::Evidence;
 use findings::Requested;
 use histories::{EventRef, Process, WhatRef};
 use std::collections::BTreeSet;
+use text::words::seconds;
 
 pub(crate) const NS_PER_MS: u64 = 1_000_000;
 /// A store may be slow for this long after its fault, and an observation may lag by this much.

@@ -40,4 +40,4 @@ pub use fault_span::FaultSpan;
 pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread, Violation};
 pub use service::{FaultService, Level, Relapses, Sample, Series, ServiceBounds, ServiceLimit};
-pub use timing::{Bound, Check, Timing, seconds};
+pub use timing::{Bound, Check, Timing};

@@ -190,7 +190,7 @@ impl Bound {
             return self.derivation.clone();
         }
         let joint = if self.derivation == FAILOVER_MAX { ", from" } else { " =" };
-        format!("{}{joint} {}", crate::seconds(self.ms), self.derivation)
+        format!("{}{joint} {}", text::words::seconds(self.ms), self.derivation)
     }
 }
 

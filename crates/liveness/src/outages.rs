@@ -136,7 +136,7 @@ fn obligation(
             (derived(Check::Service), setup.timing.bound(Check::PdFailover, false));
         bound.ms += of_pd.ms;
         bound.derivation =
-            format!("{} PD failover + {}", crate::seconds(of_pd.ms), bound.derivation);
+            format!("{} PD failover + {}", text::words::seconds(of_pd.ms), bound.derivation);
         Some((Check::Service, bound))
     } else if leaders.any(is_down) {
         Some((Check::Failover, derived(Check::Failover)))

@@ -9,10 +9,11 @@ use crate::{
     observation::Setup,
     result::Violation,
     stretch::{Failover, Stretch},
-    timing::{Check, seconds},
+    timing::Check,
 };
 use histories::{FaultEvent, FaultStep, fault::field};
 use std::collections::BTreeSet;
+use text::words::seconds;
 
 /// As for a region, a shorter gap is no outage.
 const PROMPT_NS: u64 = 200 * NS_PER_MS;

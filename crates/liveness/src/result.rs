@@ -4,9 +4,10 @@ use crate::{
     eviction::Eviction,
     observation::Unchecked,
     service::{FaultService, ServiceBounds, ServiceLimit},
-    timing::{Bound, Check, Timing, seconds},
+    timing::{Bound, Check, Timing},
 };
 use serde::{Deserialize, Serialize};
+use text::words::seconds;
 
 /// What the liveness checks measured and found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,8 +7,8 @@ use crate::{
     checker::{AFTERMATH_NS, NS_PER_MS},
     impairments::Impairments,
     observation::{Conditions, Outage},
-    timing::seconds,
 };
+use text::words::seconds;
 
 /// Beyond these, a machine is starved. A healthy debug cluster on two cores waits for a CPU two
 /// thirds of the time.

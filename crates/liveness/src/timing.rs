@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use text::words::seconds;
 
 /// Added to every bound, for scheduling, disks and connections.
 const MARGIN_MS: u64 = 5_000;
@@ -319,11 +320,6 @@ impl Timing {
             derivation: words.collect::<Vec<_>>().join(" + "),
         }
     }
-}
-
-/// A duration such as `1.5 s`.
-pub fn seconds(ms: u64) -> String {
-    format!("{} s", format!("{:.1}", ms as f64 / 1e3).trim_end_matches(".0"))
 }
 
 /// Parses a duration of TiKV or PD, such as `1m30s`.

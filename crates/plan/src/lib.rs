@@ -66,6 +66,7 @@ use run_directory::RunDirectory;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, path::Path};
+use text::words::counted;
 
 /// The format's name.
 const FORMAT: &str = "jepsen-tikv plan";
@@ -401,10 +402,6 @@ impl Plan {
         text.push(b'\n');
         Ok(text)
     }
-}
-
-fn counted(number: u64, what: &str) -> String {
-    format!("{number} {what}{}", if number == 1 { "" } else { "s" })
 }
 
 /// A short name for a file's contents: equal plans have equal hashes.

@@ -96,7 +96,8 @@ pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
 
 /// Returns the plan, and a sentence if its schedule is not the stored one.
 fn migrated(text: &[u8]) -> Result<(Plan, Option<String>), String> {
-    let text = histories::plain_file::without_mark(text).map_err(|error| error.to_string())?;
+    let text = plain_file::decode(text).map_err(|error| error.to_string())?;
+    let text = text.as_bytes();
     crate::limits::check_elements(text)?;
     let kind: Kind = serde_json::from_slice(text)
         .map_err(|error| quoted_as_written(&error.to_string(), text))?;
@@ -284,14 +285,14 @@ mod tests {
     }
 
     #[test]
-    fn a_schema_and_a_byte_order_mark_are_ignored_and_utf_16_is_named() {
+    fn a_schema_and_the_encoding_are_ignored() {
         let mut edited = plan();
         edited["$schema"] = json!("plan.schema.json");
         let expected = parse(plan().to_string().as_bytes()).expect("usable");
-        assert_eq!(parse(format!("\u{feff}{edited}").as_bytes()), Ok(expected));
+        assert_eq!(parse(format!("\u{feff}{edited}").as_bytes()), Ok(expected.clone()));
         let wide = format!("\u{feff}{edited}");
         let wide: Vec<u8> = wide.encode_utf16().flat_map(u16::to_le_bytes).collect();
-        assert!(parse(&wide).expect_err("refused").contains("UTF-16"));
+        assert_eq!(parse(&wide), Ok(expected));
     }
 
     #[test]

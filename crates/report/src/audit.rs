@@ -5,7 +5,7 @@ use crate::{
     frame::{EndingRow, labelled},
 };
 use judge::audit::Audit;
-use liveness::seconds;
+use text::words::seconds;
 
 /// `verdict.json` has the other warnings.
 const WARNINGS_MAX: usize = 3;

@@ -7,10 +7,11 @@ use super::{
     experiment,
     faults::{effects, gap_length, never_led},
     figures::counted,
-    frame::{Form, JOINT, wrapped},
+    frame::{Form, JOINT},
     verdict_lines,
 };
 use judge::{Assessment, FaultJudged, counterexamples, region_service::worst_gap};
+use text::words::wrapped;
 
 /// The maximal number of faults listed: those of a run of an hour.
 const FAULTS_LISTED_MAX: usize = 1_000;

@@ -6,7 +6,7 @@
 
 use super::{
     failures, faults,
-    figures::{about, count, counted, listed},
+    figures::{about, counted},
     frame::{self, EndingRow, Form, JOINT, Tone, cut, labelled, lines},
     interleavings, internals,
     larger_budget::budget_flags,
@@ -19,7 +19,10 @@ use judge::{
     Assessment, Details, RunVerdict, ended_processes::EndedByItself, experiment::Weight,
     not_whole::NotWhole,
 };
-use text::shell::shell_word;
+use text::{
+    shell::shell_word,
+    words::{count, listed},
+};
 
 /// The columns of a drawing on a page.
 const DRAWING_ON_PAGE: usize = 90;

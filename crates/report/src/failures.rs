@@ -200,7 +200,8 @@ fn event(judged: &Assessment, it: &Happening, time: &str, room: usize) -> Vec<En
         None if it.inferred => text += " (inferred)",
         None => {}
     }
-    let texts = crate::wrapped(&text, room.saturating_sub(indent.len())).into_iter().chain(quote);
+    let texts =
+        text::words::wrapped(&text, room.saturating_sub(indent.len())).into_iter().chain(quote);
     let heads = std::iter::once(head).chain(std::iter::repeat(indent));
     heads.zip(texts).map(|(head, text)| EndingRow::drawn(head + &text)).collect()
 }

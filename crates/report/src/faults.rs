@@ -7,7 +7,7 @@
 
 use super::{
     ending::Extent,
-    figures::{count, counted, length},
+    figures::{counted, length},
     frame::JOINT,
 };
 use checker::Validity;
@@ -17,6 +17,7 @@ use judge::{
     region_service::{Gap, worst_gap},
 };
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::count;
 
 /// The maximal number of kinds that are named.
 const ROWS_MAX: usize = 10;

@@ -1,11 +1,10 @@
 //! Numbers and times for the summary, in which no line breaks before a unit.
 
 use super::frame::JOINT;
-pub use explain::words::{count, listed};
 
 /// Returns a number with its noun: "1 fault", "2 faults".
 pub fn counted(number: u64, thing: &str) -> String {
-    joined(&explain::words::counted(number as usize, thing))
+    joined(&text::words::counted(number, thing))
 }
 
 /// Returns a moment of a fault, in tenths of a second.

@@ -7,7 +7,7 @@
 
 use maud::{Markup, html};
 use std::io::IsTerminal;
-use text::escaped;
+use text::{escaped, words::wrapped};
 
 /// The column in which words begin.
 const MARGIN: usize = 9;
@@ -220,24 +220,6 @@ fn block(rows: &[EndingRow]) -> Markup {
 /// Returns the lines of these rows.
 pub fn lines(rows: &[EndingRow], form: Form) -> Vec<String> {
     rows.iter().flat_map(|row| row.lines(form)).collect()
-}
-
-/// Breaks a text into lines of at most `room` characters. Longer words stand alone; spaces within a
-/// line stay.
-pub fn wrapped(text: &str, room: usize) -> Vec<String> {
-    let mut lines = Vec::new();
-    let mut line = String::new();
-    for word in text.split(' ') {
-        let (length, more) = (line.chars().count(), word.chars().count());
-        if length > 0 && length + 1 + more > room {
-            lines.push(std::mem::take(&mut line).trim_end().to_owned());
-        } else if !line.is_empty() || word.is_empty() {
-            line.push(' ');
-        }
-        line.push_str(word);
-    }
-    lines.push(line);
-    lines
 }
 
 /// Cuts a text to at most `most` characters.

@@ -2,14 +2,17 @@
 
 use crate::{
     RunContext,
-    figures::{count, counted},
-    frame::{EndingRow, MARK, wrapped},
+    figures::counted,
+    frame::{EndingRow, MARK},
 };
 use episodes::{FindingReport, SequenceRow, Severity};
 use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
 use judge::interleavings::Interleavings;
 use plan::Plan;
-use text::shell::shell_word;
+use text::{
+    shell::shell_word,
+    words::{count, wrapped},
+};
 
 /// The most findings that are shown with their sequence, and the most rows of one.
 const SEQUENCES_MAX: usize = 3;

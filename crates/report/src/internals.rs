@@ -4,11 +4,12 @@
 
 use super::{
     ending::Extent,
-    figures::{count, counted},
+    figures::counted,
     frame::{EndingRow, JOINT, cut},
 };
 use histories::fault::{NotCompared, ReplicaComparison, ServerActivity};
 use judge::Assessment;
+use text::words::count;
 
 /// The number of parts shown that were not compared.
 const SHOWN_MAX: usize = 2;

@@ -43,7 +43,7 @@ pub use ending::{
 };
 pub use error::ReportError;
 pub use failures::failure_lines;
-pub use frame::{Form, wrapped};
+pub use frame::Form;
 pub use known::{bug_lines, command_lines};
 pub use larger_budget::budget_flags;
 

@@ -1,10 +1,7 @@
 //! The rows of checks that have no file of their own here, such as the Raft proxy and the change
 //! feed. A new check gets its row from its coverage alone.
 
-use crate::{
-    figures::count,
-    frame::{EndingRow, JOINT},
-};
+use crate::frame::{EndingRow, JOINT};
 use checker::Validity;
 use findings::Kind;
 use judge::{
@@ -13,6 +10,7 @@ use judge::{
     progress::LIVENESS,
 };
 use std::collections::BTreeMap;
+use text::words::count;
 
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;

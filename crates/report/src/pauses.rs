@@ -1,12 +1,10 @@
 //! What a run with `pause-two` showed while stores were paused, and what it could not show.
 
-use crate::{
-    figures::{count, counted, listed},
-    frame::EndingRow,
-};
+use crate::{figures::counted, frame::EndingRow};
 use checker::Validity;
 use judge::{Assessment, promises::PAUSED_COUNT};
 use plan::{Fault, Verb, Who};
+use text::words::{count, listed};
 
 /// Returns the counts of the keys after healing, and during a pause if the run has those.
 pub(crate) fn key_counts(judged: &Assessment) -> Option<EndingRow> {

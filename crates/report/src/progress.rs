@@ -6,7 +6,8 @@ use crate::{
     frame::{EndingRow, labelled},
 };
 use findings::{Status, Topic};
-use liveness::{Eviction, Liveness, Spread, Violation, seconds};
+use liveness::{Eviction, Liveness, Spread, Violation};
+use text::words::seconds;
 
 /// The reason behind an unknown verdict, if a bound was exceeded.
 pub(crate) fn headline(it: &Liveness) -> Option<String> {

@@ -5,12 +5,12 @@
 use crate::pages::parts::{self, TableColumn::Prose};
 use crate::{
     ending::Extent,
-    figures::listed,
     frame::{EndingRow, JOINT},
 };
 use findings::{Finding, Requested, Status, Topic};
 use judge::{Assessment, Details, RunVerdict, requests::REQUESTS};
 use maud::{Markup, html};
+use text::words::listed;
 
 /// The most names in a row, and the most reasons, unless everything is shown.
 const NAMES_MAX: usize = 6;

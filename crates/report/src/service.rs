@@ -1,11 +1,9 @@
 //! Throughput, latency and memory around each fault, in the summary and on the page.
 
-use crate::{
-    figures::count,
-    frame::{EndingRow, JOINT},
-};
+use crate::frame::{EndingRow, JOINT};
 use judge::Assessment;
-use liveness::{FaultService, Level, Liveness, Relapses, seconds};
+use liveness::{FaultService, Level, Liveness, Relapses};
+use text::words::{count, seconds};
 
 /// The summary of a run with bounds shows this many faults.
 const SHOWN_MAX: usize = 6;

@@ -4,11 +4,12 @@
 
 use crate::{
     ending::Extent,
-    figures::{count, counted},
+    figures::counted,
     frame::{EndingRow, JOINT},
 };
 use judge::{Assessment, traffic::OutcomeCounts};
 use plan::config::TargetConfig;
+use text::words::count;
 
 /// Returns the number of checked operations after the load.
 pub(crate) fn operations(judged: &Assessment) -> u64 {

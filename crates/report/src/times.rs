@@ -34,11 +34,8 @@ impl Times {
         found.unwrap_or(Self { decimals: 9 })
     }
 
-    /// A float would lose the last digits of a time since 1970.
     pub fn seconds(self, ns: u64) -> String {
-        let [unit_ns, per_second] = [9 - self.decimals, self.decimals].map(|it| 10_u64.pow(it));
-        let (units, width) = (ns.saturating_add(unit_ns / 2) / unit_ns, self.decimals as usize);
-        format!("{}.{:0width$}", units / per_second, units % per_second)
+        text::words::decimal_seconds(ns, self.decimals)
     }
 
     /// From the request to the response.

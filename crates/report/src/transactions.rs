@@ -6,12 +6,13 @@ mod evidence;
 pub mod tables;
 
 use super::{
-    figures::{counted, listed},
+    figures::counted,
     frame::{EndingRow, JOINT, MARK, cut},
 };
 use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
 use explain::Protocol;
 use judge::{Assessment, counterexamples::cycle_line_with};
+use text::words::listed;
 
 /// The maximal number of characters shown of a sentence.
 const SENTENCE_MAX: usize = 400;

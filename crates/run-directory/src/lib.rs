@@ -135,11 +135,6 @@ impl RunDirectory {
         self.path.join(format!("episode-{finding}.json"))
     }
 
-    /// The path of the episodes of Raft faults that reached new coverage.
-    pub fn raft_corpus(&self) -> PathBuf {
-        self.path.join("raft-corpus.json")
-    }
-
     /// The path of the chances of failing, by the moment of the run.
     pub fn chances(&self) -> PathBuf {
         self.path.join("chances.json")

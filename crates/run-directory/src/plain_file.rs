@@ -5,13 +5,12 @@
 //! name, which takes the final name once it is whole. Nothing is ever written through a link. The
 //! reading side is [`histories::plain_file`].
 
-pub use histories::plain_file::{
-    open, open_with, read, read_named, read_named_to_string, read_settings, read_to_string,
-};
+pub use histories::plain_file::{open, open_with, read, read_named, read_to_string};
 
 use crate::RunDirectoryError;
 use serde::de::DeserializeOwned;
 use std::{
+    borrow::Cow,
     fs::{File, Permissions},
     io::{self, BufRead, BufReader, Read, Write},
     os::unix::fs::PermissionsExt,
@@ -64,6 +63,22 @@ impl Write for Fresh {
     fn flush(&mut self) -> io::Result<()> {
         self.0.flush()
     }
+}
+
+/// Reads a small text file that the user wrote and names. It may be a link or a pipe.
+pub fn read_text(path: &Path) -> io::Result<String> {
+    Ok(decode(&read_named(path, SMALL_BYTES_MAX)?)?.into_owned())
+}
+
+/// Decodes a file that a person may have saved: UTF-8, or UTF-16 with a byte order mark.
+pub fn decode(bytes: &[u8]) -> io::Result<Cow<'_, str>> {
+    let (text, encoding, is_malformed) = encoding_rs::UTF_8.decode(bytes);
+    // No text has a NUL, but it is valid in both encodings.
+    let invalid = if is_malformed { char::REPLACEMENT_CHARACTER } else { '\0' };
+    let Some(offset) = text.find(invalid) else { return Ok(text) };
+    let line = text[..offset].matches('\n').count() + 1;
+    let reason = format!("line {line} is not {} text: save the file as UTF-8", encoding.name());
+    Err(io::Error::new(io::ErrorKind::InvalidInput, reason))
 }
 
 /// Writes a file atomically.
@@ -124,5 +139,24 @@ mod tests {
         fresh.write_all(b"half").expect("written");
         drop(fresh);
         assert_eq!(std::fs::read_dir(folder.path()).expect("there").count(), 0);
+    }
+
+    #[test]
+    fn text_is_decoded_by_its_byte_order_mark_or_rejected_with_its_line() {
+        for bytes in [
+            &b"a\xc3\xa9"[..],
+            b"\xef\xbb\xbfa\xc3\xa9",
+            b"\xff\xfea\0\xe9\0",
+            b"\xfe\xff\0a\0\xe9",
+        ] {
+            assert_eq!(decode(bytes).expect("text"), "aé", "{bytes:?}");
+        }
+        for (bytes, cause) in [
+            (&b"a\n# \xe9\n"[..], "line 2 is not UTF-8"),
+            (b"a\0b\0", "line 1 is not UTF-8"),
+            (b"\xff\xfea\0b", "line 1 is not UTF-16LE"),
+        ] {
+            assert!(decode(bytes).expect_err(cause).to_string().contains(cause), "{cause}");
+        }
     }
 }

@@ -9,10 +9,8 @@ use histories::{
     fault::field::{self, Cut, NetworkPlace, StoreRole, StoreSaid},
 };
 use nemesis::{clock_off, clock_pace};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::{Mutex, MutexGuard, PoisonError},
-};
+use parking_lot::Mutex;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Formats the lines.
 #[derive(Debug, Default)]
@@ -29,12 +27,12 @@ type Begun = (u64, FaultEvent);
 impl EventLines {
     /// Returns the line for an event, or None if the event has no line.
     pub fn observe(&self, at_ns: u64, what: &What) -> Option<String> {
-        let mut begun = self.begun.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut begun = self.begun.lock();
         match what {
             What::FaultInvoke(invoked) => {
                 let fault = invoked.get(field::FAULT);
                 if !invoked.stores().is_empty() {
-                    self.affected().insert(fault, names(invoked));
+                    self.affected.lock().insert(fault, names(invoked));
                 }
                 begun.insert((fault, invoked.step.clone()), (at_ns, invoked.clone()));
                 None
@@ -46,16 +44,12 @@ impl EventLines {
                 let signalled = stores.iter().filter_map(|store| store.signalled_ns);
                 let signal_ns = if has_begin(&seen.step) { begun_ns } else { at_ns };
                 let at_ns = signalled.min().unwrap_or(signal_ns);
-                let affected = self.affected().get(&step.0).cloned().unwrap_or_default();
+                let affected = self.affected.lock().get(&step.0).cloned().unwrap_or_default();
                 let line = sentence(&invoked, seen, &affected)?;
                 Some(format!("{:.1} s  {line}", at_ns as f64 / 1e9))
             }
             _ => None,
         }
-    }
-
-    fn affected(&self) -> MutexGuard<'_, BTreeMap<Option<u64>, String>> {
-        self.affected.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -8,9 +8,10 @@
 use crate::recording::Recording;
 use client::{DirectTransactions, direct::LATE_BY_MAX};
 use histories::{Key, Outcome, fault::ModeEffect};
+use parking_lot::Mutex;
 use std::{
     collections::{BTreeSet, VecDeque},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::Duration,
 };
 use targets::under_test::UnderTest;
@@ -93,7 +94,7 @@ impl Collector {
             self.snapshots(ROUND_EVERY * 2, stop),
             self.snapshots(offset, stop)
         );
-        let rereads = self.state().rereads;
+        let rereads = self.state.lock().rereads;
         self.record("--gc (snapshots reread)", rereads);
     }
 
@@ -119,8 +120,8 @@ impl Collector {
             () = stopped(stop) => {}
             () = self.rounds() => {}
         }
-        let advances = self.state().advances;
-        if let Some(error) = self.state().last_error.take().filter(|_| advances == 0) {
+        let advances = self.state.lock().advances;
+        if let Some(error) = self.state.lock().last_error.take().filter(|_| advances == 0) {
             text::note(format_args!("warning: --gc never advanced the safe point: {error}"));
         }
         self.record("--gc (safe point)", advances);
@@ -140,18 +141,18 @@ impl Collector {
 
     async fn round(&self) {
         self.take_timestamp().await;
-        let Some(old) = self.state().old_enough(Instant::now(), self.life) else { return };
+        let Some(old) = self.state.lock().old_enough(Instant::now(), self.life) else { return };
         let wanted = old.saturating_sub((self.staleness.as_millis() as u64) << LOGICAL_BITS);
         let (start, end) = &self.range;
         loop {
             match self.client.collect_garbage((start, end), wanted).await {
                 Ok(safe_point) => {
-                    let mut state = self.state();
+                    let mut state = self.state.lock();
                     state.advances += u64::from(safe_point > state.safe_point);
                     state.safe_point = safe_point;
                     return;
                 }
-                Err(error) => self.state().last_error = Some(error.to_string()),
+                Err(error) => self.state.lock().last_error = Some(error.to_string()),
             }
             sleep(ROUND_EVERY).await;
         }
@@ -159,7 +160,7 @@ impl Collector {
 
     async fn take_timestamp(&self) {
         let timestamp = self.client.current_timestamp().await;
-        self.state().timestamps.push_back((Instant::now(), timestamp));
+        self.state.lock().timestamps.push_back((Instant::now(), timestamp));
     }
 
     /// Runs one long snapshot after the other. Each reads its keys, waits, and reads them again.
@@ -175,21 +176,17 @@ impl Collector {
             let every = keys.len().div_ceil(SNAPSHOT_KEYS_MAX);
             let draft = Draft::rereads(keys.into_iter().step_by(every));
             let began = Instant::now();
-            self.state().snapshots.insert(began);
-            let advances = self.state().advances;
+            self.state.lock().snapshots.insert(began);
+            let advances = self.state.lock().advances;
             let wait = async { _ = timeout(length, stopped(stop)).await };
             let (_, outcome) = client
                 .transact_with_pause(&self.client, "SNAPSHOT", &draft, length + WITHIN, wait)
                 .await;
-            let mut state = self.state();
+            let mut state = self.state.lock();
             state.snapshots.remove(&began);
             state.rereads +=
                 u64::from(matches!(outcome, Outcome::Ok(_)) && state.advances > advances);
         }
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -11,11 +11,8 @@ use histories::{
     fault::field::{self, RegionChange, StoreRole},
 };
 use nemesis::{Cluster, Fault, Observer, Verb};
-use std::{
-    collections::BTreeMap,
-    sync::{Mutex, PoisonError},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, time::Duration};
 use tokio::time::Instant;
 
 /// The time between two questions to PD.
@@ -47,7 +44,7 @@ impl LeadersWatched {
         let What::FaultInvoke(begun) = what else { return };
         // Whatever kind of fault begins may move leaders, too.
         if let Some(fault) = begun.get(field::FAULT) {
-            self.lock().retain(|it| it.over.is_none() || it.fault == fault);
+            self.watched.lock().retain(|it| it.over.is_none() || it.fault == fault);
         }
         if !matches!(begun.step, FaultStep::Pause | FaultStep::Kill | FaultStep::PowerFailure) {
             return;
@@ -58,7 +55,7 @@ impl LeadersWatched {
         // A fault that moved leadership first names the leader at that time.
         let leader = led.map_or_else(|| begun.get(field::LEADER), |store| store.id);
         if let ((Some(fault), Some(name), Some(region)), Some(leader)) = (named, leader) {
-            let mut watched = self.lock();
+            let mut watched = self.watched.lock();
             // A fault that starts over pauses the same leader again.
             watched.retain(|it| (it.fault, it.region, it.leader) != (fault, region, leader));
             watched.push(Watched { fault, name, region, leader, over: None });
@@ -69,14 +66,14 @@ impl LeadersWatched {
     pub fn in_force(&self, names: &[&str]) {
         // Under churn, leaders move all the time.
         if names.iter().filter_map(|it| Fault::named(it)).any(|it| it.action == Verb::Churn) {
-            return self.lock().clear();
+            return self.watched.lock().clear();
         }
         let mut left: BTreeMap<&str, usize> = BTreeMap::new();
         for name in names {
             *left.entry(name).or_default() += 1;
         }
         // If several faults have the same name, the one that began first is over first.
-        for it in self.lock().iter_mut().rev().filter(|it| it.over.is_none()) {
+        for it in self.watched.lock().iter_mut().rev().filter(|it| it.over.is_none()) {
             match left.get_mut(&*it.name).filter(|left| **left > 0) {
                 Some(left) => *left -= 1,
                 None => it.over = Some(Instant::now()),
@@ -88,8 +85,8 @@ impl LeadersWatched {
     pub async fn watch(&self, target: &dyn Cluster, observer: &dyn Observer) {
         loop {
             tokio::time::sleep(LOOK_EVERY).await;
-            self.lock().retain(|it| it.over.is_none_or(|at| at.elapsed() < AFTERMATH));
-            if self.lock().is_empty() {
+            self.watched.lock().retain(|it| it.over.is_none_or(|at| at.elapsed() < AFTERMATH));
+            if self.watched.lock().is_empty() {
                 continue;
             }
             let Ok(Ok(regions)) = tokio::time::timeout(ANSWER_WITHIN, target.regions()).await
@@ -101,7 +98,7 @@ impl LeadersWatched {
                 region.leader.filter(|leader| *leader != it.leader)
             };
             let mut moves: Vec<(Watched, u64)> = Vec::new();
-            for it in self.lock().iter_mut() {
+            for it in self.watched.lock().iter_mut() {
                 if let Some(leader) = leads(it) {
                     moves.push((it.clone(), leader));
                     it.leader = leader;
@@ -123,10 +120,6 @@ impl LeadersWatched {
             }
         }
     }
-
-    fn lock(&self) -> std::sync::MutexGuard<'_, Vec<Watched>> {
-        self.watched.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 #[cfg(test)]
@@ -145,7 +138,7 @@ mod tests {
         begin(1, "pause-one");
         begin(2, "pause-two");
         let faults = || {
-            let watched = leaders.lock();
+            let watched = leaders.watched.lock();
             watched.iter().filter(|it| it.over.is_none()).map(|it| it.fault).collect::<Vec<_>>()
         };
         leaders.in_force(&["pause-one", "pause-two"]);
@@ -154,12 +147,15 @@ mod tests {
         assert_eq!(faults(), [2]);
         leaders.in_force(&[]);
         assert!(faults().is_empty());
-        assert_eq!(leaders.lock().len(), 3, "a move may still be their effect");
+        assert_eq!(leaders.watched.lock().len(), 3, "a move may still be their effect");
         let resumed = FaultEvent::read("resume", json!({ "fault": 2 }));
         leaders.observe(&What::FaultInvoke(resumed));
-        assert!(leaders.lock().iter().any(|it| it.fault == 2), "its own steps change nothing");
+        assert!(
+            leaders.watched.lock().iter().any(|it| it.fault == 2),
+            "its own steps change nothing"
+        );
         let moving = FaultEvent::read("transfer-leader", json!({ "fault": 3, "region": 13 }));
         leaders.observe(&What::FaultInvoke(moving));
-        assert!(leaders.lock().is_empty(), "a move would be the effect of the new one");
+        assert!(leaders.watched.lock().is_empty(), "a move would be the effect of the new one");
     }
 }

@@ -5,7 +5,7 @@
 //! user consents, and never afterwards.
 
 use crate::{RunError, known_crashes};
-use ::liveness::{Timing, seconds};
+use ::liveness::Timing;
 use nemesis::{Fault, Scheduled, Verb};
 use plan::{
     Plan,
@@ -13,7 +13,7 @@ use plan::{
 };
 use std::time::Duration;
 use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::UnderTest};
-use text::progress::Progress;
+use text::{progress::Progress, words::seconds};
 
 /// The time in which a cluster must become whole.
 const WHOLE_WITHIN: Duration = Duration::from_mins(5);

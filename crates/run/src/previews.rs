@@ -4,10 +4,8 @@
 //! for either.
 
 use histories::{Key, What};
-use std::{
-    collections::BTreeMap,
-    sync::{Mutex, OnceLock, PoisonError},
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, sync::OnceLock};
 
 /// What a preview is about.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,11 +30,11 @@ impl Previews {
     pub fn set<I: IntoIterator<Item = What>>(&self, source: &Source, events: impl FnOnce() -> I) {
         let Some(all) = self.0.get() else { return };
         let events = Vec::from_iter(events());
-        all.lock().unwrap_or_else(PoisonError::into_inner).insert(source.clone(), events);
+        all.lock().insert(source.clone(), events);
     }
 
     pub fn all(&self) -> Vec<What> {
         let Some(all) = self.0.get() else { return Vec::new() };
-        all.lock().unwrap_or_else(PoisonError::into_inner).values().flatten().cloned().collect()
+        all.lock().values().flatten().cloned().collect()
     }
 }

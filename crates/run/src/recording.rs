@@ -15,10 +15,11 @@ use histories::{
     Transaction, What,
 };
 use judge::{ended_early::EndedEarly, majority::Outages};
+use parking_lot::{Mutex, MutexGuard};
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     sync::{
-        Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak,
+        Arc, OnceLock, Weak,
         atomic::{AtomicBool, AtomicU64, Ordering},
         mpsc::{self, Receiver, Sender},
     },
@@ -123,7 +124,7 @@ impl Recording {
 
     /// Records the tester's new suspensions. Each precedes every event with a later time.
     fn record_suspensions(&self) {
-        let mut resumed = self.resumed.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut resumed = self.resumed.lock();
         for (begin, end) in nemesis::awake::suspensions_after(*resumed) {
             let end_ns = self.clock.at_ns(end);
             for what in judge::suspensions::events(self.clock.at_ns(begin)) {
@@ -195,13 +196,13 @@ impl Recording {
     /// The number of writes that have been open for at least `for_at_least`.
     pub fn waiting_writes(&self, for_at_least: Duration) -> u64 {
         let since_ns = self.now_ns().saturating_sub(for_at_least.as_nanos() as u64);
-        let open = self.open_writes.lock().unwrap_or_else(PoisonError::into_inner);
+        let open = self.open_writes.lock();
         open.values().filter(|invoked_ns| **invoked_ns <= since_ns).count() as u64
     }
 
     /// Notes that a client's write is open, or with `None` that it is not any more.
     fn note_open(&self, client: ClientId, invoked_ns: Option<u64>) {
-        let mut open = self.open_writes.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut open = self.open_writes.lock();
         match invoked_ns {
             Some(invoked_ns) => _ = open.insert(client, invoked_ns),
             None => _ = open.remove(&client),
@@ -238,27 +239,25 @@ impl Recording {
     /// Takes the measurements since the last look of a live page.
     pub fn take_since_look(&self) -> Measurement {
         let since = self.since_look.get();
-        let take = |it: &Mutex<Measurement>| {
-            std::mem::take(&mut *it.lock().unwrap_or_else(PoisonError::into_inner))
-        };
+        let take = |it: &Mutex<Measurement>| std::mem::take(&mut *it.lock());
         since.map(take).unwrap_or_default()
     }
 
     fn measure(&self, kind: &str, latency: Duration) {
-        self.lock().record(kind, latency);
+        self.measurement.lock().record(kind, latency);
         if let Some(since) = self.since_look.get() {
-            since.lock().unwrap_or_else(PoisonError::into_inner).record(kind, latency);
+            since.lock().record(kind, latency);
         }
     }
 
     /// Takes the measurements since the last call.
     pub fn take_measurement(&self) -> Measurement {
-        std::mem::take(&mut self.lock())
+        std::mem::take(&mut self.measurement.lock())
     }
 
     /// go-ycsb's lines of the measurements so far.
     pub fn measurement_lines(&self, elapsed: Duration) -> Vec<String> {
-        self.lock().lines(elapsed)
+        self.measurement.lock().lines(elapsed)
     }
 
     /// Records that the clients ended early.
@@ -276,7 +275,7 @@ impl Recording {
 
     /// What the recorded faults have taken down.
     pub(crate) fn outages(&self) -> MutexGuard<'_, Outages> {
-        self.outages.lock().unwrap_or_else(PoisonError::into_inner)
+        self.outages.lock()
     }
 
     /// Records an event of a client that kept its own history.
@@ -293,18 +292,18 @@ impl Recording {
     /// The key of one of the last acknowledged writes. A store with old state answers wrongly about
     /// it.
     pub fn fresh_key(&self, draw: u64) -> Option<Key> {
-        let keys = self.fresh_keys.lock().unwrap_or_else(PoisonError::into_inner);
+        let keys = self.fresh_keys.lock();
         keys.get(draw as usize % keys.len().max(1)).cloned()
     }
 
     /// All keys that transactions wrote, whatever became of them.
     pub fn written_keys(&self) -> Vec<Key> {
-        let keys = self.written_keys.lock().unwrap_or_else(PoisonError::into_inner);
+        let keys = self.written_keys.lock();
         keys.iter().cloned().collect()
     }
 
     fn note_written_keys(&self, transaction: &Transaction) {
-        let mut keys = self.written_keys.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut keys = self.written_keys.lock();
         for step in transaction.steps.iter().filter(|step| !step.is_read()) {
             if !keys.contains(step.key()) {
                 keys.insert(step.key().clone());
@@ -314,19 +313,15 @@ impl Recording {
 
     fn note_fresh_key(&self, write: &Operation) {
         let Some(key) = written_key(write) else { return };
-        let mut keys = self.fresh_keys.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut keys = self.fresh_keys.lock();
         if keys.len() == FRESH_KEYS_MAX {
             keys.pop_front();
         }
         keys.push_back(key.clone());
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, Measurement> {
-        self.measurement.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(crate) fn service(&self) -> std::sync::MutexGuard<'_, Option<::liveness::Sample>> {
-        self.service.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(crate) fn service(&self) -> parking_lot::MutexGuard<'_, Option<::liveness::Sample>> {
+        self.service.lock()
     }
 
     fn fresh_id(&self) -> ClientId {

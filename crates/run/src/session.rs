@@ -5,11 +5,12 @@ use crate::{
     stage::Stage, workers::Workers,
 };
 use histories::Recorder;
+use parking_lot::Mutex;
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
 use std::{
     sync::{
-        Arc, Mutex,
+        Arc,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,

@@ -7,11 +7,8 @@ use crate::{
 use histories::What;
 use judge::{JudgeError, ended_early::Why};
 use nemesis::{Observer, awake::Instant};
-use std::{
-    collections::VecDeque,
-    sync::{Arc, Mutex, PoisonError},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::VecDeque, sync::Arc, time::Duration};
 use targets::observed_cluster::ObservedCluster;
 use text::progress::{Pace, Progress};
 
@@ -58,7 +55,7 @@ impl Session<'_> {
             }
             let look = self.look();
             looks.push_back(look);
-            let mut in_force = self.in_force.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            let mut in_force = self.in_force.lock().clone();
             // Episodes inject their own faults, of which the nemesis knows nothing.
             if in_force.is_empty() && !self.stage.plan.kind().runs_workload() {
                 in_force.push("episodes".into());
@@ -177,7 +174,7 @@ impl Observer for RunObserver {
     fn in_force(&self, names: &[&'static str]) {
         self.leaders.in_force(names);
         let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-        let mut in_force = self.in_force.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut in_force = self.in_force.lock();
         self.recording.emit(RunEvent::InForce { before: &in_force, now: &names });
         *in_force = names;
     }

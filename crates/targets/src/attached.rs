@@ -22,7 +22,6 @@ use crate::{
     deployment::{Deployment, EndedProcess, Restarts, StorePlace},
     leases::{Leased, Leases},
     listening,
-    locks::lock,
     redaction::OwnKeys,
     state::OwnRecord,
 };
@@ -232,7 +231,7 @@ impl Deployment for AttachedCluster {
     }
 
     fn terminate(&mut self) {
-        *lock(&self.ssh.is_closed) = true;
+        *self.ssh.is_closed.lock() = true;
         self.leases = None;
         if let Some(record) = &self.record {
             let folder = record.directory().join("logs");

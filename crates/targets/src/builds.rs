@@ -5,22 +5,21 @@
 
 use crate::{
     binaries::blocking,
-    configuration_check,
-    locks::lock,
-    own_program,
+    configuration_check, own_program,
     programs::{self, Stamp},
     survey,
 };
+use parking_lot::Mutex;
 use plan::config::{Config, TargetConfig};
 use ring::digest::{Context, SHA256};
 use run_directory::plain_file;
 use serde::{Deserialize, Serialize};
 use std::{
-    fmt::{self, Write as _},
+    fmt,
     fs::File,
     io::{self, Read},
     path::{Path, PathBuf},
-    sync::{LazyLock, Mutex},
+    sync::LazyLock,
 };
 
 /// Shells and interpreters are here. They are part of the machine, and not of what is tested.
@@ -124,7 +123,7 @@ impl Build {
         let build = |(path, started): (PathBuf, Stamp)| {
             let now = Self::of_wrapped(&path)?;
             // A file that was replaced before it was first read is not the one that ran.
-            let was_read = lock(&READ).iter().any(|it| it.0 == started);
+            let was_read = READ.lock().iter().any(|it| it.0 == started);
             Some(if was_read { now } else { Self { sha256: String::new(), ..now } })
         };
         let all = programs::all_wrapped().into_iter();
@@ -169,7 +168,7 @@ impl fmt::Display for Build {
 
 fn server(program: Program, word: &Path) -> Build {
     let (own, mut asked) =
-        (Build { of: word.display().to_string(), program, ..held(word) }, lock(&ASKED));
+        (Build { of: word.display().to_string(), program, ..held(word) }, ASKED.lock());
     let is_same =
         |it: &&Build| !own.sha256.is_empty() && (&it.of, &it.sha256) == (&own.of, &own.sha256);
     if let Some(earlier) = asked.iter().find(is_same) {
@@ -228,7 +227,7 @@ fn held(word: &Path) -> Build {
 }
 
 fn read(path: &Path, open: impl FnOnce() -> io::Result<File>) -> Option<Build> {
-    let (stamp, mut all) = (Stamp::of(path).ok()?, lock(&READ));
+    let (stamp, mut all) = (Stamp::of(path).ok()?, READ.lock());
     if let Some((_, build)) = all.iter().find(|it| it.0 == stamp) {
         return Some(build.clone());
     }
@@ -253,10 +252,7 @@ fn sha256(mut file: File) -> io::Result<String> {
     while let length @ 1.. = file.read(&mut block)? {
         hash.update(&block[..length]);
     }
-    Ok(hash.finish().as_ref().iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    }))
+    Ok(hex::encode(hash.finish()))
 }
 
 #[cfg(test)]

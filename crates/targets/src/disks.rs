@@ -4,15 +4,11 @@
 //! in force (the slowest wins), and the effect in words. The file system itself is the crate
 //! `disk`.
 
+use crate::UnderTestError;
 use crate::fuse::{Disk, DiskCondition, DiskCounts, DiskOperation, Failing, Lost};
-use crate::{UnderTestError, locks::lock};
 use nemesis::{DiskErrors, Disturbance, FailingOperation, NetworkPlace, StoreId};
-use std::{
-    collections::BTreeMap,
-    path::Path,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, path::Path, sync::Arc, time::Duration};
 
 /// The time in which a store should meet the failure of its disk and end.
 pub const FAILS_WITHIN: Duration = Duration::from_secs(10);
@@ -109,11 +105,11 @@ impl Disks {
 
     /// Adds the disks of new stores.
     pub fn extend(&self, disks: BTreeMap<NetworkPlace, Arc<Disk>>) {
-        lock(&self.disks).extend(disks);
+        self.disks.lock().extend(disks);
     }
 
     fn disk(&self, place: NetworkPlace) -> Option<Arc<Disk>> {
-        lock(&self.disks).get(&place).cloned()
+        self.disks.lock().get(&place).cloned()
     }
 
     /// Begins a fault's disturbance. Returns false if it is none of these disks.
@@ -133,7 +129,7 @@ impl Disks {
             delay: None,
             is_over: false,
         };
-        let mut in_force = lock(&self.in_force);
+        let mut in_force = self.in_force.lock();
         in_force.insert(fault, it);
         self.apply(&in_force, place);
         true
@@ -141,7 +137,7 @@ impl Disks {
 
     /// Makes a slow disk add a fixed time to each operation.
     pub(crate) fn delay(&self, fault: usize, delay: Duration) {
-        let mut in_force = lock(&self.in_force);
+        let mut in_force = self.in_force.lock();
         let Some(it) = in_force.get_mut(&fault) else { return };
         let place = it.place;
         it.delay = self.disk(place).map(|disk| (delay, disk.delayed()));
@@ -150,7 +146,7 @@ impl Disks {
 
     /// The store whose disk a fault slows down or blocks.
     pub(crate) fn stalled_store(&self, fault: usize) -> Option<StoreId> {
-        match lock(&self.in_force).get(&fault)?.what {
+        match self.in_force.lock().get(&fault)?.what {
             Disturbance::HungDisk { place: NetworkPlace::Store(store) }
             | Disturbance::SlowDisk { place: NetworkPlace::Store(store), .. } => Some(store),
             _ => None,
@@ -159,13 +155,13 @@ impl Disks {
 
     /// Forgets a disturbance that was ended, once its store runs.
     pub fn forget(&self, fault: usize) {
-        lock(&self.in_force).remove(&fault);
+        self.in_force.lock().remove(&fault);
     }
 
     /// Ends a fault's disturbance; `None` = it was none of these disks. Says the same again until
     /// the disturbance is forgotten.
     pub fn end(&self, fault: usize) -> Option<EndedDisturbance> {
-        let mut in_force = lock(&self.in_force);
+        let mut in_force = self.in_force.lock();
         let it = in_force.get_mut(&fault)?;
         it.is_over = true;
         let now = self.disk(it.place)?.counts();

@@ -1,9 +1,9 @@
 //! What plans will do to an attached cluster, summed up for the user's consent.
 
-use liveness::seconds;
 use nemesis::{Deck, Fault, Limits, Scheduled, Server, Verb, Who, gate::Outage};
 use plan::{Plan, scenario::ScenarioName};
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::seconds;
 
 /// The faults of one or more plans that run in turn.
 #[derive(Debug, Default)]

@@ -270,8 +270,10 @@ fn begin(parent_pid: u32, program: &CStr) -> Result<(), UnderTestError> {
     cluster::process::obey().map_err(UnderTestError::System)?;
     tracing_subscriber::fmt()
         .with_env_filter(
-            tracing_subscriber::EnvFilter::try_from_env("JEPSEN_TIKV_LOG")
-                .unwrap_or_else(|_| tracing_subscriber::EnvFilter::new("info")),
+            tracing_subscriber::EnvFilter::builder()
+                .with_default_directive(tracing::Level::INFO.into())
+                .with_env_var("JEPSEN_TIKV_LOG")
+                .from_env_lossy(),
         )
         .with_ansi(false)
         .event_format(TikvLogFormat)

@@ -35,7 +35,6 @@ mod leases;
 mod lies;
 pub mod listening;
 pub mod local_cluster;
-pub mod locks;
 mod machines;
 pub mod means;
 mod measured_delay;

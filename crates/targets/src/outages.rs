@@ -12,6 +12,7 @@ use nemesis::{
     NetworkPlace, ProcessState,
     gate::{Evidence, Outage},
 };
+use text::words::counted;
 
 /// All TiKV stores and members, as PD reports them.
 #[derive(Debug, Default)]
@@ -52,10 +53,7 @@ impl PdView {
         let is_needed = |it: &PdStore| !matches!((&*it.state, it.regions), ("Down" | "Offline", 0));
         let store = |PdStore { id, address, state, regions, .. }| Listed {
             place: NetworkPlace::Store(id),
-            name: format!(
-                "store-{id} at {address} ({regions} region{})",
-                if regions == 1 { "" } else { "s" }
-            ),
+            name: format!("store-{id} at {address} ({})", counted(regions, "region")),
             address: Some(address),
             reported: (state != "Up" && state != "Offline").then(|| format!("is {state}")),
         };

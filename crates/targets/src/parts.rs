@@ -8,7 +8,8 @@ use crate::{
     machines::Machines,
     state::OwnRecord,
 };
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 
 /// One cluster, by what it can do. The first three share one lock.
 #[derive(Debug)]

@@ -294,11 +294,8 @@ impl Deployment for Playground {
 }
 
 /// Copies the logs out of tiup's data before it is removed.
-#[expect(clippy::disallowed_methods, reason = "tiup's own variables")]
 fn keep_logs(tag: &str, logs: &Path) {
-    let home = std::env::var_os("TIUP_HOME").map(PathBuf::from);
-    let home = home.or_else(|| Some(PathBuf::from(std::env::var_os("HOME")?).join(".tiup")));
-    let Some(data) = home.map(|home| home.join("data").join(tag)) else { return };
+    let data = crate::tiup::home().join("data").join(tag);
     for instance in fs::read_dir(&data).into_iter().flatten().flatten() {
         let files = fs::read_dir(instance.path()).into_iter().flatten().flatten();
         for log in files.filter(|it| it.path().extension().is_some_and(|end| end == "log")) {

@@ -6,12 +6,13 @@
 //! and no other process pays for it. Only processes that end with the tester are treated so: none
 //! is left standing.
 
-use crate::{disks::EndedDisturbance, locks::lock};
+use crate::disks::EndedDisturbance;
 use nemesis::{PausedProcesses, ProcessIdentity, ProcessState};
+use parking_lot::Mutex;
 use std::{
     collections::BTreeMap,
     sync::{
-        Arc, Mutex,
+        Arc,
         mpsc::{RecvTimeoutError, Sender, channel},
     },
     thread::JoinHandle,
@@ -73,14 +74,14 @@ impl ProcessorPressure {
             }
         };
         let thread = std::thread::Builder::new().name("pressure".into()).spawn(press)?;
-        lock(&self.0).insert(fault, Pressed { begun: Instant::now(), end, thread });
+        self.0.lock().insert(fault, Pressed { begun: Instant::now(), end, thread });
         Ok(())
     }
 
     /// Ends a fault's pressure; the process runs when this returns. `None` = the fault pressed
     /// nobody.
     pub fn restore(&self, fault: usize) -> Option<EndedDisturbance> {
-        let Pressed { begun, end, thread } = lock(&self.0).remove(&fault)?;
+        let Pressed { begun, end, thread } = self.0.lock().remove(&fault)?;
         drop(end);
         let StoodStill { times, time } = thread.join().unwrap_or_default();
         let (time, of) = (time.as_secs_f64(), begun.elapsed().as_secs_f64());

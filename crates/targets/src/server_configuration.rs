@@ -9,8 +9,8 @@ use crate::{
     binaries::blocking,
     configuration_check, configuration_files,
     lacks::{Lack, Subject},
-    locks::lock,
 };
+use parking_lot::Mutex;
 use plan::{
     config::{BinariesConfig, ClusterShape, Config, ServerSetting, Servers, TargetConfig},
     stress::{DrawnGroup, GROUPS, Version},
@@ -22,7 +22,6 @@ use std::{
     io::{self, Write},
     os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},
-    sync::Mutex,
 };
 
 const SHARED_FILE: &str = "tikv.toml";
@@ -48,7 +47,7 @@ fn lacking_key<'a>(programs: &BinariesConfig, group: &'a DrawnGroup) -> Option<&
 }
 
 fn lacks_key(BinariesConfig { tikv_server, .. }: &BinariesConfig, key: &str) -> bool {
-    let mut all = lock(&KEYS);
+    let mut all = KEYS.lock();
     let list = || blocking(configuration_check::keys(tikv_server));
     let keys = all.entry(tikv_server.clone()).or_insert_with(list);
     keys.as_ref().is_some_and(|keys| !keys.contains(key))
@@ -200,14 +199,14 @@ fn check_file(
     given: &[&ServerSetting],
 ) -> Result<(), UnderTestError> {
     let file = (program.to_owned(), text);
-    if given.is_empty() || lock(&ACCEPTED).contains(&file) {
+    if given.is_empty() || ACCEPTED.lock().contains(&file) {
         return Ok(());
     }
     let keys: Vec<&str> = given.iter().map(|setting| setting.key()).collect();
     let checked =
         blocking(async { Some(configuration_check::check(program, &file.1, &keys).await) });
     checked.ok_or_else(|| UnderTestError::Unexpected("the settings were not checked".into()))??;
-    lock(&ACCEPTED).insert(file);
+    ACCEPTED.lock().insert(file);
     Ok(())
 }
 
@@ -260,7 +259,7 @@ mod tests {
         let programs =
             BinariesConfig { tikv_server: "listing".into(), ..programs(&["b.c=1"], &[]) };
         let lacking = |keys| {
-            lock(&KEYS).insert(programs.tikv_server.clone(), keys);
+            KEYS.lock().insert(programs.tikv_server.clone(), keys);
             lacking_settings(&programs, &shape)
                 .iter()
                 .map(|it| it.subject.name())
@@ -288,7 +287,7 @@ mod tests {
         };
         let missed = |listed: &[ServerSetting]| {
             let keys = listed.iter().map(|it| it.key().to_owned()).collect();
-            lock(&KEYS).insert(programs.tikv_server.clone(), Some(keys));
+            KEYS.lock().insert(programs.tikv_server.clone(), Some(keys));
             let lacks = lacking_settings(&programs, &ClusterShape::default());
             lacks.iter().filter(|it| matches!(it.subject, Subject::StressGroup(_))).count()
         };

@@ -7,11 +7,9 @@
 //! **A full disk** is one that was made as small as its contents. Nothing has to be written for
 //! that, and space that a store gives back can be used again, as on a real disk.
 
-use crate::{
-    disks::{EndedDisturbance, almost_full_bytes},
-    locks::lock,
-};
+use crate::disks::{EndedDisturbance, almost_full_bytes};
 use nemesis::{Disturbance, StoreId};
+use parking_lot::Mutex;
 use rustix::{
     io::Errno,
     mount::{MountFlags, MountPropagationFlags, UnmountFlags, mount, mount_change, mount_remount},
@@ -22,7 +20,7 @@ use std::{
     fs, io,
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -73,7 +71,7 @@ impl SmallDisk {
 
     /// Returns true if a store that ends now may do so because its disk is full, or just was.
     pub fn may_end_process(&self) -> bool {
-        match *lock(&self.space) {
+        match *self.space.lock() {
             Space::Enough => false,
             Space::None => true,
             Space::Again(since) => since.elapsed() < AFTERMATH,
@@ -82,7 +80,7 @@ impl SmallDisk {
 
     /// Takes the free space away: all of it, or almost all. The store may then use up the rest.
     fn fill(&self, almost: bool) -> io::Result<()> {
-        *lock(&self.space) = Space::None;
+        *self.space.lock() = Space::None;
         for doubled in 0..SIZES_TRIED_MAX {
             let known = rustix::fs::statvfs(&self.directory)?;
             let used = (known.f_blocks - known.f_bfree) * known.f_frsize;
@@ -104,7 +102,7 @@ impl SmallDisk {
     /// Gives the free space back.
     fn empty(&self) -> io::Result<()> {
         self.resize(SPACE_BYTES)?;
-        *lock(&self.space) = Space::Again(Instant::now());
+        *self.space.lock() = Space::Again(Instant::now());
         Ok(())
     }
 
@@ -170,7 +168,7 @@ impl SmallDisks {
 
     /// Adds the disks of new stores.
     pub fn extend(&self, disks: BTreeMap<StoreId, Arc<SmallDisk>>) {
-        lock(&self.disks).extend(disks);
+        self.disks.lock().extend(disks);
     }
 
     /// Begins a fault's disturbance; `None` = it is none of these disks.
@@ -179,18 +177,18 @@ impl SmallDisks {
         else {
             return None;
         };
-        let disk = lock(&self.disks).get(&store)?.clone();
+        let disk = self.disks.lock().get(&store)?.clone();
         // The fault is noted first, so that a half-applied one is undone too.
-        lock(&self.in_force).insert(fault, InForce { store, is_over: false, touched: None });
+        self.in_force.lock().insert(fault, InForce { store, is_over: false, touched: None });
         Some(disk.fill(matches!(what, Disturbance::DiskAlmostFull { .. })))
     }
 
     /// Ends a fault's disturbance; `None` = it was none of these disks. Says the same again until
     /// the disturbance is forgotten.
     pub fn end(&self, fault: usize) -> Option<io::Result<EndedDisturbance>> {
-        let mut in_force = lock(&self.in_force);
+        let mut in_force = self.in_force.lock();
         let it = in_force.get(&fault)?;
-        let (store, disk) = (it.store, lock(&self.disks).get(&it.store)?.clone());
+        let (store, disk) = (it.store, self.disks.lock().get(&it.store)?.clone());
         let touched = if it.is_over {
             it.touched.clone()
         } else {
@@ -213,7 +211,7 @@ impl SmallDisks {
 
     /// Forgets a disturbance that was ended, once its store runs.
     pub fn forget(&self, fault: usize) {
-        lock(&self.in_force).remove(&fault);
+        self.in_force.lock().remove(&fault);
     }
 }
 

@@ -128,18 +128,18 @@ fn site_label(settings: &Value) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{locks::lock, shared::mock_pd::MockPd};
+    use crate::shared::mock_pd::MockPd;
     use serde_json::json;
 
     #[tokio::test]
     async fn a_lasting_change_fails_unless_every_store_takes_it() {
         let (pd, broken) = (MockPd::start(1, 2).await, MockPd::start(1, 1).await);
         configure_for_good(&pd.client(), "{}").await.expect("both take it");
-        assert_eq!(lock(&pd.traffic).iter().filter(|it| it.0 == "/config").count(), 2);
+        assert_eq!(pd.traffic.lock().iter().filter(|it| it.0 == "/config").count(), 2);
 
-        *lock(&broken.failure) = Some((500, "no"));
+        *broken.failure.lock() = Some((500, "no"));
         let store = json!({"id": 1, "status_address": broken.address, "state_name": "Down"});
-        lock(&pd.pages).insert("stores".into(), json!({"stores": [{"store": store}]}));
+        pd.pages.lock().insert("stores".into(), json!({"stores": [{"store": store}]}));
         let error = configure_for_good(&pd.client(), "{}").await.expect_err("it rejects it");
         assert!(error.to_string().contains(&broken.address), "{error}");
     }
@@ -159,8 +159,8 @@ mod tests {
         for (mode, sites) in [("majority", None), ("DR_auto_sync", Some([(1, "tikv".into())]))] {
             let mode = json!({"replication-mode": mode, "dr-auto-sync": {"label-key": "Engine"}});
             let stale = json!({"replication-mode": {"replication-mode": "majority"}});
-            lock(&mock.pages).insert("config".into(), stale);
-            lock(&mock.pages).insert("config/replication-mode".into(), mode);
+            mock.pages.lock().insert("config".into(), stale);
+            mock.pages.lock().insert("config/replication-mode".into(), mode);
             assert_eq!(timing(&mock.client(), None).await.dr_sites, sites.map(Vec::from));
         }
     }

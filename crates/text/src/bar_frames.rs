@@ -2,10 +2,8 @@
 
 use crate::outlet::Stream;
 use indicatif::{ProgressDrawTarget, TermLike};
-use std::{
-    io,
-    sync::{Mutex, PoisonError},
-};
+use parking_lot::Mutex;
+use std::io;
 
 const FRAMES_PER_S: u8 = 5;
 
@@ -55,7 +53,7 @@ impl TermLike for Frame {
     }
 
     fn write_str(&self, text: &str) -> io::Result<()> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).push_str(text);
+        self.0.lock().push_str(text);
         Ok(())
     }
 
@@ -64,7 +62,7 @@ impl TermLike for Frame {
     }
 
     fn flush(&self) -> io::Result<()> {
-        let mut frame = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut frame = self.0.lock();
         Stream::Err.offer(std::mem::take(&mut frame));
         Ok(())
     }

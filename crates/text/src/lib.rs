@@ -15,6 +15,7 @@ pub mod progress;
 pub mod reading_progress;
 pub mod shell;
 pub mod units;
+pub mod words;
 
 use outlet::Stream;
 use std::{

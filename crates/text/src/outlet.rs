@@ -5,6 +5,7 @@
 //! Progress is dropped while a queue is full; results and errors never are.
 
 use nix::sys::signal::{SigSet, Signal};
+use parking_lot::{Condvar, Mutex};
 use rustix::{
     fd::BorrowedFd,
     fs::{FileType, fstat},
@@ -14,7 +15,7 @@ use std::{
     collections::VecDeque,
     io,
     sync::{
-        Condvar, Mutex, MutexGuard, OnceLock, PoisonError,
+        OnceLock,
         atomic::{AtomicBool, Ordering},
     },
     time::{Duration, Instant},
@@ -53,7 +54,7 @@ pub fn detach() {
 /// everything once `gives_up` accepts the time for which the reader has taken nothing.
 pub fn drain(gives_up: impl Fn(Duration) -> bool) {
     for queue in &QUEUES {
-        let mut state = queue.state();
+        let mut state = queue.state.lock();
         let (mut written, mut since) = (state.written, Instant::now());
         while state.bytes > 0 {
             if state.written != written {
@@ -63,8 +64,7 @@ pub fn drain(gives_up: impl Fn(Duration) -> bool) {
                 IS_LOST.fetch_or(state.kept > 0, Ordering::Relaxed);
                 break;
             }
-            let woken = queue.changed.wait_timeout(state, POLL_EVERY);
-            state = woken.unwrap_or_else(PoisonError::into_inner).0;
+            queue.changed.wait_for(&mut state, POLL_EVERY);
         }
     }
 }
@@ -90,7 +90,7 @@ impl Stream {
 
     /// Returns true if the reader has not taken everything yet.
     pub fn is_behind(self) -> bool {
-        self.queue().is_some_and(|queue| queue.state().bytes > 0)
+        self.queue().is_some_and(|queue| queue.state.lock().bytes > 0)
     }
 
     fn queue(self) -> Option<&'static Queue> {
@@ -136,7 +136,7 @@ impl Chunk {
     fn send(self) {
         match self.stream.queue().filter(|queue| queue.has_writer()) {
             Some(queue) => {
-                queue.state().accept(self);
+                queue.state.lock().accept(self);
                 queue.changed.notify_all();
             }
             None => self.write(),
@@ -194,10 +194,6 @@ impl Queue {
         Self { state, changed: Condvar::new(), has_writer: OnceLock::new() }
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Starts the writer at the first call. A process without spare threads must still print that.
     fn has_writer(&'static self) -> bool {
         let start = || std::thread::Builder::new().name("output".into()).spawn(|| self.write());
@@ -208,11 +204,13 @@ impl Queue {
         // Under `stty tostop`, a write from the background would otherwise suspend the whole run.
         let _ = SigSet::from(Signal::SIGTTOU).thread_block();
         loop {
-            let filled = self.changed.wait_while(self.state(), |it| it.chunks.is_empty());
-            let next = filled.unwrap_or_else(PoisonError::into_inner).chunks.pop_front();
+            let mut filled = self.state.lock();
+            self.changed.wait_while(&mut filled, |state| state.chunks.is_empty());
+            let next = filled.chunks.pop_front();
+            drop(filled);
             let Some(chunk) = next else { continue };
             chunk.write();
-            let mut state = self.state();
+            let mut state = self.state.lock();
             state.bytes -= chunk.bytes.len();
             state.kept -= usize::from(chunk.is_kept);
             state.written += 1;
@@ -228,7 +226,7 @@ mod tests {
     #[test]
     fn a_full_queue_replaces_progress_by_one_note_and_keeps_results() {
         let (queue, long) = (Queue::new(), "long".repeat(QUEUED_BYTES_MAX / 4));
-        let mut state = queue.state();
+        let mut state = queue.state.lock();
         for (text, is_kept) in [(&*long, false), ("lost", false), ("kept", true), ("lost", false)] {
             state.accept(Chunk { stream: Stream::Err, bytes: text.into(), is_kept });
         }

@@ -6,10 +6,11 @@
 
 use crate::{bar_frames, escaped};
 use indicatif::{ProgressBar, ProgressState, ProgressStyle};
+use parking_lot::Mutex;
 use std::{
     fmt,
     io::IsTerminal,
-    sync::{Arc, Mutex, PoisonError},
+    sync::Arc,
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 
@@ -79,7 +80,7 @@ impl Progress {
     /// The kept lines that are no results: milliseconds since 1970, and the line.
     pub fn said(&self) -> Vec<(u64, String)> {
         let Some(kept) = &self.kept else { return Vec::new() };
-        let kept = kept.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = kept.lock();
         let notes = kept.iter().filter(|said| !said.is_result);
         notes.map(|said| (said.at_ms, said.line.clone())).collect()
     }
@@ -97,7 +98,7 @@ impl Progress {
         let since = SystemTime::now().duration_since(UNIX_EPOCH);
         let at_ms = since.map_or(0, |since| since.as_millis() as u64);
         let said = Said { at_ms, line: line.to_owned(), is_result };
-        kept.lock().unwrap_or_else(PoisonError::into_inner).push(said);
+        kept.lock().push(said);
         true
     }
 
@@ -114,7 +115,7 @@ impl Progress {
     fn begin(&self, phase: Phase) {
         let name = phase.name.clone();
         let length = phase.length.map(|length| length.as_millis() as u64).or(phase.operations);
-        *self.phase.lock().unwrap_or_else(PoisonError::into_inner) = phase;
+        *self.phase.lock() = phase;
         match &self.bar {
             Some(bar) => {
                 bar.set_prefix(escaped(&name));
@@ -148,7 +149,7 @@ impl Progress {
 
     /// The phase, the time since its start, and its length if that is known.
     pub fn current(&self) -> (String, Duration, Option<Duration>) {
-        let phase = self.phase.lock().unwrap_or_else(PoisonError::into_inner);
+        let phase = self.phase.lock();
         (phase.name.clone(), phase.since.elapsed(), phase.length)
     }
 
@@ -156,7 +157,7 @@ impl Progress {
     /// `succeeded` is the number of operations so far.
     pub fn update(&self, elapsed: Duration, succeeded: u64, pace: Pace, faults: &[String]) {
         let operations = {
-            let mut phase = self.phase.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut phase = self.phase.lock();
             // The caller's time leaves out suspensions.
             phase.since = Instant::now().checked_sub(elapsed).unwrap_or(phase.since);
             phase.operations
@@ -230,7 +231,7 @@ impl Progress {
             bar.finish_and_clear();
         }
         let Some(kept) = &self.kept else { return };
-        for said in kept.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
+        for said in kept.lock().drain(..) {
             if said.is_result {
                 crate::result(said.line);
             } else {

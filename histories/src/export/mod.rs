@@ -16,8 +16,6 @@ pub mod edn;
 pub mod elle;
 
 use crate::borrowed::{EventRef, OutcomeRef, WhatRef};
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::compat::Fate;
 use crate::event::{ClientId, Process};
 use crate::operation::{Answer, Key, Operation, Value};
 use rustc_hash::FxBuildHasher;

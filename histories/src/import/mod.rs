@@ -46,8 +46,6 @@ mod timed;
 pub(crate) mod tipocket;
 mod workloads;
 
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::compat::EtcdHistory;
 pub use conventions::{Assumed, Conventions, FailedCas, NilReads, OrderSource};
 pub use edn_history::{read_edn, read_json};
 pub use etcd::read_etcd;

@@ -30,8 +30,6 @@ use std::sync::{Arc, OnceLock};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::compat::Record;
 use crate::event::{Attempt, Event, Header, Process, What};
 use crate::torn_end;
 use segmented::Segmented;

@@ -17,6 +17,7 @@ use rand::RngExt;
 use serde::Serialize;
 use serde_json::json;
 use std::{convert::Infallible, fmt, sync::Arc, time::Duration};
+use text::words::counted;
 use tokio::time::{sleep, timeout};
 
 const STEP_EVERY: Duration = Duration::from_millis(400);
@@ -64,7 +65,7 @@ impl fmt::Display for ChurnCounts {
             (self.splits, "split"),
             (self.leader_transfers, "leader transfer"),
         ];
-        let all = all.map(|(n, noun)| format!("{n} {noun}{}", if n == 1 { "" } else { "s" }));
+        let all = all.map(|(n, noun)| counted(n, noun));
         f.write_str(&all.join(", "))
     }
 }

@@ -2,11 +2,8 @@
 
 use super::{Verb, Who, size::Size};
 use crate::FaultSpec;
-use std::{
-    collections::BTreeSet,
-    str::FromStr,
-    sync::{Mutex, PoisonError},
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeSet, str::FromStr};
 
 impl FaultSpec {
     /// Returns the row that an aimed fault would have. The error names what would work.
@@ -79,7 +76,7 @@ fn split(text: &str, separator: char) -> (&str, Option<&str>) {
 /// Released types have static names, and a run has only a few.
 fn interned(text: &str) -> &'static str {
     static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
-    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut names = NAMES.lock();
     let name = names.get(text).copied().unwrap_or_else(|| text.to_owned().leak());
     names.insert(name);
     name

@@ -163,7 +163,9 @@ impl Who {
                     .into()
             }
             _ if names.is_empty() => "this victim needs --tiup-cluster or --topology".into(),
-            _ if self.is_pd() && names.len() == 1 => "PD has only one member: use --pd 3".into(),
+            _ if self.is_pd() && names.len() == 1 => {
+                "PD has only one member: use --pd-count 3".into()
+            }
             _ => format!("the cluster has {}", names.join(", ")),
         }
     }

@@ -13,11 +13,9 @@ pub use rules::{Evidence, Harm, Outage, Step};
 
 use crate::{Cluster, Limits, NetworkPlace, Pending, TargetError, awake};
 use futures::{FutureExt, future::BoxFuture};
+use parking_lot::{Mutex, MutexGuard};
 use rules::{Decision, State};
-use std::{
-    sync::{Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
 /// The time for an obstacle to pass. It outlasts PD's election, a store's heartbeat and a round of
@@ -46,7 +44,7 @@ pub struct Ledger(Mutex<State>);
 
 impl Ledger {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -10,9 +10,9 @@ use nemesis::{
     Disturbance, Observer, Pending, ProcessState, Region, RegionId, Scope, SeenProcess, Server,
     Store, StoreId, TargetError, Verb,
 };
+use parking_lot::{Mutex, MutexGuard};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
 use tokio::time::Instant;
@@ -99,7 +99,7 @@ impl Fake {
 
     /// The cluster as it is by now.
     pub fn now(&self) -> MutexGuard<'_, Cluster> {
-        let mut cluster = self.cluster.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut cluster = self.cluster.lock();
         cluster.settle();
         cluster
     }
@@ -397,7 +397,7 @@ impl Notes {
 
     /// The events, shortly: `pause`, `pause.` for its completion.
     pub fn recorded(&self) -> Vec<String> {
-        let events = self.events.lock().expect("events");
+        let events = self.events.lock();
         let shortly = |event: &What| match event {
             What::FaultInvoke(fault) => fault.step.name().to_owned(),
             What::FaultComplete(fault) => format!("{}.", fault.step.name()),
@@ -409,7 +409,7 @@ impl Notes {
 
 impl Observer for Notes {
     fn record(&self, what: What) -> u64 {
-        self.events.lock().expect("events").push(what);
+        self.events.lock().push(what);
         self.start.elapsed().as_nanos() as u64
     }
 

@@ -86,7 +86,7 @@ async fn a_long_stop_moves_the_leader_and_a_short_one_does_not() {
     assert_eq!(long.ended_ns, Some(8_000_000_000));
     assert_eq!(fake.calls(), ["pause [1]", "resume [1]", "pause [1]", "resume [1]"]);
     assert_eq!(notes.recorded()[..4], ["pause", "pause.", "resume", "resume."]);
-    let events = notes.events.lock().expect("events");
+    let events = notes.events.lock();
     let What::FaultInvoke(fault) = &events[0] else { panic!("{events:?}") };
     let whom = &fault.value()["stores"][0];
     assert_eq!(fault.value()["length_ms"], 300);
@@ -234,7 +234,7 @@ async fn choreographies_move_leadership_until_every_voter_was_hurt_as_a_leader()
     let mut first = first_paused_by_overlaps(&fake, &notes).await;
     first.sort_unstable();
     assert_eq!(first, ["pause [1]", "pause [2]", "pause [3]"]);
-    let events = notes.events.lock().expect("events");
+    let events = notes.events.lock();
     let begun = |event: &What| match event {
         What::FaultInvoke(fault) if fault.get(field::NAME).is_some() => {
             (fault.get(field::LEADER), fault.get(field::VOTERS).map(|voters| voters.len()))
@@ -482,7 +482,7 @@ async fn a_partition_is_mended_and_says_what_met_it() {
     assert!(record.confirmed() && record.majority_left, "{record:?}");
     assert_eq!(record.describe_effect(), "it was met");
     assert_eq!(record.ended_ns, Some(4_000_000_000));
-    let events = notes.events.lock().expect("events");
+    let events = notes.events.lock();
     let What::FaultInvoke(fault) = &events[0] else { panic!("{events:?}") };
     assert_eq!(fault.value()["stores"], serde_json::json!([{ "id": 1, "role": "leader" }]));
     assert_eq!(fault.value()["cuts"].as_array().expect("ways").len(), 2 * 6, "five stores and PD");

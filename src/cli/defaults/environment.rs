@@ -1,24 +1,17 @@
 //! The variables of flags: every `--some-flag` of every command is `JEPSEN_TIKV_SOME_FLAG`.
 //!
-//! An empty variable counts as unset. tokio and tiup read the environment themselves, and safe Rust
-//! cannot change it. So a process with such a variable executes itself once more, without it.
+//! An empty variable counts as unset.
 
 use super::{Running, Setting, is_settable};
 use crate::failure::Failure;
 use campaigns::attempts::children::SETTINGS_PREFIX as PREFIX;
 use clap::{Arg, Command};
 use plan::options::Untested;
-use std::{
-    collections::BTreeMap, env, ffi::OsString, num::NonZeroUsize, os::unix::process::CommandExt,
-};
+use std::{collections::BTreeMap, env, ffi::OsString, num::NonZeroUsize, path::Path};
 
 /// The values of the tester's variables, by their whole names.
 pub type Variables = BTreeMap<String, OsString>;
 
-/// The other variables that the tester or one of its libraries would misread if they were empty.
-const NOT_EMPTY: [&str; 3] = ["HOME", "TIUP_HOME", "TMPDIR"];
-/// tokio panics unless this variable is a positive number, so any other value counts as unset.
-const WORKERS: &str = "TOKIO_WORKER_THREADS";
 /// These flags name a program, a cluster, a fault or a bound. A command that gives a verdict
 /// without them refuses their variables. Other variables may be meant for other commands.
 const UNDER_TEST: [&str; 9] = [
@@ -39,21 +32,19 @@ const OF_PLANS: [&str; 4] = ["replay", "shrink", "bisect", "when"];
 const CHOSEN_BY_PLAN: [&str; 7] =
     ["target", "workload", "client", "tikv-server", "pd-server", "upgrade-to", "version"];
 
-/// Replaces this process if a variable must be unset. Call it before any thread starts.
-pub fn normalize() {
-    let mut again = targets::own_program::command();
-    for (name, value) in env::vars_os() {
-        let text = name.to_string_lossy();
-        if value.is_empty() && (text.starts_with(PREFIX) || NOT_EMPTY.contains(&&*text))
-            || name == WORKERS && value.to_string_lossy().parse::<NonZeroUsize>().is_err()
-        {
-            again.env_remove(&name);
-        }
+/// Checks the variables that libraries read themselves. Call it before they do.
+pub(super) fn check_those_of_libraries() -> Result<(), Failure> {
+    // An empty TMPDIR would mean the current directory.
+    if env::temp_dir().as_os_str().is_empty() {
+        let _ = tempfile::env::override_temp_dir(Path::new("/tmp"));
     }
-    if again.get_envs().next().is_some() {
-        let mut arguments = env::args_os();
-        // If this fails, the process goes on with the variables as they are.
-        let _ = again.arg0(arguments.next().unwrap_or_default()).args(arguments).exec();
+    match env::var_os("TOKIO_WORKER_THREADS") {
+        // tokio would panic.
+        Some(value) if value.to_string_lossy().parse::<NonZeroUsize>().is_err() => {
+            let sentence = "TOKIO_WORKER_THREADS is not a positive number: correct it, or unset it";
+            Err(Failure::usage(sentence))
+        }
+        _ => Ok(()),
     }
 }
 
@@ -117,8 +108,7 @@ pub(super) fn advice_on_tmpdir(message: &str) -> Option<String> {
 
 /// Returns a flag's variables. The first one that is set counts.
 fn names_of(arg: &Arg) -> impl Iterator<Item = String> {
-    let visible = arg.get_visible_aliases().into_iter().flatten();
-    visible.chain(arg.get_long()).chain(arg.get_aliases().into_iter().flatten()).map(variable)
+    arg.get_long().into_iter().chain(arg.get_all_aliases().into_iter().flatten()).map(variable)
 }
 
 fn is_of_any_command(command: &Command, name: &str) -> bool {

@@ -12,7 +12,7 @@ use crate::{
     failure::{Exit, Failure},
 };
 use clap::{Arg, Command};
-use run_directory::plain_file::{SMALL_BYTES_MAX, read_settings};
+use run_directory::plain_file::read_text;
 use std::{collections::BTreeMap, ffi::OsString, path::Path};
 use text::escaped;
 use toml::{Spanned, Value};
@@ -22,7 +22,7 @@ type Table = BTreeMap<Spanned<String>, Value>;
 pub(super) fn read(path: &Path) -> Result<String, Failure> {
     let moved = targets::kubernetes::is_in_pod().then(|| kubernetes::in_pod(path));
     let path = moved.as_deref().unwrap_or(path);
-    read_settings(path, SMALL_BYTES_MAX).map_err(|error| {
+    read_text(path).map_err(|error| {
         let sentence = format!("cannot read --config {}: {error}", path.display());
         Failure::new(Exit::of_unread(&error), sentence)
     })

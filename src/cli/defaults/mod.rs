@@ -15,16 +15,17 @@ pub(super) mod tests;
 
 use super::{Cli, help, parse_with, running::Running};
 use crate::failure::{Exit, Failure};
-use clap::{Arg, ArgAction, ArgMatches, CommandFactory, parser::ValueSource};
+use clap::{
+    Arg, ArgAction, ArgMatches, CommandFactory,
+    builder::{BoolishValueParser, TypedValueParser},
+    parser::ValueSource,
+};
 use environment::Variables;
 use std::{
     ffi::{OsStr, OsString},
     path::{Path, PathBuf},
     sync::LazyLock,
 };
-
-const ON: [&str; 5] = ["true", "on", "yes", "y", "1"];
-const OFF: [&str; 5] = ["false", "off", "no", "n", "0"];
 
 /// The typed arguments, and the settings that add to them.
 pub struct CommandLine {
@@ -43,6 +44,7 @@ struct Setting {
 impl CommandLine {
     /// Returns the command line of this process.
     pub fn of_process() -> Result<Self, Failure> {
+        environment::check_those_of_libraries()?;
         Self::new(std::env::args_os().collect(), &environment::variables(), file::read)
     }
 
@@ -135,36 +137,31 @@ impl Setting {
     }
 
     fn words_of(&self, value: &OsStr) -> Vec<OsString> {
-        let text = value.to_string_lossy();
-        let is_meant =
-            |words: &[&str; 5]| words.iter().any(|it| it.eq_ignore_ascii_case(text.trim()));
-        let meaning = [ON, OFF].into_iter().find(is_meant);
-        let possible = self.arg.get_possible_values();
-        let takes = |word: &str| possible.iter().any(|it| it.matches(word, false));
-        // As in `live = true`.
-        let may_stand_alone =
-            self.arg.get_num_args().is_some_and(|it| it.min_values() == 0) && possible.is_empty();
-        let is_switch = !self.arg.get_action().takes_values() || may_stand_alone;
-        let value = match meaning {
-            Some(words) if is_switch => return vec![self.flag().into(); usize::from(words == ON)],
-            None if matches!(self.arg.get_action(), ArgAction::Count)
-                && let Ok(times) = text.parse::<u8>() =>
-            {
-                return vec![self.flag().into(); times.into()];
-            }
-            Some(words) if !takes(&text) => {
-                words.into_iter().take(2).find(|word| takes(word)).map_or(value, OsStr::new)
-            }
-            _ => value,
-        };
+        if let Some(times) = self.times_switched_on(value) {
+            return vec![self.flag().into(); times.into()];
+        }
         let mut word = OsString::from(self.flag() + "=");
         word.push(value);
         vec![word]
     }
 
+    /// Returns how often a value gives a flag that needs none, as `live = true` or `verbose = 2` do.
+    fn times_switched_on(&self, value: &OsStr) -> Option<u8> {
+        let action = self.arg.get_action();
+        let may_stand_alone = self.arg.get_num_args().is_some_and(|count| count.min_values() == 0)
+            && self.arg.get_possible_values().is_empty();
+        if action.takes_values() && !may_stand_alone {
+            return None;
+        }
+        match BoolishValueParser::new().parse_ref(&clap::Command::default(), None, value) {
+            Ok(is_on) => Some(is_on.into()),
+            Err(_) if matches!(action, ArgAction::Count) => value.to_str()?.parse().ok(),
+            Err(_) => None,
+        }
+    }
+
     /// Returns true if a message names its flag or its value.
     fn is_in(&self, message: &str, is_usage: bool) -> bool {
-        let mut names = self.arg.get_long_and_visible_aliases().into_iter().flatten();
         let has_value = |value: &OsString| match value.to_str() {
             None => message.contains("UTF-8"),
             Some(text) => {
@@ -174,8 +171,7 @@ impl Setting {
                     && has_word(message, text)
             }
         };
-        names.any(|name| has_word(message, &format!("--{name}")))
-            || self.values.iter().any(has_value)
+        has_word(message, &self.flag()) || self.values.iter().any(has_value)
     }
 }
 
@@ -188,8 +184,7 @@ pub fn command() -> clap::Command {
 /// Gives a flag of `test` the values that the kinds of run imply for it.
 pub fn with_implied(arg: Arg) -> Arg {
     plan::kind::all().fold(arg, |arg, kind| {
-        let names = arg.get_long_and_visible_aliases().unwrap_or_default();
-        let implied = kind.implies.iter().find(|(flag, _)| names.contains(flag));
+        let implied = kind.implies.iter().find(|(flag, _)| arg.get_long() == Some(flag));
         let Some((flag, (_, value))) = kind.flag.zip(implied) else { return arg };
         let (flag, given) = flag.split_once(' ').unwrap_or((flag, "true"));
         arg.default_value_if(leaked(flag.replace('-', "_")), given, *value)

@@ -98,21 +98,13 @@ fn plan_draw_takes_the_table_of_test() {
 }
 
 #[test]
-fn a_flag_and_its_alias_are_interchangeable() {
-    for (command, names, value) in
-        [("test", ["pd", "pd-count"], "3"), ("fuzz", ["profile", "fuzz-profile"], "small.toml")]
-    {
-        let shown = |text: &str, arguments: &[&str]| {
-            format!("{:?}", parsed(text, arguments).expect("usable").command)
-        };
-        let expected = shown("", &[command, &format!("--{}={value}", names[0])]);
-        assert_ne!(shown("", &[command]), expected);
-        for name in names {
-            assert_eq!(shown("", &[command, &format!("--{name}={value}")]), expected);
-            let text = format!("[{command}]\n{name} = \"{value}\"");
-            assert_eq!(shown(&text, &[command]), expected);
-        }
-    }
+fn a_file_may_use_an_alias_and_a_boolean_for_on_or_off() {
+    let shown = |text, arguments| format!("{:?}", parsed(text, arguments).expect("usable").command);
+    let text = "[test]\ntime-limit = 9\natomic = true\nliveness = false";
+    assert_eq!(
+        shown(text, &["test"]),
+        shown("", &["test", "--time=9", "--atomic=on", "--liveness=off"])
+    );
 }
 
 #[test]

@@ -9,15 +9,16 @@ pub use shape::{ShapeSetting, ShapeSettings};
 use crate::failure::{Exit, Failure};
 use clap::Args;
 use given::Given;
+use parking_lot::Mutex;
 use plan::{
     config::{ServerSetting, Servers, SettingError},
     stress::Stress,
 };
-use run_directory::plain_file::{SMALL_BYTES_MAX, read_named};
+use run_directory::plain_file::read_text;
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
-    sync::{Mutex, OnceLock, PoisonError},
+    sync::OnceLock,
 };
 
 /// The flags that configure real TiKV and PD.
@@ -106,7 +107,7 @@ pub fn warn(warnings: impl IntoIterator<Item = String>) {
 /// A nightly run reads the same settings for each of its cells.
 fn note_once(line: String) {
     static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
-    if PRINTED.lock().unwrap_or_else(PoisonError::into_inner).insert(line.clone()) {
+    if PRINTED.lock().insert(line.clone()) {
         text::note(line);
     }
 }
@@ -120,15 +121,10 @@ fn add_flag(given: &mut Given, text: &str) -> Result<(), SettingError> {
 
 fn add_file(given: &mut Given, servers: Servers, path: &Path) -> Result<(), Failure> {
     let name = path.display();
-    let bytes = read_named(path, SMALL_BYTES_MAX).map_err(|error| {
+    let text = read_text(path).map_err(|error| {
         Failure::new(Exit::of_unread(&error), format!("cannot read {name}: {error}"))
     })?;
     let malformed = |why: String| Failure::new(Exit::Malformed, format!("{name}{why}"));
-    if matches!(*bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
-        return Err(malformed(" is UTF-16: save it as UTF-8".into()));
-    }
-    // Keys and values must be ASCII, so only comments can lose anything here.
-    let text = String::from_utf8_lossy(&bytes);
     let table = text.parse::<toml::Table>().map_err(|error| {
         let before = text.bytes().take(error.span().map_or(0, |span| span.start));
         let line = before.filter(|byte| *byte == b'\n').count() + 1;

@@ -106,7 +106,11 @@ impl ClusterOptions {
             refuse_changes(self.directory.tag(), earlier, &shape)?;
         }
         // The flag for the stores is called `--kv` here.
-        shape.check().map_err(|why| Failure::usage(why.to_string().replace("--stores", "--kv")))?;
+        shape.check().map_err(|why| {
+            Failure::usage(
+                why.to_string().replace("--stores", "--kv").replace("--pd-count", "--pd"),
+            )
+        })?;
         Ok(shape)
     }
 }

@@ -8,9 +8,7 @@ use targets::means::{self, Means};
 
 /// Examines everything that some fault needs.
 pub fn look() -> Vec<(&'static str, CheckResult)> {
-    // Scripts may look for this entry of earlier releases.
-    let faketime = ("libfaketime", Good("not needed: clock faults use a built-in library".into()));
-    means::all().into_iter().map(|it| (it.name, finding(it))).chain([faketime]).collect()
+    means::all().into_iter().map(|it| (it.name, finding(it))).collect()
 }
 
 fn finding(Means { needed_by, missing, .. }: Means) -> CheckResult {

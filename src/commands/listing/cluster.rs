@@ -2,11 +2,11 @@
 
 use super::{
     row::{Row, Rows},
-    seconds,
     words::items,
 };
 use explain::timeline::{Event, Kind, Responder, Role, Timeline};
 use std::collections::BTreeMap;
+use text::words::decimal_seconds;
 
 /// Describes the active faults and the leaders at a time. A key selects its region's leaders.
 pub(super) fn state(timeline: &Timeline, key: Option<&[u8]>, at_ns: u64) -> Vec<String> {
@@ -82,7 +82,7 @@ pub(super) fn list(event: &Event, rows: &mut Rows) {
     let region =
         event.region.map(|it| format!("region {it}")).filter(|it| !event.text.contains(it));
     let text = &region.map_or_else(|| event.text.clone(), |it| format!("{it}: {}", event.text));
-    let (time, remark) = (&seconds(event.at_ns), &place.unwrap_or_default());
+    let (time, remark) = (&decimal_seconds(event.at_ns, 6), &place.unwrap_or_default());
     rows.add(event.at_ns, Row { time, process, kind, text, remark, notes: &[] });
 }
 

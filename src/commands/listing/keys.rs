@@ -93,9 +93,6 @@ pub(super) fn has_several(event: EventRef<'_>) -> bool {
 
 /// Returns the bytes of a key as it is printed: text, or `hex:` and digits.
 fn key_bytes(key: &str) -> Key {
-    let decoded = key.strip_prefix("hex:").and_then(|digits| {
-        let byte = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-        (0..digits.len()).step_by(2).map(byte).collect::<Option<Key>>()
-    });
+    let decoded = key.strip_prefix("hex:").and_then(|digits| hex::decode(digits).ok());
     decoded.filter(|it| str::from_utf8(it).is_err()).unwrap_or_else(|| key.into())
 }

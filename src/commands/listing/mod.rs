@@ -20,6 +20,7 @@ use explain::timeline::{Recording, Responder, Timeline};
 use histories::{Attempt, EventRef, Process, ReadError, WhatRef, import::number_in_file};
 use row::{Note, Row, Rows};
 use std::collections::BTreeSet;
+use text::words::decimal_seconds;
 use words::{ITEMS_MAX, Words};
 
 const NS_PER_MS: u64 = 1_000_000;
@@ -50,7 +51,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     let from_ns = args.during.as_ref().map_or(0, |it| it.start().saturating_mul(NS_PER_MS));
     if has_times {
         for text in &cluster::state(&timeline, key.as_deref(), from_ns) {
-            let time = &seconds(from_ns);
+            let time = &decimal_seconds(from_ns, 6);
             rows.add(0, Row { time, process: "cluster", kind: "state", text, ..Row::default() });
         }
     }
@@ -137,7 +138,7 @@ impl Listing<'_> {
         }
         let Some((kind, text)) = self.words.event(event) else { return };
         let at = if self.has_times { event.time_ns } else { event.index };
-        let time = &if self.has_times { seconds(at) } else { at.to_string() };
+        let time = &if self.has_times { decimal_seconds(at, 6) } else { at.to_string() };
         let row = Row { time, process: "nemesis", kind, text: &text, ..Row::default() };
         let Process::Client(client) = event.process else {
             let names_client = args.client.iter().any(|it| it.number.is_some());
@@ -199,9 +200,4 @@ fn is_of_client(args: &ReportArgs, process: Process) -> bool {
 
 fn is_during(args: &ReportArgs, at_ns: u64) -> bool {
     args.during.as_ref().is_none_or(|it| it.contains(&(at_ns / NS_PER_MS)))
-}
-
-fn seconds(ns: u64) -> String {
-    let us = ns.saturating_add(500) / 1_000;
-    format!("{}.{:06}", us / 1_000_000, us % 1_000_000)
 }

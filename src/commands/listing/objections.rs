@@ -1,7 +1,8 @@
 //! Puts into words what contradicts a response, and how certain that is.
 
-use super::{seconds, words::items};
+use super::words::items;
 use checker::trace::{Access, Blame, KeyTrace, Wrong};
+use text::words::decimal_seconds;
 
 /// Returns `None` for a response that nothing contradicts.
 pub(super) fn against(trace: &KeyTrace<'_>, access: &Access, has_clock: bool) -> Option<String> {
@@ -9,7 +10,7 @@ pub(super) fn against(trace: &KeyTrace<'_>, access: &Access, has_clock: bool) ->
         let it = &trace.accesses[at];
         let client = it.client.map(|it| format!(" by client {it}")).unwrap_or_default();
         if has_clock {
-            format!("invoked{client} at {} s", seconds(it.invoke_ns))
+            format!("invoked{client} at {} s", decimal_seconds(it.invoke_ns, 6))
         } else {
             format!("invoked{client} at event {}", it.operation)
         }

@@ -3,6 +3,7 @@
 //! On a terminal, a row wraps within 100 columns. For programs such as grep, it is one line.
 
 use std::{collections::BTreeMap, io::IsTerminal};
+use text::words::wrapped;
 
 /// The room that 100 columns leave for the text and its remark.
 const ROOM: usize = 67;
@@ -103,8 +104,8 @@ impl Row<'_> {
 
     /// Further lines leave the first three columns empty.
     fn wrapped(self) -> Vec<String> {
-        let mut texts = wrapped(self.text);
-        for remark in wrapped(self.remark) {
+        let mut texts = wrapped(self.text, ROOM);
+        for remark in wrapped(self.remark, ROOM).into_iter().filter(|line| !line.is_empty()) {
             let room = ROOM.saturating_sub(remark.chars().count());
             let before = texts.pop_if(|it| it.chars().count() + GUTTER <= room);
             texts.push(with_remark(&before.unwrap_or_default(), &remark));
@@ -144,19 +145,6 @@ fn with_remark(text: &str, remark: &str) -> String {
     let at = REMARK_AT.min(ROOM.saturating_sub(remark.chars().count()));
     let spaces = at.saturating_sub(text.chars().count()).max(gutter);
     format!("{text}{:spaces$}{remark}", "")
-}
-
-fn wrapped(text: &str) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_terminator(' ') {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + word.chars().count() < ROOM => {
-                line.extend([" ", word]);
-            }
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    lines
 }
 
 #[cfg(test)]

@@ -9,13 +9,14 @@ use super::{
     row::{self, RunRow, State, is_plain_file},
 };
 use crate::failure::{Exit, Failure};
+use parking_lot::Mutex;
 use rayon::prelude::*;
 use run_directory::{RunDirectory, run_files::is_plain};
 use std::{
     collections::HashMap,
     fs,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, PoisonError},
+    sync::Arc,
     time::SystemTime,
 };
 
@@ -73,7 +74,7 @@ impl Runs {
         ids.sort_by(|a, b| began(b).cmp(began(a)).then_with(|| a.cmp(b)));
         ids.truncate(ROWS_MAX);
         // No file is read while the lock is held: a slow disk would hold up other requests.
-        let known = || self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = || self.known.lock();
         let before = Known::clone(&known());
         let current = |id: &String| {
             let run = RunDirectory::at(self.root.join(id));

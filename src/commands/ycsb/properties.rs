@@ -11,7 +11,7 @@ use crate::{
     failure::{Exit, Failure},
 };
 use plan::config::bounds;
-use run_directory::plain_file::{SMALL_BYTES_MAX, read_settings};
+use run_directory::plain_file::read_text;
 use std::{collections::BTreeMap, io::ErrorKind, path::Path, str::FromStr};
 
 /// Names and values, sorted by name.
@@ -107,7 +107,7 @@ impl Properties {
 /// Returns a file's contents. A bare name without a file stands for a workload that go-ycsb ships.
 /// A path with a folder is a file of the user's own, so its absence is an error.
 fn contents(file: &str) -> Result<String, Failure> {
-    read_settings(Path::new(file), SMALL_BYTES_MAX).or_else(|error| {
+    read_text(Path::new(file)).or_else(|error| {
         let name = file.strip_prefix("workloads/").unwrap_or(file);
         let shipped = (error.kind() == ErrorKind::NotFound).then(|| shipped::workload(name));
         shipped.flatten().ok_or_else(|| {
@@ -121,10 +121,12 @@ fn contents(file: &str) -> Result<String, Failure> {
 }
 
 /// Parses Java's format: `name=value`, `name: value` or `name value`, comments behind `#` and `!`,
-/// lines continued by a backslash, and backslash escapes.
+/// lines continued by a backslash, and backslash escapes. The crate `java-properties` would reject
+/// a comment such as `# C:\users`, which go-ycsb skips.
 fn parse(text: &str) -> Result<Vec<(String, String)>, String> {
     let mut pairs = Vec::new();
-    let mut lines = text.lines().enumerate();
+    let text = text.replace("\r\n", "\n");
+    let mut lines = text.split(['\n', '\r']).enumerate();
     while let Some((number, line)) = lines.next() {
         let line = line.trim_start();
         if line.is_empty() || line.starts_with(['#', '!']) {
@@ -237,12 +239,10 @@ mod tests {
             Properties::gather(&[file.path().display().to_string()], &[])
         };
         let expected = read(b"a=1\nb=2\n").expect("usable");
-        for bytes in [&b"a=1\rb=2\r"[..], b"# gr\xf6\xdfer\na=1\r\nb=2", b"\xef\xbb\xbfa=1\nb=2"] {
+        for bytes in [&b"a=1\rb=2\r"[..], b"# C:\\users\na=1\r\nb=2", b"\xef\xbb\xbfa=1\nb=2"] {
             assert_eq!(read(bytes).expect("usable"), expected, "{bytes:?}");
         }
-        for (bytes, cause) in [(&b"\xff\xfea\0"[..], "UTF-16"), (b"a=1\nb=\xf6", "line 2")] {
-            assert!(read(bytes).expect_err(cause).sentence.contains(cause), "{cause}");
-        }
+        assert!(read(b"a=1\nb=\xf6").expect_err("Latin-1").sentence.contains("line 2"));
     }
 
     #[test]

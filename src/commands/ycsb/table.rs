@@ -11,14 +11,10 @@ use super::{
     settings::{RecordOperation, YcsbSettings},
 };
 use client::{Answer, Operation, RawKv, RequestOutcome};
+use parking_lot::{Mutex, MutexGuard};
 use rand::{RngExt, distr::Alphabetic, rng};
 use run::measurement::Measurement;
-use std::{
-    collections::HashSet,
-    sync::{Arc, Mutex, MutexGuard},
-    time::Duration,
-};
-use targets::locks::lock;
+use std::{collections::HashSet, sync::Arc, time::Duration};
 use tokio::time::Instant;
 use workload::ycsb::hash;
 
@@ -58,12 +54,12 @@ impl Table {
 
     /// Locks the counts.
     pub fn tally(&self) -> MutexGuard<'_, Tally> {
-        lock(&self.tally)
+        self.tally.lock()
     }
 
     /// Does one operation of a run, drawn by its share. The error says why it failed.
     pub async fn transact(&self) -> Result<(), String> {
-        let draw = || lock(&self.records).draw(&mut rng());
+        let draw = || self.records.lock().draw(&mut rng());
         let read = |record| self.measured("READ", self.read(record));
         let update = |record| self.measured("UPDATE", self.update(record, self.change(record)));
         let operation = step(&self.settings.proportions, &mut rng());
@@ -72,12 +68,12 @@ impl Table {
             RecordOperation::Update => update(draw()).await,
             RecordOperation::Scan => self.measured("SCAN", self.scan(draw())).await,
             RecordOperation::Insert => {
-                let record = lock(&self.records).new_record();
+                let record = self.records.lock().new_record();
                 let inserted = self.insert(record).await;
                 if inserted.is_err() {
                     self.tally().uncertain.insert(record);
                 }
-                lock(&self.records).inserted(record);
+                self.records.lock().inserted(record);
                 inserted
             }
             RecordOperation::ReadModifyWrite => {
@@ -242,7 +238,7 @@ mod tests {
 
     impl RawKv for FakeKv {
         fn execute<'a>(&'a self, request: &'a Operation, _: Duration) -> BoxFuture<'a, Reply> {
-            let mut pairs = self.pairs.lock().expect("no panic");
+            let mut pairs = self.pairs.lock();
             let outcome = match request {
                 Operation::Get { .. } if self.fails_gets => RequestOutcome::Unknown(ClientError {
                     cause: Cause::Deadline,
@@ -285,9 +281,9 @@ mod tests {
         let pairs = ["recordcount=1", "operationcount=1", "readproportion=0", "updateproportion=1"];
         let table = table(Arc::clone(&library), &pairs);
         table.insert(0).await.expect("inserted");
-        let before = row::decode(&library.pairs.lock().expect("ok")[&table.key(0)]).expect("a row");
+        let before = row::decode(&library.pairs.lock()[&table.key(0)]).expect("a row");
         table.transact().await.expect("updated");
-        let after = row::decode(&library.pairs.lock().expect("ok")[&table.key(0)]).expect("a row");
+        let after = row::decode(&library.pairs.lock()[&table.key(0)]).expect("a row");
         assert_eq!(before.len(), 10);
         assert_eq!(before.iter().filter(|(id, value)| after[id] != **value).count(), 1);
         assert_eq!(kinds(&table), ["INSERT", "TOTAL", "UPDATE"]);
@@ -300,7 +296,7 @@ mod tests {
         let table = table(Arc::clone(&library), &pairs);
         assert_eq!(table.transact().await, Err("no answer".into()));
         assert_eq!(kinds(&table), ["UPDATE_ERROR"]);
-        assert!(library.pairs.lock().expect("ok").is_empty(), "nothing was written");
+        assert!(library.pairs.lock().is_empty(), "nothing was written");
     }
 
     #[tokio::test]
@@ -309,7 +305,7 @@ mod tests {
         let pairs = ["recordcount=1", "operationcount=1", "readproportion=0", "updateproportion=1"];
         let table = table(Arc::clone(&library), &pairs);
         assert!(table.transact().await.expect_err("lost").contains("does not exist"));
-        assert!(library.pairs.lock().expect("ok").is_empty());
+        assert!(library.pairs.lock().is_empty());
         assert_eq!(table.tally().absent, 1);
     }
 
@@ -326,7 +322,7 @@ mod tests {
         let table = table(Arc::clone(&library), &pairs);
         table.insert(0).await.expect("inserted");
         table.transact().await.expect("as it was written");
-        library.pairs.lock().expect("ok").values_mut().for_each(|row| row[20] ^= 1);
+        library.pairs.lock().values_mut().for_each(|row| row[20] ^= 1);
         assert!(table.transact().await.is_err());
         assert_eq!(table.tally().corrupt, 1);
     }

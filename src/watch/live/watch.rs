@@ -2,11 +2,12 @@
 //!
 //! In: a [`Sampler`] and, in a run, a [`Tester`]. Out: updates as JSON, to every page that listens.
 
+use parking_lot::Mutex;
 use serde::Serialize;
 use std::{
     collections::{BTreeMap, VecDeque},
     path::PathBuf,
-    sync::{Arc, Mutex, PoisonError},
+    sync::Arc,
     time::Duration,
 };
 use targets::observe::{Sample, Sampler, changes};
@@ -148,7 +149,7 @@ impl Past {
     /// Returns everything kept, as one JSON array, and a receiver of later updates.
     pub fn listen(&self) -> (String, broadcast::Receiver<ForPages>) {
         // Done under the lock, so that no update is missed or sent twice.
-        let kept = self.0.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = self.0.kept.lock();
         let listener = self.0.listeners.subscribe();
         let updates: Vec<&str> = kept.iter().map(|kept| &*kept.json).collect();
         (format!("[{}]", updates.join(",")), listener)
@@ -156,7 +157,7 @@ impl Past {
 
     /// Passes everything kept to `show`, the oldest first.
     pub fn with<T>(&self, show: impl FnOnce(&mut dyn Iterator<Item = &Update>) -> T) -> T {
-        let kept = self.0.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = self.0.kept.lock();
         show(&mut kept.iter().map(|kept| &kept.update))
     }
 
@@ -165,7 +166,7 @@ impl Past {
             Ok(json) => json.into(),
             Err(error) => return tracing::error!(%error, "an update cannot be written"),
         };
-        let mut kept = self.0.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kept = self.0.kept.lock();
         if kept.len() == KEPT_MAX {
             kept.pop_front();
         }
@@ -185,13 +186,13 @@ impl Past {
             Ok(json) => json.into(),
             Err(error) => return tracing::error!(%error, "an end cannot be written"),
         };
-        *self.0.end.lock().unwrap_or_else(PoisonError::into_inner) = Some(end);
+        *self.0.end.lock() = Some(end);
         let _ = self.0.listeners.send(ForPages::End(json));
     }
 
     /// The end of the run, if it has ended.
     pub fn end(&self) -> Option<End> {
-        self.0.end.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.end.lock().clone()
     }
 
     /// The number of pages that listen.

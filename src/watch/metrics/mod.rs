@@ -17,13 +17,13 @@ mod endpoint;
 
 pub use endpoint::{Endpoint, serve};
 
+use parking_lot::Mutex;
 use prometheus::{
     Gauge, HistogramOpts, HistogramVec, IntCounterVec, IntGaugeVec, Opts, Registry, TextEncoder,
     core::Collector,
 };
 use std::{
     collections::BTreeSet,
-    sync::{Mutex, PoisonError},
     time::{Duration, Instant},
 };
 
@@ -168,8 +168,8 @@ impl TesterMetrics {
         TextEncoder::new().encode_to_string(&self.registry.gather())
     }
 
-    fn gap(&self) -> std::sync::MutexGuard<'_, Gap> {
-        self.gap.lock().unwrap_or_else(PoisonError::into_inner)
+    fn gap(&self) -> parking_lot::MutexGuard<'_, Gap> {
+        self.gap.lock()
     }
 }
 

@@ -12,11 +12,12 @@ mod shown;
 pub use screen::give_back;
 
 use crate::{failure::Failure, watch::live::Past};
+use parking_lot::Mutex;
 use screen::Screen;
 use shown::ScreenContents;
 use std::{
     sync::{
-        Arc, Mutex, PoisonError,
+        Arc,
         atomic::{AtomicBool, Ordering},
     },
     thread::JoinHandle,
@@ -51,7 +52,7 @@ impl Tui {
         let (seen_by_thread, over_for_thread) = (Arc::clone(&seen), Arc::clone(&over));
         let drawing = std::thread::spawn(move || {
             while !over_for_thread.load(Ordering::Relaxed) {
-                let past = seen_by_thread.lock().unwrap_or_else(PoisonError::into_inner).clone();
+                let past = seen_by_thread.lock().clone();
                 let shown = ScreenContents::of(&title, &progress, past.as_ref());
                 if !screen.show(&shown) {
                     return;

@@ -13,6 +13,7 @@ use nix::sys::{
         tcsetattr,
     },
 };
+use parking_lot::Mutex;
 use ratatui::{
     Terminal,
     backend::CrosstermBackend,
@@ -24,7 +25,7 @@ use ratatui::{
 };
 use std::{
     io::{self, Write, stdin},
-    sync::{Mutex, Once, PoisonError},
+    sync::Once,
 };
 use text::outlet::Stream;
 
@@ -116,6 +117,6 @@ pub fn give_back() {
     let _ = execute!(&mut frame, LeaveAlternateScreen, Show);
 }
 
-fn taken() -> std::sync::MutexGuard<'static, Option<Taken>> {
-    TAKEN.lock().unwrap_or_else(PoisonError::into_inner)
+fn taken() -> parking_lot::MutexGuard<'static, Option<Taken>> {
+    TAKEN.lock()
 }

@@ -2,12 +2,10 @@
 
 #![expect(deprecated, reason = "the adapters use each other")]
 
-mod corpus;
 mod plans;
 mod rate;
 mod verdicts;
 
-pub(crate) use corpus::note_unused_corpus;
 pub use plans::*;
 pub use rate::Rate;
 pub use verdicts::*;

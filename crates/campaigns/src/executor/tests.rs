@@ -50,7 +50,7 @@ fn recorded<const OVERLAPS: bool>(jobs: usize, runs: u32) -> u64 {
     let (attempts, heard) = (Attempts::new().expect("prepared"), Mutex::new(heard));
     let inspect = |number: &mut u32, _: &RunResult, _: &Record| {
         if *number + 1 == runs {
-            heard.lock().expect("free").recv_timeout(Duration::from_mins(2)).expect("no deadlock");
+            heard.lock().recv_timeout(Duration::from_mins(2)).expect("no deadlock");
         }
         Ok(())
     };

@@ -9,13 +9,13 @@ use crate::{
     CampaignError,
     attempts::Attempt,
     ledger::{Ledger, Record, RunOutcome, Tally},
-    plural::counted,
 };
 use checker::Validity;
 use judge::{Assessment, Judging};
-use report::{Form, Output, RunContext, conclude_with, wrapped};
+use report::{Form, Output, RunContext, conclude_with};
 use run_directory::shown;
 use std::{collections::BTreeMap, time::Duration};
+use text::words::{counted, wrapped};
 
 /// The indentation of a continued line.
 const INDENT: usize = 8;

@@ -12,11 +12,11 @@ use super::{generate::GENERATOR, space::Space};
 use crate::{
     CampaignError,
     journal::{Format, Journal, Kind},
-    plural::counted,
 };
 use run_directory::plain_file::SMALL_BYTES_MAX;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, marker::PhantomData, path::Path};
+use text::words::counted;
 
 const FILE: &str = "fuzz-regressions.jsonl";
 pub const FORMAT: Format<Kind, Failed> = Format {

@@ -111,7 +111,6 @@ pub(super) fn run<S: Source>(
     if source.jobs().is_some() && probes.len() != 1 {
         spare_jobs::note(jobs as usize, true);
     }
-    crate::compat::note_unused_corpus(runs_dir);
     heal::before_a_run()?;
     fixes.iter().filter_map(Fix::warning).for_each(text::note);
     let bugs: Vec<String> = fixes.iter().map(|it| it.bug.to_owned()).collect();

@@ -12,7 +12,7 @@ use plan::{
     can_suffer,
     config::{ClientName, DefectSpec, OperationName, ReplicaRead, TargetConfig, WorkloadName},
 };
-use run_directory::plain_file::{SMALL_BYTES_MAX, read_settings};
+use run_directory::plain_file::read_text;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
@@ -181,7 +181,7 @@ impl FuzzProfile {
 
     /// Reads a profile. A wrong field is refused with its path and the reason.
     pub fn read(path: &Path) -> Result<Self, CampaignError> {
-        let text = read_settings(path, SMALL_BYTES_MAX)
+        let text = read_text(path)
             .map_err(|error| CampaignError::UnreadableSettings("profile", path.into(), error))?;
         Self::parse(&text).map_err(|reason| {
             CampaignError::Malformed(format!(

@@ -77,7 +77,7 @@ impl Doubt {
         warnings.extend(loss.map(|it| Warning::new(&it.name, &it.sentence)));
         let majority = judged.details.checks.iter().find(|it| it.check == judge::majority::NAME);
         if let Some(count @ 1..) = majority.and_then(|it| it.covered.get("undecided").copied()) {
-            let requests = crate::plural::counted(count, "request");
+            let requests = text::words::counted(count, "request");
             let sentence =
                 format!("{requests} succeeded while the voters or the faults were uncertain");
             warnings.push(Warning::new(judge::majority::NAME, &sentence));

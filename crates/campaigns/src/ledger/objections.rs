@@ -6,8 +6,8 @@
 //! of their audits.
 
 use super::{Builds, Doubt, Record, Role, RunOutcome, Scope};
-use crate::plural::counted;
 use std::{collections::BTreeSet, fmt};
+use text::words::counted;
 
 /// A reason why a campaign without a failure does not pass.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,9 +1,10 @@
 //! A [`Tally`] in the words that all campaigns print.
 
 use super::{Bug, Found, Ledger, RunOutcome, Tally};
-use crate::{CampaignError, plural::counted};
+use crate::CampaignError;
 use findings::{RunVerdict, Severity};
-use report::{Form, bug_lines, wrapped};
+use report::{Form, bug_lines};
+use text::words::{counted, wrapped};
 
 /// The number of unexplained runs that are printed.
 const LISTED_MAX: usize = 10;

@@ -13,10 +13,10 @@ use crate::{
     CampaignError,
     agenda::{Agenda, Share, Test},
     ledger::{Role, Skip, Skipped},
-    plural::counted,
 };
 use plan::{Plan, config::value_name};
 use std::collections::BTreeMap;
+use text::words::counted;
 
 const FAULTS_SHOWN: usize = 4;
 

@@ -9,11 +9,11 @@ use super::{
     settings::Keep,
 };
 use crate::{CampaignError, bug_report};
+use parking_lot::Mutex;
 use run_directory::{RunDirectory, run_archive};
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
-    sync::{Mutex, PoisonError},
 };
 
 /// The files of a nightly run's runs.
@@ -51,7 +51,7 @@ impl Evidence {
             return record(row);
         };
         row.run = Some(self.below(run.path()));
-        let mut retention = self.retention.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut retention = self.retention.lock();
         let kept = retention.add(row);
         // Under the lock, two jobs cannot keep plans that differ only in their seeds.
         if kept.is_repeated && run.plan().is_file() && !self.failing.are_repeated_by(&row.label) {
@@ -68,7 +68,7 @@ impl Evidence {
         let archive = folders::archive(&self.night, &row.label)?;
         run_archive::write(&run, &row.command, &archive)?;
         // The page links to the first run of each bug.
-        let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut shown = self.shown.lock();
         if row.findings.iter().filter(|it| !it.known && shown.insert(it.identity.clone())).count()
             > 0
         {

@@ -13,10 +13,10 @@ use super::{
 use crate::{
     ledger::Skip,
     markdown_text::{Place, literal},
-    plural::counted,
     warnings::Warned,
 };
 use std::{fmt::Write as _, path::Path};
+use text::words::counted;
 
 /// The length of the longest list that is not folded.
 const LISTED_MAX: usize = 20;
@@ -314,7 +314,9 @@ fn trend(nights: &[Trend], text: &mut String) {
     } in nights
     {
         let [failover, recovery] = [failover_ms, recovery_ms].map(|times| {
-            times.map_or("–".into(), |it| <[u64; 2]>::from(it).map(liveness::seconds).join(", "))
+            times.map_or("–".into(), |it| {
+                <[u64; 2]>::from(it).map(text::words::seconds).join(", ")
+            })
         });
         let measured = figures([*ok_per_second, *longest_gap_ms, *check_ms]);
         let _ = writeln!(

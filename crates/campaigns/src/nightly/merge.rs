@@ -296,7 +296,7 @@ fn lacking(parts: Shard, counted: &[ShardNight], excluded: &[Excluded]) -> Vec<N
             None => format!("shard {shard} is missing: {}", instead.join("; ")),
             Some(journal) if journal.over.is_none() => format!(
                 "shard {shard} did not finish: {} completed, the other results are unknown",
-                crate::plural::counted(journal.rows.len(), "step")
+                text::words::counted(journal.rows.len(), "step")
             ),
             Some(_) => return None,
         };

@@ -75,7 +75,6 @@ use crate::{
     executor::Executor,
     fuzz::Fix,
     ledger::{Builds, Role},
-    plural::counted,
     spare_jobs,
 };
 use ::targets::heal;
@@ -89,15 +88,16 @@ use matrix::{Matrix, ReadPlan};
 use night::Night;
 use nights::Nights;
 use outcome::SelfTested;
+use parking_lot::Mutex;
 use results::Results;
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex},
+    sync::Arc,
 };
 use steps::Steps;
 use targets::Targets;
-use text::progress::Progress;
+use text::{progress::Progress, words::counted};
 use triage::Triage;
 
 /// The options of a night.
@@ -184,7 +184,6 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     }
     heal::before_a_run()?;
     let nights = Nights::open(&args.out)?;
-    crate::compat::note_unused_corpus(nights.path());
     hidden::hide_in_saved_plans(&FailingPlans::of(nights.path()))?;
     let mut results = start::begin(args, &nights, seed, || builds(args, &matrix, &targets, read))?;
     let header = results.journal.header.clone();

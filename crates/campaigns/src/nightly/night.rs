@@ -20,8 +20,9 @@ use crate::{
     ledger::{Ledger, Record},
 };
 use findings::Finding;
+use parking_lot::Mutex;
 use std::{
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::{Duration, Instant},
 };
 use text::progress::Progress;
@@ -73,7 +74,7 @@ impl Campaign for Night<'_> {
         self.progress.step(&settings.short_label(&first_row), used, limit);
         // The files of an earlier try go first, so that they are never taken for this one's.
         let Task { label: due, work, folder, time_max } = self.steps.task(due, &first_row.label)?;
-        lock(self.results).begun(&first_row)?;
+        self.results.lock().begun(&first_row)?;
         Ok(Some(Task { label: Begun { due, at, first_row, row: None }, work, folder, time_max }))
     }
 
@@ -116,7 +117,7 @@ impl<'a> Night<'a> {
         triage: Option<Triage>,
         progress: &'a Progress,
     ) -> Self {
-        let before = Duration::from_millis(lock(results).journal.clock_ms());
+        let before = Duration::from_millis(results.lock().journal.clock_ms());
         Self {
             steps,
             results,
@@ -136,7 +137,7 @@ impl<'a> Night<'a> {
         let inspect = |begun: &mut Begun, result: &RunResult, record: &Record| {
             let ran = begun.at.elapsed();
             let on_failure = |row: &NightRow| {
-                lock(results).found(&NightRow { seconds: ran.as_secs_f64(), ..row.clone() })
+                results.lock().found(&NightRow { seconds: ran.as_secs_f64(), ..row.clone() })
             };
             let row =
                 steps.row((&begun.due, &begun.first_row), result, record.clone(), &on_failure)?;
@@ -146,7 +147,7 @@ impl<'a> Night<'a> {
             Ok(())
         };
         let ledger =
-            &mut lock(results).journal.rows.iter().map(|it| it.record(steps.exit_codes)).collect();
+            &mut results.lock().journal.rows.iter().map(|it| it.record(steps.exit_codes)).collect();
         let alone = Executor { jobs: 1, ..executor };
         alone.run_inspecting(self, ledger, inspect)?;
         self.is_self_testing = false;
@@ -166,19 +167,19 @@ impl<'a> Night<'a> {
         while let Some(triage) = self.triage.as_ref().filter(|_| !children.are_interrupted()) {
             let used = Duration::from_millis(self.agenda.used_ms(self.now_ms()));
             let left_ms = limit.saturating_sub(used).as_millis() as u64;
-            let Some(due) = triage.next(&lock(self.results).journal, targets, left_ms) else {
+            let Some(due) = triage.next(&self.results.lock().journal, targets, left_ms) else {
                 return Ok(has_any);
             };
             if !due.time.is_zero() {
                 self.progress.step(&format!("triage of {}", due.first.title), used, limit);
             }
-            lock(self.results).journal.begun(&due.first.label)?;
+            self.results.lock().journal.begun(&due.first.label)?;
             let Some(result) = self.steps.apart(|| triage.run(&due, targets, self.results)) else {
                 break;
             };
             let result = Triaged { ended_after_s: self.now_ms() as f64 / 1e3, ..result };
             self.progress.line(&table::triaged(&result));
-            lock(self.results).triaged(result)?;
+            self.results.lock().triaged(result)?;
             has_any = true;
         }
         Ok(false)
@@ -186,15 +187,15 @@ impl<'a> Night<'a> {
 
     fn next_due(&mut self, job: usize) -> Result<Option<Due>, CampaignError> {
         if self.is_self_testing {
-            return Ok(SelfTest::next(&self.steps.header, &lock(self.results).journal.rows)
+            return Ok(SelfTest::next(&self.steps.header, &self.results.lock().journal.rows)
                 .map(Due::SelfTest));
         }
         if let Some(triage) = &self.triage {
             self.agenda
-                .reserve(triage.reserved_ms(&lock(self.results).journal, &self.steps.targets));
+                .reserve(triage.reserved_ms(&self.results.lock().journal, &self.steps.targets));
         }
         let test = self.agenda.next(job, self.now_ms())?;
-        lock(self.results).skipped.extend(self.agenda.take_skipped());
+        self.results.lock().skipped.extend(self.agenda.take_skipped());
         Ok(test.map(|it| Due::Test(Box::new(it))))
     }
 
@@ -204,7 +205,7 @@ impl<'a> Night<'a> {
 
     /// Records and shows the result of a step.
     pub fn ended(&mut self, row: NightRow, due: Option<&Due>) -> Result<NightRow, CampaignError> {
-        let row = lock(self.results).ended(row)?;
+        let row = self.results.lock().ended(row)?;
         self.agenda.learn(row.ended(), due.and_then(Due::test).map(|it| &it.cell));
         self.progress.line(&table::ended(&row, &self.steps.header.settings.short_label(&row)));
         Ok(row)
@@ -216,7 +217,7 @@ impl<'a> Night<'a> {
         annotate: bool,
         bytes_max: Option<u64>,
     ) -> Result<CommandEnd, CampaignError> {
-        let mut results = lock(self.results);
+        let mut results = self.results.lock();
         if !self.steps.children.are_interrupted() {
             for row in open_bugs::untested(&results) {
                 results.journal.ended(row)?;
@@ -235,8 +236,4 @@ impl<'a> Night<'a> {
         }
         Ok(summary.end(results.codes))
     }
-}
-
-fn lock(results: &Mutex<Results>) -> MutexGuard<'_, Results> {
-    results.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -14,8 +14,7 @@ use super::{
 use crate::{CampaignError, ledger::Role, spare_jobs::JOBS_MAX};
 use judge::coverage::Sometimes;
 use plan::{Plan, times::parse_ms};
-use run_directory::plain_file::SMALL_BYTES_MAX;
-use run_directory::plain_file::read_settings;
+use run_directory::plain_file::read_text;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
@@ -203,7 +202,7 @@ impl NightSettings {
     }
 
     fn with_text(path: &Path) -> Result<(Self, String), CampaignError> {
-        let text = read_settings(path, SMALL_BYTES_MAX)
+        let text = read_text(path)
             .map_err(|error| CampaignError::UnreadableSettings("settings", path.into(), error))?;
         let settings = Self::parse(&text).map_err(|reason| {
             let place = path.display();

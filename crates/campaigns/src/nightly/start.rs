@@ -16,8 +16,8 @@ use super::{
 use crate::{
     CampaignError,
     ledger::{Builds, Program},
-    plural::counted,
 };
+use text::words::counted;
 
 /// Returns the results so far. `tonight` returns the builds that its tests would have.
 pub fn begin(

@@ -29,13 +29,13 @@ use crate::{
     self_test,
 };
 use judge::{Assessment, coverage::Sometimes};
+use parking_lot::Mutex;
 use plan::{Plan, config::TargetConfig};
 use run_directory::{RunDirectory, plain_file};
 use std::{
     collections::BTreeSet,
     io::{BufRead, BufReader},
     path::{Path, PathBuf},
-    sync::{Mutex, PoisonError},
     time::Duration,
 };
 use targets::heal;
@@ -214,7 +214,7 @@ impl Steps<'_> {
     pub fn apart<T>(&self, work: impl FnOnce() -> T) -> T {
         let paths = || Build::all_wrapped().into_iter().map(|it| it.of).collect::<BTreeSet<_>>();
         let (before, result) = (paths(), work());
-        self.untested.lock().unwrap_or_else(PoisonError::into_inner).extend(&paths() - &before);
+        self.untested.lock().extend(&paths() - &before);
         result
     }
 
@@ -229,7 +229,7 @@ impl Steps<'_> {
             |is_meant: fn(Program) -> bool| first.builds.iter().any(|it| is_meant(it.program));
         let mut all =
             if has(|it| it != Program::Tester) { Build::all_wrapped() } else { Vec::new() };
-        let untested = self.untested.lock().unwrap_or_else(PoisonError::into_inner);
+        let untested = self.untested.lock();
         all.retain(|it| !untested.contains(&it.of));
         all.retain(|it| {
             it.sha256.is_empty() || first.builds.iter().all(|own| own.sha256 != it.sha256)

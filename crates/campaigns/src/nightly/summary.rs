@@ -40,7 +40,6 @@ use super::{
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     ledger::{Build, Doubt, Role, Scope, Skip, Skipped, Tally},
-    plural::counted,
     warnings::Warnings,
 };
 use histories::Shard;
@@ -49,6 +48,7 @@ use liveness::Spread;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, path::Path};
+use text::words::counted;
 
 /// The file's name.
 pub const FILE: &str = "summary.json";

@@ -8,9 +8,10 @@ use super::{
     summary::Summary,
     triage::{Line, Triaged},
 };
-use crate::{ledger::Skip, plural::counted};
-use report::{Form, command_lines, wrapped};
+use crate::ledger::Skip;
+use report::{Form, command_lines};
 use std::path::Path;
+use text::words::{counted, wrapped};
 
 /// Returns the lines, escaped and wrapped. `night` is the folder of the nightly run.
 pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {

@@ -33,6 +33,7 @@ use run::consent;
 use run_directory::{RunDirectory, shown};
 use std::{ops::RangeInclusive, path::Path};
 use targets::heal;
+use text::words::counted;
 
 const BRIEF: &str =
     "checks after healing that cannot show this failure are skipped; --fail-fast=false runs them";
@@ -175,5 +176,5 @@ pub fn note_other_failure(original: &Failure, replay: &RunDirectory) {
 
 /// A number of runs in words.
 pub fn runs(number: u32) -> String {
-    format!("{number} run{}", if number == 1 { "" } else { "s" })
+    counted(number, "run")
 }

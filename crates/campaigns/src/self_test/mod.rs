@@ -16,7 +16,6 @@ use crate::{
     attempts::{Attempts, RunResult},
     executor::{self, Campaign, Executor, Work},
     ledger::{Ledger, Record},
-    plural::counted,
 };
 use checker::Validity;
 use cluster_settings::defects::Defect;
@@ -32,6 +31,7 @@ use std::{
     time::{Duration, Instant},
 };
 pub use table::{TaskRow, results};
+use text::words::counted;
 use trials::{DefectTrial, TrialPlan};
 
 /// The longest run.

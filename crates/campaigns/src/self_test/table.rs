@@ -4,7 +4,7 @@
 //! `self-test/results.json`, a list of [`TaskRow`]s for programs. Decides nothing.
 
 use super::{TaskOutcome, trials::TrialPlan};
-use crate::{CampaignError, plural::counted};
+use crate::CampaignError;
 use run_directory::{
     plain_file::{self, SMALL_BYTES_MAX},
     write_whole,
@@ -14,6 +14,7 @@ use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
+use text::words::counted;
 
 /// The longest sentence; a longer one is cut here, and whole in the run's verdict.json.
 const SAYS_MAX: usize = 160;

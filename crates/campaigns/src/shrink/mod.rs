@@ -27,7 +27,6 @@ use crate::{
     CampaignError,
     attempts::{Sought, held::Reuse},
     earlier_rounds::{self, EarlierRounds},
-    plural::counted,
     replay,
 };
 pub(crate) use deadline::Deadline;
@@ -43,6 +42,7 @@ use std::{
     time::Duration,
 };
 use targets::{heal, survey::surveyed};
+use text::words::counted;
 pub(crate) use trial::{Confirmed, Trial};
 
 /// The name of the journal, beside the smallest plan.

@@ -16,7 +16,6 @@ use crate::{
     attempts::{Attempt, held::Reuse},
     bug_report, earlier_rounds,
     next::Next,
-    plural::counted,
     replay::runs,
 };
 use judge::Judging;
@@ -24,9 +23,10 @@ use plan::Plan;
 use report::{Form, Output, RunContext, conclude_with};
 use run_directory::{shown, shown_path};
 use std::path::Path;
+use text::words::counted;
 
 fn print(sentence: &str) {
-    report::wrapped(sentence, Form::of_stdout().width).iter().for_each(text::result);
+    text::words::wrapped(sentence, Form::of_stdout().width).iter().for_each(text::result);
 }
 
 pub fn beginning(plan: &Plan, journal: &ShrinkJournal, file: &Path, deadline: Deadline) {

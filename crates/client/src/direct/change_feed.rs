@@ -13,6 +13,7 @@ use futures::{
 };
 use histories::{Key, jsonl::Text};
 use http::uri::PathAndQuery;
+use parking_lot::{Mutex, MutexGuard};
 use proto::{
     cdcpb::{self, ChangeDataEvent, ChangeDataRequest},
     keys::{KeyMode, decoded_bound},
@@ -21,10 +22,7 @@ use proto::{
 use std::{
     collections::BTreeMap,
     convert::Infallible,
-    sync::{
-        Mutex, MutexGuard, PoisonError,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::atomic::{AtomicU64, Ordering},
     time::Duration,
 };
 use tokio::time::{sleep, timeout};
@@ -76,7 +74,7 @@ impl FeedProgress {
     }
 
     fn spans(&self) -> MutexGuard<'_, BTreeMap<Key, Span>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     /// Begins a new count for [`Self::behind`].

@@ -41,6 +41,7 @@ pub use change_feed::{ChangeFeed, FeedProgress};
 pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, Tls};
 use former::FormerRoutes;
 use futures::future::BoxFuture;
+use parking_lot::{Mutex, MutexGuard};
 pub(crate) use pd::timestamps;
 pub use pd::{Pd, PdIntroduction, SafePoint};
 pub use probe::{Probe, ProbeFailure, ProbedRegion};
@@ -51,7 +52,7 @@ use regions::{RegionCache, Route};
 pub use replicas::{ReplicaPages, ReplicaScan};
 use std::collections::BTreeMap;
 use std::sync::{
-    Arc, Mutex, MutexGuard, OnceLock, PoisonError,
+    Arc, OnceLock,
     atomic::{AtomicUsize, Ordering},
 };
 use std::time::Duration;
@@ -276,7 +277,7 @@ impl DirectClient {
     }
 
     fn former(&self) -> MutexGuard<'_, FormerRoutes> {
-        self.former.lock().unwrap_or_else(PoisonError::into_inner)
+        self.former.lock()
     }
 
     /// A key as regions have it.
@@ -340,7 +341,7 @@ impl DirectClient {
     }
 
     fn replica_read_counts(&self) -> MutexGuard<'_, ReplicaReads> {
-        self.replica_read_counts.lock().unwrap_or_else(PoisonError::into_inner)
+        self.replica_read_counts.lock()
     }
 
     /// The replica whose turn it is to answer a read.
@@ -440,15 +441,15 @@ impl DirectClient {
     }
 
     fn regions(&self) -> MutexGuard<'_, RegionCache> {
-        self.regions.lock().unwrap_or_else(PoisonError::into_inner)
+        self.regions.lock()
     }
 
     fn support(&self) -> MutexGuard<'_, Support> {
-        self.support.lock().unwrap_or_else(PoisonError::into_inner)
+        self.support.lock()
     }
 
     fn stores(&self) -> MutexGuard<'_, BTreeMap<u64, Connection>> {
-        self.stores.lock().unwrap_or_else(PoisonError::into_inner)
+        self.stores.lock()
     }
 }
 

@@ -9,8 +9,6 @@ pub mod fuzz_entry_points;
 mod routes;
 mod scheduling;
 
-#[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::compat::{Member, Peer, Region, Store};
 pub use answers::{
     Epoch, MemberHealth, PdMember, PdPeer, PdRegion, PdStore, PeerRole, PlacementRule, ServerBuild,
     to_hex,

@@ -144,7 +144,6 @@ fn statement(statement: &Statement) -> Json {
             json!(["attempt", null, keys.iter().map(|it| text(it)).collect::<Vec<_>>()])
         }
         Statement::Flush => json!(["flush", null, null]),
-        unknown => unreachable!("the client protocol has no {unknown:?}"),
     }
 }
 

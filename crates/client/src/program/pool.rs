@@ -7,7 +7,8 @@ use super::{
 };
 use crate::{Cause, ClientError};
 use futures::future::try_join_all;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use parking_lot::Mutex;
+use std::sync::Arc;
 use tokio::{
     sync::Notify,
     time::{Instant, timeout_at},
@@ -47,7 +48,7 @@ impl Pool {
 
     /// Moves each idle process into a pool of its own.
     pub(super) fn split(&self) -> impl Iterator<Item = Arc<Self>> {
-        let idle = std::mem::take(&mut self.state().idle);
+        let idle = std::mem::take(&mut self.state.lock().idle);
         idle.into_iter().map(|process| {
             Arc::new(Self {
                 start: Arc::clone(&self.start),
@@ -64,13 +65,13 @@ impl Pool {
     }
 
     pub(super) fn supports(&self, name: &str) -> bool {
-        self.state().declared.supports(name)
+        self.state.lock().declared.supports(name)
     }
 
     /// Starts a process for each of so many clients.
     pub(super) async fn prepare(self: &Arc<Self>, clients: usize) -> Result<(), String> {
         for process in try_join_all((0..clients).map(|_| self.take())).await? {
-            self.state().declared.clone_from(&process.abilities.raw);
+            self.state.lock().declared.clone_from(&process.abilities.raw);
             self.put_back(process);
         }
         Ok(())
@@ -92,7 +93,7 @@ impl Pool {
         loop {
             let changed = self.changed.notified();
             {
-                let mut state = self.state();
+                let mut state = self.state.lock();
                 if let Some(process) = state.idle.pop() {
                     return Ok(process);
                 }
@@ -111,7 +112,7 @@ impl Pool {
     /// Starts a process. It goes on when nobody waits any more: the next operation takes it.
     async fn start_one(self: Arc<Self>) {
         let started = Process::start((self.start)(), &self.handshake).await;
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.starting -= 1;
         match started {
             Ok(process) => state.idle.push(process),
@@ -122,12 +123,8 @@ impl Pool {
     }
 
     pub(super) fn put_back(&self, process: Process) {
-        self.state().idle.push(process);
+        self.state.lock().idle.push(process);
         self.changed.notify_waiters();
-    }
-
-    fn state(&self) -> MutexGuard<'_, PoolState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -136,13 +133,13 @@ struct Waiting<'a>(&'a Pool);
 
 impl<'a> Waiting<'a> {
     fn begin(pool: &'a Pool) -> Self {
-        pool.state().waiting += 1;
+        pool.state.lock().waiting += 1;
         Self(pool)
     }
 }
 
 impl Drop for Waiting<'_> {
     fn drop(&mut self) {
-        self.0.state().waiting -= 1;
+        self.0.state.lock().waiting -= 1;
     }
 }

@@ -4,12 +4,13 @@
 //! deadlocks, so exits are recorded, and a few overdue processes live on until they respond.
 
 use super::process::Process;
+use parking_lot::Mutex;
 use std::{
     fs::File,
     io::{self, Read, Seek, SeekFrom},
     path::{Path, PathBuf},
     process::ExitStatus,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::Duration,
 };
 use tokio::{
@@ -62,28 +63,28 @@ struct Exits {
 impl Supervisor {
     /// The exits so far.
     pub fn exits(&self) -> Vec<ProgramExit> {
-        locked(&self.exits.seen).clone()
+        self.exits.seen.lock().clone()
     }
 
     /// The number of processes that missed a deadline and still have not responded.
     pub fn overdue(&self) -> usize {
-        let mut tasks = locked(&self.overdue);
+        let mut tasks = self.overdue.lock();
         while tasks.try_join_next().is_some() {}
         tasks.len()
     }
 
     /// What was wrong with the first response that broke the protocol.
     pub fn malformed(&self) -> Option<String> {
-        locked(&self.malformed).clone()
+        self.malformed.lock().clone()
     }
 
     pub(super) fn note_malformed(&self, why: &str) {
-        locked(&self.malformed).get_or_insert_with(|| why.to_owned());
+        self.malformed.lock().get_or_insert_with(|| why.to_owned());
     }
 
     /// Kills the overdue processes.
     pub fn kill_overdue(&self) {
-        locked(&self.overdue).abort_all();
+        self.overdue.lock().abort_all();
     }
 
     pub(super) fn new(log: PathBuf) -> Self {
@@ -100,7 +101,7 @@ impl Supervisor {
             self.exits.record(process).await;
         } else if process.owes_response && self.overdue() < OVERDUE_MAX {
             let exits = Arc::clone(&self.exits);
-            locked(&self.overdue).spawn(async move {
+            self.overdue.lock().spawn(async move {
                 if process.replies.receive().await.is_err() {
                     exits.record(process).await;
                 }
@@ -115,7 +116,7 @@ impl Exits {
         while process.status().is_none() && at.elapsed() < EXITS_WITHIN {
             sleep(Duration::from_millis(5)).await;
         }
-        let (status, mut seen) = (process.status(), locked(&self.seen));
+        let (status, mut seen) = (process.status(), self.seen.lock());
         if let Some(earlier) = seen.iter_mut().find(|it| it.status == status) {
             earlier.count += 1;
         } else {
@@ -133,8 +134,4 @@ fn last_lines(log: &Path) -> io::Result<Vec<String>> {
     let lines = tail.lines().filter(|line| line.contains(char::is_alphanumeric));
     let mut lines: Vec<String> = lines.map(|line| line.trim().to_owned()).collect();
     Ok(lines.split_off(lines.len().saturating_sub(TAIL_LINES_MAX)))
-}
-
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

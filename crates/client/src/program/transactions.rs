@@ -20,11 +20,8 @@ use crate::{
 };
 use futures::future::BoxFuture;
 use histories::{Mode, Seen, Step};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::{Instant, timeout_at};
 use transactions::{Options, Release, Statement};
 
@@ -76,9 +73,9 @@ impl ProgramTransactions {
     ) -> Result<Open, ClientError> {
         let deadline = Instant::now() + timeout;
         let process = self.pool.take_by(deadline).await?;
-        let options = self.state().drawing.options(&process.abilities.options(), mode, steps);
-        let statements = self.state().drawing.statements((mode, &options), steps);
-        self.state().stale_reads.sent += u64::from(matches!(mode, Mode::Stale(_)));
+        let options = self.state.lock().drawing.options(&process.abilities.options(), mode, steps);
+        let statements = self.state.lock().drawing.statements((mode, &options), steps);
+        self.state.lock().stale_reads.sent += u64::from(matches!(mode, Mode::Stale(_)));
         let share = (deadline - Instant::now()).mul_f64(LIBRARY_SHARE);
         let request = messages::begin((mode, &options), &statements, Some(share));
         let mut open =
@@ -94,10 +91,6 @@ impl ProgramTransactions {
                 Err(error)
             }
         }
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -119,15 +112,15 @@ impl RawKv for ProgramTransactions {
     }
 
     fn replica_reads(&self) -> ReplicaReads {
-        self.state().stale_reads
+        self.state.lock().stale_reads
     }
 
     fn transaction_effects(&self, effect: TransactionEffect) -> u64 {
-        self.state().effects.get(&effect).copied().unwrap_or_default()
+        self.state.lock().effects.get(&effect).copied().unwrap_or_default()
     }
 
     fn use_options(&self, options: &Options) {
-        self.state().drawing.allowed.clone_from(options);
+        self.state.lock().drawing.allowed.clone_from(options);
     }
 
     fn begin<'a>(
@@ -154,7 +147,13 @@ impl Open {
             .inspect_err(|why| self.client.pool.supervisor.note_malformed(why))
             .map_err(broken)?;
         for option in &response.used {
-            *self.client.state().effects.entry(TransactionEffect::Used(*option)).or_default() += 1;
+            *self
+                .client
+                .state
+                .lock()
+                .effects
+                .entry(TransactionEffect::Used(*option))
+                .or_default() += 1;
         }
         Ok(response)
     }
@@ -168,7 +167,7 @@ impl OpenTransaction for Open {
     fn commit(mut self: Box<Self>, writes: Vec<Step>) -> BoxFuture<'static, Reply> {
         Box::pin(async move {
             let statements =
-                self.client.state().drawing.statements((self.mode, &self.options), &writes);
+                self.client.state.lock().drawing.statements((self.mode, &self.options), &writes);
             let outcome = match self.ask(&messages::commit(&statements), &statements).await {
                 Ok(response) => {
                     self.client.pool.put_back(self.process);
@@ -180,7 +179,7 @@ impl OpenTransaction for Open {
                 }
             };
             if let (Mode::Stale(_), RequestOutcome::Ok(_)) = (self.mode, &outcome) {
-                self.client.state().stale_reads.served += 1;
+                self.client.state.lock().stale_reads.served += 1;
             }
             Reply { outcome, attempts: Vec::new() }
         })

@@ -1,5 +1,6 @@
 //! Go's text forms in PD's HTTP answers and settings: durations, sizes, times. Pure.
 
+use jiff::{SignedDuration, Timestamp};
 use std::{fmt::Write, time::Duration};
 
 /// Prints a duration as Go does: `15m6.471455057s`, `100ms`, `30m0s`.
@@ -39,32 +40,12 @@ pub fn duration(value: Duration) -> String {
     }
 }
 
-/// Parses a duration as Go does: `1h30m`, `1.5s`, `0`.
+/// Parses a duration such as `1h30m`, `1.5s` or `0`. Like Go, it knows no days.
 pub fn parse_duration(text: &str) -> Option<Duration> {
     if text == "0" {
         return Some(Duration::ZERO);
     }
-    let mut rest = text;
-    let mut total = Duration::ZERO;
-    while !rest.is_empty() {
-        let split = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;
-        let (number, tail) = rest.split_at(split);
-        let unit_len = tail.find(|c: char| c.is_ascii_digit() || c == '.').unwrap_or(tail.len());
-        let (unit, tail) = tail.split_at(unit_len);
-        let seconds = match unit {
-            "ns" => 1e-9,
-            "us" | "µs" => 1e-6,
-            "ms" => 1e-3,
-            "s" => 1.0,
-            "m" => 60.0,
-            "h" => 3_600.0,
-            _ => return None,
-        };
-        let step = Duration::try_from_secs_f64(number.parse::<f64>().ok()? * seconds).ok()?;
-        total = total.checked_add(step)?;
-        rest = tail;
-    }
-    (!text.is_empty()).then_some(total)
+    text.parse::<SignedDuration>().ok()?.try_into().ok()
 }
 
 /// Prints a size as `3.839GiB`: four significant digits and a binary unit.
@@ -83,35 +64,9 @@ pub fn size(bytes: u64) -> String {
     format!("{text}{}", UNITS[unit])
 }
 
-/// Converts seconds since the Unix epoch to year, month, day, hour, minute, second.
-fn civil(seconds: u64) -> (u64, u64, u64, u64, u64, u64) {
-    // Howard Hinnant's days-to-civil algorithm, for days since 1970.
-    let days = seconds / 86_400 + 719_468;
-    let era = days / 146_097;
-    let day_of_era = days % 146_097;
-    let year_of_era =
-        (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let shifted_month = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * shifted_month + 2) / 5 + 1;
-    let month = if shifted_month < 10 { shifted_month + 3 } else { shifted_month - 9 };
-    let year = year_of_era + era * 400 + u64::from(month <= 2);
-    let time = seconds % 86_400;
-    (year, month, day, time / 3_600, time / 60 % 60, time % 60)
-}
-
-fn fraction(nanos: u32) -> String {
-    match nanos {
-        0 => String::new(),
-        nanos => format!(".{}", format!("{nanos:09}").trim_end_matches('0')),
-    }
-}
-
 /// Prints a time since the Unix epoch as `2026-11-23T19:22:47.471455057Z`.
 pub fn rfc3339(at: Duration) -> String {
-    let (year, month, day, hour, minute, second) = civil(at.as_secs());
-    let fraction = fraction(at.subsec_nanos());
-    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z")
+    Timestamp::UNIX_EPOCH.checked_add(at).unwrap_or(Timestamp::MAX).to_string()
 }
 
 /// Prints a time as Go does: `2026-11-23 19:22:52.903990968 +0000 UTC`.
@@ -141,7 +96,7 @@ mod tests {
             assert_eq!(parse_duration(text), Some(Duration::from_nanos(nanos)), "{text}");
         }
         assert_eq!(parse_duration("1h30m"), Some(Duration::from_mins(90)));
-        for malformed in ["", "5", "5x", "s", "-1s"] {
+        for malformed in ["", "5", "5x", "s", "-1s", "1d"] {
             assert_eq!(parse_duration(malformed), None, "{malformed}");
         }
     }

@@ -18,13 +18,9 @@ use cluster_settings::{
     defects::{Defect, Defects},
     profile::Timing,
 };
+use parking_lot::Mutex;
 use proto::pdpb;
-use std::{
-    collections::HashMap,
-    io,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::{collections::HashMap, io, sync::Arc, time::Duration};
 use tokio::sync::mpsc;
 use tonic::Status;
 
@@ -127,7 +123,7 @@ impl Shell {
         &self,
         input: impl FnOnce(&mut Core, Now) -> Result<T, Refusal>,
     ) -> Result<T, Refusal> {
-        let mut inner = self.lock();
+        let mut inner = self.inner.lock();
         self.lead(&mut inner)?;
         let answer = input(&mut inner.core, self.clock.now());
         if let Some(unsaved) = inner.core.unsaved() {
@@ -205,7 +201,7 @@ impl Shell {
 
     /// Queries the core.
     pub fn view<T>(&self, question: impl FnOnce(&Core, Now) -> T) -> T {
-        let mut inner = self.lock();
+        let mut inner = self.inner.lock();
         // A member that does not lead shows its last known state.
         let _ = self.lead(&mut inner);
         question(&inner.core, self.clock.now())
@@ -213,7 +209,7 @@ impl Shell {
 
     /// Sends the steps for a store to this stream from now on.
     pub fn bind(&self, store: u64, stream: &StepSender) {
-        let mut inner = self.lock();
+        let mut inner = self.inner.lock();
         if inner.streams.get(&store).is_none_or(|bound| !bound.same_channel(stream)) {
             inner.streams.insert(store, stream.clone());
         }
@@ -221,7 +217,7 @@ impl Shell {
 
     /// Removes a stream that ended.
     pub fn unbind(&self, stream: &StepSender) {
-        self.lock().streams.retain(|_, bound| !bound.same_channel(stream));
+        self.inner.lock().streams.retain(|_, bound| !bound.same_channel(stream));
     }
 
     /// Writes the region cache.
@@ -232,11 +228,6 @@ impl Shell {
             group.share_regions(regions);
         }
         Ok(())
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Inner> {
-        // A panic in the core is our bug; its state is still the best there is.
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

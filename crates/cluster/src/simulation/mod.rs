@@ -40,14 +40,10 @@ use crate::{
 use cluster_settings::{
     api_version::ApiVersion, defects::Defects, profile::Profile, read_mode::ReadMode,
 };
+use parking_lot::{Mutex, MutexGuard};
 use placement::PdInput;
 use proto::{metapb, pdpb::CheckPolicy};
-use std::{
-    collections::BTreeMap,
-    fmt,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::{
     sync::{Notify, oneshot},
     time::{Instant, sleep, sleep_until, timeout},
@@ -293,8 +289,7 @@ impl Simulation {
     }
 
     fn world(&self) -> MutexGuard<'_, World> {
-        // A panic in there is a bug of ours, and has ended the run already.
-        self.world.lock().unwrap_or_else(PoisonError::into_inner)
+        self.world.lock()
     }
 }
 

@@ -14,13 +14,14 @@
 use super::{StoreError, node::disk::Batch};
 use crate::process_clock::ProcessClock;
 use fjall::{Database, Keyspace, KeyspaceCreateOptions, PersistMode};
+use parking_lot::Mutex;
 use std::{
     collections::HashMap,
     fs::{File, OpenOptions},
     os::unix::fs::FileExt,
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex, PoisonError,
+        Arc,
         atomic::{AtomicU64, Ordering},
     },
     time::Duration,
@@ -117,8 +118,7 @@ impl Engine {
     /// Returns true if changes that must be synced are synced now.
     fn syncs_now(&self) -> bool {
         let Some(last) = &self.rare_syncs else { return true };
-        let (mut last, now) =
-            (last.lock().unwrap_or_else(PoisonError::into_inner), ProcessClock::own().monotonic());
+        let (mut last, now) = (last.lock(), ProcessClock::own().monotonic());
         let is_due = now.saturating_sub(*last) >= RARE_SYNCS_EVERY;
         if is_due {
             *last = now;

@@ -8,14 +8,12 @@ use super::{
     StoreError,
     node::{Counts, requests::RequestKind},
 };
+use parking_lot::Mutex;
 use prometheus::{
     Histogram, HistogramOpts, HistogramVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder,
     exponential_buckets, process_collector::ProcessCollector,
 };
-use std::{
-    sync::{Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::time::Duration;
 
 /// TiKV's buckets: 50 µs doubled up to 104 s.
 const FIRST_BUCKET_S: f64 = 5e-5;
@@ -150,7 +148,7 @@ impl Metrics {
         self.leaders.set(counts.leaders as i64);
         self.keys.set(counts.keys as i64);
         self.proposals.set(counts.proposals as i64);
-        *self.lock() = counts;
+        *self.counts.lock() = counts;
     }
 
     /// Sets the sizes.
@@ -165,17 +163,12 @@ impl Metrics {
 
     /// The node's latest counts.
     pub fn counts(&self) -> Counts {
-        *self.lock()
+        *self.counts.lock()
     }
 
     /// The text of the page.
     pub fn text(&self) -> Result<String, prometheus::Error> {
         TextEncoder::new().encode_to_string(&self.registry.gather())
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Counts> {
-        // The counts are right at every moment, so a panic elsewhere does not spoil them.
-        self.counts.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

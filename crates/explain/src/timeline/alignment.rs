@@ -9,9 +9,9 @@ use crate::timeline::{
     MS, Role,
     fact::{Fact, What},
     recording::StoreAttempt,
-    seconds,
 };
 use std::{collections::BTreeMap, ops::Range};
+use text::words::seconds;
 
 /// Rounding and the queue of TiKV's logging thread explain this much.
 const TOLERANCE_NS: i64 = 5 * MS as i64;
@@ -83,7 +83,7 @@ pub(crate) fn align<'a>(
             gaps.push(format!(
                 "by its log, store-{store} {} at {}: its clock or its logging may be off by {} ms",
                 worst.claim,
-                seconds(worst.at_ns),
+                seconds(worst.at_ns / 1_000_000),
                 error_ns / MS
             ));
         }

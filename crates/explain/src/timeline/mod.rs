@@ -142,11 +142,6 @@ impl Timeline {
     }
 }
 
-/// Formats a time of the run.
-fn seconds(ns: u64) -> String {
-    format!("{:.1} s", ns as f64 / 1e9)
-}
-
 /// Returns the beginning of a text from outside, which may have any length.
 fn cut(text: &str) -> &str {
     const CHARS_MAX: usize = 300;

@@ -6,7 +6,6 @@
 use crate::timeline::{
     clock::WallClock,
     fact::{Fact, What},
-    seconds,
     state::Members,
 };
 use histories::{
@@ -20,6 +19,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     io::{BufReader, Read},
 };
+use text::words::seconds;
 
 const BYTES_MAX: u64 = 512 << 20;
 const FACTS_MAX: usize = 200_000;
@@ -108,8 +108,9 @@ impl Samples {
                 }
             }
         });
-        let gap = (!is_whole || samples.facts.len() >= FACTS_MAX)
-            .then(|| format!("cluster-samples.jsonl was read only up to {}", seconds(last_ns)));
+        let gap = (!is_whole || samples.facts.len() >= FACTS_MAX).then(|| {
+            format!("cluster-samples.jsonl was read only up to {}", seconds(last_ns / 1_000_000))
+        });
         Self { clock, gap, ..samples }
     }
 

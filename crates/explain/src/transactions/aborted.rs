@@ -2,11 +2,9 @@
 //! hide a commit or take the place of a lock, so it matters if wrong cases have one and others do not.
 
 use super::{cause::correct, rules::Breach, versions::Versions};
-use crate::{
-    scene::{Scene, spread},
-    words::count,
-};
+use crate::scene::{Scene, spread};
 use std::collections::BTreeMap;
+use text::words::count;
 
 const WRONG_MAX: usize = 200;
 /// A single case shows no pattern.

@@ -13,9 +13,10 @@ use crate::{
     evidence, other_checks,
     scene::{Request, SECOND_NS, Scene, Sighting, spread},
     spans,
-    words::{length, listed},
+    words::length,
 };
 use std::collections::BTreeSet;
+use text::words::listed;
 
 /// The numbers of breaches and of correct transactions that are compared.
 const WRONG_MAX: usize = 1_000;

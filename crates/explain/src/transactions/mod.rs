@@ -18,17 +18,14 @@ mod versions;
 
 pub use log::TransactionLog;
 
-use crate::{
-    Explanation, Further, Part, Server, Step, WrongTransaction,
-    scene::Scene,
-    words::{count, counted, listed},
-};
+use crate::{Explanation, Further, Part, Server, Step, WrongTransaction, scene::Scene};
 use account::Account;
 use checker::{Anomalous, TransactionsVerdict};
 use findings::Kind;
 use histories::{Operation, What, jsonl::Text};
 use rules::Breach;
 use std::collections::BTreeSet;
+use text::words::{count, counted, listed};
 use versions::Versions;
 
 /// The number of anomalies that the page shows with their MVCC records.
@@ -88,7 +85,7 @@ fn named(scene: &Scene<'_>, verdict: &TransactionsVerdict, first: &Anomalous) ->
     let findings = scene.case.troubles.iter().map(|it| it.finding);
     let findings = scene.case.anomalies.iter().copied().chain(findings);
     let findings = findings.filter(|it| matches!(it.kind, Kind::Isolation | Kind::Invariant));
-    let among = counted(verdict.committed as usize, "transaction");
+    let among = counted(verdict.committed, "transaction");
     Explanation {
         name: first.kind.name(),
         headline: format!("{} among {among}", listed(&titles)),

@@ -2,7 +2,8 @@
 //! exactly as long as the check needs.
 
 use super::record::{Flaw, Lasting, Timers};
-use liveness::{Bound, Check, seconds};
+use liveness::{Bound, Check};
+use text::words::seconds;
 
 /// A longer time until stale peers ask PD is not awaited. TiKV's default is two hours.
 const STALE_PEER_MS_MAX: u64 = 30_000;

@@ -32,9 +32,9 @@ use crate::{
 };
 use findings::{Finding, Kind, Severity, Subject, excuse::Ground};
 use histories::{EventRef, Header, WhatRef};
-use liveness::seconds;
 use serde::Deserialize;
 use snapshots::Snapshots;
+use text::words::seconds;
 
 const NS_PER_MS: u64 = 1_000_000;
 

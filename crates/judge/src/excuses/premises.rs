@@ -6,7 +6,8 @@ use findings::{
     Finding,
     excuse::{Excuse, Ground},
 };
-use liveness::{Absence, Context, seconds};
+use liveness::{Absence, Context};
+use text::words::seconds;
 
 const SECOND_NS: u64 = 1_000_000_000;
 /// A server that panics stops working long before it exits, while it writes its backtrace.

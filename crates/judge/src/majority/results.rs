@@ -10,9 +10,10 @@ use crate::{
     observers::violation,
     outages::{Loss, Outage, has_majority},
 };
-use explain::words::{counted, moment};
+use explain::words::moment;
 use findings::{Finding, Requested, Status, Subject, Topic};
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::counted;
 
 /// The first of `all` violations of one kind.
 struct First<'a> {
@@ -130,7 +131,7 @@ impl MajorityCheck {
         };
         evidence.extend(self.outages.of(&trial.outages).filter(is_relevant).map(describe));
         let lease_ms = self.lease_ms.filter(|_| *access == Access::Read);
-        evidence.extend(lease_ms.map(|ms| format!("a lease lasts {}", liveness::seconds(ms))));
+        evidence.extend(lease_ms.map(|ms| format!("a lease lasts {}", text::words::seconds(ms))));
         let sentence = format!("{} succeeded {condition}", counted(count, noun));
         violation(&format!("{noun} without a majority"), sentence)
             .about(Some(Subject::Region(members.region)))
@@ -190,7 +191,7 @@ pub fn summary(covered: &BTreeMap<String, u64>) -> Option<String> {
 }
 
 fn doubt(requests: u64) -> String {
-    let requests = counted(requests as usize, "request");
+    let requests = counted(requests, "request");
     format!("{requests} succeeded while the voters or the faults were uncertain")
 }
 

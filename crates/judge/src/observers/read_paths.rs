@@ -11,9 +11,9 @@ use findings::{Kind, Requested, Status, Topic, excuse::Ground};
 use histories::{
     ClientId, EventRef, Operation, OperationRef, OutcomeRef, Process, StepKind, WhatRef,
 };
-use liveness::seconds;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::{counted, seconds};
 
 /// Earlier releases made no read after healing. In their runs, a path may be silent for this long.
 const SILENT_MS_MAX: u64 = 30_000;
@@ -115,11 +115,7 @@ impl Reads {
                     let why = own_reason.take().unwrap_or_else(|| sentence(detail));
                     (Status::NotTested, detail.into(), Some(Claim::from(vacuous(why))))
                 }
-                PathEnd::Served => (
-                    Status::Passed,
-                    format!("{reads} read{}", if reads == 1 { "" } else { "s" }),
-                    None,
-                ),
+                PathEnd::Served => (Status::Passed, counted(reads, "read"), None),
                 PathEnd::Failed { tried_ms, error, doubt } => {
                     let failed =
                         format!("served no read for {} after healing ({error})", seconds(tried_ms));

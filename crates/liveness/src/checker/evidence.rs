@@ -7,10 +7,11 @@ use crate::{
     result::Violation,
     starvation::{Stall, starved},
     stretch::Stretch,
-    timing::{Check, seconds},
+    timing::Check,
 };
 use findings::excuse::{Excuse, Ground};
 use std::ops::Range;
+use text::words::seconds;
 
 pub(super) struct Evidence<'a> {
     pub checker: &'a Checker,

@@ -10,9 +10,10 @@ use crate::{
     pd::Issued,
     result::Violation,
     stretch::Stretch,
-    timing::{Check, seconds},
+    timing::Check,
 };
 use std::collections::BTreeSet;
+use text::words::seconds;
 
 #[derive(Default)]
 pub(super) struct Stalls {

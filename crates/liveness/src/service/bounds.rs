@@ -9,14 +9,12 @@ use super::{
     series::{Level, Series, start_ns},
 };
 use crate::{
-    checker::NS_PER_MS,
-    observation::Conditions,
-    result::Violation,
-    starvation::starved,
-    timing::{Bound, seconds},
+    checker::NS_PER_MS, observation::Conditions, result::Violation, starvation::starved,
+    timing::Bound,
 };
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
+use text::words::seconds;
 
 const BASELINE_MS_MIN: u64 = 10_000;
 /// With fewer, a window has too few operations for a rate or a percentile.

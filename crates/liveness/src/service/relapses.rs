@@ -4,8 +4,9 @@ use super::{
     faults::{Goal, Period},
     series::{Series, start_ns},
 };
-use crate::{checker::NS_PER_MS, timing::seconds};
+use crate::checker::NS_PER_MS;
 use serde::{Deserialize, Serialize};
+use text::words::{counted, seconds};
 
 /// The service met its goal for a whole window after a fault's start, and then missed it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,10 +32,11 @@ impl Relapses {
 
     /// In words, such as `first back after 3 s, then 2 relapses`.
     pub fn describe(self) -> String {
-        let (count, plural) = (self.count, if self.count == 1 { "" } else { "s" });
         match self.first_back_ms {
-            0 => format!("held at first, then {count} lapse{plural}"),
-            ms => format!("first back after {}, then {count} relapse{plural}", seconds(ms)),
+            0 => format!("held at first, then {}", counted(self.count, "lapse")),
+            ms => {
+                format!("first back after {}, then {}", seconds(ms), counted(self.count, "relapse"))
+            }
         }
     }
 }

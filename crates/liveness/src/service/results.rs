@@ -12,10 +12,11 @@ use crate::{
     checker::{AFTERMATH_NS, NS_PER_MS},
     context::{Context, MAYBE_STOPPED},
     exceeded::Exceeded,
-    timing::{Check, seconds},
+    timing::Check,
 };
 use findings::{Requested, Status, excuse::Ground};
 use serde::{Deserialize, Serialize};
+use text::words::seconds;
 
 /// A bound on throughput or latency, as a chart draws it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

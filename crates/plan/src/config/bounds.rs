@@ -13,14 +13,16 @@ pub const WEEK_MS: u64 = 7 * 24 * 3_600_000;
 const WEEK_S: u64 = WEEK_MS / 1000;
 const LONG: &str = "a run lasts at most a week";
 const CLIENTS: &str = "each client is a task with its own connections";
+const CONSENSUS: &str = "more PDs only slow down consensus";
 const MACHINE: &str = "they all run on one machine";
 const RECORDS: &str = "a load at full speed would take weeks";
 
 /// A flag's name (or a property's), its largest value, and the reason for this bound.
-pub const BOUNDS: [(&str, u64, &str); 47] = [
+pub const BOUNDS: [(&str, u64, &str); 48] = [
     ("stores", 100, MACHINE),
     ("kv", 100, MACHINE),
-    ("pd", 7, "more PDs only slow down consensus"),
+    ("pd", 7, CONSENSUS),
+    ("pd-count", 7, CONSENSUS),
     ("replicas", 100, MACHINE),
     ("regions", 1_000, "a few stores must lead them all"),
     ("region-max-keys", 1_000_000_000, "no region holds more keys"),

@@ -179,9 +179,11 @@ pub enum ClientName {
 #[serde(rename_all = "kebab-case")]
 pub enum AtomicMode {
     /// All writes in atomic mode, as CAS requires
+    #[value(aliases = ["true", "yes", "1"])]
     On,
     /// No write in atomic mode; CAS is not possible
     #[default]
+    #[value(aliases = ["false", "no", "0"])]
     Off,
     /// CAS alongside non-atomic writes: a misuse for which TiKV guarantees nothing
     Mixed,
@@ -429,7 +431,7 @@ impl ClusterShape {
         }
         if self.pds == 0 || self.pds > PDS_MAX {
             return refuse(format!(
-                "--pd is {}: use 1, or 3 to 7 to tolerate PD failures",
+                "--pd-count is {}: use 1, or 3 to 7 to tolerate PD failures",
                 self.pds
             ));
         }
@@ -478,7 +480,7 @@ impl Config {
         }
         if self.cluster.pds > 1 && !self.target.supports(nemesis::Capability::PdProcess) {
             return Err(PlanError::Config(format!(
-                "--pd {} needs processes that the run starts; --target {} has none: omit it",
+                "--pd-count {} needs processes that the run starts; --target {} has none: omit it",
                 self.cluster.pds,
                 self.target.name()
             )));

@@ -67,11 +67,11 @@ pub(super) fn with_size(plan: &Plan, faults: &str) -> String {
     };
     format!(
         "{faults}, {} ({} idle), {}, {}, {}, {}{stress}, {:.1} s",
-        counted(workload.concurrency.into(), "client"),
+        counted(workload.concurrency, "client"),
         workload.idle_clients,
-        counted(cluster.stores.into(), "store"),
-        counted(cluster.replicas.into(), "replica"),
-        counted(cluster.regions.into(), "region"),
+        counted(cluster.stores, "store"),
+        counted(cluster.replicas, "replica"),
+        counted(cluster.regions, "region"),
         counted(workload.keys, "key"),
         *time_ms as f64 / 1e3
     )

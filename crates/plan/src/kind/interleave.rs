@@ -152,5 +152,5 @@ pub(super) fn describe(plan: &Plan, search: &str, episodes: usize) -> String {
         0 => format!("{search} for {:.0} s", plan.config.time_ms as f64 / 1e3),
         number => counted(number as u64, "episode"),
     };
-    format!("{what}, {}", counted(plan.config.cluster.stores.into(), "store"))
+    format!("{what}, {}", counted(plan.config.cluster.stores, "store"))
 }

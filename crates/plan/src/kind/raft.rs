@@ -158,7 +158,7 @@ fn settings(config: &Config) -> Vec<&'static str> {
 
 fn describe(plan: &Plan) -> String {
     let all = listed(plan);
-    let steps = counted(all.iter().map(|it| it.len() as u64).sum(), "step");
+    let steps = counted(all.iter().map(Vec::len).sum::<usize>(), "step");
     let sized = format!("Raft faults ({}, {steps})", counted(all.len() as u64, "episode"));
     concurrent::with_size(plan, if all.is_empty() { "Raft faults" } else { &sized })
 }

@@ -14,10 +14,11 @@ use crate::pages::parts::{
     self,
     TableColumn::{Numbers, Prose},
 };
-use crate::{RunContext, faults::effects, figures::count};
+use crate::{RunContext, faults::effects};
 use checker::Validity;
 use judge::{Assessment, FaultJudged, region_service::worst_gap, traffic::OutcomeCounts};
 use maud::{Markup, PreEscaped, html};
+use text::words::count;
 
 /// The maximal number of rows shown of a table.
 const ROWS_MAX: usize = 200;

@@ -1,10 +1,10 @@
 //! The table of a run's checks: what each requires, its result, and how much evidence it had.
 
-use crate::figures::count;
 use crate::pages::parts::{self, TableColumn::Prose};
 use findings::{Coverage, Severity, Status, Topic, excuse::Effect};
 use judge::Details;
 use maud::{Markup, html};
+use text::words::count;
 
 pub(super) fn html(details: &Details) -> Markup {
     let has_untested_bound = details

@@ -6,10 +6,11 @@ use super::link;
 use crate::{failures::mark, times::Times};
 use explain::{
     Explanation, Happening, Step,
-    words::{counted, moment, repetition},
+    words::{moment, repetition},
 };
 use judge::Assessment;
 use maud::{Markup, html};
+use text::words::counted;
 
 /// The number of failures that are shown.
 const SHOWN_MAX: usize = 20;
@@ -78,7 +79,7 @@ pub fn failure(judged: &Assessment, it: &Explanation) -> Markup {
         }
         div {
             ol.happenings { @for event in &it.events { (linked.event(event)) } }
-            @if it.more_events > 0 { p { "and " (counted(it.more_events as usize, "more event")) } }
+            @if it.more_events > 0 { p { "and " (counted(it.more_events, "more event")) } }
             @for line in &it.repeated {
                 p { b { "Log: " } (repetition(line)) " " code.dim { (line.log.file) ":" (line.log.line) } }
             }
@@ -102,7 +103,7 @@ fn region_changes(it: &Explanation) -> Markup {
             }
         } } }
         @if it.earlier_region_changes > 0 {
-            p { "and " (counted(it.earlier_region_changes as usize, "earlier change")) }
+            p { "and " (counted(it.earlier_region_changes, "earlier change")) }
         }
     } }
 }

@@ -25,7 +25,7 @@ pub(super) fn event(it: &explain::Happening) -> String {
 
 /// A time in seconds, without loss.
 pub fn seconds(ns: u64) -> String {
-    let text = format!("{}.{:09}", ns / 1_000_000_000, ns % 1_000_000_000);
+    let text = text::words::decimal_seconds(ns, 9);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 

@@ -1,9 +1,10 @@
 //! The times to failover and to full recovery of each fault, plotted below their bounds.
 
 use crate::pages::parts::{self, TableColumn};
-use liveness::{FaultService, FaultTimes, Liveness, seconds};
+use liveness::{FaultService, FaultTimes, Liveness};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
+use text::words::seconds;
 
 const ROWS_MAX: usize = 200;
 const WIDTH: f64 = 900.0;

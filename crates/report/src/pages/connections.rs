@@ -17,10 +17,11 @@ use hyper::{
     service::service_fn,
 };
 use hyper_util::rt::{TokioIo, TokioTimer};
+use parking_lot::{Mutex, MutexGuard};
 use std::{
     convert::Infallible,
     pin::Pin,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     task::{Context, Poll},
     time::{Duration, Instant},
 };
@@ -137,14 +138,14 @@ impl Default for Activity {
 
 impl Activity {
     fn seen(&self) -> MutexGuard<'_, Seen> {
-        let mut seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut seen = self.0.lock();
         seen.last = Instant::now();
         seen
     }
 
     /// The time since when the connection has been quiet; `None` if it is being answered.
     fn quiet_since(&self, stalled_after: Duration) -> Option<Instant> {
-        let seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let seen = self.0.lock();
         let is_quiet = seen.being_answered == 0 || seen.last.elapsed() > stalled_after;
         is_quiet.then_some(seen.last)
     }

@@ -2,13 +2,14 @@
 //!
 //! In: the evidence. Out: texts, in the order of the column names here.
 
-use crate::figures::{counted, listed};
+use crate::figures::counted;
 use checker::split_tag;
 use histories::Mode;
 use judge::{
     mvcc::{ColumnFamily, Ts},
     transaction_evidence::{Excerpt, ExcerptRow, Involved, TransactionOutcome},
 };
+use text::words::listed;
 
 /// The columns of [`transaction`].
 pub const TRANSACTION_COLUMNS: [&str; 5] =

@@ -6,12 +6,9 @@
 use super::Urgency;
 use nemesis::signals::{is_ignored, request_to_end};
 use nix::sys::signal::Signal::{self, SIGCHLD, SIGHUP, SIGINT, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU};
+use parking_lot::{Mutex, MutexGuard};
 use signal_hook::iterator::{Handle, Signals};
-use std::{
-    io, process,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-    thread,
-};
+use std::{io, process, sync::Arc, thread};
 use tokio::sync::watch;
 
 const SUSPENDING: [Signal; 3] = [SIGTSTP, SIGTTIN, SIGTTOU];
@@ -95,7 +92,7 @@ pub(super) fn subscribe(hears_all: bool) -> watch::Receiver<Urgency> {
 }
 
 fn state() -> MutexGuard<'static, State> {
-    STATE.lock().unwrap_or_else(PoisonError::into_inner)
+    STATE.lock()
 }
 
 fn handle(handlers: &Handle, signals: &[Signal]) -> io::Result<()> {

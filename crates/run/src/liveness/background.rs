@@ -1,6 +1,6 @@
 //! Decides which checks a real run requires, and waits for a healthy cluster's background work.
 
-use super::{Monitor, locked, unfinished, waits::from_pd};
+use super::{Monitor, unfinished, waits::from_pd};
 use crate::stage::{Stage, transactional_options};
 use ::liveness::{Check, Eviction, Observation, Timing, Unchecked};
 use client::{
@@ -42,9 +42,9 @@ pub(crate) fn required_checks(stage: &Stage<'_, UnderTest>, timing: &Timing) -> 
 impl Monitor<'_, UnderTest> {
     /// Waits for the background work of a healthy cluster. The final reads must be over.
     pub(crate) async fn await_background(&self, stage: &Stage<'_, UnderTest>) {
-        let required = locked(&self.setup).required.clone().unwrap_or_default();
+        let required = self.setup.lock().required.clone().unwrap_or_default();
         self.await_operators().await;
-        let regions = locked(&self.regions).clone();
+        let regions = self.regions.lock().clone();
         self.await_responses(&regions).await;
         if required.contains(&Check::Busy) {
             self.wait(Check::Busy, || unfinished::busy_store(self.cluster.pd())).await;
@@ -63,7 +63,7 @@ impl Monitor<'_, UnderTest> {
     /// Records why the checks of [`Self::await_background`] have no result.
     pub(crate) fn skip_background(&self, why: &str) {
         use Check::{Busy, Gc, Locks, Operators, Requests, SafeTs};
-        let required = locked(&self.setup).required.clone().unwrap_or_default();
+        let required = self.setup.lock().required.clone().unwrap_or_default();
         for check in required {
             if matches!(check, Operators | Requests | Busy | Locks | SafeTs | Gc) {
                 self.record(&Observation::Skipped(Unchecked::new(check, why.into())));
@@ -84,7 +84,7 @@ impl Monitor<'_, UnderTest> {
     async fn await_operators(&self) {
         let is_shared = self.cluster.shared_range().is_some();
         let own: Vec<String> =
-            locked(&self.regions).iter().map(|it| format!("region:{}(", it.id())).collect();
+            self.regions.lock().iter().map(|it| format!("region:{}(", it.id())).collect();
         let operators = || async { self.cluster.pd().operators().await.map_err(from_pd) };
         let Some(mut first) = self.ask(Check::Operators, operators).await else { return };
         first.retain(|it| !is_shared || own.iter().any(|region| it.contains(region)));

@@ -1,6 +1,6 @@
 //! The fault `lose-store`: a leader's store dies for good, and PD must replace its replicas unaided.
 
-use super::{Monitor, locked, waits::from_pd};
+use super::{Monitor, waits::from_pd};
 use ::liveness::{Check, Observation};
 use histories::{
     FaultEvent, FaultStep, What,
@@ -29,7 +29,7 @@ impl Monitor<'_, UnderTest> {
         let earlier = self.cluster.shorten_down_time().await?;
         let timing = self.cluster.timing().await;
         let setup = {
-            let mut setup = locked(&self.setup);
+            let mut setup = self.setup.lock();
             setup.timing.store_down_ms = timing.store_down_ms;
             setup.clone()
         };

@@ -1,18 +1,16 @@
 //! Gathers evidence that the machine was starved: the lateness of a timer, the kernel's pressure
 //! stall information, and control requests to every store while something is overdue.
 
-use super::{Monitor, locked};
+use super::Monitor;
 use crate::{recording::Recording, stage::ClusterUnderTest};
 use ::liveness::Conditions;
 use client::direct::{Probe, ProbedRegion};
 use futures::future::join_all;
+use parking_lot::Mutex;
 use std::{
     collections::{BTreeMap, VecDeque},
     convert::Infallible,
-    sync::{
-        Mutex,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::atomic::{AtomicU64, Ordering},
     time::Duration,
 };
 use tokio::time::{Instant, sleep, timeout};
@@ -72,14 +70,16 @@ impl Machine {
 
     /// The conditions from a time until now.
     pub(super) fn since(&self, begin_ns: u64) -> Conditions {
-        let (mut conditions, samples) = (Conditions::default(), locked(&self.samples));
+        let (mut conditions, samples) = (Conditions::default(), self.samples.lock());
         let first = samples.partition_point(|it| it.at_ns < begin_ns).saturating_sub(1);
         let late = samples.iter().skip(first + 1).map(|it| it.late_ms);
         let earlier = samples.iter().take(first + 1).rev();
         let recent = earlier.take_while(|it| it.at_ns + AFTERMATH_NS > begin_ns);
         let recent = recent.map(|it| it.late_ms).filter(|ms| *ms >= LONG_STALL_MS);
         // After a stall, the caller may run before the sampler does.
-        let unsampled = locked(&self.waits_since)
+        let unsampled = self
+            .waits_since
+            .lock()
             .map(|it| it.elapsed().saturating_sub(SAMPLE_EVERY).as_millis() as u64);
         conditions.stall_ms = late.chain(recent).chain(unsampled).max().unwrap_or_default();
         if let Some((first, last)) = samples.get(first).zip(samples.back()) {
@@ -87,7 +87,7 @@ impl Machine {
             conditions.cpu_percent = percent(last.cpu_us.saturating_sub(first.cpu_us));
             conditions.io_percent = percent(last.io_us.saturating_sub(first.io_us));
         }
-        for (store, times) in locked(&self.slow_controls).iter() {
+        for (store, times) in self.slow_controls.lock().iter() {
             let recent = times.iter().filter(|(_, end_ns)| *end_ns >= begin_ns);
             let recent: Vec<_> = recent.map(|(from, to)| (*from.max(&begin_ns), *to)).collect();
             conditions.slow_controls.extend((!recent.is_empty()).then_some((*store, recent)));
@@ -98,7 +98,7 @@ impl Machine {
     async fn sample(&self, recording: &Recording) {
         let (mut queued_us, mut began) = (0, Instant::now());
         loop {
-            *locked(&self.waits_since) = Some(began);
+            *self.waits_since.lock() = Some(began);
             sleep(SAMPLE_EVERY).await;
             let elapsed = began.elapsed();
             began += elapsed;
@@ -108,7 +108,7 @@ impl Machine {
                 queued_us
             });
             let io_us = ["io", "memory"].iter().filter_map(|it| pressure_us(it, "full")).sum();
-            let mut samples = locked(&self.samples);
+            let mut samples = self.samples.lock();
             if samples.len() == SAMPLES_MAX {
                 samples.pop_front();
             }
@@ -145,7 +145,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             if self.machine.overdue_count() == 0 {
                 continue;
             }
-            let regions = locked(&self.regions).clone();
+            let regions = self.regions.lock().clone();
             let stores =
                 regions.iter().flat_map(|it| it.stores().into_iter().map(move |id| (id, it)));
             let stores = stores.collect::<BTreeMap<_, _>>().into_iter();
@@ -159,7 +159,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         if let Ok(Ok(())) = timeout(limit, self.client.probe(region, store, Probe::Control)).await {
             return;
         }
-        let (mut all, now_ns) = (locked(&self.machine.slow_controls), self.recording.now_ns());
+        let (mut all, now_ns) = (self.machine.slow_controls.lock(), self.recording.now_ns());
         let times = all.entry(store).or_default();
         match times.last_mut() {
             Some((_, end_ns)) if *end_ns + JOINED_NS > began_ns => *end_ns = now_ns,
@@ -189,11 +189,11 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_stall_counts_before_it_is_sampled_and_shortly_after_it() {
         let machine = Machine::new(true);
-        *locked(&machine.waits_since) = Some(Instant::now());
+        *machine.waits_since.lock() = Some(Instant::now());
         tokio::time::advance(SAMPLE_EVERY + Duration::from_secs(20)).await;
         assert_eq!(machine.since(0).stall_ms, 20_000);
-        *locked(&machine.waits_since) = Some(Instant::now());
-        locked(&machine.samples).push_back(Sample { late_ms: 20_000, ..Sample::default() });
+        *machine.waits_since.lock() = Some(Instant::now());
+        machine.samples.lock().push_back(Sample { late_ms: 20_000, ..Sample::default() });
         assert_eq!([1, AFTERMATH_NS].map(|ns| machine.since(ns).stall_ms), [20_000, 0]);
     }
 }

@@ -29,9 +29,10 @@ use client::{DirectClient, direct::ProbedRegion};
 use histories::{Key, What};
 use machine::Machine;
 use nemesis::Observer;
+use parking_lot::Mutex;
 use proto::keys::KeyMode;
 use std::{
-    sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::AtomicU64},
+    sync::{Arc, atomic::AtomicU64},
     time::Duration,
 };
 use tokio::sync::watch;
@@ -79,10 +80,6 @@ pub(crate) struct Monitor<'a, C> {
 struct Notifying {
     inner: Arc<dyn Observer>,
     activity: watch::Sender<Activity>,
-}
-
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
@@ -154,7 +151,7 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
     }
 
     pub(crate) fn timing(&self) -> ::liveness::Timing {
-        locked(&self.setup).timing.clone()
+        self.setup.lock().timing.clone()
     }
 }
 

@@ -3,7 +3,7 @@
 //! A probe goes to the believed leader. If that does not serve it promptly, every replica is asked
 //! again and again, so that neither a stale route nor a slow client can lengthen an outage.
 
-use super::{Activity, Monitor, locked, waits::from_pd};
+use super::{Activity, Monitor, waits::from_pd};
 use crate::{previews::Source, stage::ClusterUnderTest};
 use ::liveness::{Check, Observation, Outage};
 use client::direct::{Probe, ProbeFailure, ProbedRegion};
@@ -14,11 +14,8 @@ use futures::{
 };
 use histories::{Key, jsonl::Text};
 use nemesis::awake;
-use std::{
-    collections::BTreeSet,
-    sync::{Mutex, atomic::Ordering},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeSet, sync::atomic::Ordering, time::Duration};
 use tokio::time::{Instant, sleep, timeout};
 
 /// A probe that takes longer begins an outage.
@@ -92,7 +89,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 },
             }
             let before = std::mem::replace(&mut seen, *activity.borrow_and_update());
-            let due = some_of(&locked(&self.regions), turn, ROUND_MAX);
+            let due = some_of(&self.regions.lock(), turn, ROUND_MAX);
             for region in due.into_iter().filter(|it| busy.insert(it.key.clone())) {
                 running.push(self.serve(region, &[Probe::Write(0)]).boxed());
             }
@@ -116,7 +113,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
     async fn find_regions(&self) -> Result<(), String> {
         let (start, end) = &self.range;
         let regions = self.client.probed_regions(self.mode, (start, end)).await.map_err(from_pd)?;
-        *locked(&self.regions) = regions;
+        *self.regions.lock() = regions;
         Ok(())
     }
 
@@ -134,7 +131,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
     async fn sweep(&self, idle: Vec<ProbedRegion>) -> bool {
         let idle = self.find_all_regions().await.unwrap_or(idle);
         self.observe_idle(&idle).await;
-        let all = [locked(&self.regions).clone(), idle].concat();
+        let all = [self.regions.lock().clone(), idle].concat();
         let served = join_all((0..).zip(all).map(|(turn, region)| async move {
             sleep(Duration::from_millis(20) * turn).await;
             self.serve(region, &[Probe::Write(0), Probe::Read]).await.1
@@ -156,7 +153,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         (outage.begin_ns, outage.leader_before) = (self.recording.now_ns(), region.leader);
         let (key, leader) = (region.key.clone(), region.leader);
         let attempts = Mutex::new(Attempts { region: region.clone(), outage });
-        locked(&attempts).learn(region);
+        attempts.lock().learn(region);
         let (mut running, mut asked) = (FuturesUnordered::new(), BTreeSet::from_iter(leader));
         running.extend(leader.map(|store| self.attempt(&attempts, store, probes).boxed()));
         let (began, mut overdue, mut healed_at) = (Instant::now(), None, None);
@@ -177,7 +174,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             overdue.get_or_insert_with(|| self.machine.overdue());
             self.recording.previews.set(&source, || self.outage(&attempts, None).events());
             let (stores, needs_snapshot) = {
-                let attempts = locked(&attempts);
+                let attempts = attempts.lock();
                 (attempts.region.stores(), self.has_churn || !attempts.outage.pending.is_empty())
             };
             let timing = self.timing();
@@ -199,7 +196,8 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         if began.elapsed() >= PROMPT {
             self.record(&self.outage(&attempts, served_by));
         }
-        locked(&self.regions)
+        self.regions
+            .lock()
             .iter_mut()
             .filter(|it| it.key == key)
             .for_each(|it| it.leader = served_by);
@@ -208,7 +206,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
 
     /// The outage as it would be if it ended now.
     fn outage(&self, attempts: &Mutex<Attempts>, served_by: Option<u64>) -> Observation {
-        let attempts = locked(attempts);
+        let attempts = attempts.lock();
         let mut outage = attempts.outage.clone();
         (outage.region, outage.leader_after) = (attempts.region.id(), served_by);
         let region = attempts.region.description();
@@ -224,7 +222,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         store: u64,
         probes: &[Probe],
     ) -> (u64, bool) {
-        let region = locked(attempts).region.clone();
+        let region = attempts.lock().region.clone();
         for probe in probes {
             let probe = match probe {
                 Probe::Write(_) => Probe::Write(self.serial.fetch_add(1, Ordering::Relaxed)),
@@ -232,8 +230,8 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             };
             match timeout(ATTEMPT_WITHIN, self.client.probe(&region, store, probe)).await {
                 Ok(Ok(())) => continue,
-                Ok(Err(failure)) => locked(attempts).failed(store, *failure),
-                Err(_) => _ = locked(attempts).outage.responses.insert(store, "no response".into()),
+                Ok(Err(failure)) => attempts.lock().failed(store, *failure),
+                Err(_) => _ = attempts.lock().outage.responses.insert(store, "no response".into()),
             }
             return (store, false);
         }
@@ -243,7 +241,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
     /// Keeps asking PD about the region of an outage.
     async fn follow_pd(&self, attempts: &Mutex<Attempts>) {
         loop {
-            let known = locked(attempts).region.clone();
+            let known = attempts.lock().region.clone();
             let said = match self.client.probed_again(&known).await {
                 Ok(region) => {
                     let leader =
@@ -253,12 +251,12 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                         region.voters()[0],
                         region.pending
                     );
-                    locked(attempts).learn(region);
+                    attempts.lock().learn(region);
                     said
                 }
                 Err(error) => error.message,
             };
-            locked(attempts).outage.pd = said;
+            attempts.lock().outage.pd = said;
             sleep(PD_EVERY * self.machine.overdue_count().div_ceil(8).max(1) as u32).await;
         }
     }

@@ -2,7 +2,7 @@
 //!
 //! Clients and probes retry, which hides a request that a store has forgotten.
 
-use super::{Monitor, locked};
+use super::Monitor;
 use crate::stage::ClusterUnderTest;
 use ::liveness::{Check, Observation, Wait};
 use client::direct::{Probe, ProbedRegion};
@@ -16,8 +16,7 @@ const NEXT_REGION_AFTER: Duration = Duration::from_millis(20);
 impl<C: ClusterUnderTest> Monitor<'_, C> {
     /// Checks idle regions before any probe wakes them, which could cure their stall.
     pub(super) async fn observe_idle(&self, idle: &[ProbedRegion]) {
-        let is_real =
-            locked(&self.setup).required.iter().flatten().any(|it| *it == Check::Requests);
+        let is_real = self.setup.lock().required.iter().flatten().any(|it| *it == Check::Requests);
         let missing = || async { Ok(self.cluster.missing().await) };
         if is_real && !idle.is_empty() && self.wait(Check::Replicas, missing).await {
             self.await_responses(idle).await;

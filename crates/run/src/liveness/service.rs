@@ -1,6 +1,6 @@
 //! Records the clients' throughput and latency, and the stores' memory, once a second.
 
-use super::{Monitor, locked};
+use super::Monitor;
 use ::liveness::{Check, Observation, Sample, Series};
 use plan::Plan;
 use std::time::Duration;
@@ -47,11 +47,11 @@ impl Monitor<'_, UnderTest> {
             || plan.change_feed
             || plan.loses_store()
             || !plan.read_paths.is_empty();
-        let bounds = locked(&self.setup).service_bounds.filter(|_| !asks_more)?;
+        let bounds = self.setup.lock().service_bounds.filter(|_| !asks_more)?;
         let first_ms = plan.faults().first()?.begin_ms;
-        *locked(&self.baseline) = Some(Series::default());
+        *self.baseline.lock() = Some(Series::default());
         sleep(Duration::from_millis(first_ms.saturating_sub(BEFORE_FAULT_MS))).await;
-        let series = locked(&self.baseline).take()?;
+        let series = self.baseline.lock().take()?;
         let flaw = bounds.untestable(&series).filter(|_| self.activity.borrow().hurts == 0)?;
         self.record_unchecked(Check::Throughput, flaw.clone());
         Some(flaw)
@@ -64,12 +64,12 @@ impl Monitor<'_, UnderTest> {
         (sample.window_ns.1, sample.conditions) =
             (until_ns, self.machine.since(sample.window_ns.0));
         sample.conditions.slow_controls.clear();
-        locked(&self.baseline).iter_mut().for_each(|it| it.add(sample.clone()));
+        self.baseline.lock().iter_mut().for_each(|it| it.add(sample.clone()));
         self.record(&Observation::Service(Box::new(sample)));
     }
 
     async fn watch_memory(&self) {
-        let has_bounds = locked(&self.setup).service_bounds.is_some();
+        let has_bounds = self.setup.lock().service_bounds.is_some();
         let every = if self.cluster.shared_range().is_some() { ASK_EVERY } else { SAMPLE_EVERY };
         loop {
             let memory = self.cluster.memory_mib(has_bounds).await;

@@ -6,23 +6,18 @@
 //! Each look takes the regions and their voters from PD again, so they may split, merge and move
 //! meanwhile. A region that PD lists for the first time gets a write of its own.
 
-use super::{
-    locked,
-    waits::{Look, from_pd},
-};
+use super::waits::{Look, from_pd};
 use client::{
     DirectClient,
     direct::{Probe, ProbedRegion},
 };
 use futures::{FutureExt, StreamExt, stream};
 use histories::Key;
+use parking_lot::Mutex;
 use proto::{keys::KeyMode, metapb::Region};
 use std::{
     collections::BTreeMap,
-    sync::{
-        Mutex,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::atomic::{AtomicU64, Ordering},
     time::Duration,
 };
 use tokio::time::timeout;
@@ -76,18 +71,18 @@ impl<'a> Voters<'a> {
 
     /// The parts of a region that has caught up count too, so that constant splits end the wait.
     fn has_caught_up(&self, region: &Region) -> bool {
-        locked(&self.caught_up).iter().any(|whole| contains(whole, region))
+        self.caught_up.lock().iter().any(|whole| contains(whole, region))
     }
 
     async fn check(&self, region: &ProbedRegion) -> Result<(), String> {
         let id = region.id();
-        let known = locked(&self.writes).get(&id).copied();
+        let known = self.writes.lock().get(&id).copied();
         let write = if let Some(write) = known {
             write
         } else {
             let write = self.write(region).await;
             let write = write.map_err(|why| format!("region {id} accepts no write: {why}"))?;
-            locked(&self.writes).insert(id, write);
+            self.writes.lock().insert(id, write);
             write
         };
         let [incoming, outgoing] = region.voters();
@@ -96,7 +91,7 @@ impl<'a> Voters<'a> {
                 format!("the voter of region {id} on store-{store} lacks a write that was made after healing: {why}")
             })?;
         }
-        locked(&self.caught_up).push(region.description().clone());
+        self.caught_up.lock().push(region.description().clone());
         Ok(())
     }
 

@@ -4,18 +4,16 @@
 //! before restarts its clock. So a bound need not know the number of regions. A look that fails is
 //! neither success nor progress, and a wait that ends with one has no result.
 
-use super::{Monitor, locked, voters::Voters};
+use super::{Monitor, voters::Voters};
 use crate::stage::ClusterUnderTest;
 use ::liveness::{Check, Observation, Unchecked, Wait};
 use futures::FutureExt;
 use nemesis::awake::Instant;
+use parking_lot::Mutex;
 use std::{
     collections::BTreeSet,
     fmt::Display,
-    sync::{
-        Mutex,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::atomic::{AtomicBool, Ordering},
     time::Duration,
 };
 use tokio::time::sleep;
@@ -105,13 +103,13 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 was_healthy.store(true, Ordering::Relaxed);
             }
             let behind = voters.behind(&ranges).boxed().await?;
-            locked(&last_behind).clone_from(&behind);
+            last_behind.lock().clone_from(&behind);
             Ok(behind)
         };
         if self.wait(Check::Replicas, replicas).await {
             return Ok(());
         }
-        Err(locked(&last_behind).take())
+        Err(last_behind.lock().take())
     }
 }
 

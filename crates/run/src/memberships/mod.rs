@@ -19,13 +19,14 @@ use futures::{
 };
 use judge::majority::{Record, is_part};
 use nemesis::{Family, Membership, RegionId, RegionReport, RegionWatch, StoreId, VotersLost};
+use parking_lot::{Mutex, MutexGuard};
 use proto::kvrpcpb::ApiVersion;
 use silence::{Heard, Patience};
 use source::{Sighting, Source};
 use std::{
     collections::{BTreeMap, BTreeSet},
     convert::Infallible,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::Duration,
 };
 use tokio::time::sleep;
@@ -226,7 +227,7 @@ impl Memberships {
     }
 
     fn regions(&self) -> MutexGuard<'_, BTreeMap<RegionId, Sighting>> {
-        self.regions.lock().unwrap_or_else(PoisonError::into_inner)
+        self.regions.lock()
     }
 }
 

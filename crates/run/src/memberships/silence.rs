@@ -7,11 +7,8 @@
 
 use futures::future::{join, join_all};
 use nemesis::StoreId;
-use std::{
-    collections::BTreeMap,
-    sync::{Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use parking_lot::{Mutex, MutexGuard};
+use std::{collections::BTreeMap, time::Duration};
 use tokio::time::{Instant, timeout};
 
 const PATIENCE_MIN: Duration = Duration::from_millis(400);
@@ -81,7 +78,7 @@ impl Patience {
     }
 
     fn all(&self) -> MutexGuard<'_, BTreeMap<StoreId, Duration>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -5,11 +5,8 @@ use crate::session::Session;
 use crate::testbeds::Ports;
 use episodes::admin::Round;
 use futures::{FutureExt, future::BoxFuture};
-use std::{
-    sync::{Arc, Mutex},
-    time::Duration,
-};
-use targets::locks::lock;
+use parking_lot::Mutex;
+use std::{sync::Arc, time::Duration};
 use tokio::{runtime::Handle, sync::watch, time::sleep};
 
 const BETWEEN_CHANGES: Duration = Duration::from_millis(700);
@@ -39,7 +36,7 @@ impl<'a> Observer<'a> for Operator<'a> {
         let client = async move {
             while !*stop.borrow() {
                 let state = Arc::clone(&state);
-                blocking(move || lock(&state).as_mut().map(|(it, ports)| it.change(ports))).await;
+                blocking(move || state.lock().as_mut().map(|(it, ports)| it.change(ports))).await;
                 sleep(BETWEEN_CHANGES).await;
             }
         };
@@ -47,7 +44,7 @@ impl<'a> Observer<'a> for Operator<'a> {
     }
 
     fn settled(&self, _is_whole: bool) -> BoxFuture<'_, ()> {
-        let state = lock(&self.state).take();
+        let state = self.state.lock().take();
         async move {
             let concluded = blocking(|| state.map(|(it, mut ports)| it.conclude(&mut ports)));
             let Some((trace, left)) = concluded.await.flatten() else { return };

@@ -12,13 +12,8 @@ use futures::{
     stream::FuturesUnordered,
 };
 use judge::lock_waits::events;
-use std::{
-    collections::BTreeSet,
-    convert::Infallible,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
-use targets::locks::lock;
+use parking_lot::Mutex;
+use std::{collections::BTreeSet, convert::Infallible, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};
 use transactions::{
     TransactionOption,
@@ -59,7 +54,7 @@ impl<'a> LockWaits<'a> {
     /// Returns the stores that PD lists for the first time, or none if it does not respond.
     async fn new_stores(&self) -> Vec<u64> {
         let listed = self.session.stage.cluster.pd().tikv_stores().await.unwrap_or_default();
-        let mut known = lock(&self.stores);
+        let mut known = self.stores.lock();
         listed.iter().map(|store| store.id).filter(|id| known.insert(*id)).collect()
     }
 
@@ -140,14 +135,14 @@ impl<'a> Observer<'a> for LockWaits<'a> {
             }
             self.new_stores().await;
             let looks: Vec<_> =
-                lock(&self.stores).iter().map(|store| self.look_at(*store)).collect();
+                self.stores.lock().iter().map(|store| self.look_at(*store)).collect();
             join_all(looks).await;
         };
         timeout(LAST_LOOK_WITHIN, last_look).map(drop).boxed()
     }
 
     fn finish(self: Box<Self>) -> Step<'a> {
-        let unwatched = lock(&self.stores).is_empty().then(|| "PD never listed the stores".into());
+        let unwatched = self.stores.lock().is_empty().then(|| "PD never listed the stores".into());
         self.session
             .recording
             .nemesis_all(events(&LockRecord { unwatched, ..self.log.take_last() }));

@@ -8,11 +8,8 @@ use futures::{
     future::{BoxFuture, ok},
 };
 use judge::range_deletes::events;
-use std::{
-    sync::{Arc, Mutex},
-    time::Duration,
-};
-use targets::locks::lock;
+use parking_lot::Mutex;
+use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::watch,
     task::JoinSet,
@@ -59,11 +56,11 @@ impl<'a> Observer<'a> for RangeDeleter<'a> {
             }
         };
         // It outlasts the other clients, because it may have to wait until the faults are healed.
-        ok(Some(async move { _ = lock(&task).spawn(work) }.boxed())).boxed()
+        ok(Some(async move { _ = task.lock().spawn(work) }.boxed())).boxed()
     }
 
     fn settled(&self, _is_whole: bool) -> BoxFuture<'_, ()> {
-        let task = std::mem::take(&mut *lock(&self.task));
+        let task = std::mem::take(&mut *self.task.lock());
         timeout(self.session.patience(ENDS_WITHIN), task.join_all()).map(drop).boxed()
     }
 }

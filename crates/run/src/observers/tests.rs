@@ -1,12 +1,12 @@
 use super::*;
-use std::sync::Mutex;
+use parking_lot::Mutex;
 
 /// Logs its steps, and that it is dropped.
 struct Logging<'a>(char, &'a Mutex<Vec<String>>);
 
 impl Logging<'_> {
     fn log(&self, step: &str) {
-        self.1.lock().expect("a log").push(format!("{step} {}", self.0));
+        self.1.lock().push(format!("{step} {}", self.0));
     }
 }
 
@@ -47,7 +47,7 @@ async fn steps(work: Result<((), bool), RunError>) -> String {
             observers.finish().await.expect("finished");
         }
     }
-    log.into_inner().expect("a log").join(", ")
+    log.into_inner().join(", ")
 }
 
 #[tokio::test]

@@ -19,6 +19,7 @@ use futures::{
     stream::{self, BoxStream},
 };
 use http_body_util::StreamBody;
+use parking_lot::Mutex;
 use prost::Message as _;
 use std::{
     collections::HashMap,
@@ -26,7 +27,7 @@ use std::{
     io,
     net::SocketAddr,
     sync::{
-        Arc, Mutex, PoisonError,
+        Arc,
         atomic::{AtomicU64, Ordering},
     },
     time::Duration,
@@ -135,8 +136,7 @@ impl Forwarder {
         let (count, last_observed_time) = (batch.messages.len(), batch.last_observed_time);
         batch.messages.retain(|bytes| {
             let Some(message) = Message::decode(bytes.clone(), stream) else { return true };
-            let (from, mut streams) =
-                (message.from.store, self.late.lock().unwrap_or_else(PoisonError::into_inner));
+            let (from, mut streams) = (message.from.store, self.late.lock());
             if streams.get(&from).is_none_or(mpsc::UnboundedSender::is_closed) {
                 streams.insert(from, late.clone());
             }
@@ -154,7 +154,7 @@ impl Forwarder {
     }
 
     fn deliver(&self, from: u64, batch: &Batch) {
-        if let Some(stream) = self.late.lock().unwrap_or_else(PoisonError::into_inner).get(&from) {
+        if let Some(stream) = self.late.lock().get(&from) {
             // A message to a store that is down is lost.
             let _ = stream.unbounded_send(framed(batch));
         }

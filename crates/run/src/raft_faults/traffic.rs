@@ -5,10 +5,10 @@ use crate::raft_faults::{
     invariants::{Invariants, Violation},
     message::{Message, Tags},
 };
+use parking_lot::Mutex;
 use plan::raft::{FilterAction, MessageFilter, MessageTag, Role};
 use std::{
     collections::{BTreeMap, HashMap, VecDeque},
-    sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 use tokio::sync::watch;
@@ -93,23 +93,19 @@ impl Traffic {
         }
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Notes that a region is part of a range.
     pub fn assign(&self, region: u64, range: usize) {
-        self.state().range_of.insert(region, range);
+        self.state.lock().range_of.insert(region, range);
     }
 
     /// The range that a region is or was part of.
     pub fn range_of(&self, region: u64) -> Option<usize> {
-        self.state().range_of.get(&region).copied()
+        self.state.lock().range_of.get(&region).copied()
     }
 
     /// Adds a filter to a range.
     pub fn filter(&self, range: usize, rule: MessageFilter, cast: Cast) {
-        self.state().ranges[range].filters.push(Filter {
+        self.state.lock().ranges[range].filters.push(Filter {
             rule,
             cast,
             has_matched: false,
@@ -119,7 +115,7 @@ impl Traffic {
 
     /// Removes a range's filters, and delivers what they kept.
     pub fn heal(&self, range: usize) {
-        let filters = std::mem::take(&mut self.state().ranges[range].filters);
+        let filters = std::mem::take(&mut self.state.lock().ranges[range].filters);
         for Filter { rule, mut kept, .. } in filters {
             if rule.action == FilterAction::Reorder {
                 kept.reverse();
@@ -142,34 +138,34 @@ impl Traffic {
 
     /// Takes the number of new sequences that the range has reached.
     pub fn take_new_coverage(&self, range: usize) -> u32 {
-        std::mem::take(&mut self.state().ranges[range].new_coverage)
+        std::mem::take(&mut self.state.lock().ranges[range].new_coverage)
     }
 
     /// The range's last messages that were not routine, in words.
     pub fn recent(&self, range: usize) -> Vec<String> {
-        self.state().ranges[range].recent.iter().cloned().collect()
+        self.state.lock().ranges[range].recent.iter().cloned().collect()
     }
 
     /// Takes the violations of Raft's invariants.
     pub fn take_violations(&self) -> Vec<Violation> {
-        std::mem::take(&mut self.state().violations)
+        std::mem::take(&mut self.state.lock().violations)
     }
 
     /// The region, id and store of the peers that sent a message within this time.
     pub fn senders(&self, within: Duration) -> Vec<(u64, u64, u64)> {
-        let state = self.state();
+        let state = self.state.lock();
         let recent = state.senders.iter().filter(|(_, (_, at))| at.elapsed() <= within);
         recent.map(|((region, peer), (store, _))| (*region, *peer, *store)).collect()
     }
 
     /// Adds one to a count of [`Self::counts`].
     pub fn count(&self, name: &'static str) {
-        self.state().count(name);
+        self.state.lock().count(name);
     }
 
     /// What was seen and done, by name.
     pub fn counts(&self) -> BTreeMap<&'static str, u64> {
-        let state = self.state();
+        let state = self.state.lock();
         let mut counts = state.counts.clone();
         counts.insert("sequences", state.coverage.len() as u64);
         counts
@@ -177,7 +173,7 @@ impl Traffic {
 
     /// Checks a message, and returns true if it passes now. A filter may keep it for later.
     pub(crate) fn pass(&self, message: &Message, later: impl FnOnce() -> Delivery) -> bool {
-        let state = &mut *self.state();
+        let state = &mut *self.state.lock();
         state.observe(message);
         let Some(number) = state.range_of.get(&message.region).copied() else { return true };
         for region in &message.new_regions {

@@ -5,10 +5,8 @@
 //! that says nothing about the cluster.
 
 use crate::recording::Recording;
-use std::{
-    sync::{Arc, Mutex, PoisonError},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{sync::Arc, time::Duration};
 use tokio::time::Instant;
 
 /// The time between two looks.
@@ -40,7 +38,7 @@ impl ThroughputProbe {
             while let Some(seen) = seen.upgrade() {
                 tokio::time::sleep(LOOK_EVERY).await;
                 let (now, succeeded) = (Instant::now(), recording.succeeded());
-                let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut seen = seen.lock();
                 seen.late = seen.late.max((now - looked).saturating_sub(LOOK_EVERY));
                 seen.gap = seen.gap.max(now - since);
                 drop(seen);
@@ -55,6 +53,6 @@ impl ThroughputProbe {
 
     /// The measurements so far.
     pub fn beat(&self) -> Beat {
-        *self.seen.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.seen.lock()
     }
 }

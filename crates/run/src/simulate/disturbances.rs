@@ -11,6 +11,7 @@ use cluster::simulation::{
 };
 use nemesis::{ClockError, Disturbance, NetworkPlace, Scope, StoreId, clock_off};
 use std::collections::BTreeMap;
+use text::words::counted;
 
 /// The longest delay of a message divided by the shortest.
 const DELAY_SPREAD: u64 = 10;
@@ -309,9 +310,12 @@ impl InForce {
     fn touched(&self, simulation: &Simulation) -> Option<String> {
         let met = met(simulation, &self.what, &self.links).saturating_sub(self.met_before);
         let description = match &self.what {
-            Disturbance::Cut(_) => format!("{} cut off", counted(met, "message", "was", "were")),
+            Disturbance::Cut(_) => {
+                let verb = if met == 1 { "was" } else { "were" };
+                format!("{} {verb} cut off", counted(met, "message"))
+            }
             Disturbance::Delay { ms_max } => {
-                let messages = counted(met, "message", "took", "took");
+                let messages = counted(met, "message") + " took";
                 format!("{messages} {} to {ms_max} ms", self.shortest(*ms_max))
             }
             Disturbance::Lose { .. } => {
@@ -330,25 +334,25 @@ impl InForce {
                 let lost = match crowded {
                     0 => String::new(),
                     _ => {
-                        format!(", {} a full queue", counted(crowded, "message", "found", "found"))
+                        format!(", {} found a full queue", counted(crowded, "message"))
                     }
                 };
                 format!("{met} bytes waited 10 ms or longer at {kib_per_s} KiB/s at most{lost}")
             }
             Disturbance::SlowDisk { times, .. } => {
-                let writes = counted(met, "write", "took", "took");
+                let writes = counted(met, "write") + " took";
                 match self.disk_delay_ms {
                     Some(ms) => format!("{writes} {ms} ms longer"),
                     None => format!("{writes} {times} times as long"),
                 }
             }
             Disturbance::HungDisk { place } => {
-                let waited = counted(met, "write", "waited", "waited");
+                let waited = counted(met, "write") + " waited";
                 let is_of_pd = matches!(place, NetworkPlace::Member(_));
                 if is_of_pd { waited + &leads(simulation) } else { waited }
             }
             Disturbance::DiskAlmostFull { .. } | Disturbance::DiskFull { .. } => {
-                let writes = counted(met, "write", "found", "found");
+                let writes = counted(met, "write") + " found";
                 format!("{writes} no space, which crashed the store")
             }
             Disturbance::CpuPressure { .. } => format!("{met} steps waited for the CPU"),
@@ -374,7 +378,7 @@ impl InForce {
                     .then(|| format!("{place}'s wall clock was {}", clock_off(*offset_ms)));
             }
             Disturbance::FlippedBit { .. } => {
-                format!("{} a flipped bit", counted(met, "read", "returned", "returned"))
+                format!("{} returned a flipped bit", counted(met, "read"))
             }
             Disturbance::AbandonTransactions
             | Disturbance::Failpoint { .. }
@@ -396,12 +400,4 @@ impl InForce {
 fn leads(simulation: &Simulation) -> String {
     let leader = simulation.pd_leader().filter(|_| simulation.pds() > 1);
     leader.map_or_else(String::new, |leader| format!(", pd{leader} leads PD"))
-}
-
-/// A number with its noun and verb: `1 message was`, `2 messages were`.
-fn counted(number: u64, noun: &str, one: &str, many: &str) -> String {
-    match number {
-        1 => format!("1 {noun} {one}"),
-        _ => format!("{number} {noun}s {many}"),
-    }
 }

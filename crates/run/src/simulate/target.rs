@@ -18,10 +18,11 @@ use nemesis::{
     ChangeSteps, Cluster, DiskErrors, Disturbance, FailingOperation, Pds, Pending, ProcessState,
     Region, RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
 };
+use parking_lot::Mutex;
 use plan::config::{AtomicMode, Config};
 use std::{
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc,
         atomic::{AtomicUsize, Ordering},
     },
     time::Duration,
@@ -84,10 +85,6 @@ impl SimulatedTarget {
     /// The simulation.
     pub fn simulation(&self) -> &Simulation {
         &self.simulation
-    }
-
-    fn disturbances(&self) -> MutexGuard<'_, Disturbances> {
-        self.disturbances.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn end_by_disk_errors(
@@ -315,7 +312,12 @@ impl Cluster for SimulatedTarget {
         match what {
             Disturbance::AbandonTransactions => self.abandoning.begin(fault),
             of_cluster => {
-                self.disturbances().begin(&self.simulation, fault, &of_cluster, scope.as_ref());
+                self.disturbances.lock().begin(
+                    &self.simulation,
+                    fault,
+                    &of_cluster,
+                    scope.as_ref(),
+                );
             }
         }
         at_once(Ok(()))
@@ -325,7 +327,7 @@ impl Cluster for SimulatedTarget {
         if self.abandoning.has(fault) {
             return at_once(Ok(self.abandoning.end(fault)));
         }
-        at_once(Ok(self.disturbances().end(&self.simulation, fault)))
+        at_once(Ok(self.disturbances.lock().end(&self.simulation, fault)))
     }
 }
 

@@ -10,6 +10,7 @@ use plan::{
     key_range::CountedRange,
 };
 use targets::lacks::{Lack, Subject};
+use text::words::counted;
 use transactions::TransactionOption;
 use workload::Workload;
 
@@ -106,8 +107,6 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// The header of the history; judging needs nothing else.
     pub(crate) fn header(&self, modes: usize) -> Header {
         let shape = &self.plan.config.cluster;
-        let counted =
-            |number: u32, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
         // The profile does not describe a cluster that somebody else configured.
         let is_shared = self.plan.config.target.capabilities().shared;
         let target = format!(

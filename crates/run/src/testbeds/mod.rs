@@ -14,7 +14,6 @@
 mod admin;
 mod clients;
 mod cluster;
-mod compat;
 mod gate;
 mod http_ports;
 mod programs;
@@ -25,7 +24,6 @@ mod testbed;
 mod variety;
 
 pub use admin::{Ports, run as run_admin};
-pub use compat::run;
 pub use http_ports::HttpPorts;
 pub use raw::run as run_raw_sequences;
 

@@ -9,6 +9,7 @@ use client::{
     direct::{Connection, Connector, Pd, SafePoint, Tcp, encoded, unary},
 };
 use nemesis::awake::Instant;
+use parking_lot::Mutex;
 use prost::Message;
 pub(crate) use proto::read_paths::Route;
 use proto::{
@@ -16,11 +17,7 @@ use proto::{
     keys::{self, composed},
     pdpb::{self, GetRegionResponse},
 };
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};
 use tonic::{Code, Status};
 
@@ -53,10 +50,6 @@ pub(crate) struct Stores {
 struct RegionErrorOnly {
     #[prost(message, optional, tag = "1")]
     region_error: Option<errorpb::Error>,
-}
-
-pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 pub(crate) fn region_error(response: &[u8]) -> Option<errorpb::Error> {
@@ -92,7 +85,7 @@ impl Stores {
     }
 
     fn connection(&self, address: &str) -> Result<Connection, Status> {
-        let mut connections = locked(&self.connections);
+        let mut connections = self.connections.lock();
         if let Some(connection) = connections.get(address) {
             return Ok(connection.clone());
         }
@@ -103,8 +96,8 @@ impl Stores {
 
     /// Forgets the regions, and with `connections` also those.
     pub(crate) fn forget(&self, connections: bool) {
-        locked(&self.regions).clear();
-        locked(&self.connections).retain(|_, _| !connections);
+        self.regions.lock().clear();
+        self.connections.lock().retain(|_, _| !connections);
     }
 
     pub(crate) async fn call<Q: Message + 'static, R: Message + Default + 'static>(
@@ -185,13 +178,13 @@ impl Stores {
             return Ok(self.region(&request.region_key).await?.encode_to_vec().into());
         }
         let key = (call.path.clone(), call.message.clone());
-        if let Some(response) = locked(&self.constant).get(&key) {
+        if let Some(response) = self.constant.lock().get(&key) {
             return Ok(response.clone());
         }
         let response =
             self.send(&Call { address: self.pd_address.clone(), ..call.clone() }).await?;
         if call.path.ends_with("/GetMembers") || call.path.ends_with("/GetStore") {
-            locked(&self.constant).insert(key, response.clone());
+            self.constant.lock().insert(key, response.clone());
         }
         Ok(response)
     }
@@ -235,14 +228,14 @@ impl Stores {
                 *it.start_key <= *key && (it.end_key.is_empty() || *key < *it.end_key)
             })
         };
-        if let Some(region) = locked(&self.regions).iter().find(|it| has_key(it)) {
+        if let Some(region) = self.regions.lock().iter().find(|it| has_key(it)) {
             return Ok(region.clone());
         }
         in_time(async {
             loop {
                 let response = self.pd.region_report(key).await.map_err(of_pd)?;
                 if has_key(&response) {
-                    locked(&self.regions).push(response.clone());
+                    self.regions.lock().push(response.clone());
                     return Ok(response);
                 }
                 sleep(POLL).await;

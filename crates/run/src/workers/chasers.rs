@@ -17,9 +17,10 @@ use client::{DirectClient, RawKv};
 use futures::FutureExt;
 use histories::{ClientId, Operation, Outcome, Value};
 use nemesis::{Region, RegionId, StoreId};
+use parking_lot::Mutex;
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::Duration,
 };
 use tokio::{
@@ -94,7 +95,7 @@ impl Chasers {
 
     /// Chases a region's writes on these stores until the fault is [healed](Self::healed).
     pub fn begin(self: &Arc<Self>, fault: usize, region: &Region, stores: &[StoreId]) {
-        let State { chasers, tasks, .. } = &mut *self.state();
+        let State { chasers, tasks, .. } = &mut *self.state.lock();
         while tasks.try_join_next().is_some() {}
         for &store in stores {
             let start = || {
@@ -111,13 +112,13 @@ impl Chasers {
         for (number, region) in (0..BURST_WRITES).zip(regions.iter().cycle()) {
             let Some(store) = region.leader else { continue };
             let write = Arc::clone(self).write(store, region.clone());
-            self.state().tasks.spawn(sleep(BURST_EVERY * number).then(|()| write));
+            self.state.lock().tasks.spawn(sleep(BURST_EVERY * number).then(|()| write));
         }
         sleep(BURST_EVERY * BURST_WRITES / 3).await;
     }
 
     pub fn healed(&self, fault: usize) {
-        for (faults, healed_at) in self.state().chasers.values_mut() {
+        for (faults, healed_at) in self.state.lock().chasers.values_mut() {
             if faults.remove(&fault) {
                 *healed_at = Instant::now();
             }
@@ -126,25 +127,25 @@ impl Chasers {
 
     /// Stops all chasers, and waits for their last responses.
     pub async fn finish(&self) {
-        self.state().chasers.clear();
-        while !self.state().tasks.is_empty() {
-            let tasks = std::mem::take(&mut self.state().tasks);
+        self.state.lock().chasers.clear();
+        while !self.state.lock().tasks.is_empty() {
+            let tasks = std::mem::take(&mut self.state.lock().tasks);
             tasks.join_all().await;
         }
-        self.workers.record_as_idle(std::mem::take(&mut self.state().ids));
+        self.workers.record_as_idle(std::mem::take(&mut self.state.lock().ids));
     }
 
     fn library(&self, to: Addressee) -> Arc<dyn RawKv> {
-        Arc::clone(self.state().libraries.entry(to).or_insert_with(|| (self.connect)(to)))
+        Arc::clone(self.state.lock().libraries.entry(to).or_insert_with(|| (self.connect)(to)))
     }
 
     async fn chase(self: Arc<Self>, region: Region, store: StoreId) {
         let of_rate = |rate| Duration::from_secs_f64(TURN_OPERATIONS / rate as f64);
         let length = self.workers.rate.map_or(TURN, of_rate).clamp(TURN, 10 * TURN);
-        let (mut turn, mut backoff) = (self.state().requests.first_turn(), 1);
+        let (mut turn, mut backoff) = (self.state.lock().requests.first_turn(), 1);
         while self.goes_on((region.id, store)) {
             let next = Instant::now() + length;
-            let Some(read) = self.state().requests.read(&region, turn) else { return };
+            let Some(read) = self.state.lock().requests.read(&region, turn) else { return };
             turn += 1;
             let read = Arc::clone(&self).read(Some(store), read);
             let is_served = self.without_waiting(read, OVERTAKE_AFTER).await;
@@ -158,7 +159,7 @@ impl Chasers {
     }
 
     fn goes_on(&self, place: (RegionId, StoreId)) -> bool {
-        let chasers = &mut self.state().chasers;
+        let chasers = &mut self.state.lock().chasers;
         chasers.retain(|it, (faults, healed_at)| {
             *it != place || !faults.is_empty() || healed_at.elapsed() < AFTERMATH
         });
@@ -172,7 +173,7 @@ impl Chasers {
         within: Duration,
     ) -> Option<T> {
         let (sender, result) = oneshot::channel();
-        self.state().tasks.spawn(async { _ = sender.send(request.await) });
+        self.state.lock().tasks.spawn(async { _ = sender.send(request.await) });
         timeout(within, result).await.ok()?.ok()
     }
 
@@ -189,11 +190,11 @@ impl Chasers {
     }
 
     async fn write(self: Arc<Self>, store: StoreId, region: Region) {
-        let Some(write) = self.state().requests.write(&region) else { return };
+        let Some(write) = self.state.lock().requests.write(&region) else { return };
         let to = Addressee { store: Some(store), is_atomic: write.is_atomic() };
         let began = Instant::now();
         let (operation, outcome) = self.send(to, |fresh| write.operation(fresh)).await;
-        self.state().requests.wrote(&write, &operation, &outcome);
+        self.state.lock().requests.wrote(&write, &operation, &outcome);
         // Late responses come in a burst, which the list of recent keys may not hold.
         if outcome != Outcome::Info && began.elapsed() > 3 * OVERTAKE_AFTER {
             self.read_back(write).await;
@@ -216,17 +217,13 @@ impl Chasers {
         complete: impl FnOnce(&mut dyn FnMut() -> Value) -> Operation,
     ) -> (Operation, Outcome) {
         let Workers { recording, workload, idle_op_timeout, .. } = &self.workers;
-        let free = self.state().free.pop();
+        let free = self.state.lock().free.pop();
         let (mut client, mut values) =
             free.unwrap_or_else(|| (recording.client(), workload.generator(STREAM)));
-        self.state().ids.insert(client.id());
+        self.state.lock().ids.insert(client.id());
         let next = Request::Single(complete(&mut || values.fresh_value(client.id())));
         let result = request(&mut client, &*self.library(to), None, next, *idle_op_timeout).await;
-        self.state().free.push((client, values));
+        self.state.lock().free.push((client, values));
         result
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

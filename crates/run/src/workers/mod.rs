@@ -24,11 +24,12 @@ use crate::{
 use client::{RawKv, ReadFrom, Supervisor, direct::TransactionEffect};
 use futures::future::{try_join, try_join_all};
 use histories::{ClientId, FaultEvent, FaultStep, Key, Operation, Outcome, What, fault::field};
+use parking_lot::{Mutex, MutexGuard};
 use plan::config;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::{
-        Arc, Mutex, MutexGuard, OnceLock, PoisonError,
+        Arc, OnceLock,
         atomic::{AtomicU64, AtomicUsize, Ordering},
     },
     time::Duration,
@@ -148,7 +149,7 @@ pub struct Workers {
 
 impl Workers {
     fn served(&self) -> MutexGuard<'_, BTreeSet<&'static str>> {
-        self.served.lock().unwrap_or_else(PoisonError::into_inner)
+        self.served.lock()
     }
 
     /// Loads every key once, all busy clients together. Ends early when keys cannot be loaded, and

@@ -10,11 +10,8 @@ use futures::future::join_all;
 use histories::{Key, Operation, Outcome};
 use judge::client::Recovery;
 use nemesis::awake::Instant;
-use std::{
-    collections::BTreeSet,
-    sync::{Arc, Mutex, PoisonError},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::time::sleep;
 use workload::Request;
 
@@ -75,7 +72,7 @@ impl<'a> RecoveryProbe<'a> {
 
     /// The keys that its transactions wrote.
     pub fn into_written_keys(self) -> Vec<Key> {
-        Vec::from_iter(self.written.into_inner().unwrap_or_else(PoisonError::into_inner))
+        Vec::from_iter(self.written.into_inner())
     }
 
     fn reads(&self, count: usize) -> Vec<Task<'a>> {
@@ -209,7 +206,7 @@ impl<'a> RecoveryProbe<'a> {
         let (operation, outcome) = request(&mut client, library, None, next, timeout).await;
         if let Operation::Transaction(it) = operation {
             let keys = it.steps.iter().filter(|it| !it.is_read()).map(|it| it.key().clone());
-            self.written.lock().unwrap_or_else(PoisonError::into_inner).extend(keys);
+            self.written.lock().extend(keys);
         }
         match outcome {
             Outcome::Ok(_) => Ok(()),

@@ -4,7 +4,6 @@ use super::ssh::{SshStore, SshStores};
 use crate::{
     host_shell::{in_parallel, waiting::retried},
     leases::Leased,
-    locks::lock,
     machines::{Control, Machines, Observed},
 };
 use nemesis::{NetworkPlace, PauseError, ProcessState, Server};
@@ -45,7 +44,7 @@ impl Machines for SshMachines {
     fn control(&self, how: Control, servers: &[NetworkPlace]) -> Result<Vec<Observed>, String> {
         match how {
             Control::Pause => {
-                let is_closed = lock(&self.stores.is_closed);
+                let is_closed = self.stores.is_closed.lock();
                 if *is_closed {
                     return Err(PauseError::Closed.to_string());
                 }
@@ -88,7 +87,7 @@ impl Machines for SshMachines {
 
     fn undo_now(&self) {
         self.here.undo_now();
-        *lock(&self.stores.is_closed) = true;
+        *self.stores.is_closed.lock() = true;
         self.stores.undo_all();
     }
 }

@@ -8,14 +8,10 @@ use super::{addresses, host_and_port};
 use crate::{
     host_shell::{Login, Process, Shell, Transport, new_run},
     leases::Leased,
-    locks::lock,
 };
 use nemesis::{ProcessState, StoreId, shell};
-use std::{
-    collections::BTreeMap,
-    net::IpAddr,
-    sync::{Arc, Mutex},
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
 
 #[derive(Debug, Default)]
 pub struct SshStores {
@@ -80,12 +76,12 @@ impl SshStores {
             )
         })?;
         let (address, state) = (address.into(), ProcessState::Running);
-        lock(&self.stores).insert(id, SshStore { id, shell, address, process, state });
+        self.stores.lock().insert(id, SshStore { id, shell, address, process, state });
         Ok(true)
     }
 
     pub fn get(&self, id: StoreId) -> Option<SshStore> {
-        lock(&self.stores).get(&id).cloned()
+        self.stores.lock().get(&id).cloned()
     }
 
     /// Asks a store's host for its state, which is as last seen if the host does not respond.
@@ -118,13 +114,13 @@ impl SshStores {
     }
 
     fn on(&self, host: &Shell) -> Vec<SshStore> {
-        lock(&self.stores).values().filter(|it| it.shell.login == host.login).cloned().collect()
+        self.stores.lock().values().filter(|it| it.shell.login == host.login).cloned().collect()
     }
 
     /// Notes the reported states, except of stores that have changed since they were asked about.
     fn note(&self, asked: &[SshStore], states: &[ProcessState]) {
         for (asked, state) in asked.iter().zip(states) {
-            if let Some(it) = lock(&self.stores).get_mut(&asked.id)
+            if let Some(it) = self.stores.lock().get_mut(&asked.id)
                 && (&it.process, it.state) == (&asked.process, asked.state)
             {
                 it.state = *state;

@@ -4,7 +4,6 @@ use super::{AttachedCluster, LocalTimer, SshMachines, SshStores};
 use crate::{
     deployment::StorePlace,
     host_shell::{RecordedHost, Shell},
-    locks::lock,
     machines::{Control, Machines},
     state::OwnRecord,
     under_test::own_processes::OwnProcesses,
@@ -108,7 +107,7 @@ fn every_way_out_resumes_the_stores() {
         let seen = machines.control(Control::Pause, &ALL).expect("paused");
         let seen: Vec<_> = seen.iter().map(|it| (it.pid, it.state)).collect();
         assert_eq!(seen, bed.stores.each_ref().map(|it| (Some(it.child.id()), Paused)));
-        assert_eq!((bed.states(), lock(&own.cluster.deployment).paused().len()), ([Paused; 3], 3));
+        assert_eq!((bed.states(), own.cluster.deployment.lock().paused().len()), ([Paused; 3], 3));
         assert_eq!(own.paused.resume_all(), [bed.stores[1].identity()]);
         match way {
             "resume" => drop(machines.control(Control::Resume, &ALL).expect("resumed")),
@@ -121,7 +120,7 @@ fn every_way_out_resumes_the_stores() {
                 if way == "undo" {
                     machines.undo_now();
                 } else {
-                    lock(&own.cluster.deployment).terminate();
+                    own.cluster.deployment.lock().terminate();
                 }
                 assert!(machines.control(Control::Pause, &ALL[..1]).is_err(), "{way}");
             }

@@ -10,19 +10,16 @@ mod splits;
 #[cfg(test)]
 mod tests;
 
-use crate::locks::lock;
 use client::{DirectClient, DirectOptions, PdHttp, PdHttpError};
 use counting::Counter;
 use futures::future::try_join;
 use histories::Key;
 use nemesis::ChurnCounts;
+use parking_lot::Mutex;
 use scheduling::Mode;
 use serde_json::Value;
 pub(crate) use splits::SplitPoints;
-use std::{
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{sync::Arc, time::Duration};
 use tokio::{task::JoinSet, time::timeout};
 
 /// The deadline of a page of metrics. A paused server never responds.
@@ -62,7 +59,7 @@ impl Churner {
     pub async fn prepare(&self) -> Result<(), PdHttpError> {
         let settings = scheduling::read(&self.pd).await?;
         let pages = self.pd.metrics_of_members(METRICS_WITHIN).await;
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         // An earlier churn that could not be healed has left its own settings.
         if !state.is_changed {
             state.original = settings;
@@ -76,7 +73,7 @@ impl Churner {
         let moves_leaders = seed.is_multiple_of(STEPS_PER_LEADER_SHUFFLE);
         self.switch(Mode::Churning { moves_leaders }).await?;
         let (regions, operators) = try_join(self.pd.regions(), self.pd.operators()).await?;
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         state.counter.observe_regions(&regions);
         let room = PENDING_SPLITS_MAX - state.pending_splits();
         for key in points.choose(&regions, &operators, seed).into_iter().take(room) {
@@ -91,32 +88,32 @@ impl Churner {
         self.switch(Mode::Resting).await?;
         let is_idle = self.pd.operators().await?.is_empty();
         let regions = self.pd.regions().await?;
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         state.counter.observe_regions(&regions);
         Ok(state.pending_splits() == 0 && is_idle)
     }
 
     pub async fn count(&self) -> ChurnCounts {
         let pages = self.pd.metrics_of_members(METRICS_WITHIN).await;
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         state.counter.observe_metrics(&pages);
         state.counter.counts()
     }
 
     /// Returns true if PD was seen to be as before.
     pub async fn restore(&self) -> Result<bool, PdHttpError> {
-        lock(&self.state).splits = JoinSet::new();
+        self.state.lock().splits = JoinSet::new();
         self.switch(Mode::Off).await?;
         // A leader that is just loading its schedulers writes back the settings that it had read.
         let is_restored = self.switch(Mode::Off).await?;
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         (state.is_changed, state.client) = (!is_restored, None);
         Ok(is_restored)
     }
 
     async fn switch(&self, mode: Mode) -> Result<bool, PdHttpError> {
         let original = {
-            let mut state = lock(&self.state);
+            let mut state = self.state.lock();
             state.is_changed = true;
             state.original.clone()
         };

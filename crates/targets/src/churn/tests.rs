@@ -55,7 +55,7 @@ async fn serve(listener: TcpListener, pd: Arc<Mutex<Pd>>) {
         let mut body = vec![0; length.unwrap_or(0)];
         stream.read_exact(&mut body).await.unwrap();
         let request = head.split(" HTTP").next().unwrap().replace("/pd/api/v1/", "");
-        let page = lock(&pd).respond(&request, &serde_json::from_slice(&body).unwrap_or_default());
+        let page = pd.lock().respond(&request, &serde_json::from_slice(&body).unwrap_or_default());
         let (status, page) = page.map_or_else(|status| (status, Value::Null), |it| (200, it));
         let response = format!("HTTP/1.1 {status} \r\nconnection: close\r\n\r\n{page}");
         stream.write_all(response.as_bytes()).await.unwrap();
@@ -89,27 +89,27 @@ async fn churning() -> (Churner, Arc<Mutex<Pd>>) {
 #[tokio::test]
 async fn pd_churns_rests_and_is_restored() {
     let (churner, pd) = churning().await;
-    assert_eq!(lock(&pd).running.len(), 4);
-    assert_eq!(lock(&pd).settings["store-limit"]["1"]["remove-peer"], 6_000);
-    assert_ne!(lock(&pd).settings["merge-schedule-limit"], 0);
+    assert_eq!(pd.lock().running.len(), 4);
+    assert_eq!(pd.lock().settings["store-limit"]["1"]["remove-peer"], 6_000);
+    assert_ne!(pd.lock().settings["merge-schedule-limit"], 0);
     assert!(churner.rest().await.unwrap());
-    assert_eq!(lock(&pd).settings["merge-schedule-limit"], 0);
+    assert_eq!(pd.lock().settings["merge-schedule-limit"], 0);
     assert!(churner.restore().await.unwrap());
-    assert_eq!(Pd { requests_left: usize::MAX, ..lock(&pd).clone() }, original());
+    assert_eq!(Pd { requests_left: usize::MAX, ..pd.lock().clone() }, original());
 }
 
 #[tokio::test]
 async fn an_election_at_any_step_of_healing_leaves_no_scheduler_to_load_later() {
     for requests_left in 0..7 {
         let (churner, pd) = churning().await;
-        lock(&pd).requests_left = requests_left;
+        pd.lock().requests_left = requests_left;
         churner.restore().await.expect_err("PD has no leader");
-        lock(&pd).running.clear();
-        lock(&pd).requests_left = usize::MAX;
+        pd.lock().running.clear();
+        pd.lock().requests_left = usize::MAX;
         // The next run must not take what is left for PD's own settings.
         churner.prepare().await.unwrap();
         assert!(churner.restore().await.unwrap());
-        let Pd { settings, stored, .. } = lock(&pd).clone();
+        let Pd { settings, stored, .. } = pd.lock().clone();
         assert_eq!((settings, stored), (original().settings, original().stored));
     }
 }

@@ -15,14 +15,14 @@ mod control;
 mod library;
 mod orders;
 
-use crate::locks::lock;
 use crate::network::{self, ProcessNumber};
 use cluster::process_clock::{Bend, ClockReadings};
 pub use library::{Preloaded, refuse_without_library};
 use nemesis::{ClockError, Disturbance, NetworkPlace, StoreId, clock_off};
 pub use orders::Orders;
 use orders::Seen;
-use std::{collections::BTreeMap, fmt::Debug, sync::Mutex};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, fmt::Debug};
 
 /// The clocks of one process.
 pub trait ProcessClocks: Debug + Send {
@@ -55,7 +55,7 @@ struct InForce {
 impl Clocks {
     /// Notes a process that serves. Its clock is bent as faults in force will have it.
     pub fn born(&self, number: ProcessNumber, clocks: impl ProcessClocks + 'static) {
-        let mut inner = lock(&self.0);
+        let mut inner = self.0.lock();
         inner.processes.insert(number, Box::new(clocks));
         let place = inner.place(number);
         let error = place.map(|place| inner.error(place)).unwrap_or_default();
@@ -74,18 +74,18 @@ impl Clocks {
 
     /// Forgets a process that ended.
     pub fn close(&self, number: ProcessNumber) {
-        lock(&self.0).processes.remove(&number);
+        self.0.lock().processes.remove(&number);
     }
 
     /// Notes the id that PD gave a store.
     pub fn name(&self, number: ProcessNumber, store: StoreId) {
-        lock(&self.0).stores.insert(store, number);
+        self.0.lock().stores.insert(store, number);
     }
 
     /// Begins a fault's disturbance of a clock. An error says why it could not.
     pub fn disturb(&self, fault: usize, what: &Disturbance) -> Result<(), String> {
         let place = what.clock_of().ok_or("not a clock fault")?;
-        let mut inner = lock(&self.0);
+        let mut inner = self.0.lock();
         let number = inner
             .number(place)
             .ok_or_else(|| format!("the clock of {place} cannot be controlled"))?;
@@ -107,7 +107,7 @@ impl Clocks {
 
     /// Ends a fault's disturbance. Returns its effect in words; `None` = it had none.
     pub fn end(&self, fault: usize) -> Result<Option<String>, String> {
-        let mut inner = lock(&self.0);
+        let mut inner = self.0.lock();
         let Some(it) = inner.in_force.remove(&fault) else { return Ok(None) };
         let error = inner.error(it.place);
         let seen = match inner.number(it.place) {

@@ -11,6 +11,7 @@ use fuser::{
     ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request, TimeOrNow,
     WriteFlags,
 };
+use parking_lot::MutexGuard;
 use rustix::fs::FallocateFlags;
 use std::{
     ffi::{OsStr, OsString},
@@ -18,7 +19,7 @@ use std::{
     io,
     os::unix::fs::{DirBuilderExt, FileExt, MetadataExt, OpenOptionsExt, PermissionsExt},
     path::Path,
-    sync::{Arc, MutexGuard},
+    sync::Arc,
     time::{Duration, Instant, SystemTime},
 };
 
@@ -52,7 +53,7 @@ impl Mounted {
         if state.condition.hung {
             state.counts.hung += 1;
             while state.condition.hung {
-                state = self.disk.changed.wait(state).map_err(|_| Errno::EIO)?;
+                self.disk.changed.wait(&mut state);
                 if state.off || state.mount != self.id {
                     return Err(Errno::EIO);
                 }
@@ -93,8 +94,7 @@ impl Mounted {
             state.counts.slowed += 1;
             while is_slow(&state) && !state.off && Instant::now() < until {
                 let left = until.saturating_duration_since(Instant::now());
-                let waited = self.disk.changed.wait_timeout(state, left);
-                state = waited.map_err(|_| Errno::EIO)?.0;
+                self.disk.changed.wait_for(&mut state, left);
             }
             if is_slow(&state) && !state.off {
                 state.delayed = (state.delayed.0 + 1, state.delayed.1 + done.elapsed());

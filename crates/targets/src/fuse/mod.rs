@@ -25,6 +25,7 @@ pub use unsynced::Lost;
 use filesystem::Mounted;
 use flipped::FlippedBit;
 use nodes::Nodes;
+use parking_lot::{Condvar, Mutex, MutexGuard};
 use rand::Rng;
 use std::{
     collections::HashMap,
@@ -32,7 +33,7 @@ use std::{
     io,
     os::fd::BorrowedFd,
     path::{Path, PathBuf},
-    sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::{Duration, Instant},
 };
 use unsynced::Backing;
@@ -143,7 +144,7 @@ impl Disk {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// The directory of the files, over which the process mounts.

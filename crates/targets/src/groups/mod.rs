@@ -16,15 +16,16 @@
 
 pub mod hierarchy;
 
-use crate::{UnderTestError, disks::EndedDisturbance, locks::lock};
+use crate::{UnderTestError, disks::EndedDisturbance};
 use hierarchy::{Control, Place};
 use nemesis::{Capability, Disturbance, NetworkPlace, StoreId};
+use parking_lot::Mutex;
 use plan::config::{Config, DiskMode, GroupsNeeded};
 use std::{
     collections::BTreeMap,
     fs, io,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -161,14 +162,14 @@ impl Group {
         for directory in self.directories() {
             release(&directory);
         }
-        if let Some(limited) = lock(&self.limited).as_mut() {
+        if let Some(limited) = self.limited.lock().as_mut() {
             limited.until.get_or_insert_with(Instant::now);
         }
     }
 
     /// Returns true if a process that exits now may do so because a system call got no memory.
     pub fn may_end_process(&self) -> bool {
-        lock(&self.limited).is_some_and(|Limited { refused_before, until }| {
+        self.limited.lock().is_some_and(|Limited { refused_before, until }| {
             self.refused() > refused_before && until.is_none_or(|it| it.elapsed() < AFTERMATH)
         })
     }
@@ -220,7 +221,7 @@ impl Group {
         }
         fs::write(parent.join("memory.oom_control"), "1").map_err(said)?;
         let file = parent.join("memory.limit_in_bytes");
-        *lock(&self.limited) = Some(Limited { refused_before: self.refused(), until: None });
+        *self.limited.lock() = Some(Limited { refused_before: self.refused(), until: None });
         // The kernel rejects this limit, but only after it has reclaimed all it can. What is then
         // in use includes its own memory, such as the stacks of TiKV's many threads. A limit that
         // guessed at that amount would leave megabytes free, and never be reached.
@@ -384,7 +385,7 @@ impl Groups {
 
     /// Adds the groups of new stores.
     pub fn extend(&self, groups: BTreeMap<StoreId, Arc<Group>>) {
-        lock(&self.groups).extend(groups);
+        self.groups.lock().extend(groups);
     }
 
     /// Returns true if these groups carry such a disturbance out.
@@ -392,7 +393,7 @@ impl Groups {
         match what {
             Disturbance::Frozen { .. } | Disturbance::MemoryPressure { .. } => true,
             Disturbance::SlowDisk { .. } => {
-                lock(&self.groups).values().any(|group| group.device.is_some())
+                self.groups.lock().values().any(|group| group.device.is_some())
             }
             _ => false,
         }
@@ -407,18 +408,18 @@ impl Groups {
             return Err("not a control group fault".into());
         };
         let group =
-            lock(&self.groups).get(&store).cloned().ok_or("the store has no control group")?;
+            self.groups.lock().get(&store).cloned().ok_or("the store has no control group")?;
         let (begun, before) = (Instant::now(), group.met(what));
         // The fault is noted first, so that a half-applied one is undone too.
-        lock(&self.in_force).insert(fault, InForce { what: what.clone(), store, begun, before });
+        self.in_force.lock().insert(fault, InForce { what: what.clone(), store, begun, before });
         group.hurt(what)
     }
 
     /// Ends a fault's disturbance; `None` = it was none of these groups.
     pub fn restore(&self, fault: usize) -> Option<EndedDisturbance> {
-        let mut in_force = lock(&self.in_force);
+        let mut in_force = self.in_force.lock();
         let it = in_force.remove(&fault)?;
-        let group = lock(&self.groups).get(&it.store)?.clone();
+        let group = self.groups.lock().get(&it.store)?.clone();
         let met = group.met(&it.what) - it.before;
         let touched = match it.what {
             Disturbance::Frozen { .. } => {

@@ -18,14 +18,13 @@ pub mod waiting;
 pub use nemesis::shell::{LEASE, new_run, script};
 pub use recorded::{RecordedHost, SERVES_WITHIN};
 
-use crate::locks::lock;
 use nemesis::{ProcessState, shell};
+use parking_lot::Mutex;
 use plan::config::hide_arguments;
 use serde::{Deserialize, Serialize};
 use std::{
     path::PathBuf,
     process::{Child, Command, Stdio},
-    sync::Mutex,
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
@@ -245,7 +244,7 @@ impl Shell {
     /// Starts the shared connection unless it is up. Without it, a call connects by itself and
     /// reports the error.
     fn connect(&self) {
-        let mut master = lock(&self.master);
+        let mut master = self.master.lock();
         let runs = |master: &mut Option<Child>| {
             master.as_mut().is_some_and(|it| matches!(it.try_wait(), Ok(None)))
         };
@@ -263,7 +262,7 @@ impl Shell {
 
 impl Drop for Shell {
     fn drop(&mut self) {
-        if let Some(mut master) = lock(&self.master).take() {
+        if let Some(mut master) = self.master.lock().take() {
             let _ = (master.kill(), master.wait());
         }
     }

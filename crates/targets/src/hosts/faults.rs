@@ -4,10 +4,7 @@
 //! noted before any host is called, so that a half-applied one is healed too.
 
 use super::{Hosts, inventory::Ability, server::Server};
-use crate::{
-    host_shell::{Process, waiting::retried},
-    locks::lock,
-};
+use crate::host_shell::{Process, waiting::retried};
 use nemesis::{Disturbance, NetworkPlace, Scope};
 
 /// The number of times that a throttled server's threads are sampled.
@@ -39,7 +36,7 @@ impl Hosts {
     pub(super) fn inject(&self, fault: usize, new: &Active) -> Result<(), String> {
         let what = &new.what;
         {
-            let mut active = lock(&self.active);
+            let mut active = self.active.lock();
             let is_taken = |place: &_| {
                 active.values().flatten().any(|other| disk_of(&other.what) == Some(*place))
             };
@@ -61,8 +58,8 @@ impl Hosts {
     /// Heals a fault, and returns its effect in words; `None` if it had none. After an error the
     /// fault can be healed again.
     pub(super) fn heal(&self, fault: usize) -> Result<Option<String>, String> {
-        let Some(Active { what, .. }) = lock(&self.active).get(&fault).cloned().flatten() else {
-            lock(&self.active).remove(&fault);
+        let Some(Active { what, .. }) = self.active.lock().get(&fault).cloned().flatten() else {
+            self.active.lock().remove(&fault);
             return Ok(None);
         };
         let effect = match &what {
@@ -75,7 +72,7 @@ impl Hosts {
             }
             _ => self.unfilter(fault, &what)?,
         };
-        lock(&self.active).remove(&fault);
+        self.active.lock().remove(&fault);
         Ok(effect)
     }
 }

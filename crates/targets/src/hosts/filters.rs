@@ -8,21 +8,22 @@ use super::{
     rules::{self, Peer},
     server::Server,
 };
-use crate::{host_shell::waiting::retried, locks::lock};
+use crate::host_shell::waiting::retried;
 use nemesis::Disturbance;
 use std::collections::BTreeSet;
+use text::words::counted;
 
 impl Hosts {
     pub(super) fn filter(&self, fault: usize, active: &Active) -> Result<(), String> {
         self.servers.iter().try_for_each(|server| server.require(Ability::Network))?;
-        let mut filters = lock(&self.filters);
+        let mut filters = self.filters.lock();
         filters.insert(fault, active.clone());
         self.install(fault, active)
     }
 
     /// Updates the active rules after a restart, which changes a server's cgroup or address.
     pub(super) fn renew_filters(&self) {
-        for (fault, active) in &*lock(&self.filters) {
+        for (fault, active) in &*self.filters.lock() {
             if let Err(error) = self.install(*fault, active) {
                 tracing::warn!(%error, "cannot update a network fault after a restart");
             }
@@ -59,7 +60,7 @@ impl Hosts {
         fault: usize,
         what: &Disturbance,
     ) -> Result<Option<String>, String> {
-        lock(&self.filters).remove(&fault);
+        self.filters.lock().remove(&fault);
         let unfilter = |servers: &Vec<&Server>| {
             let [name, table, netns] = location(servers[0], fault);
             let reply = retried(|| servers[0].call(&["unfilter", &name, &table, &netns]));
@@ -75,8 +76,7 @@ impl Hosts {
             Disturbance::SlowNetwork { kib_per_s } => format!(" above {kib_per_s} KiB/s"),
             _ => String::new(),
         };
-        let counted = |count, noun| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
-        let hosts = counted(hosts.len() as u64, "host");
+        let hosts = counted(hosts.len(), "host");
         Ok((packets > 0)
             .then(|| format!("dropped {}{limit} on {hosts}", counted(packets, "packet"))))
     }

@@ -13,14 +13,14 @@ use crate::{
     exits::IncarnationLog,
     host_shell::{Process, Reply, waiting::retried},
     kubernetes::{Cluster, ContainerLog, Pod},
-    locks::lock,
     redaction::OwnKeys,
     user_commands,
 };
+use parking_lot::Mutex;
 use std::{
     net::ToSocketAddrs,
     path::Path,
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -48,7 +48,7 @@ impl Kubelet {
     }
 
     fn new_exit<'a>(&self, pod: &'a Pod) -> Option<(&'a str, u64)> {
-        pod.exits().find(|(id, _)| lock(&self.known).iter().all(|it| it != id))
+        pod.exits().find(|(id, _)| self.known.lock().iter().all(|it| it != id))
     }
 
     fn pod(&self) -> Result<Option<Pod>, String> {
@@ -117,7 +117,7 @@ impl LifeCycle for Kubelet {
             return Ok(Successor::Awaited);
         };
         if let Some((id, code)) = self.new_exit(&pod) {
-            lock(&self.known).push(id.into());
+            self.known.lock().push(id.into());
             return Ok(Successor::Ended(ending(code)));
         }
         // Other servers reach it only once its name has the new address.
@@ -135,7 +135,7 @@ impl LifeCycle for Kubelet {
         // The inspection fails while the API still shows the old container.
         let inspect = |_| pods::inspect(&self.cluster, &pod, Arc::clone(&at.life_cycle)).ok();
         let Some(new) = address.and_then(inspect) else { return Ok(Successor::Awaited) };
-        lock(&self.known).push(new.fact("container").into());
+        self.known.lock().push(new.fact("container").into());
         Ok(Successor::Listens(Box::new(new)))
     }
 
@@ -158,12 +158,13 @@ impl LifeCycle for Kubelet {
     fn follow_logs(&self, at: &Inspected, copy: &Path, keys: &OwnKeys) {
         let log =
             ContainerLog::from_now(&self.cluster, &self.pod, at.instance.role.name(), copy, keys);
-        *lock(&self.log) = text::complain(log);
+        *self.log.lock() = text::complain(log);
     }
 
     fn copy_logs(&self, at: &Inspected) -> Result<(), String> {
         let Some(pod) = self.pod()? else { return Ok(()) };
-        lock(&self.log)
+        self.log
+            .lock()
             .as_mut()
             .map_or(Ok(()), |log| log.update(&self.cluster, &pod, at.fact("container")))
     }

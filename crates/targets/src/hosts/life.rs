@@ -4,9 +4,10 @@
 //! no caller can deadlock on them.
 
 use super::inventory::Inspected;
-use crate::{deployment::EndedProcess, host_shell::Process, locks::lock};
+use crate::{deployment::EndedProcess, host_shell::Process};
 use nemesis::ProcessState;
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 
 #[derive(Debug)]
 pub struct Life {
@@ -42,34 +43,34 @@ impl Life {
     }
 
     pub fn current(&self) -> Incarnation {
-        lock(&self.current).clone()
+        self.current.lock().clone()
     }
 
     pub fn set_state(&self, state: ProcessState) {
-        lock(&self.current).state = state;
+        self.current.lock().state = state;
     }
 
     pub fn expect_kill(&self) {
-        lock(&self.current).is_killed = true;
+        self.current.lock().is_killed = true;
     }
 
     pub fn killed(&self, state: ProcessState) {
-        let mut current = lock(&self.current);
+        let mut current = self.current.lock();
         (current.process, current.state) = (None, state);
     }
 
     pub fn started(&self, new: Inspected) {
-        *lock(&self.current) = Incarnation::new(new);
+        *self.current.lock() = Incarnation::new(new);
     }
 
     pub fn failed_to_start(&self) {
-        let mut current = lock(&self.current);
+        let mut current = self.current.lock();
         (current.process, current.is_killed) = (None, false);
     }
 
     /// Notes the supervisor's restart of a crashed server.
     pub fn recovered(&self, new: Inspected) {
-        let mut current = lock(&self.current);
+        let mut current = self.current.lock();
         if current.has_crashed() {
             *current = Incarnation::new(new);
         }
@@ -77,7 +78,7 @@ impl Life {
 
     /// Notes a reported state unless it is outdated. Returns true if it reveals a crash.
     pub fn observe(&self, process: &Process, state: ProcessState) -> bool {
-        let mut current = lock(&self.current);
+        let mut current = self.current.lock();
         if current.is_killed || current.process.as_ref() != Some(process) {
             return false;
         }
@@ -86,10 +87,10 @@ impl Life {
     }
 
     pub fn add_exit(&self, exit: EndedProcess) {
-        lock(&self.exits).push(exit);
+        self.exits.lock().push(exit);
     }
 
     pub fn take_exits(&self) -> Vec<EndedProcess> {
-        std::mem::take(&mut lock(&self.exits))
+        std::mem::take(&mut self.exits.lock())
     }
 }

@@ -4,7 +4,6 @@ use super::{Hosts, faults::Active, in_parallel, server::Server};
 use crate::{
     host_shell::waiting::retried,
     leases::Leased,
-    locks::lock,
     machines::{Control, Machines, Observed},
 };
 use nemesis::{Disturbance, NetworkPlace, ProcessState, Scope, gate::Step};
@@ -99,7 +98,7 @@ impl Machines for Hosts {
     }
 
     fn has(&self, fault: usize) -> bool {
-        lock(&self.active).contains_key(&fault)
+        self.active.lock().contains_key(&fault)
     }
 
     fn end(&self, fault: usize) -> Result<Option<String>, String> {

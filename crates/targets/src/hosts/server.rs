@@ -14,13 +14,13 @@ use crate::{
         Process, Reply, SERVES_WITHIN,
         waiting::{now, retried, sleep},
     },
-    locks::lock,
     redaction::OwnKeys,
 };
 use nemesis::{NetworkPlace, ProcessState, StoreId};
+use parking_lot::Mutex;
 use std::{
     path::{Path, PathBuf},
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::Duration,
 };
 
@@ -265,11 +265,11 @@ impl Server {
     }
 
     fn logs(&self) -> Logs {
-        lock(&self.logs).clone()
+        self.logs.lock().clone()
     }
 
     fn begin_incarnation(&self) {
-        let mut logs = lock(&self.logs);
+        let mut logs = self.logs.lock();
         logs.incarnation = IncarnationLog::from_now(&logs.path);
     }
 
@@ -278,13 +278,13 @@ impl Server {
         let path = directory.join(format!("{}.log", self.name));
         let at = self.inspected();
         at.life_cycle.follow_logs(&at, &path, keys);
-        *lock(&self.logs) = Logs { incarnation: IncarnationLog::from_now(&path), path };
+        *self.logs.lock() = Logs { incarnation: IncarnationLog::from_now(&path), path };
     }
 
     /// Returns true if it is on another host than at the previous call.
     pub fn has_moved(&self) -> bool {
         let host = self.host();
-        std::mem::replace(&mut *lock(&self.measured_on), host.clone()) != host
+        std::mem::replace(&mut *self.measured_on.lock(), host.clone()) != host
     }
 
     /// The run that keeps its logs.

@@ -2,7 +2,8 @@
 
 use super::{faults::Active, inventory::Inventory, rules::covers, server::Server};
 use nemesis::NetworkPlace;
-use std::{collections::BTreeMap, sync::Mutex};
+use parking_lot::Mutex;
+use std::collections::BTreeMap;
 
 /// The servers of a cluster on hosts.
 #[derive(Debug)]

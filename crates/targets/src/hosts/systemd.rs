@@ -7,10 +7,10 @@ use super::{
 };
 use crate::{
     host_shell::{Process, Reply},
-    locks::lock,
     redaction::OwnKeys,
 };
-use std::{path::Path, sync::Mutex};
+use parking_lot::Mutex;
+use std::path::Path;
 
 /// `ExecMainCode` of a process that was killed by a signal, without and with a core dump.
 const SIGNALLED: [u64; 2] = [2, 3];
@@ -56,11 +56,11 @@ impl LifeCycle for Systemd {
     fn follow_logs(&self, at: &Inspected, copy: &Path, keys: &OwnKeys) {
         let files = [("log", copy.to_owned()), ("output", copy.with_extension("output.log"))];
         let follow = |(key, local)| LogCopy::from_mark(at.facts.get(key)?, local, keys);
-        *lock(&self.logs) = files.into_iter().filter_map(follow).collect();
+        *self.logs.lock() = files.into_iter().filter_map(follow).collect();
     }
 
     fn copy_logs(&self, at: &Inspected) -> Result<(), String> {
-        let results: Vec<_> = lock(&self.logs).iter_mut().map(|it| it.update(&at.shell)).collect();
+        let results: Vec<_> = self.logs.lock().iter_mut().map(|it| it.update(&at.shell)).collect();
         results.into_iter().collect()
     }
 }

@@ -4,15 +4,12 @@ use super::{
     Pod,
     members::{self, INSTANCE, Members, SERVERS},
 };
-use crate::{
-    host_shell::{Login, POD_CLUSTER, Transport},
-    locks::lock,
-};
+use crate::host_shell::{Login, POD_CLUSTER, Transport};
 use nemesis::shell;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use std::{
     collections::BTreeSet,
-    sync::Mutex,
     time::{Duration, Instant},
 };
 
@@ -118,7 +115,7 @@ impl Cluster {
 
     /// The pods of PD and TiKV.
     pub fn pods(&self) -> Result<Vec<Pod>, String> {
-        let mut listed = lock(&self.listed);
+        let mut listed = self.listed.lock();
         if let Some((_, pods)) = listed.as_ref().filter(|it| it.0.elapsed() < LIST_LASTS) {
             return Ok(pods.clone());
         }
@@ -147,7 +144,7 @@ impl Cluster {
 
     #[cfg(test)]
     pub fn forget_pods(&self) {
-        *lock(&self.listed) = None;
+        *self.listed.lock() = None;
     }
 
     /// Like [`Self::pods`], but fails if there is no such cluster.

@@ -1,7 +1,7 @@
 //! Each kind of need, on servers that have it, lack it, or do not tell.
 
 use super::{Subject, probes::Prober};
-use crate::{locks::lock, shared::mock_pd::MockPd};
+use crate::shared::mock_pd::MockPd;
 use nemesis::Pool;
 use plan::read_paths::ReadPath;
 use serde_json::json;
@@ -30,7 +30,7 @@ async fn only_a_servers_own_words_show_that_it_lacks_a_route_or_a_name() {
         (Subject::AuditedCensus, (404, "region(0) not found"), ""),
         (Subject::Churn, (503, "no leader"), ""),
     ] {
-        *lock(&mock.failure) = Some(response);
+        *mock.failure.lock() = Some(response);
         assert_eq!(why(&prober, subject).await, expected, "{response:?}");
     }
 }
@@ -41,7 +41,7 @@ async fn a_missing_setting_or_pool_is_named() {
     let pd = mock.client();
     let limits =
         json!({"leader-schedule-limit": 1, "region-schedule-limit": 1, "merge-schedule-limit": 0});
-    lock(&mock.pages).insert("config/schedule".into(), limits);
+    mock.pages.lock().insert("config/schedule".into(), limits);
     let prober = Prober::new(&pd, &[], Some(vec![Pool::Raftstore])).await;
     for (subject, expected) in [
         (Subject::Churn, "PD lacks the setting schedule.hot-region-cache-hits-threshold"),

@@ -9,13 +9,14 @@
 mod lie;
 mod pd;
 
-use crate::{UnderTestError, locks::lock};
+use crate::UnderTestError;
 use cluster::store::{
     StoreRequest, StoreResponse,
     calls::forward,
     front::{self, Front},
 };
 use lie::{HeldRead, Liar, Treatment};
+use parking_lot::Mutex;
 use plan::config::Lie;
 use serde_json::json;
 use std::{
@@ -24,7 +25,7 @@ use std::{
     io::Write,
     net::{Ipv4Addr, SocketAddr},
     path::Path,
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::{sync::oneshot, task::JoinSet, time::sleep};
@@ -82,7 +83,7 @@ impl Lies {
 
     /// The number of lies since the last call.
     pub fn take_count(&self) -> u64 {
-        std::mem::take(&mut lock(&self.liar).count)
+        std::mem::take(&mut self.liar.lock().count)
     }
 
     /// The address at which clients find PD.
@@ -134,11 +135,11 @@ async fn carry_out(
     lie_log: Arc<Mutex<File>>,
 ) {
     let sent = Instant::now();
-    let treatment = lock(&liar).treat(&request);
+    let treatment = liar.lock().treat(&request);
     if let Some(what) = treatment.describe() {
         let line = json!({ "lie": what, "request": format!("{request:?}") });
         // A lie that is not noted is still told; nothing depends on the file.
-        let _ = writeln!(lock(&lie_log), "{line}");
+        let _ = writeln!(lie_log.lock(), "{line}");
     }
     let answered = match treatment {
         Treatment::Answer(false_one) => Ok(false_one),
@@ -152,7 +153,7 @@ async fn carry_out(
         }
         Treatment::SwapAnswer => {
             if let Ok(given) = forward(store.clone(), request.clone()).await {
-                lock(&liar).swap(HeldRead { request, given, answer });
+                liar.lock().swap(HeldRead { request, given, answer });
             }
             return;
         }
@@ -167,7 +168,7 @@ async fn carry_out(
         }
     };
     if let Ok(given) = answered {
-        lock(&liar).observe(request, &given, (sent, Instant::now()));
+        liar.lock().observe(request, &given, (sent, Instant::now()));
         let _ = answer.send(given);
     }
 }

@@ -9,12 +9,13 @@
 //! some milliseconds. So it serves everybody who waits when it begins.
 
 use super::{ProcessNumber, socket_diagnosis};
-use crate::{listening::socket_inodes, locks::lock};
+use crate::listening::socket_inodes;
+use parking_lot::Mutex;
 use procfs::process::{Process, all_processes};
 use std::{
     collections::BTreeMap,
     net::SocketAddr,
-    sync::{Arc, Mutex},
+    sync::Arc,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -45,7 +46,7 @@ struct LastLook(Mutex<Option<(Instant, Arc<Owners>)>>);
 impl LastLook {
     /// Returns the result of a look that began after this moment; looks unless another has done so.
     fn begun_after(&self, requested_at: Instant, look: impl FnOnce() -> Owners) -> Arc<Owners> {
-        let mut last = lock(&self.0);
+        let mut last = self.0.lock();
         if let Some((begun, found)) = &*last
             && *begun > requested_at
         {
@@ -67,11 +68,11 @@ pub(super) struct Callers {
 
 impl Callers {
     pub(super) fn born(&self, number: ProcessNumber, pid: u32) {
-        lock(&self.pids).insert(pid, number);
+        self.pids.lock().insert(pid, number);
     }
 
     pub(super) fn forget(&self, number: ProcessNumber) {
-        lock(&self.pids).retain(|_, known| *known != number);
+        self.pids.lock().retain(|_, known| *known != number);
     }
 
     /// Finds the caller of a connection from `caller` to `gate`. Blocks, a tenth of a second at
@@ -85,7 +86,7 @@ impl Callers {
                 return *owner;
             }
             // A program may be started by a script, whose children are of its process group.
-            let pids = lock(&self.pids).clone();
+            let pids = self.pids.lock().clone();
             let in_group = |(pid, group): (u32, u32)| {
                 let number = pids.get(&group)?;
                 socket_inodes(pid).any(|its| its == inode).then_some(*number)
@@ -100,7 +101,7 @@ impl Callers {
 
     fn owners(&self) -> Owners {
         let own = socket_inodes(std::process::id()).map(|inode| (inode, Caller::Client));
-        let pids = lock(&self.pids).clone();
+        let pids = self.pids.lock().clone();
         let of =
             |(pid, number)| socket_inodes(pid).map(move |inode| (inode, Caller::Process(number)));
         own.chain(pids.into_iter().flat_map(of)).collect()

@@ -8,7 +8,6 @@ use super::{
     gate::handshake,
     way::{Reset, carry},
 };
-use crate::locks::lock;
 use client::direct::Dial;
 use futures::future::BoxFuture;
 use nemesis::StoreId;
@@ -24,17 +23,17 @@ const ROOM_BYTES: usize = 64 << 10;
 impl Network {
     /// Notes the address at which clients call a store.
     pub fn note_called(&self, store: StoreId, address: &str) {
-        let mut stores = lock(&self.stores);
+        let mut stores = self.stores.lock();
         let next = stores.values().max().map_or(1, |last| last + 1);
         let number = *stores.entry(store).or_insert(next);
-        lock(&self.called).insert(address.to_owned(), number);
+        self.called.lock().insert(address.to_owned(), number);
     }
 }
 
 impl Dial for Network {
     fn dial(&self, address: String) -> BoxFuture<'static, io::Result<DuplexStream>> {
         // An address of no store is one of PD, from which no client is ever cut off.
-        let number = lock(&self.called).get(&address).copied().unwrap_or(0);
+        let number = self.called.lock().get(&address).copied().unwrap_or(0);
         let there = self.ways.between(CLIENT, number);
         let back = self.ways.between(number, CLIENT);
         let runtime = self.runtime.clone();

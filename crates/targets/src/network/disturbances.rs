@@ -9,7 +9,6 @@ use super::{
     CLIENT, CLIENTS, Network, ProcessNumber, is_pd,
     way::{Condition, Counts, NOTICED},
 };
-use crate::locks::lock;
 use nemesis::{Disturbance, NetworkPlace, Scope};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -90,7 +89,7 @@ impl Network {
                 began: Instant::now(),
                 before: self.counts()?,
             };
-            let mut in_force = lock(&self.in_force);
+            let mut in_force = self.in_force.lock();
             in_force.insert(fault, it);
             self.apply(&in_force)?;
         }
@@ -99,7 +98,7 @@ impl Network {
 
     /// Ends a fault's disturbance. Returns its effect in words; `None` = it had none.
     pub fn end(&self, fault: usize) -> io::Result<Option<String>> {
-        let mut in_force = lock(&self.in_force);
+        let mut in_force = self.in_force.lock();
         let Some(it) = in_force.remove(&fault) else { return Ok(None) };
         let touched = self.touched(&it);
         if let Err(error) = self.apply(&in_force) {
@@ -115,7 +114,7 @@ impl Network {
             Some(switch) => switch.counts()?,
             None => BTreeMap::new(),
         };
-        let ways = lock(&self.ways.0);
+        let ways = self.ways.0.lock();
         counts.extend(ways.iter().map(|(pair, way)| (*pair, way.counts())));
         Ok(counts)
     }
@@ -127,7 +126,7 @@ impl Network {
             let active = affected.iter().filter(|it| it.1.contains(&way));
             active.fold(Condition::default(), |sum, (it, _)| it.added_to(sum))
         };
-        let stores: Vec<_> = lock(&self.stores).values().map(|it| (CLIENT, *it)).collect();
+        let stores: Vec<_> = self.stores.lock().values().map(|it| (CLIENT, *it)).collect();
         let clients = self.processes().into_iter().map(|it| (CLIENTS, it));
         for way in clients.chain(stores).flat_map(|(client, it)| [(client, it), (it, client)]) {
             self.ways.between(way.0, way.1).set(condition(way));

@@ -51,18 +51,18 @@ mod socket_diagnosis;
 mod tests;
 mod way;
 
-use crate::locks::lock;
 use callers::Callers;
 use disturbances::InForce;
 use gate::Gate;
 use namespaces::Switch;
 pub use namespaces::{Namespace, refuse_without_namespaces, why_no_namespaces};
 use nemesis::{NetworkPlace, StoreId};
+use parking_lot::Mutex;
 use std::{
     collections::{BTreeMap, BTreeSet},
     io,
     net::{IpAddr, SocketAddr},
-    sync::{Arc, Mutex},
+    sync::Arc,
 };
 use tokio::{
     runtime::Handle,
@@ -132,7 +132,7 @@ struct Ways(Mutex<BTreeMap<(ProcessNumber, ProcessNumber), Arc<Way>>>);
 
 impl Ways {
     fn between(&self, from: ProcessNumber, to: ProcessNumber) -> Arc<Way> {
-        Arc::clone(lock(&self.0).entry((from, to)).or_default())
+        Arc::clone(self.0.lock().entry((from, to)).or_default())
     }
 }
 
@@ -203,7 +203,7 @@ impl Network {
     ) -> io::Result<SocketAddr> {
         let gate = Gate::reserve(at)?;
         let addr = gate.addr();
-        lock(&self.gates).insert((number, role), gate);
+        self.gates.lock().insert((number, role), gate);
         Ok(addr)
     }
 
@@ -216,7 +216,7 @@ impl Network {
             ways: Arc::clone(&self.ways),
             detours: self.detours.subscribe(),
         };
-        match lock(&self.gates).get_mut(&(number, role)) {
+        match self.gates.lock().get_mut(&(number, role)) {
             Some(gate) => gate.open(&self.runtime, serve),
             None => Err(io::Error::other("the process has no proxy")),
         }
@@ -227,7 +227,7 @@ impl Network {
     pub fn close(&self, number: ProcessNumber) {
         self.callers.forget(number);
         for role in [PortRole::Service, PortRole::Peers] {
-            if let Some(gate) = lock(&self.gates).get_mut(&(number, role)) {
+            if let Some(gate) = self.gates.lock().get_mut(&(number, role)) {
                 gate.close();
             }
         }
@@ -235,7 +235,7 @@ impl Network {
 
     /// The address at which each store listens behind its gate.
     pub(crate) fn stores_behind_gates(&self) -> Vec<(StoreId, SocketAddr)> {
-        let (stores, gates) = (lock(&self.stores).clone(), lock(&self.gates));
+        let (stores, gates) = (self.stores.lock().clone(), self.gates.lock());
         let behind =
             |(store, number)| Some((store, gates.get(&(number, PortRole::Service))?.behind?));
         stores.into_iter().filter_map(behind).collect()
@@ -253,7 +253,7 @@ impl Network {
 
     /// Notes the id that PD gave a store.
     pub fn name(&self, number: ProcessNumber, store: StoreId) {
-        lock(&self.stores).insert(store, number);
+        self.stores.lock().insert(store, number);
     }
 
     /// The numbers of the processes at a place: several for PD with several members.
@@ -263,7 +263,7 @@ impl Network {
                 self.processes().into_iter().filter(|number| is_pd(*number)).collect()
             }
             NetworkPlace::Member(member) => vec![of_pd(member)],
-            NetworkPlace::Store(id) => lock(&self.stores).get(&id).copied().into_iter().collect(),
+            NetworkPlace::Store(id) => self.stores.lock().get(&id).copied().into_iter().collect(),
             NetworkPlace::Client => vec![CLIENT],
         }
     }
@@ -272,7 +272,7 @@ impl Network {
     fn processes(&self) -> BTreeSet<ProcessNumber> {
         match &self.switch {
             Some(switch) => switch.processes().into_iter().collect(),
-            None => lock(&self.gates).keys().map(|(number, _)| *number).collect(),
+            None => self.gates.lock().keys().map(|(number, _)| *number).collect(),
         }
     }
 }

@@ -20,8 +20,9 @@ use super::{
     ProcessNumber, is_pd, member_of,
     way::{Condition, Counts},
 };
-use crate::{UnderTestError, locks::lock};
+use crate::UnderTestError;
 use nix::sched::{CloneFlags, setns, unshare};
+use parking_lot::Mutex;
 use plan::config::{Config, NetworkMode};
 use std::{
     collections::BTreeMap,
@@ -31,7 +32,7 @@ use std::{
     net::Ipv4Addr,
     os::fd::AsRawFd,
     process::{Command, Stdio},
-    sync::{Arc, Mutex},
+    sync::Arc,
 };
 
 /// The first half of the addresses' range. RFC 2544 sets 198.18.0.0/15 aside for tests; some
@@ -145,7 +146,7 @@ impl Switch {
         // There are a hundred stores at most.
         let host = if is_pd(number) { 10 + member_of(number) } else { 100 + number };
         let address = Ipv4Addr::new(RANGE[0], RANGE[1], self.subnet, host as u8);
-        let mut processes = lock(&self.processes);
+        let mut processes = self.processes.lock();
         if processes.contains_key(&number) {
             return Ok(address);
         }
@@ -161,11 +162,11 @@ impl Switch {
     }
 
     pub(super) fn namespace(&self, number: ProcessNumber) -> Option<Arc<Namespace>> {
-        lock(&self.processes).get(&number).cloned()
+        self.processes.lock().get(&number).cloned()
     }
 
     pub(super) fn processes(&self) -> Vec<ProcessNumber> {
-        lock(&self.processes).keys().copied().collect()
+        self.processes.lock().keys().copied().collect()
     }
 
     /// Sets the conditions of all ways in the same instant. Counters go on.

@@ -3,15 +3,11 @@
 //! In: PD, and the `/metrics` of its stores every few seconds. Out: a sum for each event. A store's
 //! counters begin at zero in each process, so the sums add up the growth between two pages.
 
-use crate::locks::lock;
 use client::{PdHttp, pd_http::PdStore};
 use futures::future::join_all;
 use histories::fault::ServerActivity;
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{task::JoinSet, time::Instant};
 
 /// The deadline for a page. A busy store misses the sampler's, which is below a second.
@@ -121,7 +117,7 @@ impl ActivityCounter {
     pub async fn finish(mut self) -> BTreeMap<String, u64> {
         self.polling.shutdown().await;
         read_all(&self.pd, &self.counts).await;
-        lock(&self.counts).sums.clone()
+        self.counts.lock().sums.clone()
     }
 }
 
@@ -134,7 +130,7 @@ async fn read_all(pd: &PdHttp, counts: &Mutex<Counts>) -> Duration {
         let request = http.get(format!("http://{}/metrics", store.status_address));
         async move {
             let text = request.send().await.ok()?.error_for_status().ok()?.text().await.ok()?;
-            lock(counts).observe(store.id, &text);
+            counts.lock().observe(store.id, &text);
             Some(())
         }
     };

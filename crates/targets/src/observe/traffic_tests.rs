@@ -1,12 +1,9 @@
 //! The load that observing puts on a shared cluster.
 
 use super::{ProcessSeen, Processes, Sampler};
-use crate::{
-    locks::lock,
-    shared::{
-        health,
-        mock_pd::{MockPd, key},
-    },
+use crate::shared::{
+    health,
+    mock_pd::{MockPd, key},
 };
 use client::PdHttp;
 use histories::Key;
@@ -40,7 +37,7 @@ async fn requests_and_bytes_do_not_grow_with_the_cluster() {
             assert_eq!(sample.stores.iter().filter(|store| store.answers).count(), 3);
         }
         health::problem(&mock.client(), &(key(3), key(5))).await.expect("a response");
-        let mut traffic = lock(&mock.traffic).clone();
+        let mut traffic = mock.traffic.lock().clone();
         traffic.sort();
         traffic
     };
@@ -52,18 +49,18 @@ async fn requests_and_bytes_do_not_grow_with_the_cluster() {
 #[tokio::test]
 async fn a_failing_pd_is_not_asked_again_at_once() {
     let mock = MockPd::start(10, 5).await;
-    *lock(&mock.failure) = Some((503, "overloaded"));
+    *mock.failure.lock() = Some((503, "overloaded"));
     let mut sampler = sampler(&mock);
     for _ in 0..5 {
         assert!(sampler.look().await.pd_error.is_some());
     }
-    assert_eq!(lock(&mock.traffic).len(), 1);
+    assert_eq!(mock.traffic.lock().len(), 1);
 }
 
 #[tokio::test]
 async fn a_member_that_cannot_reach_its_leader_is_skipped() {
     let (follower, leader) = (MockPd::start(1, 1).await, MockPd::start(1, 1).await);
-    *lock(&follower.failure) = Some((500, "[PD:apiutil:ErrRedirect]redirect failed"));
+    *follower.failure.lock() = Some((500, "[PD:apiutil:ErrRedirect]redirect failed"));
     let pd = PdHttp::of_members(&[follower.address, leader.address], Duration::from_secs(30), None);
     assert_eq!(pd.expect("a client").max_replicas().await.expect("the leader's response"), 5);
 }

@@ -14,17 +14,18 @@ mod replica;
 mod tests;
 mod wrapped;
 
-use crate::{UnderTestError, locks::lock};
+use crate::UnderTestError;
 pub(crate) use held::Stamp;
 use held::{Descriptor, HeldFile};
 use nemesis::ProcessIdentity;
+use parking_lot::Mutex;
 use plan::config::{Config, TargetConfig};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
     process::Command,
-    sync::{LazyLock, Mutex},
+    sync::LazyLock,
 };
 
 /// The variable in which a subprocess receives its parent's ID and [`Programs`].
@@ -51,7 +52,7 @@ pub fn hold(config: &Config) -> Result<(), UnderTestError> {
     config.require_arguments()?;
     let mut words: Vec<PathBuf> =
         config.workload.client_words().into_iter().map(PathBuf::from).collect();
-    let mut programs = lock(&PROGRAMS);
+    let mut programs = PROGRAMS.lock();
     programs.arguments.extend(words.iter().skip(1).filter(|word| word.is_file()).cloned());
     if let TargetConfig::Binaries(it) = &config.target {
         words.extend([&it.tikv_server, &it.pd_server].into_iter().chain(&it.upgrade_to).cloned());
@@ -66,38 +67,38 @@ pub fn hold(config: &Config) -> Result<(), UnderTestError> {
 
 /// Returns true if a program can be started whether or not its file still exists.
 pub fn is_held(program: &Path) -> bool {
-    lock(&PROGRAMS).held.contains_key(program)
+    PROGRAMS.lock().held.contains_key(program)
 }
 
 /// Lets a subprocess of the tester use the same builds.
 pub fn pass_on(command: &mut Command) -> std::io::Result<()> {
-    command.env(INHERITED, serde_json::to_string(&(std::process::id(), &*lock(&PROGRAMS)))?);
+    command.env(INHERITED, serde_json::to_string(&(std::process::id(), &*PROGRAMS.lock()))?);
     Ok(())
 }
 
 /// Closes the files and removes their replicas, at the end of a command.
 pub fn release() {
-    *lock(&PROGRAMS) = Programs::default();
+    *PROGRAMS.lock() = Programs::default();
 }
 
 /// Returns the path at which a program is what it was when it was held.
 pub(crate) fn resolve(program: &Path) -> Result<PathBuf, UnderTestError> {
-    lock(&PROGRAMS).resolve(program)
+    PROGRAMS.lock().resolve(program)
 }
 
 /// Returns a path at which a held program can be read as it was.
 pub(crate) fn content(program: &Path) -> Option<PathBuf> {
-    Some(lock(&PROGRAMS).held.get(program)?.content().to_owned())
+    Some(PROGRAMS.lock().held.get(program)?.content().to_owned())
 }
 
 /// Returns the file that a held program's word led to.
 pub(crate) fn canonical(program: &Path) -> Option<PathBuf> {
-    Some(lock(&PROGRAMS).held.get(program)?.canonical().to_owned())
+    Some(PROGRAMS.lock().held.get(program)?.canonical().to_owned())
 }
 
 /// Returns the programs that wrapper scripts have started so far, each as it first ran.
 pub(crate) fn all_wrapped() -> Vec<(PathBuf, Stamp)> {
-    lock(&PROGRAMS).wrapped.as_ref().map(wrapped::read).unwrap_or_default()
+    PROGRAMS.lock().wrapped.as_ref().map(wrapped::read).unwrap_or_default()
 }
 
 /// Resolves every word of a command that names a held file.
@@ -107,7 +108,7 @@ pub(crate) fn resolve_all(words: &[String]) -> std::io::Result<Vec<PathBuf>> {
 
 /// Notes what the process group of a started program executes.
 pub(crate) fn note_running(leader: &ProcessIdentity) {
-    let (group, programs) = (leader.group(), lock(&PROGRAMS));
+    let (group, programs) = (leader.group(), PROGRAMS.lock());
     let Some(list) = &programs.wrapped else { return };
     let own = crate::own_program::installed_path();
     for process in group {

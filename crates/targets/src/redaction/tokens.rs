@@ -72,13 +72,8 @@ pub fn listed_bytes(items: &str) -> Vec<Vec<u8>> {
 
 /// Returns the bytes of a word in hexadecimal. One of lower-case letters is taken for English.
 pub fn hex_bytes(word: &str) -> Option<Vec<u8>> {
-    let is_hex = word.bytes().all(|byte| byte.is_ascii_hexdigit());
     let is_english = word.bytes().all(|byte| byte.is_ascii_lowercase());
-    if !is_hex || is_english {
-        return None;
-    }
-    let byte = |at: usize| u8::from_str_radix(word.get(at..at + 2)?, 16).ok();
-    (0..word.len()).step_by(2).map(byte).collect()
+    if is_english { None } else { hex::decode(word).ok() }
 }
 
 /// Returns the bytes of a string with octal or hexadecimal escapes, however deeply it is nested.

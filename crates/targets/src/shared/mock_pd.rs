@@ -4,14 +4,10 @@
 //! the TiFlash store 4. Store 3 is being removed, and store 5 is down. The same address serves the
 //! stores' status ports.
 
-use crate::locks::lock;
 use client::{PdHttp, pd_http::to_hex};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{
     io::{AsyncBufReadExt, AsyncWriteExt, BufReader},
     net::TcpListener,
@@ -61,11 +57,11 @@ impl MockPd {
             let mut line = String::new();
             let _ = BufReader::new(&mut stream).read_line(&mut line).await;
             let path = line.split(' ').nth(1).unwrap_or_default();
-            let (status, body) = match *lock(&self.failure) {
+            let (status, body) = match *self.failure.lock() {
                 Some((status, message)) => (status, message.to_owned()),
                 None => (200, self.response(path.trim_start_matches("/pd/api/v1/")).to_string()),
             };
-            lock(&self.traffic).push((path.to_owned(), body.len()));
+            self.traffic.lock().push((path.to_owned(), body.len()));
             let response = format!("HTTP/1.1 {status} \r\nconnection: close\r\n\r\n{body}");
             let _ = stream.write_all(response.as_bytes()).await;
         }
@@ -74,7 +70,7 @@ impl MockPd {
     fn response(&self, path: &str) -> Value {
         let number =
             |name: &str| path.split(['?', '&']).find_map(|it| it.strip_prefix(name)?.parse().ok());
-        if let Some(page) = lock(&self.pages).get(path) {
+        if let Some(page) = self.pages.lock().get(path) {
             page.clone()
         } else if let Some(id) = number("store/") {
             self.store(id)

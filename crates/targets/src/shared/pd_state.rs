@@ -143,13 +143,13 @@ fn replication(page: &Value) -> Entries {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{locks::lock, shared::mock_pd::MockPd};
+    use crate::shared::mock_pd::MockPd;
 
     const SLOW: &str = "scheduler-config/evict-slow-store-scheduler/list";
 
     async fn changes(pages: &[(&str, Value, Value)]) -> Vec<String> {
         let mock = MockPd::start(1, 3).await;
-        let set = |path: &str, page: &Value| lock(&mock.pages).insert(path.into(), page.clone());
+        let set = |path: &str, page: &Value| mock.pages.lock().insert(path.into(), page.clone());
         set("schedulers", &json!(["evict-slow-store-scheduler"]));
         for (path, before, _) in pages {
             set(path, before);
@@ -230,7 +230,7 @@ mod tests {
         assert_eq!(starting, ["PD's schedulers could not be compared: PD is running none"]);
         let mock = MockPd::start(1, 3).await;
         let before = PdState::read(&mock.client()).await;
-        *lock(&mock.failure) = Some((500, "no leader"));
+        *mock.failure.lock() = Some((500, "no leader"));
         let lines = PdState::read(&mock.client()).await.changes_since(&before);
         assert_eq!(lines.iter().filter(|it| it.contains("could not be compared")).count(), 5);
     }

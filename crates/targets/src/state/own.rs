@@ -10,12 +10,13 @@ use super::{
 };
 use crate::{UnderTestError, host_shell::RecordedHost, undo::Undo, user_commands::KilledStore};
 use nemesis::StoreId;
+use parking_lot::Mutex;
 use std::{
     fs::{DirBuilder, File, OpenOptions},
     io::ErrorKind,
     os::unix::fs::{DirBuilderExt, OpenOptionsExt},
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
 };
 
 /// The number of names tried for a record.
@@ -83,7 +84,7 @@ impl OwnRecord {
 
     /// The directory of the run or the cluster.
     pub fn directory(&self) -> PathBuf {
-        self.record().directory.clone()
+        self.record.lock().directory.clone()
     }
 
     /// The record's name, by which run directories refer to it.
@@ -132,7 +133,7 @@ impl OwnRecord {
     }
 
     fn change(&self, change: impl FnOnce(&mut TesterRecord)) -> Result<(), UnderTestError> {
-        let mut record = self.record();
+        let mut record = self.record.lock();
         let mut changed = record.clone();
         change(&mut changed);
         if changed == *record {
@@ -142,16 +143,11 @@ impl OwnRecord {
         *record = changed;
         Ok(())
     }
-
-    fn record(&self) -> MutexGuard<'_, TesterRecord> {
-        // Every change leaves the record whole.
-        self.record.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 impl Drop for OwnRecord {
     fn drop(&mut self) {
-        let record = self.record().clone();
+        let record = self.record.lock().clone();
         let paused = nemesis::left_paused(&self.journal()).unwrap_or_default();
         if record.keeps && record.directory.exists() || !record.is_settled() || !paused.is_empty() {
             return;

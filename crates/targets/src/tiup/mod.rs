@@ -6,13 +6,13 @@
 
 pub(crate) mod process;
 
-use crate::{UnderTestError, locks::lock, programs};
+use crate::{UnderTestError, programs};
+use parking_lot::Mutex;
 use process::{TiupProcess, last_line};
 use std::{
     collections::BTreeMap,
     fs::{self, File},
     path::{Path, PathBuf},
-    sync::Mutex,
     time::Duration,
 };
 
@@ -48,7 +48,7 @@ pub fn server(tiup: &Path, component: Component, version: &str) -> Result<PathBu
         _ => format!("{name}:{version}"),
     };
     let key = (tiup.to_owned(), package);
-    let mut found = lock(&FOUND);
+    let mut found = FOUND.lock();
     if let Some(path) = found.get(&key) {
         return Ok(path.clone());
     }
@@ -140,4 +140,13 @@ pub(crate) fn run(tiup: &Path, arguments: &[&str]) -> Result<String, UnderTestEr
     };
     let command = arguments.join(" ");
     Err(UnderTestError::Process(format!("`tiup {command}` {outcome}: {}", last(&stderr))))
+}
+
+/// Returns tiup's own directory. To tiup, an empty variable is unset.
+#[expect(clippy::disallowed_methods, reason = "tiup's own variable")]
+pub(crate) fn home() -> PathBuf {
+    match std::env::var_os("TIUP_HOME") {
+        Some(home) if !home.is_empty() => home.into(),
+        _ => std::env::home_dir().unwrap_or_default().join(".tiup"),
+    }
 }

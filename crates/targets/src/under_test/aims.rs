@@ -2,7 +2,7 @@
 //! servers.
 
 use super::{UnderTest, faults::failed};
-use crate::{UnderTestError, locks::lock, machines::Control};
+use crate::{UnderTestError, machines::Control};
 use client::pd_http::PdHttpError;
 use futures::future::join_all;
 use nemesis::{Disturbance, FAULTS_MAX, NetworkPlace, Scope, Server, StoreId, TargetError};
@@ -23,7 +23,7 @@ impl UnderTest {
     /// Returns the ids of the stores, in the order of starting if the tester started each.
     pub async fn store_ids(&self) -> Vec<StoreId> {
         let started = self.on_local(|cluster| Ok(cluster.stores_as_started())).await;
-        started.unwrap_or_else(|_| lock(&self.places).keys().copied().collect())
+        started.unwrap_or_else(|_| self.places.lock().keys().copied().collect())
     }
 
     /// Finds the servers that a plan's aimed faults name, and returns them. With zones, it labels
@@ -43,7 +43,7 @@ impl UnderTest {
                 servers
             }
         };
-        lock(&self.servers).clone_from(&servers);
+        self.servers.lock().clone_from(&servers);
         if plan.zones > 0 {
             let zones = servers.iter().filter_map(|it| Some((it.store()?, it.zone.clone()?)));
             self.make_zones(&zones.collect()).await?;
@@ -120,7 +120,7 @@ impl UnderTest {
             }
             _ => {}
         }
-        lock(&self.disturbances.victims).insert(fault, scope.victims.clone());
+        self.disturbances.victims.lock().insert(fault, scope.victims.clone());
         // The first victim waits for PD's turn on behalf of all.
         for (number, place) in (fault..).step_by(NEXT_VICTIM).zip(&scope.victims) {
             if scope.action == Some(nemesis::Verb::DeletePod) {
@@ -142,11 +142,11 @@ impl UnderTest {
 
     /// Heals all victims of a fault. It has had an effect only if each of them saw one.
     pub(super) async fn end_aimed(&self, fault: usize) -> Result<Option<String>, TargetError> {
-        let victims = lock(&self.disturbances.victims).get(&fault).cloned().unwrap_or_default();
+        let victims = self.disturbances.victims.lock().get(&fault).cloned().unwrap_or_default();
         let numbers = (fault..).step_by(NEXT_VICTIM).take(victims.len().max(1));
         let ended = join_all(numbers.map(|number| self.end_disturbance(number))).await;
         let effects: Vec<_> = ended.into_iter().collect::<Result<_, _>>()?;
-        lock(&self.disturbances.victims).remove(&fault);
+        self.disturbances.victims.lock().remove(&fault);
         let named = effects.into_iter().enumerate().map(|(at, effect)| {
             let (effect, victim) = (effect?, victims.get(at).map(ToString::to_string));
             Some(match victim.filter(|it| victims.len() > 1 && !effect.starts_with(it)) {

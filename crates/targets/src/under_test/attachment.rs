@@ -6,15 +6,15 @@ use crate::{
     UnderTestError,
     impact::Impact,
     kubernetes::undo_copy,
-    locks::lock,
     redaction::OwnKeys,
     shared::{KeyMode, pd_state::PdState},
     undo::Undo,
 };
 use nemesis::{Limits, TargetError};
+use parking_lot::Mutex;
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
-use std::{sync::Mutex, time::Duration};
+use std::time::Duration;
 
 /// The time in which PD must answer at all when everything is put back.
 const UNDO_PATIENCE: Duration = Duration::from_mins(1);
@@ -35,7 +35,7 @@ impl UnderTest {
         self.attachment.as_ref()?;
         plan.execution.limits.or_else(|| {
             let mut impact = Impact::default();
-            impact.add(plan, &lock(&self.servers));
+            impact.add(plan, &self.servers.lock());
             Some(impact.limits)
         })
     }
@@ -43,7 +43,7 @@ impl UnderTest {
     /// Records for an attached cluster that keys are about to be written through this API.
     pub async fn will_write(&mut self, mode: KeyMode) -> Result<(), UnderTestError> {
         let Some(attachment) = &self.attachment else { return Ok(()) };
-        let mut extended = lock(&attachment.undo).clone();
+        let mut extended = attachment.undo.lock().clone();
         extended.add_range(&self.pd, mode).await?;
         self.change_undo(|undo| *undo = extended)
     }
@@ -57,7 +57,7 @@ impl UnderTest {
     pub(super) async fn change_max_replicas(&self, to: u64) -> Result<(), TargetError> {
         if let Some(attachment) = &self.attachment {
             let now = self.pd.max_replicas().await.map_err(failed)?;
-            if !lock(&attachment.undo).expects_replicas(now) {
+            if !attachment.undo.lock().expects_replicas(now) {
                 self.change_undo(|undo| undo.note_replicas(&[])).map_err(failed)?;
                 return Err(TargetError::ChangedByOthers(format!(
                     "another user has set max-replicas to {now}, so it is left alone"
@@ -71,7 +71,7 @@ impl UnderTest {
 
     fn change_undo(&self, change: impl FnOnce(&mut Undo)) -> Result<(), UnderTestError> {
         let Some(Attachment { run, undo, .. }) = &self.attachment else { return Ok(()) };
-        let mut undo = lock(undo);
+        let mut undo = undo.lock();
         change(&mut undo);
         self.record.note_undo(Some(undo.clone()))?;
         undo_copy::write(Some(&undo))?;
@@ -80,7 +80,7 @@ impl UnderTest {
 
     pub(super) async fn detach(&self) {
         let Some(Attachment { run, undo, before, keys }) = &self.attachment else { return };
-        let undo = lock(undo).clone();
+        let undo = undo.lock().clone();
         let undone = async {
             let done = undo.carry_out(UNDO_PATIENCE).await?;
             self.record.note_undo(None)?;

@@ -1,7 +1,7 @@
 //! Gives the nemesis the churn of a real cluster that the tester started.
 
 use super::{UnderTest, faults::failed};
-use crate::{churn::SplitPoints, locks::lock};
+use crate::churn::SplitPoints;
 use futures::{FutureExt, TryFutureExt, future::BoxFuture};
 use nemesis::{Churn, ChurnCounts, Pending};
 
@@ -11,7 +11,7 @@ impl Churn for UnderTest {
     }
 
     fn advance(&self, seed: u64) -> Pending<'_, ()> {
-        let points = SplitPoints::new(&lock(&self.keys), self.range().1);
+        let points = SplitPoints::new(&self.keys.lock(), self.range().1);
         Box::pin(async move { self.churner.advance(&points, seed).await.map_err(failed) })
     }
 

@@ -8,15 +8,11 @@
 use super::{UnderTest, aims::NEXT_VICTIM, faults::failed, full_disks::UsageLog};
 use crate::{
     disks::EndedDisturbance,
-    locks::lock,
     machines::{Control, Machines},
 };
 use nemesis::{Disturbance, NetworkPlace, ProcessState, StoreId, TargetError};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{
     sync::{OwnedRwLockReadGuard, OwnedRwLockWriteGuard, RwLock},
     task::spawn_blocking,
@@ -50,7 +46,7 @@ struct PdDown {
 impl Disturbances {
     /// Returns true if a fault has PD down.
     pub(super) fn has_pd_down(&self) -> bool {
-        !lock(&self.down).is_empty() || !lock(&self.hung).is_empty()
+        !self.down.lock().is_empty() || !self.hung.lock().is_empty()
     }
 
     /// Waits until no fault has PD down, and keeps it so until the guard is dropped.
@@ -83,7 +79,7 @@ impl UnderTest {
         if self.machines.injects(&what) {
             if what.hurts_pd() {
                 let turn = self.disturbances.turn_of(fault).await?;
-                lock(&self.disturbances.hung).insert(fault, turn);
+                self.disturbances.hung.lock().insert(fault, turn);
             }
             return self.on_machines(move |it| it.disturb(fault, what, None)).await;
         }
@@ -103,7 +99,7 @@ impl UnderTest {
             }
             Disturbance::CpuPressure { store, percent } => {
                 let places = Arc::clone(&self.places);
-                let process = move || lock(&places).get(&store)?.process.clone();
+                let process = move || places.lock().get(&store)?.process.clone();
                 let paused = Arc::clone(&self.own.paused);
                 return self.processor.begin(fault, percent, paused, process).map_err(failed);
             }
@@ -120,7 +116,7 @@ impl UnderTest {
             Disturbance::HungDisk { .. } if what.hurts_pd() => {
                 let turn = self.disturbances.turn_of(fault).await?;
                 self.disturb_disk_or_network(fault, &what).await?;
-                lock(&self.disturbances.hung).insert(fault, turn);
+                self.disturbances.hung.lock().insert(fault, turn);
                 return Ok(());
             }
             Disturbance::FlippedBit { store } => {
@@ -146,7 +142,7 @@ impl UnderTest {
             return Err(failed(format_args!("{place} is not running")));
         }
         // The fault is noted first, so that a half-applied one is undone too.
-        lock(&self.disturbances.down).insert(fault, PdDown { place, how, _turn: turn });
+        self.disturbances.down.lock().insert(fault, PdDown { place, how, _turn: turn });
         let seen = self.on_machines(move |it| it.control(how, &[place])).await?;
         let (state, wanted) = (seen[0].state, how.intended());
         let differs = || failed(format_args!("{place} is {}, not {}", state.name(), wanted.name()));
@@ -172,7 +168,7 @@ impl UnderTest {
 
     /// Starts a store anew. Returns true if it had ended before.
     pub(super) async fn restart(&self, store: StoreId) -> Result<bool, TargetError> {
-        let process = lock(&self.places).get(&store).and_then(|place| place.process.clone());
+        let process = self.places.lock().get(&store).and_then(|place| place.process.clone());
         let had_ended = process.is_none_or(|process| process.state() == ProcessState::Gone);
         let _pd_runs = self.disturbances.with_pd().await?;
         self.on_local(move |cluster| cluster.restart(store)).await?;
@@ -187,7 +183,7 @@ impl UnderTest {
             return Ok(touched.map(|touched| touched + ended));
         }
         let Some(store) = to_revive else { return Ok(touched) };
-        let process = || lock(&self.places).get(&store).and_then(|place| place.process.clone());
+        let process = || self.places.lock().get(&store).and_then(|place| place.process.clone());
         let _pd_runs = self.disturbances.with_pd().await?;
         let before = process();
         self.on_local(move |cluster| cluster.revive(store)).await?;
@@ -206,7 +202,7 @@ impl UnderTest {
 
     /// Adds to the effect of a fault which of several PDs leads now.
     async fn with_leader(&self, touched: Option<String>) -> Option<String> {
-        let several = lock(&self.own.pds).len() > 1;
+        let several = self.own.pds.lock().len() > 1;
         let leader = if several { self.pd.pd_leader().await.ok().flatten() } else { None };
         let leads = leader.map_or_else(String::new, |leader| format!(", {leader} leads PD"));
         touched.map(|touched| touched + &leads)
@@ -222,11 +218,11 @@ impl UnderTest {
         if self.machines.has(fault) {
             let touched = self.on_machines(move |it| it.end(fault)).await;
             // A host that is out of reach must not keep stores on other hosts from starting.
-            let of_pd = lock(&self.disturbances.hung).remove(&fault).is_some();
+            let of_pd = self.disturbances.hung.lock().remove(&fault).is_some();
             return Ok(if of_pd { self.with_leader(touched?).await } else { touched? });
         }
         let of_pd = |it: &PdDown| (it.place, it.how);
-        let Some((place, how)) = lock(&self.disturbances.down).get(&fault).map(of_pd) else {
+        let Some((place, how)) = self.disturbances.down.lock().get(&fault).map(of_pd) else {
             if self.is_failpoint_hit(fault).is_some() {
                 return self.end_failpoint(fault).await;
             }
@@ -243,7 +239,7 @@ impl UnderTest {
                 }
             }
             if let Some(restored) = self.disks.end(fault) {
-                let of_pd = lock(&self.disturbances.hung).remove(&fault).is_some();
+                let of_pd = self.disturbances.hung.lock().remove(&fault).is_some();
                 let mut touched = self.revive(restored).await?;
                 if self.restart_after_stall(fault).await? {
                     let exit = "the store exited on purpose and was restarted";
@@ -282,9 +278,9 @@ impl UnderTest {
         };
         let touched = self.on_machines(heal).await.inspect_err(|_| {
             // A host that is out of reach must not keep stores on other hosts from starting.
-            lock(&self.disturbances.down).insert(fault, PdDown { place, how, _turn: None });
+            self.disturbances.down.lock().insert(fault, PdDown { place, how, _turn: None });
         })?;
-        lock(&self.disturbances.down).remove(&fault);
+        self.disturbances.down.lock().remove(&fault);
         // Asked only now: the paused one may be the first to be asked, and does not answer.
         Ok(self.with_leader(touched).await)
     }

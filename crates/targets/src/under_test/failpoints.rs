@@ -6,7 +6,6 @@ use super::{UnderTest, faults::failed};
 use crate::{
     UnderTestError,
     failpoints::{FAULT_MARKER, FailpointApi, HitWatch, USER_MARKER, actions, paused::PauseWatch},
-    locks::lock,
 };
 use futures::{
     FutureExt,
@@ -14,10 +13,10 @@ use futures::{
 };
 use histories::fault::ModeEffect;
 use nemesis::{Capability, Failpoint, ProcessIdentity, ProcessState, StoreId, TargetError};
+use parking_lot::Mutex;
 use plan::{Plan, config::OwnFailpoint};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::Mutex,
     time::Duration,
 };
 use tokio::{
@@ -61,7 +60,7 @@ impl UnderTest {
     ) -> BoxFuture<'a, Result<(), UnderTestError>> {
         async move {
             let is_scheduled = plan.has_fault(|it| it.requires(Capability::Failpoints));
-            let first = lock(&self.places).keys().next().copied();
+            let first = self.places.lock().keys().next().copied();
             let is_needed = is_scheduled || !plan.config.target.failpoints().is_empty();
             let Some(store) = first.filter(|_| is_needed) else { return Ok(()) };
             match self.await_failpoint_api(store).await {
@@ -79,7 +78,7 @@ impl UnderTest {
 
     /// Returns true if the stores were built with failpoints.
     pub async fn has_failpoints(&self) -> bool {
-        let Some(store) = lock(&self.places).keys().next().copied() else { return false };
+        let Some(store) = self.places.lock().keys().next().copied() else { return false };
         self.await_failpoint_api(store).await.is_ok_and(|(_, exists)| exists)
     }
 
@@ -89,7 +88,7 @@ impl UnderTest {
         name: &str,
         actions: Option<&str>,
     ) -> Result<(), TargetError> {
-        let stores: Vec<StoreId> = lock(&self.places).keys().copied().collect();
+        let stores: Vec<StoreId> = self.places.lock().keys().copied().collect();
         let set = async |store| {
             let api = self.failpoint_api(store)?;
             match actions {
@@ -137,7 +136,7 @@ impl UnderTest {
                 // A store that does not start is recorded as a crash.
                 let _ = self.restart(store).await;
             }
-            lock(&self.failpoints.removed).insert((store, name.to_owned()));
+            self.failpoints.removed.lock().insert((store, name.to_owned()));
         }
         .boxed()
     }
@@ -159,7 +158,7 @@ impl UnderTest {
     ) -> ModeEffect {
         let mut all: Vec<OfUser> = Vec::new();
         loop {
-            let stores: Vec<StoreId> = lock(&self.places).keys().copied().collect();
+            let stores: Vec<StoreId> = self.places.lock().keys().copied().collect();
             let set = stores.into_iter().map(|store| self.set_if_missing(store, point, &all));
             let set = join_all(set).await;
             all.extend(set.into_iter().flatten());
@@ -187,11 +186,11 @@ impl UnderTest {
     ) -> Option<OfUser> {
         let process = self.process_of(store).filter(|it| it.state() == ProcessState::Running)?;
         let is_same = |it: &OfFault| it.store == store && it.point.name() == point.name;
-        if lock(&self.failpoints.of_faults).values().any(is_same) {
+        if self.failpoints.of_faults.lock().values().any(is_same) {
             return None;
         }
         let key = (store, point.name.clone());
-        let was_removed = lock(&self.failpoints.removed).contains(&key);
+        let was_removed = self.failpoints.removed.lock().contains(&key);
         if !was_removed && all.iter().any(|set| set.process == process) {
             return None;
         }
@@ -200,7 +199,7 @@ impl UnderTest {
         let watch = self.watch_for(store, marker);
         // The status port of a new process may not be open yet: the next round tries again.
         self.failpoint_api(store).ok()?.set(&point.name, actions).await.ok()?;
-        lock(&self.failpoints.removed).remove(&key);
+        self.failpoints.removed.lock().remove(&key);
         Some(OfUser { store, process, watch })
     }
 
@@ -220,32 +219,32 @@ impl UnderTest {
         let watch = self.watch_for(store, marker);
         // Noted first, so that a point is also removed if the response is lost.
         let set = OfFault { store, process, point, delay_ms, watch };
-        lock(&self.failpoints.of_faults).insert(fault, set);
+        self.failpoints.of_faults.lock().insert(fault, set);
         api.set(point.name(), actions).await.map_err(failed)
     }
 
     /// Returns true if the fault's point was hit; `None` if the fault has none.
     pub(super) fn is_failpoint_hit(&self, fault: usize) -> Option<bool> {
-        lock(&self.failpoints.of_faults).get_mut(&fault).map(|set| set.watch.is_hit())
+        self.failpoints.of_faults.lock().get_mut(&fault).map(|set| set.watch.is_hit())
     }
 
     /// Removes the fault's point, by a restart if it was set to crash. Returns its effect.
     pub(super) async fn end_failpoint(&self, fault: usize) -> Result<Option<String>, TargetError> {
-        let Some(set) = lock(&self.failpoints.of_faults).get(&fault).cloned() else {
+        let Some(set) = self.failpoints.of_faults.lock().get(&fault).cloned() else {
             return Ok(None);
         };
         let OfFault { store, process, point, delay_ms, mut watch } = set;
         let name = point.name();
         let effect = if let Some(ms) = delay_ms {
             self.remove_from(store, &process, name).await?;
-            lock(&self.failpoints.removed).insert((store, name.to_owned()));
+            self.failpoints.removed.lock().insert((store, name.to_owned()));
             format!("store-{store} was delayed by {ms} ms at {name}")
         } else {
             // Also without a hit: a panic may be under way that is not logged yet.
             self.restart(store).await?;
             format!("store-{store} crashed at {name} and was restarted")
         };
-        lock(&self.failpoints.of_faults).remove(&fault);
+        self.failpoints.of_faults.lock().remove(&fault);
         Ok(watch.is_hit().then_some(effect))
     }
 
@@ -284,12 +283,12 @@ impl UnderTest {
     }
 
     fn failpoint_api(&self, store: StoreId) -> Result<FailpointApi, TargetError> {
-        let status = lock(&self.places).get(&store).and_then(|place| place.status);
+        let status = self.places.lock().get(&store).and_then(|place| place.status);
         FailpointApi::at(status.ok_or(TargetError::NoSuchStore(store))?).map_err(failed)
     }
 
     pub(super) fn process_of(&self, store: StoreId) -> Option<ProcessIdentity> {
-        lock(&self.places).get(&store)?.process.clone()
+        self.places.lock().get(&store)?.process.clone()
     }
 
     fn watch_for(&self, store: StoreId, marker: String) -> HitWatch {

@@ -7,7 +7,6 @@
 use super::{ASK_AGAIN, POLL, StorePlace, UnderTest};
 use crate::{
     disks,
-    locks::lock,
     machines::{Control, Machines, Observed},
 };
 use client::pd_http::{PdHttpError, PdRegion};
@@ -36,7 +35,7 @@ impl UnderTest {
     }
 
     fn require_stores(&self, stores: &[StoreId]) -> Result<(), TargetError> {
-        let unknown = stores.iter().find(|it| !lock(&self.places).contains_key(it));
+        let unknown = stores.iter().find(|it| !self.places.lock().contains_key(it));
         unknown.map_or(Ok(()), |it| Err(TargetError::NoSuchStore(*it)))
     }
 
@@ -73,14 +72,14 @@ impl Cluster for UnderTest {
             address: place.address.clone(),
             pid: self.machines.pid(NetworkPlace::Store(*id)),
         };
-        let places = lock(&self.places).clone();
+        let places = self.places.lock().clone();
         let stores = places.iter().map(store).collect();
         Box::pin(async { Ok(stores) })
     }
 
     fn regions(&self) -> Pending<'_, Vec<Region>> {
         Box::pin(async {
-            if self.disturbances.has_pd_down() && lock(&self.own.pds).len() == 1 {
+            if self.disturbances.has_pd_down() && self.own.pds.lock().len() == 1 {
                 // A fault would only wait until the question is given up.
                 return Err(failed("PD is down"));
             }
@@ -101,7 +100,7 @@ impl Cluster for UnderTest {
 
     fn pds(&self) -> Pending<'_, Pds> {
         Box::pin(async {
-            let count = lock(&self.own.pds).len() as u32;
+            let count = self.own.pds.lock().len() as u32;
             if count < 2 {
                 return Ok(Pds { count: 1, leader: Some(1) });
             }
@@ -112,7 +111,7 @@ impl Cluster for UnderTest {
     }
 
     fn servers(&self) -> Pending<'_, Vec<Server>> {
-        Box::pin(async { Ok(lock(&self.servers).clone()) })
+        Box::pin(async { Ok(self.servers.lock().clone()) })
     }
 
     fn resume_all_now(&self) {
@@ -163,7 +162,7 @@ impl Cluster for UnderTest {
             match action {
                 Verb::PowerFailure => {
                     // PD loses its power with the last store.
-                    let all = stores.len() == lock(&self.places).len();
+                    let all = stores.len() == self.places.lock().len();
                     let _turn = if all { Some(self.disturbances.turn().await?) } else { None };
                     let killed = stores.clone();
                     let lost =
@@ -201,7 +200,7 @@ impl Cluster for UnderTest {
         Box::pin(async move {
             let known = self.pd.region(region).await.map_err(failed)?;
             let known = known.ok_or_else(|| failed(format!("there is no region {region}")))?;
-            let middle = middle_key(&lock(&self.keys), &known).ok_or_else(|| {
+            let middle = middle_key(&self.keys.lock(), &known).ok_or_else(|| {
                 failed(format!("region {region} has fewer than two of the workload's keys"))
             })?;
             let keys = [middle];

@@ -5,7 +5,6 @@
 //! minute. A store that does not notice a change soon is therefore restarted.
 
 use super::{UnderTest, faults::failed};
-use crate::locks::lock;
 use nemesis::{Disturbance, StoreId, TargetError};
 use std::{
     fs::{self, File},
@@ -39,7 +38,7 @@ impl UnderTest {
     ) -> Result<(), TargetError> {
         let path = self.record.directory().join("logs").join(format!("store-{store}.log"));
         let log = UsageLog::from_now(store, path);
-        lock(&self.disturbances.full).insert(fault, log.clone());
+        self.disturbances.full.lock().insert(fault, log.clone());
         self.disturb_disk_or_network(fault, what).await?;
         if matches!(what, Disturbance::DiskFull { .. }) || log.await_low(true, NOTICES_WITHIN).await
         {
@@ -57,13 +56,13 @@ impl UnderTest {
         fault: usize,
         effect: Option<String>,
     ) -> Result<Option<String>, TargetError> {
-        let Some(log) = lock(&self.disturbances.full).get(&fault).cloned() else {
+        let Some(log) = self.disturbances.full.lock().get(&fault).cloned() else {
             return Ok(effect);
         };
         if !log.await_low(false, NOTICES_WITHIN).await {
             self.restart(log.store).await?;
         }
-        lock(&self.disturbances.full).remove(&fault);
+        self.disturbances.full.lock().remove(&fault);
         let usage = log.usages().into_iter().rfind(|usage| is_low(usage));
         let reported =
             usage.map(|usage| format!("store-{} reported disk usage {usage}", log.store));

@@ -1,10 +1,7 @@
 //! Shows an attached cluster's present state to the [gate](nemesis::gate).
 
 use super::UnderTest;
-use crate::{
-    locks::lock,
-    outages::{self, PdView},
-};
+use crate::outages::{self, PdView};
 use futures::future::BoxFuture;
 use nemesis::{
     NetworkPlace, Pending,
@@ -18,9 +15,9 @@ impl UnderTest {
     }
 
     pub(super) async fn outages_given(&self, view: Result<PdView, String>) -> Vec<Outage> {
-        let members = (1..=lock(&self.own.pds).len() as u32).map(NetworkPlace::Member);
+        let members = (1..=self.own.pds.lock().len() as u32).map(NetworkPlace::Member);
         let known: Vec<_> =
-            members.chain(lock(&self.places).keys().copied().map(NetworkPlace::Store)).collect();
+            members.chain(self.places.lock().keys().copied().map(NetworkPlace::Store)).collect();
         let found = self.on_machines(move |it| Ok(outages::during_run(view, it, &known))).await;
         found.unwrap_or_else(|why| {
             vec![Outage::new(NetworkPlace::Pd, Evidence::Missing, why.to_string())]

@@ -3,7 +3,6 @@
 use super::UnderTest;
 use crate::{
     lacks::{Lack, Prober, Subject},
-    locks::lock,
     server_configuration::{all_settings, lacking_settings},
 };
 use futures::{FutureExt, future::BoxFuture};
@@ -31,19 +30,19 @@ impl UnderTest {
             let prober = Prober::new(self.pd(), self.pd_endpoints(), pools).await;
             let mut lacks = prober.lacks(subjects).await;
             lacks.extend(lacking_settings(programs, &config.cluster));
-            *lock(&self.lacks) = lacks;
+            *self.lacks.lock() = lacks;
         }
         .boxed()
     }
 
     /// What [`Self::find_lacks`] found.
     pub fn lacks(&self) -> Vec<Lack> {
-        lock(&self.lacks).clone()
+        self.lacks.lock().clone()
     }
 
     /// Returns why a subject cannot be tested, if it cannot.
     pub fn lack_of(&self, subject: &Subject) -> Option<String> {
-        lock(&self.lacks).iter().find(|it| it.subject == *subject).map(|it| it.why.clone())
+        self.lacks.lock().iter().find(|it| it.subject == *subject).map(|it| it.why.clone())
     }
 
     /// Returns why one of the paths that the stores' release has is left out. If the build lacks

@@ -18,7 +18,7 @@ impl UnderTest {
             loop {
                 tokio::time::sleep(LOOK_EVERY).await;
                 let Some(local) = &self.own.cluster.local else { continue };
-                let is_due = local.try_lock().is_ok_and(|mut it| !it.late_exits().is_empty());
+                let is_due = local.try_lock().is_some_and(|mut it| !it.late_exits().is_empty());
                 if is_due && let Err(error) = self.restart_due().await {
                     tracing::warn!(%error, "a store was not restarted after its fault");
                 }

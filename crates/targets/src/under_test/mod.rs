@@ -43,7 +43,6 @@ use crate::{
     disks::Disks,
     groups::{Groups, refuse_without_groups},
     lies::Lies,
-    locks::lock,
     machines::Machines,
     means::refuse_without_disks,
     network::{Network, refuse_without_namespaces},
@@ -66,13 +65,14 @@ use futures::{FutureExt, future::BoxFuture};
 use histories::Key;
 use nemesis::{Capabilities, Capability, NetworkPlace, PausedProcesses, ProcessState, StoreId};
 use own_processes::OwnProcesses;
+use parking_lot::Mutex;
 use plan::config::{AttachConfig, ClusterShape, Config, Lie, TargetConfig};
 use run_directory::RunDirectory;
 use std::{
     collections::BTreeMap,
     net::SocketAddr,
     path::PathBuf,
-    sync::{Arc, Mutex, OnceLock, atomic::AtomicBool},
+    sync::{Arc, OnceLock, atomic::AtomicBool},
     time::Duration,
 };
 use tokio::task::{JoinError, spawn_blocking};
@@ -230,7 +230,7 @@ impl UnderTest {
 
     /// Sets the keys at which the nemesis may split: ordered, and as regions have them.
     pub fn set_split_keys(&self, keys: Vec<Key>) {
-        *lock(&self.keys) = keys;
+        *self.keys.lock() = keys;
     }
 
     /// Asks PD for the builds of real servers. A run goes on without them.
@@ -239,14 +239,14 @@ impl UnderTest {
             return;
         }
         match self.pd.builds().await {
-            Ok(builds) => *lock(&self.builds) = builds,
+            Ok(builds) => *self.builds.lock() = builds,
             Err(error) => tracing::warn!(%error, "the versions of TiKV and PD are unknown"),
         }
     }
 
     /// The builds that [`Self::read_builds`] found.
     pub fn builds(&self) -> Vec<ServerBuild> {
-        lock(&self.builds).clone()
+        self.builds.lock().clone()
     }
 
     /// The number of lies since the last call.
@@ -256,12 +256,12 @@ impl UnderTest {
 
     /// The range of the workload's keys, whose regions the faults hit.
     fn range(&self) -> (Key, Key) {
-        lock(&self.range).clone()
+        self.range.lock().clone()
     }
 
     /// Takes another range, for the next run on the same cluster.
     pub fn set_range(&self, range: (Key, Key)) {
-        *lock(&self.range) = range;
+        *self.range.lock() = range;
     }
 
     /// Puts a lying proxy between the clients and the cluster.
@@ -290,7 +290,7 @@ impl UnderTest {
     pub fn client_program(&self, config: &Config) -> (StartProgram, PathBuf) {
         let log = self.record.directory().join("logs").join("clients.log");
         let mut servers = self.pd_endpoints.clone();
-        servers.extend(lock(&self.places).values().map(|place| place.address.clone()));
+        servers.extend(self.places.lock().values().map(|place| place.address.clone()));
         (client_programs::starter(config, log.clone(), servers), log)
     }
 
@@ -381,17 +381,17 @@ impl UnderTest {
         let paused = PausedProcesses::create(&record.journal())
             .map_err(|error| UnderTestError::StateDirectory(error.to_string()))?;
         let own = Arc::new(OwnProcesses::new(spawn_blocking(start).await??, paused));
-        let pd_endpoints = lock(&own.cluster.deployment).pd_endpoints();
+        let pd_endpoints = own.cluster.deployment.lock().pd_endpoints();
         let pd = PdHttp::of_members(&pd_endpoints, PD_PATIENCE, None)?;
         let (network, clocks, disks, small_disks, groups) = own
             .cluster
             .local
             .as_deref()
-            .map(lock)
+            .map(Mutex::lock)
             .map(|it| (it.network(), Some(it.clocks()), it.disks(), it.small_disks(), it.groups()))
             .unwrap_or_default();
         let network = network.map_or_else(Network::start, Ok).map_err(UnderTestError::System)?;
-        for (store, place) in lock(&own.places).iter() {
+        for (store, place) in own.places.lock().iter() {
             network.note_called(*store, &place.address);
         }
         let machines: Arc<dyn Machines> = match &own.cluster.remote {
@@ -459,7 +459,7 @@ impl UnderTest {
     /// The processes that ended though nobody here killed them; each is returned once.
     pub fn newly_ended(&self) -> Vec<EndedProcess> {
         self.look_for_ended();
-        let mut ended = lock(&self.ended);
+        let mut ended = self.ended.lock();
         let newly = ended.all[ended.reported..].to_vec();
         ended.reported = ended.all.len();
         newly
@@ -469,8 +469,8 @@ impl UnderTest {
     pub fn lost_processes(&self) -> Vec<EndedProcess> {
         self.look_for_ended();
         // The machines share `places`, so no lock is held while they are asked.
-        let mut lost = lock(&self.ended).all.clone();
-        let places = lock(&self.places).clone();
+        let mut lost = self.ended.lock().all.clone();
+        let places = self.places.lock().clone();
         let runs = |ended: &EndedProcess| {
             let place = ended.store.and_then(|store| places.get(&store));
             let process = place.and_then(|place| place.process.as_ref());
@@ -484,14 +484,14 @@ impl UnderTest {
     /// The names of processes that a signal has stopped. Nobody here does that between faults.
     pub async fn paused(&self) -> Vec<String> {
         let own = Arc::clone(&self.own);
-        spawn_blocking(move || lock(&own.cluster.deployment).paused()).await.unwrap_or_default()
+        spawn_blocking(move || own.cluster.deployment.lock().paused()).await.unwrap_or_default()
     }
 
     fn look_for_ended(&self) {
         // Starting or killing holds the lock, perhaps for long. The next look will do.
-        if let Ok(mut cluster) = self.own.cluster.deployment.try_lock() {
+        if let Some(mut cluster) = self.own.cluster.deployment.try_lock() {
             let ended = cluster.ended_by_themselves();
-            lock(&self.ended).all.extend(ended);
+            self.ended.lock().all.extend(ended);
         }
     }
 
@@ -506,8 +506,8 @@ impl UnderTest {
         let stores = self.pd.stores().await?;
         let regions = self.pd.regions().await?;
         let replicas = self.pd.max_replicas().await?;
-        let stores_wanted = lock(&self.places).len();
-        let mut regions_min = lock(&self.regions_min);
+        let stores_wanted = self.places.lock().len();
+        let mut regions_min = self.regions_min.lock();
         let missing = wholeness::missing(&stores, &regions, stores_wanted, *regions_min, replicas);
         if missing.is_none() {
             *regions_min = 0;
@@ -532,7 +532,7 @@ impl UnderTest {
             let own = Arc::clone(&self.own);
             let terminated = spawn_blocking(move || {
                 own.paused.resume_all();
-                lock(&own.cluster.deployment).terminate();
+                own.cluster.deployment.lock().terminate();
             });
             if let Err(error) = terminated.await {
                 tracing::error!(%error, "the cluster did not shut down cleanly");
@@ -553,7 +553,7 @@ impl Processes for UnderTest {
     }
 
     fn look(&self) -> Vec<ProcessSeen> {
-        let stores: Vec<StoreId> = lock(&self.places).keys().copied().collect();
+        let stores: Vec<StoreId> = self.places.lock().keys().copied().collect();
         let seen = |store| ProcessSeen {
             store,
             pid: self.machines.pid(NetworkPlace::Store(store)),

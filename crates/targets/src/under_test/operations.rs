@@ -7,9 +7,10 @@ mod compaction;
 mod membership;
 
 use super::{UnderTest, faults::failed};
-use crate::{UnderTestError, local_cluster::LocalCluster, locks::lock};
+use crate::{UnderTestError, local_cluster::LocalCluster};
 use nemesis::{Operation, ProcessState, StoreId, TargetError};
-use std::{collections::BTreeMap, sync::Mutex};
+use parking_lot::Mutex;
+use std::collections::BTreeMap;
 
 /// The operations under way, by fault.
 #[derive(Debug, Default)]
@@ -25,11 +26,11 @@ struct UnderWay {
 
 impl Operations {
     pub(super) fn has(&self, fault: usize) -> bool {
-        lock(&self.0).contains_key(&fault)
+        self.0.lock().contains_key(&fault)
     }
 
     fn count(&self, operation: Operation) -> usize {
-        lock(&self.0).values().filter(|it| it.operation == operation).count()
+        self.0.lock().values().filter(|it| it.operation == operation).count()
     }
 }
 
@@ -39,7 +40,7 @@ impl UnderTest {
         operation: Operation,
         store: Option<StoreId>,
     ) -> Result<(), TargetError> {
-        if let Some(store) = store.filter(|store| !lock(&self.places).contains_key(store)) {
+        if let Some(store) = store.filter(|store| !self.places.lock().contains_key(store)) {
             return Err(TargetError::NoSuchStore(store));
         }
         match operation {
@@ -63,7 +64,7 @@ impl UnderTest {
     ) -> Result<(), TargetError> {
         self.check_operation(operation, store).await?;
         let note = |store, achieved| {
-            lock(&self.operations.0).insert(fault, UnderWay { operation, store, achieved });
+            self.operations.0.lock().insert(fault, UnderWay { operation, store, achieved });
         };
         let store = match store {
             Some(store) => store,
@@ -99,7 +100,7 @@ impl UnderTest {
         &self,
         fault: usize,
     ) -> Result<Option<String>, TargetError> {
-        let Some(under_way) = lock(&self.operations.0).get(&fault).cloned() else {
+        let Some(under_way) = self.operations.0.lock().get(&fault).cloned() else {
             return Ok(None);
         };
         let UnderWay { operation, store, achieved } = under_way;
@@ -119,7 +120,7 @@ impl UnderTest {
             Operation::Decommission => self.complete_decommission(store).await?,
             Operation::Replace => self.rebuilt(store, self.replace(store).await?).await,
         };
-        lock(&self.operations.0).remove(&fault);
+        self.operations.0.lock().remove(&fault);
         Ok(result)
     }
 

@@ -2,15 +2,12 @@
 
 use crate::{
     deployment::{Deployment, StorePlace},
-    locks::lock,
     machines::{Control, Machines, Observed},
     parts::Parts,
 };
 use nemesis::{NetworkPlace, PausedProcesses, ProcessIdentity, ProcessState, Signalled, StoreId};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, sync::Arc};
 
 #[derive(Debug)]
 pub(crate) struct OwnProcesses {
@@ -23,8 +20,8 @@ pub(crate) struct OwnProcesses {
 
 impl OwnProcesses {
     pub fn new(cluster: Parts, paused: PausedProcesses) -> Self {
-        let places = Arc::new(Mutex::new(lock(&cluster.deployment).stores()));
-        let pds = Mutex::new(lock(&cluster.deployment).pds());
+        let places = Arc::new(Mutex::new(cluster.deployment.lock().stores()));
+        let pds = Mutex::new(cluster.deployment.lock().pds());
         Self { cluster, paused: Arc::new(paused), places, pds }
     }
 
@@ -34,17 +31,17 @@ impl OwnProcesses {
         part: &Mutex<C>,
         act: impl FnOnce(&mut C) -> T,
     ) -> T {
-        let mut cluster = lock(part);
+        let mut cluster = part.lock();
         let result = act(&mut cluster);
-        *lock(&self.places) = cluster.stores();
-        *lock(&self.pds) = cluster.pds();
+        *self.places.lock() = cluster.stores();
+        *self.pds.lock() = cluster.pds();
         result
     }
 
     pub fn process(&self, server: NetworkPlace) -> Result<ProcessIdentity, String> {
         let process = match server {
-            NetworkPlace::Store(id) => lock(&self.places).get(&id).map(|it| it.process.clone()),
-            _ => member(server).and_then(|it| lock(&self.pds).get(it as usize - 1).cloned()),
+            NetworkPlace::Store(id) => self.places.lock().get(&id).map(|it| it.process.clone()),
+            _ => member(server).and_then(|it| self.pds.lock().get(it as usize - 1).cloned()),
         };
         let process = process.ok_or_else(|| format!("there is no {server}"))?;
         process.ok_or_else(|| format!("{server} is not running"))
@@ -89,7 +86,7 @@ impl OwnProcesses {
         let stores: Vec<_> = servers.iter().filter_map(store).collect();
         let members: Vec<_> = servers.iter().copied().filter_map(member).collect();
         // The user's commands also work on stores whose processes are unknown.
-        let knows_all = !lock(&self.pds).is_empty();
+        let knows_all = !self.pds.lock().is_empty();
         let processes = || -> Result<Vec<_>, String> {
             let all = servers.iter().map(|it| self.process(*it));
             all.map(|it| if knows_all { it.map(Some) } else { Ok(it.ok()) }).collect()

@@ -4,7 +4,6 @@
 //! threads go on serving meanwhile. The only sign from outside is a thread that never sleeps.
 
 use super::UnderTest;
-use crate::locks::lock;
 use futures::{FutureExt, future::BoxFuture};
 use nemesis::ProcessIdentity;
 use procfs::process::Process;
@@ -33,7 +32,7 @@ impl UnderTest {
         if self.is_embedded() {
             return Vec::new();
         }
-        lock(&self.places).values().filter_map(|place| place.process.clone()).collect()
+        self.places.lock().values().filter_map(|place| place.process.clone()).collect()
     }
 }
 

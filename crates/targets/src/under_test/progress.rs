@@ -87,7 +87,7 @@ impl UnderTest {
                 let process = procfs::process::Process::new(place.process.as_ref()?.pid as i32);
                 Some((*store, (process.ok()?.statm().ok()?.resident * procfs::page_size()) >> 20))
             };
-            return crate::locks::lock(&self.places).iter().filter_map(resident).collect();
+            return self.places.lock().iter().filter_map(resident).collect();
         }
         if !may_ask {
             return BTreeMap::new();

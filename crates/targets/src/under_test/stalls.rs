@@ -1,15 +1,13 @@
 //! Stalls: one thread pool of a store that the tester started is stopped.
 
 use super::{UnderTest, faults::failed};
-use crate::{
-    locks::lock,
-    stopped_threads::{StoppedThreads, threads_of},
-};
+use crate::stopped_threads::{StoppedThreads, threads_of};
 use nemesis::{NetworkPlace, Pool, StoreId, TargetError};
+use parking_lot::Mutex;
 use rand::{SeedableRng, rngs::StdRng, seq::SliceRandom};
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, OnceLock},
+    sync::{Arc, OnceLock},
 };
 use tokio::task::spawn_blocking;
 
@@ -35,7 +33,7 @@ impl UnderTest {
             if !self.supports(nemesis::Capability::Threads) {
                 return Err("the tester did not start these stores".into());
             }
-            let stores = lock(&self.places).clone().into_values().filter_map(|it| it.process);
+            let stores = self.places.lock().clone().into_values().filter_map(|it| it.process);
             let threads = stores.map(|it| threads_of(&it)).find(|it| !it.is_empty());
             let first = |pool: &Pool| threads.iter().flatten().find(|it| pool.has_thread(&it.0));
             let (_, thread) = Pool::ALL.iter().find_map(first).ok_or(
@@ -72,7 +70,7 @@ impl UnderTest {
                 1 => format!("its {name} thread"),
                 _ => format!("its {size} {name} threads"),
             };
-            let mut active = lock(&active);
+            let mut active = active.lock();
             if active.values().all(|it| it.victim != (store, pool)) {
                 let why = |error| format!("cannot stop {subject}: {error}");
                 let threads = StoppedThreads::stop(threads).map_err(why)?;
@@ -84,22 +82,22 @@ impl UnderTest {
     }
 
     pub(super) fn is_stall(&self, fault: usize) -> bool {
-        lock(&self.stalls.active).contains_key(&fault)
+        self.stalls.active.lock().contains_key(&fault)
     }
 
     /// Returns true if a stall has stopped a thread in the middle of its work.
     pub fn stalls_work(&self) -> bool {
-        lock(&self.stalls.active).values().any(|it| it.threads.interrupts_work())
+        self.stalls.active.lock().values().any(|it| it.threads.interrupts_work())
     }
 
     /// Ends a stall. Returns its effect in words, if the threads were seen to stop.
     pub async fn end_stall(&self, fault: usize) -> Option<String> {
-        let Stall { threads, subject, .. } = lock(&self.stalls.active).remove(&fault)?;
+        let Stall { threads, subject, .. } = self.stalls.active.lock().remove(&fault)?;
         let time = spawn_blocking(|| threads.release()).await.ok()??;
         Some(format!("{subject} stopped for {} ms", time.as_millis()))
     }
 
     pub(super) fn end_all_stalls(&self) {
-        lock(&self.stalls.active).clear();
+        self.stalls.active.lock().clear();
     }
 }

@@ -4,7 +4,8 @@ use crate::{
     Scheduled, SeenProcess, Server, Store, StoreId, run_with,
 };
 use futures::future::BoxFuture;
-use std::{ops::Range, sync::Mutex};
+use parking_lot::Mutex;
+use std::ops::Range;
 use tokio::{sync::watch, time::Instant};
 
 /// One region, whose operators take two seconds. It is its own observer.
@@ -22,12 +23,12 @@ impl Fake {
         if self.pd_down_s.contains(&now_s) {
             return Box::pin(async { Err(TargetError::Failed("PD is down".into())) });
         }
-        self.calls.lock().unwrap().push((name, now_s));
+        self.calls.lock().push((name, now_s));
         Box::pin(async { Ok(response) })
     }
 
     fn seconds_of(&self, name: &str) -> Vec<u64> {
-        self.calls.lock().unwrap().iter().filter(|it| it.0 == name).map(|it| it.1).collect()
+        self.calls.lock().iter().filter(|it| it.0 == name).map(|it| it.1).collect()
     }
 }
 

@@ -10,13 +10,14 @@ use crate::{
 };
 use nemesis::FaultSpec;
 use plan::can_suffer;
-use report::{Form, wrapped};
+use report::Form;
 use run_directory::{shown_path, write_whole};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::Path,
     time::Duration,
 };
+use text::words::wrapped;
 
 /// The file that lists everything that a sweep did not test.
 const UNTESTED: &str = "untested.txt";
@@ -41,7 +42,7 @@ impl<'a> Summary<'a> {
         let form = Form::of_stdout();
         text::result("");
         if let Some(Objection::MayHideFailure { runs }) = self.tally.objections.first() {
-            let runs = crate::plural::counted(*runs, "run");
+            let runs = text::words::counted(*runs, "run");
             // A failure decides the search.
             let label = if self.tally.verdict == findings::RunVerdict::Unknown {
                 "UNKNOWN"
@@ -86,7 +87,7 @@ impl<'a> Summary<'a> {
             let all = self.ledger.records().iter().filter(|it| it.step.is_round());
             all.filter(|it| it.outcome.is_verdict() == is_verdict).map(|it| it.runs).sum()
         };
-        let rounds = crate::plural::counted(count(true), "round");
+        let rounds = text::words::counted(count(true), "round");
         let rounds = match count(false) {
             0 => rounds,
             undecided => format!("{rounds} ({undecided} more had no verdict)"),

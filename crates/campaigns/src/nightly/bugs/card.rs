@@ -2,15 +2,13 @@
 //! and the page all show.
 
 use super::{Life, Moment, State};
-use crate::{
-    nightly::{
-        outcome::NightRow,
-        summary::Summary,
-        triage::{Line, Triaged},
-    },
-    plural::counted,
+use crate::nightly::{
+    outcome::NightRow,
+    summary::Summary,
+    triage::{Line, Triaged},
 };
 use std::path::Path;
+use text::words::counted;
 
 /// The number of runs that are named.
 const NAMED_MAX: usize = 4;

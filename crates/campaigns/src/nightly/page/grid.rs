@@ -7,11 +7,11 @@ use crate::{
         outcome::{NightRow, RunOutcome},
         summary::Summary,
     },
-    plural::counted,
 };
 use maud::{Markup, html};
 use report::pages::parts::{self, TableColumn};
 use std::{cmp::Reverse, collections::BTreeMap};
+use text::words::counted;
 
 const NIGHTS_MAX: usize = 30;
 const TESTS_MAX: usize = 200;

@@ -16,11 +16,12 @@ use super::{
     self_tests,
     summary::{self, Summary},
 };
-use crate::{CampaignError, plural::counted};
+use crate::CampaignError;
 use maud::{Markup, html};
 use report::pages::{Page, THEME_ONLY, parts};
 use run_directory::{latest, write_whole};
 use std::path::{Path, PathBuf};
+use text::words::counted;
 
 /// The file's name.
 pub const FILE: &str = "index.html";

@@ -48,7 +48,7 @@ fn chart(title: &str, points: &[Point<'_>]) -> Markup {
         format!("{:.1}", LEFT + share * (WIDTH - LEFT - MARGIN))
     };
     let y = |ms: u64| format!("{:.1}", HEIGHT - (HEIGHT - MARGIN) * ms as f64 / top_ms as f64);
-    let [median, worst] = last.ms.map(liveness::seconds);
+    let [median, worst] = last.ms.map(text::words::seconds);
     let latest = format!("median {median}, worst {worst}");
     let day = |it: &Point<'_>| it.began.get(..10).unwrap_or_default().to_owned();
     html! { section {
@@ -56,7 +56,7 @@ fn chart(title: &str, points: &[Point<'_>]) -> Markup {
         svg.trend viewBox={ "0 0 " (WIDTH) " " (HEIGHT + BELOW) } role="img" aria-label={ (title) ", last " (latest) } {
             @for ms in [0, top_ms] {
                 line x1=(LEFT) x2=(WIDTH) y1=(y(ms)) y2=(y(ms)) {}
-                text x=(LEFT - MARGIN) y=(y(ms)) dy="4" text-anchor="end" { (liveness::seconds(ms)) }
+                text x=(LEFT - MARGIN) y=(y(ms)) dy="4" text-anchor="end" { (text::words::seconds(ms)) }
             }
             text x=(LEFT) y=(HEIGHT + BELOW - 3.0) { (day(first)) }
             text x=(WIDTH) y=(HEIGHT + BELOW - 3.0) text-anchor="end" { (day(last)) }
@@ -64,7 +64,7 @@ fn chart(title: &str, points: &[Point<'_>]) -> Markup {
                 polyline points={ @for it in points { (x(it)) "," (y(it.ms[series])) " " } } {}
                 @for it in points.iter().filter(|_| points.len() <= DOTS_MAX) {
                     circle cx=(x(it)) cy=(y(it.ms[series])) r="3" {
-                        title { (it.began) ": " (liveness::seconds(it.ms[series])) }
+                        title { (it.began) ": " (text::words::seconds(it.ms[series])) }
                     }
                 }
             } }

@@ -9,13 +9,10 @@ use crate::{
     shrink::AttemptObserver,
 };
 use findings::{RunVerdict, Severity};
+use parking_lot::Mutex;
 use plan::Plan;
 use run_directory::RunDirectory;
-use std::{
-    fs, io,
-    path::Path,
-    sync::{Arc, Mutex, PoisonError},
-};
+use std::{fs, io, path::Path, sync::Arc};
 
 /// The failures of one bug's triage.
 #[derive(Debug)]
@@ -51,7 +48,7 @@ impl Failures {
 impl AttemptObserver for Failures {
     fn observe(&mut self, plan: &Plan, attempt: &Attempt) -> Result<(), CampaignError> {
         let Ok(judged) = &attempt.judged else { return Ok(()) };
-        let mut results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut results = self.results.lock();
         let night = results.folder.clone();
         let header = &results.journal.header;
         let issues = Issues::of(&header.settings, night.parent().unwrap_or(&night));
@@ -147,7 +144,7 @@ mod tests {
             failures.observe(&plan, &attempt).expect("recorded");
             attempt.discard();
         }
-        let mut results = results.lock().expect("not poisoned");
+        let mut results = results.lock();
         results.journal.is_over().expect("noted");
         let summary = results.write().expect("written");
         for row in summary.rows.iter().filter(|row| row.outcome == RunOutcome::Invalid) {

@@ -31,6 +31,7 @@ use cases::{Case, Cases};
 use course::{Best, Course};
 use failures::Failures;
 use files::Files;
+use parking_lot::Mutex;
 use plan::config::{Config, hidden_line};
 use queue::Shown;
 use run_directory::RunDirectory;
@@ -38,7 +39,7 @@ use std::{
     io::Write,
     panic::{AssertUnwindSafe, catch_unwind},
     path::{Path, PathBuf},
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::{Duration, Instant},
 };
 

@@ -3,11 +3,11 @@
 use crate::{
     ledger::{Build, Program},
     nightly::outcome::replay,
-    plural::counted,
     statistics::{Comparison, Runs},
 };
 use serde::{Deserialize, Serialize};
 use std::path::Path;
+use text::words::counted;
 
 /// The triage of one bug in one nightly run.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]

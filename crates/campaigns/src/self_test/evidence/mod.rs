@@ -9,7 +9,6 @@
 //! reads decide by luck which of the three it is. A defect determines who wrote the newer state,
 //! when, and whether it was seen.
 
-use crate::plural::counted;
 use checker::{
     AnomalyKind, CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant,
 };
@@ -18,6 +17,7 @@ use findings::{Kind, Severity};
 use histories::jsonl::Text;
 use judge::{Assessment, FaultJudged};
 use plan::config::Lie;
+use text::words::counted;
 
 /// The fault that makes a deposed leader, or any peer with the defect follower-read, answer after
 /// its resume.
@@ -472,7 +472,7 @@ fn many_absent_after_rollback(judged: &Assessment) -> Option<String> {
 
 fn missing(scan: &checker::KeyCount) -> String {
     let first = scan.missing.first().map(ToString::to_string).unwrap_or_default();
-    let keys = counted(scan.missing_count() as usize, "key");
+    let keys = counted(scan.missing_count(), "key");
     format!("a scan misses {keys} that must exist, starting with {first}")
 }
 

@@ -12,10 +12,11 @@ use super::{BatchCounts, wire::Batch};
 use crate::direct::{ANSWER_BYTES_MAX, Connection};
 use bytes::Bytes;
 use http::uri::PathAndQuery;
+use parking_lot::Mutex;
 use std::{
     collections::{BTreeMap, VecDeque},
     convert::Infallible,
-    sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::Ordering},
+    sync::{Arc, atomic::Ordering},
     time::Duration,
 };
 use tokio::{
@@ -80,9 +81,9 @@ impl Multiplexer {
     }
 
     fn enqueue(&self, entry: (Bytes, Caller)) {
-        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut open = self.open.lock();
         if let Some(OpenStream { stream, .. }) = &*open {
-            let mut state = stream.state();
+            let mut state = stream.state.lock();
             if !state.is_closed {
                 // Bounds the queue while a paused store reads nothing.
                 state.queued.retain(|(_, caller)| !caller.is_closed());
@@ -131,14 +132,14 @@ impl Stream {
 
     /// Waits for commands. The connection asks only when it is established and can write.
     async fn next_message(&self) -> Option<Batch> {
-        while !self.state().is_closed {
-            if self.state().queued.is_empty() {
+        while !self.state.lock().is_closed {
+            if self.state.lock().queued.is_empty() {
                 self.changed.notified().await;
                 continue;
             }
-            let is_busy = self.state().written.len() >= BUSY_FROM;
+            let is_busy = self.state.lock().written.len() >= BUSY_FROM;
             tokio::time::sleep(if is_busy { BUSY_WAIT } else { BATCH_WAIT }).await;
-            let batch = self.state().take_batch();
+            let batch = self.state.lock().take_batch();
             if !batch.ids.is_empty() {
                 self.counts.requests.fetch_add(batch.ids.len() as u64, Ordering::Relaxed);
                 return Some(batch);
@@ -151,7 +152,7 @@ impl Stream {
         if batch.ids.len() != batch.commands.len() {
             return Err(Status::internal("a message has different numbers of ids and responses"));
         }
-        let mut state = self.state();
+        let mut state = self.state.lock();
         for (id, response) in batch.ids.into_iter().zip(batch.commands) {
             if let Some(caller) = state.written.remove(&id).filter(|it| !it.is_closed()) {
                 self.counts.responses.fetch_add(1, Ordering::Relaxed);
@@ -163,7 +164,7 @@ impl Stream {
 
     fn close(&self, status: &Status) {
         let closed = State { is_closed: true, ..State::default() };
-        let State { queued, written, .. } = std::mem::replace(&mut *self.state(), closed);
+        let State { queued, written, .. } = std::mem::replace(&mut *self.state.lock(), closed);
         self.changed.notify_one();
         for (_, caller) in queued {
             let _ = caller.send(Err(status.clone()));
@@ -172,10 +173,6 @@ impl Stream {
         for caller in written.into_values() {
             let _ = caller.send(Err(Status::unavailable(&message)));
         }
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

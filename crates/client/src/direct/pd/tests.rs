@@ -3,13 +3,10 @@
 use super::{Connection, Connector, Pd, SafePoint};
 use crate::direct::encoded::Encoded;
 use bytes::Bytes;
+use parking_lot::Mutex;
 use prost::Message;
 use proto::pdpb;
-use std::{
-    future::ready,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{future::ready, sync::Arc, time::Duration};
 use tonic::{Request, Response, Status, body::Body, server::Grpc};
 use tower::service_fn;
 
@@ -24,7 +21,7 @@ struct FakePd {
 
 impl FakePd {
     fn respond(&self, path: &str, request: Bytes) -> Result<Vec<u8>, Status> {
-        let mut allowed = self.txn_safe_point.lock().expect("not poisoned");
+        let mut allowed = self.txn_safe_point.lock();
         match (path.trim_start_matches("/pdpb.PD/"), self.barrier) {
             ("GetMembers", _) => Ok(Vec::new()),
             _ if !self.leads => Err(Status::unavailable("not leader")),

@@ -4,10 +4,8 @@
 //! before the primary key is committed, or right after it. The locks stay, and whoever meets them
 //! must find out what became of their transaction.
 
-use std::{
-    collections::BTreeMap,
-    sync::{Mutex, MutexGuard, PoisonError},
-};
+use parking_lot::Mutex;
+use std::collections::BTreeMap;
 
 /// A switch that all clients of a run share.
 #[derive(Debug, Default)]
@@ -35,19 +33,19 @@ struct State {
 impl Abandoning {
     /// Begins a fault.
     pub fn begin(&self, fault: usize) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let before = state.abandoned;
         state.in_force.insert(fault, before);
     }
 
     /// Returns true if this fault is in force.
     pub fn has(&self, fault: usize) -> bool {
-        self.state().in_force.contains_key(&fault)
+        self.state.lock().in_force.contains_key(&fault)
     }
 
     /// Ends a fault. Returns its effect in words, or `None` if there was none.
     pub fn end(&self, fault: usize) -> Option<String> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let before = state.in_force.remove(&fault)?;
         match state.abandoned - before {
             0 => None,
@@ -58,7 +56,7 @@ impl Abandoning {
 
     /// Returns the place where the commit that comes to its second phase now stops, if it does.
     pub(super) fn stop_next(&self) -> Option<Stop> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if state.in_force.is_empty() {
             return None;
         }
@@ -70,10 +68,6 @@ impl Abandoning {
         };
         state.abandoned += 1;
         Some(stop)
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

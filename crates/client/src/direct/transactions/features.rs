@@ -3,14 +3,10 @@
 //!
 //! Every choice is drawn from a seed, and every effect that was seen is counted.
 
+use parking_lot::Mutex;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use std::{
-    collections::BTreeMap,
-    ops::RangeInclusive,
-    sync::{Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::{collections::BTreeMap, ops::RangeInclusive, time::Duration};
 use transactions::{Options, TransactionOption};
 
 /// The longest time by which a late request is delayed.
@@ -94,12 +90,12 @@ impl Features {
     }
 
     pub(super) fn allow(&self, options: &Options) {
-        locked(&self.options).clone_from(options);
+        self.options.lock().clone_from(options);
     }
 
     /// Draws the options of one transaction.
     pub(super) fn options(&self) -> Options {
-        let mut options = locked(&self.options).clone();
+        let mut options = self.options.lock().clone();
         let percent = |it| if it == TransactionOption::ShortWaits { 80 } else { 40 };
         options.retain(|it| self.chance(percent(*it)));
         if self.enabled.fair_locking && self.chance(50) {
@@ -168,29 +164,25 @@ impl Features {
     /// Draws a deadline that a store often misses, or none. That of a script is always the same,
     /// and passes only while the request is held.
     pub(super) fn short_deadline(&self) -> Option<Duration> {
-        if !locked(&self.options).contains(&TransactionOption::Deadlines) {
+        if !self.options.lock().contains(&TransactionOption::Deadlines) {
             return Some(SCRIPT_DEADLINE);
         }
         self.chance(40).then(|| self.millis(1..=3))
     }
 
     pub(super) fn count(&self, effect: TransactionEffect) {
-        *locked(&self.effects).entry(effect).or_default() += 1;
+        *self.effects.lock().entry(effect).or_default() += 1;
     }
 
     pub(super) fn counted(&self, effect: TransactionEffect) -> u64 {
-        locked(&self.effects).get(&effect).copied().unwrap_or_default()
+        self.effects.lock().get(&effect).copied().unwrap_or_default()
     }
 
     pub(super) fn chance(&self, percent: u32) -> bool {
-        locked(&self.rng).random_ratio(percent, 100)
+        self.rng.lock().random_ratio(percent, 100)
     }
 
     fn millis(&self, range: RangeInclusive<u64>) -> Duration {
-        Duration::from_millis(locked(&self.rng).random_range(range))
+        Duration::from_millis(self.rng.lock().random_range(range))
     }
-}
-
-pub(super) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

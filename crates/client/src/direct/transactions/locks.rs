@@ -4,10 +4,11 @@
 //! the same way. Asking about a transaction whose locks have expired rolls it back. For an async
 //! commit all keys decide together (`async_recovery`).
 
-use super::{DirectTransactions, calls::Session, features::locked, refused};
+use super::{DirectTransactions, calls::Session, refused};
 use crate::{ApiVersion, ClientError};
 use futures::{StreamExt, stream};
 use histories::Key;
+use parking_lot::Mutex;
 use proto::{
     keys::{KeyMode, physical_ms},
     kvrpcpb::{
@@ -15,10 +16,7 @@ use proto::{
         PessimisticRollbackRequest, ResolveLockRequest, ScanLockRequest,
     },
 };
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Mutex,
-};
+use std::collections::{BTreeMap, BTreeSet};
 use transactions::{Options, TransactionOption};
 
 /// The number of decided transactions that a client remembers, as in client-go.
@@ -238,11 +236,11 @@ impl Session {
     }
 
     pub(super) fn decided(&self, start_ts: u64) -> Option<u64> {
-        locked(&self.client.decided).get(&start_ts).copied()
+        self.client.decided.lock().get(&start_ts).copied()
     }
 
     fn decide(&self, start_ts: u64, commit_ts: u64) -> Status {
-        let mut decided = locked(&self.client.decided);
+        let mut decided = self.client.decided.lock();
         decided.insert(start_ts, commit_ts);
         if decided.len() > DECIDED_MAX {
             decided.pop_first();

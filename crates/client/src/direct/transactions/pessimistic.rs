@@ -9,20 +9,21 @@ use super::{
     Backoff, MANAGED_TTL, Open,
     buffer::Lock,
     calls::{Session, Tries},
-    features::{Pace, TransactionEffect, locked},
+    features::{Pace, TransactionEffect},
     locks::{Resolver, locks_in},
     refused, shown,
 };
 use crate::{Cause, ClientError};
 use futures::future::{BoxFuture, join_all};
 use histories::{Key, Value};
+use parking_lot::Mutex;
 use proto::kvrpcpb::{
     Assertion, Mutation, Op, PessimisticLockKeyResultType as ResultType, PessimisticLockRequest,
     PessimisticLockResponse, PessimisticLockWakeUpMode, PessimisticRollbackRequest,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Mutex, Weak},
+    sync::Weak,
 };
 use transactions::{TransactionOption, evidence::WAIT_MS_MAX};
 
@@ -446,7 +447,7 @@ impl Open {
     /// keep the value that they had then.
     fn record_relocks(&self, granted: &BTreeMap<Key, Granted>) {
         let Some(feed) = self.session.client.feed.get().and_then(Weak::upgrade) else { return };
-        let mut granted_at = locked(&self.locking.granted_at);
+        let mut granted_at = self.locking.granted_at.lock();
         for (key, lock) in granted {
             if let Some(locked_ts) = granted_at.insert(key.clone(), lock.at) {
                 feed.record_relock(key, self.start_ts, locked_ts);

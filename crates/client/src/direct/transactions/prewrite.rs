@@ -8,13 +8,14 @@ use super::{
     buffer::Entry,
     calls::Tries,
     commit::Cleanup,
-    features::{Pace, TransactionEffect, locked},
+    features::{Pace, TransactionEffect},
     locks::{Resolver, locks_in},
     refused, span,
 };
 use crate::{Cause, ClientError};
 use futures::future::{BoxFuture, try_join_all};
 use histories::{Key, Mode};
+use parking_lot::Mutex;
 use proto::{
     keys::physical_ms,
     kvrpcpb::{
@@ -22,7 +23,7 @@ use proto::{
         prewrite_request::ForUpdateTsConstraint, write_conflict::Reason,
     },
 };
-use std::{sync::Mutex, time::Duration};
+use std::time::Duration;
 use transactions::TransactionOption;
 
 /// The time by which stores may advance the commit timestamp; client-go's default.
@@ -64,7 +65,7 @@ impl Open {
         let keys = self.keys(|entry| entry.op().is_some());
         let progress = Mutex::new(Progress { request, ..Progress::default() });
         let result = self.prewrite_regions(&keys, Tries::default(), &progress).await;
-        let Progress { request, one_pc_commit_ts, .. } = std::mem::take(&mut *locked(&progress));
+        let Progress { request, one_pc_commit_ts, .. } = std::mem::take(&mut *progress.lock());
         if request.try_one_pc {
             self.cleanup = Cleanup::PessimisticLocks;
         }
@@ -95,10 +96,10 @@ impl Open {
         Box::pin(async move {
             let batches = self.session.batches(keys).await;
             let are_several = batches.len() > 1;
-            locked(progress).request.try_one_pc &= !are_several;
+            progress.lock().request.try_one_pc &= !are_several;
             let batches = batches.iter().map(|keys| self.prewrite_batch(keys, tries, progress));
             let result = try_join_all(batches).await.map(drop);
-            locked(progress).is_cancelled |= result.is_err() && are_several;
+            progress.lock().is_cancelled |= result.is_err() && are_several;
             result
         })
     }
@@ -112,7 +113,7 @@ impl Open {
         let is_client_go = self.session.has(TransactionOption::ClientGo);
         // client-go keeps the failures of a request with its batch, and a split makes new batches.
         tries.has_timed_out = false;
-        let request = self.prewrite(&locked(progress).request, keys, tries.has_failed);
+        let request = self.prewrite(&progress.lock().request, keys, tries.has_failed);
         let mut backoff = Backoff::default();
         let result = loop {
             let response = self.session.ask_batch(keys, &mut tries, || request.clone()).await;
@@ -124,7 +125,7 @@ impl Open {
                 break self.prewrite_regions(keys, tries, progress).await;
             };
             if response.errors.is_empty() {
-                self.note_prewritten(&response, &mut locked(progress));
+                self.note_prewritten(&response, &mut progress.lock());
                 return Ok(());
             }
             // A lock of a newer transaction does not show that an earlier copy failed.
@@ -140,7 +141,7 @@ impl Open {
                 }
             }
         };
-        let Progress { request, is_cancelled, .. } = &*locked(progress);
+        let Progress { request, is_cancelled, .. } = &*progress.lock();
         let locks_decide = request.use_async_commit || request.try_one_pc;
         if is_client_go && result.is_err() && locks_decide && tries.has_timed_out && !is_cancelled {
             self.set_may_be_committed(true);

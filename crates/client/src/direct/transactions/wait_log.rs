@@ -3,22 +3,17 @@
 //! A lock request stays open after its transaction has given up, because only then can a wait that
 //! never ends be told from an impatient client.
 
-use super::{calls::Call, features::locked};
+use super::calls::Call;
 use futures::{FutureExt, future::BoxFuture};
 use histories::{Key, jsonl::Text};
+use parking_lot::Mutex;
 use proto::kvrpcpb::{
     BatchRollbackRequest, BatchRollbackResponse, CommitRequest, CommitResponse,
     PessimisticLockKeyResultType, PessimisticLockRequest, PessimisticLockResponse,
     PessimisticLockWakeUpMode, PessimisticRollbackRequest, PessimisticRollbackResponse,
     PrewriteRequest, PrewriteResponse, WaitForEntry,
 };
-use std::{
-    any::Any,
-    collections::BTreeMap,
-    fmt,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{any::Any, collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::time::timeout;
 use tonic::Status;
 use transactions::evidence::{Edge, KEPT_OPEN_MS, LockRecord, Release, Sent, Wait, WaitEnd};
@@ -60,12 +55,12 @@ impl WaitLog {
 
     /// Takes the requests that have ended.
     pub fn take(&self) -> LockRecord {
-        std::mem::take(&mut locked(&self.state).ended)
+        std::mem::take(&mut self.state.lock().ended)
     }
 
     /// Takes the open requests too.
     pub fn take_last(&self) -> LockRecord {
-        let State { ended, open, .. } = &mut *locked(&self.state);
+        let State { ended, open, .. } = &mut *self.state.lock();
         for (_, mut wait) in std::mem::take(open) {
             wait.request.ended_ns = (self.now_ns)();
             ended.waits.push(wait);
@@ -74,7 +69,7 @@ impl WaitLog {
     }
 
     fn open(&self, mut wait: Wait) -> u64 {
-        let State { open, requests, .. } = &mut *locked(&self.state);
+        let State { open, requests, .. } = &mut *self.state.lock();
         wait.request.sent_ns = (self.now_ns)();
         *requests += 1;
         open.insert(*requests, wait);
@@ -82,7 +77,7 @@ impl WaitLog {
     }
 
     fn close(&self, number: u64, end: WaitEnd) {
-        let State { ended, open, .. } = &mut *locked(&self.state);
+        let State { ended, open, .. } = &mut *self.state.lock();
         if let Some(mut wait) = open.remove(&number) {
             wait.request.ended_ns = (self.now_ns)();
             ended.waits.push(Wait { end, ..wait });
@@ -92,7 +87,7 @@ impl WaitLog {
 
 impl Logger {
     pub(super) fn new(log: &Arc<WaitLog>) -> Self {
-        let libraries = &mut locked(&log.state).libraries;
+        let libraries = &mut log.state.lock().libraries;
         *libraries += 1;
         Self { log: Arc::clone(log), library: *libraries }
     }
@@ -128,7 +123,7 @@ impl Logger {
             let response = sending.await?;
             if has_released(&response) {
                 release.request.ended_ns = (log.now_ns)();
-                locked(&log.state).ended.releases.push(release);
+                log.state.lock().ended.releases.push(release);
             }
             Ok(response)
         })

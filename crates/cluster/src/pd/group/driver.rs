@@ -6,11 +6,12 @@
 //! has promised.
 
 use super::{
-    GroupConfig, MemberPlace, Order, Seen, lock,
+    GroupConfig, MemberPlace, Order, Seen,
     log::FORMAT,
     member::{Input, Member, Outputs},
 };
 use crate::{pd::disk::Disk, process_clock::ProcessClock};
+use parking_lot::Mutex;
 use proto::pd_peer::{
     Ack, Batch,
     peer_client::PeerClient,
@@ -22,7 +23,7 @@ use std::{
     collections::BTreeMap,
     io,
     path::Path,
-    sync::{Arc, Mutex, mpsc::SyncSender},
+    sync::{Arc, mpsc::SyncSender},
     time::Duration,
 };
 use tokio::{
@@ -79,8 +80,8 @@ pub(super) fn start(
     // Election timeouts must differ between members, not be secret.
     let random_seed = clock.wall().as_nanos() as u64;
     let mut member = Member::new(own, voters, saved, (now_ms, place.tick_ms, random_seed));
-    lock(&seen).state = member.take_new_state();
-    lock(&seen).client_urls.insert(own, place.client_url.to_owned());
+    seen.lock().state = member.take_new_state();
+    seen.lock().client_urls.insert(own, place.client_url.to_owned());
     let listen = || {
         let listener = std::net::TcpListener::bind(place.config.peer_addr)?;
         listener.set_nonblocking(true)?;
@@ -180,7 +181,7 @@ impl Driver {
             let _ = queue.try_send(Batch { raft: vec![written], ..Batch::default() });
         }
         let leadership = self.member.leadership();
-        let mut seen = lock(&self.seen);
+        let mut seen = self.seen.lock();
         if seen.leadership.leader != leadership.leader {
             tracing::info!(leader = leadership.leader, term = leadership.term, "PD's leader");
         }
@@ -241,7 +242,7 @@ struct Ears {
 impl Peer for Ears {
     async fn tell(&self, request: Request<Batch>) -> Result<Response<Ack>, Status> {
         let Batch { raft, regions, from, client_url } = request.into_inner();
-        lock(&self.seen).client_urls.insert(from, client_url);
+        self.seen.lock().client_urls.insert(from, client_url);
         for bytes in raft {
             let message = Message::parse_from_bytes(&bytes);
             let message = message.map_err(|error| Status::invalid_argument(error.to_string()))?;
@@ -250,7 +251,7 @@ impl Peer for Ears {
         if !regions.is_empty() {
             let regions = serde_json::from_slice(&regions);
             let regions = regions.map_err(|error| Status::invalid_argument(error.to_string()))?;
-            lock(&self.seen).regions = Some(regions);
+            self.seen.lock().regions = Some(regions);
         }
         Ok(Response::new(Ack {}))
     }

@@ -21,13 +21,14 @@ use super::core::{
 use crate::process_clock::ProcessClock;
 pub use log::SavedLog;
 use member::{Input, Leadership};
+use parking_lot::{Mutex, MutexGuard};
 use std::{
     collections::BTreeMap,
     fmt, io,
     net::SocketAddr,
     path::Path,
     str::FromStr,
-    sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc::sync_channel},
+    sync::{Arc, mpsc::sync_channel},
     time::Duration,
 };
 use tokio::sync::{mpsc, oneshot};
@@ -179,11 +180,6 @@ impl Group {
     }
 
     fn seen(&self) -> MutexGuard<'_, Seen> {
-        lock(&self.seen)
+        self.seen.lock()
     }
-}
-
-fn lock(seen: &Mutex<Seen>) -> MutexGuard<'_, Seen> {
-    // Each change is one assignment.
-    seen.lock().unwrap_or_else(PoisonError::into_inner)
 }

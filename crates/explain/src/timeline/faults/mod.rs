@@ -9,11 +9,11 @@ use crate::timeline::{
     cut,
     fact::{Fact, What},
     requests::Request,
-    seconds,
     state::Members,
 };
 use histories::{FaultEvent, FaultStep, StepKind, cluster_sample::ProcessWord, fault::field};
 use std::collections::BTreeMap;
+use text::words::seconds;
 
 const FACTS_MAX: usize = 200_000;
 const OPEN_STEPS_MAX: usize = 1_000;
@@ -39,7 +39,7 @@ pub(crate) struct Faults {
 impl Faults {
     pub fn observe(&mut self, at_ns: u64, line: &FaultEvent, is_completion: bool) {
         if self.facts.len() >= FACTS_MAX || self.open.len() >= OPEN_STEPS_MAX {
-            let gap = || format!("the faults after {} are left out", seconds(at_ns));
+            let gap = || format!("the faults after {} are left out", seconds(at_ns / 1_000_000));
             self.gap.get_or_insert_with(gap);
             return;
         }

@@ -10,10 +10,10 @@ use crate::timeline::{
     clock::{Skew, WallClock, unskewed},
     fact::{Fact, What},
     samples::{self, Samples},
-    seconds,
 };
 use run_directory::RunDirectory;
 use std::collections::BTreeSet;
+use text::words::seconds;
 
 /// The total length of the lines whose facts are kept. This bounds the memory.
 const KEPT_BYTES_MAX: usize = 100_000_000;
@@ -105,7 +105,8 @@ fn late_beginning(files: &[LogFile], clock: &WallClock, first: Option<&Fact>) ->
     let log = files.iter().find(|it| it.first_ms.is_some() && it.store.is_some())?;
     let at_ns = u64::try_from(log.run_ns(clock, log.first_ms?)?).ok()?;
     let is_new = clock.is_simulated() || first.is_some_and(|it| it.what == What::Started);
-    (at_ns > SECOND && !is_new).then(|| format!("{} begins at {}", log.name, seconds(at_ns)))
+    (at_ns > SECOND && !is_new)
+        .then(|| format!("{} begins at {}", log.name, seconds(at_ns / 1_000_000)))
 }
 
 /// Passes on each fact with its line's length, while `keep` returns true. Returns the log's gap.
@@ -130,7 +131,7 @@ fn read(
         let inferred = corrected_ns.is_some();
         keep(Fact { at_ns, store: log.store, inferred, log: Some(source), ..fact }, text.len())
     });
-    let (name, time) = (&log.name, seconds(at_ns.max(0) as u64));
+    let (name, time) = (&log.name, seconds(at_ns.max(0) as u64 / 1_000_000));
     match end {
         Ok(End::Whole) => None,
         Ok(End::Torn) => log.first_ms.map(|_| format!("{name} is cut at {time}")),

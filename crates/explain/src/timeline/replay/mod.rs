@@ -11,6 +11,7 @@ use crate::timeline::{
     state::{Belief, ClusterState, Process, RegionState},
 };
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::seconds;
 
 /// A store and a region.
 type Replica = (u64, u64);
@@ -74,7 +75,7 @@ pub(crate) fn replay(facts: &[Fact], gaps: &mut Vec<String>) -> (Vec<Event>, Clu
         if !gaps.iter().any(|it| it.starts_with(file)) {
             gaps.push(format!(
                 "{file} lacks an election that PD saw at {}",
-                crate::timeline::seconds(at_ns)
+                seconds(at_ns / 1_000_000)
             ));
         }
     }

@@ -72,7 +72,7 @@ fn logs_that_contradict_the_history_are_noticed() {
     for (ahead_ms, expected) in [
         (0, None),
         (-300, Some("by its log, store-1 acted during its pause at 4.7 s")),
-        (120, Some("by its log, store-2 did not lead when it acknowledged a write at 3.0 s")),
+        (120, Some("by its log, store-2 did not lead when it acknowledged a write at 3 s")),
     ] {
         let mut run = failover(ahead_ms);
         run.serve(DELETE, 2, [3_005, 3_010]);

@@ -115,9 +115,9 @@ fn damaged_logs_cost_only_their_own_facts() {
     huge.expect("opened").set_len(1 << 30).expect("extended");
     let expected = [
         "logs/store-1.log is cut at 0.1 s",
-        "logs/store-3.log was read only up to 16 MB (4.0 s)",
-        "logs/store-3.log begins at 4.0 s",
-        "logs/store-2.log lacks an election that PD saw at 9.0 s",
+        "logs/store-3.log was read only up to 16 MB (4 s)",
+        "logs/store-3.log begins at 4 s",
+        "logs/store-2.log lacks an election that PD saw at 9 s",
     ];
     let timeline = run.timeline();
     assert_eq!(timeline.gaps(), expected);

@@ -8,7 +8,7 @@ use super::{Judged, MS, at, recent::Recent};
 use crate::progress::stall;
 use findings::{Finding, Kind, Subject};
 use histories::jsonl::Text;
-use liveness::seconds;
+use text::words::seconds;
 use transactions::evidence::{Hang, Sent, WAIT_MARGIN_MS, Wait, WaitEnd};
 
 /// The registered bug in which a waiter's timeout and its wake-up block each other.

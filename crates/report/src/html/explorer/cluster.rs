@@ -3,12 +3,13 @@
 //! A list that is too long keeps the items nearest to the time that matters most.
 
 use explain::timeline::Timeline;
-use explain::words::{count, moment, role};
+use explain::words::{moment, role};
 use histories::StepKind;
 use judge::Assessment;
 use run_directory::RunDirectory;
 use serde_json::{Value, json};
 use std::collections::{BTreeSet, BinaryHeap};
+use text::words::count;
 
 /// The length of each list.
 pub const ITEMS_MAX: usize = 20_000;

@@ -1,9 +1,10 @@
 //! Chooses the part of a history that a page holds.
 
-use explain::words::{count, counted, listed, moment};
+use explain::words::moment;
 use histories::Key;
 use judge::Assessment;
 use std::{collections::BTreeSet, ops::RangeInclusive};
+use text::words::{count, counted, listed};
 
 /// The number of operations up to which a page holds them all.
 const OPERATIONS_MAX: u64 = 1_000_000;

@@ -1,11 +1,11 @@
 //! Splits an operation by key as its client saw it, and puts requests and responses into words.
 
-use explain::words::counted;
 use histories::{Answer, Key, Operation, OperationRef, Seen, Step, jsonl::Text};
 use std::{
     collections::BTreeSet,
     hash::{DefaultHasher, Hash, Hasher},
 };
+use text::words::counted;
 
 const KEY_CHARS_MAX: usize = 300;
 const VALUE_CHARS_MAX: usize = 40;

@@ -5,15 +5,11 @@
 //!   `HELD_MAX`. No step that blocks can prolong it.
 //! - No hold is active while a store shuts down or starts.
 
-use super::locked;
 use crate::raft_faults::Traffic;
 use futures::future::BoxFuture;
 use nemesis::Pool;
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
 use tokio::{
     sync::{Notify, OwnedMutexGuard, watch},
@@ -88,13 +84,13 @@ impl Holds {
 
     /// Returns true if a hold may be using the point. Other actions for it would end that hold.
     pub fn uses(&self, point: &str) -> bool {
-        locked(&self.slots).values().any(|it| it.point == point && it.turn.try_lock().is_err())
+        self.slots.lock().values().any(|it| it.point == point && it.turn.try_lock().is_err())
     }
 
     /// Ends a store's hold, and allows no other while the result lives.
     pub async fn exclude(&self, store: u64) -> OwnedMutexGuard<()> {
         let turn = {
-            let mut slots = locked(&self.slots);
+            let mut slots = self.slots.lock();
             let slot = slots.entry(store).or_default();
             slot.end.notify_one();
             Arc::clone(&slot.turn)
@@ -128,7 +124,7 @@ impl Holds {
         store: u64,
         point: &str,
     ) -> Option<(Hold, watch::Sender<Phase>, OwnedMutexGuard<()>)> {
-        let mut slots = locked(&self.slots);
+        let mut slots = self.slots.lock();
         let slot = slots.entry(store).or_default();
         let turn = Arc::clone(&slot.turn).try_lock_owned().ok()?;
         (slot.point, slot.end) = (point.into(), Arc::default());

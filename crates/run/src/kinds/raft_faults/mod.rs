@@ -21,11 +21,12 @@ use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
 use nemesis::{Cluster, Observer, Pool, awake::Instant};
+use parking_lot::Mutex;
 use plan::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep};
 use range::Range;
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::Duration,
 };
 use suspects::Suspects;
@@ -75,10 +76,6 @@ impl Delays {
             _ => None,
         }
     }
-}
-
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Activity for RaftFaults {
@@ -155,7 +152,7 @@ impl Session<'_> {
             .collect();
         let work = async {
             workers.recorded_as_work(stop, join_all(ranges.iter().map(Range::run))).await;
-            let delayed = std::mem::take(&mut *locked(&shared.delayed));
+            let delayed = std::mem::take(&mut *shared.delayed.lock());
             // A store that is down has lost them.
             join_all(delayed.iter().map(|point| target.set_failpoint_everywhere(point, None)))
                 .await;
@@ -204,7 +201,7 @@ impl Shared<'_> {
 
     async fn restart_crashed(&self) {
         let Some(lost) = self.target().lost_processes().pop() else { return };
-        let Some(store) = lost.store.filter(|store| locked(&self.suspects).may_restart(*store))
+        let Some(store) = lost.store.filter(|store| self.suspects.lock().may_restart(*store))
         else {
             self.stop.send_replace(true);
             return;
@@ -216,7 +213,7 @@ impl Shared<'_> {
         let _turn = self.restarts.lock().await;
         let _unheld = self.holds.exclude(store).await;
         let has_started = self.target().start(vec![store]).await.is_ok();
-        locked(&self.suspects).note_restart(store, has_started);
+        self.suspects.lock().note_restart(store, has_started);
     }
 
     /// Waits until the replicas that PD no longer lists have stopped campaigning.
@@ -257,7 +254,7 @@ impl Shared<'_> {
     /// Notes a finding, and saves a plan of the episodes that preceded it in a range, or in all.
     fn report(&self, kind: ObserverFindingKind, name: &str, sentence: &str, range: Option<usize>) {
         let Session { stage, run, progress, .. } = self.session;
-        let mut suspects = locked(&self.suspects);
+        let mut suspects = self.suspects.lock();
         if !suspects.has_room_for(name) {
             return;
         }
@@ -283,7 +280,7 @@ impl Shared<'_> {
         let mut report = ObserverReport::default();
         report.counts =
             self.traffic.counts().into_iter().map(|(name, n)| (name.to_owned(), n)).collect();
-        report.findings = std::mem::take(&mut locked(&self.suspects).findings);
+        report.findings = std::mem::take(&mut self.suspects.lock().findings);
         report.vacuous = match lack {
             Some(lack) => Some(format!("an episode of this plan needs {lack}")),
             None => why_vacuous(|it| report.counts.contains_key(it), is_search).map(Into::into),

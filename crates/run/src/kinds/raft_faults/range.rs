@@ -1,6 +1,6 @@
 //! One key range: its clients, the steps of its episodes, and the check after each.
 
-use super::{Shared, holds::Hold, locked};
+use super::{Shared, holds::Hold};
 use crate::raft_faults::Cast;
 use crate::{observers::inspection, replica_comparison, workers::Workers};
 use client::DirectClient;
@@ -74,14 +74,14 @@ impl<'a> Range<'a> {
         let Shared { traffic, search, suspects, stop, .. } = self.shared;
         let mut is_intact = true;
         while is_intact && !*stop.borrow() {
-            let mut episode = locked(search).episode();
+            let mut episode = search.lock().episode();
             // The history and the saved plans have only the steps that were executed.
             episode.retain(|step| self.shared.delays.lack(step).is_none());
             let Some(cast) = self.cast(&episode).await else {
                 sleep(COMPARE_AGAIN).await;
                 continue;
             };
-            locked(suspects).begin(self.number, &episode);
+            suspects.lock().begin(self.number, &episode);
             let keys = self.workload.counted_range();
             let keys = (Text(keys.start.into_bytes()), Text(keys.end.into_bytes()));
             self.shared.session.recording.nemesis_all(RaftEpisode::new(keys, &episode).events());
@@ -94,7 +94,7 @@ impl<'a> Range<'a> {
             self.is_busy.send_replace(false);
             is_intact = self.check().await;
             traffic.count("episodes");
-            locked(search).learn(episode, traffic.take_new_coverage(self.number));
+            search.lock().learn(episode, traffic.take_new_coverage(self.number));
             // Later writes would cover the damage up.
             self.is_busy.send_replace(is_intact);
         }
@@ -122,7 +122,7 @@ impl<'a> Range<'a> {
                 let (target, point) =
                     (Arc::clone(&self.shared.session.stage.cluster), point.clone());
                 let actions = format!("{DELAYED_PASSES}*sleep({ms})");
-                locked(&self.shared.delayed).insert(point.clone());
+                self.shared.delayed.lock().insert(point.clone());
                 // A store that is down misses it, and a busy one gets it late.
                 let set =
                     async move { target.set_failpoint_everywhere(&point, Some(&actions)).await };
@@ -130,7 +130,7 @@ impl<'a> Range<'a> {
             }
             RaftStep::HoldThreads(point, role) => {
                 // A request that timed out could set the point after its release.
-                locked(&self.shared.delayed).insert(point.clone());
+                self.shared.delayed.lock().insert(point.clone());
                 held.extend(holds.begin(cast.store(*role), point).await);
             }
             RaftStep::Delay(..) => {}

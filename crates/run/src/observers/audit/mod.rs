@@ -27,18 +27,13 @@ use futures::{
     future::{BoxFuture, join_all},
 };
 use judge::audit::{Part, Record, Report, Seen, Timers};
+use parking_lot::Mutex;
 use placement::Placement;
 use polling::{Failure, Polled, poll};
 use rand::{SeedableRng, seq::SliceRandom};
 use scheduling::{Eviction, Exercise, Repair};
-use std::{
-    collections::BTreeSet,
-    sync::{Arc, Mutex},
-    time::Duration,
-};
-use targets::{
-    lacks::Subject, locks::lock, observed_cluster::ObservedCluster, under_test::UnderTest,
-};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use targets::{lacks::Subject, observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{
     task::spawn_blocking,
     time::{sleep, timeout},
@@ -223,7 +218,8 @@ impl<'a> Audit<'a> {
         }
         self.poll(part, it, timers).await;
         if let Err(error) = scheduling::undo(it).await {
-            lock(&self.left_behind)
+            self.left_behind
+                .lock()
                 .push(format!("the audit's {} was not undone: {error}", part.name()));
         }
     }
@@ -292,6 +288,6 @@ impl Observer<'_> for Audit<'_> {
     }
 
     fn left_behind(&self) -> Vec<String> {
-        lock(&self.left_behind).clone()
+        self.left_behind.lock().clone()
     }
 }

@@ -18,12 +18,9 @@ use histories::{
 };
 use judge::key_count::KeyCounts;
 use nemesis::{Cluster, Observer, Region, SharedState, Store, TargetError, awake::Instant};
+use parking_lot::{Mutex, MutexGuard};
 use plan::{key_range::CountedRange, scenario::ScenarioConfig};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use text::progress::Progress;
 use tokio::sync::watch;
@@ -226,7 +223,7 @@ impl Script {
     }
 
     fn changes(&self) -> MutexGuard<'_, Records> {
-        self.changes.lock().unwrap_or_else(PoisonError::into_inner)
+        self.changes.lock()
     }
 }
 

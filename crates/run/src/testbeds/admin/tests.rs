@@ -2,9 +2,9 @@
 
 use super::*;
 use episodes::admin::Round;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
-use std::{net::SocketAddr, sync::Mutex};
-use targets::locks::lock;
+use std::net::SocketAddr;
 use tokio::{
     io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader},
     net::{TcpListener, TcpStream},
@@ -65,7 +65,7 @@ async fn serve(stream: TcpStream, server: usize, state: &Mutex<StandIn>) -> std:
     let mut body = vec![0; length.unwrap_or(0)];
     stream.read_exact(&mut body).await?;
     let request = head.split(" HTTP/").next().unwrap_or_default();
-    let response = lock(state).respond(server, request, &body);
+    let response = state.lock().respond(server, request, &body);
     stream.write_all(response.as_bytes()).await
 }
 

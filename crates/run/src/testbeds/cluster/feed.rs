@@ -8,20 +8,18 @@ use client::{
 use episodes::Trouble;
 use histories::Key;
 use nemesis::awake::Instant;
+use parking_lot::Mutex;
 use proto::{
     keys::KeyMode,
     kvrpcpb::{MvccInfo, Op},
 };
-use std::{
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{sync::Arc, time::Duration};
 use tokio::{task::JoinSet, time::sleep};
 use transactions::change_feed::{
     Checked, Checker, REPEATS_OF_A_STALL, Record, Support, Violation, Writes,
 };
 
-use crate::testbeds::stores::{POLL, locked};
+use crate::testbeds::stores::POLL;
 
 /// A subscription has read the region's locks here, and the store has not merged them yet.
 const AFTER_LOCK_SCAN: &str = "before_schedule_resolver_ready";
@@ -53,8 +51,7 @@ impl Subscriptions {
             DirectClient::new(pd, DirectOptions { api_version, ..DirectOptions::default() });
         let records = Arc::new(Mutex::new(Vec::new()));
         let sink = Arc::clone(&records);
-        let feed =
-            ChangeFeed::new(client, KeyMode::Transactional, move |it| locked(&sink).push(it));
+        let feed = ChangeFeed::new(client, KeyMode::Transactional, move |it| sink.lock().push(it));
         Self {
             feed: Arc::new(feed),
             stores,
@@ -87,7 +84,7 @@ impl Subscriptions {
             }
         }
         let mut checker = Checker::new(writes).on(&self.stores);
-        locked(&self.records).iter().cloned().for_each(|record| checker.observe(record));
+        self.records.lock().iter().cloned().for_each(|record| checker.observe(record));
         checker
     }
 
@@ -97,7 +94,7 @@ impl Subscriptions {
     }
 
     fn initialized(&self) -> usize {
-        locked(&self.records).iter().filter(|it| matches!(it, Record::Initialized(_))).count()
+        self.records.lock().iter().filter(|it| matches!(it, Record::Initialized(_))).count()
     }
 }
 
@@ -189,7 +186,7 @@ impl Cluster {
         own.tasks.shutdown().await;
         own.progress.clear();
         own.ranges.clear();
-        locked(&own.records).clear();
+        own.records.lock().clear();
     }
 }
 
@@ -204,7 +201,7 @@ mod tests {
         let mut own =
             Subscriptions::new(vec!["pd".into()], client::ApiVersion::V1, Support::default());
         own.ranges.push((b"a".to_vec(), b"a0".to_vec()));
-        *locked(&own.records) = records;
+        *own.records.lock() = records;
         let write = MvccWrite {
             start_ts: 1,
             commit_ts: 2,

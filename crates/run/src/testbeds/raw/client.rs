@@ -5,16 +5,14 @@ use super::{
     files::Backup,
     link::{DONE_WITHIN, Link},
 };
-use crate::testbeds::stores::{Route, locked};
+use crate::testbeds::stores::Route;
 use episodes::raw::{Argument, Call, Flag, Format, Keys, Response, Sequence, Step, Trace, Verb};
+use parking_lot::Mutex;
 use proto::keys::{decode_first, decoded_bound, encoded};
 use proto::read_paths::Error;
 use std::{
     ops::Range,
-    sync::{
-        Mutex,
-        atomic::{AtomicBool, AtomicU32, Ordering},
-    },
+    sync::atomic::{AtomicBool, AtomicU32, Ordering},
     time::Instant,
 };
 
@@ -64,7 +62,7 @@ impl Record {
 
     /// Never returns the same time twice.
     pub fn now_us(&self) -> u64 {
-        let mut last = locked(&self.last_us);
+        let mut last = self.last_us.lock();
         *last = (self.began.elapsed().as_micros() as u64).max(*last + 1);
         *last
     }
@@ -85,7 +83,7 @@ impl Record {
         let (response, time_us) =
             (result.clone().unwrap_or(Response::Lost), start_us..self.now_us());
         let Task { at: step, client, step: Step { verb, .. } } = task;
-        locked(&self.trace).calls.push(Call {
+        self.trace.lock().calls.push(Call {
             step,
             client,
             verb: *verb,
@@ -98,7 +96,7 @@ impl Record {
     }
 
     pub fn finish(&self) -> Trace {
-        let mut trace = std::mem::take(&mut *locked(&self.trace));
+        let mut trace = std::mem::take(&mut *self.trace.lock());
         trace.calls.sort_by_key(|it| it.time_us.start);
         trace
     }
@@ -106,7 +104,7 @@ impl Record {
 
 impl<'a> Client<'a> {
     pub fn new(link: &'a dyn Link, sequence: &'a Sequence, record: &'a Record) -> Self {
-        let keys = Keys::new(sequence, locked(&record.trace).number);
+        let keys = Keys::new(sequence, record.trace.lock().number);
         Self { link, sequence, keys, backups: Mutex::default(), record, is_abandoned: false.into() }
     }
 

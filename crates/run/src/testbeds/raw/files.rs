@@ -4,7 +4,6 @@ use super::{
     calls::{only, served},
     client::{Client, Part, Task},
 };
-use crate::testbeds::stores::locked;
 use episodes::raw::{Checksum, Flag, Format, Response, Step, Value, Verb};
 use prost::Message;
 use proto::kvrpcpb::ApiVersion;
@@ -106,7 +105,7 @@ impl Client<'_> {
             Ok(Response::Checksum(sum))
         })?;
         if task.step.is_restorable() {
-            *locked(&self.backups) = taken;
+            *self.backups.lock() = taken;
         }
         Ok(())
     }
@@ -150,7 +149,7 @@ impl Client<'_> {
 
     /// Restores the last backup. Its range is emptied first, because newer versions would hide it.
     pub fn restore(&self, task: Task<'_>) -> Result<(), Error> {
-        let (delete, backups) = (Step::of(Verb::DeleteRange), locked(&self.backups).clone());
+        let (delete, backups) = (Step::of(Verb::DeleteRange), self.backups.lock().clone());
         for backup in backups {
             let deleting = Task { step: &delete, ..task };
             if self.in_regions(deleting, backup.keys.clone(), 0, |it| self.send(&delete, it, 0))? {

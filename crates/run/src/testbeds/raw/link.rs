@@ -2,16 +2,14 @@
 
 use crate::testbeds::{
     cluster::other,
-    stores::{Route, Stores, locked},
+    stores::{Route, Stores},
 };
 use ::client::PdHttp;
 use episodes::Trouble;
 use nemesis::awake::Instant;
+use parking_lot::Mutex;
 use proto::read_paths::{Error, Scratch};
-use std::{
-    sync::{Arc, Mutex},
-    time::Duration,
-};
+use std::{sync::Arc, time::Duration};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::runtime::Handle;
 use tonic::Code;
@@ -138,7 +136,7 @@ impl Link for Live {
     }
 
     fn new_directory(&self) -> Result<String, Error> {
-        locked(&self.scratch).new_directory()
+        self.scratch.lock().new_directory()
     }
 
     fn pause(&self) {

@@ -5,11 +5,9 @@ use super::{
     link::Link,
     wave::run_own_steps,
 };
-use crate::testbeds::{
-    gate::Call,
-    stores::{Route, locked},
-};
+use crate::testbeds::{gate::Call, stores::Route};
 use episodes::raw::{RawFinding, Response, Sequence, Step, Trace, Verb};
+use parking_lot::Mutex;
 use prost::Message;
 use proto::read_paths::{Error, wire};
 use proto::{
@@ -18,7 +16,7 @@ use proto::{
     metapb::{Peer, Region},
 };
 use serde_json::json;
-use std::{collections::VecDeque, sync::Mutex};
+use std::collections::VecDeque;
 
 type Responses = VecDeque<(&'static str, Vec<u8>)>;
 const NOW: u64 = 77;
@@ -42,8 +40,7 @@ impl Link for Recorded {
         let mut response = Vec::new();
         if let Some(responses) = &self.responses {
             let name;
-            (name, response) =
-                locked(responses).pop_front().ok_or(Error::unavailable("silence"))?;
+            (name, response) = responses.lock().pop_front().ok_or(Error::unavailable("silence"))?;
             assert_eq!(method.rsplit('/').next(), Some(name));
         }
         let call = |message: Vec<u8>| Call {
@@ -51,7 +48,7 @@ impl Link for Recorded {
             path: method.into(),
             message: message.into(),
         };
-        locked(&self.requests).extend(request.pop().map(call));
+        self.requests.lock().extend(request.pop().map(call));
         Ok(vec![response])
     }
 
@@ -85,7 +82,7 @@ pub(crate) fn requests_of(sequence: &Sequence) -> Vec<Call> {
         let step = &Step { times: 1, ..step.clone() };
         let _ = client.execute(Task { at, client: 0, step });
     }
-    std::mem::take(&mut locked(&link.requests))
+    std::mem::take(&mut link.requests.lock())
 }
 
 struct Outcome {
@@ -125,7 +122,7 @@ fn execute(edit: impl FnOnce(&mut Responses)) -> Outcome {
         result,
         trace,
         symptoms,
-        requests: locked(&link.requests).iter().map(|it| it.message.to_vec()).collect(),
+        requests: link.requests.lock().iter().map(|it| it.message.to_vec()).collect(),
     }
 }
 

@@ -5,18 +5,16 @@ use super::{
     client::{Client, Record, Task},
     link::{Link, Live},
 };
-use crate::testbeds::{cluster::other, stores::locked};
+use crate::testbeds::cluster::other;
 use episodes::{
     Trouble,
     raw::{Sequence, Trace, has_lasting_read},
 };
 use nemesis::Pool;
+use parking_lot::{Condvar, Mutex};
 use proto::read_paths::Error;
 use std::{
-    sync::{
-        Condvar, Mutex,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::atomic::{AtomicBool, Ordering},
     thread::{ScopedJoinHandle, scope, sleep},
     time::{Duration, Instant},
 };
@@ -53,8 +51,9 @@ struct End {
 
 impl End {
     fn comes_within(&self, time: Duration) -> bool {
-        let waited = self.signal.wait_timeout_while(locked(&self.has_come), time, |it| !*it);
-        waited.map_or(true, |it| *it.0)
+        let mut has_come = self.has_come.lock();
+        self.signal.wait_while_for(&mut has_come, |has_come| !*has_come, time);
+        *has_come
     }
 }
 
@@ -107,7 +106,7 @@ impl RawCluster<'_> {
 /// Advances each sequence to its next shared step, or to its end.
 pub(super) fn run_own_steps(places: &mut [(&Client<'_>, usize)]) -> Result<(), Error> {
     let queue = Mutex::new(places.iter_mut());
-    let next = || locked(&queue).next();
+    let next = || queue.lock().next();
     let work = || {
         while let Some((client, at)) = next() {
             while let Some(step) = client.sequence.steps.get(*at).filter(|it| !it.verb.is_shared())
@@ -177,7 +176,7 @@ fn overlapped<T>(
             sleep(HEAD_START);
         }
         let result = work();
-        *locked(&end.has_come) = true;
+        *end.has_come.lock() = true;
         end.signal.notify_all();
         joined(threads).and(result)
     })

@@ -11,12 +11,13 @@ use crate::clock::Clock;
 use client::{Answer, Cause, ClientError, Operation, Reply};
 use futures::future::BoxFuture;
 use histories::{Event, Header, Process, Recorder, RecorderOptions, What, jsonl};
+use parking_lot::Mutex;
 use plan::config::{
     ApiVersion, AtomicMode, ClientName, Distribution, WorkloadConfig, WorkloadName,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Mutex, atomic::AtomicU64},
+    sync::atomic::AtomicU64,
 };
 use tempfile::TempDir;
 use versions::VersionedLibrary;
@@ -39,7 +40,7 @@ struct Library {
 
 impl Library {
     fn apply(&self, request: &Operation) -> Answer {
-        let mut data = self.data.lock().expect("no test panics under the lock");
+        let mut data = self.data.lock();
         match request.clone() {
             Operation::Get { key } => Answer::Got(data.get(&key).cloned()),
             Operation::Put { key, value, .. } => {

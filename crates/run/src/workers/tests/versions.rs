@@ -5,11 +5,8 @@ use client::{
 };
 use futures::future::BoxFuture;
 use histories::{Committed, Key, Mode, Seen, Step, Value};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 const ANSWER_AFTER: Duration = Duration::from_millis(2);
 
@@ -42,10 +39,6 @@ impl VersionedLibrary {
     pub fn new(loses_updates: bool) -> Self {
         Self { state: Arc::default(), loses_updates }
     }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no test panics under the lock")
-    }
 }
 
 impl Open {
@@ -57,7 +50,8 @@ impl Open {
                 let mut before = versions.filter(|(commit_ts, _)| *commit_ts <= self.start_ts);
                 before.next_back().map(|(_, value)| value.clone())
             };
-            let value = self.writes.get(key).cloned().or_else(|| newest(&self.library.state()));
+            let value =
+                self.writes.get(key).cloned().or_else(|| newest(&self.library.state.lock()));
             match step {
                 Step::Read(_) => self.seen.push(Seen::Value(value)),
                 Step::ReadLocked(_) => {
@@ -71,7 +65,7 @@ impl Open {
     }
 
     fn outcome(self) -> RequestOutcome {
-        let mut state = self.library.state();
+        let mut state = self.library.state.lock();
         state.timestamp += 1;
         state.commits += 1;
         let (commit_ts, number) = (state.timestamp, state.commits);
@@ -137,7 +131,7 @@ impl RawKv for VersionedLibrary {
     ) -> BoxFuture<'a, Result<Box<dyn OpenTransaction>, Reply>> {
         Box::pin(async move {
             let start_ts = {
-                let mut state = self.state();
+                let mut state = self.state.lock();
                 state.timestamp += 1;
                 state.timestamp
             };

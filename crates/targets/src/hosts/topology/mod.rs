@@ -214,11 +214,8 @@ impl Topology {
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
 pub fn tiup_file(name: &str) -> Result<PathBuf, String> {
-    let home = std::env::var_os("TIUP_HOME").filter(|it| !it.is_empty()).map(PathBuf::from);
-    let home = home.unwrap_or_else(|| std::env::home_dir().unwrap_or_default().join(".tiup"));
-    let clusters = home.join("storage/cluster/clusters");
+    let clusters = crate::tiup::home().join("storage/cluster/clusters");
     let entries = std::fs::read_dir(&clusters).into_iter().flatten().flatten();
     let mut names: Vec<String> = entries.map(|it| it.file_name().display().to_string()).collect();
     if names.iter().any(|it| it == name) {

@@ -76,9 +76,11 @@ fn the_encoding_does_not_matter() {
     let utf16: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
     let plain = parse(SMALL).expect("valid");
     assert_eq!((&plain.user, &plain.key, plain.by_host().len()), (&None, &None, 1));
-    for variant in [windows.into_bytes(), utf16, [b"# \xe9\n", SMALL.as_bytes()].concat()] {
+    for variant in [windows.into_bytes(), utf16] {
         assert_eq!(parse(variant).as_ref(), Ok(&plain));
     }
+    let error = parse([b"# \xe9\n", SMALL.as_bytes()].concat()).expect_err("Latin-1");
+    assert!(error.to_string().contains("line 1 is not UTF-8"), "{error}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! Like tiup's parser, it follows merge keys (`<<`) and takes `yes` and `on` for true.
 
 use super::TopologyError;
+use run_directory::plain_file;
 use std::{collections::BTreeMap, net::Ipv6Addr};
 use yaml_rust2::{Event, ScanError, Yaml, YamlLoader, parser::Parser};
 
@@ -10,20 +11,9 @@ const DEPTH_MAX: usize = 64;
 /// The largest size of a document in bytes, with the copies of its anchors and aliases.
 const EXPANDED_MAX: usize = 64 << 20;
 
-/// Parses the only document of a file in UTF-8 or UTF-16.
+/// Parses the only document of a file.
 pub fn document(bytes: &[u8]) -> Result<Yaml, TopologyError> {
-    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        String::from_utf16_lossy(
-            &bytes.as_chunks().0.iter().map(|it| unit(*it)).collect::<Vec<_>>(),
-        )
-    };
-    let text = match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        // Comments may be in any encoding.
-        _ => String::from_utf8_lossy(bytes).into_owned(),
-    };
-    let text = text.trim_start_matches('\u{feff}');
+    let text = &plain_file::decode(bytes).map_err(|error| error.to_string())?;
     let invalid = |error: ScanError| format!("it is not valid YAML: {error}");
     if let Some(limit) = exceeded_limit(text).map_err(invalid)? {
         return Err(TopologyError::limit(limit));
@@ -164,8 +154,8 @@ impl<'a> Node<'a> {
             Yaml::Boolean(flag) => flag.to_string(),
             _ => return Err(self.error("is not a single value")),
         };
-        if text.contains(|it: char| it.is_control() || it == char::REPLACEMENT_CHARACTER) {
-            return Err(self.error("has a control character, or is not in UTF-8"));
+        if text.contains(char::is_control) {
+            return Err(self.error("has a control character"));
         }
         Ok(Some(text).filter(|it| !it.is_empty()))
     }

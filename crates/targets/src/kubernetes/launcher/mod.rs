@@ -18,12 +18,12 @@ use crate::{
     host_shell::waiting::retried_for,
 };
 use manifests::Manifests;
+use parking_lot::Mutex;
 use serde_json::Value;
 use session::{Broken, RECONNECT_WITHIN, Session};
 use std::{
     ffi::OsString,
     path::PathBuf,
-    sync::Mutex,
     thread::sleep,
     time::{Duration, Instant},
 };

@@ -2,13 +2,11 @@
 
 use super::{Launcher, Task, manifests::Manifests, tester_pod::TesterPod};
 use crate::{host_shell::waiting::retried, kubernetes::Pod};
+use parking_lot::Mutex;
 use std::{
     collections::BTreeSet,
     path::Path,
-    sync::{
-        Mutex,
-        mpsc::{self, RecvTimeoutError},
-    },
+    sync::mpsc::{self, RecvTimeoutError},
     time::Duration,
 };
 

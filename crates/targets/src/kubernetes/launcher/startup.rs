@@ -8,7 +8,6 @@ use crate::{
         Pod,
         pod::{items, text},
     },
-    locks::lock,
 };
 use serde_json::Value;
 use std::{
@@ -39,7 +38,7 @@ impl Session<'_> {
         if cluster.why_no_agents.is_some() {
             return Ok(());
         }
-        let mut full_nodes = lock(&self.full_nodes);
+        let mut full_nodes = self.full_nodes.lock();
         let (servers, mut own) = (cluster.pods()?, self.launcher.own_pods("agent")?);
         let is_replaced = |pod: &mut Pod| {
             let reason = text(&pod.0["status"]["reason"]);
@@ -72,7 +71,7 @@ impl Session<'_> {
         loop {
             let pods = retried(|| {
                 // No agent is between its deletion and its replacement while this is held.
-                let _replacing = lock(&self.full_nodes);
+                let _replacing = self.full_nodes.lock();
                 self.launcher.own_pods(container)
             })?;
             let waiting = pods.iter().find(|it| it.status_of(container)["ready"] != true);

@@ -1,14 +1,15 @@
 //! The real [`UnderTest`] over simulated hosts. Only its HTTP requests to PD are replaced.
 
 use super::world::World;
-use crate::{locks::lock, under_test::UnderTest};
+use crate::under_test::UnderTest;
 use futures::future::BoxFuture;
 use nemesis::{
     Cluster, Disturbance, Pds, Pending, ProcessState, Region, RegionId, Scope, SeenProcess, Server,
     Store, StoreId, TargetError, Verb,
     gate::{Guarded, Ledger, Outage, Step},
 };
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 use tokio::time::{Instant, sleep};
 
 pub struct Simulated {
@@ -25,7 +26,7 @@ impl Simulated {
     ) -> BoxFuture<'a, T> {
         Box::pin(async move {
             let result = call.await;
-            let owed = std::mem::take(&mut lock(&self.world).owed);
+            let owed = std::mem::take(&mut self.world.lock().owed);
             if !owed.is_zero() {
                 sleep(owed).await;
             }
@@ -36,7 +37,7 @@ impl Simulated {
     fn healing<'a, T: Send + 'a>(&'a self, call: Pending<'a, T>) -> Pending<'a, T> {
         self.timed(async move {
             call.await.inspect_err(|_| {
-                _ = lock(&self.world).healing_failed_at.get_or_insert(Instant::now());
+                _ = self.world.lock().healing_failed_at.get_or_insert(Instant::now());
             })
         })
     }
@@ -46,7 +47,7 @@ impl Simulated {
         injects: bool,
         respond: impl FnOnce(&mut World) -> T,
     ) -> Pending<'_, T> {
-        let mut world = lock(&self.world);
+        let mut world = self.world.lock();
         // In a calm world PD always responds, so that every skipped fault is the gate's doing.
         world.has_just_failed = true;
         let response = world.transport((injects, 5), |it| it.pd_leader().map(|_| respond(it)));
@@ -143,7 +144,7 @@ impl Cluster for Simulated {
     }
 
     fn disturb(&self, fault: usize, what: Disturbance, scope: Option<Scope>) -> Pending<'_, ()> {
-        lock(&self.world).check_injection();
+        self.world.lock().check_injection();
         self.timed(self.real.disturb(fault, what, scope))
     }
 

@@ -11,7 +11,6 @@ use super::UnderTest;
 use crate::{
     host_shell::simulated,
     hosts::Hosts,
-    locks::lock,
     machines::Machines,
     running::RunningCluster,
     state::{OwnRecord, TesterRecord},
@@ -23,11 +22,12 @@ use nemesis::{
     Observer, Options, Pace, ProcessState, Scheduled, Server,
     gate::Gate,
 };
+use parking_lot::Mutex;
 use plan::config::TargetConfig;
 use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::Duration,
 };
 use tokio::{
@@ -120,7 +120,7 @@ fn recorded_hosts(record: &OwnRecord) -> Vec<String> {
 async fn run(cluster: &Arc<Simulated>, schedule: &[Scheduled]) -> (NemesisReport, Vec<String>) {
     let (gate, (stopper, stop)) = (Gate::of(&**cluster), watch::channel(false));
     let mut options = Options::default();
-    options.limits = Some(lock(&cluster.world).limits);
+    options.limits = Some(cluster.world.lock().limits);
     let faults = nemesis::run_with(schedule, options, cluster.clone(), Arc::new(NoClients), stop);
     let (report, _) = futures::future::join(faults, async {
         sleep(TIME).await;
@@ -169,9 +169,9 @@ async fn violations(seed: u64, has_gate: bool) -> BTreeSet<&'static str> {
         UnderTest::around(&TargetConfig::Embedded, Arc::clone(&record), Default::default(), join);
     let cluster = Arc::new(Simulated { real: real.await.expect("joined"), world, has_gate });
     assert_eq!(recorded_hosts(&record).len(), SERVERS.len());
-    let grace = if lock(&cluster.world).is_calm { CALM_ENDS_WITHIN } else { ENDS_WITHIN };
+    let grace = if cluster.world.lock().is_calm { CALM_ENDS_WITHIN } else { ENDS_WITHIN };
     let ended = timeout(TIME + grace, run(&cluster, &schedule)).await;
-    let mut world = lock(&cluster.world);
+    let mut world = cluster.world.lock();
     match ended {
         Ok((report, advice)) => check_end(&mut world, &report, &advice, &recorded_hosts(&record)),
         Err(_) => world.require(false, "no end within the deadline"),

@@ -1,12 +1,12 @@
 //! Simulated hosts and PD. They know what is really down, and note each fault that exceeds consent.
 
-use crate::{host_shell::simulated::SimulatedHosts, locks::lock, outages::PdView};
+use crate::{host_shell::simulated::SimulatedHosts, outages::PdView};
 use client::pd_http::{MemberHealth, PdStore};
 use nemesis::{Limits, NetworkPlace, ProcessState};
+use parking_lot::Mutex;
 use rand::{RngExt, rngs::StdRng};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::Mutex,
     time::Duration,
 };
 use tokio::time::Instant;
@@ -206,7 +206,7 @@ impl World {
 
 impl SimulatedHosts for Mutex<World> {
     fn call(&self, name: &str, words: &[&str]) -> Result<String, String> {
-        let mut world = lock(self);
+        let mut world = self.lock();
         let unmanaged_for = world.manager_stops_at.map(|at| at.elapsed()).unwrap_or_default();
         let Some(host) = world.hosts.get_mut(name) else {
             let restarts = unmanaged_for.is_zero().then(String::new);
@@ -231,10 +231,10 @@ impl SimulatedHosts for Mutex<World> {
     }
 
     fn now(&self) -> std::time::Instant {
-        (Instant::now() + lock(self).owed).into_std()
+        (Instant::now() + self.lock().owed).into_std()
     }
 
     fn sleep(&self, length: Duration) {
-        lock(self).owed += length;
+        self.lock().owed += length;
     }
 }

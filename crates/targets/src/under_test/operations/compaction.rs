@@ -1,9 +1,6 @@
 //! Forces a compaction through a store's debug service, and observes its result.
 
-use crate::{
-    locks::lock,
-    under_test::{UnderTest, faults::failed},
-};
+use crate::under_test::{UnderTest, faults::failed};
 use client::{DirectOptions, direct::Connection};
 use futures::{
     FutureExt,
@@ -27,7 +24,7 @@ const REGIONS_MAX: usize = 8;
 impl UnderTest {
     /// Compacts the column family of raw keys on all stores that respond.
     pub fn compact_raw_keys(&self) -> BoxFuture<'_, ()> {
-        let stores: Vec<StoreId> = lock(&self.places).keys().copied().collect();
+        let stores: Vec<StoreId> = self.places.lock().keys().copied().collect();
         let compact =
             |store| async move { compact_family(&mut self.debug_client(store)?, "default").await };
         join_all(stores.into_iter().map(compact)).map(drop).boxed()
@@ -50,7 +47,7 @@ impl UnderTest {
     }
 
     fn debug_client(&self, store: StoreId) -> Result<DebugClient<Connection>, TargetError> {
-        let address = lock(&self.places).get(&store).map(|place| place.address.clone());
+        let address = self.places.lock().get(&store).map(|place| place.address.clone());
         let address = address.ok_or(TargetError::NoSuchStore(store))?;
         let connector = DirectOptions::default().with_security(self.security()).connector;
         Ok(DebugClient::new(connector.connect(&address, CONNECTS_WITHIN).map_err(failed)?))

@@ -5,7 +5,6 @@
 
 use crate::{
     deployment::StorePlace,
-    locks::lock,
     observed_cluster::ObservedCluster,
     under_test::{UnderTest, faults::failed},
 };
@@ -40,7 +39,7 @@ impl UnderTest {
         self.disks.extend(disks);
         self.small_disks.extend(small_disks);
         self.groups.extend(groups);
-        if let Some(place) = lock(&self.places).get(&store) {
+        if let Some(place) = self.places.lock().get(&store) {
             self.network.note_called(store, &place.address);
         }
         let is_up = || async move {
@@ -94,7 +93,7 @@ impl UnderTest {
         let is_running = |place: &StorePlace| {
             place.process.as_ref().is_some_and(|it| it.state() != ProcessState::Gone)
         };
-        let all_run = lock(&self.places).values().all(is_running);
+        let all_run = self.places.lock().values().all(is_running);
         let obstacle = match self.missing().await {
             Some(missing) => missing,
             None if !all_run => "a store is down".to_owned(),

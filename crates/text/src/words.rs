@@ -1,0 +1,72 @@
+//! Numbers, times, lists and paragraphs as people read them.
+
+use crate::escaped;
+use std::{borrow::Cow, fmt::Display};
+use textwrap::{Options, WordSplitter};
+
+/// Returns a whole number in groups of three digits: "12,345".
+pub fn count(number: impl Display) -> String {
+    let digits = number.to_string();
+    let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
+    groups.collect::<Vec<_>>().join(",")
+}
+
+/// Returns a whole number with its noun, whose plural must be regular: "1 key", "2,000 keys".
+pub fn counted(number: impl Display, noun: &str) -> String {
+    let number = count(number);
+    let ending = if number == "1" { "" } else { "s" };
+    format!("{number} {noun}{ending}")
+}
+
+/// Returns "a", "a and b", or "a, b and c".
+pub fn listed(items: &[String]) -> String {
+    match items {
+        [] => String::new(),
+        [only] => only.clone(),
+        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+    }
+}
+
+/// Returns a duration to a tenth of a second: "1.5 s", "2 s".
+pub fn seconds(ms: u64) -> String {
+    let number = format!("{:.1}", ms as f64 / 1e3);
+    format!("{} s", number.trim_end_matches(".0"))
+}
+
+/// Returns a time in seconds without a unit, rounded to between one and nine decimals. It uses no
+/// float, which would lose the last digits of a time since 1970.
+pub fn decimal_seconds(ns: u64, decimals: u32) -> String {
+    let unit_ns = 10_u64.pow(9 - decimals);
+    let units_per_second = 10_u64.pow(decimals);
+    let units = ns.saturating_add(unit_ns / 2) / unit_ns;
+    let width = decimals as usize;
+    format!("{}.{:0width$}", units / units_per_second, units % units_per_second)
+}
+
+/// Breaks a text at its spaces into lines of at most `columns`. A longer word stands alone. The text
+/// is [`escaped`] first, so that it cannot begin a line of its own.
+pub fn wrapped(text: &str, columns: usize) -> Vec<String> {
+    let options =
+        Options::new(columns).break_words(false).word_splitter(WordSplitter::NoHyphenation);
+    textwrap::wrap(&escaped(text), options).into_iter().map(Cow::into_owned).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_and_times() {
+        assert_eq!([0, 1, 12_345].map(|n| counted(n, "key")), ["0 keys", "1 key", "12,345 keys"]);
+        assert_eq!([1_500, 10_000].map(seconds), ["1.5 s", "10 s"]);
+        assert_eq!(decimal_seconds(1_999_500_000, 3), "2.000");
+        assert_eq!(decimal_seconds(1_795_461_767_471_455_057, 9), "1795461767.471455057");
+    }
+
+    #[test]
+    fn lines_break_only_at_spaces_and_wide_characters_take_two_columns() {
+        assert_eq!(wrapped("a pause-leader b  c", 6), ["a", "pause-leader", "b  c"]);
+        assert_eq!(wrapped("漢字 漢字", 8), ["漢字", "漢字"]);
+        assert_eq!(wrapped("k\nVALID", 80), ["k\\nVALID"]);
+    }
+}
