@@ -65,7 +65,7 @@ mkdir -p "$data/region-meta"; $serve "$@""#;
     let verdict = verdict(&place);
     assert_eq!(verdict["key-counts"], json!({ "before": 20, "after": 21 }));
     let [crash] = &verdict["crashes"].as_array().expect("crashes")[..] else { panic!("{verdict}") };
-    assert_eq!(crash["signature"], "pd main.go: no start: [PD:leveldb:ErrLevelDBOpen]MANIFEST-N");
+    assert_eq!(crash["signature"], "pd main.go: no start: [PD:leveldb:ErrLevelDBOpen]");
     assert_eq!(verdict["checked"]["validity"], "valid");
     assert!(place.latest().join("data/pd1-damaged-1/region-meta").is_dir());
 

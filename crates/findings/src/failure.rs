@@ -1,6 +1,6 @@
 //! [`Failure`]: the bug that a run showed, in a form that other runs can be compared with.
 
-use crate::{Finding, RunVerdict, Severity, ranked};
+use crate::{Finding, RunVerdict, Severity, migrate, ranked};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -9,9 +9,12 @@ use std::collections::BTreeSet;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Failure {
-    severity: Severity,
+    pub(crate) severity: Severity,
     /// An identity without a slash stands for all of its kind.
-    identities: BTreeSet<String>,
+    pub(crate) identities: BTreeSet<String>,
+    /// Crashes of which only an earlier release's identity is known.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) earlier_crashes: BTreeSet<String>,
 }
 
 impl Failure {
@@ -21,7 +24,7 @@ impl Failure {
         let rank = |it: &Finding| (it.is_new_failure(), it.severity);
         let peers = findings.iter().filter(|it| rank(it) == rank(first));
         let identities = peers.map(|it| it.identity.clone()).collect();
-        Some(Self { severity: first.severity, identities })
+        Some(Self { severity: first.severity, identities, earlier_crashes: BTreeSet::new() })
     }
 
     /// Returns true if the findings of another run show this failure again.
@@ -29,7 +32,8 @@ impl Failure {
         findings.iter().any(|it| {
             it.severity == self.severity
                 && (self.identities.contains(&it.identity)
-                    || self.identities.contains(&it.kind.id()))
+                    || self.identities.contains(&it.kind.id())
+                    || self.earlier_crashes.iter().any(|earlier| migrate::names(earlier, it)))
         })
     }
 

@@ -10,9 +10,11 @@ mod finding;
 mod gap;
 mod kind;
 pub mod known;
+pub mod migrate;
 #[cfg(test)]
 mod properties;
 mod requested;
+pub mod signature;
 mod verdict;
 
 pub use failure::Failure;

@@ -196,7 +196,7 @@ fn distinct(recorded: impl Iterator<Item = Vec<FindingReport>>) -> Vec<FindingRe
 
 /// The registry decides later whether its cause excuses it on this version.
 pub(crate) fn finding(report: &FindingReport) -> findings::Finding {
-    let crash = report.crash.as_deref().map(crate::crashes::signature::of_quote);
+    let crash = report.crash.as_deref().map(findings::signature::of_quote);
     let mut finding = findings::Finding::new(Kind::Episode, &report.symptom, &report.sentence)
         .distinguished_by(report.known.as_ref().or(crash.as_ref()).unwrap_or(&report.symptom))
         .about(Some(Subject::Episode(report.number)))

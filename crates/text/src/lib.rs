@@ -3,7 +3,7 @@
 //! Everything that is printed goes through here, and foreign text is never printed unchanged. Keys,
 //! values, names and errors may hold dangerous characters. Some move the cursor, change the reading
 //! direction, are invisible, or begin a new line that looks like a verdict. Each is shown as an
-//! escape (`\u{1b}`, `\n`).
+//! escape (`\u{1b}`, `\n`). So is what GitHub's runner would take for a command.
 //!
 //! If the reader has gone (a closed pipe or terminal), the run goes on. Such lines are lost,
 //! the files of the run directory are not. Lines that are lost in another way, as on a full disk,
@@ -74,36 +74,43 @@ pub fn result(line: impl Display) {
     if RESULTS_GO_TO_STDERR.load(Ordering::Relaxed) {
         return note(line);
     }
-    print(Escaped(line));
+    print(without_commands(&escaped(line)));
+}
+
+/// Prints a command to GitHub's runner, such as `::error::…`. No other function prints one.
+pub fn annotation(line: impl Display) {
+    let stream =
+        if RESULTS_GO_TO_STDERR.load(Ordering::Relaxed) { Stream::Err } else { Stream::Out };
+    stream.send(format!("{}\n", Escaped(line)));
 }
 
 /// Prints a line of the result that is already escaped, and may have our own colours.
 pub fn prepared(line: &str) {
-    print(line);
+    print(without_commands(line));
 }
 
 /// Prints lines in a format whose strings can hold `\u` and four digits, as JSON and EDN. Returns
 /// false once lines were lost.
 pub fn data(text: impl Display) -> bool {
-    print(EscapedData(text))
+    print(escaped_data(text))
 }
 
 /// Prints a line about the progress.
 pub fn note(line: impl Display) {
     if !NOTES_ARE_SILENCED.load(Ordering::Relaxed) {
-        Stream::Err.offer(format!("{}\n", Escaped(line)));
+        Stream::Err.offer(without_commands(&escaped(line)) + "\n");
     }
 }
 
 /// Prints the failure that ends the program, even if notes are left out.
 pub fn failure(sentence: impl Display) {
-    Stream::Err.send(format!("jepsen-tikv: {}\n", Escaped(sentence)));
+    Stream::Err.send(without_commands(&format!("jepsen-tikv: {}\n", Escaped(sentence))));
 }
 
 /// Prints a failure whose line breaks are our own, and keeps them.
 pub fn failure_in_lines(text: &str) {
     let lines: Vec<String> = text.lines().map(escaped).collect();
-    Stream::Err.send(format!("jepsen-tikv: {}\n", lines.join("\n")));
+    Stream::Err.send(without_commands(&format!("jepsen-tikv: {}\n", lines.join("\n"))));
 }
 
 /// Prints on stderr that a file beside the verdict could not be written.
@@ -130,6 +137,20 @@ pub fn is_dangerous(character: char) -> bool {
             | '\u{fffe}' | '\u{ffff}'
             // Tags: a hidden alphabet.
             | '\u{e0000}'..='\u{e007f}')
+}
+
+/// GitHub's runner obeys a line that begins with `::` after any blanks, or that has `##[` anywhere.
+fn without_commands(text: &str) -> String {
+    let defused = |line: &str| {
+        let is_command = line.trim_start().starts_with("::");
+        if is_command { line.replacen(':', "\\u{3a}", 1) } else { line.to_owned() }
+    };
+    text.replace("##[", "#\\u{23}[").split_inclusive('\n').map(defused).collect()
+}
+
+/// No line of JSON or EDN begins with `::`, and `##[` can only be in a string.
+fn escaped_data(text: impl Display) -> String {
+    EscapedData(text).to_string().replace("##[", "#\\u0023[")
 }
 
 /// A text, shown on one line.
@@ -195,7 +216,7 @@ impl Write for Log {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let text = String::from_utf8_lossy(bytes);
         let line = text.strip_suffix('\n').unwrap_or(&text);
-        let line = if self.json { EscapedData(line).to_string() } else { escaped(line) };
+        let line = if self.json { escaped_data(line) } else { without_commands(&escaped(line)) };
         Stream::Err.offer(line + "\n");
         Ok(bytes.len())
     }
@@ -221,6 +242,19 @@ mod tests {
         ] {
             assert_eq!(escaped(text), shown);
         }
+    }
+
+    #[test]
+    fn no_line_is_a_command_to_the_runner() {
+        for (text, shown) in [
+            ("::stop-commands::x", "\\u{3a}:stop-commands::x"),
+            ("a\n \u{a0}:::error::b\n", "a\n \u{a0}\\u{3a}::error::b\n"),
+            ("a ###[error]b", "a ##\\u{23}[error]b"),
+            ("Option::unwrap at [::1]", "Option::unwrap at [::1]"),
+        ] {
+            assert_eq!(without_commands(text), shown);
+        }
+        assert_eq!(escaped_data("\"##[error]\""), "\"#\\u0023[error]\"");
     }
 
     #[test]

@@ -110,7 +110,7 @@ impl Results {
             text::prepared(&line);
         }
         if annotate {
-            annotations::lines(&summary).iter().for_each(text::result);
+            annotations::lines(&summary).iter().for_each(text::annotation);
         }
         text::result(format_args!("nightly run: {night}"));
         Ok(summary)

@@ -1,7 +1,7 @@
 //! The journal of a shrinking: the tried plans and their results, so that an interrupted shrinking
 //! can continue.
 //!
-//! The file `journal.jsonl`, format version 5: a header line, an object with `format` ("jepsen-tikv
+//! The file `journal.jsonl`, format version 6: a header line, an object with `format` ("jepsen-tikv
 //! shrink journal"), `version`, `tool-version`, `plan-hash` (of the plan that is shrunk),
 //! `attempts-per-step` and `wanted` (the failure that every kept step must show; version 2 has
 //! classes of anomalies instead), and since version 4 the `clue` to when it happened. Then
@@ -12,6 +12,7 @@
 //! equal steps. Version 4 adds the purposes `probe` (one attempt at suspected faults, with the
 //! `clue` of its failure) and `reference` (the rate that smaller plans are compared with).
 //! Version 5 adds the header's `focus`, and each step's `stopped-early` and `worked-ms`.
+//! Version 6 has today's crash signatures, and a step's attempts that were `undecided`.
 //! If earlier rounds ran before a step's plan, its hash ends with `+` and a hash of theirs.
 //! [`crate::journal`] reads and writes the lines.
 
@@ -29,7 +30,7 @@ use std::{collections::BTreeMap, marker::PhantomData, path::Path};
 
 pub const FORMAT: Format<Head, ShrinkStep> = Format {
     name: "jepsen-tikv shrink journal",
-    version: 5,
+    version: 6,
     oldest_version: 2,
     bytes_max: JOURNAL_BYTES_MAX,
     noun: "shrink journal",
@@ -150,6 +151,14 @@ impl Head {
         Self { format, version, tool_version, plan_hash, attempts_per_step, wanted, clue, focus }
     }
 
+    /// Converts the header of an earlier version.
+    fn migrated(self) -> Self {
+        if self.version >= 6 {
+            return self;
+        }
+        Self { wanted: findings::migrate::failure(self.wanted), ..self }
+    }
+
     /// Checks that the journal is about this plan, with the same number of attempts; the error says
     /// what it is about.
     fn is_of(&self, plan_hash: &str, attempts_per_step: u32) -> Result<(), String> {
@@ -189,7 +198,7 @@ impl ShrinkJournal {
         begin: impl FnOnce() -> Result<Wanted, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let (head, steps) = match found {
-            Some(Contents { header, records }) => (header, records),
+            Some(Contents { header, records }) => (header.migrated(), records),
             None => (Head::new(plan_hash.to_owned(), attempts_per_step, begin()?), Vec::new()),
         };
         head.is_of(plan_hash, attempts_per_step).map_err(|reason| {
@@ -210,8 +219,10 @@ impl ShrinkJournal {
     /// Returns the failure that every kept step must show. Earlier releases stored only its
     /// identity, so the rest is that of the run, if it still has the same.
     pub fn sought(&self, of_run: Option<Sought>) -> Sought {
-        let failure = self.head.wanted.clone();
-        let of_run = of_run.filter(|it| it.failure == failure).map(|it| it.focus);
+        let of_run = of_run
+            .filter(|run| findings::migrate::is_same_failure(&self.head.wanted, &run.failure));
+        let failure = of_run.as_ref().map_or(&self.head.wanted, |run| &run.failure).clone();
+        let of_run = of_run.map(|run| run.focus);
         Sought { focus: self.head.focus.clone().or(of_run).unwrap_or_default(), failure }
     }
 
@@ -329,6 +340,29 @@ mod tests {
         let rate = ShrinkStep { purpose: TrialPurpose::Rate, failed: 0, ..step(4, "b", None) };
         journal.note(rate.clone()).expect("noted");
         assert_eq!(open(&path).expect("whole").answer("b"), Some(&rate));
+    }
+
+    #[test]
+    fn a_journal_with_an_earlier_signature_follows_the_same_crash() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let path = directory.path().join("journal.jsonl");
+        let head = serde_json::json!({
+            "format": FORMAT.name, "version": 5, "tool-version": "0.1.0", "plan-hash": "aa",
+            "attempts-per-step": 3,
+            "wanted": { "severity": "crash", "identities": ["crash/tikv peer.rs: peer N is stale"] },
+        });
+        std::fs::write(&path, format!("{head}\n")).expect("written");
+        let journal = open(&path).expect("it resumes");
+        let [own, namesake, other] =
+            ["src/peer.rs", "src/fsm/peer.rs", "src/apply.rs"].map(|file| {
+                let crash = findings::Finding::new(findings::Kind::Crash, "", "");
+                crash.distinguished_by(&format!("tikv {file}: peer is stale"))
+            });
+        assert!(journal.sought(None).is(&own) && !journal.sought(None).is(&other));
+        // The run itself still knows the directory.
+        let failure = Failure::of(std::slice::from_ref(&own)).expect("a failure");
+        let sought = journal.sought(Some(Sought { failure, focus: Focus::default() }));
+        assert!(sought.is(&own) && !sought.is(&namesake));
     }
 
     #[test]

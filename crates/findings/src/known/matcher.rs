@@ -1,6 +1,6 @@
 //! How a known bug is told from other findings.
 
-use crate::{Finding, Kind, Severity};
+use crate::{Finding, Kind, Severity, migrate};
 
 /// The symptoms of a bug, of which one must fit, and the conditions, of which all must hold.
 #[derive(Debug, Clone, Copy)]
@@ -67,7 +67,9 @@ impl Matcher<'_> {
             let is_before = |begin_ns| finding.at_ns.is_none_or(|at_ns| begin_ns <= at_ns);
             run.faults.iter().any(|(name, begin_ns)| name == fault && is_before(*begin_ns))
         };
-        self.has_symptom(bug, finding)
+        let had_symptom = |earlier| self.has_symptom(bug, &earlier);
+        (self.has_symptom(bug, finding)
+            || migrate::as_named_earlier(finding).is_some_and(had_symptom))
             && self.client.is_none_or(|client| client == run.client)
             && self.fault.is_none_or(began)
             && (self.only_if)(bug, run)

@@ -23,7 +23,9 @@ use std::collections::BTreeSet;
 
 /// Returns the assessment that was stored in this form. The judgement's validity counts only if no
 /// check has recorded a result, as in the verdicts of earlier releases.
-pub(crate) fn restored(judgement: Judgement, details: Details) -> Assessment {
+pub(crate) fn restored(mut judgement: Judgement, mut details: Details) -> Assessment {
+    let Details { findings, explanations, .. } = &mut details;
+    crate::crashes::migrate::update_signatures(&mut judgement.crashes, findings, explanations);
     let violations: BTreeSet<String> = details.violations().collect();
     let is_of_scenario = |it: &&ExperimentResult| {
         it.weight != Weight::Invalid

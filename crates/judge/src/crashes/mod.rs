@@ -3,9 +3,10 @@
 //! In: the unexpected exits of a history with their diagnoses, and its faults. Out: the exits that
 //! are failures of the system under test, grouped by signature. Reads no log.
 
-pub(crate) mod signature;
+pub(crate) mod migrate;
 
 use crate::{FaultJudged, ended_processes::EndedByItself};
+use findings::signature;
 use histories::fault::{ExitDiagnosis, ExitKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -13,7 +14,7 @@ use std::collections::BTreeSet;
 /// The number of faults listed before a crash.
 const PRECEDING_MAX: usize = 3;
 
-/// The crashes with one signature. The details are those of the first.
+/// The crashes with one signature, at one line. The details are those of the first.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ServerCrash {
@@ -30,9 +31,9 @@ pub struct ServerCrash {
     pub log: Option<String>,
     /// The numbers of the last faults that began before the crash, oldest first.
     pub preceding_faults: Vec<u64>,
-    /// The number of crashes with this signature.
+    /// The number of these crashes.
     pub count: u64,
-    /// All processes that crashed with this signature.
+    /// All processes that crashed in this way.
     pub processes: BTreeSet<String>,
 }
 
@@ -60,8 +61,13 @@ pub(crate) fn grouped(exits: &[EndedByItself], faults: &[FaultJudged]) -> Vec<Se
     exits.sort_by_key(|(exit, _)| exit.at_ns);
     let mut crashes: Vec<ServerCrash> = Vec::new();
     for (exit, diagnosis) in exits {
-        let signature = signature::of(if exit.store.is_some() { "tikv" } else { "pd" }, diagnosis);
-        if let Some(group) = crashes.iter_mut().find(|it| it.signature == signature) {
+        let signature = signature_of(if exit.store.is_some() { "tikv" } else { "pd" }, diagnosis);
+        // Within a run, lines do not move, so they tell two unwraps in one file apart.
+        let is_alike = |crash: &&mut ServerCrash| {
+            crash.signature == signature
+                && (crash.is_divergence() || line(&crash.diagnosis) == line(diagnosis))
+        };
+        if let Some(group) = crashes.iter_mut().find(is_alike) {
             group.count += 1;
             group.processes.insert(exit.process.clone());
             continue;
@@ -80,9 +86,50 @@ pub(crate) fn grouped(exits: &[EndedByItself], faults: &[FaultJudged]) -> Vec<Se
     crashes
 }
 
+/// Returns the signature of a crash of `tikv` or `pd`.
+pub(crate) fn signature_of(component: &str, diagnosis: &ExitDiagnosis) -> String {
+    if diagnosis.kind == ExitKind::Divergence {
+        return format!("{component}: replicas diverged");
+    }
+    let message = diagnosis.message.as_deref().unwrap_or_default();
+    signature::of(component, diagnosis.location.as_deref(), message)
+}
+
+fn line(diagnosis: &ExitDiagnosis) -> Option<&str> {
+    diagnosis.location.as_deref()?.split(':').nth(1)
+}
+
 /// Unconfirmed faults are included: the crash may be the reason that one was not confirmed.
 fn preceding(faults: &[FaultJudged], at_ns: u64) -> Vec<u64> {
     let begun = faults.iter().map(|it| (it.seen.begin_ns, it.seen.fault));
     let begun: BTreeSet<_> = begun.filter(|(begin_ns, _)| *begin_ns <= at_ns).collect();
     begun.iter().skip(begun.len().saturating_sub(PRECEDING_MAX)).map(|(_, fault)| *fault).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn crashes_at_different_places_are_not_grouped() {
+        let exit = |location: &str| EndedByItself {
+            at_ns: 1,
+            process: location.into(),
+            store: Some(1),
+            status: String::new(),
+            log: None,
+            log_tail: String::new(),
+            diagnosis: Some(ExitDiagnosis {
+                kind: ExitKind::Crash,
+                message: Some("no entry found".into()),
+                location: Some(location.into()),
+                ..ExitDiagnosis::default()
+            }),
+        };
+        let exits = ["src/peer.rs:1", "/a/src/peer.rs:1", "src/fsm/peer.rs:1", "src/peer.rs:2"];
+        let crashes = grouped(&exits.map(exit), &[]);
+        assert_eq!(crashes.iter().map(|crash| crash.count).collect::<Vec<_>>(), [2, 1, 1]);
+        assert_ne!(crashes[0].signature, crashes[1].signature);
+        assert_eq!(crashes[0].signature, crashes[2].signature);
+    }
 }

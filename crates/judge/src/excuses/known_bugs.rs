@@ -6,7 +6,6 @@
 use super::Stage;
 use crate::{
     Details, OPERATIONS,
-    crashes::signature,
     known::{
         DESTROY_RACE, FOLLOWER_READS, circumstances, destroyed_peer, lagging_leader,
         may_merge_gets, merged_gets, restores, stock_scans,
@@ -16,6 +15,7 @@ use checker::{AnomalyKind, Options, Validity};
 use findings::{
     Finding, Kind,
     known::{self, REGISTRY},
+    signature,
 };
 use histories::{Event, Header};
 use std::cell::LazyCell;

@@ -3,14 +3,14 @@
 //! The race removes a region from a store's map of regions, and leaves its range. A neighbour's peer
 //! then follows that range, and panics. It needs the removal of a replica; regions split by themselves.
 
-use crate::{Assessment, crashes::signature};
+use crate::{Assessment, crashes::signature_of};
 use histories::fault::ExitDiagnosis;
 use nemesis::{Fault, Operation, Verb};
 
 /// Its name in the registry.
 pub const DESTROY_RACE: &str = "destroy-races-with-split";
 const MESSAGE: &str = "no entry found for key";
-/// This file indexes the map only with the id of a range. `store/peer.rs` has the same signature.
+/// This file indexes the map only with the id of a range.
 const FILE: &str = "raftstore/src/store/fsm/peer.rs:";
 
 /// Returns true if a fault has PD take a replica off a store.
@@ -40,6 +40,6 @@ pub(crate) fn explains(measured: &Assessment, wanted: &str) -> bool {
     };
     let exits = measured.ended_by_themselves().iter();
     let crashes = exits.filter_map(|it| Some((it.at_ns, it.finding()?)));
-    let mut same = crashes.filter(|it| signature::of("tikv", it.1) == wanted).peekable();
+    let mut same = crashes.filter(|it| signature_of("tikv", it.1) == wanted).peekable();
     same.peek().is_some() && same.all(fits)
 }

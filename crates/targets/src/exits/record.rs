@@ -104,7 +104,7 @@ fn go_frame<'a>(lines: impl Iterator<Item = &'a str>) -> Option<&'a str> {
 fn record(message: &str, location: Option<&str>) -> ExitDiagnosis {
     let message = message.split_whitespace().collect::<Vec<_>>().join(" ");
     ExitDiagnosis {
-        message: Some(message.chars().take(MESSAGE_MAX).collect()),
+        message: Some(findings::signature::shortened(&message, MESSAGE_MAX)),
         location: location.filter(|it| *it != "<unknown>").map(str::to_owned),
         ..ExitDiagnosis::default()
     }

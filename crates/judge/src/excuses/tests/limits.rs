@@ -236,7 +236,12 @@ fn a_missing_region_is_the_race_with_a_split_only_on_master_after_replicas_moved
         let mut run = super::runs::missing_region(fault, locations);
         run.header.insert("versions".into(), json!([{ "component": "tikv", "version": version }]));
         let assessed = run.assess();
-        let crash = assessed.details.of_kind(Kind::Crash).next().expect("a crash");
-        assert_eq!(crash.known.is_some(), expected, "{version} {fault} {locations:?}");
+        let crashes: Vec<_> = assessed.details.of_kind(Kind::Crash).collect();
+        assert!(!crashes.is_empty());
+        assert_eq!(
+            crashes.iter().all(|crash| crash.known.is_some()),
+            expected,
+            "{version} {fault} {locations:?}"
+        );
     }
 }
