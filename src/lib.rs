@@ -125,9 +125,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
             let (fixes, jobs) = (args.fixes(&fuzzing)?, args.jobs.unwrap_or(1));
             ending(match (args.compare_guided, args.is_sweep(&fuzzing)?) {
                 (Some(seeds), _) => campaigns::fuzz::compare(&fuzzing, seeds),
-                (None, true) => {
-                    campaigns::fuzz::sweep_with_fixes(&fuzzing, jobs, &args.probe, &fixes)
-                }
+                (None, true) => campaigns::fuzz::run_sweep(&fuzzing, jobs, &args.probe, &fixes),
                 (None, false) => campaigns::fuzz::command_with_fixes(&fuzzing, &fixes),
             })
         }

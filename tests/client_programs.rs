@@ -56,7 +56,7 @@ fn a_program_carries_out_every_operation() {
     let place = Place::new();
     let (code, said) = run(&place, &format!("{BINARY} internal-client"), "");
     assert_eq!(code, Some(0), "{said}");
-    let operations = place.judgement().operations().clone();
+    let operations = place.judgement().operations.clone();
     for operation in ["get", "put", "cas", "delete", "scan", "batch-get", "batch-put"] {
         assert!(operations.contains_key(operation), "{operation}: {said}");
     }
@@ -100,7 +100,7 @@ fn a_client_that_reports_a_failure_for_a_success_is_caught() {
     let mut command = place.command(&format!("test {flags}"));
     let output = command.args(["--client-command", &program]).output().expect("it runs");
     assert_eq!(output.status.code(), Some(1), "{output:?}");
-    assert_eq!(place.judgement().verdict(), RunVerdict::Invalid);
+    assert_eq!(place.judgement().result(), RunVerdict::Invalid);
 }
 
 #[test]
@@ -114,11 +114,11 @@ fn a_program_that_exits_is_a_finding_and_leaves_its_operations_unknown() {
     let (code, said) = run(&place, &script(&place, &program), "");
     assert_eq!(code, Some(3), "{said}");
     let judged = place.judgement();
-    assert_eq!(judged.failures_in_short(), "client crash", "{said}");
-    let crash = &judged.findings()[0];
+    assert_eq!(judged.failure_titles(), ["client crash"], "{said}");
+    let crash = &judged.findings[0];
     assert_eq!(crash.detail(), Some("client program: exit status: 7"));
     assert!(crash.evidence.iter().any(|line| line.contains("oops")), "{crash:?}");
-    assert!(place.judgement().operations().values().any(|counts| counts.info > 0), "{said}");
+    assert!(place.judgement().operations.values().any(|counts| counts.info > 0), "{said}");
 }
 
 #[test]
@@ -176,8 +176,8 @@ fn a_program_gets_only_what_it_declares_and_a_dropped_ttl_is_caught() {
     let (code, said) = run(&place, &format!("sh {}", script.display()), flags);
     assert_eq!(code, Some(1), "{said}");
     let judged = place.judgement();
-    assert_eq!(judged.failures_in_short(), "expired value", "{said}");
-    let delete = judged.details.requests.iter().find(|it| it.name == "delete").expect("a result");
+    assert_eq!(judged.failure_titles(), ["expired value"], "{said}");
+    let delete = judged.requests.iter().find(|it| it.name == "delete").expect("a result");
     assert_eq!(delete.detail, "the client program does not support it");
     let history = std::fs::read_to_string(place.0.path().join("runs/latest/history.jsonl"))
         .expect("a history");

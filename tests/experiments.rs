@@ -56,7 +56,7 @@ fn aimed_faults_hit_their_victims_and_leave_a_correct_cluster_valid() {
         assert_eq!(seen["stores"], stores, "{name}");
     }
     let judged = place.judgement();
-    let mut faults = judged.faults().iter().map(|it| it.seen.clone());
+    let mut faults = judged.faults.iter().map(|it| it.seen.clone());
     let zone = faults.find(|it| it.name == "kill@zone-a").expect("it was confirmed");
     assert_eq!(zone.leaves_majority(), Some(true), "{said}");
     assert!(verdict(&place)["liveness"]["service"][0]["memory-mib"]["2"].is_array(), "{said}");
@@ -193,7 +193,7 @@ fn a_live_run_meets_its_service_bound_with_a_majority_and_misses_it_without() {
 }
 
 fn result_of(place: &Place, bound: &str) -> findings::Status {
-    place.judgement().details.requests.iter().find(|it| it.name == bound).expect(bound).result
+    place.judgement().requests.iter().find(|it| it.name == bound).expect(bound).result
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn a_live_run_ends_before_its_first_fault_if_the_baseline_voids_every_bound() {
                 --keys 20 --rate 30 --concurrency 4 --time 90 --seed 1";
     place.expect(test, 2);
     assert_eq!(result_of(&place, "--p99-max"), findings::Status::NotTested);
-    assert!(place.judgement().faults().is_empty());
+    assert!(place.judgement().faults.is_empty());
 }
 
 /// Both runs killed the leader. In one, followers waited 13 s before an election.

@@ -6,7 +6,7 @@ use crate::place::{
     cluster::Cluster,
     tested::{is_invalid, is_tested},
 };
-use judge::Assessment;
+use judge::Verdict;
 use std::fs;
 
 const SMALL: &str = "--nemesis none --stores 3 --keys 10 --concurrency 8 --rate 80 --seed 1";
@@ -26,7 +26,7 @@ fn lie_log(place: &Place) -> String {
 }
 
 /// Runs a small test behind a proxy until `holds`, and asserts its exit code.
-fn run(place: &Place, lie: &str, more: &str, holds: impl Fn(&Assessment) -> bool, expected: i32) {
+fn run(place: &Place, lie: &str, more: &str, holds: impl Fn(&Verdict) -> bool, expected: i32) {
     let (code, said) = place.run_until(&format!("test {SMALL} --lie {lie} {more}"), holds);
     assert_eq!(code, Some(expected), "{lie} {more}: {said}");
     let history = fs::read_to_string(place.latest().join("history.jsonl"));
@@ -56,7 +56,7 @@ fn every_lie_is_caught_with_either_client() {
 fn lost_answers_accuse_nobody_who_says_that_he_does_not_know() {
     let place = Place::new();
     let has_unknown =
-        |it: &Assessment| it.operations().values().map(|counts| counts.info).sum::<u64>() >= 5;
+        |it: &Verdict| it.operations.values().map(|counts| counts.info).sum::<u64>() >= 5;
     let flags = "--client direct --workload register";
     run(&place, "lose-answer", flags, |it| is_tested(it) && has_unknown(it), 0);
     assert!(lie_log(&place).contains("response dropped"));

@@ -7,7 +7,7 @@ const SMALL: &str = "--stores 4 --keys 20 --concurrency 6 --rate 40 --seed 1";
 
 /// The result of a goal in the latest run.
 fn result(place: &Place, goal: &str) -> Option<Status> {
-    place.judgement().details.requests.iter().find(|it| it.name == goal).map(|it| it.result)
+    place.judgement().requests.iter().find(|it| it.name == goal).map(|it| it.result)
 }
 
 #[test]

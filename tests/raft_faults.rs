@@ -18,7 +18,7 @@ fn a_correct_cluster_is_valid_and_a_damaged_replica_is_found() {
     let (code, checked) = place.run("check runs/latest --json");
     assert_eq!(code, Some(2), "{checked}");
     let checked: Value = serde_json::from_str(&checked).expect("JSON");
-    assert_eq!(checked["findings"], serde_json::json!(place.judgement().findings()));
+    assert_eq!(checked["findings"], serde_json::json!(place.judgement().findings));
     for counted in ["messages", "episodes", "filters"] {
         assert!(checked["raft-faults"]["counts"][counted].as_u64() > Some(0), "{said}");
     }
@@ -40,7 +40,7 @@ fn an_episode_that_needs_failpoints_does_not_pass_without_them() {
     place.expect("replay plan.json", 2);
     let judged = place.judgement();
     let names_it = |finding: &findings::Finding| finding.sentence.contains("with failpoints");
-    assert!(judged.findings().iter().any(names_it), "{:?}", judged.findings());
+    assert!(judged.findings.iter().any(names_it), "{:?}", judged.findings);
 }
 
 #[test]

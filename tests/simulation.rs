@@ -287,7 +287,7 @@ fn a_leader_that_was_stopped_takes_writes_before_it_hears_that_it_is_deposed() {
     let output = jepsen_tikv(dir.path(), &arguments, &[]);
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(1), "{said}");
-    let findings = judgement(&dir.path().join("latest")).checked().findings.clone();
+    let findings = judgement(&dir.path().join("latest")).checked.findings.clone();
     assert!(findings.iter().any(|finding| finding.kind == FindingKind::LostWrite), "{said}");
 }
 
@@ -471,6 +471,6 @@ fn a_cluster_that_never_fails_over_is_stuck_and_its_plan_keeps_the_defect() {
     let flags = "--nemesis pause-until-failover --stores 3 --keys 20 --rate 20 --time 20 --seed 1";
     let summary = place.expect(&format!("simulate {flags} --defect no-failover"), 3);
     assert!(summary.contains("--defect no-failover"), "{summary}");
-    assert!(place.judgement().findings().iter().any(|it| it.identity == "stall/failover"));
+    assert!(place.judgement().findings.iter().any(|it| it.identity == "stall/failover"));
     place.expect("replay runs/latest/plan.json", 3);
 }

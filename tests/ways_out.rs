@@ -91,7 +91,7 @@ fn signal_pd(place: &Place, signal: Signal) {
 fn assert_checked_after_healing(place: &Place) {
     let history = history_lines(&place.latest());
     assert!(history.iter().any(|it| it["value"]["served"].as_u64() > Some(0)), "{}", place.said());
-    let findings = format!("{:?}", place.judgement().details.findings);
+    let findings = format!("{:?}", place.judgement().findings);
     assert!(!findings.contains("did not finish"), "{findings}");
 }
 

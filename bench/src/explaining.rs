@@ -98,12 +98,13 @@ fn with_longer_logs(history: &Path, to: &Path) -> Result<Option<PathBuf>, AnyErr
 fn measure(file: &Path, repetitions: u32) -> Result<[f64; 2], AnyError> {
     let mut all = [Vec::new(), Vec::new()];
     for _ in 0..repetitions.max(1) {
-        for (assess, seconds) in
-            [judge::assess_unexplained, judge::assess_file].iter().zip(&mut all)
+        for (detail, seconds) in
+            [judge::Detail::Findings, judge::Detail::Explanations].into_iter().zip(&mut all)
         {
+            let judging = Judging { detail, ..Judging::default() };
             let (begun, mut used, mut times) = (ticked_seconds("self", false), 0.0, 0);
             while used < SECONDS_MIN && times < 10_000 {
-                if assess(file, &Judging::default())?.failure().is_none() {
+                if judge::check_history(file, &judging)?.failure().is_none() {
                     return Err(format!("{} has no failure to explain", file.display()).into());
                 }
                 (used, times) = (ticked_seconds("self", false) - begun, times + 1);

@@ -1,6 +1,6 @@
 //! Judges a whole history: every key, every scan, and merges what it finds.
 //!
-//! In: a [`History`] and [`Options`]. Out: a [`Verdict`]. Keys are independent, so they are judged
+//! In: a [`History`] and [`Options`]. Out: a [`HistoryVerdict`]. Keys are independent, so they are judged
 //! in parallel on rayon's current pool; the order of the result is that of the keys.
 
 use histories::{Key, jsonl::Text};
@@ -15,10 +15,12 @@ use crate::key_count::key_counts;
 use crate::key_history::KeyHistory;
 use crate::options::Options;
 use crate::transactions;
-use crate::verdict::{Contradiction, KeyCount, KeyVerdict, TransactionsVerdict, Validity, Verdict};
+use crate::verdict::{
+    Contradiction, HistoryVerdict, KeyCount, KeyVerdict, TransactionsVerdict, Validity,
+};
 
 /// Judges a history.
-pub fn check(history: &History, options: &Options) -> Verdict {
+pub fn check(history: &History, options: &Options) -> HistoryVerdict {
     let mut keys: Vec<KeyVerdict> =
         history.keys.par_iter().map(|key| judge_key(key, options)).collect();
     let invalid: Vec<(&KeyHistory, &mut KeyVerdict)> = history
@@ -42,14 +44,14 @@ pub fn check(history: &History, options: &Options) -> Verdict {
     });
     let findings = explained.collect();
     let counted = history.counted.iter().cloned().chain(key_counts(&history.keys, &history.scans));
-    let verdict = Verdict {
+    let verdict = HistoryVerdict {
         operations: history.operations,
         keys,
         findings,
         key_counts: counted.collect(),
         contradictions: history.contradictions.clone(),
         transactions: transactions::judge(&history.transactions, options),
-        ..Verdict::default()
+        ..HistoryVerdict::default()
     };
     verdict.concluded()
 }
@@ -67,7 +69,7 @@ pub enum ReadAgain {
 
 impl History {
     /// Returns the part that must be read again, or `None` if the verdict stands as it is.
-    pub fn read_again(&self, verdict: &Verdict, options: &Options) -> Option<ReadAgain> {
+    pub fn read_again(&self, verdict: &HistoryVerdict, options: &Options) -> Option<ReadAgain> {
         let transactions = verdict.transactions.as_ref().map(|it| it.validity);
         let is_doubtful = transactions.is_some_and(|validity| validity != Validity::Valid);
         if self.is_late || self.transactions.is_settled() && is_doubtful {
@@ -83,7 +85,7 @@ impl History {
     }
 }
 
-impl Verdict {
+impl HistoryVerdict {
     /// Replaces the verdicts on the keys that a second reading judged by those of that reading.
     #[must_use]
     pub fn with_keys_of(mut self, again: Self, options: &Options) -> Self {

@@ -1,4 +1,4 @@
-//! `History + Model + Budget → Verdict`: linearizability, key count, counterexamples.
+//! `History + Model + Budget → HistoryVerdict`: linearizability, key count, counterexamples.
 //!
 //! Pure: no clock, no files, no randomness, no runtime. The same history gives the same verdict,
 //! and the same bytes of `verdict.json`, on every machine. It does not know where a history came
@@ -62,8 +62,8 @@ pub use range_calls::RangeDetail;
 pub use transactions::TransactionsProof;
 pub use verdict::{
     Anomalous, AnomalyKind, CallKind, Content, Contradiction, Counterexample, DecidedBy,
-    Dependency, DependencyKind, Explained, Finding, FindingKind, FindingRole, KeyCount, KeyVerdict,
-    OlderState, OperationCounts, Participant, Searched, Stretch, Timestamps, TransactionsVerdict,
-    Undecided, Validity, Verdict,
+    Dependency, DependencyKind, Explained, Finding, FindingKind, FindingRole, HistoryVerdict,
+    KeyCount, KeyVerdict, OlderState, OperationCounts, Participant, Searched, Stretch, Timestamps,
+    TransactionsVerdict, Undecided, Validity,
 };
 pub use {lanes::Drawn, transactions::draw_transactions};

@@ -15,7 +15,7 @@ use crate::history::History;
 use crate::near_linear;
 use crate::options::Options;
 use crate::transactions::{self, TransactionsProof};
-use crate::verdict::{Validity, Verdict};
+use crate::verdict::{HistoryVerdict, Validity};
 
 /// The proof of the verdict on a key. Operations are named by the events that invoked them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -59,7 +59,7 @@ pub enum ProofLine {
 }
 
 /// Returns the proofs of all keys, and of the transactions if there are any.
-pub fn prove(history: &History, verdict: &Verdict, options: &Options) -> Vec<ProofLine> {
+pub fn prove(history: &History, verdict: &HistoryVerdict, options: &Options) -> Vec<ProofLine> {
     if let Some(first) = verdict.contradictions.get(history.imported_contradictions) {
         return vec![ProofLine::Contradiction { contradiction: first.event }];
     }
@@ -70,7 +70,7 @@ pub fn prove(history: &History, verdict: &Verdict, options: &Options) -> Vec<Pro
     keys.chain(transactions).collect()
 }
 
-fn prove_keys(history: &History, verdict: &Verdict) -> Vec<KeyProof> {
+fn prove_keys(history: &History, verdict: &HistoryVerdict) -> Vec<KeyProof> {
     let keys = history.keys.par_iter().zip(&verdict.keys);
     let proof = |(key, judged): (&crate::key_history::KeyHistory, &crate::verdict::KeyVerdict)| {
         let proof = match (judged.validity, &judged.counterexample) {

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use checker::{Collector, FindingKind, Options, Validity, Verdict, check};
+use checker::{Collector, FindingKind, HistoryVerdict, Options, Validity, check};
 
 /// Returns a line of a history: its time, its process, its type, and the rest.
 fn line(time: u64, process: &str, kind: &str, rest: &str) -> String {
@@ -58,7 +58,7 @@ fn history(mut collector: Collector, operations: &[[String; 2]]) -> checker::His
     collector.finish()
 }
 
-fn verdict(operations: &[[String; 2]]) -> Verdict {
+fn verdict(operations: &[[String; 2]]) -> HistoryVerdict {
     check(&history(Collector::new(), operations), &Options::default())
 }
 

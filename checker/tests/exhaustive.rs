@@ -11,7 +11,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::{
-    Collector, KeyProof, Options, Proof, ProofLine, ReadAgain, Validity, Verdict, check, prove,
+    Collector, HistoryVerdict, KeyProof, Options, Proof, ProofLine, ReadAgain, Validity, check,
+    prove,
 };
 use histories::{Answer, Event, Operation, Outcome, Process, What};
 use proptest::prelude::*;
@@ -441,7 +442,7 @@ proptest! {
         prop_assert_eq!(&settled.findings, &verdict.findings);
         // The number of calls differs: a call that ended before its key was first named is
         // forgotten.
-        let why = |verdict: &Verdict| {
+        let why = |verdict: &HistoryVerdict| {
             let keys = verdict.keys.iter();
             keys.map(|it| (it.validity, it.counterexample.clone())).collect::<Vec<_>>()
         };
@@ -449,7 +450,7 @@ proptest! {
     }
 }
 
-fn judged(mut collector: Collector, made: &[Made]) -> (Verdict, Option<ReadAgain>) {
+fn judged(mut collector: Collector, made: &[Made]) -> (HistoryVerdict, Option<ReadAgain>) {
     for event in events(made) {
         collector.push(event).expect("well-formed");
     }
@@ -461,7 +462,7 @@ fn judged(mut collector: Collector, made: &[Made]) -> (Verdict, Option<ReadAgain
 }
 
 /// Judges like for long histories: after every operation, settled calls are forgotten.
-fn settled(made: &[Made]) -> Verdict {
+fn settled(made: &[Made]) -> HistoryVerdict {
     let (verdict, again) = judged(Collector::settling(0), made);
     match again {
         None => verdict,

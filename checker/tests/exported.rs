@@ -11,7 +11,10 @@ use histories::{
 };
 use std::path::PathBuf;
 
-fn judged(mut collector: Collector, events: impl IntoIterator<Item = Event>) -> checker::Verdict {
+fn judged(
+    mut collector: Collector,
+    events: impl IntoIterator<Item = Event>,
+) -> checker::HistoryVerdict {
     for event in events {
         collector.push(event).expect("well-formed");
     }

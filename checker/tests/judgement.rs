@@ -3,10 +3,10 @@
 
 use std::fmt::Write as _;
 
-use checker::{Budget, Collector, Engine, Options, Validity, Verdict, check};
+use checker::{Budget, Collector, Engine, HistoryVerdict, Options, Validity, check};
 
 /// A history of event lines without `index` and `time`: they count up.
-fn verdict(lines: &[&str], engine: Engine) -> Verdict {
+fn verdict(lines: &[&str], engine: Engine) -> HistoryVerdict {
     check(&history(lines), &Options { engine, ..Options::default() })
 }
 

@@ -2,7 +2,7 @@
 //! the verdicts of porcupine-rs.
 
 use crate::simulated::{Shape, Stale, simulated};
-use checker::{Budget, Collector, Engine, History, Options, Validity, Verdict, check};
+use checker::{Budget, Collector, Engine, History, HistoryVerdict, Options, Validity, check};
 
 /// The budget, far below the default, so that a slower search fails.
 const FEW: Budget = Budget { configurations: 2_000_000, bytes: 1 << 30 };
@@ -15,7 +15,7 @@ fn history(shape: &Shape) -> History {
     collector.finish()
 }
 
-fn judged(history: &History, engine: Engine) -> Verdict {
+fn judged(history: &History, engine: Engine) -> HistoryVerdict {
     check(history, &Options { engine, budget: FEW, ..Options::default() })
 }
 

@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use checker::{Collector, FindingRole, Options, Validity, Verdict, check};
+use checker::{Collector, FindingRole, HistoryVerdict, Options, Validity, check};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
@@ -70,7 +70,7 @@ fn alter(random: &mut ChaCha8Rng, history: &mut History, workload: Workload) -> 
 }
 
 /// The verdict, and the event that invoked each operation. Clients are numbered as operations are.
-fn judged(history: &History, workload: Workload) -> (Verdict, Vec<u64>) {
+fn judged(history: &History, workload: Workload) -> (HistoryVerdict, Vec<u64>) {
     let halves = history.iter().enumerate();
     let mut halves: Vec<_> = halves
         .flat_map(|(at, (times, _))| [(times[0], "invoke", at), (times[1], "ok", at)])

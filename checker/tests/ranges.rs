@@ -4,8 +4,8 @@
 //! that of a correct store, in which up to two operations were then moved to another time.
 
 use checker::{
-    Collector, KeyCount, KeyProof, Options, Proof, ProofLine, RangeDetail, ReadAgain, Validity,
-    Verdict, check, prove,
+    Collector, HistoryVerdict, KeyCount, KeyProof, Options, Proof, ProofLine, RangeDetail,
+    ReadAgain, Validity, check, prove,
 };
 use histories::{Answer, Event, Key, Operation, Outcome, Process, What};
 use rand::{RngExt, SeedableRng};
@@ -203,7 +203,7 @@ fn collected<'a>(
     collector.finish()
 }
 
-fn invalid_keys(verdict: &Verdict) -> Vec<Key> {
+fn invalid_keys(verdict: &HistoryVerdict) -> Vec<Key> {
     assert!(verdict.keys.iter().all(|key| key.validity != Validity::Unknown));
     let invalid = verdict.keys.iter().filter(|key| key.validity == Validity::Invalid);
     invalid.map(|key| key.key.0.clone()).collect()
@@ -354,7 +354,7 @@ fn scan(found: Option<u32>) -> (Operation, Answer) {
     (scan, Answer::Scanned(Vec::from_iter(found.map(|key| (numbered(key), numbered(key))))))
 }
 
-fn checked(events: &[Event]) -> Verdict {
+fn checked(events: &[Event]) -> HistoryVerdict {
     let mut collector = Collector::new();
     for event in events {
         collector.observe(event.borrowed()).expect("well-formed");

@@ -7,7 +7,7 @@ use histories::import::{Conventions, NilReads};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use checker::{Collector, FindingKind, Options, Validity, Verdict, check};
+use checker::{Collector, FindingKind, HistoryVerdict, Options, Validity, check};
 
 /// Returns a folder of `histories/recorded`.
 fn recorded(name: &str) -> PathBuf {
@@ -21,7 +21,7 @@ fn expected(folder: &Path) -> BTreeMap<String, Validity> {
 }
 
 /// Judges a history.
-fn judged(file: &Path, initial: Option<&str>) -> Verdict {
+fn judged(file: &Path, initial: Option<&str>) -> HistoryVerdict {
     let mut collector = match initial {
         Some(value) => Collector::with_initial(value.as_bytes().to_vec()),
         None => Collector::new(),

@@ -102,36 +102,34 @@ pub enum EngineName {
 }
 
 impl CheckArgs {
-    /// Returns the further settings of the judge.
-    pub fn assumptions(&self) -> judge::Assumptions {
-        let mut assumptions = self.reading.assumptions();
-        assumptions.ignores_sessions = !self.session_order;
-        assumptions
+    /// Returns the options of the checker.
+    pub fn options(&self) -> checker::Options {
+        checker::Options {
+            engine: match self.engine {
+                EngineName::Auto => checker::Engine::Auto,
+                EngineName::NearLinear => checker::Engine::NearLinear,
+                EngineName::Search => checker::Engine::Search,
+                EngineName::Porcupine => checker::Engine::Porcupine,
+            },
+            budget: checker::Budget { configurations: self.budget, bytes: self.budget_bytes },
+            counterexamples_max: self.counterexamples_max,
+            real_time: self.real_time,
+        }
     }
 
-    /// Returns the options of the judge.
-    pub fn judging(&self) -> Judging {
+    /// Returns the settings for checking the history that a path names.
+    pub fn judging(&self, path: &std::path::Path) -> Judging {
         Judging {
-            options: checker::Options {
-                engine: match self.engine {
-                    EngineName::Auto => checker::Engine::Auto,
-                    EngineName::NearLinear => checker::Engine::NearLinear,
-                    EngineName::Search => checker::Engine::Search,
-                    EngineName::Porcupine => checker::Engine::Porcupine,
-                },
-                budget: checker::Budget { configurations: self.budget, bytes: self.budget_bytes },
-                counterexamples_max: self.counterexamples_max,
-                real_time: self.real_time,
-            },
+            options: self.options(),
             model: match self.model {
                 ModelName::Register => checker::Model::Register,
                 ModelName::CasRegister => checker::Model::CasRegister,
                 ModelName::Kv => checker::Model::Kv,
             },
             shard: self.shard.unwrap_or_default(),
-            reading: self.reading.options(),
-            named: false,
+            ignores_sessions: !self.session_order,
             initial: self.initial.clone(),
+            ..self.reading.judging(path)
         }
     }
 }

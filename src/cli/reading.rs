@@ -116,11 +116,14 @@ impl ReadArgs {
         conventions
     }
 
-    /// Returns the same for the judge.
-    pub fn assumptions(self) -> judge::Assumptions {
-        let mut assumptions = judge::Assumptions::default();
-        assumptions.conventions = self.conventions();
-        assumptions
+    /// Returns the settings for checking the history that a path names.
+    pub fn judging(self, path: &std::path::Path) -> judge::Judging {
+        judge::Judging {
+            reading: self.options(),
+            conventions: self.conventions(),
+            named: !path.is_dir(),
+            ..judge::Judging::default()
+        }
     }
 
     /// Returns the options of the reader.

@@ -3,7 +3,7 @@
 use super::{EndingArgs, named::NamedArgs, watching::WatchingArgs};
 use crate::failure::{Exit, Failure};
 use clap::Args;
-use judge::Assessment;
+use judge::Verdict;
 use plan::{Plan, Request};
 use run_directory::RunDirectory;
 use std::path::{Path, PathBuf};
@@ -44,7 +44,7 @@ pub struct ReplayArgs {
 
 impl ReplayArgs {
     /// Returns true if the replay stops at its first failure. Episodes are all replayed.
-    fn fails_fast(&self, plan: &Plan, original: Option<&Assessment>) -> bool {
+    fn fails_fast(&self, plan: &Plan, original: Option<&Verdict>) -> bool {
         self.fail_fast.unwrap_or_else(|| {
             !plan.kind().continues_after_failure
                 && original.is_some_and(campaigns::replay::failed_fast)
@@ -58,7 +58,7 @@ impl ReplayArgs {
         if self.times.is_none() {
             plan.execution = self.watching.execution(self.ending);
         }
-        let original = Assessment::read(&RunDirectory::at(self.run.clone()));
+        let original = text::complain(Verdict::read(&RunDirectory::at(self.run.clone()))).flatten();
         plan.execution.fail_fast = self.fails_fast(&plan, original.as_ref());
         plan.execution.stops_at_known =
             original.as_ref().is_some_and(campaigns::replay::has_only_known_bugs);

@@ -14,7 +14,7 @@ use campaigns::{
     redacted_run::RedactedRun,
 };
 use histories::Source;
-use judge::{Assessment, Judging, counterexamples, parts::kept};
+use judge::{Judging, Verdict, counterexamples, parts::kept};
 use plan::{Plan, config::shell_word};
 use report::{Output, RunContext, budget_flags};
 use run_directory::{OutputKind, RunDirectory};
@@ -27,7 +27,7 @@ use std::{
 use text::{complain, reading_progress};
 
 /// Each judged path with its judgement.
-type Judged = Vec<(PathBuf, Assessment)>;
+type Judged = Vec<(PathBuf, Verdict)>;
 
 /// Judges each of the paths that were named.
 pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
@@ -49,11 +49,9 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
         let redacted = RunDirectory::open(path).and_then(|run| RedactedRun::of(&run).ok());
         let source = redacted.as_ref().map_or(path.as_path(), |run| run.directory().path());
         let judged = history(source).and_then(|history| {
-            let judging = Judging { named: !path.is_dir(), ..args.judging() };
-            Ok(reading_progress::during(path, |watch| {
-                pool.install(|| {
-                    judge::assess_assuming(&history, &judging, args.assumptions(), watch)
-                })
+            Ok(reading_progress::during(path, |position| {
+                let judging = Judging { position, ..args.judging(path) };
+                pool.install(|| judge::check_history(&history, &judging))
             })?)
         });
         match judged {
@@ -111,7 +109,7 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
 }
 
 /// Returns the steps after a history that failed.
-fn next(args: &CheckArgs, path: &Path, judgement: &Assessment) -> Next {
+fn next(args: &CheckArgs, path: &Path, judgement: &Verdict) -> Next {
     let run = RunDirectory::open(path).or_else(|| named_run::run_of(path));
     let words = path_word(path) + &args.reading.flags();
     // `minimize` has no flags for these.
@@ -131,11 +129,11 @@ fn next(args: &CheckArgs, path: &Path, judgement: &Assessment) -> Next {
 
 /// Puts the judgements of one history's shards together.
 fn merge(args: &CheckArgs) -> Result<Exit, Failure> {
-    let judgement = judge::shards::merge(&args.paths, &args.judging().options)?;
+    let judgement = judge::shards::merge(&args.paths, &args.options())?;
     if let Some(folder) = &args.counterexamples {
         counterexamples::write_with_faults(&judgement, folder, &args.paths, || None)?;
     }
-    let exit = Exit::from(judgement.verdict());
+    let exit = Exit::from(judgement.result());
     if args.json {
         print_json(&[(PathBuf::new(), judgement)])?;
     } else {
@@ -150,9 +148,9 @@ fn proof(args: &CheckArgs, paths: &[&Path]) -> Result<Vec<u8>, Failure> {
     let [path] = paths else {
         return Err(Failure::usage("--proof needs a single history: pass one path"));
     };
-    let judging = Judging { named: !path.is_dir(), ..args.judging() };
+
     let mut lines = Vec::new();
-    for proof in judge::prove_assuming(&history(path)?, &judging, args.assumptions())? {
+    for proof in judge::prove(&history(path)?, &args.judging(path))? {
         serde_json::to_writer(&mut lines, &proof).map_err(Failure::software)?;
         lines.push(b'\n');
     }
@@ -168,7 +166,7 @@ fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
             opened.push(path.clone());
             continue;
         };
-        let (parts, verdict) = (kept::parts(&run), Assessment::read(&run));
+        let (parts, verdict) = (kept::parts(&run), Verdict::read(&run)?);
         let said = match &verdict {
             Some(verdict) => report::verdict_lines(verdict).concat(),
             None => "It did not finish, so there is no overall verdict.".into(),
@@ -190,7 +188,7 @@ fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
 
 /// Returns the files that belong to a judged path: a run's report and the command that repeats it,
 /// or the history file.
-fn around(path: &Path, judgement: &Assessment) -> RunContext {
+fn around(path: &Path, judgement: &Verdict) -> RunContext {
     let shown = path.display().to_string();
     let Some(run) = RunDirectory::open(path) else {
         return RunContext { history: Some(shown), ..RunContext::default() };
@@ -207,14 +205,14 @@ fn around(path: &Path, judgement: &Assessment) -> RunContext {
 /// something else.
 fn again(
     args: &CheckArgs,
-    judgement: &Assessment,
+    judgement: &Verdict,
     command: impl Iterator<Item = OsString>,
 ) -> Option<String> {
     let cannot_search = args.engine == EngineName::NearLinear;
     let larger = if cannot_search {
         None
     } else {
-        Some(budget_flags(judgement.checked(), &args.judging().options.budget)?)
+        Some(budget_flags(&judgement.checked, &args.options().budget)?)
     };
     let is_replaced = |flag: &str| match &larger {
         Some(larger) => larger.split(' ').any(|word| word == flag),
@@ -236,16 +234,16 @@ fn again(
     Some(words.join(" "))
 }
 
-fn worst(judgements: &[(PathBuf, Assessment)]) -> Exit {
+fn worst(judgements: &[(PathBuf, Verdict)]) -> Exit {
     let exits: Vec<Exit> =
-        judgements.iter().map(|(_, judgement)| Exit::from(judgement.verdict())).collect();
+        judgements.iter().map(|(_, judgement)| Exit::from(judgement.result())).collect();
     let order = [Exit::Invalid, Exit::Stuck, Exit::Unknown];
     order.into_iter().find(|exit| exits.contains(exit)).unwrap_or(Exit::Valid)
 }
 
 /// Prints where the counterexamples of a history are, and how many invalid keys have none.
-fn say_where(path: &Path, judgement: &Assessment, number: usize, directory: &Path, json: bool) {
-    let without = judgement.keys_judged().invalid.saturating_sub(number as u64);
+fn say_where(path: &Path, judgement: &Verdict, number: usize, directory: &Path, json: bool) {
+    let without = judgement.keys_judged.invalid.saturating_sub(number as u64);
     if number == 0 && without == 0 {
         return;
     }
@@ -262,7 +260,7 @@ fn say_where(path: &Path, judgement: &Assessment, number: usize, directory: &Pat
     };
     let say = |line: String| if json { text::note(line) } else { text::result(line) };
     say(line);
-    for key in judgement.checked().keys.iter().filter(|_| number > 0) {
+    for key in judgement.checked.keys.iter().filter(|_| number > 0) {
         if let Some(note) = key.counterexample.as_ref().and_then(counterexamples::size_note) {
             say(format!("key {}: {note}", key.key));
         }
@@ -314,7 +312,7 @@ fn shortest_name(path: &Path, all: &[&Path]) -> String {
     own[own.len() - length..].join("-")
 }
 
-fn print_json(judgements: &[(PathBuf, Assessment)]) -> Result<(), Failure> {
+fn print_json(judgements: &[(PathBuf, Verdict)]) -> Result<(), Failure> {
     let json = match judgements {
         [(_, judgement)] => serde_json::to_string_pretty(judgement),
         several => {
@@ -332,18 +330,18 @@ fn print_json(judgements: &[(PathBuf, Assessment)]) -> Result<(), Failure> {
     Ok(())
 }
 
-fn print_table(judgements: &[(PathBuf, Assessment)], refused: &[(PathBuf, Failure)]) {
+fn print_table(judgements: &[(PathBuf, Verdict)], refused: &[(PathBuf, Failure)]) {
     text::result(format_args!(
         "{:8} {:>10} {:>7} {:>11}  {:21} history",
         "verdict", "operations", "keys", "explored", "decided by"
     ));
     for (path, judgement) in judgements {
-        let checked = judgement.checked();
+        let checked = &judgement.checked;
         let engines: BTreeSet<String> =
             checked.keys.iter().map(|key| key.decided_by.to_string()).collect();
         text::result(format_args!(
             "{:8} {:>10} {:>7} {:>11}  {:21} {}",
-            judgement.validity().to_string(),
+            judgement.validity.to_string(),
             judgement.operation_count(),
             checked.keys.len() as u64 + checked.transactions.as_ref().map_or(0, |it| it.keys),
             checked.explored,

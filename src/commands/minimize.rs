@@ -13,9 +13,8 @@ use crate::{
 };
 use campaigns::next::Next;
 use checker::Counterexample;
-use judge::{Assessment, Judging, counterexamples};
+use judge::{Verdict, counterexamples};
 use run_directory::RunDirectory;
-use std::sync::OnceLock;
 use text::{complain, words::counted};
 
 /// Minimizes a history. Ends like `check`: with the code for invalid if a counterexample was found.
@@ -26,17 +25,13 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
             args.output.display()
         )));
     }
-    let mut judging = Judging {
-        reading: args.reading.options(),
-        named: !args.history.is_dir(),
-        ..Judging::default()
-    };
+    let mut judging = args.reading.judging(&args.history);
     if args.key.is_some() {
         judging.options.counterexamples_max = u32::MAX;
     }
-    let (history, assumptions) = (check::history(&args.history)?, args.reading.assumptions());
-    let judgement = judge::assess_assuming(&history, &judging, assumptions, &OnceLock::new())?;
-    let all = counterexamples::of(judgement.checked());
+    let history = check::history(&args.history)?;
+    let judgement = judge::check_history(&history, &judging)?;
+    let all = counterexamples::of(&judgement.checked);
     let example = report::html::example(&judgement);
     let chosen = all.iter().find(|(of, found)| match &args.key {
         Some(key) => of == key,
@@ -54,17 +49,17 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
             "{}: no {} found, so there is nothing to minimize (verdict: {})",
             args.history.display(),
             if judgement.failure().is_some() { "conflicting operations" } else { "violation" },
-            judgement.validity()
+            judgement.validity
         ));
         run.map(|run| Next::after_check(&run, &judgement)).unwrap_or_default().print();
-        return Ok(Exit::from(judgement.verdict()));
+        return Ok(Exit::from(judgement.result()));
     };
-    let key = judgement.checked().keys.iter().find(|key| key.key.to_string() == of);
+    let key = judgement.checked.keys.iter().find(|key| key.key.to_string() == of);
     describe(&judgement, &of, found, key.is_some());
     let again = || check::reopen(&args.history, args.reading);
     let found = &counterexamples::with_faults(&judgement, &[found], again)[0];
     let written =
-        counterexamples::write_one(&of, found, judgement.places(), &args.output).map_err(|error| {
+        counterexamples::write_one(&of, found, &judgement.places, &args.output).map_err(|error| {
             Failure::target_or_disk(format!("cannot write {}: {error}", args.output.display()))
         });
     if complain(written).is_some() {
@@ -86,7 +81,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
 }
 
 /// Prints the explanation whose example a counterexample is, or else the counterexample itself.
-fn describe(judged: &Assessment, of: &str, found: &Counterexample, is_key: bool) {
+fn describe(judged: &Verdict, of: &str, found: &Counterexample, is_key: bool) {
     let form = report::Form::of_stdout();
     if let Some(lines) = report::failure_lines(judged, found, form) {
         return lines.iter().for_each(|line| text::prepared(line));
@@ -96,6 +91,6 @@ fn describe(judged: &Assessment, of: &str, found: &Counterexample, is_key: bool)
     for line in &found.drawing {
         text::result(format_args!("  {line}"));
     }
-    counterexamples::places(found, judged.places()).into_iter().for_each(text::result);
+    counterexamples::places(found, &judged.places).into_iter().for_each(text::result);
     counterexamples::size_note(found).into_iter().for_each(text::result);
 }

@@ -6,16 +6,13 @@ use crate::{
     failure::{Exit, Failure},
 };
 use campaigns::redacted_run::RedactedRun;
-use judge::{Assessment, Judging};
+use judge::Verdict;
 use report::{
     Output, RunContext,
     html::{Focus, assessed, key_name, link, of_history_focused, write_focused},
 };
 use run_directory::{OutputKind, RunDirectory};
-use std::{
-    path::{Path, PathBuf},
-    sync::OnceLock,
-};
+use std::path::{Path, PathBuf};
 use text::complain;
 
 const NS_PER_MS: u64 = 1_000_000;
@@ -47,7 +44,11 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
         return Ok(Exit::Valid);
     };
     let source = copy.map_or(&run, RedactedRun::directory);
-    let judged = assessed(source);
+    let judged = match assessed(source) {
+        // The page of the later release stays.
+        Err(later @ judge::JudgeError::LaterVerdict { .. }) => return Err(later.into()),
+        judged => judged,
+    };
     let written = write_focused(source, judged.as_ref(), focus).map_err(Failure::from);
     let written = written.and_then(|page| match copy {
         Some(copy) => keep_page(&page, copy, &run),
@@ -89,7 +90,7 @@ fn keep_page(page: &Path, copy: &RedactedRun, run: &RunDirectory) -> Result<Path
 
 /// Writes the page of a history without a run. It goes to the working directory, because the
 /// history's own may belong to another project.
-fn write_for_history(args: &ReportArgs, focus: &Focus) -> Result<(PathBuf, Assessment), Failure> {
+fn write_for_history(args: &ReportArgs, focus: &Focus) -> Result<(PathBuf, Verdict), Failure> {
     let path = &args.run;
     if !check::can_reread(path) {
         if !path.exists() && path != Path::new("-") {
@@ -100,10 +101,7 @@ fn write_for_history(args: &ReportArgs, focus: &Focus) -> Result<(PathBuf, Asses
         return Err(Failure::new(Exit::NoInput, sentence));
     }
     let history = check::history(path).map_err(|_| no_run(path))?;
-    let judging =
-        Judging { reading: args.reading.options(), named: !path.is_dir(), ..Judging::default() };
-    let assumptions = args.reading.assumptions();
-    let judged = judge::assess_assuming(&history, &judging, assumptions, &OnceLock::new())?;
+    let judged = judge::check_history(&history, &args.reading.judging(path))?;
     let page = of_history_focused(&history, check::open(path, args.reading)?, &judged, focus)?;
     let name = path.file_name().unwrap_or("history".as_ref()).display();
     let file = Path::new(".").join(format!("{name}.report.html"));
@@ -122,7 +120,7 @@ fn focus(args: &ReportArgs) -> Focus {
 }
 
 /// The fragment of the URL that shows the selection, if there is one.
-fn view(args: &ReportArgs, focus: &Focus, judged: &Assessment) -> Option<String> {
+fn view(args: &ReportArgs, focus: &Focus, judged: &Verdict) -> Option<String> {
     let clients: Vec<_> =
         args.client.iter().filter_map(|it| Some(it.number?.to_string())).collect();
     let during = focus.during_ns.as_ref().filter(|_| judged.has_clock());

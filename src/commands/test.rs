@@ -10,7 +10,7 @@ use crate::{
     watch::ended_page::Conclusion,
 };
 use campaigns::{attempts::RunOptions, coverage, next::Next, parts, replay, shrink::SMALLEST_PLAN};
-use judge::{Assessment, RunVerdict};
+use judge::{RunVerdict, Verdict};
 use plan::Plan;
 use run::{consent, pace};
 use run_directory::RunDirectory;
@@ -55,7 +55,7 @@ pub fn carry_out(plan: &Plan, from: Option<&Path>, runs_dir: &Path) -> Result<Ex
     original.inspect(|original| replay::note_other_failure(original, &files));
     if matches!(exit, Exit::Invalid | Exit::Stuck)
         && !plan.execution.json
-        && let Some(judged) = Assessment::read(&files)
+        && let Some(judged) = text::complain(Verdict::read(&files)).flatten()
     {
         let next = Next::default().examine(&files, &judged);
         let is_shrunk = from.is_some_and(|it| it.ends_with(SMALLEST_PLAN));
@@ -74,13 +74,12 @@ pub fn carry_out_in(
     let options = RunOptions::of(plan);
     let (troubles, mut page) = record(plan, files)?; // → history.jsonl
     let quits = begin_judging(files, &page)?;
-    let judged = judge::assess_recorded(files, &options.judging());
+    let judged = judge::check_recorded(files, &options.judging());
     if let (Some(runs_dir), Ok(judgement)) = (counted_in, &judged) {
-        coverage::count(runs_dir, plan, judgement.coverage());
+        coverage::count(runs_dir, plan, &judgement.coverage);
     }
     let conclusion = Conclusion::of(&judged);
-    let own_fault =
-        judged.as_ref().ok().and_then(Assessment::internal_error).map(Failure::software);
+    let own_fault = judged.as_ref().ok().and_then(Verdict::internal_error).map(Failure::software);
     // → verdict.json, report.html, the terminal
     let verdict =
         report::conclude_with(files, judged, &troubles, &repeated_by(plan, files), options.output);

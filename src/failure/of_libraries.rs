@@ -66,8 +66,11 @@ impl From<JudgeError> for Failure {
         use JudgeError as E;
         let exit = match error {
             E::Shards(_) => Exit::Usage,
-            E::MalformedHistory(_) | E::MalformedShard(..) => Exit::Malformed,
-            E::UnreadableHistory(_) | E::UnreadableShard(..) => Exit::NoInput,
+            E::MalformedHistory(_)
+            | E::MalformedVerdict(..)
+            | E::LaterVerdict { .. }
+            | E::MalformedShard(..) => Exit::Malformed,
+            E::UnreadableHistory(_) | E::UnreadableVerdict(..) => Exit::NoInput,
             E::Json(_) => Exit::Software,
             E::HistoryLost(_) | E::Counterexamples(..) => Exit::TargetOrDisk,
             E::RunDirectory(source) => return source.into(),

@@ -7,7 +7,7 @@ use crate::{
     failure::Failure,
     watch::live::{End, Live},
 };
-use judge::{Assessment, JudgeError};
+use judge::{JudgeError, Verdict};
 use run_directory::{RunDirectory, shown_path};
 use std::{
     thread::sleep,
@@ -33,10 +33,10 @@ pub struct Conclusion {
 
 impl Conclusion {
     /// The verdict, or the reason why there is none.
-    pub fn of(judged: &Result<Assessment, JudgeError>) -> Self {
+    pub fn of(judged: &Result<Verdict, JudgeError>) -> Self {
         match judged {
             Ok(judgement) => Self {
-                verdict: judgement.validity().to_string(),
+                verdict: judgement.validity.to_string(),
                 reason: report::headline_of(judgement),
             },
             Err(failure) => Self::failed(failure),

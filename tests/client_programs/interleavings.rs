@@ -11,7 +11,7 @@ fn a_search_with_client_go_finds_nothing_on_a_correct_cluster() {
         let test = format!("test --interleave --seed 1 {flags}");
         let (code, said) = transact(&place, &test, go_worker(), 8, 10);
         assert_eq!(code, Some(0), "{said}");
-        assert!(place.judgement().operations()["txn"].ok > 0, "{said}");
+        assert!(place.judgement().operations["txn"].ok > 0, "{said}");
         assert_eq!(place.servers(), Vec::<String>::new());
     }
 }

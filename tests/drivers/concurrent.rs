@@ -6,7 +6,7 @@ use super::front::{Call, Front};
 use crate::place::{Place, tested::is_tested};
 use client::direct::unary;
 use futures::{FutureExt, StreamExt};
-use judge::{Assessment, observers::ObserverReport};
+use judge::{Verdict, observers::ObserverReport};
 use prost::{Message, bytes::Bytes, encoding};
 use proto::kvrpcpb::{Context, KvPair, LockInfo, ScanRequest, ScanResponse};
 use std::sync::{
@@ -138,7 +138,7 @@ fn datums(pair: &KvPair) -> Vec<u8> {
 fn run(
     (place, front): (&Place, &Front),
     paths: &str,
-    holds: impl Fn(&Assessment) -> bool,
+    holds: impl Fn(&Verdict) -> bool,
     code: i32,
 ) -> ObserverReport {
     let test = format!(
@@ -149,14 +149,14 @@ fn run(
     let (found, said) = place.run_until(&test, holds);
     assert_eq!(found, Some(code), "{said}");
     println!("{said}");
-    place.judgement().details.read_paths.expect("a report")
+    place.judgement().read_paths.expect("a report")
 }
 
 #[test]
 fn correct_rows_are_valid_also_behind_a_lock() {
     let place = Place::new();
     let (mock, front) = Mock::start(&place, |_| ());
-    let holds = |it: &Assessment| is_tested(it) && mock.unlocked.load(Relaxed) > 0;
+    let holds = |it: &Verdict| is_tested(it) && mock.unlocked.load(Relaxed) > 0;
     let report = run((&place, &front), "coprocessor", holds, 0);
     assert!(report.counts["coprocessor"] >= mock.altered.load(Relaxed), "{report:?}");
     assert_eq!(report.paths["coprocessor"].end, judge::observers::PathEnd::Served);
@@ -167,7 +167,7 @@ fn a_missing_row_is_an_anomaly_of_the_history() {
     let place = Place::new();
     let (mock, front) = Mock::start(&place, |rows| _ = rows.pop());
     run((&place, &front), "coprocessor", |_| mock.altered.load(Relaxed) > 3, 1);
-    assert_eq!(place.judgement().details.findings[0].kind, findings::Kind::Isolation);
+    assert_eq!(place.judgement().findings[0].kind, findings::Kind::Isolation);
 }
 
 #[test]

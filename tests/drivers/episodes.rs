@@ -57,7 +57,7 @@ fn replay(place: &Place, front: &Front, steps: &[Value], code: i32) -> Interleav
     let (found, said) = replay_episodes(place, &front.programs, flags, &[episode]);
     assert_eq!(found, Some(code), "{said}");
     println!("{said}");
-    place.judgement().details.interleavings.expect("episodes")
+    place.judgement().interleavings.expect("episodes")
 }
 
 #[test]

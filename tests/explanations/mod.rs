@@ -80,7 +80,7 @@ fn lost_keys_are_one_failure_that_leads_to_the_snapshot() {
     let line = log["line"].as_u64().expect("a number") as usize;
     let quoted = read(&place, text(&log["file"])).lines().nth(line - 1).map(str::to_owned);
     assert!(quoted.is_some_and(|it| it.contains("apply snapshot")), "{log}");
-    let failed = place.judgement().details.requests.into_iter();
+    let failed = place.judgement().requests.into_iter();
     let failed = failed.filter(|it| it.result == findings::Status::Failed).map(|it| it.name);
     let failed: Vec<String> = failed.collect();
     assert!(failed.contains(&"get".into()) && !failed.contains(&"delete".into()), "{failed:?}");

@@ -3,7 +3,7 @@
 
 use super::tester::{end, jepsen_tikv, judged};
 use crate::place::{Place, judgement};
-use judge::Assessment;
+use judge::Verdict;
 use nix::sys::signal::Signal;
 use serde_json::Value;
 
@@ -11,7 +11,7 @@ const UNKNOWN: i32 = 2;
 
 /// Starts a run without faults, and kills the processes with this word in their command line once
 /// the keys are loaded.
-fn without(word: &str, processes: &[&str]) -> (Assessment, String) {
+fn without(word: &str, processes: &[&str]) -> (Verdict, String) {
     let place = Place::new();
     let arguments = "test --nemesis none --time 4 --rate 20 --keys 50 --stores 3 --seed 3";
     let mut tester = place.start(arguments);
@@ -32,12 +32,12 @@ fn without(word: &str, processes: &[&str]) -> (Assessment, String) {
 
 /// Asserts that a run had too few successful operations.
 #[track_caller]
-fn assert_too_few_succeeded(judgement: &Assessment) {
+fn assert_too_few_succeeded(judgement: &Verdict) {
     let is_reason = |reason: &String| reason.starts_with("vacuous: only ");
     assert!(
-        judgement.is_vacuous() && judgement.reasons().iter().any(is_reason),
+        judgement.has_gap() && judgement.reasons.iter().any(is_reason),
         "{:?}",
-        judgement.reasons()
+        judgement.reasons
     );
 }
 
@@ -46,7 +46,7 @@ fn assert_too_few_succeeded(judgement: &Assessment) {
 fn without_pd_a_run_is_unknown_and_says_that_pd_ended() {
     let (judgement, said) = without("internal-pd", &["pd1"]);
     assert!(said.contains("why?     pd1 exited unexpectedly"), "{said}");
-    assert!(judgement.is_vacuous() && judgement.key_counts().after.is_none(), "{said}");
+    assert!(judgement.has_gap() && judgement.key_counts.after.is_none(), "{said}");
 }
 
 #[test]

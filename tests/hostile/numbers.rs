@@ -173,8 +173,10 @@ fn extreme_numbers_in_a_verdict_or_a_header_overflow_nothing() {
             verdict["ended-early"] = json!({ "after-ms": 1, "of-ms": 1, "why": "interrupted" });
             replace_numbers(&mut verdict, &number);
             verdict["validity"] = validity.into();
+            verdict["version"] = 1.into();
             if validity != "valid" {
-                // The results of checks would override it.
+                // The findings override it, except in an early release's verdict, which has no checks.
+                verdict.as_object_mut().expect("fields").remove("version");
                 verdict["checks"] = json!([]);
             }
             fs::write(latest.join("verdict.json"), verdict.to_string()).expect("written");

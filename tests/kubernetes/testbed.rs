@@ -8,7 +8,7 @@ use crate::{
     },
     real_tikv::{binary, kept_on_failure},
 };
-use judge::{Assessment, Judging};
+use judge::{Judging, Verdict};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -98,11 +98,11 @@ impl Bed {
     }
 
     /// Checks the history that the tester's pod has written so far.
-    fn assessment(&self) -> Option<Assessment> {
+    fn assessment(&self) -> Option<Verdict> {
         let history = self.kubectl("exec job/jepsen-tikv-testbed -- cat runs/latest/history.jsonl");
         let copy = self.directory.join("history.jsonl");
         fs::write(&copy, history.ok()?).expect("written");
-        judge::assess_file(&copy, &Judging::default()).ok()
+        judge::check_history(&copy, &Judging::default()).ok()
     }
 }
 
@@ -137,10 +137,10 @@ fn faults_outlast_a_restart_of_the_api_and_leave_nothing_and_a_damaged_store_is_
         let mut tester = bed.start_tester(place, &test);
         place.await_during(&mut tester, "a fault", || {
             std::thread::sleep(LOOK_EVERY);
-            bed.assessment().is_some_and(|it| !it.faults().is_empty())
+            bed.assessment().is_some_and(|it| !it.faults.is_empty())
         });
         bed.restart_api();
-        let is_done = |it: Assessment| {
+        let is_done = |it: Verdict| {
             is_tested(&it) && FAULTS.iter().all(|(name, effect)| has_confirmed(&it, name, effect))
         };
         while !bed.assessment().is_some_and(is_done) {

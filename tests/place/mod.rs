@@ -12,7 +12,7 @@ pub mod tested;
 pub use launch::{BINARY, tester, wrapper};
 pub use processes::end_by;
 
-use judge::Assessment;
+use judge::Verdict;
 use run_directory::RunDirectory;
 use serde_json::Value;
 use std::{
@@ -134,7 +134,7 @@ impl Place {
     }
 
     /// Returns the verdict of the latest run.
-    pub fn judgement(&self) -> Assessment {
+    pub fn judgement(&self) -> Verdict {
         judgement(&self.latest())
     }
 
@@ -217,8 +217,8 @@ pub fn until<T>(what: &str, look: impl Fn() -> Option<T>) -> T {
 }
 
 /// Returns the verdict in a run directory.
-pub fn judgement(run: &Path) -> Assessment {
-    Assessment::read(&RunDirectory::at(run.to_owned())).expect("a verdict")
+pub fn judgement(run: &Path) -> Verdict {
+    Verdict::read(&RunDirectory::at(run.to_owned())).expect("readable").expect("a verdict")
 }
 
 /// Returns the complete lines of the history in a run directory, starting with its header.

@@ -6,7 +6,7 @@
 
 use super::{PATIENCE, Place, assert_confirmed};
 use findings::Kind;
-use judge::{Assessment, Judging, RunVerdict};
+use judge::{Judging, RunVerdict, Verdict};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -28,7 +28,7 @@ impl Place {
     pub fn run_until(
         &self,
         arguments: &str,
-        holds: impl Fn(&Assessment) -> bool,
+        holds: impl Fn(&Verdict) -> bool,
     ) -> (Option<i32>, String) {
         self.interrupt_when(self.start(&format!("{arguments} {LONG_TIME}")), holds)
     }
@@ -67,7 +67,7 @@ impl Place {
     pub fn interrupt_when(
         &self,
         mut tester: Child,
-        holds: impl Fn(&Assessment) -> bool,
+        holds: impl Fn(&Verdict) -> bool,
     ) -> (Option<i32>, String) {
         if let Err(why) = await_assessment(&self.latest(), &mut tester, holds) {
             return (None, format!("{why}\n{}", self.said()));
@@ -81,7 +81,7 @@ impl Place {
     /// it exited with 2 and the interruption is its only finding. There is none if it exited with 0.
     pub fn apart_from_interruption(&self, code: Option<i32>) -> Option<i32> {
         let has_no_other_finding =
-            || self.judgement().findings().iter().map(|it| it.kind).eq([Kind::Interrupted]);
+            || self.judgement().findings.iter().map(|it| it.kind).eq([Kind::Interrupted]);
         match code? {
             0 => None,
             2 if has_no_other_finding() => Some(0),
@@ -95,7 +95,7 @@ impl Place {
 pub fn await_assessment(
     run: &Path,
     tester: &mut Child,
-    holds: impl Fn(&Assessment) -> bool,
+    holds: impl Fn(&Verdict) -> bool,
 ) -> Result<(), String> {
     let (run, until) = (RunDirectory::at(run.to_owned()), Instant::now() + PATIENCE);
     let mut last = String::from("no history");
@@ -107,17 +107,17 @@ pub fn await_assessment(
         // A verdict means that `runs/latest` is still the previous run.
         if !run.verdict().exists() {
             // The history may not exist yet, or end within a line.
-            match judge::assess_file(&run.history(), &Judging::default()) {
+            match judge::check_history(&run.history(), &Judging::default()) {
                 Ok(assessment) if holds(&assessment) => return Ok(()),
                 Ok(assessment) => {
                     last = {
                         let faults = assessment
-                            .faults()
+                            .faults
                             .iter()
                             .map(|it| (&it.seen.name, it.seen.confirmed, &it.seen.effects));
                         format!(
                             "{:?}, {:?}",
-                            assessment.reasons(),
+                            assessment.reasons,
                             faults.take(40).collect::<Vec<_>>()
                         )
                     }
@@ -133,39 +133,39 @@ pub fn await_assessment(
 }
 
 /// Returns true if no check finds the history vacuous.
-pub fn is_tested(assessment: &Assessment) -> bool {
+pub fn is_tested(assessment: &Verdict) -> bool {
     // A pause of a leader that causes no election makes a run vacuous only once it has ended.
-    let first_pause = assessment.faults().iter().find(|it| it.seen.name == "pause-leader");
+    let first_pause = assessment.faults.iter().find(|it| it.seen.name == "pause-leader");
     first_pause
         .is_none_or(|it| it.seen.last_resume_ns.is_some() && it.first_success_after_ns.is_some())
-        && assessment.details.findings.iter().all(|it| it.kind != Kind::Vacuous)
+        && assessment.findings.iter().all(|it| it.kind != Kind::Vacuous)
 }
 
 /// Returns true if the history has a violation.
-pub fn is_invalid(assessment: &Assessment) -> bool {
-    assessment.verdict() == RunVerdict::Invalid
+pub fn is_invalid(assessment: &Verdict) -> bool {
+    assessment.result() == RunVerdict::Invalid
 }
 
 /// Like [`is_tested`], for faults that are still active: their duration and most of their effects
 /// are recorded only when they are healed.
-pub fn is_tested_once_healed(assessment: &Assessment) -> bool {
-    let mut findings = assessment.details.findings.iter();
+pub fn is_tested_once_healed(assessment: &Verdict) -> bool {
+    let mut findings = assessment.findings.iter();
     findings.all(|it| it.kind != Kind::Vacuous || it.check == "faults")
-        && assessment.faults().iter().any(|it| it.first_success_after_ns.is_some())
+        && assessment.faults.iter().any(|it| it.first_success_after_ns.is_some())
 }
 
 /// Returns true if the history spans this many seconds.
-pub fn has_lasted(assessment: &Assessment, seconds: u64) -> bool {
-    assessment.ended_ns().is_some_and(|ns| Duration::from_nanos(ns).as_secs() >= seconds)
+pub fn has_lasted(assessment: &Verdict, seconds: u64) -> bool {
+    assessment.ended_ns.is_some_and(|ns| Duration::from_nanos(ns).as_secs() >= seconds)
 }
 
 /// Returns true if a fault of this kind is confirmed, with these words in its effects.
-pub fn has_confirmed(assessment: &Assessment, kind: &str, effect: &str) -> bool {
-    let mut faults = assessment.faults().iter().map(|it| &it.seen);
+pub fn has_confirmed(assessment: &Verdict, kind: &str, effect: &str) -> bool {
+    let mut faults = assessment.faults.iter().map(|it| &it.seen);
     faults.any(|it| it.name == kind && it.confirmed && it.effects.join("\n").contains(effect))
 }
 
 /// Returns the number of successful transactions.
-pub fn transactions_ok(assessment: &Assessment) -> u64 {
-    assessment.operations().get("txn").map_or(0, |counts| counts.ok)
+pub fn transactions_ok(assessment: &Verdict) -> u64 {
+    assessment.operations.get("txn").map_or(0, |counts| counts.ok)
 }

@@ -10,16 +10,16 @@ fn a_search_that_is_too_short_for_orders_finds_only_known_bugs_and_lacks_no_evid
             "test --workload admin --time 60 --seed 1 --target binaries {}",
             programs()
         ));
-        let details = place.judgement().details;
+        let verdict = place.judgement();
         assert_eq!(
-            details
+            verdict
                 .findings
                 .iter()
                 .find(|it| it.cause.is_none() && it.severity != findings::Severity::Leak),
             None,
             "{said}"
         );
-        assert_eq!(details.audit.expect("an audit").notes.len(), 4, "{said}");
+        assert_eq!(verdict.audit.expect("an audit").notes.len(), 4, "{said}");
     });
 }
 

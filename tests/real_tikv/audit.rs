@@ -14,16 +14,8 @@ fn a_test_gets_the_parts_that_read_and_a_round_gets_all() {
         programs()
     );
     kept_on_failure(|place| {
-        let passed = || {
-            place
-                .judgement()
-                .details
-                .audit
-                .expect("an audit")
-                .passed
-                .into_keys()
-                .collect::<Vec<_>>()
-        };
+        let passed =
+            || place.judgement().audit.expect("an audit").passed.into_keys().collect::<Vec<_>>();
         let output = place.expect(&test, 0);
         assert_eq!(passed(), [Part::Census, Part::Placement, Part::Watermark], "{output}");
 

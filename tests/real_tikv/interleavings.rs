@@ -8,9 +8,9 @@ fn a_search_completes_its_episodes_and_finds_only_known_bugs() {
     kept_on_failure(|place| {
         let flags = format!("--target binaries --interleave --time 20 --seed 1 {}", programs());
         let (_, said) = place.run(&format!("test {flags}"));
-        let details = place.judgement().details;
-        assert_eq!(details.findings.iter().find(|it| it.is_new_failure()), None, "{said}");
-        let totals = details.interleavings.expect("totals").totals;
+        let verdict = place.judgement();
+        assert_eq!(verdict.findings.iter().find(|it| it.is_new_failure()), None, "{said}");
+        let totals = verdict.interleavings.expect("totals").totals;
         assert!(totals.episodes > 0 && totals.incomplete == 0, "{said}");
     });
 }

@@ -26,7 +26,7 @@ fn every_state_is_held_and_no_transaction_commits_without_a_majority() {
             is_tested(it) && faults.iter().all(|(name, effect)| has_confirmed(it, name, effect))
         });
         assert_eq!(code, Some(0), "{output}");
-        let goals = place.judgement().details.requests;
+        let goals = place.judgement().requests;
         let majority = goals.iter().find(|it| it.name == "majority").map(|it| it.result);
         assert_eq!(majority, Some(Status::Passed), "{output}");
     });

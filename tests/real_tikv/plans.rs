@@ -110,9 +110,9 @@ pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
         println!("{}", place.said());
 
         let (bug, verdict) = (bug_of(plan), place.judgement());
-        let builds = verdict.versions().iter().map(|it| (it.component.clone(), it.version.clone()));
+        let builds = verdict.versions.iter().map(|it| (it.component.clone(), it.version.clone()));
         let is_affected = bug.affected.includes_any(&builds.collect::<Vec<_>>());
-        let findings = &verdict.details.findings;
+        let findings = &verdict.findings;
         let mut names = findings.iter().flat_map(|it| [&it.known, &it.cause]).flatten();
         assert_eq!(names.any(|it| it == bug.name), is_affected, "registered for {}", bug.affected);
         assert_eq!(findings.iter().find(|it| it.is_new_failure()), None);

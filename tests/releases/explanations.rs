@@ -56,7 +56,7 @@ fn old_explanations_are_read_and_explain_the_same_findings() {
         for folder in ["invalid", "interleavings", "sequences"] {
             let fixture = Fixture::of(release, folder);
             let old = fixture.json(VERDICT)["explanations"].take();
-            let read = json!(fixture.place.judgement().details.explanations);
+            let read = json!(fixture.place.judgement().explanations);
             assert_fields_kept(folder, &old.to_string(), &read.to_string());
             let new = assert_same_verdict(&fixture, "runs/latest", 1, &fixture.text(VERDICT));
             let fields = ["name", "severity", "findings"];

@@ -37,18 +37,31 @@ impl Fixture {
         Self::unpack(self.release, folder, self.host)
     }
 
-    fn unpack(release: &'static str, folder: &str, host: Ipv4Addr) -> Self {
-        let fixture = Self { place: Place::new(), release, host };
+    /// Unpacks every `verdict.json` of a release, unchanged.
+    pub fn verdicts(release: &'static str) -> Self {
+        let fixture = Self { place: Place::new(), release, host: Ipv4Addr::LOCALHOST };
+        fixture.extract(&["--wildcards", "*/verdict.json"]);
+        fixture
+    }
+
+    fn extract(&self, selection: &[&str]) {
         let releases = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases");
-        let archive = File::open(releases.join(release).join("files.tar.zst")).expect("an archive");
+        let archive =
+            File::open(releases.join(self.release).join("files.tar.zst")).expect("an archive");
         let mut tar = Command::new("tar")
-            .args(["-xf", "-", "--no-same-owner", "--strip-components=2", &format!("./{folder}")])
-            .current_dir(fixture.place.0.path())
+            .args(["-xf", "-", "--no-same-owner"])
+            .args(selection)
+            .current_dir(self.place.0.path())
             .stdin(Stdio::piped())
             .spawn()
             .expect("tar starts");
         zstd::stream::copy_decode(archive, tar.stdin.take().expect("piped")).expect("unpacked");
-        assert!(tar.wait().expect("tar exits").success(), "{release} has no {folder}");
+        assert!(tar.wait().expect("tar exits").success(), "{} lacks {selection:?}", self.release);
+    }
+
+    fn unpack(release: &'static str, folder: &str, host: Ipv4Addr) -> Self {
+        let fixture = Self { place: Place::new(), release, host };
+        fixture.extract(&["--strip-components=2", &format!("./{folder}")]);
         let recorded_path = format!("{RECORDED_ROOT}/{folder}");
         let path = fixture.place.0.path().canonicalize().expect("it exists");
         for file in fixture.files(|name| name.contains(".json") || name == "nemesis.journal") {

@@ -3,7 +3,7 @@
 use super::{
     AFTER_FIRST, FIRST, RELEASES, WITH_EXPLANATIONS,
     fixture::{Fixture, http_get},
-    json_fields::{assert_documented_kept, assert_metrics_kept},
+    json_fields::{assert_documented_kept, assert_fields_kept, assert_metrics_kept},
 };
 use serde_json::{Value, json};
 use std::{fs, process::Child};
@@ -46,8 +46,7 @@ impl Drop for Server {
 fn old_runs_get_the_same_verdict_with_all_its_fields() {
     for fixture in recorded_runs() {
         let code = fixture.recorded_code("run");
-        let run = run_directory::RunDirectory::at(fixture.at("runs/latest"));
-        assert!(judge::Assessment::read(&run).is_some(), "{}", fixture.release);
+
         let old = fixture.text("runs/latest/verdict.json");
         let new = fixture.run("check runs/latest --json", code);
         // Only a run adds the servers' log lines, not `check`: the replay below compares them.
@@ -55,6 +54,49 @@ fn old_runs_get_the_same_verdict_with_all_its_fields() {
         let [old, new] = [old, new].map(|it| serde_json::from_str::<Value>(&it).expect("JSON"));
         assert_eq!(old["operations"], new["operations"], "{}", fixture.release);
         assert_eq!(old["validity"], new["validity"]);
+    }
+}
+
+#[test]
+fn every_old_verdict_is_converted_with_all_its_fields() {
+    for release in RELEASES {
+        let verdicts = Fixture::verdicts(release);
+        let files = verdicts.files(|name| name == "verdict.json");
+        assert!(files.len() >= 8, "{release}");
+        for file in files {
+            let what = format!("{release}: {}", file.display());
+            let old = verdicts.json(&file);
+            let new = json!(judge::Verdict::read_named(&file).expect(&what));
+            for (name, value) in old.as_object().expect("fields") {
+                if name == "experiment" && new.get(name).is_none() {
+                    // It had only copies of violations.
+                    let reasons = new["reasons"].as_array().expect("reasons");
+                    let copies = value.as_array().expect("results");
+                    assert!(copies.iter().all(|copy| reasons.contains(&copy["said"])), "{what}");
+                } else {
+                    let [old, new] =
+                        [value, &new[name]].map(|part| json!({ name: part }).to_string());
+                    assert_fields_kept(&what, &old, &new);
+                }
+            }
+            assert_eq!((&new["version"], &new["validity"]), (&json!(1), &old["validity"]));
+            assert_eq!(new["reasons"], old["reasons"], "{what}");
+        }
+    }
+}
+
+#[test]
+fn a_report_names_the_damaged_part_of_a_verdict_and_rejects_a_later_version() {
+    let fixture = Fixture::of(FIRST, "valid");
+    let mut verdict = fixture.json("runs/latest/verdict.json");
+    for (field, value, code, message) in [
+        ("liveness", json!(7), 0, "verdict.json: liveness: invalid type"),
+        ("version", json!(2), 65, "verdict.json has format version 2"),
+    ] {
+        verdict[field] = value;
+        fs::write(fixture.at("runs/latest/verdict.json"), verdict.to_string()).expect("written");
+        let output = fixture.place.expect("report runs/latest", code);
+        assert!(output.contains(message), "{output}");
     }
 }
 

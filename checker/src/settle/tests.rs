@@ -155,7 +155,7 @@ proptest! {
         let history = collected(Collector::settling(held), &events);
         let settled = check(&history, &options);
         prop_assert_eq!(settled.validity, whole.validity);
-        let calls = |verdict: &crate::Verdict| verdict.keys.iter().map(|key| key.calls).sum::<u64>();
+        let calls = |verdict: &crate::HistoryVerdict| verdict.keys.iter().map(|key| key.calls).sum::<u64>();
         prop_assert_eq!(calls(&settled), calls(&whole));
         let settled = match history.read_again(&settled, &options) {
             Some(ReadAgain::Keys(keys)) => {

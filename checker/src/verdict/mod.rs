@@ -1,4 +1,4 @@
-//! The result of the checker: [`Verdict`], which serializes to `verdict.json`, the same bytes on
+//! The result of the checker: [`HistoryVerdict`], which serializes to `verdict.json`, the same bytes on
 //! every machine.
 //!
 //! Pure data. Verdicts merge by priority: invalid over unknown over valid. It does not know how a
@@ -47,7 +47,7 @@ impl std::fmt::Display for DecidedBy {
 
 /// The verdict on a history.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct Verdict {
+pub struct HistoryVerdict {
     /// The worst validity of everything below.
     pub validity: Validity,
     /// One sentence for each fact that makes the verdict worse than valid, the worst first.

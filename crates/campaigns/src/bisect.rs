@@ -5,9 +5,6 @@
 //! which the plan fails on it, and the certainty; or the reason why that cannot be told. `statistics`
 //! tells good versions from bad ones. One whose runs mostly have no verdict is skipped, which can leave a range as the answer.
 
-#[expect(deprecated, reason = "their released paths")]
-pub use crate::compat::{bisect as command, bisect_for as command_for};
-
 use crate::{
     CampaignError,
     attempts::{

@@ -9,7 +9,7 @@ use crate::{
 };
 use cluster_settings::profile::Profile;
 use findings::{known, known_names};
-use judge::Assessment;
+use judge::Verdict;
 use plan::{
     Plan,
     config::{ApiVersion, Config},
@@ -45,8 +45,10 @@ pub(crate) fn path(run: &RunDirectory) -> PathBuf {
 pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
     // The plan in the directory has the key prefix that the run used.
     let plan = Plan::read(&run.plan())?;
-    let has_failed = |it: &Assessment| it.failure().is_some();
-    let Some(judged) = Assessment::read(run).filter(has_failed) else { return Ok(()) };
+    let has_failed = |it: &Verdict| it.failure().is_some();
+    let Some(judged) = text::complain(Verdict::read(run)).flatten().filter(has_failed) else {
+        return Ok(());
+    };
     let text = with_rounds(text(&plan, &judged, &log_lines(run)), &run.plan());
     Ok(write_whole(&path(run), text.as_bytes())?)
 }
@@ -132,8 +134,8 @@ fn section(heading: &str, introduction: &str, block: &[String]) -> String {
 }
 
 /// Names the failure that matters most, without the signature of a crash: a title has no markup.
-fn title(judged: &Assessment) -> String {
-    let Some(first) = judged.findings().first().filter(|it| it.severity.is_failure()) else {
+fn title(judged: &Verdict) -> String {
+    let Some(first) = judged.findings.first().filter(|it| it.severity.is_failure()) else {
         return "Bug report".into();
     };
     let name = match first.kind {
@@ -165,9 +167,9 @@ fn settings(plan: &Plan) -> Vec<String> {
     lines
 }
 
-pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) -> String {
+pub(crate) fn text(plan: &Plan, judgement: &Verdict, log_lines: &[String]) -> String {
     let form = Form { width: 100, colour: false };
-    let mut versions: Vec<String> = judgement.versions().iter().map(ToString::to_string).collect();
+    let mut versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
     versions.extend(run_directory::tester::commit().map(|it| format!("jepsen-tikv commit {it}")));
     let timing = match plan.config.cluster.profile {
         Profile::Fast => "100 ms Raft ticks, no hibernation",
@@ -180,7 +182,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
         ),
         _ => "This run tested the cluster that is built into jepsen-tikv, not TiKV.".to_owned(),
     };
-    let findings = judgement.details.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
+    let findings = judgement.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
     // An issue is about one bug.
     let number = crate::next::foremost_episode(judgement);
     let foremost = findings.iter().find(|it| Some(it.number) == number).or(findings.first());
@@ -242,12 +244,12 @@ pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) ->
     }
     let meaning = |name| known::named(name).map(|bug| format!("{name}: {}", bug.meaning));
     let known: Vec<String> =
-        known_names(judgement.findings()).into_iter().filter_map(meaning).collect();
+        known_names(&judgement.findings).into_iter().filter_map(meaning).collect();
     if !known.is_empty() {
         parts.push(section("Known bugs", "The tester's track record already has these.", &known));
     }
     // A store that refuses the settings of a raw sequence writes such a record too.
-    let has_crash = judgement.details.of_kind(findings::Kind::Crash).next().is_some();
+    let has_crash = judgement.of_kind(findings::Kind::Crash).next().is_some();
     if !log_lines.is_empty() && (has_crash || findings.iter().all(|it| it.setup.is_none())) {
         parts.push(section("Logs", "The records of crashes.", log_lines));
     }
@@ -283,7 +285,7 @@ mod tests {
     fn a_shrunk_plan_replaces_the_steps_and_keeps_the_users_edits() {
         let run = tempfile::tempdir().expect("a directory");
         let plan = Plan::draw(Config::default()).expect("a plan");
-        let edited = text(&plan, &Assessment::of_nothing("a reason"), &[]) + "\n## Mine\n";
+        let edited = text(&plan, &Verdict::of_nothing("a reason"), &[]) + "\n## Mine\n";
         std::fs::write(run.path().join(FILE), &edited).expect("written");
         let read = || std::fs::read_to_string(run.path().join(FILE)).expect("readable");
 

@@ -11,7 +11,7 @@ use findings::{
     Finding, Kind, Severity,
     known::{self, KnownBug, Matcher, REGISTRY},
 };
-use judge::Assessment;
+use judge::Verdict;
 use plan::config::{ClientName, value_name};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -103,12 +103,12 @@ pub fn track_record() -> Vec<KnownIssue> {
 /// Returns the findings of a run, each with the registered bug or declared issue that excuses it.
 /// `reproducer_of` is the issue that the run was started to show.
 pub(crate) fn marked(
-    judged: &Assessment,
+    judged: &Verdict,
     client: ClientName,
     declared: &[KnownIssue],
     reproducer_of: Option<&str>,
 ) -> Vec<Finding> {
-    let (mut findings, mut run) = (judged.findings().to_vec(), judged.circumstances());
+    let (mut findings, mut run) = (judged.findings.clone(), judged.circumstances());
     (run.client, run.reproducer_of) = (value_name(&client), reproducer_of.map(str::to_owned));
     for issue in declared {
         issue.mark(&mut findings, &run);
@@ -161,8 +161,8 @@ mod tests {
 
     #[test]
     fn a_declared_issue_excuses_only_what_it_names() {
-        let mut judged = Assessment::of_nothing("");
-        judged.details.findings = findings();
+        let mut judged = Verdict::of_nothing("");
+        judged.findings = findings();
         for (fields, expected) in [
             ("", &[][..]),
             ("finding = 'stale-read'", &[0]),
@@ -187,9 +187,9 @@ mod tests {
 
     #[test]
     fn an_issue_can_name_any_anomaly_as_the_verdict_does() {
-        let mut judged = Assessment::of_nothing("");
+        let mut judged = Verdict::of_nothing("");
         let found = AnomalyKind::ALL.map(|it| Finding::new(Kind::Isolation, it.to_string(), ""));
-        judged.details.findings = found.into();
+        judged.findings = found.into();
         for (at, kind) in AnomalyKind::ALL.into_iter().enumerate() {
             for name in [kind.to_string(), kind.name()] {
                 let issue =

@@ -10,7 +10,7 @@ pub mod attempts;
 pub mod bisect;
 pub mod bug_report;
 mod command_end;
-mod compat;
+
 pub mod coverage;
 pub mod earlier_rounds;
 mod error;

@@ -1,7 +1,7 @@
 //! The `next` row that ends every failure: the commands that lead towards its cause.
 
 use explain::Explanation;
-use judge::{Assessment, counterexamples};
+use judge::{Verdict, counterexamples};
 use plan::{Plan, kind::Reduction};
 use report::Form;
 use run_directory::{RunDirectory, shown_path};
@@ -23,11 +23,13 @@ pub struct Next(Vec<(&'static str, String)>);
 impl Next {
     /// Returns the steps after a run whose verdict is written. There are none unless it failed.
     pub fn after(run: &RunDirectory) -> Self {
-        Assessment::read(run).map_or_else(Self::default, |it| Self::after_check(run, &it))
+        text::complain(Verdict::read(run))
+            .flatten()
+            .map_or_else(Self::default, |it| Self::after_check(run, &it))
     }
 
     /// Returns the steps after a run was checked. There are none unless it failed.
-    pub fn after_check(run: &RunDirectory, assessment: &Assessment) -> Self {
+    pub fn after_check(run: &RunDirectory, assessment: &Verdict) -> Self {
         match assessment.failure() {
             Some(_) => Self::default().examine(run, assessment).shrink(run.path()),
             None => Self::default(),
@@ -41,11 +43,11 @@ impl Next {
     }
 
     /// Adds the command that shows the evidence of a run's failure, if it failed.
-    pub fn examine(self, run: &RunDirectory, assessment: &Assessment) -> Self {
-        let Some(first) = assessment.findings().iter().find(|it| it.severity.is_failure()) else {
+    pub fn examine(self, run: &RunDirectory, assessment: &Verdict) -> Self {
+        let Some(first) = assessment.findings.iter().find(|it| it.severity.is_failure()) else {
             return self;
         };
-        let explanations = assessment.explanations();
+        let explanations = assessment.explained();
         if let Some(it) = explanations.first().filter(|it| {
             it.findings.contains(&first.identity)
                 && (!it.is_of_transactions() || it.protocol.rule.is_some())
@@ -105,7 +107,8 @@ impl Next {
         let reduction = plan.kind().reduction;
         if matches!(reduction, Reduction::WithinRun(_)) && files.episode(1).exists() {
             // The search has shrunk its findings already.
-            let number = Assessment::read(&files).as_ref().and_then(foremost_episode);
+            let number =
+                text::complain(Verdict::read(&files)).flatten().as_ref().and_then(foremost_episode);
             let episode = plan.named_again(&files.episode(number.unwrap_or(1)));
             self.step("Run the first finding again:", &format!("replay {episode}"))
         } else if matches!(reduction, Reduction::WithinRun(_) | Reduction::Never(_)) {
@@ -173,8 +176,8 @@ fn clients_flag(clients: &BTreeSet<i64>) -> String {
 }
 
 /// Returns the number of the finding that the summary shows first. New ones precede known bugs.
-pub(crate) fn foremost_episode(run: &Assessment) -> Option<u32> {
-    run.findings().iter().find_map(|it| match it.subject {
+pub(crate) fn foremost_episode(run: &Verdict) -> Option<u32> {
+    run.findings.iter().find_map(|it| match it.subject {
         Some(findings::Subject::Episode(number)) => Some(number),
         _ => None,
     })

@@ -9,7 +9,7 @@
 use crate::{CampaignError, attempts::Attempts};
 use findings::Failure;
 use judge::{
-    Assessment, RunVerdict,
+    RunVerdict, Verdict,
     chances::{Chances, Moment, Way},
 };
 use parking_lot::Mutex;
@@ -48,7 +48,7 @@ pub struct Search {
 /// Measures the chances, and writes them.
 pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
     let run = RunDirectory::at(search.run.clone());
-    let Some((original, judged)) = Assessment::read(&run).and_then(|it| Some((it.failure()?, it)))
+    let Some((original, judged)) = Verdict::read(&run)?.and_then(|it| Some((it.failure()?, it)))
     else {
         return Err(CampaignError::Unsuited(format!(
             "{} is not the directory of a failed run: pass one, such as runs/latest",
@@ -93,8 +93,8 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
 
 impl Search {
     /// The end of the run, where nothing can change any more.
-    fn end(&self, judged: &Assessment) -> Moment {
-        let at_ns = judged.ended_ns().unwrap_or(self.plan.config.time_ms * 1_000_000);
+    fn end(&self, judged: &Verdict) -> Moment {
+        let at_ns = judged.ended_ns.unwrap_or(self.plan.config.time_ms * 1_000_000);
         Moment { at_ns, runs: 1, failed: 1 }
     }
 
@@ -158,8 +158,8 @@ impl Search {
 }
 
 /// The time when the run first showed that it failed.
-fn shown_ns(judged: &Assessment) -> Option<u64> {
-    let checked = judged.checked();
+fn shown_ns(judged: &Verdict) -> Option<u64> {
+    let checked = &judged.checked;
     let counts = checked.key_counts.iter();
     let counts = counts.filter(|it| !it.missing.is_empty() || !it.unexpected.is_empty());
     let findings = checked.findings.iter().map(|finding| finding.invoke_ns);
@@ -190,11 +190,11 @@ fn at_s(at_ns: u64) -> String {
 }
 
 /// Says where the chance jumps, and what was in force there.
-fn conclusion(chances: &Chances, judged: &Assessment) -> String {
+fn conclusion(chances: &Chances, judged: &Verdict) -> String {
     let Some([from, to]) = chances.jump() else {
         return "the failure probability is constant over the run: no moment is decisive".into();
     };
-    let faults = judged.faults().iter().map(|it| &it.seen);
+    let faults = judged.faults.iter().map(|it| &it.seen);
     let in_force = faults.filter(|it| it.begin_ns <= to.at_ns && it.end_ns >= from.at_ns);
     let in_force: Vec<String> =
         in_force.map(|it| format!("{} since {} s", it.name, at_s(it.begin_ns))).collect();

@@ -39,7 +39,7 @@ pub use transactions::TransactionLog;
 pub use trouble::{Awaited, Evidence, Exit, Served, ServedRequest, Stall, Trouble};
 
 use crate::timeline::Timeline;
-use checker::{Verdict, trace::KeyTrace};
+use checker::{HistoryVerdict, trace::KeyTrace};
 use findings::Finding;
 use histories::fault::ReplicaComparison;
 
@@ -51,7 +51,7 @@ pub struct Case<'a> {
     /// The findings of all other checks.
     pub troubles: Vec<Trouble<'a>>,
     /// The checker's results.
-    pub checked: &'a Verdict,
+    pub checked: &'a HistoryVerdict,
     /// The invalid keys, and valid ones to compare them with. Empty without the history.
     pub traces: &'a [KeyTrace<'a>],
     /// The transactions. Empty without the history.

@@ -4,7 +4,6 @@
 //! failure that none of them stands for, and any loss that PD does not rule out, as a warning.
 
 use crate::{
-    Details,
     check::{Check, Facts, Outcome, announced},
     interleavings::{self, events},
 };
@@ -73,8 +72,8 @@ impl Check for AdminCheck {
         Ok(())
     }
 
-    fn finish(mut self: Box<Self>, _: &Facts<'_>, details: &mut Details) -> Outcome {
-        for report in details.interleavings.iter().flat_map(|it| &it.findings) {
+    fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+        for report in facts.verdict.interleavings.iter().flat_map(|it| &it.findings) {
             self.failures.remove(&identity(report));
         }
         let losses = self.failures.values().filter(|it| !it.severity.is_failure()).count();
@@ -126,8 +125,8 @@ mod tests {
             let trace = json!({ "first": {}, "entries": entries, "amid-faults": true });
             let events = [traffic(), nemesis(9, "admin", trace)].concat();
             let run = Run::new(json!({ "admin": true }), &[&events]).assess();
-            let names: Vec<_> = run.findings().iter().map(|it| &*it.name).collect();
-            assert_eq!((run.verdict(), names), (verdict, Vec::from_iter(name)), "{item} {read}");
+            let names: Vec<_> = run.findings.iter().map(|it| &*it.name).collect();
+            assert_eq!((run.result(), names), (verdict, Vec::from_iter(name)), "{item} {read}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Checks `change-feed.jsonl` against the writes of the history beside it.
 
 use crate::{
-    Details,
+    Verdict,
     check::{Check, Facts, Found, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
     observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport, violation},
@@ -87,15 +87,15 @@ impl Check for FeedCheck {
         Some(Box::new(Found(CHANGE_FEED, all.map(|it| violation(it.name, it.sentence)).collect())))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         if !self.is_expected {
             return Outcome::default();
         }
+        let mut evidence = Vec::new();
         let (mut report, gap) = match self.checked() {
             Ok(checked) => {
-                details.feed_evidence =
-                    checked.violations.iter().filter_map(|it| self.evidence(it)).collect();
-                reported(checked, may_be_cut(facts.header, details))
+                evidence = checked.violations.iter().filter_map(|it| self.evidence(it)).collect();
+                reported(checked, may_be_cut(facts.header, facts.verdict))
             }
             Err(why) => {
                 let sentence = format!("change-feed.jsonl was not checked: {why}");
@@ -105,24 +105,26 @@ impl Check for FeedCheck {
         };
         report.vacuous = gap.as_ref().map(|it| it.sentence.clone());
         // A feed stalls from its time until the end of the run.
-        let end_ns = facts.measured.ended_ns().unwrap_or_default();
+        let end_ns = facts.verdict.ended_ns.unwrap_or_default();
         let mut outcome = report.outcome(u64::MAX, |at_ns| match at_ns {
             Some(begin_ns) => Premise::Watched(Window { begin_ns, end_ns }),
             None => Premise::waited(Premise::WAIT_NS_MAX, end_ns),
         });
         outcome.claims.extend(gap.map(|it| Claim::new(it, [Premise::Healthy])));
-        details.change_feed = Some(report);
-        outcome
+        outcome.reporting(|verdict| {
+            verdict.change_feed = Some(report);
+            verdict.feed_evidence = evidence;
+        })
     }
 }
 
 /// Returns true if the history may lack its last writes. One that does not record its end shows
 /// that by its missing final reads.
-fn may_be_cut(header: &Header, details: &Details) -> bool {
+fn may_be_cut(header: &Header, verdict: &Verdict) -> bool {
     if header.fields.contains_key(END_FIELD) {
-        details.findings.iter().any(|it| it.check == END_CHECK)
+        verdict.findings.iter().any(|it| it.check == END_CHECK)
     } else {
-        details.is_vacuous()
+        verdict.has_gap()
     }
 }
 
@@ -156,7 +158,7 @@ fn reported(checked: Checked, may_be_cut: bool) -> (ObserverReport, Option<Findi
 
 #[cfg(test)]
 mod tests {
-    use crate::{Judging, assess_file};
+    use crate::{Judging, check_history};
     use checker::Validity;
     use std::path::Path;
 
@@ -171,7 +173,7 @@ mod tests {
         std::fs::write(run.path().join("history.jsonl"), history).expect("written");
         std::fs::write(run.path().join("change-feed.jsonl"), feed).expect("written");
         let history = run.path().join("history.jsonl");
-        assess_file(&history, &Judging::default()).expect("judged").validity()
+        check_history(&history, &Judging::default()).expect("judged").validity
     }
 
     #[test]

@@ -5,12 +5,12 @@
 //! to the stage that applies excuses.
 
 use crate::{
-    Assessment, AuxiliaryKeys, Details,
+    AuxiliaryKeys, Verdict,
     excuses::{Claim, Operations, Premise, Stage},
     extent::counted_range,
     traffic::Traffic,
 };
-use findings::{Coverage, Finding, Kind, Requested};
+use findings::{Coverage, Finding, Kind, Requested, Severity};
 use histories::{EventRef, Header};
 use std::collections::BTreeMap;
 
@@ -50,8 +50,8 @@ pub(crate) trait Check: Send {
         None
     }
 
-    /// Returns its result. It may store more for the report in `details`.
-    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome;
+    /// Returns its result.
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome;
 }
 
 /// A check that reads no events of its own.
@@ -79,7 +79,7 @@ impl Check for OfFacts {
         Some(Box::new(self.clone()))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         (self.outcome)(facts)
     }
 }
@@ -96,7 +96,7 @@ impl Check for Found {
         None
     }
 
-    fn finish(self: Box<Self>, _: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, _: &Facts<'_>) -> Outcome {
         Outcome::of(self.1)
     }
 }
@@ -110,27 +110,18 @@ pub(crate) fn announced(
     header.fields.contains_key(field).then_some(evidence)
 }
 
-/// Adds to the explanation of findings, and decides nothing.
-pub(crate) trait Explanation: Send {
-    /// Takes the nemesis's next event. The error says why it is malformed.
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String>;
-
-    /// Adds what it collected.
-    fn finish(self: Box<Self>, assessment: &mut Assessment);
-}
-
 /// What the whole history showed.
 pub(crate) struct Facts<'a> {
     pub header: &'a Header,
     pub traffic: &'a Traffic,
-    /// It has no findings yet.
-    pub measured: &'a Assessment,
+    /// The measurements, and the results of the checks that come before.
+    pub verdict: &'a Verdict,
     /// True if any check [says so](Check::restarts_stores).
     pub restarts_stores: bool,
 }
 
 /// The result of one check.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub(crate) struct Outcome {
     pub findings: Vec<Finding>,
     /// The findings that have premises. They come before the others.
@@ -138,7 +129,11 @@ pub(crate) struct Outcome {
     pub covered: BTreeMap<String, u64>,
     /// The results of the requests that this check follows.
     pub results: Vec<Requested>,
+    pub report: Option<Report>,
 }
+
+/// Stores what a check has besides findings in its own field of the verdict.
+type Report = Box<dyn FnOnce(&mut Verdict)>;
 
 impl Outcome {
     pub fn of(findings: impl IntoIterator<Item = Finding>) -> Self {
@@ -147,6 +142,11 @@ impl Outcome {
 
     pub fn claiming(claims: impl IntoIterator<Item = Claim>) -> Self {
         Self { claims: claims.into_iter().collect(), ..Self::default() }
+    }
+
+    /// Adds what the check has besides findings. `store` sets the check's own field of the verdict.
+    pub fn reporting(self, store: impl FnOnce(&mut Verdict) + 'static) -> Self {
+        Self { report: Some(Box::new(store)), ..self }
     }
 
     /// Notes how many things of one kind were checked.
@@ -171,39 +171,35 @@ pub(crate) fn conclude(
     checks: Vec<Box<dyn Check>>,
     header: &Header,
     traffic: &Traffic,
-    mut measured: Assessment,
+    mut verdict: Verdict,
     operations: &Operations<'_>,
-) -> Assessment {
-    let restarts_stores = checks.iter().any(|it| it.restarts_stores());
-    let facts = &Facts { header, traffic, measured: &measured, restarts_stores };
-    let stage =
-        Stage { header, measured: &measured, suspensions: traffic.suspensions(), restarts_stores };
-    let requested = header.fields.get("nemesis").cloned().map(serde_json::from_value);
-    let mut details = Details {
-        load: traffic.load(),
-        requested_faults: requested.and_then(Result::ok).unwrap_or_default(),
-        auxiliary_keys: counted_range(header).map(|it| AuxiliaryKeys::of(measured.checked(), &it)),
-        ..Details::default()
-    };
+) -> Verdict {
+    let restarts_stores = checks.iter().any(|check| check.restarts_stores());
+    let stage = Stage { header, suspensions: traffic.suspensions(), restarts_stores };
+    verdict.auxiliary_keys =
+        counted_range(header).map(|range| AuxiliaryKeys::of(&verdict.checked, &range));
     for check in checks {
-        let (name, obliged) = (check.name(), check.obliged(facts.header));
-        let Outcome { findings, mut claims, covered, results } = check.finish(facts, &mut details);
-        details.requests.extend(results);
+        let name = check.name();
+        let obliged = check.obliged(header);
+        let facts = Facts { header, traffic, verdict: &verdict, restarts_stores };
+        let Outcome { findings, mut claims, covered, results, report } = check.finish(&facts);
+        if let Some(store) = report {
+            store(&mut verdict);
+        }
+        verdict.requests.extend(results);
         claims.extend(findings.into_iter().map(Claim::from));
-        let is_silent = claims.iter().all(|it| it.finding.severity == findings::Severity::Leak);
-        if let Some(evidence) = obliged.filter(|_| is_silent)
-            && covered.values().all(|count| *count == 0)
-        {
+        let is_silent = claims.iter().all(|claim| claim.finding.severity == Severity::Leak)
+            && covered.values().all(|count| *count == 0);
+        if is_silent && let Some(evidence) = obliged {
             let premises = FINAL_READS.contains(&name).then_some(Premise::FINAL_READS);
             let premises = [Premise::Healthy].into_iter().chain(premises);
             claims.push(Claim::new(missing(format!("the history lacks {evidence}")), premises));
         }
-        stage.admit(name, claims, &mut details);
+        stage.admit(name, claims, &mut verdict);
         if obliged.is_some() || !covered.is_empty() {
-            details.checks.push(Coverage::new(name, obliged, covered));
+            verdict.checks.push(Coverage::new(name, obliged, covered));
         }
     }
-    stage.finish(operations, &mut details);
-    measured.details = details;
-    measured.concluded()
+    stage.finish(operations, &mut verdict);
+    verdict.concluded()
 }

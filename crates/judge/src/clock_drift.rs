@@ -3,7 +3,6 @@
 //! In: the tolerated drift in the header, and the skews that began. Out: [`ExcessiveDrift`]. It
 //! explains stale reads, but does not change the verdict.
 
-use crate::{Assessment, check::Explanation};
 use histories::{EventRef, Header, WhatRef, fault::field};
 use serde::{Deserialize, Serialize};
 
@@ -30,23 +29,19 @@ impl DriftFinder {
         let tolerated_ppm = header.fields.get(HEADER_FIELD).and_then(serde_json::Value::as_u64);
         Self { drift_ppm: 0, tolerated_ppm }
     }
-}
 
-impl Explanation for DriftFinder {
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    pub fn observe(&mut self, event: EventRef<'_>) {
         if let WhatRef::FaultInvoke(step) = event.what
             && let Some(drift_ppm) = step.get(field::DRIFT_PPM)
         {
             self.drift_ppm = self.drift_ppm.max(drift_ppm.unsigned_abs());
         }
-        Ok(())
     }
 
-    fn finish(self: Box<Self>, assessment: &mut Assessment) {
-        let Self { drift_ppm, tolerated_ppm } = *self;
-        let exceeded = tolerated_ppm.filter(|it| drift_ppm > *it);
-        assessment.details.excessive_drift =
-            exceeded.map(|tolerated_ppm| ExcessiveDrift { drift_ppm, tolerated_ppm });
+    pub fn finish(self) -> Option<ExcessiveDrift> {
+        let drift =
+            ExcessiveDrift { drift_ppm: self.drift_ppm, tolerated_ppm: self.tolerated_ppm? };
+        (drift.drift_ppm > drift.tolerated_ppm).then_some(drift)
     }
 }
 
@@ -54,7 +49,6 @@ impl Explanation for DriftFinder {
 mod tests {
     use super::*;
     use serde_json::json;
-    use std::sync::OnceLock;
 
     #[test]
     fn only_drift_beyond_a_stated_tolerance_is_noted() {
@@ -67,8 +61,8 @@ mod tests {
                               "f": "start-clock-skew", "value": {"drift_ppm": drift_ppm}});
             let file = tempfile::NamedTempFile::new().expect("a file");
             std::fs::write(file.path(), format!("{header}\n{skew}\n")).expect("written");
-            let assessed = crate::assess(file.path(), &crate::Judging::default(), &OnceLock::new());
-            let noted = assessed.expect("well formed").details.excessive_drift;
+            let assessed = crate::check_history(file.path(), &crate::Judging::default());
+            let noted = assessed.expect("well formed").excessive_drift;
             assert_eq!(noted.map(|it| it.drift_ppm), expected);
         }
     }

@@ -154,12 +154,12 @@ fn kind(operation: OperationRef<'_>) -> String {
 
 #[cfg(test)]
 pub(crate) mod tests {
-    use crate::{Assessment, Judging, RunVerdict, assess_file};
+    use crate::{Judging, RunVerdict, Verdict, check_history};
     use std::fmt::Write;
 
     /// Judges a run in which client 0 scans and each scan ends after its deadline of a second,
     /// while client 1 puts all the time. `faults` are the first lines.
-    pub fn judged(client: &str, scans: u64, faults: &[&str]) -> Assessment {
+    pub fn judged(client: &str, scans: u64, faults: &[&str]) -> Verdict {
         let mut text = format!(
             r#"{{"format":"jepsen-tikv history","version":1,"client":"{client}","op-timeout-ms":1000}}"#
         );
@@ -193,20 +193,20 @@ pub(crate) mod tests {
         }
         let file = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(file.path(), text + "\n").expect("written");
-        assess_file(file.path(), &Judging::default()).expect("well formed")
+        check_history(file.path(), &Judging::default()).expect("well formed")
     }
 
     #[test]
     fn a_client_that_does_not_end_its_scans_is_stuck_and_a_late_one_is_not() {
         let stuck = judged("tikv-client-stock", 3, &[]);
-        assert_eq!(stuck.verdict(), RunVerdict::Stuck, "{:?}", stuck.reasons());
+        assert_eq!(stuck.result(), RunVerdict::Stuck, "{:?}", stuck.reasons);
         assert!(
-            stuck.reasons()[0].contains("3 calls of unbounded scan did not complete within 1.0 s"),
+            stuck.reasons[0].contains("3 calls of unbounded scan did not complete within 1.0 s"),
             "{:?}",
-            stuck.reasons()
+            stuck.reasons
         );
-        assert_eq!(judged("tikv-client-stock", 2, &[]).verdict(), RunVerdict::Valid);
-        assert_eq!(judged("direct", 3, &[]).verdict(), RunVerdict::Valid);
+        assert_eq!(judged("tikv-client-stock", 2, &[]).result(), RunVerdict::Valid);
+        assert_eq!(judged("direct", 3, &[]).result(), RunVerdict::Valid);
     }
 
     #[test]
@@ -215,6 +215,6 @@ pub(crate) mod tests {
             r#"{"index":0,"time":0,"process":"nemesis","type":"invoke","f":"pause","value":{"region":1,"stores":[{"id":1,"address":"a:1","pid":1,"role":"leader"}],"length_ms":9000,"fault":0,"name":"pause-one"}}"#,
             r#"{"index":1,"time":0,"process":"nemesis","type":"info","f":"pause","value":{"stores":[{"id":1,"pid":1,"state":"stopped"}],"fault":0}}"#,
         ];
-        assert_eq!(judged("tikv-client-stock", 3, &pause).verdict(), RunVerdict::Valid);
+        assert_eq!(judged("tikv-client-stock", 3, &pause).result(), RunVerdict::Valid);
     }
 }

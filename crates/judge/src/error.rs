@@ -2,7 +2,7 @@
 
 use std::{io, path::PathBuf};
 
-/// The reason why there is no judgement, or no file of it.
+/// The reason why there is no verdict, or no file of it.
 #[derive(Debug, thiserror::Error)]
 pub enum JudgeError {
     /// A history cannot be read.
@@ -14,12 +14,23 @@ pub enum JudgeError {
     /// A run's history has disappeared.
     #[error("the history is lost: {0} was removed during the run, so nothing can be checked")]
     HistoryLost(PathBuf),
-    /// A shard's judgement cannot be read.
+    /// The file of a verdict cannot be opened.
     #[error("cannot read {0}: {1}")]
-    UnreadableShard(PathBuf, #[source] io::Error),
-    /// A file holds no judgement of a shard.
+    UnreadableVerdict(PathBuf, #[source] io::Error),
+    /// A part of a verdict cannot be read. The text names the part.
+    #[error("cannot read {0}: {1}")]
+    MalformedVerdict(PathBuf, String),
+    /// A later release wrote a verdict.
+    #[error("{path} has format version {version}, which only a later jepsen-tikv can read")]
+    LaterVerdict {
+        /// The file.
+        path: PathBuf,
+        /// Its version.
+        version: u64,
+    },
+    /// A file holds no verdict of a shard.
     #[error("cannot read {0}: {1}; pass the output of `check --shard I/N --json`")]
-    MalformedShard(PathBuf, #[source] serde_json::Error),
+    MalformedShard(PathBuf, String),
     /// The shards do not make one history.
     #[error("{0}")]
     Shards(String),

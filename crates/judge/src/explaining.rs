@@ -3,9 +3,8 @@
 //! A short history is gathered while it is checked. A longer one is read again if it has failed:
 //! whole if that takes little memory, or else only its invalid keys and a sample of the others.
 
-pub use crate::opening::Input;
-use crate::{Assessment, JudgeError, OPERATIONS, opening};
-use checker::{Collector, History, KeyVerdict, Validity, Verdict, trace::KeyTrace};
+use crate::{JudgeError, OPERATIONS, Verdict, input::Input};
+use checker::{Collector, History, HistoryVerdict, KeyVerdict, Options, Validity, trace::KeyTrace};
 use explain::timeline::{Recording, Timeline};
 use explain::{Case, Explanation, TransactionLog};
 use findings::{Finding, Kind, Severity};
@@ -38,9 +37,9 @@ pub(crate) struct Gathered {
 
 impl Gathered {
     /// Begins the first reading of a history.
-    pub fn of(history: &Path) -> Self {
-        let is_large = opening::can_reread(history)
-            && history.metadata().is_ok_and(|it| it.is_dir() || it.len() > LARGE_BYTES);
+    pub fn of(input: Input<'_>) -> Self {
+        let is_large = input.can_reread()
+            && input.path.metadata().is_ok_and(|it| it.is_dir() || it.len() > LARGE_BYTES);
         let operations_max = if is_large { OPERATIONS_KEPT } else { OPERATIONS_MAX };
         Self { operations_max, ..Self::default() }
     }
@@ -57,7 +56,7 @@ impl Gathered {
     pub fn read_with(
         &mut self,
         input: Input<'_>,
-        checked: &Verdict,
+        checked: &HistoryVerdict,
         mut keys: BTreeSet<Key>,
     ) -> Result<History, JudgeError> {
         keys.extend(traced_keys(checked, &BTreeSet::new()).iter().map(|it| it.key.0.clone()));
@@ -71,7 +70,7 @@ impl Gathered {
                 counts.ok + counts.fail + counts.info <= OPERATIONS_MAX as u64,
             )?;
         } else {
-            history = opening::read_keys(input, &keys, |_, _| {})?;
+            history = input.read_keys(&keys, |_, _| {})?;
         }
         self.is_of_checked_keys = true;
         Ok(history)
@@ -88,7 +87,7 @@ impl Gathered {
         keeps_others: bool,
     ) -> Result<(History, Self), JudgeError> {
         let mut gathered = Self::default();
-        let history = opening::read_keys(input, keys, |event, attempts| {
+        let history = input.read_keys(keys, |event, attempts| {
             use OperationRef::{Cas, Delete, Get, Put};
             let is_wanted = match event.what {
                 WhatRef::Invoke(
@@ -104,13 +103,6 @@ impl Gathered {
     }
 }
 
-/// Reads some keys of a history, for [`History::traces`]. The timeline has the operations on those
-/// keys, and all that concern several.
-pub fn examine(input: Input<'_>, keys: &BTreeSet<Key>) -> Result<(History, Timeline), JudgeError> {
-    let (history, gathered) = Gathered::again(input, keys, false)?;
-    Ok((history, gathered.recording.finish(run_of(input.0).as_ref())))
-}
-
 /// The run directory that a history belongs to.
 pub fn run_of(history: &Path) -> Option<RunDirectory> {
     let is_history = history.file_name()?.to_str()?.starts_with("history.jsonl");
@@ -120,8 +112,9 @@ pub fn run_of(history: &Path) -> Option<RunDirectory> {
 
 /// Explains a run's failures. `whole` is its history, unless a part of that was forgotten.
 pub(crate) fn add(
-    run: &mut Assessment,
+    run: &mut Verdict,
     input: Input<'_>,
+    options: &Options,
     header: &Header,
     mut gathered: Gathered,
     mut whole: Option<History>,
@@ -129,15 +122,15 @@ pub(crate) fn add(
     if run.failure().is_none() {
         return Timeline::default();
     }
-    let differences = run.replica_comparison().into_iter().flat_map(|it| &it.differences);
+    let differences = run.replica_comparison.iter().flat_map(|it| &it.differences);
     let differing: BTreeSet<_> = differences.map(|it| &it.key.0).collect();
-    let keys = traced_keys(run.checked(), &differing);
+    let keys = traced_keys(&run.checked, &differing);
     whole.take_if(|_| gathered.is_of_checked_keys && !differing.is_empty());
-    let needs_operations = !keys.is_empty() || run.checked().validity == Validity::Invalid;
+    let needs_operations = !keys.is_empty() || run.checked.validity == Validity::Invalid;
     let fits = run.operation_count() <= OPERATIONS_MAX as u64;
     if (needs_operations || fits)
         && (gathered.is_cut || whole.is_none() && !keys.is_empty())
-        && opening::can_reread(input.0)
+        && input.can_reread()
     {
         let traced = keys.iter().map(|it| it.key.0.clone()).collect();
         // If the file has changed, the findings alone are explained.
@@ -147,14 +140,14 @@ pub(crate) fn add(
     }
     gathered.transactions.is_cut = gathered.is_cut;
     gathered.transactions.is_two_phase = is_two_phase(header);
-    gathered.transactions.has_initial_value = input.1.initial.is_some();
+    gathered.transactions.has_initial_value = input.judging.initial.is_some();
     let history = whole.unwrap_or_default();
-    let files = run_of(input.0);
+    let files = run_of(input.path);
     let (traces, timeline) =
         (history.brief_traces(&keys), gathered.recording.finish(files.as_ref()));
-    run.details.explanations =
+    run.explanations =
         explain::explain(&run.case(&traces, &gathered.transactions, &timeline, files.as_ref()));
-    crate::counterexamples::aligned::align(run, &history, &traces, &input.1.options);
+    crate::counterexamples::aligned::align(run, &history, &traces, options);
     crate::counterexamples::marks::move_to_wrong_transactions(run);
     crate::counterexamples::further::draw(run);
     timeline
@@ -173,7 +166,7 @@ fn is_two_phase(header: &Header) -> bool {
 }
 
 /// The keys with wrong data, and an even sample of the others. None if no data is wrong.
-fn traced_keys<'a>(checked: &'a Verdict, differing: &BTreeSet<&Key>) -> Vec<&'a KeyVerdict> {
+fn traced_keys<'a>(checked: &'a HistoryVerdict, differing: &BTreeSet<&Key>) -> Vec<&'a KeyVerdict> {
     let is_wrong =
         |it: &&KeyVerdict| it.validity == Validity::Invalid || differing.contains(&it.key.0);
     let (mut keys, mut others): (Vec<_>, Vec<_>) = checked.keys.iter().partition(is_wrong);
@@ -188,36 +181,25 @@ fn traced_keys<'a>(checked: &'a Verdict, differing: &BTreeSet<&Key>) -> Vec<&'a 
     keys
 }
 
-impl Assessment {
+impl Verdict {
     /// One explanation for each failure. A verdict that stores none is explained by its findings.
-    pub fn explanations(&self) -> Cow<'_, [Explanation]> {
-        let stored = &self.details.explanations;
-        let is_current = !stored.is_empty() && stored.iter().all(|it| !it.plain_name.is_empty());
-        if is_current || self.failure().is_none() {
-            return Cow::Borrowed(stored);
+    pub fn explained(&self) -> Cow<'_, [Explanation]> {
+        if self.explanations.is_empty() && self.failure().is_some() {
+            Cow::Owned(self.explain_findings())
+        } else {
+            Cow::Borrowed(&self.explanations)
         }
-        let (transactions, timeline) = (TransactionLog::default(), Timeline::default());
-        let fresh = explain::explain(&self.case(&[], &transactions, &timeline, None));
-        if stored.is_empty() {
-            return fresh.into();
-        }
-        // An earlier release kept a check's own evidence only in its findings.
-        let upgraded = |it: &Explanation| {
-            let own = fresh.iter().find(|own| own.name == it.name && own.findings == it.findings);
-            let plain_name = it.title().or(own.map(|it| it.plain_name.clone()));
-            Explanation {
-                plain_name: plain_name.unwrap_or_else(|| it.name.replace('-', " ")),
-                details: own.map(|it| it.details.clone()).unwrap_or_default(),
-                ..it.clone()
-            }
-        };
-        stored.iter().map(upgraded).collect()
+    }
+
+    /// Explains the failures without their history.
+    pub(crate) fn explain_findings(&self) -> Vec<Explanation> {
+        explain::explain(&self.case(&[], &TransactionLog::default(), &Timeline::default(), None))
     }
 
     /// The names of the failures, such as `lost keys`. They are the same for runs that fail alike.
     pub fn failure_titles(&self) -> Vec<String> {
-        let (mut titles, mut others) = (Vec::new(), self.findings().to_vec());
-        for it in self.explanations().iter() {
+        let (mut titles, mut others) = (Vec::new(), self.findings.clone());
+        for it in self.explained().iter() {
             if let Some(title) = it.title().filter(|title| !titles.contains(title)) {
                 titles.push(title);
                 others
@@ -230,19 +212,19 @@ impl Assessment {
 
     /// The explanation of a finding. An episode explains itself.
     pub fn explanation_of(&self, finding: &Finding) -> Option<Explanation> {
-        let all = self.explanations();
+        let all = self.explained();
         let own = all.iter().filter(|it| it.findings.contains(&finding.identity));
         own.min_by_key(|it| it.key.is_none()).filter(|_| finding.kind != Kind::Episode).cloned()
     }
 
     /// One line for each failure with an example, then one for each other finding.
     pub fn accounts(&self) -> Vec<String> {
-        let mut all = self.explanations().into_owned();
+        let mut all = self.explained().into_owned();
         all.retain(|it| it.key.is_some());
         if all.is_empty() {
-            return self.reasons().to_vec();
+            return self.reasons.clone();
         }
-        let others = self.findings().iter().filter(|it| {
+        let others = self.findings.iter().filter(|it| {
             it.severity != Severity::Leak
                 && all.iter().all(|own| !own.findings.contains(&it.identity))
         });
@@ -253,7 +235,7 @@ impl Assessment {
     /// Returns true if the history's times are more than the order of its lines.
     pub fn has_clock(&self) -> bool {
         let lines = 2 * (self.operation_count() + 1);
-        !self.lacks_times() && self.ended_ns().is_none_or(|ns| ns > lines * LINE_NS_MAX)
+        !self.lacks_times && self.ended_ns.is_none_or(|ns| ns > lines * LINE_NS_MAX)
     }
 
     fn case<'a>(
@@ -263,18 +245,49 @@ impl Assessment {
         timeline: &'a Timeline,
         files: Option<&RunDirectory>,
     ) -> Case<'a> {
-        let failures = self.findings().iter().filter(|it| it.severity.is_failure());
+        let failures = self.findings.iter().filter(|it| it.severity.is_failure());
         let (anomalies, others) = failures.partition(|it| it.check == OPERATIONS);
         Case {
             anomalies,
             troubles: crate::troubles::of(self, others, timeline, files),
-            checked: self.checked(),
+            checked: &self.checked,
             traces,
             transactions,
             timeline,
             has_clock: self.has_clock(),
-            comparison: self.replica_comparison(),
-            ended_ns: self.ended_ns(),
+            comparison: self.replica_comparison.as_ref(),
+            ended_ns: self.ended_ns,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fmt::Write;
+
+    #[test]
+    fn a_failed_history_that_is_read_twice_has_all_operations_in_its_timeline() {
+        let others = (0..20_000).map(|it| ("put", it % 100 + 1, it));
+        let stale = [("put", 0, 1), ("put", 0, 2), ("get", 0, 1)];
+        let mut text = "{\"format\":\"jepsen-tikv history\",\"version\":2}\n".to_owned();
+        for (at, (f, key, value)) in others.chain(stale).enumerate() {
+            for (index, kind) in [(2 * at, "invoke"), (2 * at + 1, "ok")] {
+                let is_null = (f, kind) == ("get", "invoke");
+                let value = if is_null { "null".into() } else { format!("\"{value}\"") };
+                let head = format!(r#""index":{index},"time":{index},"process":0,"type":"{kind}""#);
+                writeln!(text, r#"{{{head},"f":"{f}","key":"{key}","value":{value}}}"#)
+                    .expect("a line");
+            }
+        }
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        std::fs::write(&file, text).expect("written");
+        let judging = &crate::Judging { detail: crate::Detail::Findings, ..Default::default() };
+        let mut run = crate::check_history(file.path(), judging).expect("well formed");
+        let input = Input { path: file.path(), judging };
+        let cut = Gathered { is_cut: true, ..Gathered::default() };
+        let timeline = add(&mut run, input, &judging.options, &Header::default(), cut, None);
+        assert_eq!(timeline.operations().len(), 20_000 + stale.len());
+        assert_eq!(run.explanations[0].example.len(), stale.len());
     }
 }

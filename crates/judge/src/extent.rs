@@ -3,8 +3,8 @@
 //! The checker sees every operation and key. Headlines and measurements leave out the initial load,
 //! and the keys that the user did not ask for.
 
-use crate::{Assessment, traffic::OutcomeCounts};
-use checker::{Validity, Verdict};
+use crate::{Verdict, traffic::OutcomeCounts};
+use checker::{HistoryVerdict, Validity};
 use plan::key_range::CountedRange;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ pub struct AuxiliaryKeys {
 }
 
 impl AuxiliaryKeys {
-    pub(crate) fn of(checked: &Verdict, range: &CountedRange) -> Self {
+    pub(crate) fn of(checked: &HistoryVerdict, range: &CountedRange) -> Self {
         let is_users = |key: &[u8]| {
             (range.start.as_bytes()..range.end.as_bytes()).contains(&key)
                 && key != range.one_more.as_bytes()
@@ -38,29 +38,27 @@ impl AuxiliaryKeys {
     }
 }
 
-impl Assessment {
+impl Verdict {
     /// The number of checked keys without the auxiliary ones.
     pub fn user_keys(&self) -> u64 {
-        self.keys_judged()
-            .total
-            .saturating_sub(self.details.auxiliary_keys.unwrap_or_default().total)
+        self.keys_judged.total.saturating_sub(self.auxiliary_keys.unwrap_or_default().total)
     }
 
     /// The number of checked operations, of all outcomes and with the initial load.
     pub fn operation_count(&self) -> u64 {
-        let all = self.checked().operations;
+        let all = self.checked.operations;
         all.ok + all.fail + all.info
     }
 
     /// The operations of the initial load.
     pub fn load_total(&self) -> OutcomeCounts {
-        self.details.load.values().copied().sum()
+        self.load.values().copied().sum()
     }
 
     /// The operations after the initial load, by kind.
     pub fn after_load(&self) -> BTreeMap<&str, OutcomeCounts> {
-        let kinds = self.operations().iter().map(|(kind, all)| {
-            let load = self.details.load.get(kind).copied().unwrap_or_default();
+        let kinds = self.operations.iter().map(|(kind, all)| {
+            let load = self.load.get(kind).copied().unwrap_or_default();
             let rest = OutcomeCounts {
                 ok: all.ok.saturating_sub(load.ok),
                 fail: all.fail.saturating_sub(load.fail),

@@ -3,7 +3,6 @@
 //! In: events. Out: each operation's name and time. Such a history does not say which operation
 //! ends which fault, or what took effect, so they are reported as they are and not counted as faults.
 
-use crate::{Assessment, check::Explanation};
 use histories::{EventRef, StepKind, WhatRef, fault::field};
 
 /// One operation of another tool's nemesis.
@@ -31,16 +30,14 @@ impl NemesisFinder {
     pub(crate) fn of(header: &histories::Header) -> Self {
         Self { is_foreign: !header.fields.contains_key("nemesis"), ..Self::default() }
     }
-}
 
-impl Explanation for NemesisFinder {
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    pub(crate) fn observe(&mut self, event: EventRef<'_>) {
         let (WhatRef::FaultInvoke(step) | WhatRef::FaultComplete(step)) = event.what else {
-            return Ok(());
+            return;
         };
         let is_observation = step.value().is_object() && step.step.kind() == StepKind::Observes;
         if !self.is_foreign || is_observation || step.get(field::FAULT).is_some() {
-            return Ok(());
+            return;
         }
         let (name, value) = (step.step.name(), step.value().as_str().map(str::to_owned));
         let was_open = std::mem::take(&mut self.is_open);
@@ -51,17 +48,10 @@ impl Explanation for NemesisFinder {
             self.operations.push(NemesisOperation { name: name.to_owned(), value, at_ns });
             self.is_open = true;
         }
-        Ok(())
     }
 
-    fn finish(mut self: Box<Self>, assessment: &mut Assessment) {
-        self.operations.sort_by_key(|it| it.at_ns);
-        if assessment.faults().is_empty() && !self.operations.is_empty() {
-            // The checker takes all events of one name for one long fault, even those of a `stop`.
-            for finding in &mut assessment.checked_mut().findings {
-                finding.faults.clear();
-            }
-        }
-        assessment.details.nemesis = self.operations;
+    pub(crate) fn finish(mut self) -> Vec<NemesisOperation> {
+        self.operations.sort_by_key(|operation| operation.at_ns);
+        self.operations
     }
 }

@@ -4,11 +4,7 @@
 //! `episodes-run` at the end. Each trace is checked again here. Raw sequences have
 //! `sequence-failed` for their findings.
 
-#[expect(deprecated, reason = "their released paths")]
-pub use crate::compat::{episode_failures as failures, only_known};
-
 use crate::{
-    Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
     traffic::Window,
@@ -156,7 +152,7 @@ impl Check for InterleavingFinder {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, _: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, _: &Facts<'_>) -> Outcome {
         if !self.is_expected {
             return Outcome::default();
         }
@@ -176,8 +172,9 @@ impl Check for InterleavingFinder {
         let totals = self.totals.clone().unwrap_or_default();
         let mut outcome = Outcome::claiming(found).covering("episodes", totals.episodes);
         outcome.results.extend(totals.used_paths().map(|path| path_result(path, &reports)));
-        details.interleavings = Some(Interleavings { totals, findings: reports });
-        outcome
+        outcome.reporting(|verdict| {
+            verdict.interleavings = Some(Interleavings { totals, findings: reports })
+        })
     }
 }
 

@@ -5,11 +5,10 @@
 //! was not compared makes it unknown at best. The counts decide nothing.
 
 use crate::{
-    Details,
     check::{Check, Facts, Outcome, announced, missing},
-    compat,
     ended_processes::quoted,
     excuses::{Claim, Premise},
+    old_records,
 };
 use findings::{Finding, Kind};
 use histories::{
@@ -72,7 +71,7 @@ impl Check for ReplicaCheck {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         let mut outcome = outcome(facts);
         outcome
             .findings
@@ -82,7 +81,9 @@ impl Check for ReplicaCheck {
 }
 
 fn outcome(facts: &Facts<'_>) -> Outcome {
-    let Some(comparison) = facts.measured.replica_comparison() else { return Outcome::default() };
+    let Some(comparison) = facts.verdict.replica_comparison.as_ref() else {
+        return Outcome::default();
+    };
     let mut stores = std::collections::BTreeSet::new();
     let unread = comparison.not_compared.iter().filter(|it| stores.insert(it.store));
     let claim = |sentence: String, store: Option<u64>| {
@@ -100,7 +101,7 @@ fn outcome(facts: &Facts<'_>) -> Outcome {
     });
     let nothing =
         (comparison.regions == 0).then(|| claim("no region's replicas were compared".into(), None));
-    let is_required = !compat::had_nothing_to_compare(facts.header, comparison);
+    let is_required = !old_records::had_nothing_to_compare(facts.header, comparison);
     let claims = skipped.chain(nothing).filter(|_| is_required).collect();
     Outcome { claims, ..Outcome::of(divergence(comparison)) }
         .covering("replicas", comparison.replicas)
@@ -116,9 +117,9 @@ pub(crate) fn divergence(comparison: &ReplicaComparison) -> Option<Finding> {
     Some(Finding::new(Kind::ReplicaDivergence, "replica divergence", sentence))
 }
 
-impl crate::Assessment {
+impl crate::Verdict {
     /// Says on how many keys replicas returned different data after healing, if on any.
     pub fn replicas_differ(&self) -> Option<String> {
-        Some(divergence(self.replica_comparison()?)?.sentence)
+        Some(divergence(self.replica_comparison.as_ref()?)?.sentence)
     }
 }

@@ -2,12 +2,10 @@
 
 use histories::jsonl::Text;
 use plan::key_range::{ONE_MORE, RECORDS, REGISTERS};
-use serde::{Deserialize, Serialize};
 
 /// A kind of key.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum KeyKind {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum KeyKind {
     /// A record of workload ycsb-a, loaded before the faults begin.
     Record,
     /// A key of workload register, which is absent at first and is deleted now and then.
@@ -24,14 +22,5 @@ impl KeyKind {
         let all = [(ONE_MORE, Self::OneMore), (RECORDS, Self::Record), (REGISTERS, Self::Register)];
         let has = |part: &[u8]| key.0.windows(part.len()).any(|window| window == part);
         all.into_iter().find(|(part, _)| has(part)).map_or(Self::Other, |(_, kind)| kind)
-    }
-
-    pub(crate) fn describe(self) -> &'static str {
-        match self {
-            Self::Record => "a YCSB key",
-            Self::Register => "a register key",
-            Self::OneMore => "the extra key",
-            Self::Other => "another key",
-        }
     }
 }

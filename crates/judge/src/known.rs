@@ -15,7 +15,7 @@ pub(crate) mod tests;
 pub use destroyed_peer::{DESTROY_RACE, removes_replicas};
 pub use lagging_leader::FOLLOWER_READS;
 
-use crate::Assessment;
+use crate::Verdict;
 use findings::known::{self, Circumstances, REGISTRY};
 use histories::Header;
 use plan::config::{Config, Servers, TargetConfig};
@@ -27,16 +27,16 @@ const SWITCHED_OFF: &str = "switched-off";
 /// The number of clients that it takes to make TiKV merge gets.
 const MERGING_CLIENTS_MIN: u64 = 64;
 
-impl Assessment {
+impl Verdict {
     /// The assessment in which the findings of these registered bugs count as new.
     #[must_use]
     pub fn with_fixed(mut self, fixed: &[String]) -> Self {
         let is_fixed = |bug: &Option<String>| bug.as_ref().is_some_and(|it| fixed.contains(it));
-        if !self.findings().iter().any(|it| is_fixed(&it.known)) {
+        if !self.findings.iter().any(|it| is_fixed(&it.known)) {
             return self;
         }
-        known::withdraw(&mut self.details.findings, fixed);
-        for report in self.details.interleavings.iter_mut().flat_map(|it| &mut it.findings) {
+        known::withdraw(&mut self.findings, fixed);
+        for report in self.interleavings.iter_mut().flat_map(|it| &mut it.findings) {
             report.known.take_if(|bug| fixed.contains(bug));
         }
         self.concluded()
@@ -46,7 +46,7 @@ impl Assessment {
     pub fn circumstances(&self) -> Circumstances {
         let mut run = Circumstances::default();
         run.versions =
-            self.versions().iter().map(|it| (it.component.clone(), it.version.clone())).collect();
+            self.versions.iter().map(|it| (it.component.clone(), it.version.clone())).collect();
         // The registry knows a power failure that reaches PD by this name, also if it was aimed.
         let name = |it: &crate::faults_seen::FaultSeen| match it.requested() {
             Some(fault) if fault.is(plan::Verb::PowerFailure, plan::Who::All) => {
@@ -54,7 +54,7 @@ impl Assessment {
             }
             _ => it.name.clone(),
         };
-        run.faults = self.faults().iter().map(|it| (name(&it.seen), it.seen.begin_ns)).collect();
+        run.faults = self.faults.iter().map(|it| (name(&it.seen), it.seen.begin_ns)).collect();
         run
     }
 }
@@ -75,7 +75,7 @@ pub fn workarounds_field(config: &Config) -> Option<(String, serde_json::Value)>
     (!off.is_empty()).then(|| (SWITCHED_OFF.to_owned(), off.into_iter().collect()))
 }
 
-pub(crate) fn circumstances(header: &Header, measured: &Assessment) -> Circumstances {
+pub(crate) fn circumstances(header: &Header, measured: &Verdict) -> Circumstances {
     let mut run = measured.circumstances();
     run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
     run.merges_gets = merges_gets(header, measured);
@@ -92,16 +92,16 @@ pub(crate) fn needs_operations(header: &Header) -> bool {
 }
 
 /// A history cannot show which gets were merged, so only a run that was made for it counts.
-fn merges_gets(header: &Header, measured: &Assessment) -> bool {
+fn merges_gets(header: &Header, measured: &Verdict) -> bool {
     may_merge_gets(header, measured)
-        && measured.modes().iter().any(|it| it.name == "--transport batch")
+        && measured.modes.iter().any(|it| it.name == "--transport batch")
 }
 
 /// The part of that which is known before the run has ended.
-pub(crate) fn may_merge_gets(header: &Header, measured: &Assessment) -> bool {
+pub(crate) fn may_merge_gets(header: &Header, measured: &Verdict) -> bool {
     has_merging_load(header)
-        && !measured.versions().is_empty()
-        && measured.faults().iter().all(|it| it.seen.requested().is_some_and(|it| it.is_stall()))
+        && !measured.versions.is_empty()
+        && measured.faults.iter().all(|it| it.seen.requested().is_some_and(|it| it.is_stall()))
 }
 
 fn has_merging_load(header: &Header) -> bool {

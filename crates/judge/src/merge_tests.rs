@@ -1,7 +1,7 @@
 //! Merges of shards and parts keep the findings, coverage and details of every check.
 
 use crate::{
-    Assessment, Judging, RunVerdict,
+    Judging, RunVerdict, Verdict,
     checks::samples::{self, Run, nemesis, traffic},
     parts::Merged,
     shards,
@@ -14,7 +14,7 @@ fn failing() -> impl Iterator<Item = Run> {
     failing.map(|it| it.complete.clone().with(&it.others).with(&it.violation))
 }
 
-fn of_parts(parts: &[&Assessment]) -> Assessment {
+fn of_parts(parts: &[&Verdict]) -> Verdict {
     let mut merged = Merged::default();
     for (number, part) in (1..).zip(parts) {
         merged.add_part(number, part, 1_000.0, 1_000);
@@ -44,19 +44,18 @@ fn a_long_run_fails_as_its_part_did() {
     for run in failing() {
         let part = run.assess();
         let whole = of_parts(&[&valid, &part]);
-        assert_eq!((whole.verdict(), whole.failure()), (part.verdict(), part.failure()));
-        assert!(whole.reasons()[0].starts_with("part 2: "), "{:?}", whole.reasons());
-        assert_eq!(json!(whole.details.raft_faults), json!(part.details.raft_faults));
-        assert_eq!(whole.replica_comparison(), part.replica_comparison());
-        let traffic =
-            whole.details.checks.iter().find(|it| it.check == "traffic").expect("traffic");
+        assert_eq!((whole.result(), whole.failure()), (part.result(), part.failure()));
+        assert!(whole.reasons[0].starts_with("part 2: "), "{:?}", whole.reasons);
+        assert_eq!(json!(whole.raft_faults), json!(part.raft_faults));
+        assert_eq!(whole.replica_comparison.as_ref(), part.replica_comparison.as_ref());
+        let traffic = whole.checks.iter().find(|it| it.check == "traffic").expect("traffic");
         assert!(traffic.covered["successes"] >= 2);
     }
     let stalled = samples::liveness().with(&traffic()).with(&samples::stall()).assess();
     let whole = of_parts(&[&valid, &stalled]);
-    let (liveness, shift) = (whole.details.liveness.as_ref().expect("liveness"), 1_000_000_000_000);
+    let (liveness, shift) = (whole.liveness.as_ref().expect("liveness"), 1_000_000_000_000);
     assert_eq!(liveness.violations[0].begin_ns, 100_000_000_000 + shift);
-    assert_eq!(whole.findings()[0].at_ns, stalled.findings()[0].at_ns.map(|it| it + shift));
+    assert_eq!(whole.findings[0].at_ns, stalled.findings[0].at_ns.map(|it| it + shift));
 }
 
 #[test]
@@ -64,5 +63,5 @@ fn many_undecided_parts_do_not_crowd_out_a_later_finding() {
     let (vacuous, report) = (Run::default().assess(), json!({ "stuck": ["region 7"] }));
     let stuck = Run::default().with(&traffic()).with(&nemesis(9, "recovery", report)).assess();
     let whole = of_parts(&[vec![&vacuous; 300], vec![&stuck]].concat());
-    assert_eq!((whole.verdict(), whole.findings().len()), (RunVerdict::Stuck, 101));
+    assert_eq!((whole.result(), whole.findings.len()), (RunVerdict::Stuck, 101));
 }

@@ -9,11 +9,8 @@ mod tests;
 
 pub use read_paths::{PathEnd, PathReport};
 
-#[expect(deprecated, reason = "their released paths")]
-pub use crate::compat::{FEED_NOT_CHECKED, violations};
-
 use crate::{
-    Details,
+    Verdict,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
     progress::stall,
@@ -106,7 +103,7 @@ impl ObserverReport {
         awake: impl Fn(Option<u64>) -> Premise,
     ) -> Outcome {
         let claims = self.findings.iter_mut().filter_map(|it| {
-            it.at_ns = it.at_ns.or_else(|| crate::compat::time_in_sentence(&it.sentence));
+            it.at_ns = it.at_ns.or_else(|| crate::old_records::time_in_sentence(&it.sentence));
             let (name, sentence) = (&it.name, it.sentence.clone());
             let no_exit = it.at_ns.map_or(Premise::NoExitBefore { recorded_ns }, |at_ns| {
                 Premise::ServersUp { at_ns }
@@ -130,7 +127,7 @@ pub(crate) fn violation(guarantee: &str, sentence: String) -> Finding {
     Finding::new(Kind::Violation, guarantee, sentence).distinguished_by(guarantee)
 }
 
-impl Details {
+impl Verdict {
     /// The name of the faults that an observer injected. They are in no schedule or list of faults.
     pub fn unscheduled_faults(&self) -> Option<&'static str> {
         self.raft_faults.as_ref().map(|_| "Raft faults")
@@ -153,7 +150,7 @@ pub(crate) struct ReportFinder {
     name: &'static str,
     /// The report as a noun phrase, and what its absence means.
     words: [&'static str; 2],
-    place: fn(&mut Details) -> &mut Option<ObserverReport>,
+    place: fn(&mut Verdict) -> &mut Option<ObserverReport>,
     is_expected: bool,
     /// The report, with its time.
     report: Option<(ObserverReport, u64)>,
@@ -165,7 +162,7 @@ impl ReportFinder {
         Self {
             name: RAFT_FAULTS,
             words: ["the report of the Raft proxy", "the episodes of Raft faults did not end"],
-            place: |details| &mut details.raft_faults,
+            place: |verdict| &mut verdict.raft_faults,
             is_expected: header.fields.contains_key(RAFT_FAULTS),
             report: None,
             reads: None,
@@ -176,7 +173,7 @@ impl ReportFinder {
         Self {
             name: READ_PATHS,
             words: ["the report of the read paths", "the clients of --read-paths did not end"],
-            place: |details| &mut details.read_paths,
+            place: |verdict| &mut verdict.read_paths,
             is_expected: header.fields.contains_key(READ_PATHS),
             report: None,
             reads: Some(read_paths::Reads::default()),
@@ -217,23 +214,24 @@ impl Check for ReportFinder {
         Some(Box::new(Self { report: None, reads: None, ..*self }))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         if !self.is_expected && self.report.is_none() {
             return Outcome::default();
         }
-        let Some((report, recorded_ns)) = self.report else {
+        let place = self.place;
+        let Some((mut report, recorded_ns)) = self.report else {
             let why = self.words[1];
-            (self.place)(details).get_or_insert_default().vacuous = Some(why.into());
-            return Outcome::of([missing(why)]);
+            let report = ObserverReport { vacuous: Some(why.into()), ..ObserverReport::default() };
+            return Outcome::of([missing(why)])
+                .reporting(move |verdict| *place(verdict) = Some(report));
         };
-        let report = (self.place)(details).insert(report);
         let mut outcome = report.outcome(recorded_ns, |at_ns| {
             Premise::waited(Premise::WAIT_NS_MAX, at_ns.unwrap_or(recorded_ns))
         });
         match self.reads {
-            Some(reads) => reads.check((report, recorded_ns), facts, &mut outcome),
+            Some(reads) => reads.check((&report, recorded_ns), facts, &mut outcome),
             None => outcome.findings.extend(report.vacuous.iter().map(vacuous)),
         }
-        outcome
+        outcome.reporting(move |verdict| *place(verdict) = Some(report))
     }
 }

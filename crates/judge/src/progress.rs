@@ -2,11 +2,7 @@
 //!
 //! A bound that was exceeded makes a run stuck, or unknown if the machine was starved.
 
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::stalls as failures;
-
 use crate::{
-    Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
 };
@@ -38,7 +34,7 @@ impl Check for LivenessCheck {
         Some(Box::new(self.clone()))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         let unusable = self.0.unusable_evidence().map(missing);
         let Some(examined) = self.0.examine(&context(facts)) else {
             return Outcome::of(unusable);
@@ -59,18 +55,17 @@ impl Check for LivenessCheck {
             None => missing(gap),
         };
         claims.extend(liveness.gaps.iter().map(|it| Claim::new(gap(it), premises())));
-        let outcome = Outcome { claims, results, ..Outcome::of(unusable) }
+        Outcome { claims, results, ..Outcome::of(unusable) }
             .covering("regions served", liveness.served_regions)
             .covering("checks after healing", liveness.passed.len() as u64)
-            .covering("failovers", liveness.failover().map_or(0, |it| it.count));
-        details.liveness = Some(liveness);
-        outcome
+            .covering("failovers", liveness.failover().map_or(0, |it| it.count))
+            .reporting(|verdict| verdict.liveness = Some(liveness))
     }
 }
 
 fn context(facts: &Facts<'_>) -> Context {
-    let (mut context, measured) = (Context::default(), facts.measured);
-    let stopped = measured.not_whole().into_iter().flat_map(|it| &it.paused);
+    let (mut context, measured) = (Context::default(), facts.verdict);
+    let stopped = measured.not_whole.iter().flat_map(|it| &it.paused);
     context.absences = facts.exits().chain(stopped.map(|it| Absence::stopped(it))).collect();
     context.confirmed_ns = Some(measured.confirmed_faults().map(|it| it.seen.begin_ns).collect());
     context.suspensions_ns = facts.traffic.suspensions().all();

@@ -3,8 +3,7 @@
 //! Clients' anomalies are found only after the run, so the history records when each episode began.
 
 use crate::{
-    Assessment,
-    check::Explanation,
+    Verdict,
     observers::{ObserverFinding, ObserverFindingKind},
 };
 use checker::FindingRole;
@@ -60,8 +59,8 @@ struct Anomaly<'a> {
 }
 
 impl<'a> Anomaly<'a> {
-    fn first_of(judged: &'a Assessment) -> Option<Self> {
-        if let Some(finding) = judged.checked().findings.first() {
+    fn first_of(judged: &'a Verdict) -> Option<Self> {
+        if let Some(finding) = judged.checked.findings.first() {
             let others = finding.participants.iter().filter(|it| it.role != FindingRole::Observer);
             let before = others.map(|it| it.invoke_ns).filter(|ns| *ns <= finding.invoke_ns);
             let observer = finding.participant(FindingRole::Observer);
@@ -71,7 +70,7 @@ impl<'a> Anomaly<'a> {
                 observed_ns: observer.and_then(|it| it.finish_ns).unwrap_or(finding.invoke_ns),
             });
         }
-        let evidence = judged.transaction_evidence().first()?;
+        let evidence = judged.transaction_evidence.first()?;
         let mut times: Vec<u64> =
             evidence.transactions.iter().map(|it| it.finish_ns.unwrap_or(it.invoke_ns)).collect();
         times.sort_unstable();
@@ -92,10 +91,9 @@ impl EpisodeFinder {
         episodes.truncate(begun + 1);
         episodes.split_off(begun.saturating_sub(2))
     }
-}
 
-impl Explanation for EpisodeFinder {
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    /// The error says why the event is malformed.
+    pub(crate) fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         if let WhatRef::FaultComplete(it) = event.what
             && it.step.name() == EVENT
         {
@@ -106,14 +104,14 @@ impl Explanation for EpisodeFinder {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, judged: &mut Assessment) {
-        if judged.checked().validity != checker::Validity::Invalid {
+    pub(crate) fn finish(self, judged: &mut Verdict) {
+        if judged.checked.validity != checker::Validity::Invalid {
             return;
         }
         let Some(anomaly) = Anomaly::first_of(judged) else { return };
         let (episodes, key) = (self.around(&anomaly), anomaly.key.clone());
-        let Some(report) = &mut judged.details.raft_faults else { return };
-        judged.details.raft_episodes = episodes.iter().map(|it| it.1.steps.clone()).collect();
+        let Some(report) = &mut judged.raft_faults else { return };
+        judged.raft_episodes = episodes.iter().map(|it| it.1.steps.clone()).collect();
         // A finding of the proxy has the same steps, and the messages too.
         if report.findings.is_empty() && !episodes.is_empty() {
             let line = |(began_ns, it): &&(u64, RaftEpisode)| {
@@ -133,7 +131,6 @@ impl Explanation for EpisodeFinder {
 mod tests {
     use super::*;
     use serde_json::json;
-    use std::sync::OnceLock;
 
     #[test]
     fn a_lost_write_is_traced_to_the_episode_of_its_range() {
@@ -148,10 +145,10 @@ mod tests {
         ];
         let file = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(file.path(), lines.join("\n") + "\n").expect("written");
-        let assessed = crate::assess(file.path(), &crate::Judging::default(), &OnceLock::new());
-        let details = assessed.expect("well formed").details;
-        assert_eq!(json!(details.raft_episodes), json!([["split", {"wait": 10}]]));
-        let findings = details.raft_faults.expect("a report").findings;
+        let assessed = crate::check_history(file.path(), &crate::Judging::default());
+        let verdict = assessed.expect("well formed");
+        assert_eq!(json!(verdict.raft_episodes), json!([["split", {"wait": 10}]]));
+        let findings = verdict.raft_faults.expect("a report").findings;
         assert_eq!(findings[0].evidence, ["from 0.0 s: split; wait 10"]);
     }
 

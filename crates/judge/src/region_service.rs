@@ -7,7 +7,7 @@
 mod requests;
 
 use crate::{
-    Assessment, FaultJudged,
+    FaultJudged, Verdict,
     traffic::{OUTAGE_NS, Served, Window, awake::Suspensions},
 };
 use histories::{Attempt, EventRef, FaultStep, Key, WhatRef};
@@ -44,9 +44,9 @@ pub struct Gap {
 }
 
 /// The gap of a fault's worst region, or that of all clients if it is no shorter.
-pub fn worst_gap(run: &Assessment, judged: &FaultJudged) -> Gap {
+pub fn worst_gap(run: &Verdict, judged: &FaultJudged) -> Gap {
     let all = Gap { fault: judged.seen.fault, region: None, length_ns: judged.longest_gap_ns };
-    let gaps = run.details.region_service.as_ref().map_or(&[][..], |it| &it.gaps);
+    let gaps = run.region_service.as_ref().map_or(&[][..], |it| &it.gaps);
     let own = gaps.binary_search_by_key(&all.fault, |it| it.fault).ok().map(|at| gaps[at]);
     match own.filter(|it| it.length_ns > all.length_ns) {
         Some(it) if it.length_ns - all.length_ns < all.length_ns / 10 => Gap { region: None, ..it },
@@ -55,23 +55,18 @@ pub fn worst_gap(run: &Assessment, judged: &FaultJudged) -> Gap {
 }
 
 /// The share of the time in which the worst region served, if it is below that of the clients.
-pub fn worst_percent(run: &Assessment) -> Option<u64> {
-    let (all, regions) = (run.served()?, run.details.region_service.as_ref()?);
+pub fn worst_percent(run: &Verdict) -> Option<u64> {
+    let (all, regions) = (run.served?, run.region_service.as_ref()?);
     let worst = Served { served_ms: all.demanded_ms.saturating_sub(regions.unserved_ms), ..all };
     Some(worst.percent()).filter(|it| *it < all.percent())
 }
 
 /// Adds a part of a long run, of which `kept` faults are numbered from `first`.
-pub(crate) fn add_part(
-    whole: &mut Option<RegionService>,
-    part: &Assessment,
-    first: u64,
-    kept: usize,
-) {
-    let Some(own) = &part.details.region_service else { return };
+pub(crate) fn add_part(whole: &mut Option<RegionService>, part: &Verdict, first: u64, kept: usize) {
+    let Some(own) = &part.region_service else { return };
     let whole = whole.get_or_insert_default();
     whole.unserved_ms = whole.unserved_ms.saturating_add(own.unserved_ms);
-    let faults = part.faults().iter().take(kept).zip(first..);
+    let faults = part.faults.iter().take(kept).zip(first..);
     let gaps = faults.map(|(it, fault)| Gap { fault, ..worst_gap(part, it) });
     whole.gaps.extend(gaps.filter(|it| it.length_ns > DETOUR_NS));
 }
@@ -107,9 +102,9 @@ impl OutageFinder {
         }
     }
 
-    pub fn finish(self, assessment: &mut Assessment) {
-        let faults = assessment.faults().iter().map(|it| (it.seen.fault, it.seen.window()));
-        assessment.details.region_service = self.measure(&faults.collect());
+    pub fn finish(self, faults: &[FaultJudged]) -> Option<RegionService> {
+        let windows = faults.iter().map(|fault| (fault.seen.fault, fault.seen.window()));
+        self.measure(&windows.collect())
     }
 
     fn measure(self, faults: &BTreeMap<u64, Window>) -> Option<RegionService> {

@@ -1,81 +1,75 @@
-//! Assessments of the shards of one history, put together: that of the whole.
+//! Verdicts of the shards of one history, put together: that of the whole.
 //!
-//! In: the files that `check --shard I/N --json` printed. Out: one [`Assessment`], equal to that of
+//! In: the files that `check --shard I/N --json` printed. Out: one [`Verdict`], equal to that of
 //! all keys at once. Each shard read the whole history, so all say the same of traffic and faults,
 //! and each has the verdicts on its own keys. A missing shard makes the whole unknown.
 
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::merged_shards as merged;
-
-use crate::{Assessment, AuxiliaryKeys, JudgeError, check::missing, checks::operations};
-use checker::{Options, Verdict};
+use crate::{AuxiliaryKeys, JudgeError, Verdict, check::missing, checks::operations};
+use checker::{HistoryVerdict, Options};
 use findings::Finding;
 use histories::Shard;
-use std::{fs::File, path::PathBuf};
+use std::path::PathBuf;
 
 /// The name of the check that all shards are there.
 pub const SHARDS: &str = "shards";
 
 /// Reads the verdicts of shards and puts them together.
-pub fn merge(files: &[PathBuf], options: &Options) -> Result<Assessment, JudgeError> {
-    let read = |path: &PathBuf| {
-        let file =
-            File::open(path).map_err(|error| JudgeError::UnreadableShard(path.clone(), error))?;
-        Assessment::read_from(file).map_err(|error| JudgeError::MalformedShard(path.clone(), error))
+pub fn merge(files: &[PathBuf], options: &Options) -> Result<Verdict, JudgeError> {
+    let read = |path: &PathBuf| match Verdict::read_named(path) {
+        Err(JudgeError::MalformedVerdict(path, why)) => Err(JudgeError::MalformedShard(path, why)),
+        read => read,
     };
     put_together(files.iter().map(read).collect::<Result<_, _>>()?, options)
 }
 
-fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assessment, JudgeError> {
-    shards.sort_by_key(Assessment::shard);
+fn put_together(mut shards: Vec<Verdict>, options: &Options) -> Result<Verdict, JudgeError> {
+    shards.sort_by_key(|verdict| verdict.shard);
     for pair in shards.windows(2) {
         let [one, other] = [&pair[0], &pair[1]];
-        if one.shard() == other.shard() {
-            return Err(JudgeError::Shards(format!("shard {} was given twice", one.shard())));
+        if one.shard == other.shard {
+            return Err(JudgeError::Shards(format!("shard {} was given twice", one.shard)));
         }
-        let of_history = |it: &Assessment| (it.shard().of, it.ended_ns(), it.checked().operations);
-        if of_history(one) != of_history(other) || one.target() != other.target() {
+        let of_history = |it: &Verdict| (it.shard.of, it.ended_ns, it.checked.operations);
+        if of_history(one) != of_history(other) || one.target != other.target {
             return Err(JudgeError::Shards(format!(
                 "shards {} and {} come from different histories",
-                one.shard(),
-                other.shard()
+                one.shard, other.shard
             )));
         }
     }
-    let given: Vec<Shard> = shards.iter().map(Assessment::shard).collect();
-    let places = shards.iter().flat_map(|it| it.places().clone()).collect();
-    let verdicts = shards.iter_mut().map(|it| std::mem::take(it.checked_mut())).collect();
-    let checked = Verdict::of_shards(verdicts, options);
-    let explanations = shards.iter().flat_map(|it| it.details.explanations.clone()).collect();
+    let given: Vec<Shard> = shards.iter().map(|verdict| verdict.shard).collect();
+    let places = shards.iter().flat_map(|it| it.places.clone()).collect();
+    let verdicts = shards.iter_mut().map(|it| std::mem::take(&mut it.checked)).collect();
+    let checked = HistoryVerdict::of_shards(verdicts, options);
+    let explanations = shards.iter().flat_map(|it| it.explanations.clone()).collect();
     let findings = findings(&shards, &checked);
-    let requests = crate::requests::of_shards(shards.iter().flat_map(|it| &it.details.requests));
+    let requests = crate::requests::of_shards(shards.iter().flat_map(|it| &it.requests));
     let auxiliary_keys =
-        shards.iter().filter_map(|it| it.details.auxiliary_keys).reduce(AuxiliaryKeys::and);
-    // Only a shard with an anomaly has traced it to episodes.
-    let traced = shards.iter().find(|it| !it.details.raft_episodes.is_empty());
-    let traced = traced.map(|it| it.details.clone());
-    let Some(mut whole) = shards.into_iter().next() else {
+        shards.iter().filter_map(|it| it.auxiliary_keys).reduce(AuxiliaryKeys::and);
+    let Some(first) = shards.first().cloned() else {
         return Err(JudgeError::Shards("there are no verdicts to merge".into()));
     };
-    let mut details = traced.unwrap_or_else(|| std::mem::take(&mut whole.details));
-    (details.findings, details.auxiliary_keys, details.requests) =
-        (findings, auxiliary_keys, requests);
-    for absent in whole.shard().all().filter(|shard| !given.contains(shard)) {
+    let mut whole = Verdict { findings, auxiliary_keys, requests, places, ..first };
+    // Only a shard with an anomaly has traced it to episodes.
+    if let Some(traced) = shards.into_iter().find(|shard| !shard.raft_episodes.is_empty()) {
+        whole.raft_episodes = traced.raft_episodes;
+        whole.raft_faults = traced.raft_faults;
+    }
+    for absent in whole.shard.all().filter(|shard| !given.contains(shard)) {
         let of = if absent.is_first() { "its keys and the transactions" } else { "its keys" };
         let mut finding = missing(format!("shard {absent} is missing: {of} were not checked"));
         finding.check = SHARDS.into();
-        details.findings.push(finding);
+        whole.findings.push(finding);
     }
-    details.explanations = explain::of_shards(explanations);
-    whole.details = details;
-    whole.set_checked(Shard::default(), checked);
-    whole.set_places(places);
+    whole.explanations = explain::of_shards(explanations);
+    whole.shard = Shard::default();
+    whole.set_checked(checked);
     Ok(whole.concluded())
 }
 
 /// Returns the findings of the operations on all keys, and every other finding of any shard once.
-fn findings(shards: &[Assessment], checked: &Verdict) -> Vec<Finding> {
-    let of_shards = || shards.iter().flat_map(Assessment::findings);
+fn findings(shards: &[Verdict], checked: &HistoryVerdict) -> Vec<Finding> {
+    let of_shards = || shards.iter().flat_map(|verdict| &verdict.findings);
     let mut findings = operations::findings(checked);
     for finding in &mut findings {
         let same =
@@ -88,8 +82,8 @@ fn findings(shards: &[Assessment], checked: &Verdict) -> Vec<Finding> {
     }
     let mut others: Vec<&Finding> = Vec::new();
     for shard in shards {
-        let is_new = |it: &&Finding| it.check != operations::NAME && !others.contains(it);
-        others.extend(shard.findings().iter().filter(is_new).collect::<Vec<_>>());
+        let is_new = |it: &&Finding| it.check != crate::OPERATIONS && !others.contains(it);
+        others.extend(shard.findings.iter().filter(is_new).collect::<Vec<_>>());
     }
     findings.extend(others.into_iter().cloned());
     findings
@@ -97,19 +91,18 @@ fn findings(shards: &[Assessment], checked: &Verdict) -> Vec<Finding> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(deprecated, reason = "it makes up measurements")]
 
     use super::*;
-    use crate::Judgement;
-    use crate::{Judging, assess_file};
+
+    use crate::{Judging, check_history};
     use checker::Validity;
     use std::path::Path;
 
     /// Judges a part of a history's keys, with little patience for hard ones.
-    fn of_shard(history: &Path, shard: Shard) -> Result<Assessment, JudgeError> {
+    fn of_shard(history: &Path, shard: Shard) -> Result<Verdict, JudgeError> {
         let budget = checker::Budget { configurations: 2_000, ..checker::Budget::default() };
         let options = Options { budget, ..Options::default() };
-        assess_file(history, &Judging { options, shard, ..Judging::default() })
+        check_history(history, &Judging { options, shard, ..Judging::default() })
     }
 
     #[test]
@@ -124,30 +117,23 @@ mod tests {
             let shards = "1/3".parse::<Shard>().expect("a shard").all();
             let shards = shards.map(|it| of_shard(&history, it).expect("readable")).collect();
             let merged = put_together(shards, &Options::default()).expect("of one history");
-            let json = |it: &Assessment| serde_json::to_string_pretty(it).expect("JSON");
+            let json = |it: &Verdict| serde_json::to_string_pretty(it).expect("JSON");
             assert_eq!(json(&merged), json(&whole), "{}", history.display());
         }
     }
 
     #[test]
     fn a_missing_shard_leaves_the_whole_unknown() {
-        let judgement = |text: &str| {
-            Assessment::from(Judgement {
-                validity: Validity::Valid,
-                shard: text.parse().expect("a shard"),
-                reasons: Vec::new(),
-                checked: Verdict { validity: Validity::Valid, ..Verdict::default() },
-                ..Judgement::of_nothing("")
-            })
-        };
+        let judgement =
+            |text: &str| Verdict { shard: text.parse().expect("a shard"), ..Verdict::default() };
         let merged = |shards: &[&str]| {
             put_together(shards.iter().map(|it| judgement(it)).collect(), &Options::default())
         };
-        assert_eq!(merged(&["2/2", "1/2"]).expect("whole").validity(), Validity::Valid);
+        assert_eq!(merged(&["2/2", "1/2"]).expect("whole").validity, Validity::Valid);
         let unknown = merged(&["2/2"]).expect("a part");
-        assert_eq!(unknown.validity(), Validity::Unknown);
+        assert_eq!(unknown.validity, Validity::Unknown);
         assert_eq!(
-            unknown.reasons(),
+            unknown.reasons,
             ["shard 1/2 is missing: its keys and the transactions were not checked"]
         );
         for invalid in [["1/2", "1/2"], ["1/2", "1/3"]] {

@@ -6,7 +6,7 @@
 //! the first reads, so the history is read again for later ones. No verdict changes.
 
 use crate::FaultJudged;
-use checker::{Content, Finding, FindingKind, FindingRole, KeyCount, Verdict};
+use checker::{Content, Finding, FindingKind, FindingRole, HistoryVerdict, KeyCount};
 use histories::{
     Answer, AnswerRef, EventRef, FaultStep, Key, Operation, OperationRef, OutcomeRef, Process,
     ReadError, Source, WhatRef,
@@ -18,7 +18,7 @@ const REJOIN_NS: u64 = 1_000_000_000;
 
 /// Renames the findings whose older state was not read after healing.
 pub(crate) fn rename(
-    checked: &mut Verdict,
+    checked: &mut HistoryVerdict,
     faults: &[FaultJudged],
     open: impl FnOnce() -> Option<Source>,
 ) {

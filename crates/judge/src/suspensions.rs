@@ -5,7 +5,7 @@
 //! its test from being valid.
 
 use crate::{
-    Assessment, Details,
+    Verdict,
     check::{Check, Facts, Outcome, vacuous},
     traffic::{
         Window,
@@ -22,13 +22,13 @@ pub fn events(begin_ns: u64) -> [What; 2] {
 }
 
 /// Says for how long the tester did not run, and which faults stayed active meanwhile.
-pub fn warning(run: &Assessment) -> Option<String> {
+pub fn warning(run: &Verdict) -> Option<String> {
     let mut all = Suspensions::default();
-    for (begin_ns, end_ns) in &run.details.suspensions_ns {
+    for (begin_ns, end_ns) in &run.suspensions_ns {
         all.add(*begin_ns, *end_ns);
     }
     let length = seconds(all.total_ns()? / 1_000_000);
-    let held = run.faults().iter().filter(|it| all.within(it.seen.window()) > 0);
+    let held = run.faults.iter().filter(|it| all.within(it.seen.window()) > 0);
     let held: BTreeSet<&str> = held.map(|it| &*it.seen.name).collect();
     let sentence = format!("the tester was suspended for {length}, and observed nothing");
     Some(match Vec::from_iter(held).join(", ") {
@@ -57,20 +57,21 @@ impl Check for SuspensionCheck {
         Some(Box::new(Self))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         let all = facts.traffic.suspensions();
-        details.suspensions_ns = all.all();
-        let end_ns = facts.measured.ended_ns().unwrap_or_default();
+        let suspensions_ns = all.all();
+        let end_ns = facts.verdict.ended_ns.unwrap_or_default();
         // Clients make up for the lost time, but a fault or a search of episodes does not.
         let (missed, seen): (Vec<_>, Vec<_>) =
-            facts.measured.confirmed_faults().partition(|it| all.cover_most_of(it.seen.window()));
+            facts.verdict.confirmed_faults().partition(|it| all.cover_most_of(it.seen.window()));
         let seen: BTreeSet<_> = seen.iter().map(|it| &it.seen.name).collect();
         let fault = missed.iter().map(|it| &it.seen.name).find(|name| !seen.contains(name));
-        let misses_search =
-            details.interleavings.is_some() && all.cover_most_of(Window { begin_ns: 0, end_ns });
+        let misses_search = facts.verdict.interleavings.is_some()
+            && all.cover_most_of(Window { begin_ns: 0, end_ns });
         let missed =
             fault.map(|it| format!("every {it}")).or(misses_search.then(|| "the run".into()));
         Outcome::of(missed.map(|it| vacuous(format!("the tester was suspended for most of {it}"))))
+            .reporting(|verdict| verdict.suspensions_ns = suspensions_ns)
     }
 }
 
@@ -91,7 +92,7 @@ mod tests {
     fn an_outage_that_the_tester_slept_through_neither_fails_nor_passes() {
         let kinds = |from_s, to_s| {
             let run = liveness().with(&traffic()).with(&stall()).with(&suspended(from_s, to_s));
-            run.assess().findings().iter().map(|it| it.kind).collect::<Vec<_>>()
+            run.assess().findings.iter().map(|it| it.kind).collect::<Vec<_>>()
         };
         assert_eq!(kinds(101, 159), [Kind::Vacuous]);
         assert_eq!(kinds(101, 103), [Kind::Stall]);
@@ -104,8 +105,8 @@ mod tests {
         slow[1]["time"] = (33 * SECOND + 5).into();
         let run = Run::new(json!({ "concurrency": 1 }), &[&put(1, "a"), &slow, &put(35, "c")]);
         let run = run.with(&pause(2, 34)).with(&suspended(3, 33)).assess();
-        assert_eq!(run.details.served_percent, Some(100));
-        assert_eq!(run.faults()[0].longest_gap_ns / SECOND, 2);
+        assert_eq!(run.served_percent, Some(100));
+        assert_eq!(run.faults[0].longest_gap_ns / SECOND, 2);
         assert!(warning(&run).is_some_and(|it| it.contains("could not heal pause-leader")));
     }
 }

@@ -1,6 +1,6 @@
 //! Gives each finding outside the operations what its check knows about it, for [`explain`].
 
-use crate::{Assessment, crashes::ServerCrash, named::Named, observers};
+use crate::{Verdict, crashes::ServerCrash, named::Named, observers};
 use explain::timeline::Timeline;
 use explain::{Awaited, Detail, DetailKind, Evidence, Exit, Stall, Trouble};
 use findings::{Finding, Kind, Subject};
@@ -18,7 +18,7 @@ const ASSUMED_NS: u64 = 30_000 * NS_PER_MS;
 const MESSAGE_MAX: usize = 260;
 
 pub(crate) fn of<'a>(
-    run: &'a Assessment,
+    run: &'a Verdict,
     findings: Vec<&'a Finding>,
     timeline: &Timeline,
     files: Option<&RunDirectory>,
@@ -35,7 +35,7 @@ pub(crate) fn of<'a>(
     all
 }
 
-fn trouble<'a>(run: &'a Assessment, finding: &'a Finding, timeline: &Timeline) -> Trouble<'a> {
+fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> Trouble<'a> {
     let is_of_client = finding.check == crate::client::NAME || finding.kind == Kind::EndlessCalls;
     let is_stderr = is_of_client && finding.kind == Kind::Crash;
     let kind = if is_stderr { DetailKind::Stderr } else { DetailKind::Other };
@@ -50,32 +50,33 @@ fn trouble<'a>(run: &'a Assessment, finding: &'a Finding, timeline: &Timeline) -
         details: finding.evidence.iter().map(|it| kind.of(it)).collect(),
         evidence: Evidence::None,
     };
-    let details = &run.details;
+
     let is_own = |it: &&ServerCrash| {
         Some(it.at_ns) == finding.at_ns
             && finding.subject == Some(Subject::Process(it.process.clone()))
     };
-    let mut violations = details.liveness.iter().flat_map(|it| &it.violations);
-    let mut feeds =
-        details.feed_evidence.iter().filter(|_| finding.check == observers::CHANGE_FEED);
+    let mut violations = run.liveness.iter().flat_map(|it| &it.violations);
+    let mut feeds = run.feed_evidence.iter().filter(|_| finding.check == observers::CHANGE_FEED);
     if is_of_client {
         it.evidence = Evidence::Client;
         if finding.kind == Kind::Stall {
             it.plain_name = "client does not recover".into();
         }
-    } else if let Some(crash) = run.crashes().iter().find(is_own) {
+    } else if let Some(crash) = run.crashes.iter().find(is_own) {
         let exit = exit(run, crash);
         let logged = ServerCrash { at_ns: exit.logged_ns(timeline), ..crash.clone() };
         (it.sentence, it.details) = (Some(logged.reason()), of_crash(&logged));
         it.evidence = Evidence::Exit(exit);
     } else if let Some(violation) = violations.find(|it| is_of(it, finding)) {
         add_violation(&mut it, violation);
-    } else if let Some(served) = details.served.iter().find(|it| it.identity == finding.identity) {
+    } else if let Some(served) =
+        run.served_without_majority.iter().find(|it| it.identity == finding.identity)
+    {
         it.evidence = Evidence::Served(served);
     } else if let Some(feed) = feeds.find(|it| it.name == finding.name) {
         it.evidence = Evidence::Feed(feed);
     } else if finding.kind == Kind::Timestamps {
-        let first = run.timestamps().and_then(|it| it.examples.first());
+        let first = run.timestamps.as_ref().and_then(|it| it.examples.first());
         let times =
             first.map(|it| Evidence::Timestamps { correct_ns: it.earlier.0, wrong_ns: it.given.1 });
         it.evidence = times.unwrap_or(Evidence::None);
@@ -121,7 +122,7 @@ fn add_violation(to: &mut Trouble<'_>, it: &Violation) {
 }
 
 /// These checks record when they gave up, but not when the stall began.
-fn add_other_stall(to: &mut Trouble<'_>, run: &Assessment, timeline: &Timeline) {
+fn add_other_stall(to: &mut Trouble<'_>, run: &Verdict, timeline: &Timeline) {
     let Finding { check, name, kind, subject, sentence, .. } = to.finding;
     let named = Named::of(sentence);
     let (awaited, plain_name) = match (&**check, subject) {
@@ -133,7 +134,7 @@ fn add_other_stall(to: &mut Trouble<'_>, run: &Assessment, timeline: &Timeline) 
     };
     to.plain_name = plain_name;
     to.region = to.region.or(named.region);
-    let Some(until_ns) = to.finding.at_ns.or(run.ended_ns()) else { return };
+    let Some(until_ns) = to.finding.at_ns.or(run.ended_ns) else { return };
     let earlier = timeline.events().iter().filter(|it| it.at_ns <= until_ns && it.fault.is_some());
     let healed_ns = earlier.map(|it| it.at_ns).next_back().filter(|_| *kind == Kind::NotRecovered);
     let since_ns = healed_ns.unwrap_or(until_ns.saturating_sub(ASSUMED_NS));
@@ -142,9 +143,9 @@ fn add_other_stall(to: &mut Trouble<'_>, run: &Assessment, timeline: &Timeline) 
         Evidence::Stall(Stall { awaited, stores, since_ns, until_ns, repeated: Vec::new() });
 }
 
-fn exit<'a>(run: &'a Assessment, crash: &'a ServerCrash) -> Exit<'a> {
+fn exit<'a>(run: &'a Verdict, crash: &'a ServerCrash) -> Exit<'a> {
     let store = |process: &String| {
-        run.ended_by_themselves().iter().find(|it| it.process == *process).and_then(|it| it.store)
+        run.ended_by_themselves.iter().find(|it| it.process == *process).and_then(|it| it.store)
     };
     let others = crash.processes.iter().filter(|it| **it != crash.process).filter_map(store);
     Exit {

@@ -61,7 +61,7 @@ fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
         if traffic.ok_of(&["put", "cas", "batch-put", TRANSACTION]) == 0 {
             reasons.push("nothing was written".into());
         }
-    } else if let (0, Some(skipped)) = (ok, crate::assumptions::left_out(header)) {
+    } else if let (0, Some(skipped)) = (ok, crate::input::left_out(header)) {
         reasons.push(format!("no successful operation is left after skipping {skipped}"));
     } else if traffic.total() == OutcomeCounts::default() {
         reasons.push("the history has no operations".into());
@@ -77,20 +77,20 @@ fn has_faults(header: &Header) -> bool {
     header.fields.get("nemesis").and_then(|it| it.as_array()).is_some_and(|it| !it.is_empty())
 }
 
-fn faults(Facts { header, measured, traffic, .. }: &Facts<'_>) -> Outcome {
-    let confirmed = measured.confirmed_faults().count() as u64;
+fn faults(Facts { header, verdict, traffic, .. }: &Facts<'_>) -> Outcome {
+    let confirmed = verdict.confirmed_faults().count() as u64;
     let reason = if confirmed == 0 {
         Some("no fault was confirmed")
     } else {
         // A fault that leaves no majority allows no success until it is healed.
-        let is_idle = !measured.confirmed_faults().any(|it| traffic.exercises(it.seen.window()));
+        let is_idle = !verdict.confirmed_faults().any(|it| traffic.exercises(it.seen.window()));
         is_idle.then_some("no fault had both a request during it and a success during or after it")
     };
     Outcome::of(reason.filter(|_| has_faults(header)).map(vacuous)).covering("faults", confirmed)
 }
 
-fn key_count(Facts { header, measured, .. }: &Facts<'_>) -> Outcome {
-    let counts = [measured.key_counts().before, measured.key_counts().after];
+fn key_count(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
+    let counts = [verdict.key_counts.before, verdict.key_counts.after];
     let is_unfinished = header.fields.contains_key("key-count") && counts.contains(&None);
     let unfinished = "the key count did not finish, so lost keys could go undetected";
     Outcome::claiming(
@@ -99,8 +99,8 @@ fn key_count(Facts { header, measured, .. }: &Facts<'_>) -> Outcome {
     .covering("counts", counts.iter().flatten().count() as u64)
 }
 
-fn modes(Facts { header, measured, .. }: &Facts<'_>) -> Outcome {
-    let seen = measured.modes();
+fn modes(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
+    let seen = &verdict.modes;
     let unused = seen.iter().filter(|mode| mode.times == 0);
     let unused = unused.map(|mode| vacuous(format!("{} never took effect", mode.name)));
     let promised = header.fields.get(MODES_FIELD).and_then(serde_json::Value::as_u64);

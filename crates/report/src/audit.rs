@@ -41,9 +41,9 @@ mod tests {
 
     #[test]
     fn a_run_of_episodes_shows_what_its_audit_did_not_test() {
-        let mut judged = judge::Assessment::of_nothing("");
-        judged.details.interleavings.get_or_insert_default();
-        judged.details.audit.get_or_insert_default().notes = vec!["eviction not tested".into()];
+        let mut judged = judge::Verdict::of_nothing("");
+        judged.interleavings.get_or_insert_default();
+        judged.audit.get_or_insert_default().notes = vec!["eviction not tested".into()];
         let form = crate::Form { width: 100, colour: false };
         let text = crate::summary(&judged, &crate::RunContext::default(), form).join("\n");
         assert!(

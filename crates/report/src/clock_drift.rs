@@ -1,10 +1,10 @@
 //! The summary's row for clock drift beyond what leases tolerate.
 
 use crate::frame::EndingRow;
-use judge::Details;
+use judge::Verdict;
 
-pub(crate) fn row(details: &Details) -> Option<EndingRow> {
-    let it = details.excessive_drift?;
+pub(crate) fn row(judged: &Verdict) -> Option<EndingRow> {
+    let it = judged.excessive_drift?;
     let [drift, tolerated] = [it.drift_ppm, it.tolerated_ppm].map(|ppm| ppm as f64 / 1e4);
     let text = format!(
         "a drift of {drift:.2} % exceeded TiKV's assumption: these leases tolerate \

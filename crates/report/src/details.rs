@@ -1,7 +1,7 @@
 //! The complete assessment of a run, line by line: operations, each fault, each reason, the first
 //! counterexamples.
 //!
-//! In: an [`Assessment`]. Out: lines. Decides nothing.
+//! In: a [`Verdict`]. Out: lines. Decides nothing.
 
 use super::{
     experiment,
@@ -10,35 +10,36 @@ use super::{
     frame::{Form, JOINT},
     verdict_lines,
 };
-use judge::{Assessment, FaultJudged, counterexamples, region_service::worst_gap};
+use findings::{Kind, Severity};
+use judge::{FaultJudged, Verdict, counterexamples, region_service::worst_gap};
 use text::words::wrapped;
 
 /// The maximal number of faults listed: those of a run of an hour.
 const FAULTS_LISTED_MAX: usize = 1_000;
 
 /// Returns all lines, wrapped to the width of the form.
-pub fn lines(judged: &Assessment, form: Form) -> Vec<String> {
+pub fn lines(judged: &Verdict, form: Form) -> Vec<String> {
     let mut lines = vec![String::new()];
     lines.extend(operations(judged));
-    lines.extend(judged.faults().iter().take(FAULTS_LISTED_MAX).map(|it| fault(judged, it)));
-    if let Some(more @ 1..) = judged.faults().len().checked_sub(FAULTS_LISTED_MAX) {
+    lines.extend(judged.faults.iter().take(FAULTS_LISTED_MAX).map(|it| fault(judged, it)));
+    if let Some(more @ 1..) = judged.faults.len().checked_sub(FAULTS_LISTED_MAX) {
         lines.push(format!("and {more} more faults, in verdict.json"));
     }
     if let Some(stores) = never_led(judged) {
         lines.push(format!("not tested as leader (never led when a fault began): {stores}"));
     }
-    lines.extend(judged.scenario().iter().map(experiment));
-    lines.extend(judged.details.violations().map(|reason| format!("violated: {reason}")));
-    if let (Some(before), Some(after)) = (judged.key_counts().before, judged.key_counts().after) {
+    lines.extend(judged.scenario.iter().map(experiment));
+    lines.extend(violations(judged));
+    if let (Some(before), Some(after)) = (judged.key_counts.before, judged.key_counts.after) {
         lines.push(format!("keys: {before}, then {after} after one more put"));
     }
     lines.push(String::new());
     lines.extend(verdict_lines(judged));
-    lines.extend(judged.ended_early().map(|early| early.to_string()));
-    let allowed = judged.checked().transactions.iter().flat_map(|it| &it.allowed);
+    lines.extend(judged.ended_early.map(|early| early.to_string()));
+    let allowed = judged.checked.transactions.iter().flat_map(|it| &it.allowed);
     lines.extend(allowed.map(super::transactions::allowed));
     // The summary has the first failure. Transactions have further anomalies, and allowed ones.
-    if judged.checked().transactions.is_some() {
+    if judged.checked.transactions.is_some() {
         lines.extend(counterexamples::drawn(judged));
     }
     lines.extend(super::protocol::timestamp_lines(judged));
@@ -58,7 +59,7 @@ fn fitted(line: &str, form: Form) -> Vec<String> {
     lines.map(|(line, hanging)| format!("{indent}{hanging}{line}")).collect()
 }
 
-fn operations(judged: &Assessment) -> Option<String> {
+fn operations(judged: &Verdict) -> Option<String> {
     let kinds = judged.after_load().into_iter().map(|(kind, counts)| {
         format!("{kind} {} ok, {} fail, {} info", counts.ok, counts.fail, counts.info)
     });
@@ -66,7 +67,7 @@ fn operations(judged: &Assessment) -> Option<String> {
     (!kinds.is_empty()).then(|| format!("operations: {}", kinds.join("; ")))
 }
 
-fn fault(judged: &Assessment, fault: &FaultJudged) -> String {
+fn fault(judged: &Verdict, fault: &FaultJudged) -> String {
     let seen = &fault.seen;
     let stores = match seen.store_names().join(", ") {
         none if none.is_empty() => String::new(),
@@ -83,4 +84,19 @@ fn fault(judged: &Assessment, fault: &FaultJudged) -> String {
         gap_length(worst_gap(judged, fault)).replace(JOINT, " "),
         counted(fault.ok_during, "operation").replace(JOINT, " "),
     )
+}
+
+/// One line for each distinct violation that an observer or an episode found.
+fn violations(judged: &Verdict) -> Vec<String> {
+    let mut lines = Vec::new();
+    for finding in &judged.findings {
+        let line = format!("violated: {}", finding.reason());
+        if finding.severity == Severity::WrongData
+            && matches!(finding.kind, Kind::Violation | Kind::Episode)
+            && !lines.contains(&line)
+        {
+            lines.push(line);
+        }
+    }
+    lines
 }

@@ -16,8 +16,7 @@ use checker::{DecidedBy, Validity};
 use findings::{Finding, Kind, Severity};
 use histories::fault::ModeEffect;
 use judge::{
-    Assessment, Details, RunVerdict, ended_processes::EndedByItself, experiment::Weight,
-    not_whole::NotWhole,
+    RunVerdict, Verdict, ended_processes::EndedByItself, experiment::Weight, not_whole::NotWhole,
 };
 use text::{
     shell::shell_word,
@@ -63,18 +62,18 @@ pub(crate) enum Extent {
 
 impl Extent {
     /// The extent without `--details`.
-    pub(crate) fn of(judged: &Assessment) -> Self {
-        if judged.validity() == Validity::Valid { Self::Brief } else { Self::Explained }
+    pub(crate) fn of(judged: &Verdict) -> Self {
+        if judged.validity == Validity::Valid { Self::Brief } else { Self::Explained }
     }
 }
 
 /// Returns the ending in lines.
-pub fn summary(judged: &Assessment, around: &RunContext, form: Form) -> Vec<String> {
+pub fn summary(judged: &Verdict, around: &RunContext, form: Form) -> Vec<String> {
     of_extent(judged, around, form, Extent::of(judged))
 }
 
 pub(crate) fn of_extent(
-    judged: &Assessment,
+    judged: &Verdict,
     around: &RunContext,
     form: Form,
     extent: Extent,
@@ -89,7 +88,7 @@ pub fn finding_lines(finding: &episodes::FindingReport, form: Form) -> Vec<Strin
 }
 
 /// Returns the ending as HTML: the reason behind the verdict's word, and the rows below it.
-pub fn html(judged: &Assessment, around: &RunContext) -> (String, maud::Markup) {
+pub fn html(judged: &Verdict, around: &RunContext) -> (String, maud::Markup) {
     // A page has no columns of letters to align a table with.
     let mut rows =
         rows(judged, around, Rooms { drawing: DRAWING_ON_PAGE, columns: 0 }, Extent::of(judged));
@@ -98,21 +97,21 @@ pub fn html(judged: &Assessment, around: &RunContext) -> (String, maud::Markup) 
 }
 
 /// Returns all measurements of a run as HTML, including those that its summary leaves out.
-pub(crate) fn measurements_html(judged: &Assessment) -> maud::Markup {
+pub(crate) fn measurements_html(judged: &Verdict) -> maud::Markup {
     let mut rows = measurements(judged, 0, Extent::Everything);
     rows.extend(internals::rows(judged, Extent::Everything));
     frame::html(&rows)
 }
 
 /// Returns the reason behind a verdict, as the ending's first line has it.
-pub fn headline(judged: &Assessment) -> String {
+pub fn headline(judged: &Verdict) -> String {
     verdict(judged).text().replace(JOINT, " ")
 }
 
 /// Returns the reason behind a verdict in a few words, for a list: "stale reads on 44 keys". Empty
 /// for a valid run.
-pub fn in_short(judged: &Assessment) -> String {
-    match judged.validity() {
+pub fn in_short(judged: &Verdict) -> String {
+    match judged.validity {
         Validity::Valid => String::new(),
         Validity::Unknown => unknown(judged),
         Validity::Invalid => failures::headline(judged),
@@ -126,21 +125,21 @@ struct Rooms {
     columns: usize,
 }
 
-fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -> Vec<EndingRow> {
+fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> Vec<EndingRow> {
     let mut rows = vec![verdict(judged)];
-    if let Some(episodes) = &judged.details.interleavings
+    if let Some(episodes) = &judged.interleavings
         && interleavings::headline(episodes, judged).is_some()
     {
         // New failures come first, whichever check found them.
         let is_new = Finding::is_new_failure;
-        let has_new_episode = judged.details.of_kind(Kind::Episode).any(is_new);
+        let has_new_episode = judged.of_kind(Kind::Episode).any(is_new);
         // The replay of one episode has its anomaly in the history too.
         let is_repeated = has_new_episode && episodes.findings.len() == 1;
         let is_own = |it: &&Finding| {
             is_new(it) && (it.kind == Kind::Crash || it.check == judge::OPERATIONS && !is_repeated)
         };
         let mut others = failures::rows(judged, room.drawing, |it| {
-            judged.findings().iter().filter(is_own).any(|own| it.findings.contains(&own.identity))
+            judged.findings.iter().filter(is_own).any(|own| it.findings.contains(&own.identity))
         });
         if !has_new_episode {
             rows.append(&mut others);
@@ -154,24 +153,24 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         }));
         rows.extend(context(judged).chain(interleavings::totals(episodes)));
         rows.extend(lost_changes(judged));
-        rows.extend(judged.details.audit.iter().flat_map(crate::audit::rows));
+        rows.extend(judged.audit.iter().flat_map(crate::audit::rows));
         rows.extend(requests::rows(judged, extent));
         rows.extend(files(around));
         return rows;
     }
-    let liveness = judged.details.liveness.as_ref();
+    let liveness = judged.liveness.as_ref();
     rows.extend(liveness.into_iter().flat_map(progress::warnings));
-    rows.extend(crate::clock_drift::row(&judged.details));
+    rows.extend(crate::clock_drift::row(judged));
     rows.extend(context(judged));
-    if !judged.shard().is_whole() {
-        let shard = judged.shard();
+    if !judged.shard.is_whole() {
+        let shard = judged.shard;
         let text = format!(
             "{shard}: other shards' keys were not checked; combine the shards with check --merge"
         );
         rows.push(EndingRow::prose("shard", text));
     }
     let is_explained = |it: &Finding| it.severity.is_failure();
-    match judged.validity() {
+    match judged.validity {
         Validity::Invalid => {
             rows.extend(failures::rows(judged, room.drawing, |_| true));
             // The anomalies explain a broken invariant, but do not state it.
@@ -187,15 +186,15 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         Validity::Valid => {}
     }
     rows.extend(crate::observers::context(judged));
-    rows.extend(crate::known::rows(&judged.details));
+    rows.extend(crate::known::rows(judged));
     rows.extend(labelled("seen", experiment(judged)));
     // How much was tested does not matter once a response was wrong or a server crashed.
     if has_new_grave_failure(judged) && extent != Extent::Everything {
-        rows.extend(labelled("note", judged.details.assumed.clone()).chain(files(around)));
+        rows.extend(labelled("note", judged.assumed.clone()).chain(files(around)));
         return rows;
     }
-    rows.extend(crate::observers::totals(&judged.details));
-    let waits = judged.details.lock_waits.iter().flat_map(|it| it.warnings.clone());
+    rows.extend(crate::observers::totals(judged));
+    let waits = judged.lock_waits.iter().flat_map(|it| it.warnings.clone());
     rows.extend(labelled("warning", waits.collect()));
     rows.extend(measurements(judged, room.columns, extent));
     rows.extend(crate::pauses::majority(judged));
@@ -203,14 +202,14 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     rows.extend(crate::pauses::key_counts(judged));
     rows.extend(transactions::promise(judged));
     rows.extend(internals::rows(judged, extent));
-    rows.extend(judged.details.audit.iter().flat_map(crate::audit::rows));
+    rows.extend(judged.audit.iter().flat_map(crate::audit::rows));
     rows.extend(lost_changes(judged));
-    let allowed = judged.checked().transactions.iter().flat_map(|it| &it.allowed);
+    let allowed = judged.checked.transactions.iter().flat_map(|it| &it.allowed);
     rows.extend(transactions::allowed_note(allowed.map(|it| it.kind).collect()));
     rows.extend(crate::pauses::limits(judged));
     rows.extend(judge::suspensions::warning(judged).map(|it| EndingRow::prose("warning", it)));
-    rows.extend(labelled("note", judged.details.assumed.clone()));
-    if let Some(reads) = judged.unchecked_reads() {
+    rows.extend(labelled("note", judged.assumed.clone()));
+    if let Some(reads) = judged.unchecked_reads {
         let reads = counted(reads, "read");
         let text = format!(
             "not checked: {reads} of nil; --nil-reads absent checks that the key was absent"
@@ -221,27 +220,27 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
     rows
 }
 
-fn has_new_grave_failure(judged: &Assessment) -> bool {
-    judged.findings().iter().any(|it| it.is_new_failure() && it.severity <= Severity::Crash)
+fn has_new_grave_failure(judged: &Verdict) -> bool {
+    judged.findings.iter().any(|it| it.is_new_failure() && it.severity <= Severity::Crash)
 }
 
 /// Returns the rows on the faults, and on how the cluster and its clients fared under them.
-fn measurements(judged: &Assessment, columns: usize, extent: Extent) -> Vec<EndingRow> {
+fn measurements(judged: &Verdict, columns: usize, extent: Extent) -> Vec<EndingRow> {
     let mut rows = Vec::new();
-    if judged.details.unscheduled_faults().is_none() {
+    if judged.unscheduled_faults().is_none() {
         rows.extend(labelled("faults", faults::lines(judged, columns, extent)));
     }
     // A page has a table of all requests.
     rows.extend(requests::rows(judged, if columns == 0 { Extent::Brief } else { extent }));
-    rows.extend(judged.details.liveness.iter().flat_map(|it| progress::rows(it, judged, extent)));
-    rows.extend(labelled("modes", judged.modes().iter().map(mode).collect()));
+    rows.extend(judged.liveness.iter().flat_map(|it| progress::rows(it, judged, extent)));
+    rows.extend(labelled("modes", judged.modes.iter().map(mode).collect()));
     rows.extend(tested::clients(judged, extent));
     rows
 }
 
 /// Returns the target and its versions.
-fn context(judged: &Assessment) -> impl Iterator<Item = EndingRow> {
-    let versions: Vec<String> = judged.versions().iter().map(ToString::to_string).collect();
+fn context(judged: &Verdict) -> impl Iterator<Item = EndingRow> {
+    let versions: Vec<String> = judged.versions.iter().map(ToString::to_string).collect();
     let versions =
         (!versions.is_empty()).then(|| EndingRow::prose("versions", versions.join(" · ")));
     std::iter::once(EndingRow::prose("target", tested::target(judged))).chain(versions)
@@ -261,26 +260,25 @@ fn files(around: &RunContext) -> Vec<EndingRow> {
 }
 
 /// Returns the first word of the summary.
-pub fn word(judged: &Assessment) -> &'static str {
-    match judged.verdict() {
+pub fn word(judged: &Verdict) -> &'static str {
+    match judged.result() {
         RunVerdict::Valid => "VALID",
         RunVerdict::Unknown => "UNKNOWN",
-        RunVerdict::Stuck if judged.details.severity() == Some(Severity::Crash) => "CRASHED",
+        RunVerdict::Stuck if judged.severity() == Some(Severity::Crash) => "CRASHED",
         RunVerdict::Stuck => "STUCK",
         RunVerdict::Invalid => "INVALID",
     }
 }
 
-fn verdict(judged: &Assessment) -> EndingRow {
-    let of_episodes = judged.details.interleavings.as_ref();
+fn verdict(judged: &Verdict) -> EndingRow {
+    let of_episodes = judged.interleavings.as_ref();
     let of_episodes = of_episodes.and_then(|it| interleavings::headline(it, judged));
-    let of_liveness = || judged.details.liveness.as_ref().and_then(progress::headline);
-    let (tone, reason) = match judged.verdict() {
-        RunVerdict::Valid if judged.details.unchecked.is_empty() => (Tone::Good, valid(judged)),
-        RunVerdict::Valid => (
-            Tone::Good,
-            format!("{}; not checked: {}", valid(judged), listed(&judged.details.unchecked)),
-        ),
+    let of_liveness = || judged.liveness.as_ref().and_then(progress::headline);
+    let (tone, reason) = match judged.result() {
+        RunVerdict::Valid if judged.unchecked.is_empty() => (Tone::Good, valid(judged)),
+        RunVerdict::Valid => {
+            (Tone::Good, format!("{}; not checked: {}", valid(judged), listed(&judged.unchecked)))
+        }
         RunVerdict::Unknown => (Tone::Unsure, of_liveness().unwrap_or_else(|| unknown(judged))),
         RunVerdict::Stuck | RunVerdict::Invalid => (Tone::Bad, failures::headline(judged)),
     };
@@ -288,8 +286,8 @@ fn verdict(judged: &Assessment) -> EndingRow {
 }
 
 /// Returns true if an import skipped all that succeeded, which no log explains.
-fn is_all_skipped(judged: &Assessment) -> bool {
-    judged.is_vacuous() && !judged.details.unchecked.is_empty()
+fn is_all_skipped(judged: &Verdict) -> bool {
+    judged.has_gap() && !judged.unchecked.is_empty()
 }
 
 fn mode(mode: &ModeEffect) -> String {
@@ -297,48 +295,48 @@ fn mode(mode: &ModeEffect) -> String {
     format!("{} took effect {}{of}", mode.name, counted(mode.times, "time"))
 }
 
-fn valid(judged: &Assessment) -> String {
+fn valid(judged: &Verdict) -> String {
     let number = tested::operations(judged);
-    let number = number.saturating_sub(judged.unchecked_reads().unwrap_or(0));
+    let number = number.saturating_sub(judged.unchecked_reads.unwrap_or(0));
     let (total, are) = (counted(number, "operation"), if number == 1 { "is" } else { "are" });
-    if let Some(parts) = judged.parts() {
+    if let Some(parts) = judged.parts {
         return format!("{}, each checked separately; {total}", counted(parts.total(), "part"));
     }
-    if let Some(transactions) = &judged.checked().transactions {
+    if let Some(transactions) = &judged.checked.transactions {
         return transactions::valid(judged, transactions);
     }
-    let counts = judged.key_counts();
+    let counts = judged.key_counts;
     let are_counted = counts.before.is_some() && counts.after.is_some();
     let counted_too = if are_counted { ", and every key is accounted for" } else { "" };
     let keys = tested::keys(judged);
-    if !judged.shard().is_whole() {
+    if !judged.shard.is_whole() {
         return format!("operations on this shard's {keys} are linearizable; {total} in total");
     }
     format!("{total} on {keys} {are} linearizable{counted_too}")
 }
 
 /// Returns the interruption of a run, if it explains all other findings.
-fn interruption(details: &Details) -> Option<&Finding> {
+fn interruption(judged: &Verdict) -> Option<&Finding> {
     let follows = |it: &Finding| {
         matches!(it.kind, Kind::Interrupted | Kind::Vacuous) || it.severity == Severity::Leak
     };
-    details.of_kind(Kind::Interrupted).next().filter(|_| details.findings.iter().all(follows))
+    judged.of_kind(Kind::Interrupted).next().filter(|_| judged.findings.iter().all(follows))
 }
 
 /// Returns the reason for an unknown verdict, in a few words.
-fn unknown(judged: &Assessment) -> String {
+fn unknown(judged: &Verdict) -> String {
     if judged.internal_error().is_some() {
         return "the tester itself failed".to_owned();
     }
-    if let Some(interrupted) = interruption(&judged.details) {
+    if let Some(interrupted) = interruption(judged) {
         let operations = counted(tested::operations(judged), "operation");
         return format!("{}; no violation in {operations}", interrupted.sentence);
     }
-    if let Some((headline, _)) = requests::shortfall(&judged.details) {
+    if let Some((headline, _)) = requests::shortfall(judged) {
         return headline;
     }
-    let keys = judged.keys_judged();
-    if let Some(parts) = judged.parts() {
+    let keys = judged.keys_judged;
+    if let Some(parts) = judged.parts {
         let unknown = parts.unknown;
         return format!("{unknown} of {} could not be decided", counted(parts.total(), "part"));
     }
@@ -351,17 +349,17 @@ fn unknown(judged: &Assessment) -> String {
         };
         return format!("{} of {total} could not be decided {how}", count(keys.unknown));
     }
-    if judged.checked().transactions.as_ref().is_some_and(|it| it.undecided.is_some()) {
+    if judged.checked.transactions.as_ref().is_some_and(|it| it.undecided.is_some()) {
         return "the transactions could not be decided".to_owned();
     }
-    if let Some(exit) = judged.ended_by_themselves().iter().find(|it| it.is_machine_trouble()) {
+    if let Some(exit) = judged.ended_by_themselves.iter().find(|it| it.is_machine_trouble()) {
         let cause = match exit.fatal_record() {
             Some(_) => "exited because of a problem with this machine",
             None => "was killed from outside, possibly by the OOM killer",
         };
         return format!("{} {cause}", exit.process);
     }
-    match judged.ended_by_themselves().len() {
+    match judged.ended_by_themselves.len() {
         0 => {}
         1 => return "a cluster process exited unexpectedly".to_owned(),
         number => {
@@ -371,7 +369,7 @@ fn unknown(judged: &Assessment) -> String {
     if judged.is_unhealthy() {
         return "the cluster was not healthy".to_owned();
     }
-    if crate::observers::lacks_feed(&judged.details) {
+    if crate::observers::lacks_feed(judged) {
         return "the change feed could not be read".to_owned();
     }
     if judged.has(Kind::Vacuous) {
@@ -385,24 +383,24 @@ fn unknown(judged: &Assessment) -> String {
 
 /// Returns true if only the near-linear check was asked about a key that is unknown. It has no
 /// budget.
-fn is_near_linear(judged: &Assessment) -> bool {
-    let mut keys = judged.checked().keys.iter();
+fn is_near_linear(judged: &Verdict) -> bool {
+    let mut keys = judged.checked.keys.iter();
     keys.any(|key| key.validity == Validity::Unknown && key.decided_by == DecidedBy::NearLinear)
 }
 
 /// Returns the next step for a user with an unknown verdict.
-fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
-    if interruption(&judged.details).is_some() {
+fn remedy(judged: &Verdict, around: &RunContext) -> Option<String> {
+    if interruption(judged).is_some() {
         return Some("let the run finish".to_owned());
     }
-    if let Some((_, remedy)) = requests::shortfall(&judged.details) {
+    if let Some((_, remedy)) = requests::shortfall(judged) {
         return Some(remedy.to_owned());
     }
     let run = around.run.as_deref();
     let logs = run
         .map_or_else(|| "the logs".to_owned(), |run| format!("{}/logs", run.trim_end_matches('/')));
-    let transactions = judged.checked().transactions.as_ref();
-    if judged.keys_judged().unknown > 0 || transactions.is_some_and(|it| it.limit.is_some()) {
+    let transactions = judged.checked.transactions.as_ref();
+    if judged.keys_judged.unknown > 0 || transactions.is_some_and(|it| it.limit.is_some()) {
         if let Some(command) = &around.check_again {
             return Some(command.clone());
         }
@@ -410,48 +408,46 @@ fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
         if is_near_linear(judged) {
             return Some(format!("jepsen-tikv check {run}"));
         }
-        let flags = budget_flags(judged.checked(), &checker::Budget::default())?;
+        let flags = budget_flags(&judged.checked, &checker::Budget::default())?;
         return Some(format!("jepsen-tikv check {run} {flags}"));
     }
-    if judged.parts().is_some() {
+    if judged.parts.is_some() {
         return Some("run jepsen-tikv check on the parts that were kept".to_owned());
     }
-    if !judged.ended_by_themselves().is_empty() {
+    if !judged.ended_by_themselves.is_empty() {
         let mut names: Vec<String> =
-            judged.ended_by_themselves().iter().map(|it| it.process.clone()).collect();
+            judged.ended_by_themselves.iter().map(|it| it.process.clone()).collect();
         names.sort();
         names.dedup();
         return Some(format!("read the log of {} in {logs}", listed(&names)));
     }
-    if let Some(NotWhole { paused, .. }) = judged.not_whole() {
+    if let Some(NotWhole { paused, .. }) = judged.not_whole.as_ref() {
         return Some(match paused.as_slice() {
             [] => format!("see {logs} for the cause"),
             paused => format!("find out what paused {}, and see {logs}", listed(paused)),
         });
     }
-    let is_unseen = judged.findings().iter().any(is_scenario_result);
-    let has_ended_early = judged.ended_early().is_some();
+    let is_unseen = judged.findings.iter().any(is_scenario_result);
+    let has_ended_early = judged.ended_early.is_some();
     if is_unseen && has_ended_early {
         return Some("let the run finish".to_owned());
     }
     if is_unseen {
         return Some("run it again on a less busy machine".to_owned());
     }
-    if crate::observers::lacks_feed(&judged.details) {
+    if crate::observers::lacks_feed(judged) {
         return Some(
             "the history needs its change-feed.jsonl beside it, complete and within the limits"
                 .to_owned(),
         );
     }
     // Its reasons have their own advice.
-    let has_bounds = judged.details.liveness.as_ref().is_some_and(|it| it.service_bounds.is_some());
-    let lacks_a_bound =
-        judged.details.of_kind(Kind::MissingEvidence).any(|it| it.detail().is_some());
+    let has_bounds = judged.liveness.as_ref().is_some_and(|it| it.service_bounds.is_some());
+    let lacks_a_bound = judged.of_kind(Kind::MissingEvidence).any(|it| it.detail().is_some());
     if has_bounds && !has_ended_early && (lacks_a_bound || !judged.has(Kind::Vacuous)) {
         return None;
     }
-    let gap =
-        judged.details.of_kind(Kind::MissingEvidence).map(|it| &*it.check).collect::<Vec<_>>();
+    let gap = judged.of_kind(Kind::MissingEvidence).map(|it| &*it.check).collect::<Vec<_>>();
     if gap.contains(&judge::promises::END_CHECK) {
         return Some("check the complete history, or run the test again".to_owned());
     }
@@ -471,28 +467,28 @@ fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
 }
 
 /// Returns the advice for a run that tested too little.
-fn remedy_for_vacuous(judged: &Assessment, logs: &str) -> String {
-    let ok: u64 = judged.operations().values().map(|counts| counts.ok).fold(0, u64::saturating_add);
-    let uncounted = match judged.transactions() {
+fn remedy_for_vacuous(judged: &Verdict, logs: &str) -> String {
+    let ok: u64 = judged.operations.values().map(|counts| counts.ok).fold(0, u64::saturating_add);
+    let uncounted = match judged.transactions.as_ref() {
         Some(transactions) => transactions.unread > 0,
-        None => judged.key_counts().before.is_none() || judged.key_counts().after.is_none(),
+        None => judged.key_counts.before.is_none() || judged.key_counts.after.is_none(),
     };
     if judged.needs_newer_release() {
         "leave out what this release lacks, or test a newer one".to_owned()
-    } else if !judged.details.suspensions_ns.is_empty() {
+    } else if !judged.suspensions_ns.is_empty() {
         "run it again without suspending the tester".to_owned()
     } else if judged.has(Kind::DoubtfulStall) {
         "run it again on a less busy machine, or with a lower --rate".to_owned()
-    } else if judged.unchecked_reads().is_some() {
+    } else if judged.unchecked_reads.is_some() {
         "reads of nil assert nothing: pass --nil-reads absent if they found the key absent"
             .to_owned()
     } else if ok > 0 && !reads_any(judged) {
         "add reads to the workload: writes alone cannot show a violation".to_owned()
-    } else if ok == 0 || uncounted && judged.ended_early().is_none() {
+    } else if ok == 0 || uncounted && judged.ended_early.is_none() {
         format!("see {logs} for why the cluster was unavailable")
-    } else if !judged.planned().is_empty() && judged.confirmed_faults().next().is_none() {
+    } else if !judged.planned.is_empty() && judged.confirmed_faults().next().is_none() {
         "run it longer (--time): no fault was confirmed".to_owned()
-    } else if let Some(mode) = judged.modes().iter().find(|mode| mode.times == 0) {
+    } else if let Some(mode) = judged.modes.iter().find(|mode| mode.times == 0) {
         if crate::stored_text::is_failpoint(mode) {
             format!(
                 "check the name in {}: TiKV accepts any name, and this failpoint was never hit",
@@ -507,14 +503,14 @@ fn remedy_for_vacuous(judged: &Assessment, logs: &str) -> String {
 }
 
 /// Returns true if the clients sent anything but plain writes.
-fn reads_any(judged: &Assessment) -> bool {
+fn reads_any(judged: &Verdict) -> bool {
     let writes = ["put", "batch-put", "delete", "batch-delete", "delete-range"];
-    judged.operations().keys().any(|name| !writes.contains(&name.as_str()))
+    judged.operations.keys().any(|name| !writes.contains(&name.as_str()))
 }
 
 /// Returns a warning for each change that PD lost without violating a guarantee.
-fn lost_changes(judged: &Assessment) -> impl Iterator<Item = EndingRow> {
-    let own = judged.findings().iter().filter(|it| it.check == judge::admin::NAME);
+fn lost_changes(judged: &Verdict) -> impl Iterator<Item = EndingRow> {
+    let own = judged.findings.iter().filter(|it| it.check == judge::admin::NAME);
     own.filter(|it| it.severity == Severity::Leak && it.part.is_none())
         .map(|it| EndingRow::prose("warning", format!("{}: {}", it.name, it.sentence)))
 }
@@ -526,11 +522,11 @@ fn is_scenario_result(it: &Finding) -> bool {
 
 /// Returns the findings that have no rows of their own.
 fn reasons(
-    judged: &Assessment,
+    judged: &Verdict,
     label: &'static str,
     has_rows: impl Fn(&Finding) -> bool,
 ) -> Vec<EndingRow> {
-    let is_invalid = judged.validity() == Validity::Invalid;
+    let is_invalid = judged.validity == Validity::Invalid;
     let is_listed = |it: &&Finding| match it.kind {
         _ if it.check == judge::OPERATIONS || it.severity == Severity::Leak => it.part.is_some(),
         Kind::Violation | Kind::Episode if it.part.is_some() => true,
@@ -538,7 +534,7 @@ fn reasons(
         Kind::Exit | Kind::Episode | Kind::Interrupted => false,
         // The stall says what the cluster lacked.
         Kind::Unhealthy if judged.has(Kind::Stall) => {
-            judged.not_whole().is_some_and(|it| !it.paused.is_empty())
+            judged.not_whole.as_ref().is_some_and(|it| !it.paused.is_empty())
         }
         Kind::Vacuous => !is_invalid,
         Kind::MissingEvidence => !has_new_grave_failure(judged),
@@ -550,9 +546,9 @@ fn reasons(
         _ => it.reason(),
     };
     // What makes the operations invalid is shown as causes.
-    let of_checker = judged.checked().reasons.iter().filter(|_| !is_invalid).cloned();
+    let of_checker = judged.checked.reasons.iter().filter(|_| !is_invalid).cloned();
     let reasons: Vec<String> =
-        of_checker.chain(judged.findings().iter().filter(is_listed).map(brief)).collect();
+        of_checker.chain(judged.findings.iter().filter(is_listed).map(brief)).collect();
     let mut lines = ended_by_themselves(judged);
     lines.extend(reasons.iter().take(REASONS_MAX).map(|reason| cut(reason, REASON_MAX)));
     if reasons.len() > REASONS_MAX {
@@ -563,7 +559,7 @@ fn reasons(
 
 /// Returns the processes that ended by themselves. If it is a single one, the end of its log
 /// follows.
-fn ended_by_themselves(judged: &Assessment) -> Vec<String> {
+fn ended_by_themselves(judged: &Verdict) -> Vec<String> {
     let said = |it: &EndedByItself| {
         let EndedByItself { process, status, .. } = it;
         let record = it.fatal_record().map(|record| format!(": {}", cut(&record, REASON_MAX)));
@@ -571,7 +567,7 @@ fn ended_by_themselves(judged: &Assessment) -> Vec<String> {
         format!("{process} exited unexpectedly ({status}) after {}{record}", about(it.at_ns))
     };
     let all: Vec<_> =
-        judged.ended_by_themselves().iter().filter(|it| it.finding().is_none()).collect();
+        judged.ended_by_themselves.iter().filter(|it| it.finding().is_none()).collect();
     let mut lines: Vec<String> = all.iter().take(REASONS_MAX).copied().map(said).collect();
     if let ([only], [line]) = (all.as_slice(), lines.as_mut_slice())
         && only.fatal_record().is_none()
@@ -589,8 +585,8 @@ fn ended_by_themselves(judged: &Assessment) -> Vec<String> {
 }
 
 /// Returns the findings of an experiment, the worst first.
-fn experiment(judged: &Assessment) -> Vec<String> {
-    let mut findings: Vec<_> = judged.scenario().iter().collect();
+fn experiment(judged: &Verdict) -> Vec<String> {
+    let mut findings: Vec<_> = judged.scenario.iter().collect();
     findings.sort_by_key(|finding| match finding.weight {
         Weight::Invalid | Weight::Stuck => 0,
         Weight::Unknown => 1,

@@ -10,7 +10,7 @@ use checker::Counterexample;
 use explain::{Explanation, Happening, Part, Step, words::repetition};
 use findings::{Kind, Severity};
 use judge::{
-    Assessment,
+    Verdict,
     counterexamples::{places, size_note},
 };
 
@@ -25,8 +25,8 @@ const SENTENCE_MAX: usize = 400;
 const LABEL_MIN: usize = 16;
 
 /// What went wrong, in a few words.
-pub(crate) fn headline(judged: &Assessment) -> String {
-    let all = judged.explanations();
+pub(crate) fn headline(judged: &Verdict) -> String {
+    let all = judged.explained();
     let worst = all.first().map(|it| it.severity);
     let mut parts: Vec<&Explanation> = all.iter().collect();
     parts.retain(|it| it.severity != Severity::Stall || worst != Some(Severity::WrongData));
@@ -39,11 +39,11 @@ pub(crate) fn headline(judged: &Assessment) -> String {
 
 /// The first failure that `is_shown` in full, and the others in a row each.
 pub(crate) fn rows(
-    judged: &Assessment,
+    judged: &Verdict,
     room: usize,
     is_shown: impl Fn(&Explanation) -> bool,
 ) -> Vec<EndingRow> {
-    let all = judged.explanations();
+    let all = judged.explained();
     // An episode has its own table.
     let mut all = all.iter().filter(|it| it.name != Kind::Episode.id() && is_shown(it));
     let mut rows = all.next().map(|it| in_full(judged, it, room)).unwrap_or_default();
@@ -73,12 +73,8 @@ fn details(it: &Explanation) -> Vec<EndingRow> {
 }
 
 /// The summary's lines for the failure that a counterexample shows, if it is the example of one.
-pub fn failure_lines(
-    judged: &Assessment,
-    found: &Counterexample,
-    form: Form,
-) -> Option<Vec<String>> {
-    let all = judged.explanations();
+pub fn failure_lines(judged: &Verdict, found: &Counterexample, form: Form) -> Option<Vec<String>> {
+    let all = judged.explained();
     let it = all
         .iter()
         .find(|it| counterexample(judged, it).is_some_and(|own| std::ptr::eq(own, found)))?;
@@ -86,13 +82,13 @@ pub fn failure_lines(
 }
 
 /// The counterexample of the failure that every output shows first.
-pub fn example(judged: &Assessment) -> Option<&Counterexample> {
-    let of_failures = judged.explanations().iter().find_map(|it| counterexample(judged, it));
-    of_failures.or_else(|| judged.checked().keys.iter().find_map(|it| it.counterexample.as_ref()))
+pub fn example(judged: &Verdict) -> Option<&Counterexample> {
+    let of_failures = judged.explained().iter().find_map(|it| counterexample(judged, it));
+    of_failures.or_else(|| judged.checked.keys.iter().find_map(|it| it.counterexample.as_ref()))
 }
 
-fn counterexample<'a>(judged: &'a Assessment, it: &Explanation) -> Option<&'a Counterexample> {
-    let checked = judged.checked();
+fn counterexample<'a>(judged: &'a Verdict, it: &Explanation) -> Option<&'a Counterexample> {
+    let checked = &judged.checked;
     if it.is_of_transactions() {
         return Some(&transactions::example(judged, &it.protocol)?.counterexample);
     }
@@ -102,7 +98,7 @@ fn counterexample<'a>(judged: &'a Assessment, it: &Explanation) -> Option<&'a Co
     checked.keys.iter().find(|key| Some(&key.key) == it.key.as_ref())?.counterexample.as_ref()
 }
 
-fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow> {
+fn in_full(judged: &Verdict, it: &Explanation, room: usize) -> Vec<EndingRow> {
     // A crash's own rows say what happened, and a scenario's are `seen`.
     let is_said = it.name == Kind::Scenario.id()
         || it.name == Kind::Crash.id() && it.sentence.contains(&it.headline);
@@ -130,7 +126,7 @@ fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow>
         let found = if is_undrawn || it.is_of_transactions() { found } else { &own };
         rows.extend(found.drawing.iter().filter(|_| is_undrawn).map(EndingRow::drawn));
         let notes =
-            places(found, judged.places()).into_iter().chain(size_note(found).map(str::to_owned));
+            places(found, &judged.places).into_iter().chain(size_note(found).map(str::to_owned));
         rows.extend(notes.map(|note| EndingRow::prose("", note)));
     }
     rows.extend(details(it));
@@ -145,7 +141,7 @@ fn in_full(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow>
 }
 
 /// The latest splits and merges of the example's key.
-fn region_changes(judged: &Assessment, it: &Explanation) -> Vec<EndingRow> {
+fn region_changes(judged: &Verdict, it: &Explanation) -> Vec<EndingRow> {
     let times = Times::of(judged, it);
     let skipped = it.region_changes.len().saturating_sub(REGION_CHANGES_MAX);
     let latest = it.region_changes[skipped..].iter();
@@ -157,7 +153,7 @@ fn region_changes(judged: &Assessment, it: &Explanation) -> Vec<EndingRow> {
     labelled("regions", lines).collect()
 }
 
-fn evidence(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow> {
+fn evidence(judged: &Verdict, it: &Explanation, room: usize) -> Vec<EndingRow> {
     let times = Times::of(judged, it);
     let width = it.events.iter().map(|it| times.seconds(it.at_ns).len()).max().unwrap_or(0);
     let time = |it: &Happening| format!("{:>width$} s  ", times.seconds(it.at_ns));
@@ -185,7 +181,7 @@ fn evidence(judged: &Assessment, it: &Explanation, room: usize) -> Vec<EndingRow
 }
 
 /// An event with the place of its log line. The trigger is marked, and its line is quoted.
-fn event(judged: &Assessment, it: &Happening, time: &str, room: usize) -> Vec<EndingRow> {
+fn event(judged: &Verdict, it: &Happening, time: &str, room: usize) -> Vec<EndingRow> {
     let head = format!(
         "{} {}",
         if it.is_trigger { '▸' } else { ' ' },
@@ -217,7 +213,7 @@ pub(crate) fn mark(failure: &Explanation, step: &Step) -> Option<char> {
 }
 
 /// The operations of an example as a table. A narrow terminal has each store on a line of its own.
-fn steps(judged: &Assessment, failure: &Explanation, room: usize) -> Vec<EndingRow> {
+fn steps(judged: &Verdict, failure: &Explanation, room: usize) -> Vec<EndingRow> {
     let (steps, times) = (&failure.example, Times::of(judged, failure));
     let cells = |it: &Step| {
         let time = it.client.filter(|_| judged.has_clock()).map(|_| times.span(it) + "  ");

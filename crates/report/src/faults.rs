@@ -13,7 +13,7 @@ use super::{
 use checker::Validity;
 use findings::Status;
 use judge::{
-    Assessment, FaultJudged,
+    FaultJudged, Verdict,
     region_service::{Gap, worst_gap},
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,17 +26,17 @@ const BRIEF_ROWS_MAX: usize = 2;
 /// The columns between two columns of the table.
 const GUTTER: usize = 2;
 
-fn is_setting(judged: &Assessment, fault: &FaultJudged) -> bool {
-    !judged.scenario().is_empty() && fault.seen.only_replicas
+fn is_setting(judged: &Verdict, fault: &FaultJudged) -> bool {
+    !judged.scenario.is_empty() && fault.seen.only_replicas
 }
 
 /// Returns the confirmed faults of each kind, in the order of the kinds' longest gaps.
-fn kinds(judged: &Assessment) -> Vec<(String, Vec<&FaultJudged>)> {
+fn kinds(judged: &Verdict) -> Vec<(String, Vec<&FaultJudged>)> {
     let mut kinds: Vec<(String, Vec<&FaultJudged>)> = Vec::new();
     // A file may have as many names as faults.
     let mut places = BTreeMap::new();
     for fault in judged.confirmed_faults().filter(|fault| !is_setting(judged, fault)) {
-        let step = fault.seen.steps.first().filter(|_| !judged.scenario().is_empty());
+        let step = fault.seen.steps.first().filter(|_| !judged.scenario.is_empty());
         // A step of an experiment bears the experiment's name.
         let name = step.map_or_else(|| fault.seen.shown_name(), |step| step.f.name().into());
         let place = *places.entry(name.clone()).or_insert(kinds.len());
@@ -53,7 +53,7 @@ fn kinds(judged: &Assessment) -> Vec<(String, Vec<&FaultJudged>)> {
 }
 
 /// Returns the confirmed faults.
-pub(crate) fn lines(judged: &Assessment, room: usize, extent: Extent) -> Vec<String> {
+pub(crate) fn lines(judged: &Verdict, room: usize, extent: Extent) -> Vec<String> {
     match extent {
         Extent::Brief if kinds(judged).len() <= BRIEF_ROWS_MAX => table(judged, room),
         Extent::Brief | Extent::Explained => summary(judged),
@@ -62,7 +62,7 @@ pub(crate) fn lines(judged: &Assessment, room: usize, extent: Extent) -> Vec<Str
 }
 
 /// Returns a line for each kind, in columns. Without room for columns they are parts of a sentence.
-pub fn table(judged: &Assessment, room: usize) -> Vec<String> {
+pub fn table(judged: &Verdict, room: usize) -> Vec<String> {
     let kinds = kinds(judged);
     let rows: Vec<[String; 3]> = kinds
         .iter()
@@ -102,7 +102,7 @@ fn others(kinds: &[(String, Vec<&FaultJudged>)]) -> Option<String> {
 }
 
 /// Returns all kinds in a line.
-pub fn summary(judged: &Assessment) -> Vec<String> {
+pub fn summary(judged: &Verdict) -> Vec<String> {
     let kinds = kinds(judged);
     let mut lines = Vec::new();
     if !kinds.is_empty() {
@@ -113,8 +113,7 @@ pub fn summary(judged: &Assessment) -> Vec<String> {
         let longest = gaps.max_by_key(|it| it.length_ns).map(gap_length).unwrap_or_default();
         let longest = format!(" · longest{JOINT}gap{JOINT}in{JOINT}service{JOINT}{longest}");
         // The clients see an outage's ends at other times than the probes, whose length is stated.
-        let is_stated =
-            judged.details.of_kind(findings::Kind::Stall).any(|it| it.subject.is_some());
+        let is_stated = judged.of_kind(findings::Kind::Stall).any(|it| it.subject.is_some());
         lines.push(each.collect::<Vec<_>>().join(", ") + if is_stated { "" } else { &longest });
     }
     let churn = kinds.iter().filter(|(_, faults)| is_churn(faults));
@@ -127,21 +126,21 @@ fn is_churn(faults: &[&FaultJudged]) -> bool {
 }
 
 /// Returns the planned faults that had no effect or did not happen, and the stores that never led.
-pub(crate) fn untested(judged: &Assessment) -> Option<String> {
+pub(crate) fn untested(judged: &Verdict) -> Option<String> {
     // For each kind: the faults that began, and those of them without an observed effect.
     let mut kinds: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
-    for fault in judged.faults() {
+    for fault in &judged.faults {
         let (begun, unconfirmed) = kinds.entry(&fault.seen.name).or_default();
         *begun += 1;
         *unconfirmed += u64::from(!fault.seen.confirmed && !is_setting(judged, fault));
     }
     // That a run which ended early left out faults goes without saying.
-    let planned = judged.planned().iter().filter(|_| judged.ended_early().is_none());
+    let planned = judged.planned.iter().filter(|_| judged.ended_early.is_none());
     let missing = planned
         .map(|(kind, all)| (&**kind, all.saturating_sub(kinds.get(&**kind).map_or(0, |it| it.0))));
     let unconfirmed = kinds.iter().map(|(kind, it)| (*kind, it.1));
     // A kind that never took effect has a line of its own, except in verdicts of earlier releases.
-    let untested = judged.details.requests.iter().filter(|it| it.result == Status::NotTested);
+    let untested = judged.requests.iter().filter(|it| it.result == Status::NotTested);
     let untested: BTreeSet<&str> = untested.map(|it| &*it.name).collect();
     let named = |mut all: Vec<(&str, u64)>, why: &str| {
         all.retain(|it| it.1 > 0 && !untested.contains(it.0));
@@ -155,17 +154,17 @@ pub(crate) fn untested(judged: &Assessment) -> Option<String> {
     let mut parts = Vec::from_iter(named(missing.collect(), "planned, but not injected"));
     parts.extend(named(unconfirmed.collect(), "not seen to take effect"));
     // Stores that never led weaken a good verdict only.
-    let stores = never_led(judged).filter(|_| judged.validity() == Validity::Valid);
+    let stores = never_led(judged).filter(|_| judged.validity == Validity::Valid);
     parts.extend(stores.map(|stores| format!("as leader: {stores}")));
     (!parts.is_empty()).then(|| parts.join(" · "))
 }
 
 /// The name of a requested fault. Only TiKV's stores have other ids than their order of start.
-pub(crate) fn shown_name(judged: &Assessment, name: &str) -> String {
-    let own = judged.faults().iter().find(|it| it.seen.name == name && !it.seen.stores.is_empty());
+pub(crate) fn shown_name(judged: &Verdict, name: &str) -> String {
+    let own = judged.faults.iter().find(|it| it.seen.name == name && !it.seen.stores.is_empty());
     match own {
         Some(it) => it.seen.shown_name(),
-        None if judged.versions().iter().any(|it| it.component.eq_ignore_ascii_case("tikv")) => {
+        None if judged.versions.iter().any(|it| it.component.eq_ignore_ascii_case("tikv")) => {
             histories::fault::name_by_order(name)
         }
         None => name.to_owned(),
@@ -174,14 +173,14 @@ pub(crate) fn shown_name(judged: &Assessment, name: &str) -> String {
 
 /// Returns the stores that never led when a fault began, if the run has faults that test the
 /// answers of deposed leaders.
-pub fn never_led(judged: &Assessment) -> Option<String> {
+pub fn never_led(judged: &Verdict) -> Option<String> {
     let matters =
         |fault: &FaultJudged| fault.seen.requested().is_some_and(|it| it.action.is_choreography());
-    judged.faults().iter().any(matters).then(|| judged.leaders().describe()).flatten()
+    judged.faults.iter().any(matters).then(|| judged.leaders.describe()).flatten()
 }
 
 /// Returns the effects of one fault and its errors. The absence of an effect is explained.
-pub fn effects(judged: &Assessment, fault: &FaultJudged) -> Vec<String> {
+pub fn effects(judged: &Verdict, fault: &FaultJudged) -> Vec<String> {
     let seen = &fault.seen;
     let mut effects = seen.effects_shown();
     if !seen.confirmed {
@@ -253,7 +252,7 @@ fn effect(faults: &[&FaultJudged]) -> String {
 }
 
 /// Returns the longest gap of a kind, and words that say if it was expected.
-fn gap(judged: &Assessment, faults: &[&FaultJudged]) -> String {
+fn gap(judged: &Verdict, faults: &[&FaultJudged]) -> String {
     let gaps = faults.iter().map(|fault| {
         let gap = worst_gap(judged, fault);
         let is_long = gap.length_ns > fault.seen.end_ns.saturating_sub(fault.seen.begin_ns) / 2;

@@ -1,12 +1,10 @@
 //! Golden endings: each kind of verdict, at three widths, with colours and without.
 //!
-//! `goldens/NAME.json` is the verdict.json of a run, shortened. `goldens/NAME-WIDTH.txt` is its
+//! `goldens/NAME.json` is the verdict.json of an early release, shortened. `goldens/NAME-WIDTH.txt` is its
 //! ending, and `-colour` the ending with colours. `BLESS_GOLDENS=1` in the environment rewrites the
 //! endings.
 
-#![expect(deprecated, reason = "the verdicts are in their released form")]
-
-use super::{Form, RunContext, ending_with};
+use super::{Form, RunContext, summary};
 use std::path::{Path, PathBuf};
 
 /// The kinds of endings with a golden file.
@@ -34,19 +32,11 @@ fn repeated_by(name: &str) -> &'static str {
 /// The maximal number of lines of an ending, so that nobody has to scroll.
 const LINES_MAX: usize = 20;
 
-/// The golden verdicts list no findings, as those of earlier releases.
-fn ending(judgement: &judge::Judgement, around: &RunContext, form: Form) -> Vec<String> {
-    ending_with(judgement, &judge::Details::default(), around, form)
-}
-
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("src/goldens")
 }
 
 fn shown(name: &str, form: Form) -> Vec<String> {
-    let path = folder().join(format!("{name}.json"));
-    let text = std::fs::read_to_string(&path).expect("a verdict");
-    let judgement = serde_json::from_str(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
     let run = format!("runs/{name}/20261130T194924.938Z");
     let around = RunContext {
         report: Some(format!("{run}/report.html")),
@@ -54,7 +44,7 @@ fn shown(name: &str, form: Form) -> Vec<String> {
         repeat: Some(format!("jepsen-tikv {}", repeated_by(name))),
         ..RunContext::default()
     };
-    ending(&judgement, &around, form)
+    summary(&judgement(name), &around, form)
 }
 
 #[test]
@@ -85,30 +75,28 @@ fn endings_are_as_they_were_read() {
 
 #[test]
 fn unconfirmed_faults_are_not_counted() {
-    let text = std::fs::read_to_string(folder().join("valid.json")).expect("a verdict");
-    let mut judgement: judge::Judgement = serde_json::from_str(&text).expect("a verdict");
+    let mut judgement = judgement("valid");
     judgement.faults = vec![judgement.faults[0].clone(); 3];
     judgement.faults[1].seen.confirmed = false;
     let name = &judgement.faults[0].seen.name;
-    let judged = judgement.clone().into();
-    for lines in [crate::faults::table(&judged, 100), crate::faults::summary(&judged)] {
+
+    for lines in [crate::faults::table(&judgement, 100), crate::faults::summary(&judgement)] {
         let line = lines[0].replace(crate::frame::JOINT, " ");
         assert!(line.starts_with(&format!("{name} ×2")), "{lines:?}");
     }
     judgement.planned.clear();
-    let untested = crate::faults::untested(&judgement.into()).expect("a fault");
+    let untested = crate::faults::untested(&judgement).expect("a fault");
     assert_eq!(untested.replace(crate::frame::JOINT, " "), "replicas ×1: not seen to take effect");
 }
 
-fn judgement(name: &str) -> judge::Judgement {
-    let text = std::fs::read_to_string(folder().join(format!("{name}.json"))).expect("a verdict");
-    serde_json::from_str(&text).expect("a verdict")
+fn judgement(name: &str) -> judge::Verdict {
+    judge::Verdict::read_named(&folder().join(format!("{name}.json"))).expect("a verdict")
 }
 
 #[test]
 fn the_effects_of_faults_are_never_cut() {
     let words = |room| -> Vec<String> {
-        let lines = crate::faults::table(&judgement("valid").into(), room).join(" ");
+        let lines = crate::faults::table(&judgement("valid"), room).join(" ");
         lines.split([' ', ',']).filter(|it| !it.is_empty()).map(str::to_owned).collect()
     };
     for room in 40..120 {
@@ -138,18 +126,13 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
         ("invalid", "stale reads on 8 keys"),
         ("unknown", "the run tested too little for a verdict"),
     ] {
-        let path = folder().join(format!("{name}.json"));
-        let text = std::fs::read_to_string(path).expect("a verdict");
-        let judgement = serde_json::from_str(&text).expect("a verdict");
-        let details = judge::Details::default().of(&judgement).into_owned();
-        assert_eq!(crate::in_short_with(&judgement, &details), reason, "{name}");
-        let (headline, maud::PreEscaped(html)) = crate::ending_html(
-            &judge::Judgement::to_assessment(&judgement, &details),
-            &RunContext::default(),
-        );
-        assert_eq!(headline, crate::headline_with(&judgement, &details));
+        let judgement = judgement(name);
+        assert_eq!(crate::in_short_of(&judgement), reason, "{name}");
+        let (headline, maud::PreEscaped(html)) =
+            crate::ending_html(&judgement, &RunContext::default());
+        assert_eq!(headline, crate::headline_of(&judgement));
         let terminal =
-            ending(&judgement, &RunContext::default(), Form { width: 120, colour: false });
+            summary(&judgement, &RunContext::default(), Form { width: 120, colour: false });
         let labels: Vec<&str> = terminal
             .iter()
             .skip(1)
@@ -165,8 +148,6 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
 
 #[test]
 fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_thirteen_lines() {
-    let text = std::fs::read_to_string(folder().join("many-kinds.json")).expect("a verdict");
-    let details: judge::Details = serde_json::from_str(&text).expect("details");
     let mut judgement = judgement("many-kinds");
     let kinds = "replicas pause-one pause-two pause-two-any pause-leader pause-overlap \
                  move-replica transfer-leader";
@@ -183,7 +164,7 @@ fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_thirteen_lines() {
         repeat: Some("jepsen-tikv test --nemesis pause-two --time 300 --seed 216569346".into()),
         ..RunContext::default()
     };
-    let lines = ending_with(&judgement, &details, &around, Form { width: 100, colour: false });
+    let lines = summary(&judgement, &around, Form { width: 100, colour: false });
     let labels = lines.iter().map(|it| it[..9].trim()).collect::<Vec<_>>().join(",");
     let expected = "VALID,target,faults,,untested,,liveness,,clients,majority,keys,report,repeat";
     assert_eq!(labels, expected, "{lines:#?}");
@@ -200,11 +181,12 @@ fn the_first_word_agrees_with_the_exit_code() {
         (Kind::Violation, "INVALID"),
         (Kind::Vacuous, "UNKNOWN"),
     ] {
-        let mut judged = judge::Assessment::from(judgement("valid"));
-        judged.details.findings.push(Finding::new(kind, "a name", "a sentence"));
+        let mut judged = judgement("valid");
+        judged.findings.push(Finding::new(kind, "a name", "a sentence"));
+        judged = judged.concluded();
         let form = Form { width: 100, colour: false };
-        let summary = crate::summary(&judged, &RunContext::default(), form);
-        for lines in [summary, crate::verdict_lines(&judged)] {
+        for lines in [summary(&judged, &RunContext::default(), form), crate::verdict_lines(&judged)]
+        {
             assert!(lines[0].starts_with(word), "{kind:?}: {lines:?}");
         }
     }
@@ -213,13 +195,14 @@ fn the_first_word_agrees_with_the_exit_code() {
 #[test]
 fn a_starved_run_is_not_advised_to_add_load() {
     use findings::{Finding, Kind};
-    let mut judged = judge::Assessment::from(judgement("valid"));
+    let mut judged = judgement("valid");
     for (kind, advice) in
         [(Kind::Vacuous, "more operations (--rate)"), (Kind::DoubtfulStall, "a lower --rate")]
     {
-        judged.details.findings.push(Finding::new(kind, "a name", "a sentence"));
+        judged.findings.push(Finding::new(kind, "a name", "a sentence"));
+        judged = judged.concluded();
         let form = Form { width: 100, colour: false };
-        let lines = crate::summary(&judged, &RunContext::default(), form);
+        let lines = summary(&judged, &RunContext::default(), form);
         assert!(lines.iter().any(|it| it.contains(advice)), "{lines:#?}");
     }
 }

@@ -19,23 +19,22 @@ const SEQUENCES_MAX: usize = 3;
 const ROWS_MAX: usize = 40;
 
 /// The reason behind the verdict, if the episodes give it.
-pub(crate) fn headline(it: &Interleavings, judged: &judge::Assessment) -> Option<String> {
-    let details = &judged.details;
+pub(crate) fn headline(it: &Interleavings, judged: &judge::Verdict) -> Option<String> {
     let episodes = counted(it.totals.episodes, "episode");
-    let of_episodes: Vec<_> = details.of_kind(Kind::Episode).collect();
+    let of_episodes: Vec<_> = judged.of_kind(Kind::Episode).collect();
     if !of_episodes.iter().any(|it| it.severity.is_failure()) {
-        let is_valid = details.verdict() == RunVerdict::Valid;
+        let is_valid = judged.result() == RunVerdict::Valid;
         // The usual summary describes operations, and some episodes record none.
-        if judged.operation_count() == 0 && details.verdict() == RunVerdict::Unknown {
+        if judged.operation_count() == 0 && judged.result() == RunVerdict::Unknown {
             return Some(format!(
                 "no guarantee was violated in {episodes}, but the test is incomplete"
             ));
         }
         return is_valid.then(|| format!("no guarantee was violated in {episodes}"));
     }
-    let new = bugs(&details.findings).filter(|it| it.is_new_failure()).count() as u64;
-    let known = counted(known_names(&details.findings).len() as u64, "known bug");
-    Some(match (&of_episodes[..], new, standing(&details.findings)) {
+    let new = bugs(&judged.findings).filter(|it| it.is_new_failure()).count() as u64;
+    let known = counted(known_names(&judged.findings).len() as u64, "known bug");
+    Some(match (&of_episodes[..], new, standing(&judged.findings)) {
         ([only], _, Standing::Known) => format!("{}, a known bug", only.name),
         ([only], _, _) if only.is_new_failure() => only.name.clone(),
         (_, 0, Standing::Known) => format!("{known} in {episodes}, and nothing new"),
@@ -188,14 +187,14 @@ mod tests {
 
     #[test]
     fn a_note_is_not_counted_as_a_new_finding() {
-        let mut judged = judge::Assessment::of_nothing("");
-        judged.details.interleavings.get_or_insert_default();
+        let mut judged = judge::Verdict::of_nothing("");
+        judged.interleavings.get_or_insert_default();
         let finding = |name| Finding::new(Kind::Episode, name, "");
         let (mut known, mut note) = (finding("lost change"), finding("lost concurrent change"));
         (known.known, note.severity) = (Some("pd-drops-evictions".into()), Severity::Leak);
-        judged.details.findings = vec![known, note];
+        judged.findings = vec![known, note];
         assert_eq!(crate::headline_of(&judged), "1 known bug in 0 episodes, and nothing new");
-        judged.details.findings.push(finding("ignored change"));
+        judged.findings.push(finding("ignored change"));
         assert_eq!(crate::headline_of(&judged), "1 new finding and 1 known bug in 0 episodes");
     }
 }

@@ -8,7 +8,7 @@ use super::{
     frame::{EndingRow, JOINT, cut},
 };
 use histories::fault::{NotCompared, ReplicaComparison, ServerActivity};
-use judge::Assessment;
+use judge::Verdict;
 use text::words::count;
 
 /// The number of parts shown that were not compared.
@@ -17,16 +17,15 @@ const SHOWN_MAX: usize = 2;
 const REASON_MAX: usize = 100;
 
 /// Returns the rows about stress, activity and the extent of the comparison.
-pub fn rows(judged: &Assessment, detail: Extent) -> Vec<EndingRow> {
-    let activity = judged.server_activity().cloned().unwrap_or_default();
+pub fn rows(judged: &Verdict, detail: Extent) -> Vec<EndingRow> {
+    let activity = judged.server_activity.clone().unwrap_or_default();
     let stress = stress(&activity);
     let mut counts = activity.counts;
     let checks = counts.remove(ServerActivity::CONSISTENCY_CHECKS).filter(|checks| *checks > 0);
     let shows_work = detail != Extent::Brief || !stress.is_empty();
     let events = counts.iter().filter(|(_, times)| shows_work && **times > 0);
     let events = events.map(|(event, times)| format!("{event}{JOINT}{}", count(*times)));
-    let mut replicas: Vec<String> =
-        judged.replica_comparison().into_iter().flat_map(extent).collect();
+    let mut replicas: Vec<String> = judged.replica_comparison.iter().flat_map(extent).collect();
     replicas.extend(checks.map(|it| format!("{} passed", counted(it, "consistency check"))));
     let rows = [
         ("stress", stress),

@@ -2,12 +2,12 @@
 
 use crate::frame::{EndingRow, Form, lines};
 use findings::{known, known_names};
-use judge::Details;
+use judge::Verdict;
 
 /// Returns the rows of the known bugs of a run.
-pub(crate) fn rows(details: &Details) -> Vec<EndingRow> {
+pub(crate) fn rows(judged: &Verdict) -> Vec<EndingRow> {
     let of = |name| std::iter::once(EndingRow::prose("known", name)).chain(advice(name));
-    known_names(&details.findings).into_iter().flat_map(of).collect()
+    known_names(&judged.findings).into_iter().flat_map(of).collect()
 }
 
 /// Returns the meaning of a registered bug, its workaround and its upstream report.

@@ -2,7 +2,7 @@
 //!
 //! In: the checker's verdict with unknown keys, and the budget that it had. Out: flags of `check`.
 
-use checker::{Budget, Undecided, Validity, Verdict};
+use checker::{Budget, HistoryVerdict, Undecided, Validity};
 use plan::config::bounds;
 
 /// The factor for steps, which cost time.
@@ -13,7 +13,7 @@ const MORE_BYTES: u64 = 4;
 /// Returns the flags of `check` that raise what the keys that are unknown have spent, or `None` if
 /// no larger budget decides them or none is allowed. They are beyond both the budget in use and the
 /// default.
-pub fn budget_flags(checked: &Verdict, used: &Budget) -> Option<String> {
+pub fn budget_flags(checked: &HistoryVerdict, used: &Budget) -> Option<String> {
     let keys = checked.keys.iter().filter(|key| key.validity == Validity::Unknown);
     let transactions = checked.transactions.as_ref().and_then(|it| it.limit);
     let spent: Vec<Undecided> = keys.filter_map(|key| key.undecided).chain(transactions).collect();

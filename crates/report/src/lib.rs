@@ -1,11 +1,11 @@
 //! The report of a run on the terminal: an ending that fits a screen, and all details on demand.
 //!
-//! In: an [`Assessment`], and the paths of its run's files. Out: lines for stdout, and the page
+//! In: a [`Verdict`], and the paths of its run's files. Out: lines for stdout, and the page
 //! ([`html`]). It decides nothing.
 
 mod audit;
 mod clock_drift;
-mod compat;
+
 mod details;
 mod ending;
 mod error;
@@ -32,11 +32,6 @@ mod tested;
 mod times;
 mod transactions;
 
-#[expect(deprecated, reason = "their released paths")]
-pub use compat::{
-    conclude, ending, ending_with, headline, headline_with, in_short, in_short_with, larger_budget,
-    print, print_with, verdict, verdict_with,
-};
 use ending::{Extent, html as ending_html};
 pub use ending::{
     RunContext, finding_lines, headline as headline_of, in_short as in_short_of, summary,
@@ -49,7 +44,7 @@ pub use larger_budget::budget_flags;
 
 use findings::Kind;
 use judge::{
-    Assessment, JudgeError, KeysListed, RunVerdict, counterexamples,
+    JudgeError, KeysListed, RunVerdict, Verdict, counterexamples,
     experiment::{ExperimentResult, Weight},
 };
 use run_directory::{RunDirectory, shown, shown_path, write_whole};
@@ -71,7 +66,7 @@ pub struct Output {
 }
 
 /// Prints the ending to stdout, after everything else if that is wanted.
-pub fn print_summary(judged: &Assessment, around: &RunContext, output: Output) {
+pub fn print_summary(judged: &Verdict, around: &RunContext, output: Output) {
     if output.details {
         details::lines(judged, Form::of_stdout()).into_iter().for_each(text::result);
     }
@@ -97,42 +92,42 @@ pub fn experiment(finding: &ExperimentResult) -> String {
 }
 
 /// The verdict in words, and its reasons.
-pub fn verdict_lines(judged: &Assessment) -> Vec<String> {
+pub fn verdict_lines(judged: &Verdict) -> Vec<String> {
     use RunVerdict::{Invalid, Stuck, Unknown, Valid};
     let plain =
         |number: u64, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
     let number = tested::operations(judged);
     let total = plain(number, "operation");
-    let is_stuck_too = !judged.crashes().is_empty() || judged.has(Kind::Stall);
-    let reason = match (judged.verdict(), judged.parts().map(|it| plain(it.total(), "part"))) {
+    let is_stuck_too = !judged.crashes.is_empty() || judged.has(Kind::Stall);
+    let reason = match (judged.result(), judged.parts.map(|it| plain(it.total(), "part"))) {
         (Stuck, _) | (Invalid, None) => headline_of(judged),
         (Invalid, _) if is_stuck_too => headline_of(judged),
         (Invalid, Some(parts)) => format!("a guarantee was violated in the last of {parts}"),
         (Unknown, _) if judged.has(Kind::Interrupted) => headline_of(judged),
         (Unknown, Some(parts)) => format!("at least one of {parts} could not be decided"),
-        (Unknown, None) if judged.is_vacuous() => "the run tested too little for a verdict".into(),
+        (Unknown, None) if judged.has_gap() => "the run tested too little for a verdict".into(),
         (Unknown, None) => "the check was inconclusive".into(),
         (Valid, Some(parts)) => format!("{parts}, each checked separately, {total}"),
-        (Valid, None) if judged.checked().transactions.is_some() => headline_of(judged),
-        (Valid, None) if judged.details.interleavings.is_some() => headline_of(judged),
+        (Valid, None) if judged.checked.transactions.is_some() => headline_of(judged),
+        (Valid, None) if judged.interleavings.is_some() => headline_of(judged),
         (Valid, None) => {
-            let counts = judged.key_counts().before.and(judged.key_counts().after);
+            let counts = judged.key_counts.before.and(judged.key_counts.after);
             let counted = counts.map_or("", |_| ", and every key is accounted for");
             let are = if number == 1 { "is" } else { "are" };
             format!("{total} on {} {are} linearizable{counted}", plain(judged.user_keys(), "key"))
         }
     };
-    let first = format!("{}: {reason}. Target: {}.", ending::word(judged), judged.target());
+    let first = format!("{}: {reason}. Target: {}.", ending::word(judged), judged.target);
     let reasons = listed_reasons(judged).into_iter().map(|reason| format!("  - {reason}"));
     std::iter::once(first).chain(reasons).collect()
 }
 
 /// The first reasons of a verdict, and the number of the others.
-fn listed_reasons(judged: &Assessment) -> Vec<String> {
+fn listed_reasons(judged: &Verdict) -> Vec<String> {
     // The checker lists every anomaly of transactions, of which an explanation has only one.
-    let has_transactions = judged.checked().transactions.is_some();
+    let has_transactions = judged.checked.transactions.is_some();
     let mut reasons =
-        if has_transactions { judged.reasons().to_vec() } else { judged.accounts() }.into_iter();
+        if has_transactions { judged.reasons.clone() } else { judged.accounts() }.into_iter();
     let mut lines: Vec<String> = reasons.by_ref().take(LISTED_MAX).collect();
     if let more @ 1.. = reasons.count() {
         lines.push(format!("and {more} more, in verdict.json"));
@@ -145,7 +140,7 @@ fn listed_reasons(judged: &Assessment) -> Vec<String> {
 /// written, and is returned even if a file beside it cannot be written.
 pub fn conclude_with(
     run: &RunDirectory,
-    judged: Result<Assessment, JudgeError>,
+    judged: Result<Verdict, JudgeError>,
     troubles: &[String],
     repeat: &str,
     output: Output,
@@ -156,7 +151,7 @@ pub fn conclude_with(
 /// The same, but writes `report.html` for a checked history only if `has_page`.
 pub fn conclude_paged(
     run: &RunDirectory,
-    judged: Result<Assessment, JudgeError>,
+    judged: Result<Verdict, JudgeError>,
     troubles: &[String],
     repeat: &str,
     output: Output,
@@ -194,7 +189,7 @@ pub fn conclude_paged(
         };
         print_summary(&judged, &around, output);
     }
-    match (judged.verdict(), troubles.first()) {
+    match (judged.result(), troubles.first()) {
         // A target that was in trouble of its own did not just keep its promises.
         (RunVerdict::Valid, Some(trouble)) => Err(ReportError::TargetTrouble(trouble.clone())),
         (verdict, _) => Ok(verdict),
@@ -226,16 +221,16 @@ mod tests {
         }
         let verdict = conclude_with(
             &run,
-            judge::assess_run(&run, &judging),
+            judge::check_recorded(&run, &judging),
             &["a trouble".into()],
             "",
             Output::default(),
         );
         assert_eq!(verdict.expect("a verdict"), RunVerdict::Invalid);
         std::fs::remove_dir_all(run.verdict()).expect("removed");
-        conclude_with(&run, judge::assess_run(&run, &judging), &[], "", Output::default())
+        conclude_with(&run, judge::check_recorded(&run, &judging), &[], "", Output::default())
             .expect("a verdict");
-        assert!(Assessment::read(&run).is_some());
+        assert!(Verdict::read(&run).expect("readable").is_some());
     }
 
     #[test]
@@ -245,7 +240,7 @@ mod tests {
         let header = "{\"format\":\"jepsen-tikv history\",\"version\":1}\n";
         let concluded = |history: String| {
             std::fs::write(run.history(), history).expect("written");
-            let judged = judge::assess_run(&run, &Judging::default());
+            let judged = judge::check_history(&run.history(), &Judging::default());
             conclude_with(&run, judged, &[], "", Output::default())
         };
         let refused = concluded(format!("{header}{{\"index\":7}}\n")).expect_err("refused");

@@ -5,7 +5,7 @@ use crate::frame::{EndingRow, JOINT};
 use checker::Validity;
 use findings::Kind;
 use judge::{
-    Assessment, Details, UNREADABLE_FEED,
+    UNREADABLE_FEED, Verdict,
     observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS, READ_PATHS},
     progress::LIVENESS,
 };
@@ -44,12 +44,11 @@ const SHOWN_ELSEWHERE: [&str; 25] = [
 ];
 
 /// What an observer saw around a failure that another check found: the first in full.
-pub(crate) fn context(judged: &Assessment) -> Vec<EndingRow> {
-    let all = judged.details.observers().flat_map(|(_, report)| &report.findings);
+pub(crate) fn context(judged: &Verdict) -> Vec<EndingRow> {
+    let all = judged.observers().flat_map(|(_, report)| &report.findings);
     let all = all.filter(|it| it.kind == ObserverFindingKind::Context);
     let mut rows = Vec::new();
-    for (at, it) in
-        all.take(LISTED_MAX).enumerate().filter(|_| judged.validity() != Validity::Valid)
+    for (at, it) in all.take(LISTED_MAX).enumerate().filter(|_| judged.validity != Validity::Valid)
     {
         let label = if at == 0 { "context" } else { "also" };
         rows.push(EndingRow::prose(label, format!("{}: {}", it.name, it.sentence)));
@@ -59,13 +58,13 @@ pub(crate) fn context(judged: &Assessment) -> Vec<EndingRow> {
 }
 
 /// Returns true if the file of the change feed is missing or damaged.
-pub(crate) fn lacks_feed(details: &Details) -> bool {
-    details.of_kind(Kind::MissingEvidence).any(|it| it.name == UNREADABLE_FEED)
+pub(crate) fn lacks_feed(judged: &Verdict) -> bool {
+    judged.of_kind(Kind::MissingEvidence).any(|it| it.name == UNREADABLE_FEED)
 }
 
 /// What each of these checks saw.
-pub(crate) fn totals(details: &Details) -> impl Iterator<Item = EndingRow> {
-    let observers = details.observers().filter(|(_, report)| !report.counts.is_empty());
+pub(crate) fn totals(judged: &Verdict) -> impl Iterator<Item = EndingRow> {
+    let observers = judged.observers().filter(|(_, report)| !report.counts.is_empty());
     let observers = observers.map(|(observer, report)| {
         let label = match observer {
             RAFT_FAULTS => "raft",
@@ -74,7 +73,7 @@ pub(crate) fn totals(details: &Details) -> impl Iterator<Item = EndingRow> {
         };
         EndingRow::prose(label, counts(&report.counts))
     });
-    let others = details.checks.iter().filter(|it| !SHOWN_ELSEWHERE.contains(&&*it.check));
+    let others = judged.checks.iter().filter(|it| !SHOWN_ELSEWHERE.contains(&&*it.check));
     observers.chain(
         others.map(|it| {
             EndingRow::prose("checked", format!("{}: {}", it.check, counts(&it.covered)))

@@ -48,7 +48,7 @@ pub(crate) fn warnings(it: &Liveness) -> impl Iterator<Item = EndingRow> {
 }
 
 /// The results of the checks, and the service if the user has asked about it.
-pub(crate) fn rows(it: &Liveness, judged: &judge::Assessment, extent: Extent) -> Vec<EndingRow> {
+pub(crate) fn rows(it: &Liveness, judged: &judge::Verdict, extent: Extent) -> Vec<EndingRow> {
     // These times are the purpose of a run that loses a store or has bounds.
     let has_bounds = it.service_bounds.is_some();
     let repairs = it.passed.iter().any(|(check, _)| *check == liveness::Check::SelfRepair);
@@ -63,7 +63,7 @@ pub(crate) fn rows(it: &Liveness, judged: &judge::Assessment, extent: Extent) ->
 }
 
 /// The worst times of a run that kept its bounds.
-fn in_short(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
+fn in_short(it: &Liveness, judged: &judge::Verdict) -> Vec<EndingRow> {
     let worst = |name, spread: Option<Spread>, bound: String| {
         Some(format!("{name} ≤ {} ({bound})", seconds(spread?.worst_ms)))
     };
@@ -77,8 +77,8 @@ fn in_short(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
 }
 
 /// The measured times.
-fn times(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
-    let is_real = !judged.versions().is_empty();
+fn times(it: &Liveness, judged: &judge::Verdict) -> Vec<EndingRow> {
+    let is_real = !judged.versions.is_empty();
     let row = |label, subject, spread: Spread, noun, bound: String| {
         let [median, worst] = [spread.median_ms, spread.worst_ms].map(seconds);
         let text = format!(
@@ -111,8 +111,8 @@ fn times(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
 }
 
 /// The bound that applied to the slowest failover, and the reason if the run could not exceed it.
-fn failover_bound(it: &Liveness, judged: &judge::Assessment) -> String {
-    let untested = judged.details.requests.iter().find(|it| {
+fn failover_bound(it: &Liveness, judged: &judge::Verdict) -> String {
+    let untested = judged.requests.iter().find(|it| {
         (it.topic, it.result) == (Topic::Bound, Status::NotTested)
             && matches!(&*it.name, "failover" | "--failover-max")
     });

@@ -2,7 +2,7 @@
 
 use crate::frame::{EndingRow, MARK, labelled};
 use explain::Protocol;
-use judge::Assessment;
+use judge::Verdict;
 
 /// The feed's steps, the meaning of the timestamps' names, and the broken rule.
 pub(crate) fn rows(it: &Protocol) -> Vec<EndingRow> {
@@ -19,9 +19,9 @@ pub(crate) fn rows(it: &Protocol) -> Vec<EndingRow> {
 }
 
 /// The values of the timestamps that the summary shows by their order.
-pub(crate) fn timestamp_lines(judged: &Assessment) -> Vec<String> {
+pub(crate) fn timestamp_lines(judged: &Verdict) -> Vec<String> {
     let mut lines = Vec::new();
-    for failure in judged.explanations().iter() {
+    for failure in judged.explained().iter() {
         let mut all = failure.protocol.timestamps.named().peekable();
         if all.peek().is_some() {
             lines.extend([String::new(), format!("timestamps of \"{}\":", failure.headline)]);

@@ -8,7 +8,7 @@ use crate::{
     frame::{EndingRow, JOINT},
 };
 use findings::{Finding, Requested, Status, Topic};
-use judge::{Assessment, Details, RunVerdict, requests::REQUESTS};
+use judge::{RunVerdict, Verdict, requests::REQUESTS};
 use maud::{Markup, html};
 use text::words::listed;
 
@@ -19,12 +19,12 @@ const REASONS_MAX: usize = 4;
 const IN_USE: &str = "in use";
 
 /// Returns the rows `passed`, `failed` and `untested`.
-pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
-    let (details, requests) = (&judged.details, shown(judged));
+pub(crate) fn rows(judged: &Verdict, extent: Extent) -> Vec<EndingRow> {
+    let requests = shown(judged);
     let with = |status| requests.iter().filter(move |it| it.result == status && !is_bystander(it));
     // The rows `faults` and `liveness` name these.
     let has_own_row = |it: &Requested| match it.topic {
-        Topic::Fault => details.unscheduled_faults().is_none() && details.interleavings.is_none(),
+        Topic::Fault => judged.unscheduled_faults().is_none() && judged.interleavings.is_none(),
         Topic::Bound => matches!(&*it.name, "failover" | "recovery"),
         _ => it.name == judge::majority::NAME,
     };
@@ -34,17 +34,17 @@ pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
     {
         let mut lines = match status {
             _ if extent == Extent::Everything => with(status).map(line).collect(),
-            Status::NotTested => by_reason(with(status).filter(|it| is_news(it, details))),
+            Status::NotTested => by_reason(with(status).filter(|it| is_news(it, judged))),
             Status::Passed => named(with(status).filter(|it| !has_own_row(it))),
             Status::Failed => named(with(status)),
         };
-        if status == Status::NotTested && details.unscheduled_faults().is_none() {
+        if status == Status::NotTested && judged.unscheduled_faults().is_none() {
             lines.extend(crate::faults::untested(judged));
         }
         let labels = std::iter::once(label).chain(std::iter::repeat(""));
         rows.extend(labels.zip(lines).map(|(label, line)| EndingRow::prose(label, line)));
     }
-    let others = details.requests.iter().filter(|it| is_bystander(it)).collect::<Vec<_>>();
+    let others = judged.requests.iter().filter(|it| is_bystander(it)).collect::<Vec<_>>();
     if extent == Extent::Everything && !others.is_empty() {
         rows.push(EndingRow::prose(IN_USE, names(&others, usize::MAX)));
     }
@@ -52,10 +52,10 @@ pub(crate) fn rows(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
 }
 
 /// The requests, where a fault calls its store what all other output does.
-fn shown(judged: &Assessment) -> Vec<Requested> {
-    let mut all = judged.details.requests.clone();
+fn shown(judged: &Verdict) -> Vec<Requested> {
+    let mut all = judged.requests.clone();
     // An unknown verdict's reasons find a request by its name.
-    for it in all.iter_mut().filter(|it| it.topic == Topic::Fault && is_news(it, &judged.details)) {
+    for it in all.iter_mut().filter(|it| it.topic == Topic::Fault && is_news(it, judged)) {
         it.name = crate::faults::shown_name(judged, &it.name);
     }
     all
@@ -63,9 +63,9 @@ fn shown(judged: &Assessment) -> Vec<Requested> {
 
 /// Returns false for an untested request that is among the reasons of an unknown verdict, and for a
 /// bound that the user did not give. The row `liveness` has those.
-fn is_news(it: &Requested, details: &Details) -> bool {
-    let is_reason = details.verdict() == RunVerdict::Unknown
-        && details.findings.iter().any(|own| own.detail() == Some(&it.name));
+fn is_news(it: &Requested, judged: &Verdict) -> bool {
+    let is_reason = judged.result() == RunVerdict::Unknown
+        && judged.findings.iter().any(|own| own.detail() == Some(&it.name));
     !is_reason && (it.topic != Topic::Bound || is_users_bound(it))
 }
 
@@ -136,26 +136,26 @@ fn some_of(mut names: Vec<String>, most: usize) -> String {
     listed(&names)
 }
 
-fn unmet(details: &Details) -> impl Iterator<Item = &str> {
-    details.findings.iter().filter(|it| it.check == REQUESTS).filter_map(Finding::detail)
+fn unmet(judged: &Verdict) -> impl Iterator<Item = &str> {
+    judged.findings.iter().filter(|it| it.check == REQUESTS).filter_map(Finding::detail)
 }
 
 /// Returns the headline and the next step, if untested requests are all that a run lacks.
-pub(crate) fn shortfall(details: &Details) -> Option<(String, &'static str)> {
-    let names: Vec<String> = unmet(details).map(str::to_owned).collect();
-    let first = details.requests.iter().find(|it| names.first() == Some(&it.name))?;
+pub(crate) fn shortfall(judged: &Verdict) -> Option<(String, &'static str)> {
+    let names: Vec<String> = unmet(judged).map(str::to_owned).collect();
+    let first = judged.requests.iter().find(|it| names.first() == Some(&it.name))?;
     let remedy = match first.topic {
         Topic::Operation => "read the client's errors in the report; if it has none, raise --time",
         Topic::Fault => "run it longer (--time), or read the fault's errors with --details",
         _ => "run it longer (--time), or leave out what this target or workload lacks",
     };
-    (names.len() == details.findings.len())
+    (names.len() == judged.findings.len())
         .then(|| (format!("the run did not test {}", some_of(names, NAMES_MAX)), remedy))
 }
 
 /// Returns the table of all requests, the worst first.
-pub(crate) fn html(details: &Details) -> Markup {
-    let mut all = Vec::from_iter(&details.requests);
+pub(crate) fn html(judged: &Verdict) -> Markup {
+    let mut all = Vec::from_iter(&judged.requests);
     all.sort_by_key(|it| it.result);
     let row = |it: &Requested| {
         let result = if is_bystander(it) { IN_USE } else { it.result.name() };
@@ -174,7 +174,7 @@ mod tests {
 
     #[test]
     fn rows_name_their_requests_and_no_setting_is_blamed() {
-        let mut judged = Assessment::of_nothing("");
+        let mut judged = Verdict::of_nothing("");
         for (result, lines) in [
             (Status::Passed, ["cas and get", "the pd-failover bound", "--1pc"]),
             (Status::Failed, ["pause-two", "cas and get", "the pd-failover bound"]),
@@ -186,7 +186,7 @@ mod tests {
                 (Topic::Bound, "pd-failover"),
                 (Topic::Setting, "--1pc"),
             ];
-            judged.details.requests =
+            judged.requests =
                 all.map(|(topic, name)| Requested::new(topic, name, result, "2 of 2")).into();
             let rows = rows(&judged, Extent::Brief);
             assert_eq!(rows.iter().map(EndingRow::text).collect::<Vec<_>>(), lines);

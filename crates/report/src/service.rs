@@ -1,7 +1,7 @@
 //! Throughput, latency and memory around each fault, in the summary and on the page.
 
 use crate::frame::{EndingRow, JOINT};
-use judge::Assessment;
+use judge::Verdict;
 use liveness::{FaultService, Level, Liveness, Relapses};
 use text::words::{count, seconds};
 
@@ -9,7 +9,7 @@ use text::words::{count, seconds};
 const SHOWN_MAX: usize = 6;
 
 /// The faults of a run with bounds. Of another run, the one that took longest to recover from.
-pub(crate) fn rows(it: &Liveness, judged: &Assessment) -> Vec<EndingRow> {
+pub(crate) fn rows(it: &Liveness, judged: &Verdict) -> Vec<EndingRow> {
     let mut shown = Vec::from_iter(&it.service);
     shown
         .sort_by_key(|it| (std::cmp::Reverse(it.throughput_back_ms.unwrap_or(u64::MAX)), it.fault));
@@ -26,7 +26,7 @@ pub(crate) fn rows(it: &Liveness, judged: &Assessment) -> Vec<EndingRow> {
             EndingRow::prose("", format!("p99 {p99}")),
         ]);
         rows.extend((!memory.is_empty()).then(|| EndingRow::prose("", format!("MiB {memory}"))));
-        let seen = judged.faults().iter().map(|it| &it.seen).find(|it| it.fault == fault.fault);
+        let seen = judged.faults.iter().map(|it| &it.seen).find(|it| it.fault == fault.fault);
         let effects =
             seen.filter(|_| it.service_bounds.is_some()).map(|it| it.effects_shown().join("; "));
         rows.extend(effects.filter(|it| !it.is_empty()).map(|it| EndingRow::prose("effect", it)));

@@ -7,19 +7,19 @@ use crate::{
     figures::counted,
     frame::{EndingRow, JOINT},
 };
-use judge::{Assessment, traffic::OutcomeCounts};
+use judge::{Verdict, traffic::OutcomeCounts};
 use plan::config::TargetConfig;
 use text::words::count;
 
 /// Returns the number of checked operations after the load.
-pub(crate) fn operations(judged: &Assessment) -> u64 {
+pub(crate) fn operations(judged: &Verdict) -> u64 {
     judged.operation_count().saturating_sub(judged.load_total().total())
 }
 
 /// Returns the user's keys, such as `10,000 keys`. Auxiliary keys are named only if a finding is
 /// about one, or if there are no others.
-pub(crate) fn keys(judged: &Assessment) -> String {
-    let auxiliary = judged.details.auxiliary_keys.unwrap_or_default();
+pub(crate) fn keys(judged: &Verdict) -> String {
+    let auxiliary = judged.auxiliary_keys.unwrap_or_default();
     let others = counted(auxiliary.total, "extra key");
     match judged.user_keys() {
         0 if auxiliary.total > 0 => others,
@@ -30,11 +30,11 @@ pub(crate) fn keys(judged: &Assessment) -> String {
 
 /// Returns the target, the length of the run unless the row `clients` has it, and a warning if no
 /// TiKV ran.
-pub(crate) fn target(judged: &Assessment) -> String {
+pub(crate) fn target(judged: &Verdict) -> String {
     // Other programs' histories may have no clock, or one that began in 1970.
-    let ran = judged.ended_ns().filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns));
-    let ran = ran.filter(|_| judged.served().is_none());
-    let time = match judged.ended_early() {
+    let ran = judged.ended_ns.filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns));
+    let ran = ran.filter(|_| judged.served.is_none());
+    let time = match judged.ended_early {
         Some(early) => Some(early.to_string().replacen(" s", &format!("{JOINT}s"), 1)),
         None => ran.map(|ns| format!("ran {:.0}{JOINT}s", ns as f64 / 1e9)),
     };
@@ -42,16 +42,16 @@ pub(crate) fn target(judged: &Assessment) -> String {
         (TargetConfig::Embedded, "not TiKV; use --target binaries"),
         (TargetConfig::Simulated, "not TiKV; see test --target"),
     ];
-    let warning = stand_ins.iter().find(|it| crate::stored_text::is_target(judged.target(), &it.0));
+    let warning = stand_ins.iter().find(|it| crate::stored_text::is_target(&judged.target, &it.0));
     let warning = warning.map(|it| it.1.replace(' ', &JOINT.to_string()));
-    let parts = [Some(judged.target().to_owned()), time, warning];
+    let parts = [Some(judged.target.clone()), time, warning];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }
 
 /// Returns the share of the time in which clients were served, and their operations.
-pub(crate) fn clients(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
+pub(crate) fn clients(judged: &Verdict, extent: Extent) -> Vec<EndingRow> {
     let kinds = judged.after_load();
-    let Some(served) = judged.served() else {
+    let Some(served) = judged.served else {
         return vec![EndingRow::prose("clients", by_kind(kinds))];
     };
     let seconds = count(served.demanded_ms.saturating_add(500) / 1_000);
@@ -62,10 +62,8 @@ pub(crate) fn clients(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
     let mut rows = vec![EndingRow::prose("clients", text)];
     if extent == Extent::Everything {
         rows.push(EndingRow::prose("", by_kind(kinds)));
-        let load = judged.details.load.iter().map(|(kind, counts)| (kind.as_str(), *counts));
-        rows.extend(
-            (!judged.details.load.is_empty()).then(|| EndingRow::prose("load", by_kind(load))),
-        );
+        let load = judged.load.iter().map(|(kind, counts)| (kind.as_str(), *counts));
+        rows.extend((!judged.load.is_empty()).then(|| EndingRow::prose("load", by_kind(load))));
     }
     rows
 }

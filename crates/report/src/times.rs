@@ -1,7 +1,7 @@
 //! Times with enough digits to show the order of a failure's operations.
 
 use explain::{Explanation, Step};
-use judge::Assessment;
+use judge::Verdict;
 
 /// A request that follows a response within this time may be shown with the same time.
 const INSTANT_NS: u64 = 1_000;
@@ -13,8 +13,8 @@ pub(crate) struct Times {
 }
 
 impl Times {
-    pub fn of(judged: &Assessment, failure: &Explanation) -> Self {
-        let is_short = judged.ended_ns().is_some_and(|ns| ns < 1_000_000_000);
+    pub fn of(judged: &Verdict, failure: &Explanation) -> Self {
+        let is_short = judged.ended_ns.is_some_and(|ns| ns < 1_000_000_000);
         let steps = failure.example.iter().filter(|it| it.client.is_some());
         let mut steps: Vec<&Step> = steps.collect();
         steps.sort_by_key(|it| it.invoke_ns);

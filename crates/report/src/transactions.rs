@@ -11,21 +11,21 @@ use super::{
 };
 use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
 use explain::Protocol;
-use judge::{Assessment, counterexamples::cycle_line_with};
+use judge::{Verdict, counterexamples::cycle_line_with};
 use text::words::listed;
 
 /// The maximal number of characters shown of a sentence.
 const SENTENCE_MAX: usize = 400;
 
 /// Returns the reason for a valid verdict.
-pub fn valid(judged: &Assessment, transactions: &TransactionsVerdict) -> String {
+pub fn valid(judged: &Verdict, transactions: &TransactionsVerdict) -> String {
     let number = transactions.committed.saturating_sub(judged.load_total().ok);
     let keep = if number == 1 { "satisfies" } else { "satisfy" };
     let seen = if transactions.real_time { " and real-time order" } else { "" };
     let keys = counted(transactions.keys, "key");
     let of =
         format!("{} on {keys} {keep} snapshot isolation{seen}", counted(number, "transaction"));
-    match judged.keys_judged().total {
+    match judged.keys_judged.total {
         0 => of,
         others => {
             format!(
@@ -37,8 +37,8 @@ pub fn valid(judged: &Assessment, transactions: &TransactionsVerdict) -> String 
 }
 
 /// Returns the row on the promise of the workload, if it has one and keeps it.
-pub fn promise(judged: &Assessment) -> Option<EndingRow> {
-    let promise = judged.transactions()?.promise.as_ref()?;
+pub fn promise(judged: &Verdict) -> Option<EndingRow> {
+    let promise = judged.transactions.as_ref()?.promise.as_ref()?;
     let label = match &*promise.workload {
         "bank" => "bank",
         "counter" => "counter",
@@ -49,12 +49,12 @@ pub fn promise(judged: &Assessment) -> Option<EndingRow> {
 }
 
 /// The anomaly that is a failure's example.
-pub fn example<'a>(judged: &'a Assessment, of: &Protocol) -> Option<&'a Anomalous> {
-    judged.checked().transactions.as_ref()?.ranked().get(of.anomaly.unwrap_or(0)).copied()
+pub fn example<'a>(judged: &'a Verdict, of: &Protocol) -> Option<&'a Anomalous> {
+    judged.checked.transactions.as_ref()?.ranked().get(of.anomaly.unwrap_or(0)).copied()
 }
 
 /// Draws the transactions of the example, and their cycle.
-pub fn drawing(judged: &Assessment, of: &Protocol, room: usize) -> Vec<EndingRow> {
+pub fn drawing(judged: &Verdict, of: &Protocol, room: usize) -> Vec<EndingRow> {
     let Some(anomaly) = example(judged, of) else { return Vec::new() };
     let lines = anomaly.counterexample.drawing.iter().map(|it| with_names(it, of));
     let mut rows: Vec<_> = lines.map(|line| EndingRow::drawn(narrowed(&line, room))).collect();
@@ -78,7 +78,7 @@ fn with_names(line: &str, of: &Protocol) -> String {
 }
 
 /// Returns the MVCC records of the example.
-pub fn records(judged: &Assessment, of: &Protocol) -> Vec<EndingRow> {
+pub fn records(judged: &Verdict, of: &Protocol) -> Vec<EndingRow> {
     let known = example(judged, of).and_then(|it| judged.evidence_for(it));
     known.map(|it| evidence::tables(it, &of.timestamps)).unwrap_or_default()
 }

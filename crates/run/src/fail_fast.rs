@@ -12,7 +12,7 @@
 //! of a core. If too many operations are open to be forgotten, it leaves them to the judge.
 
 use crate::recording::Recording;
-use checker::{Budget, Collector, Options, Verdict};
+use checker::{Budget, Collector, HistoryVerdict, Options};
 use findings::{Finding, Subject};
 use histories::Event;
 use judge::prefix::Prefix;
@@ -142,7 +142,7 @@ impl SoFar {
         self.operations.as_ref().map_or(0, |it| it.held() + it.held_steps())
     }
 
-    pub fn check_operations(&mut self) -> Verdict {
+    pub fn check_operations(&mut self) -> HistoryVerdict {
         if let Some(all) = self.operations.take_if(|it| it.is_late() || it.held() > HELD_CALLS_MAX)
         {
             let reason = if all.is_late() {

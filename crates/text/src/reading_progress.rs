@@ -9,7 +9,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use std::{
     path::Path,
     sync::{
-        OnceLock,
+        Arc, OnceLock,
         mpsc::{self, RecvTimeoutError},
     },
     time::Duration,
@@ -21,15 +21,15 @@ const QUIET: Duration = Duration::from_millis(300);
 
 /// Runs `work` and shows the reading position meanwhile. The work provides the position once the
 /// file is open.
-pub fn during<T>(path: &Path, work: impl FnOnce(&OnceLock<Position>) -> T) -> T {
-    let position = OnceLock::new();
+pub fn during<T>(path: &Path, work: impl FnOnce(Arc<OnceLock<Position>>) -> T) -> T {
+    let position = Arc::new(OnceLock::new());
     let (done, ended) = mpsc::channel::<()>();
     std::thread::scope(|scope| {
         let position = &position;
         scope.spawn(move || show(path, position, &ended));
         // Dropped however the work ends, which ends the display.
         let _done = done;
-        work(position)
+        work(Arc::clone(position))
     })
 }
 

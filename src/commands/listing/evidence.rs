@@ -13,8 +13,8 @@ use checker::{
 };
 use explain::timeline::{Recording, Timeline};
 use histories::{Format, Key, Process, ReadError, jsonl::Text};
-use judge::{Assessment, Judging, explaining::run_of};
-use std::{collections::BTreeMap, sync::OnceLock};
+use judge::{Verdict, explaining::run_of};
+use std::collections::BTreeMap;
 
 /// The timeline learns the kind of keys, and regions that no log states, from this many operations.
 const OPERATIONS_MAX: usize = 100_000;
@@ -94,11 +94,9 @@ impl Evidence {
         let timeline = recording.finish(run.as_ref());
         let mut evidence = Self { gaps: timeline.gaps().to_vec(), timeline, marks: Marks::new() };
 
-        let (reading, assumptions) = (args.reading.options(), args.reading.assumptions());
-        let judging = Judging { reading, named: !args.run.is_dir(), ..Judging::default() };
         let judged = match run.filter(|it| it.history() == path) {
             Some(run) => report::html::assessed(&run),
-            None => judge::assess_assuming(&path, &judging, assumptions, &OnceLock::new()),
+            None => judge::check_history(&path, &args.reading.judging(&args.run)),
         };
         let marked = judged.ok().and_then(|it| {
             evidence.mark_transactions(&it);
@@ -118,8 +116,8 @@ impl Evidence {
     }
 
     /// Marks the responses that other checks found wrong, and names the example's transactions.
-    fn mark_examples(&mut self, judged: &Assessment) {
-        for it in judged.explanations().iter() {
+    fn mark_examples(&mut self, judged: &Verdict) {
+        for it in judged.explained().iter() {
             for operation in it.marked.iter().map(|it| &it.operation) {
                 // The details are those of the example.
                 let is_example = it.wrong().is_some_and(|it| it.operation == *operation);
@@ -138,9 +136,9 @@ impl Evidence {
         }
     }
 
-    fn mark_transactions(&mut self, judged: &Assessment) {
-        let Some(verdict) = &judged.checked().transactions else { return };
-        let failures = judged.explanations();
+    fn mark_transactions(&mut self, judged: &Verdict) {
+        let Some(verdict) = &judged.checked.transactions else { return };
+        let failures = judged.explained();
         let wrong = || failures.iter().flat_map(|it| &it.protocol.wrong_transactions);
         let own = wrong().map(|it| (it.operation, it));
         for (event, it) in own.chain(wrong().filter_map(|it| Some((it.or?, it)))) {
@@ -165,8 +163,8 @@ impl Evidence {
     }
 
     /// Marks the scans that missed keys, unless the traces have marked each of those misses.
-    fn mark_misses(&mut self, judged: &Assessment) {
-        for scan in &judged.checked().key_counts {
+    fn mark_misses(&mut self, judged: &Verdict) {
+        for scan in &judged.checked.key_counts {
             let Some(first) = scan.missing.first() else { continue };
             let marks = self.marks.entry(scan.event).or_default();
             if (marks.len() as u64) < scan.missing_count() {
@@ -177,14 +175,9 @@ impl Evidence {
         }
     }
 
-    fn mark_keys(
-        &mut self,
-        judged: &Assessment,
-        args: &ReportArgs,
-        key: Option<&Key>,
-    ) -> Option<()> {
+    fn mark_keys(&mut self, judged: &Verdict, args: &ReportArgs, key: Option<&Key>) -> Option<()> {
         let selected =
-            judged.checked().keys.iter().filter(|it| key.is_none_or(|key| it.key.0 == *key));
+            judged.checked.keys.iter().filter(|it| key.is_none_or(|key| it.key.0 == *key));
         let mut room = CALLS_MAX;
         let (traced, others): (Vec<&KeyVerdict>, Vec<_>) =
             selected.filter(|it| it.validity != Validity::Valid).partition(|it| {
@@ -228,8 +221,7 @@ fn read(args: &ReportArgs, keys: &[&KeyVerdict]) -> Option<History> {
         .with_range_detail(detail)
         .with_impossible(source.impossible_responses())
         .lacking_times(source.lacks_times())
-        .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log))
-        .ignoring_sessions(args.reading.assumptions().ignores_sessions);
+        .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log));
     let mut is_accepted = true;
     let visited = source.visit(|event| {
         is_accepted = is_accepted && collector.observe(event).is_ok();

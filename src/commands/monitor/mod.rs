@@ -17,7 +17,7 @@ use crate::{
 };
 use checker::Validity;
 use findings::Severity;
-use judge::{Assessment, Judging};
+use judge::{Judging, Verdict};
 use plan::{Plan, config::Config};
 use report::{Output, conclude_with};
 use run::{
@@ -93,7 +93,8 @@ impl Monitor {
     /// Judges the part in which an earlier monitor was killed, as far as it went.
     fn judge_what_was_left(&mut self) -> Result<(), Failure> {
         let Some(left) = self.folder.part() else { return Ok(()) };
-        let judged = judge::assess_run(&left, &Judging::default()).map_err(Failure::from);
+        let judging = Judging { detail: judge::Detail::ServerLogs, ..Judging::default() };
+        let judged = judge::check_history(&left.history(), &judging).map_err(Failure::from);
         self.progress.line(&format!("part {} was cut short", self.folder.state.parts));
         self.conclude(&left, judged, &[])?;
         // Its failure is news, but its pass says nothing about the cluster today.
@@ -112,7 +113,7 @@ impl Monitor {
         let files = self.folder.begin()?;
         let (judged, troubles) = match self.carry_out(&files, interrupt) {
             Ok(troubles) => (
-                judge::assess_recorded(&files, &Judging::default()).map_err(Failure::from),
+                judge::check_recorded(&files, &Judging::default()).map_err(Failure::from),
                 troubles,
             ),
             Err(failure) if failure.exit == Exit::Interrupted => {
@@ -157,27 +158,26 @@ impl Monitor {
     fn conclude(
         &mut self,
         files: &RunDirectory,
-        judged: Result<Assessment, Failure>,
+        judged: Result<Verdict, Failure>,
         troubles: &[String],
     ) -> Result<Option<Validity>, Failure> {
         let number = self.folder.state.parts;
         // A signal is the ordinary end of a monitor.
-        let judged = judged.map(Assessment::without_interruption);
+        let judged = judged.map(Verdict::without_interruption);
         let (word, said, validity) = match &judged {
             Ok(judgement) => {
                 let all = judgement.operation_count();
                 let reason = judgement.accounts().into_iter().next().unwrap_or_default();
                 let said = format!("{all} operations {reason}");
-                (judgement.validity().to_string(), said, Some(judgement.validity()))
+                (judgement.validity.to_string(), said, Some(judgement.validity))
             }
             Err(failure) => (FAILED.to_owned(), failure.sentence.clone(), None),
         };
         self.progress.result_line(&format!("part {number}: {word}, {}", said.trim_end()));
-        self.folder.state.crashed += u64::from(
-            judged.as_ref().is_ok_and(|it| it.details.severity() == Some(Severity::Crash)),
-        );
+        self.folder.state.crashed +=
+            u64::from(judged.as_ref().is_ok_and(|it| it.severity() == Some(Severity::Crash)));
         if let Ok(judgement) = &judged {
-            self.exit = combined(self.exit, Exit::from(judgement.verdict()));
+            self.exit = combined(self.exit, Exit::from(judgement.result()));
         }
         self.folder.count(&word)?;
         self.measured.metrics.judged(&word, 1);

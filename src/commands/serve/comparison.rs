@@ -54,12 +54,12 @@ fn facts_of_run(run: &RunDirectory, id: &str) -> Vec<(String, String)> {
             format!("{:.0}", succeeded(head) as f64 / seconds.max(1e-3)),
         );
     }
-    if let Some(judgement) = judge::Assessment::read(run) {
-        let counted = judgement.key_counts();
+    if let Some(judgement) = judge::Verdict::read(run).ok().flatten() {
+        let counted = judgement.key_counts;
         if let (Some(before), Some(after)) = (counted.before, counted.after) {
             add("Key count, before and after one more put", format!("{before}, {after}"));
         }
-        let keys = judgement.keys_judged();
+        let keys = judgement.keys_judged;
         add("Invalid keys", format!("{} of {}", keys.invalid, keys.total));
     }
     let mut plan: Value = plain_file::json(&run.plan(), PLAN_BYTES_MAX).unwrap_or_default();

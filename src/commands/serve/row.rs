@@ -167,7 +167,7 @@ fn reason(run: &RunDirectory, state: State) -> Option<String> {
     if !is_judged || length > VERDICT_READ_MAX {
         return None;
     }
-    judge::Assessment::read(run).map(|it| report::in_short_of(&it))
+    judge::Verdict::read(run).ok().flatten().map(|it| report::in_short_of(&it))
 }
 
 fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {

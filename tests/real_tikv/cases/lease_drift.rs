@@ -21,7 +21,7 @@ fn replay(plan: &str) -> (Place, Option<i32>, String) {
 fn excessive_drift_causes_a_stale_read() {
     let (place, code, output) = replay(PLAN);
     assert_eq!(code, Some(1));
-    assert!(judge::failure_names(place.judgement().findings()).contains("stale read"));
+    assert!(judge::failure_names(&place.judgement().findings).contains("stale read"));
     assert!(output.contains(NOTE));
 }
 

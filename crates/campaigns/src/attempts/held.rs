@@ -39,9 +39,6 @@ use std::{
 use text::progress::Progress;
 use workload::Workload;
 
-#[expect(deprecated, reason = "released paths")]
-pub use crate::compat::Order;
-
 /// A run to carry out.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
@@ -263,12 +260,12 @@ async fn one(
     // The judge reads the events of the servers there.
     cluster.give_logs(files);
     let history = files.clone();
-    let judge = move || judge::assess_recorded(&history, &chosen.judging());
+    let judge = move || judge::check_recorded(&history, &chosen.judging());
     let judged = tokio::task::spawn_blocking(judge).await?;
-    let is_valid = judged.as_ref().is_ok_and(|it| it.validity() == Validity::Valid);
+    let is_valid = judged.as_ref().is_ok_and(|it| it.validity == Validity::Valid);
     let survives = troubles.is_empty()
         && judged.as_ref().is_ok_and(|it| cluster.survives(&plan, it, order.reuse));
-    if !survives || judged.as_ref().is_ok_and(|it| it.validity() == Validity::Invalid) {
+    if !survives || judged.as_ref().is_ok_and(|it| it.validity == Validity::Invalid) {
         cluster.give_earlier_rounds(files);
     }
     if survives {

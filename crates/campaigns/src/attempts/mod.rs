@@ -16,15 +16,12 @@ pub use options::RunOptions;
 pub(crate) use other_build::on_build;
 pub(crate) use sought::Sought;
 
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::PlanAttempt;
-
 use crate::CampaignError;
 use checker::Validity;
 use children::{ChildEnd, Children};
 use findings::{Failure, Finding, Gap};
 use held::HeldCluster;
-use judge::Assessment;
+use judge::Verdict;
 use plan::Plan;
 use run::{
     RunError,
@@ -56,7 +53,7 @@ pub(crate) struct Attempt {
     /// The run directory.
     pub run: RunDirectory,
     /// The judgement, or a sentence that says why the plan could not be executed.
-    pub judged: Result<Assessment, String>,
+    pub judged: Result<Verdict, String>,
     /// Sentences about faults that could not be healed.
     pub troubles: Vec<String>,
 }
@@ -173,28 +170,29 @@ impl Attempts {
 impl Attempt {
     /// Returns the attempt of a run that was judged by its own process, which wrote to `output`.
     pub(crate) fn read(run: RunDirectory, output: &Path) -> Self {
-        let judged = Assessment::read(&run).ok_or_else(|| children::last_output_line(output));
+        let judged = match Verdict::read(&run) {
+            Ok(verdict) => verdict.ok_or_else(|| children::last_output_line(output)),
+            Err(error) => Err(error.to_string()),
+        };
         Self { run, judged, troubles: Vec::new() }
     }
 
     /// Returns the verdict; unknown if the plan could not be executed.
     pub fn validity(&self) -> Validity {
-        self.judged.as_ref().map_or(Validity::Unknown, Assessment::validity)
+        self.judged.as_ref().map_or(Validity::Unknown, |verdict| verdict.validity)
     }
 
     /// Returns the number of operations, of all outcomes. Raw sequences only count theirs.
     pub fn operations(&self) -> u64 {
-        self.judged.as_ref().map_or(0, |it| {
-            match (it.operation_count(), &it.details.interleavings) {
-                (0, Some(episodes)) => episodes.totals.requests,
-                (recorded, _) => recorded,
-            }
+        self.judged.as_ref().map_or(0, |it| match (it.operation_count(), &it.interleavings) {
+            (0, Some(episodes)) => episodes.totals.requests,
+            (recorded, _) => recorded,
         })
     }
 
     /// Returns everything that the checks found.
     pub fn findings(&self) -> &[Finding] {
-        self.judged.as_ref().map_or(&[], Assessment::findings)
+        self.judged.as_ref().map_or(&[], |verdict| &verdict.findings)
     }
 
     /// Returns true if it failed in this way.
@@ -211,7 +209,7 @@ impl Attempt {
     pub fn describe(&self) -> String {
         match &self.judged {
             Err(reason) => format!("failed to run: {reason}"),
-            Ok(judgement) => match judgement.validity() {
+            Ok(judgement) => match judgement.validity {
                 Validity::Valid => "valid".into(),
                 Validity::Invalid => format!("failed: {}", self.failures_in_short()),
                 Validity::Unknown => match self.gap() {
@@ -225,7 +223,7 @@ impl Attempt {
     /// Returns why an unknown run is unknown.
     pub fn gap(&self) -> (Gap, String) {
         match &self.judged {
-            Ok(judged) => Gap::of(judged.findings()),
+            Ok(judged) => Gap::of(&judged.findings),
             Err(reason) => (Gap::Unexplained, format!("failed to run: {reason}")),
         }
     }

@@ -3,7 +3,7 @@
 use super::Attempt;
 use checker::Validity;
 use findings::{Failure, Finding, Kind, Severity, Standing, standing};
-use judge::Assessment;
+use judge::Verdict;
 use plan::Plan;
 use serde::{Deserialize, Serialize};
 
@@ -42,31 +42,31 @@ enum Cause {
 
 impl Sought {
     /// Returns the failure of a run; `None` if it did not fail.
-    pub fn of(run: &Assessment) -> Option<Self> {
-        Self::among(run, run.findings())
+    pub fn of(run: &Verdict) -> Option<Self> {
+        Self::among(run, &run.findings)
     }
 
     /// Returns one of a run's bugs, by the identity that the ledger gives it.
-    pub fn named(run: &Assessment, identity: &str) -> Option<Self> {
+    pub fn named(run: &Verdict, identity: &str) -> Option<Self> {
         let is_it = |it: &&Finding| registered(it).unwrap_or(&it.identity) == identity;
-        let own: Vec<_> = run.findings().iter().filter(is_it).cloned().collect();
+        let own: Vec<_> = run.findings.iter().filter(is_it).cloned().collect();
         // The other anomalies of its history are its symptoms, and any of them may show next time.
         let all = Self::of(run).filter(|it| own.iter().all(|own| it.is(own)));
         let are_symptoms = own.iter().all(|it| it.check == judge::OPERATIONS);
         all.filter(|_| are_symptoms && !own.is_empty()).or_else(|| Self::among(run, &own))
     }
 
-    fn among(run: &Assessment, findings: &[Finding]) -> Option<Self> {
+    fn among(run: &Verdict, findings: &[Finding]) -> Option<Self> {
         let failure = Failure::of(findings)?;
         let first = findings::ranked(findings).into_iter().next()?;
         let cause = registered(first).cloned().map_or(Cause::New, Cause::Registered);
-        let is_any_anomaly = first.kind == Kind::Isolation && !run.versions().is_empty();
+        let is_any_anomaly = first.kind == Kind::Isolation && !run.versions.is_empty();
         let mut it = Self { failure, focus: Focus { cause, is_any_anomaly, ..Focus::default() } };
         let stops = |own: &&Finding| {
             own.severity.is_failure() && (own.known.is_none() || it.is_registered())
         };
         let (own, others): (Vec<_>, Vec<_>) =
-            run.findings().iter().filter(stops).partition(|own| it.is(own));
+            run.findings.iter().filter(stops).partition(|own| it.is(own));
         let first_ns = own.iter().filter_map(|it| it.at_ns).min().unwrap_or(u64::MAX);
         let is_earlier = |it: &&Finding| {
             it.check == judge::OPERATIONS || it.at_ns.is_some_and(|ns| ns < first_ns)
@@ -120,9 +120,8 @@ impl Sought {
     /// could show, so it says nothing.
     pub fn answer(&self, attempt: &Attempt) -> Validity {
         let Ok(judged) = &attempt.judged else { return Validity::Unknown };
-        let findings = judged.findings();
-        let is_whole =
-            judged.ended_early().is_none() && !findings.iter().any(|it| self.is_like(it));
+        let findings = &judged.findings;
+        let is_whole = judged.ended_early.is_none() && !findings.iter().any(|it| self.is_like(it));
         match standing(findings) {
             _ if self.is_shown_by(attempt) => Validity::Invalid,
             Standing::Valid | Standing::Known if is_whole => Validity::Valid,
@@ -135,7 +134,7 @@ fn registered(finding: &Finding) -> Option<&String> {
     finding.known.as_ref().or(finding.cause.as_ref())
 }
 
-fn shows_while_clients_work(finding: &Finding, run: &Assessment) -> bool {
+fn shows_while_clients_work(finding: &Finding, run: &Verdict) -> bool {
     match finding.kind {
         Kind::ReplicaDivergence | Kind::Episode => false,
         // The checks after healing may have caused any other crash.
@@ -148,8 +147,8 @@ fn shows_while_clients_work(finding: &Finding, run: &Assessment) -> bool {
 }
 
 /// Returns true if `--fail-fast` ended a run.
-pub fn failed_fast(run: &Assessment) -> bool {
-    run.ended_early().is_some_and(judge::ended_early::EndedEarly::is_at_violation)
+pub fn failed_fast(run: &Verdict) -> bool {
+    run.ended_early.is_some_and(judge::ended_early::EndedEarly::is_at_violation)
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use super::{
     upcoming::{Drawn, Upcoming},
 };
 use crate::{CampaignError, coverage::TargetCoverage};
-use judge::Assessment;
+use judge::Verdict;
 use plan::{
     Branch, Plan,
     config::{ClusterShape, NetworkMode},
@@ -117,19 +117,19 @@ impl<'a> Plans<'a> {
     }
 
     /// Notes what the run of a seed's plan reached.
-    pub fn learn(&mut self, seed: u64, plan: &Plan, judgement: &Assessment) {
+    pub fn learn(&mut self, seed: u64, plan: &Plan, judgement: &Verdict) {
         let Source::Guided(_, guide) = &mut self.source else { return };
         if self.earlier.contains_key(&seed) {
             return;
         }
-        judgement.faults().iter().for_each(|fault| guide.edges.learn(&fault.seen));
-        judgement.coverage().lease.into_iter().for_each(|seen| guide.edges.learn_lease(seen));
-        let reached = judgement.coverage();
+        judgement.faults.iter().for_each(|fault| guide.edges.learn(&fault.seen));
+        judgement.coverage.lease.into_iter().for_each(|seen| guide.edges.learn_lease(seen));
+        let reached = &judgement.coverage;
         let is_new = |fault: &str| {
             let mut of_fault = reached.cells.keys().filter(|cell| cell.fault == fault);
             of_fault.any(|cell| !guide.seen.cells.contains_key(cell))
         };
-        let faults = judgement.faults().iter().map(|fault| &fault.seen);
+        let faults = judgement.faults.iter().map(|fault| &fault.seen);
         let begins_ns = faults.filter(|it| is_new(&it.name)).map(|it| it.begin_ns);
         let reached_us = begins_ns.min().map(|at_ns| at_ns / 1_000);
         let new = guide.seen.count(reached);
@@ -151,7 +151,7 @@ impl search::Source for Plans<'_> {
         Ok(Some(Candidate { label, seed, plan }))
     }
 
-    fn learn(&mut self, candidate: &Candidate, judgement: &Assessment) -> Option<String> {
+    fn learn(&mut self, candidate: &Candidate, judgement: &Verdict) -> Option<String> {
         Self::learn(self, candidate.seed, &candidate.plan, judgement);
         let Source::Guided(_, guide) = &self.source else { return None };
         guide.edge.clone()

@@ -24,13 +24,11 @@ pub(crate) mod sweep;
 mod turns;
 mod upcoming;
 
-#[expect(deprecated, reason = "their released paths")]
-pub use crate::compat::{SweepOptions, sweep};
 pub use comparison::compare;
 pub use fixes::Fix;
 pub use space::{FuzzProfile, Space};
-pub(crate) use sweep::{Impossible, Sweep, sweep_tolerating};
-pub use sweep::{probe_names, run_sweep, sweep_with_fixes};
+pub(crate) use sweep::{Impossible, Sweep};
+pub use sweep::{probe_names, run_sweep};
 
 pub(crate) use goals::{UPGRADE, is_upgrade};
 

@@ -11,7 +11,7 @@ use crate::{
     ledger::{Ledger, Record, RunOutcome, Tally},
 };
 use checker::Validity;
-use judge::{Assessment, Judging};
+use judge::{Judging, Verdict};
 use report::{Form, Output, RunContext, conclude_with};
 use run_directory::shown;
 use std::{collections::BTreeMap, time::Duration};
@@ -93,9 +93,9 @@ pub fn line(candidate: &Candidate, attempt: &Attempt, record: &Record) -> String
 }
 
 /// Counts the confirmed faults of a run, by kind if there are few kinds.
-fn confirmed_faults(judgement: &Assessment) -> String {
-    let interleaved = judgement.details.interleavings.as_ref().map(|_| "interleaved");
-    if let Some(instead) = judgement.details.unscheduled_faults().or(interleaved) {
+fn confirmed_faults(judgement: &Verdict) -> String {
+    let interleaved = judgement.interleavings.as_ref().map(|_| "interleaved");
+    if let Some(instead) = judgement.unscheduled_faults().or(interleaved) {
         return instead.to_owned();
     }
     let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
@@ -121,7 +121,7 @@ pub fn failure(
         let repeat = plan.repeated_by(&run.plan())?;
         conclude_with(
             run,
-            judge::assess_recorded(run, &Judging::default()),
+            judge::check_recorded(run, &Judging::default()),
             &attempt.troubles,
             &repeat,
             Output::default(),

@@ -15,7 +15,7 @@ use crate::{
     warnings::Warnings,
 };
 use checker::Validity;
-use judge::{Assessment, RunVerdict};
+use judge::{RunVerdict, Verdict};
 use plan::{Plan, config::Config};
 use run::consent;
 use run_directory::shown;
@@ -67,7 +67,7 @@ pub(super) trait Source: Send {
     }
 
     /// Takes the result of a plan. Returns a sentence to print if the plan failed.
-    fn learn(&mut self, _candidate: &Candidate, _judgement: &Assessment) -> Option<String> {
+    fn learn(&mut self, _candidate: &Candidate, _judgement: &Verdict) -> Option<String> {
         None
     }
 
@@ -185,7 +185,7 @@ impl<S: Source> Campaign for Search<'_, S> {
             self.discard(attempt);
             return Ok(None);
         }
-        if let Some(why) = attempt.judged.as_ref().ok().and_then(Assessment::internal_error) {
+        if let Some(why) = attempt.judged.as_ref().ok().and_then(Verdict::internal_error) {
             self.internal_error.get_or_insert_with(|| format!("{}: {why}", shown(&attempt.run)));
         }
         self.note_coverage(&candidate.plan, &attempt)?;
@@ -291,8 +291,8 @@ impl<S: Source> Search<'_, S> {
     fn note_coverage(&mut self, plan: &Plan, attempt: &Attempt) -> Result<(), CampaignError> {
         let reason = match &attempt.judged {
             Ok(judgement) => {
-                self.file.coverage.count(plan, judgement.coverage());
-                self.coverage.count(plan, judgement.coverage());
+                self.file.coverage.count(plan, &judgement.coverage);
+                self.coverage.count(plan, &judgement.coverage);
                 self.not_carried_out_in_a_row = 0;
                 return Ok(());
             }

@@ -4,7 +4,7 @@
 
 use super::{KnownIssue, checker_names};
 use findings::{Finding, Kind, known::Circumstances};
-use judge::Assessment;
+use judge::Verdict;
 
 /// The kinds of finding about the data that a run left behind.
 const OF_STORED_DATA: [Kind; 3] = [Kind::MissingKey, Kind::UnexpectedKey, Kind::ReplicaDivergence];
@@ -13,14 +13,14 @@ const OF_STORED_DATA: [Kind; 3] = [Kind::MissingKey, Kind::UnexpectedKey, Kind::
 /// then each needs an issue, so that a known one does not hide a new one.
 pub(super) fn mark(
     findings: &mut [Finding],
-    judged: &Assessment,
+    judged: &Verdict,
     declared: &[KnownIssue],
     run: &Circumstances,
 ) {
     if declared.iter().all(|it| it.finding.is_none()) {
         return;
     }
-    let mut failures = judged.explanations().into_owned();
+    let mut failures = judged.explained().into_owned();
     // The others join independent anomalies under the name of the first.
     failures
         .retain(|it| it.title().is_some() || !it.is_of_transactions() && it.findings.len() == 1);
@@ -68,8 +68,8 @@ mod tests {
 
     /// Says which of three findings are excused, if each failure explains the first two.
     fn known(failures: &[&str], operation: &str, issues: &[&str]) -> Vec<bool> {
-        let mut judged = Assessment::of_nothing("");
-        judged.details.findings = vec![
+        let mut judged = Verdict::of_nothing("");
+        judged.findings = vec![
             Finding::new(Kind::OldValue, "resurrected value", ""),
             Finding::new(Kind::MissingKey, "missing key", ""),
             Finding::new(Kind::PhantomValue, "phantom value", ""),
@@ -81,7 +81,7 @@ mod tests {
                 "operations": [operation],
                 "example": [{"part": "first-wrong", "operation": 1, "text": "", "invoke-ns": 1}],
             });
-            judged.details.explanations.push(serde_json::from_value(failure).expect(name));
+            judged.explanations.push(serde_json::from_value(failure).expect(name));
         }
         let issue = |it: &&str| toml::from_str(&format!("name = 'a'\nfinding = {it}")).expect(it);
         let issues: Vec<KnownIssue> = issues.iter().map(issue).collect();
@@ -108,11 +108,11 @@ mod tests {
 
     #[test]
     fn a_stall_can_be_declared_by_its_plain_name() {
-        let mut judged = Assessment::of_nothing("");
-        judged.details.findings = vec![Finding::new(Kind::Stall, "failover", "")];
+        let mut judged = Verdict::of_nothing("");
+        judged.findings = vec![Finding::new(Kind::Stall, "failover", "")];
         let failure =
             json!({ "name": "stall", "plain-name": "no failover", "findings": ["stall"] });
-        judged.details.explanations.push(serde_json::from_value(failure).expect("a failure"));
+        judged.explanations.push(serde_json::from_value(failure).expect("a failure"));
         for (name, is_known) in [("no failover", true), ("store stays busy", false)] {
             let issue = toml::from_str(&format!("name = 'a'\nfinding = '{name}'")).expect(name);
             let all = marked(&judged, ClientName::Direct, &[issue], None);

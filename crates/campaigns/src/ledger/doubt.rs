@@ -2,7 +2,7 @@
 
 use super::{Gap, Step};
 use findings::Finding;
-use judge::Assessment;
+use judge::Verdict;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -60,29 +60,29 @@ pub struct Warning {
 
 impl Doubt {
     /// Returns what a run's checks left open, whatever its verdict. It has one warning of each name.
-    pub(super) fn all(judged: &Assessment) -> Vec<Self> {
+    pub(super) fn all(judged: &Verdict) -> Vec<Self> {
         let mut warnings: Vec<Warning> = Vec::new();
-        for text in judged.details.audit.iter().flat_map(|it| &it.warnings) {
+        for text in judged.audit.iter().flat_map(|it| &it.warnings) {
             let (name, sentence) = text.split_once(": ").unwrap_or((judge::audit::NAME, text));
             if warnings.iter().all(|other| other.name != name) {
                 warnings.push(Warning::new(name, sentence));
             }
         }
-        for text in judged.details.lock_waits.iter().flat_map(|it| &it.warnings) {
+        for text in judged.lock_waits.iter().flat_map(|it| &it.warnings) {
             let (name, rest) =
                 text.split_once([':', ',']).unwrap_or((judge::lock_waits::NAME, text));
             warnings.push(Warning::new(name, rest.trim_start()));
         }
-        let loss = judged.details.findings.iter().find(|it| Warning::is_one(it));
+        let loss = judged.findings.iter().find(|it| Warning::is_one(it));
         warnings.extend(loss.map(|it| Warning::new(&it.name, &it.sentence)));
-        let majority = judged.details.checks.iter().find(|it| it.check == judge::majority::NAME);
+        let majority = judged.checks.iter().find(|it| it.check == judge::majority::NAME);
         if let Some(count @ 1..) = majority.and_then(|it| it.covered.get("undecided").copied()) {
             let requests = text::words::counted(count, "request");
             let sentence =
                 format!("{requests} succeeded while the voters or the faults were uncertain");
             warnings.push(Warning::new(judge::majority::NAME, &sentence));
         }
-        let lacks = judged.details.lacks.iter();
+        let lacks = judged.lacks.iter();
         let lacks = lacks.map(|it| Warning::new(&it.name, &format!("not tested: {}", it.detail)));
         let audit = judged.undecided_audit().map(Self::UndecidedAudit);
         warnings.into_iter().map(Self::Warning).chain(lacks.map(Self::Lack)).chain(audit).collect()
@@ -146,37 +146,37 @@ impl fmt::Display for Warning {
 mod tests {
     use super::*;
 
-    fn warnings(judged: &Assessment) -> Vec<String> {
+    fn warnings(judged: &Verdict) -> Vec<String> {
         let all = Doubt::all(judged).into_iter().filter(|it| matches!(it, Doubt::Warning(_)));
         all.filter_map(|it| Some(it.warning()?.to_string())).collect()
     }
 
     #[test]
     fn a_run_has_one_warning_for_each_part_of_its_audit() {
-        let mut judged = Assessment::of_nothing("");
+        let mut judged = Verdict::of_nothing("");
         assert_eq!(Doubt::all(&judged), []);
-        judged.details.audit.get_or_insert_default().warnings =
+        judged.audit.get_or_insert_default().warnings =
             ["a: region 1: late", "a: region 2: late", "b: slow"].map(String::from).into();
         assert_eq!(warnings(&judged), ["a: region 1: late", "b: slow"]);
     }
 
     #[test]
     fn a_run_has_one_warning_for_each_kind_of_doubtful_lock_wait() {
-        let mut judged = Assessment::of_nothing("");
-        judged.details.lock_waits.get_or_insert_default();
+        let mut judged = Verdict::of_nothing("");
+        judged.lock_waits.get_or_insert_default();
         assert_eq!(Doubt::all(&judged), []);
-        judged.details.lock_waits.get_or_insert_default().warnings =
+        judged.lock_waits.get_or_insert_default().warnings =
             ["past: key a:1", "slept, 2 times; first, key a:1"].map(String::from).into();
         assert_eq!(warnings(&judged), ["past: key a:1", "slept: 2 times; first, key a:1"]);
     }
 
     #[test]
     fn the_loss_of_a_concurrent_change_is_a_warning_and_no_bug() {
-        let mut judged = Assessment::of_nothing("");
+        let mut judged = Verdict::of_nothing("");
         let mut loss =
             Finding::new(findings::Kind::Episode, episodes::admin::UNPROMISED_LOSS, "why");
         loss.severity = findings::Severity::Leak;
-        judged.details.findings = vec![loss.clone()];
+        judged.findings = vec![loss.clone()];
         assert_eq!(warnings(&judged), ["lost concurrent change: why"]);
         assert_eq!(crate::ledger::tests::record(vec![loss]).bugs, []);
     }

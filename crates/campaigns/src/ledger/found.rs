@@ -2,7 +2,7 @@
 
 use super::Warning;
 use findings::{Finding, Kind, Severity, Standing, Subject, standing};
-use judge::Assessment;
+use judge::Verdict;
 use plan::Plan;
 use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};
@@ -51,7 +51,7 @@ impl Found {
     /// Returns the bugs among a run's findings, the worst first.
     pub(super) fn all(
         findings: &[Finding],
-        judged: &Assessment,
+        judged: &Verdict,
         (run, plan): (&RunDirectory, Option<&Plan>),
     ) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
@@ -65,14 +65,14 @@ impl Found {
         all
     }
 
-    fn of(finding: &Finding, judged: &Assessment) -> Self {
+    fn of(finding: &Finding, judged: &Verdict) -> Self {
         let (name, example) = (registered_name(finding), judged.explanation_of(finding));
         // The anomalies of transactions are one failure, and their first is no name for the others.
         let named = example.as_ref().filter(|it| {
             it.title().is_some() || it.findings.len() == 1 && finding.check != judge::OPERATIONS
         });
         let title = name.cloned().or_else(|| Some(named?.plain_name.clone()));
-        let end_ns = judged.ended_ns().unwrap_or_default();
+        let end_ns = judged.ended_ns.unwrap_or_default();
         Self {
             identity: name.unwrap_or(&finding.identity).clone(),
             title: title.unwrap_or_else(|| finding.name.clone()),

@@ -3,7 +3,7 @@
 use super::{Build, Doubt, Found, Gap, Role, Skip, Skipped, Step};
 use crate::attempts::Attempt;
 use findings::{Finding, RunVerdict, Standing, Status, Topic, known, standing};
-use judge::{Assessment, coverage::add_counts};
+use judge::{Verdict, coverage::add_counts};
 use plan::Plan;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -27,8 +27,6 @@ pub enum Tolerated {
     #[default]
     Nothing,
     KnownBugs,
-    /// Those that a function of a released caller names.
-    Named(crate::compat::KnownByCaller),
 }
 
 /// The outcome of a run, in order of weight.
@@ -120,7 +118,7 @@ impl Record {
             };
         };
         known::withdraw(&mut findings, &policy.fixed);
-        it.outcome = policy.outcome(&findings, judged, plan);
+        it.outcome = policy.outcome(&findings);
         it.is_stuck = findings::verdict(&findings) == RunVerdict::Stuck;
         it.bugs = Found::all(&findings, judged, (&attempt.run, plan));
         it.doubts = Doubt::all(judged);
@@ -131,7 +129,7 @@ impl Record {
         } else if it.outcome == RunOutcome::Invalid {
             it.reason = policy.unfixed(&findings).unwrap_or_else(|| attempt.failures_in_short());
         }
-        let tested = judged.details.requests.iter().filter(|it| it.result != Status::NotTested);
+        let tested = judged.requests.iter().filter(|it| it.result != Status::NotTested);
         it.tested = tested.map(|it| request_name(it.topic, &it.name)).collect();
         it.effort = plan.map(|plan| Effort::of(plan, judged)).unwrap_or_default();
         it
@@ -203,16 +201,10 @@ impl Policy {
         Some(format!("{bug} was declared fixed, but appeared"))
     }
 
-    fn outcome(
-        &self,
-        findings: &[Finding],
-        judged: &Assessment,
-        plan: Option<&Plan>,
-    ) -> RunOutcome {
+    fn outcome(&self, findings: &[Finding]) -> RunOutcome {
         let is_excused = match self.tolerated {
             Tolerated::Nothing => false,
             Tolerated::KnownBugs => standing(findings) != Standing::Failed,
-            Tolerated::Named(known) => plan.is_some_and(|it| known.names(it, judged).is_some()),
         };
         let has_failed = !is_excused && findings.iter().any(|it| it.severity.is_failure());
         match standing(findings) {
@@ -225,20 +217,24 @@ impl Policy {
 }
 
 impl Effort {
-    fn of(plan: &Plan, judged: &Assessment) -> Self {
+    fn of(plan: &Plan, judged: &Verdict) -> Self {
         let mut faults = BTreeMap::new();
         for fault in judged.confirmed_faults() {
             *faults.entry(fault.seen.name.clone()).or_default() += 1;
         }
         let worked_ms = judged.worked_ms(plan.config.time_ms);
         let workload = plan.kind().own_workload.unwrap_or(plan.config.workload.name.name());
-        let is_decided = judged.verdict() != RunVerdict::Unknown;
-        let stores = judged.versions().iter().filter(|it| it.component == "tikv");
+        let is_decided = judged.result() != RunVerdict::Unknown;
+        let stores = judged.versions.iter().filter(|it| it.component == "tikv");
         Self {
             worked: Duration::from_millis(worked_ms),
             workloads: is_decided.then_some(workload).into_iter().collect(),
             faults,
-            activity: judged.server_activity().map(|it| it.counts.clone()).unwrap_or_default(),
+            activity: judged
+                .server_activity
+                .as_ref()
+                .map(|it| it.counts.clone())
+                .unwrap_or_default(),
             versions: stores.map(ToString::to_string).collect(),
         }
     }

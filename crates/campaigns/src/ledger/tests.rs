@@ -1,7 +1,7 @@
 use super::*;
 use crate::attempts::Attempt;
 use findings::{Finding, Kind, RunVerdict};
-use judge::Assessment;
+use judge::Verdict;
 use plan::{Plan, config::Config};
 use run_directory::RunDirectory;
 
@@ -16,8 +16,8 @@ pub fn record_with_fixes(findings: Vec<Finding>, fixed: &[&str]) -> Record {
 }
 
 fn record_under(findings: Vec<Finding>, policy: &Policy) -> Record {
-    let mut judged = Assessment::of_nothing("");
-    judged.details.findings.clone_from(&findings);
+    let mut judged = Verdict::of_nothing("");
+    judged.findings.clone_from(&findings);
     let run = RunDirectory::at("runs/probe/20261229T101112.131Z".into());
     let attempt = Attempt { run, judged: Ok(judged), troubles: Vec::new() };
     Record::of(&attempt, Plan::draw(Config::default()).ok().as_ref(), findings, policy)

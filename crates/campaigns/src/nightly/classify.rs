@@ -9,7 +9,7 @@ use crate::{
     attempts::children::{ChildEnd, last_line},
     self_test::{TaskOutcome, TaskRow},
 };
-use judge::{Assessment, RunVerdict, traffic::OutcomeCounts};
+use judge::{RunVerdict, Verdict, traffic::OutcomeCounts};
 use plan::Plan;
 
 /// The number of reasons kept of a run; the rest is in its verdict.json.
@@ -43,10 +43,10 @@ pub fn run_outcome(
     ended: &ChildEnd,
     codes: ExitCodes,
     said: &str,
-    judged: Option<&Assessment>,
+    judged: Option<&Verdict>,
 ) -> (RunOutcome, Vec<String>) {
     let mut outcome = RunOutcome::of_code(ended.code, codes);
-    let mut reasons = judged.map_or_else(Vec::new, Assessment::accounts);
+    let mut reasons = judged.map_or_else(Vec::new, Verdict::accounts);
     if reasons.len() > REASONS_MAX {
         let more = reasons.len() - REASONS_MAX;
         reasons.truncate(REASONS_MAX);
@@ -67,11 +67,11 @@ pub fn run_outcome(
 }
 
 /// Returns the measurements of a run; the time of judging again is passed in.
-pub fn measure(plan: &Plan, judged: &Assessment, checked: &ChildEnd) -> Measurements {
+pub fn measure(plan: &Plan, judged: &Verdict, checked: &ChildEnd) -> Measurements {
     let counts: OutcomeCounts = judged.after_load().into_values().sum();
     let worked_ms = judged.worked_ms(plan.config.time_ms);
     let under_test_s = worked_ms as f64 / 1e3;
-    let gap = judged.faults().iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
+    let gap = judged.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
     Measurements {
         operations: counts.total(),
         faults: judged.confirmed_faults().count() as u64,
@@ -79,8 +79,8 @@ pub fn measure(plan: &Plan, judged: &Assessment, checked: &ChildEnd) -> Measurem
         ok_per_second: if worked_ms == 0 { 0.0 } else { counts.ok as f64 / under_test_s },
         longest_gap_ms: gap as f64 / 1e6,
         check_ms: checked.took.as_secs_f64() * 1e3,
-        failover: judged.details.liveness.as_ref().and_then(liveness::Liveness::failover),
-        recovery: judged.details.liveness.as_ref().and_then(liveness::Liveness::recovery),
+        failover: judged.liveness.as_ref().and_then(liveness::Liveness::failover),
+        recovery: judged.liveness.as_ref().and_then(liveness::Liveness::recovery),
     }
 }
 

@@ -10,7 +10,7 @@ use crate::{
     ledger::Step,
 };
 use findings::Finding;
-use judge::Assessment;
+use judge::Verdict;
 use plan::Plan;
 use run_directory::{
     plain_file::{self, SMALL_BYTES_MAX},
@@ -40,7 +40,7 @@ impl Issues {
     }
 
     /// Returns the findings of a step, each with the issue that excuses it.
-    pub fn marked(&self, step: &Step, plan: &Plan, judged: &Assessment) -> Vec<Finding> {
+    pub fn marked(&self, step: &Step, plan: &Plan, judged: &Verdict) -> Vec<Finding> {
         let own = step.reproduces();
         let declared = self.declared.iter().find(|it| Some(&*it.name) == own);
         let mut findings = marked(judged, plan.config.workload.client, &self.declared, own);
@@ -119,8 +119,8 @@ mod tests {
         let nights = tempfile::tempdir().expect("a directory");
         let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
         let outcome = |label, kinds: &[Kind]| {
-            let mut judged = Assessment::of_nothing("");
-            judged.details.findings = kinds.iter().map(|it| Finding::new(*it, "", "")).collect();
+            let mut judged = Verdict::of_nothing("");
+            judged.findings = kinds.iter().map(|it| Finding::new(*it, "", "")).collect();
             let mut row = row(label, StepReason::KnownIssue, RunOutcome::Invalid, Some(1));
             let issues = Issues::of(&settings, nights.path());
             row.store(record(issues.marked(&row.step, &plan, &judged)));
@@ -147,9 +147,9 @@ mod tests {
         for bug in findings::known::REGISTRY {
             let outcome = |fixed: &str| {
                 let (mut judged, mut finding) =
-                    (Assessment::of_nothing(""), Finding::new(Kind::Episode, "", ""));
+                    (Verdict::of_nothing(""), Finding::new(Kind::Episode, "", ""));
                 (finding.severity, finding.known) = (bug.severity, Some(bug.name.into()));
-                judged.details.findings = vec![finding];
+                judged.findings = vec![finding];
                 let own =
                     if bug.severity.is_failure() { RunOutcome::Invalid } else { RunOutcome::Valid };
                 let mut row = row("a", StepReason::Matrix, own, None);

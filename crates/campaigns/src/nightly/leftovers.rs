@@ -14,7 +14,7 @@ use crate::{
     attempts::{Attempt, held::folder},
     ledger::Record,
 };
-use judge::{Assessment, Judging, KeysListed, RunVerdict};
+use judge::{Judging, KeysListed, RunVerdict, Verdict};
 use plan::Plan;
 use run_directory::{RunDirectory, latest};
 use std::{fs, path::Path};
@@ -37,9 +37,8 @@ impl Salvage<'_> {
     /// Returns the row of a run that was cut short, if it had failed by then.
     pub fn failure(&self, begun: &NightRow, run: &RunDirectory) -> Option<NightRow> {
         let plan = Plan::read(&run.plan()).ok()?;
-        let judged = Assessment::read(run).or_else(|| self.assess(run))?;
-        let (findings, verdict) =
-            (self.known.marked(&begun.step, &plan, &judged), judged.verdict());
+        let judged = text::complain(Verdict::read(run)).flatten().or_else(|| self.assess(run))?;
+        let (findings, verdict) = (self.known.marked(&begun.step, &plan, &judged), judged.result());
         let mut row = begun.of_run(&plan, run);
         row.exit_code = Some(self.codes.of(CommandEnd::Judged(verdict)).into());
         (row.outcome, row.reasons) = (RunOutcome::of_code(row.exit_code, self.codes), Vec::new());
@@ -50,12 +49,12 @@ impl Salvage<'_> {
     }
 
     /// Only wrong data counts without a verdict: the run could not see whether its cluster recovered.
-    fn assess(&self, run: &RunDirectory) -> Option<Assessment> {
+    fn assess(&self, run: &RunDirectory) -> Option<Verdict> {
         if self.is_hurried && fs::metadata(run.history()).ok()?.len() > HURRIED_BYTES_MAX {
             return None;
         }
-        let judged = judge::assess_recorded(run, &Judging::default()).ok();
-        let mut judged = judged.filter(|it| it.verdict() == RunVerdict::Invalid)?;
+        let judged = judge::check_recorded(run, &Judging::default()).ok();
+        let mut judged = judged.filter(|it| it.result() == RunVerdict::Invalid)?;
         text::complain(judged.write(&run.verdict(), KeysListed::Remarkable));
         Some(judged)
     }

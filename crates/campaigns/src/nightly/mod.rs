@@ -60,8 +60,6 @@ mod targets;
 mod triage;
 mod unused_flags;
 
-#[expect(deprecated, reason = "released paths")]
-pub use crate::compat::known_crashes;
 pub use given_target::GivenTarget;
 pub use hidden::has_old_secrets;
 pub use merge::{MergeOptions, merge_shards};

@@ -25,7 +25,7 @@ use crate::{
 };
 use findings::{Finding, Kind};
 use histories::Shard;
-use judge::{Assessment, KeysListed};
+use judge::{KeysListed, Verdict};
 use plan::{Plan, config::Config};
 use proptest::{collection::vec, option::weighted, prelude::*, sample::select};
 use run_directory::RunDirectory;
@@ -223,7 +223,7 @@ impl World {
             .expect("written");
         survives(Moment::Running)?;
 
-        let mut judged = Assessment::of_nothing("");
+        let mut judged = Verdict::of_nothing("");
         let finding = match run {
             Run::Failed => Some(
                 Finding::new(Kind::Episode, "", "").distinguished_by(&self.facts.len().to_string()),
@@ -232,15 +232,15 @@ impl World {
             Run::Valid | Run::UndecidedAudit => None,
         };
         let bug = finding.iter().map(|it| it.identity.clone()).collect::<String>();
-        judged.details.findings = Vec::from_iter(finding);
+        judged.findings = Vec::from_iter(finding);
         judged.write(&files.verdict(), KeysListed::Remarkable).expect("written");
         let (step, night) = (row.step.clone(), evidence.night.clone());
         self.facts.push(Fact { build: build.into(), step, run, night, bug: bug.clone() });
         survives(Moment::HasVerdict)?;
 
-        row.exit_code = Some(CODES.of(CommandEnd::Judged(judged.verdict())).into());
+        row.exit_code = Some(CODES.of(CommandEnd::Judged(judged.result())).into());
         row.outcome = RunOutcome::of_code(row.exit_code, CODES);
-        let mut record = record(judged.findings().to_vec());
+        let mut record = record(judged.findings.clone());
         let is_undecided = run == Run::UndecidedAudit && row.step.is_round();
         record.doubts.extend(is_undecided.then(|| Doubt::UndecidedAudit("why".into())));
         row.store(record);

@@ -28,7 +28,7 @@ use crate::{
     ledger::{Build, Program, Record, Role},
     self_test,
 };
-use judge::{Assessment, coverage::Sometimes};
+use judge::{Verdict, coverage::Sometimes};
 use parking_lot::Mutex;
 use plan::{Plan, config::TargetConfig};
 use run_directory::{RunDirectory, plain_file};
@@ -155,11 +155,11 @@ impl Steps<'_> {
         if let Some(judged) = judged {
             row.store(record);
             row.gap.take_if(|_| ended.took_too_long);
-            row.requests.clone_from(&judged.details.requests);
+            row.requests.clone_from(&judged.requests);
             row.reached = reached(judged).collect();
             // A run on a held cluster is counted by nobody else.
             if is_held(test) {
-                covered.count(&test.cell.plan, judged.coverage());
+                covered.count(&test.cell.plan, &judged.coverage);
             }
         }
         // The second check can take minutes, in which the job may be killed.
@@ -219,12 +219,7 @@ impl Steps<'_> {
     }
 
     /// Returns the builds that only a run reveals: those behind wrappers, and a playground's.
-    fn seen_builds(
-        &self,
-        test: &Test,
-        first: &NightRow,
-        judged: Option<&Assessment>,
-    ) -> Vec<Build> {
+    fn seen_builds(&self, test: &Test, first: &NightRow, judged: Option<&Verdict>) -> Vec<Build> {
         let has =
             |is_meant: fn(Program) -> bool| first.builds.iter().any(|it| is_meant(it.program));
         let mut all =
@@ -238,7 +233,7 @@ impl Steps<'_> {
             && !has(|it| it == Program::Tikv)
         {
             let of = self.targets.subject(test);
-            for it in judged.into_iter().flat_map(Assessment::versions) {
+            for it in judged.into_iter().flat_map(|verdict| &verdict.versions) {
                 all.push(Build {
                     of: of.clone(),
                     ..Build::reported(&it.component, &it.version, &it.commit)
@@ -254,7 +249,7 @@ impl Steps<'_> {
         &self,
         row: &mut NightRow,
         run: &RunDirectory,
-        judged: &Assessment,
+        judged: &Verdict,
         folder: &Path,
     ) -> Result<bool, CampaignError> {
         let plan = Plan::read(&run.plan()).ok();
@@ -262,8 +257,8 @@ impl Steps<'_> {
         let expires = plan.as_ref().is_some_and(|plan| plan.config.workload.has_ttl());
         let check = SecondCheck {
             history: run.path(),
-            verdict: judged.verdict(),
-            has_proof: judged.parts().is_none() && !expires,
+            verdict: judged.result(),
+            has_proof: judged.parts.is_none() && !expires,
             folder,
             exit_codes: self.exit_codes,
         };
@@ -285,7 +280,7 @@ fn has_events(run: &RunDirectory) -> bool {
 }
 
 /// Returns the situations that a run reached.
-fn reached(judgement: &Assessment) -> impl Iterator<Item = Sometimes> {
-    let reached = judgement.coverage().sometimes.iter().filter(|(_, reached)| **reached);
+fn reached(judgement: &Verdict) -> impl Iterator<Item = Sometimes> {
+    let reached = judgement.coverage.sometimes.iter().filter(|(_, reached)| **reached);
     reached.map(|(situation, _)| *situation)
 }

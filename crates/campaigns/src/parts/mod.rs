@@ -18,7 +18,7 @@ mod tally;
 
 use crate::{CampaignError, coverage};
 use checker::Validity;
-use judge::{Assessment, RunVerdict};
+use judge::{RunVerdict, Verdict};
 use plan::{Plan, config::Config};
 use run::{
     HISTORY_SEGMENT_MIB, Purpose, RunSettings,
@@ -121,8 +121,8 @@ pub fn test(
     progress.finish();
     let tally = ended.map_err(|error| CampaignError::InParts(run.clone(), Box::new(error)))?;
     let verdict = tally.conclude(&run);
-    if let Some(judgement) = Assessment::read(&run) {
-        coverage::count(runs_dir, plan, judgement.coverage());
+    if let Some(judgement) = text::complain(Verdict::read(&run)).flatten() {
+        coverage::count(runs_dir, plan, &judgement.coverage);
     }
     verdict
 }
@@ -239,7 +239,7 @@ impl Parts<'_> {
         self.progress.result_line(&part.describe());
         tally.merged.add_part(number, &judgement, seconds, plan.config.time_ms);
         tally.operations += part.operations;
-        judgement.target().clone_into(&mut tally.target);
+        judgement.target.clone_into(&mut tally.target);
         tally.troubles.extend(troubles.iter().cloned());
         let is_kept = match part.validity {
             Validity::Valid => {
@@ -290,7 +290,7 @@ pub async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progres
 }
 
 /// Judges on a thread outside the runtime, and returns the judgement and its duration in seconds.
-async fn judged(run: &RunDirectory) -> Result<(Assessment, f64), CampaignError> {
+async fn judged(run: &RunDirectory) -> Result<(Verdict, f64), CampaignError> {
     let run = run.clone();
     let judge = move || {
         let began = Instant::now();

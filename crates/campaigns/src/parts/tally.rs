@@ -5,7 +5,7 @@
 
 use crate::CampaignError;
 use checker::Validity;
-use judge::{Assessment, Judging, KeysListed, RunVerdict, parts::Merged};
+use judge::{Judging, KeysListed, RunVerdict, Verdict, parts::Merged};
 use plan::Plan;
 use report::{Output, ReportError, RunContext, conclude_with, html};
 use run_directory::{RunDirectory, shown, shown_path};
@@ -58,17 +58,16 @@ impl Part {
     pub fn of(
         number: u64,
         plan: &Plan,
-        judged: &Assessment,
+        judged: &Verdict,
         (seconds, judged_seconds): (f64, f64),
         history_bytes: u64,
     ) -> Self {
-        let counts = judged.operations().values();
-        let gap =
-            judged.faults().iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
+        let counts = judged.operations.values();
+        let gap = judged.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
         Self {
             number,
             seed: plan.config.seed,
-            validity: judged.validity(),
+            validity: judged.validity,
             reasons: judged.accounts().into_iter().take(3).collect(),
             operations: counts.clone().map(|it| it.ok + it.fail + it.info).sum(),
             ok: counts.map(|it| it.ok).sum(),
@@ -107,7 +106,7 @@ impl Tally {
     /// Writes and prints the result of all parts, and returns the verdict.
     pub fn conclude(mut self, run: &RunDirectory) -> Result<RunVerdict, CampaignError> {
         let mut merged = std::mem::take(&mut self.merged).assessment();
-        let write = |merged: &mut Assessment| {
+        let write = |merged: &mut Verdict| {
             complain(merged.write(&run.verdict(), KeysListed::Remarkable));
             complain(html::write_report(run, Ok(merged)));
         };
@@ -118,7 +117,7 @@ impl Tally {
             let repeat = format!("jepsen-tikv replay {words}");
             let verdict = conclude_with(
                 &part,
-                judge::assess_recorded(&part, &Judging::default()),
+                judge::check_recorded(&part, &Judging::default()),
                 &troubles,
                 &repeat,
                 Output::default(),
@@ -136,7 +135,7 @@ impl Tally {
         };
         report::print_summary(&merged, &around, Output::default());
         write(&mut merged);
-        match (merged.verdict(), self.troubles.first()) {
+        match (merged.result(), self.troubles.first()) {
             (RunVerdict::Valid, Some(trouble)) => {
                 Err(ReportError::TargetTrouble(trouble.clone()).into())
             }

@@ -10,9 +10,7 @@ mod rounds;
 mod seeds;
 
 pub use crate::attempts::sought::failed_fast;
-pub use crate::compat::Rate;
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::shown_by;
+
 pub(crate) use likeness::Likeness;
 pub use rounds::after_rounds;
 pub use seeds::seeds;
@@ -27,7 +25,7 @@ use crate::{
     next::Next,
 };
 use findings::Failure;
-use judge::{Assessment, RunVerdict};
+use judge::{RunVerdict, Verdict};
 use plan::Plan;
 use run::consent;
 use run_directory::{RunDirectory, shown};
@@ -124,7 +122,7 @@ impl Campaign for Replays<'_> {
         let is_deterministic = self.plan.config.target.capabilities().virtual_time;
         self.likeness.add(attempt.findings(), is_deterministic.then_some(run))?;
         if let Ok(judged) = &attempt.judged {
-            self.coverage.count(self.plan, judged.coverage());
+            self.coverage.count(self.plan, &judged.coverage);
         }
         Ok(Some(record))
     }
@@ -143,10 +141,10 @@ pub fn failure_of(run: &Path) -> Option<Failure> {
 }
 
 /// Returns the verdict of the run in a directory; `None` if it is no run.
-pub(crate) fn recorded(run: &Path) -> Option<Assessment> {
+pub(crate) fn recorded(run: &Path) -> Option<Verdict> {
     let run = RunDirectory::at(run.to_owned());
-    let again = || judge::assess_run(&run, &judge::Judging::default()).ok();
-    Assessment::read(&run).or_else(again)
+    let again = || judge::check_history(&run.history(), &judge::Judging::default()).ok();
+    text::complain(Verdict::read(&run)).flatten().or_else(again)
 }
 
 /// Lets the runs of a plan on real processes end at the failure of the run in a directory, and skip
@@ -162,14 +160,14 @@ pub fn aim(plan: &mut Plan, run: &Path) {
 }
 
 /// Returns true if a run failed, but only by known bugs. Repeating it is then about those.
-pub fn has_only_known_bugs(run: &Assessment) -> bool {
-    run.failure().is_some() && !run.findings().iter().any(findings::Finding::is_new_failure)
+pub fn has_only_known_bugs(run: &Verdict) -> bool {
+    run.failure().is_some() && !run.findings.iter().any(findings::Finding::is_new_failure)
 }
 
 /// Prints a note if a replay failed, but not as its original did.
 pub fn note_other_failure(original: &Failure, replay: &RunDirectory) {
-    let Some(replay) = Assessment::read(replay) else { return };
-    if replay.failure().is_some() && !original.recurs_in(replay.findings()) {
+    let Some(replay) = text::complain(Verdict::read(replay)).flatten() else { return };
+    if replay.failure().is_some() && !original.recurs_in(&replay.findings) {
         text::note("note: this failure is not that of the original run, which did not recur");
     }
 }

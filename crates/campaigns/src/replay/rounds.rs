@@ -117,7 +117,7 @@ impl Replay<'_> {
             let run = shown(&attempt.run);
             text::result(format_args!("{number:>4}: {} ({run})", attempt.describe()));
             if let Ok(judged) = &attempt.judged {
-                coverage::count(self.runs_dir, plan, judged.coverage());
+                coverage::count(self.runs_dir, plan, &judged.coverage);
             }
             likeness.add(attempt.findings(), None)?;
             ledger.append(self.record(attempt, Some(plan)));
@@ -178,7 +178,7 @@ impl Replay<'_> {
         self.original.iter().for_each(|it| note_other_failure(it, run));
         if output.json {
             text::data(judged.json(KeysListed::None)?);
-            return Ok(judged.verdict());
+            return Ok(judged.result());
         }
         // Only a run that failed has kept the rounds before it.
         let has_failed = judged.failure().is_some();
@@ -192,6 +192,6 @@ impl Replay<'_> {
         report::print_summary(judged, &around, output);
         let next = Next::default().examine(run, judged);
         (if has_failed && !is_shrunk { next.shrink(run.path()) } else { next }).print();
-        Ok(judged.verdict())
+        Ok(judged.result())
     }
 }

@@ -21,7 +21,7 @@ use checker::Validity;
 use cluster_settings::defects::Defect;
 use evidence::Accepted;
 use findings::Kind;
-use judge::{Assessment, RunVerdict};
+use judge::{RunVerdict, Verdict};
 use plan::config::{Lie, value_name};
 use run::interrupt;
 use serde::{Deserialize, Serialize};
@@ -290,7 +290,7 @@ impl Task {
     }
 
     /// Sets the outcome from a try. Returns true if another try may improve it.
-    fn judge(&mut self, judged: Result<Assessment, String>) -> bool {
+    fn judge(&mut self, judged: Result<Verdict, String>) -> bool {
         let judged = match judged {
             Ok(judged) => judged,
             Err(last_line) => {
@@ -298,8 +298,8 @@ impl Task {
                 return self.flaw.is_some();
             }
         };
-        let mut says = judged.reasons().first().cloned().unwrap_or_default();
-        let outcome = match (&self.flaw, judged.validity()) {
+        let mut says = judged.reasons.first().cloned().unwrap_or_default();
+        let outcome = match (&self.flaw, judged.validity) {
             (None, Validity::Valid) => TaskOutcome::Acquitted,
             (None, Validity::Unknown) => TaskOutcome::Undecided,
             (None, Validity::Invalid) => TaskOutcome::Accused,
@@ -331,39 +331,37 @@ impl Task {
 }
 
 /// Returns true if a run is unknown only because it had too little traffic, as on a busy machine.
-fn is_only_too_little(judged: &Assessment) -> bool {
-    judged.validity() == Validity::Unknown
-        && judged.is_vacuous()
+fn is_only_too_little(judged: &Verdict) -> bool {
+    judged.validity == Validity::Unknown
+        && judged.has_gap()
         && !judged.is_unhealthy()
-        && judged.findings().iter().all(|it| it.check != judge::OPERATIONS && it.kind != Kind::Exit)
+        && judged.findings.iter().all(|it| it.check != judge::OPERATIONS && it.kind != Kind::Exit)
 }
 
 /// Returns true if a run was over before all of its faults had happened, as on a busy machine.
-fn lacks_faults(judged: &Assessment) -> bool {
-    let planned = judged.planned().values().fold(0, |sum: u64, it| sum.saturating_add(*it));
-    planned > judged.faults().len() as u64
+fn lacks_faults(judged: &Verdict) -> bool {
+    let planned = judged.planned.values().fold(0, |sum: u64, it| sum.saturating_add(*it));
+    planned > judged.faults.len() as u64
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(deprecated, reason = "it makes up measurements")]
 
     use super::*;
     use TaskOutcome::*;
-    use checker::{CallKind, Finding, Verdict};
-    use judge::Judgement;
+    use checker::{CallKind, Finding, HistoryVerdict};
 
-    fn judgement(validity: Validity, findings: Vec<Finding>) -> Judgement {
-        Judgement {
+    fn judgement(validity: Validity, findings: Vec<Finding>) -> Verdict {
+        Verdict {
             validity,
-            checked: Verdict { findings, ..Verdict::default() },
-            ..Judgement::of_nothing("why")
+            checked: HistoryVerdict { findings, ..HistoryVerdict::default() },
+            ..Verdict::default()
         }
     }
 
     /// Returns the outcome of a try, and whether it is worth another.
-    fn tried(mut task: Task, judged: Result<Judgement, String>) -> (TaskOutcome, bool) {
-        let is_repeated = task.judge(judged.map(Assessment::from));
+    fn tried(mut task: Task, judged: Result<Verdict, String>) -> (TaskOutcome, bool) {
+        let is_repeated = task.judge(judged);
         (task.row.outcome, is_repeated)
     }
 
@@ -389,9 +387,7 @@ mod tests {
         };
         let of = |defect, findings: &[&findings::Finding]| {
             let mut task = Task::defect(&trials::of(defect), "a");
-            let mut judged = Assessment::of_nothing("why");
-            judged.details.findings = findings.iter().copied().cloned().collect();
-            task.judge(Ok(judged));
+            task.judge(Ok(Verdict::of_findings(findings.iter().copied().cloned().collect())));
             task.row.outcome
         };
         let stale = found(judge::OPERATIONS, Kind::OldValue, "stale read");
@@ -410,22 +406,22 @@ mod tests {
 
     #[test]
     fn a_correct_run_is_tried_again_only_if_too_little_was_served() {
-        let of = |change: &dyn Fn(&mut Judgement)| {
-            let mut judgement =
-                Judgement { vacuous: true, ..judgement(Validity::Unknown, Vec::new()) };
-            change(&mut judgement);
-            tried(Task::correct(trials::LIES), Ok(judgement))
+        let of = |kinds: &[(&str, Kind)]| {
+            let finding = |(check, kind): &(&str, Kind)| findings::Finding {
+                check: (*check).into(),
+                ..findings::Finding::new(*kind, "", "")
+            };
+            let verdict = Verdict::of_findings(kinds.iter().map(finding).collect());
+            tried(Task::correct(trials::LIES), Ok(verdict))
         };
-        let not_whole = || serde_json::from_str(r#"{"missing":"","stopped":[]}"#).expect("JSON");
-        let ended = r#"{"at-ns":0,"process":"","status":"","last-words":""}"#;
-        let ended = || serde_json::from_str(ended).expect("JSON");
-        assert_eq!(of(&|_| {}), (Undecided, true));
-        assert_eq!(of(&|it| it.vacuous = false), (Undecided, false));
-        assert_eq!(of(&|it| it.checked.validity = Validity::Unknown), (Undecided, false));
-        assert_eq!(of(&|it| it.not_whole = Some(not_whole())), (Undecided, false));
-        assert_eq!(of(&|it| it.ended_by_themselves.push(ended())), (Undecided, false));
-        assert_eq!(of(&|it| it.validity = Validity::Invalid), (Accused, false));
-        assert_eq!(of(&|it| it.validity = Validity::Valid), (Acquitted, false));
+        let vacuous = ("traffic", Kind::Vacuous);
+        assert_eq!(of(&[vacuous]), (Undecided, true));
+        assert_eq!(of(&[("traffic", Kind::Inconclusive)]), (Undecided, false));
+        assert_eq!(of(&[vacuous, (judge::OPERATIONS, Kind::Inconclusive)]), (Undecided, false));
+        assert_eq!(of(&[vacuous, ("processes", Kind::Unhealthy)]), (Undecided, false));
+        assert_eq!(of(&[vacuous, ("processes", Kind::Exit)]), (Undecided, false));
+        assert_eq!(of(&[vacuous, ("recovery", Kind::NotRecovered)]), (Accused, false));
+        assert_eq!(of(&[]), (Acquitted, false));
         assert_eq!(tried(Task::correct(trials::LIES), Err("no disk".into())), (Failed, false));
     }
 
@@ -435,10 +431,10 @@ mod tests {
         let (mut task, mut escaped) =
             (Task::defect(&trial, "a"), judgement(Validity::Valid, Vec::new()));
         let first = format!("test {} --seed=7 --defect=forgetful-snapshot", trial.plan.flags);
-        task.judge(Ok(judgement(Validity::Valid, Vec::new()).into()));
+        task.judge(Ok(judgement(Validity::Valid, Vec::new())));
         assert_eq!(task.arguments(7).join(" "), first);
         escaped.planned.insert("replicas".into(), 1);
-        task.judge(Ok(escaped.into()));
+        task.judge(Ok(escaped));
         assert!(first.contains("--time 12"));
         assert_eq!(task.arguments(7).join(" "), first.replace("--time 12", "--time 24"));
     }

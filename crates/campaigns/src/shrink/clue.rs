@@ -2,7 +2,7 @@
 
 use checker::FindingRole;
 use findings::Failure;
-use judge::Assessment;
+use judge::Verdict;
 use plan::{Plan, config::bounds::WEEK_MS};
 use serde::{Deserialize, Serialize};
 
@@ -23,19 +23,19 @@ pub struct Clue {
 
 impl Clue {
     /// Returns the clue of a plan's run, unless nothing says when it failed.
-    pub fn of(plan: &Plan, run: &Assessment, wanted: &Failure) -> Option<Self> {
+    pub fn of(plan: &Plan, run: &Verdict, wanted: &Failure) -> Option<Self> {
         if !plan.kind().has_schedule || plan.branch.is_some() {
             return None;
         }
         let faults = || {
-            let all = run.faults().iter().map(|it| &it.seen);
+            let all = run.faults.iter().map(|it| &it.seen);
             all.filter(|it| it.fault < plan.fault_count() as u64)
         };
         // A history's clock starts before the keys are loaded, and the schedule's afterwards.
         let origin_ns = faults().next().map_or(0, |first| {
             first.begin_ns.saturating_sub(plan.faults()[first.fault as usize].begin_ms * 1_000_000)
         });
-        let stopped = run.ended_early().filter(|_| crate::replay::failed_fast(run));
+        let stopped = run.ended_early.filter(|_| crate::replay::failed_fast(run));
         let stopped = stopped.map(|it| origin_ns + it.after_ms.min(WEEK_MS) * 1_000_000);
         let (at_ns, written_ns) = first_violation(run, wanted).or(stopped.map(|it| (it, None)))?;
         let begun = || faults().filter(|it| it.begin_ns <= at_ns);
@@ -60,18 +60,18 @@ fn ms_between(from_ns: u64, to_ns: u64) -> u32 {
 }
 
 /// Returns when the failure first showed, and when the write that it concerns was made.
-fn first_violation(run: &Assessment, wanted: &Failure) -> Option<(u64, Option<u64>)> {
-    let findings = run.findings().iter().filter(|it| wanted.recurs_in(std::slice::from_ref(it)));
+fn first_violation(run: &Verdict, wanted: &Failure) -> Option<(u64, Option<u64>)> {
+    let findings = run.findings.iter().filter(|it| wanted.recurs_in(std::slice::from_ref(it)));
     let (of_operations, others): (Vec<_>, Vec<_>) =
         findings.partition(|it| it.check == judge::OPERATIONS);
     // The response counts, because a request may have waited through a whole fault.
-    let of_keys = run.checked().findings.iter().map(|it| {
+    let of_keys = run.checked.findings.iter().map(|it| {
         let end = |role| it.participant(role).map(|it| it.finish_ns.unwrap_or(it.invoke_ns));
         let written = end(FindingRole::NewerWrite).or(end(FindingRole::FailedWrite));
         (end(FindingRole::Observer).unwrap_or(it.invoke_ns), written)
     });
     let of_transactions = run
-        .transaction_evidence()
+        .transaction_evidence
         .iter()
         .filter_map(|it| Some((it.transactions.iter().map(|it| it.invoke_ns).max()?, None)));
     let time = |it: &&findings::Finding| Some((it.at_ns?, None));

@@ -50,7 +50,7 @@ pub struct Head {
     /// The number of attempts before a plan counts as one that does not fail.
     pub attempts_per_step: u32,
     /// The failure of the plan's run.
-    #[serde(deserialize_with = "crate::compat::failure_or_anomalies")]
+    #[serde(deserialize_with = "super::migrate::wanted")]
     pub wanted: Failure,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     clue: Option<Clue>,
@@ -68,7 +68,7 @@ pub struct Wanted {
 
 impl Wanted {
     /// Returns a failure of a plan's run.
-    pub fn of(sought: Sought, plan: &Plan, run: &judge::Assessment) -> Self {
+    pub fn of(sought: Sought, plan: &Plan, run: &judge::Verdict) -> Self {
         Self { clue: Clue::of(plan, run, &sought.failure), sought }
     }
 }

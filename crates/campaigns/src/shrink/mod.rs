@@ -12,6 +12,7 @@ pub(crate) mod episodes;
 mod guesses;
 pub(crate) mod journal;
 mod leaps;
+mod migrate;
 mod needed_rounds;
 mod odds;
 mod plan_hash;

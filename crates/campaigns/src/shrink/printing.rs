@@ -70,7 +70,7 @@ pub fn result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Camp
     if let Some(Attempt { run, judged: Ok(judged), troubles }) = &evidence {
         let repeat = format!("jepsen-tikv {replay}");
         if target.virtual_time {
-            let judged = judge::assess_recorded(run, &Judging::default());
+            let judged = judge::check_recorded(run, &Judging::default());
             conclude_with(run, judged, troubles, &repeat, Output::default())?;
         } else {
             let report = run.html().is_file().then(|| shown_path(&run.html()));

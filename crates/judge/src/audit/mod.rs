@@ -22,7 +22,7 @@ pub use snapshots::FAILED_SNAPSHOT;
 pub use summary::Audit;
 
 use crate::{
-    Assessment, Details,
+    Verdict,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     ended_processes::quoted,
     excuses::{Claim, Premise},
@@ -38,16 +38,16 @@ use text::words::seconds;
 
 const NS_PER_MS: u64 = 1_000_000;
 
-impl Assessment {
+impl Verdict {
     /// Returns false if a round's audit ended with a discrepancy, even one that is only a warning.
     pub fn came_to_rest(&self) -> bool {
-        self.details.audit.as_ref().is_none_or(|it| !it.has_discrepancy)
+        self.audit.as_ref().is_none_or(|it| !it.has_discrepancy)
     }
 
     /// Says why the audit that a run owed decided nothing: no part examined anything, or one ended
     /// without a result. Returns `None` if it owed none, or if the audit passed or failed.
     pub fn undecided_audit(&self) -> Option<String> {
-        let Details { checks, findings, excused, audit, .. } = &self.details;
+        let Self { checks, findings, excused, audit, .. } = self;
         checks.iter().find(|it| it.check == NAME)?.obliged.as_ref()?;
         let own = || findings.iter().filter(|it| it.check == NAME);
         if own().any(|it| it.severity.is_failure()) {
@@ -116,23 +116,23 @@ impl Check for AuditCheck {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
-        let mut outcome = self.check_parts(facts, details);
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+        let (mut outcome, mut audit) = self.check_parts(facts);
         if let Some(why) = &self.unread_log {
             let sentence = format!("a log was not searched for failed snapshots: {}", quoted(why));
             outcome.claims.push(gap(sentence));
         }
-        self.snapshots.finish(&mut outcome, details);
-        outcome
+        self.snapshots.finish(&mut outcome, &mut audit);
+        outcome.reporting(|verdict| verdict.audit = audit)
     }
 }
 
 impl AuditCheck {
-    fn check_parts(&self, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn check_parts(&self, facts: &Facts<'_>) -> (Outcome, Option<Audit>) {
         let is_required = self.obliged(facts.header).is_some();
         let Some(timers) = &self.timers else {
             let lack = || gap("the history lacks the results of the audit".into());
-            return Outcome::claiming(is_required.then(lack));
+            return (Outcome::claiming(is_required.then(lack)), None);
         };
         let (mut audit, mut outcome) = (Audit::default(), Outcome::default());
         for recorded in &self.reports {
@@ -192,8 +192,7 @@ impl AuditCheck {
         if let Some(part) = parts.iter().copied().find(is_absent).filter(|_| is_required) {
             outcome.claims.push(gap(format!("the history lacks the audit of {}", part.name())));
         }
-        details.audit = Some(audit);
-        outcome
+        (outcome, Some(audit))
     }
 }
 

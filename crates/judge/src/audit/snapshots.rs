@@ -4,10 +4,10 @@
 //! damaged or lost between two stores, which is a violation.
 
 use super::{
-    known_snapshots,
+    Audit, known_snapshots,
     record::{Discrepancy, FailedSnapshot},
 };
-use crate::{Details, check::Outcome, ended_processes::quoted, observers::violation};
+use crate::{check::Outcome, ended_processes::quoted, observers::violation};
 use findings::{Finding, Kind, Subject};
 use histories::{FaultEvent, FaultStep};
 use std::collections::BTreeSet;
@@ -59,9 +59,9 @@ impl Snapshots {
     }
 
     /// Adds a finding for each failure, or a warning if the nemesis can have caused it.
-    pub fn finish(self, outcome: &mut Outcome, details: &mut Details) {
+    pub fn finish(self, outcome: &mut Outcome, audit: &mut Option<Audit>) {
         for (failed, at_ns) in self.failed {
-            let audit = details.audit.get_or_insert_default();
+            let audit = audit.get_or_insert_default();
             if self.has_flipped_bit || self.faulty_disks.contains(&failed.store) {
                 audit.warnings.push(format!("damage after a disk fault: {failed}"));
             } else {

@@ -2,8 +2,8 @@
 
 use super::Part;
 use crate::{
-    Assessment,
     RunVerdict::{Invalid, Stuck, Unknown, Valid},
+    Verdict,
     checks::samples::{Run, Sample, exit, liveness, nemesis, traffic},
 };
 use findings::{Gap, Kind};
@@ -39,7 +39,7 @@ fn change(before: Option<&str>, after: Option<&str>, has_ttl: bool) -> Vec<Value
     report(Part::EarlierData, &json!({ "compared": { "count": 9, "changes": [it] } }), None)
 }
 
-fn round(events: &[Value]) -> Assessment {
+fn round(events: &[Value]) -> Verdict {
     at_rest(6_000).with(&traffic()).with(events).assess()
 }
 
@@ -64,8 +64,8 @@ fn only_a_guaranteed_flaw_that_outlasts_its_bound_fails() {
         ("idle-pd", 99, Valid),
     ] {
         let assessed = round(&report(Part::Census, &lasting(flaw, seconds), None));
-        assert_eq!((assessed.verdict(), assessed.came_to_rest()), (verdict, false), "{flaw}");
-        let warnings = assessed.details.audit.expect("an audit").warnings;
+        assert_eq!((assessed.result(), assessed.came_to_rest()), (verdict, false), "{flaw}");
+        let warnings = assessed.audit.expect("an audit").warnings;
         assert_eq!(warnings.len(), usize::from(verdict == Valid), "{flaw}");
     }
 }
@@ -74,9 +74,9 @@ fn only_a_guaranteed_flaw_that_outlasts_its_bound_fails() {
 fn a_stray_replica_proves_nothing_under_long_timers_starvation_or_a_crash() {
     let stray = |doubt| report(Part::Census, &lasting("stray-replica", 99), doubt);
     let slow = at_rest(7_200_000).with(&traffic()).with(&stray(None)).assess();
-    assert_eq!((slow.verdict(), slow.came_to_rest()), (Valid, false));
+    assert_eq!((slow.result(), slow.came_to_rest()), (Valid, false));
     let starved = round(&stray(Some("the tester stalled")));
-    assert!(starved.verdict() == Unknown && starved.has(Kind::DoubtfulStall));
+    assert!(starved.result() == Unknown && starved.has(Kind::DoubtfulStall));
     assert!(!round(&[stray(None), exit(650, "crash", "boom")].concat()).has(Kind::Stall));
 }
 
@@ -111,7 +111,7 @@ fn a_search_of_administration_owes_every_order_and_fails_if_pd_ignores_one() {
     ] {
         let header = json!({ "audit": true, "workload-admin": true });
         let assessed = Run::new(header, &[&earlier, &events, &end]).assess();
-        assert_eq!(assessed.verdict(), verdict, "{events:?}");
+        assert_eq!(assessed.result(), verdict, "{events:?}");
     }
 }
 
@@ -119,7 +119,7 @@ fn a_search_of_administration_owes_every_order_and_fails_if_pd_ignores_one() {
 fn only_a_traced_watermark_is_the_known_bug() {
     for (flaw, is_new) in [("overlapped-rollback", false), ("stopped-replica", true)] {
         let assessed = round(&report(Part::Watermark, &lasting(flaw, 99), None));
-        assert_eq!(assessed.findings()[0].is_new_failure(), is_new, "{flaw}");
+        assert_eq!(assessed.findings[0].is_new_failure(), is_new, "{flaw}");
     }
 }
 
@@ -131,24 +131,24 @@ fn a_changed_key_is_named_unless_its_ttl_explains_the_change() {
         (Some("a"), Some("b"), "altered key", Invalid),
     ] {
         let assessed = round(&change(before, after, false));
-        assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Invalid, false));
-        let found = &assessed.findings()[0];
+        assert_eq!((assessed.result(), assessed.came_to_rest()), (Invalid, false));
+        let found = &assessed.findings[0];
         assert_eq!(found.name, name);
         assert!(found.sentence.contains(" key k of an earlier round"), "{}", found.sentence);
-        assert_eq!(round(&change(before, after, true)).verdict(), with_ttl, "{name}");
+        assert_eq!(round(&change(before, after, true)).result(), with_ttl, "{name}");
     }
 }
 
 #[test]
 fn a_failed_look_makes_a_round_unknown_and_an_ordinary_run_only_reports() {
     let blind = report(Part::Census, &json!({ "unchecked": "no response" }), None);
-    assert_eq!(round(&blind).verdict(), Unknown);
+    assert_eq!(round(&blind).result(), Unknown);
     let hole = report(Part::Placement, &lasting("hole", 99), None);
     let mut ordinary = at_rest(6_000).with(&[traffic(), blind, hole].concat());
     ordinary.header.clear();
     let assessed = ordinary.assess();
-    assert_eq!((assessed.verdict(), assessed.came_to_rest()), (Valid, true));
-    assert_eq!(assessed.details.audit.expect("an audit").notes.len(), 2);
+    assert_eq!((assessed.result(), assessed.came_to_rest()), (Valid, true));
+    assert_eq!(assessed.audit.expect("an audit").notes.len(), 2);
 }
 
 #[test]
@@ -169,13 +169,13 @@ fn a_failed_snapshot_is_a_violation_unless_a_disk_fault_or_the_machine_explains_
     ] {
         // An ordinary run, whose cluster was not healthy enough for the other parts.
         let assessed = Run::default().with(&traffic()).with(&events).assess();
-        assert_eq!(assessed.verdict(), verdict, "{events:?}");
-        let audit = assessed.details.audit.expect("an audit");
+        assert_eq!(assessed.result(), verdict, "{events:?}");
+        let audit = assessed.audit.expect("an audit");
         assert_eq!((audit.failed_snapshots[0].store, audit.failed_snapshots[0].region), (4, 7));
         assert_eq!(audit.warnings.len(), usize::from(verdict == Valid));
     }
     let unread = nemesis(700, "audit", json!({ "unread-log": "store-4: permission denied" }));
-    assert_eq!(round(&unread).verdict(), Unknown);
+    assert_eq!(round(&unread).result(), Unknown);
 }
 
 #[test]
@@ -192,8 +192,8 @@ fn a_cluster_that_never_comes_to_rest_is_tolerated_only_on_a_starved_machine() {
     for flaw in ["stray-replica", "wrong-replica", "hole", "stopped-replica"] {
         for (doubt, gap) in [(None, Gap::Unexplained), (Some("the tester stalled"), Gap::Starved)] {
             let assessed = round(&report(Part::Census, &lasting(flaw, 5), doubt));
-            assert_eq!((assessed.verdict(), Gap::of(assessed.findings()).0), (Unknown, gap));
-            assert!(!assessed.is_vacuous(), "{flaw}");
+            assert_eq!((assessed.result(), Gap::of(&assessed.findings).0), (Unknown, gap));
+            assert!(!assessed.has_gap(), "{flaw}");
             assert!(assessed.undecided_audit().is_some_and(|it| it.contains("never came to rest")));
         }
     }
@@ -205,7 +205,7 @@ fn a_known_stall_that_ends_the_polling_leaves_no_unexplained_gap() {
     let other = lasting("stopped-replica", 5)["polled"]["left"][0].clone();
     seen["polled"]["left"].as_array_mut().expect("a list").push(other);
     let assessed = round(&report(Part::Watermark, &seen, None));
-    assert_eq!((assessed.verdict(), Gap::of(assessed.findings()).0), (Stuck, Gap::TooShort));
+    assert_eq!((assessed.result(), Gap::of(&assessed.findings).0), (Stuck, Gap::TooShort));
 }
 
 #[test]

@@ -9,7 +9,7 @@ use findings::{Kind, Severity, Standing, standing};
 use serde_json::json;
 
 fn kinds(run: &Run) -> Vec<Kind> {
-    run.assess().findings().iter().map(|it| it.kind).collect()
+    run.assess().findings.iter().map(|it| it.kind).collect()
 }
 
 #[test]
@@ -26,7 +26,7 @@ fn an_exit_explains_only_the_stalls_that_follow_it() {
     ] {
         let run = stalled.clone().with(&samples::exit(at_s, kind, "a message"));
         assert_eq!(kinds(&run), expected, "{kind} at {at_s} s");
-        let violations = run.assess().details.liveness.expect("checked").violations;
+        let violations = run.assess().liveness.expect("checked").violations;
         assert_eq!(violations.len(), expected.len() - 1, "{kind} at {at_s} s");
     }
     let mut elsewhere = samples::exit(50, "crash", "a message");
@@ -50,7 +50,7 @@ fn a_store_that_was_restarted_explains_neither_a_late_stall_nor_a_dead_cluster()
         run.header.insert("raft-faults".into(), true.into());
         run.with(&nemesis(500, "raft-faults", report))
     };
-    let standing = |run: Run| standing(run.assess().findings());
+    let standing = |run: Run| standing(&run.assess().findings);
     assert_eq!(standing(with_raft_faults(Some(60))), Standing::Known);
     assert_eq!(standing(with_raft_faults(Some(200))), Standing::Failed);
     let unhealthy = nemesis(600, "not-whole", json!({ "missing": "2 of 3 stores are up" }));
@@ -73,9 +73,9 @@ fn one_episode_that_did_not_end_is_enough_and_no_known_bug_excuses_it() {
         (json!({ "episodes": 0 }), Standing::Undecided),
     ] {
         let run = samples::episodes(totals.clone()).with(&traffic());
-        assert_eq!(run.assess().verdict() == RunVerdict::Valid, expected == Standing::Known);
+        assert_eq!(run.assess().result() == RunVerdict::Valid, expected == Standing::Known);
         let assessed = run.with(&samples::episode("foreign-rollback")).assess();
-        assert_eq!(standing(assessed.findings()), expected, "{totals}");
+        assert_eq!(standing(&assessed.findings), expected, "{totals}");
     }
 }
 
@@ -86,9 +86,9 @@ fn the_symptom_of_a_known_bug_is_new_on_a_version_that_cannot_have_it() {
         let mut run = run.with(&samples::episode("flushed-lock-over-write"));
         run.header.insert("versions".into(), json!([{ "component": "tikv", "version": version }]));
         let assessed = run.assess();
-        assert_eq!(assessed.findings()[0].known.as_deref(), expected);
-        assert_eq!(assessed.findings()[0].identity, "episode/flushed-lock-over-write");
-        let report = &assessed.details.interleavings.as_ref().expect("episodes").findings[0];
+        assert_eq!(assessed.findings[0].known.as_deref(), expected);
+        assert_eq!(assessed.findings[0].identity, "episode/flushed-lock-over-write");
+        let report = &assessed.interleavings.as_ref().expect("episodes").findings[0];
         assert_eq!(report.known.as_deref(), expected);
         assert_eq!(
             report.cause.as_ref().is_some_and(|it| it.starts_with("As in ")),
@@ -101,7 +101,7 @@ fn the_symptom_of_a_known_bug_is_new_on_a_version_that_cannot_have_it() {
 fn the_crash_of_an_episode_excuses_only_the_exit_with_its_message() {
     let run = samples::episodes(json!({ "episodes": 1 })).with(&traffic());
     let run = run.with(&samples::episode("flushed-lock-panic"));
-    let episode = run.assess().findings()[0].clone();
+    let episode = run.assess().findings[0].clone();
     assert_eq!(
         (episode.severity, episode.known.as_deref()),
         (Severity::Crash, Some("flushed-lock-panic"))
@@ -115,7 +115,7 @@ fn the_crash_of_an_episode_excuses_only_the_exit_with_its_message() {
         let mut exit = samples::exit(399, "crash", message);
         exit[1]["value"]["diagnosis"]["location"] = location.into();
         exit[0]["value"] = exit[1]["value"].clone();
-        assert_eq!(standing(run.clone().with(&exit).assess().findings()), expected, "{message}");
+        assert_eq!(standing(&run.clone().with(&exit).assess().findings), expected, "{message}");
     }
 }
 
@@ -126,8 +126,8 @@ fn replicas_that_were_not_all_compared_are_unknown() {
             json!({ "regions": 1, "replicas": 3, "keys": 5, "not-compared": [skipped] });
         let compared = nemesis(9, "replica-comparison", json!({ "comparison": comparison }));
         let assessed = Run::default().with(&traffic()).with(&compared).assess();
-        assert_eq!(assessed.verdict(), RunVerdict::Unknown);
-        assert!(!assessed.reasons().concat().contains('\n'));
+        assert_eq!(assessed.result(), RunVerdict::Unknown);
+        assert!(!assessed.reasons.concat().contains('\n'));
     }
 }
 
@@ -143,7 +143,7 @@ fn a_comparison_of_no_region_is_unknown_unless_each_had_one_replica() {
         let mut run =
             Run::default().with(&traffic()).with(&nemesis(9, "replica-comparison", comparison));
         run.header.insert("target".into(), format!("3 stores, {replicas}, profile fast").into());
-        assert_eq!(run.assess().verdict(), expected, "{replicas}");
+        assert_eq!(run.assess().result(), expected, "{replicas}");
     }
 }
 
@@ -168,9 +168,8 @@ fn merged_gets_are_known_only_in_a_run_that_was_made_for_them() {
         "versions": [{ "component": "tikv", "version": "8.5.7" }]
     });
     run.header = header.as_object().expect("an object").clone();
-    let known = |run: &Run| {
-        run.assess().details.of_kind(Kind::Isolation).next().expect("an anomaly").known.clone()
-    };
+    let known =
+        |run: &Run| run.assess().of_kind(Kind::Isolation).next().expect("an anomaly").known.clone();
     assert_eq!(known(&run).as_deref(), Some("merged-gets"));
     for (field, value) in
         [("concurrency", json!(63)), ("transactions", json!({})), ("versions", json!([]))]
@@ -185,31 +184,26 @@ fn merged_gets_are_known_only_in_a_run_that_was_made_for_them() {
 }
 
 #[test]
-#[expect(deprecated, reason = "it tests the released view")]
 fn failures_have_short_names_and_each_one_reason() {
     let of = |check: &str| {
         let sample = samples::all().iter().find(|it| it.check == check).expect("a sample");
         let assessed = complete(sample).with(&sample.violation).assess();
-        assert_eq!(assessed.reasons().len(), 1, "{:?}", assessed.reasons());
-        (
-            assessed.details.severity(),
-            assessed.failures_in_short(),
-            assessed.judgement.experiment.len(),
-        )
+        assert_eq!(assessed.reasons.len(), 1, "{:?}", assessed.reasons);
+        assert_eq!(assessed.scenario, []);
+        (assessed.severity(), Vec::from_iter(crate::failure_names(&assessed.findings)).join(", "))
     };
-    for (check, severity, short, repeated_for_old_readers) in [
-        ("operations", Severity::WrongData, "non-monotonic read, stale read on another key", 0),
-        ("liveness", Severity::Stall, "stuck (failover)", 0),
-        ("replicas", Severity::WrongData, "replica divergence", 0),
-        ("interleavings", Severity::WrongData, "foreign-rollback", 1),
-        ("raft-faults", Severity::WrongData, "two leaders", 1),
+    for (check, severity, short) in [
+        ("operations", Severity::WrongData, "non-monotonic read, stale read "),
+        ("liveness", Severity::Stall, "stuck (failover)"),
+        ("replicas", Severity::WrongData, "replica divergence"),
+        ("interleavings", Severity::WrongData, "foreign-rollback"),
+        ("raft-faults", Severity::WrongData, "two leaders"),
     ] {
-        assert_eq!(of(check), (Some(severity), short.to_owned(), repeated_for_old_readers));
+        assert_eq!(of(check), (Some(severity), short.to_owned()));
     }
 }
 
 #[test]
-#[expect(deprecated, reason = "it tests the released view")]
 fn each_symptom_of_an_episode_has_its_severity_and_a_leak_is_no_reason() {
     for (bug, severity, verdict) in [
         ("overlapped-rollback", Severity::Stall, RunVerdict::Stuck),
@@ -218,9 +212,8 @@ fn each_symptom_of_an_episode_has_its_severity_and_a_leak_is_no_reason() {
     ] {
         let run = samples::episodes(json!({ "episodes": 1 })).with(&traffic());
         let assessed = run.with(&samples::episode(bug)).assess();
-        assert_eq!((assessed.details.severity(), assessed.verdict()), (Some(severity), verdict));
-        assert_eq!(assessed.reasons().is_empty(), verdict == RunVerdict::Valid, "{bug}");
-        assert_eq!(assessed.judgement.experiment, [], "{bug}");
+        assert_eq!((assessed.severity(), assessed.result()), (Some(severity), verdict));
+        assert_eq!(assessed.reasons.is_empty(), verdict == RunVerdict::Valid, "{bug}");
     }
 }
 
@@ -236,7 +229,7 @@ fn only_a_replay_has_the_wrong_data_of_its_episode_in_the_history() {
             .with(&samples::transaction(2, "w", "2"))
             .with(&samples::transaction(3, "r", "1"));
         let assessed = run.with(&samples::episode("flushed-lock-over-write")).assess();
-        assert_eq!(standing(assessed.findings()), expected, "{totals}");
+        assert_eq!(standing(&assessed.findings), expected, "{totals}");
     }
 }
 
@@ -261,8 +254,7 @@ fn an_unhealthy_cluster_is_the_one_reason_for_what_is_missing_after_healing() {
     let promises = ["liveness", "replica-comparison", "change-feed"];
     run.header.extend(promises.map(|it| (it.to_owned(), true.into())));
     let checks = |run: &Run| {
-        let mut checks: Vec<_> =
-            run.assess().findings().iter().map(|it| it.check.clone()).collect();
+        let mut checks: Vec<_> = run.assess().findings.iter().map(|it| it.check.clone()).collect();
         checks.dedup();
         checks
     };
@@ -273,9 +265,9 @@ fn an_unhealthy_cluster_is_the_one_reason_for_what_is_missing_after_healing() {
 #[test]
 fn only_checks_that_were_obliged_or_covered_something_are_listed() {
     let assessed = Run::default().with(&traffic()).assess();
-    let listed: Vec<&str> = assessed.details.checks.iter().map(|it| &*it.check).collect();
+    let listed: Vec<&str> = assessed.checks.iter().map(|it| &*it.check).collect();
     assert_eq!(listed, ["operations", "traffic"]);
-    assert_eq!(assessed.details.checks[0].covered["operations"], 2);
+    assert_eq!(assessed.checks[0].covered["operations"], 2);
 }
 
 /// A transaction commits `a` at 11, and then a subscription resolves this timestamp so many times.
@@ -305,7 +297,7 @@ fn a_later_exit_does_not_explain_a_feed_that_stopped_and_a_cut_no_missed_change(
     }
     let mut cut = feed_resolving(101, 1);
     cut.header.insert("records-end".into(), true.into());
-    assert_eq!(cut.assess().findings()[0].identity, "violation/missed change");
+    assert_eq!(cut.assess().findings[0].identity, "violation/missed change");
 }
 
 #[test]
@@ -326,7 +318,7 @@ fn reports_of_episodes_list_leaks_last() {
     }
     let run = samples::episodes(json!({ "episodes": 2 })).with(&traffic());
     let assessed = run.with(&samples::episode("reflushed-value")).with(&second).assess();
-    let reports = assessed.details.interleavings.expect("episodes").findings;
+    let reports = assessed.interleavings.expect("episodes").findings;
     let names: Vec<_> = reports.iter().filter_map(|it| it.known.as_deref()).collect();
     assert_eq!(names, ["overlapped-rollback", "reflushed-value"]);
 }
@@ -361,8 +353,8 @@ fn ten_successes_for_each_client_are_enough() {
 
 #[test]
 fn the_report_of_each_observer_is_kept_under_its_name() {
-    let details = feed_resolving(101, 1).assess().details;
-    assert_eq!(details.observers().map(|it| it.0).collect::<Vec<_>>(), ["change-feed"]);
+    let verdict = feed_resolving(101, 1).assess();
+    assert_eq!(verdict.observers().map(|it| it.0).collect::<Vec<_>>(), ["change-feed"]);
 }
 
 #[test]
@@ -384,5 +376,5 @@ fn operations_of_every_outcome_are_covered() {
         }
         run = run.with(&write);
     }
-    assert_eq!(run.assess().details.checks[0].covered["operations"], 7);
+    assert_eq!(run.assess().checks[0].covered["operations"], 7);
 }

@@ -4,7 +4,6 @@
 //! [`ClientReport`].
 
 use crate::{
-    Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
 };
@@ -170,7 +169,7 @@ impl Check for ClientCheck {
         Some(Box::new(self.clone()))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         let result = |status, detail: &str| Requested::new(Topic::Setting, NAME, status, detail);
         let Some(report) = &self.report else {
             let absent = |_| result(Status::NotTested, "its recovery was not recorded");
@@ -254,8 +253,8 @@ mod tests {
             let report = json!({ "client": "c", "recovery": recovery, "exits": exits });
             let events = nemesis(9, super::FIELD, report.clone());
             let assessed = Run::new(json!({}), &[&traffic(), &events]).assess();
-            let own = assessed.details.requests.iter().find(|it| it.name == super::NAME);
-            assert_eq!((assessed.verdict(), own.expect("a result").result), expected, "{report}");
+            let own = assessed.requests.iter().find(|it| it.name == super::NAME);
+            assert_eq!((assessed.result(), own.expect("a result").result), expected, "{report}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! A run that `--fail-fast` stopped is never valid, even if its whole history has no failure.
 
 use crate::{
-    Details, OPERATIONS,
+    OPERATIONS, Verdict,
     check::{Check, Facts, Outcome, missing},
     ended_processes::quoted,
 };
@@ -51,10 +51,11 @@ impl Check for StopCheck {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, _: &Facts<'_>, details: &mut Details) -> Outcome {
-        let has_failed = details.findings.iter().any(|it| it.severity.is_failure());
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+        let Verdict { findings, excused, .. } = facts.verdict;
+        let has_failed = findings.iter().any(|it| it.severity.is_failure());
         // A crash that was noticed later may have replaced it.
-        let mut all = details.findings.iter().chain(&details.excused);
+        let mut all = findings.iter().chain(excused);
         let is_own = |it: &Finding| self.check.as_ref().is_none_or(|check| *check == it.check);
         let is_confirmed = has_failed && all.any(|it| it.severity.is_failure() && is_own(it));
         Outcome::of(self.reason.filter(|_| !is_confirmed).map(|why| {

@@ -2,7 +2,6 @@
 //! invalid, but never valid.
 
 use crate::{
-    Details,
     check::{Check, Facts, Outcome, announced, missing},
     ended_early::EndedEarly,
     ended_processes::quoted,
@@ -71,11 +70,11 @@ impl Check for EndCheck {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         let is_cut = self.obliged(facts.header).is_some() && !self.has_ended;
         let cut = "the history stops before the end of the run: the tester was killed, or the \
                    file was cut off";
-        let interrupted = facts.measured.ended_early().and_then(EndedEarly::finding);
+        let interrupted = facts.verdict.ended_early.and_then(EndedEarly::finding);
         let stopped =
             self.why_stopped.map(|why| missing(format!("stopped injecting faults: {why}")));
         let failed = self.why_failed.as_deref().map(internal_error);

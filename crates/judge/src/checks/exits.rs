@@ -1,7 +1,7 @@
 //! Processes that exited, a cluster that stayed unhealthy, and when each process was absent.
 
 use crate::{
-    Assessment, Details,
+    Verdict,
     check::{Check, Facts, Outcome},
     crashes::ServerCrash,
     excuses::{Claim, Premise, absence},
@@ -42,10 +42,10 @@ impl Check for ExitCheck {
         Some(Box::new(self.clone()))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         // No exit accounts for another process that hangs.
-        let hangs = facts.measured.not_whole().is_some_and(|it| !it.paused.is_empty());
-        Outcome::claiming(findings(facts.measured, Kind::Unhealthy).into_iter().map(|it| {
+        let hangs = facts.verdict.not_whole.as_ref().is_some_and(|it| !it.paused.is_empty());
+        Outcome::claiming(findings(facts.verdict, Kind::Unhealthy).into_iter().map(|it| {
             let may_follow = it.kind == Kind::Unhealthy && !hangs;
             Claim::new(it, may_follow.then_some(Premise::NoLoss { at_ns: self.unhealthy_ns }))
         }))
@@ -53,16 +53,16 @@ impl Check for ExitCheck {
 }
 
 /// Returns the findings of a run's exits, and one of this kind if it stayed unhealthy.
-pub(crate) fn findings(measured: &Assessment, kind: Kind) -> Vec<Finding> {
-    let exits = measured.ended_by_themselves();
+pub(crate) fn findings(measured: &Verdict, kind: Kind) -> Vec<Finding> {
+    let exits = &measured.ended_by_themselves;
     let others = exits.iter().filter(|it| it.finding().is_none()).map(|it| {
         Finding::new(Kind::Exit, "unexpected exit", it.reason())
             .about(Some(Subject::Process(it.process.clone())))
             .at(Some(it.at_ns))
     });
     let unhealthy =
-        measured.not_whole().map(|it| Finding::new(kind, "unhealthy cluster", it.reason()));
-    measured.crashes().iter().map(of_crash).chain(others).chain(unhealthy).collect()
+        measured.not_whole.as_ref().map(|it| Finding::new(kind, "unhealthy cluster", it.reason()));
+    measured.crashes.iter().map(of_crash).chain(others).chain(unhealthy).collect()
 }
 
 fn of_crash(crash: &ServerCrash) -> Finding {
@@ -82,6 +82,6 @@ impl Facts<'_> {
     /// When each process that exited was gone. An exit is a finding of its own, and a stall that
     /// it explains proves nothing more.
     pub(crate) fn exits(&self) -> impl Iterator<Item = Absence> {
-        self.measured.ended_by_themselves().iter().map(|it| absence(it, self.restarts_stores))
+        self.verdict.ended_by_themselves.iter().map(|it| absence(it, self.restarts_stores))
     }
 }

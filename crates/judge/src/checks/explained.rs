@@ -4,7 +4,7 @@ use super::{
     samples::{self, Run, nemesis, pair, traffic},
     tests::complete,
 };
-use crate::Assessment;
+use crate::Verdict;
 use findings::Kind;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -43,7 +43,7 @@ fn calls(all: &[&str]) -> Run {
     Run::default().with(&(2..).zip(all).flat_map(call).collect::<Vec<_>>())
 }
 
-fn failed_runs() -> Vec<Assessment> {
+fn failed_runs() -> Vec<Verdict> {
     let samples = samples::all().iter().filter(|it| !it.violation.is_empty());
     let mut runs: Vec<Run> = samples.map(|it| complete(it).with(&it.violation)).collect();
     let histories: [&[&str]; 8] = [
@@ -79,8 +79,8 @@ fn failed_runs() -> Vec<Assessment> {
 fn every_kind_of_failure_has_a_name_a_beginning_and_a_conclusion() {
     let mut explained = BTreeSet::new();
     for run in failed_runs() {
-        let all = run.explanations();
-        for finding in run.findings().iter().filter(|it| it.severity.is_failure()) {
+        let all = run.explained();
+        for finding in run.findings.iter().filter(|it| it.severity.is_failure()) {
             let it = all.iter().find(|it| it.findings.contains(&finding.identity));
             let it = it.unwrap_or_else(|| panic!("{finding:?} is not among {all:?}"));
             assert!(!it.plain_name.is_empty() && !it.conclusion.is_empty(), "{it:?}");
@@ -101,7 +101,7 @@ fn diverged(history: &[&str], copies: [&str; 3]) -> explain::Explanation {
     let comparison = json!({ "regions": 1, "replicas": 3, "keys": 1, "differing-keys": 1,
         "differences": [{ "region": 7, "key": "k", "leader": 1, "replicas": replicas }] });
     let compared = nemesis(30, "replica-comparison", json!({ "comparison": comparison }));
-    calls(history).with(&traffic()).with(&compared).assess().explanations()[0].clone()
+    calls(history).with(&traffic()).with(&compared).assess().explained()[0].clone()
 }
 
 #[test]

@@ -1,13 +1,13 @@
 //! The figures and names of a verdict, on small histories with one pause from 10 s to 20 s.
 
 use super::samples::{Run, nemesis, pair, pause, put, scan, traffic};
-use crate::{Assessment, RunVerdict, parts::Merged};
+use crate::{RunVerdict, Verdict, parts::Merged};
 use findings::Kind;
 use serde_json::{Value, json};
 
 const SECOND: u64 = 1_000_000_000;
 
-fn assess(header: Value, events: &[Vec<Value>]) -> Assessment {
+fn assess(header: Value, events: &[Vec<Value>]) -> Verdict {
     Run::new(header, &[]).with(&events.concat()).assess()
 }
 
@@ -37,7 +37,7 @@ fn a_fault_without_service_is_tested_by_attempts_during_it_and_a_success_after_i
         let election = nemesis(25, "leader-moved", json!({ "fault": 0 }));
         let events = [traffic(), pause(10, 20), election, operations];
         let it = assess(json!({ "nemesis": ["pause-leader"] }), &events);
-        let found = (it.faults()[0].seen.end_ns / SECOND, it.faults()[0].ok_during, it.verdict());
+        let found = (it.faults[0].seen.end_ns / SECOND, it.faults[0].ok_during, it.result());
         assert_eq!(found, (20, ok_during, expected), "{:?}", events[3]);
     }
 }
@@ -65,8 +65,8 @@ fn a_write_is_lost_only_if_the_older_state_is_read_after_healing() {
         let initial = older.map(|_| put(1, "k")).unwrap_or_default();
         let reads = [get(13, "k", older), get(14, "k", older)].concat();
         let events = [pause(10, 20), later, initial, write(11, "put", "new".into()), reads];
-        assert_eq!(assess(json!({}), &events).findings()[0].name, expected, "{:?}", events[1]);
-        assert_eq!(assess(json!({}), &events[1..]).findings()[0].name, "lost write");
+        assert_eq!(assess(json!({}), &events).findings[0].name, expected, "{:?}", events[1]);
+        assert_eq!(assess(json!({}), &events[1..]).findings[0].name, "lost write");
     }
 }
 
@@ -75,8 +75,8 @@ fn the_load_and_auxiliary_keys_are_counted_apart_also_in_parts() {
     let range = json!({ "key-count": { "start": "k", "end": "l", "one-more": "kz" } });
     let load = [put(1, "k1"), put(2, "k2")].concat();
     let it = assess(range, &[load, work(3, 9), put(4, "a"), get(5, "a", None), put(10, "kz")]);
-    let figures = |it: &Assessment| {
-        let keys = it.details.auxiliary_keys.expect("a range");
+    let figures = |it: &Verdict| {
+        let keys = it.auxiliary_keys.expect("a range");
         let puts = it.after_load()["put"].ok;
         [it.load_total().ok, puts, it.user_keys(), keys.total, keys.not_valid]
     };
@@ -93,8 +93,8 @@ fn the_load_and_the_final_reads_alone_are_no_test() {
         let during = ending(put(12, "a"), outcome, 12);
         let events = [load, work(10, 20), during, get(30, "a", Some("v"))];
         let it = assess(json!({ "concurrency": 1 }), &events);
-        assert_eq!(it.verdict(), expected);
-        assert_eq!(it.details.served_percent, Some(if outcome == "ok" { 100 } else { 20 }));
+        assert_eq!(it.result(), expected);
+        assert_eq!(it.served_percent, Some(if outcome == "ok" { 100 } else { 20 }));
     }
 }
 
@@ -102,15 +102,15 @@ fn the_load_and_the_final_reads_alone_are_no_test() {
 fn an_interrupted_run_is_unknown_unless_it_found_a_violation() {
     let early = nemesis(9, "ended-early", json!({ "after_ms": 1, "why": "interrupted" }));
     let it = assess(json!({}), &[traffic(), early.clone()]);
-    assert_eq!(it.findings().iter().map(|it| it.kind).collect::<Vec<_>>(), [Kind::Interrupted]);
-    assert_eq!((it.verdict(), it.is_vacuous()), (RunVerdict::Unknown, false));
+    assert_eq!(it.findings.iter().map(|it| it.kind).collect::<Vec<_>>(), [Kind::Interrupted]);
+    assert_eq!((it.result(), it.has_gap()), (RunVerdict::Unknown, false));
     let valid = it.without_interruption();
-    assert_eq!((valid.verdict(), valid.reasons().len()), (RunVerdict::Valid, 0));
+    assert_eq!((valid.result(), valid.reasons.len()), (RunVerdict::Valid, 0));
     let violated = assess(json!({}), &[put(1, "a"), get(2, "a", None), early]);
-    assert_eq!(violated.verdict(), RunVerdict::Invalid);
+    assert_eq!(violated.result(), RunVerdict::Invalid);
 
     let mut between_parts = Merged::default();
     between_parts.add_part(1, &valid, 1.0, 1_000);
     between_parts.interrupted(2_000);
-    assert_eq!(between_parts.assessment().verdict(), RunVerdict::Unknown);
+    assert_eq!(between_parts.assessment().result(), RunVerdict::Unknown);
 }

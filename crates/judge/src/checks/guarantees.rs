@@ -1,7 +1,7 @@
 //! The findings of scenarios, recovery, client calls, timestamps and workload invariants.
 
 use crate::{
-    Assessment,
+    Verdict,
     check::{OfFacts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
     experiment::{ExperimentResult, Weight},
@@ -22,7 +22,7 @@ pub(crate) const SCENARIO: OfFacts = OfFacts {
     name: SCENARIO_CHECK,
     obliged: |header| announced(header, "scenario", "the results of the scenario"),
     outcome: |facts| {
-        let results = facts.measured.scenario();
+        let results = &facts.verdict.scenario;
         Outcome::of(results.iter().filter_map(of_result)).covering("results", results.len() as u64)
     },
 };
@@ -31,23 +31,23 @@ pub(crate) const RECOVERY: OfFacts = OfFacts {
     name: "recovery",
     obliged: |header| announced(header, RECOVERY_FIELD, "the recovery after the faults"),
     outcome: |facts| {
-        let looks = u64::from(facts.measured.recovery().is_some());
-        Outcome::of(not_recovered(facts.measured)).covering("recoveries", looks)
+        let looks = u64::from(facts.verdict.recovery.is_some());
+        Outcome::of(not_recovered(facts.verdict)).covering("recoveries", looks)
     },
 };
 
 pub(crate) const CLIENT_CALLS: OfFacts = OfFacts {
     name: "client-calls",
     obliged: |_| None,
-    outcome: |facts| Outcome::of(endless_calls(facts.measured)),
+    outcome: |facts| Outcome::of(endless_calls(facts.verdict)),
 };
 
 pub(crate) const TIMESTAMPS: OfFacts = OfFacts {
     name: "timestamps",
     obliged: |header| announced(header, TIMESTAMPS_FIELD, "PD's timestamps"),
     outcome: |facts| {
-        let given = facts.measured.timestamps().map_or(0, |it| it.given);
-        Outcome::of(timestamps(facts.measured)).covering("timestamps", given)
+        let given = facts.verdict.timestamps.as_ref().map_or(0, |it| it.given);
+        Outcome::of(timestamps(facts.verdict)).covering("timestamps", given)
     },
 };
 
@@ -55,12 +55,12 @@ pub(crate) const TRANSACTIONS: OfFacts = OfFacts {
     name: "transactions",
     obliged: |header| announced(header, "transactions", "a read of each key after its last write"),
     outcome: |facts| {
-        let Some(seen) = facts.measured.transactions() else { return Outcome::default() };
+        let Some(seen) = facts.verdict.transactions.as_ref() else { return Outcome::default() };
         let claim = |it: Finding| {
             let is_unread = it.kind == Kind::MissingEvidence;
             Claim::new(it, is_unread.then_some(Premise::FINAL_READS))
         };
-        Outcome::claiming(invariant(facts.measured).into_iter().chain(gaps(seen)).map(claim))
+        Outcome::claiming(invariant(facts.verdict).into_iter().chain(gaps(seen)).map(claim))
             .covering("keys read again", seen.keys.saturating_sub(seen.unread))
             .covering("invariants", seen.promise.as_ref().map_or(0, |it| it.looks))
     },
@@ -76,25 +76,25 @@ pub(crate) fn of_result(ExperimentResult { weight, said }: &ExperimentResult) ->
     Some(Finding::new(kind, name, said))
 }
 
-pub(crate) fn not_recovered(measured: &Assessment) -> impl Iterator<Item = Finding> {
-    let sentences = measured.recovery().into_iter().flat_map(crate::recovery::Recovery::reasons);
+pub(crate) fn not_recovered(measured: &Verdict) -> impl Iterator<Item = Finding> {
+    let sentences = measured.recovery.iter().flat_map(crate::recovery::Recovery::reasons);
     sentences.map(|sentence| Finding::new(Kind::NotRecovered, "not recovered", sentence))
 }
 
-pub(crate) fn endless_calls(measured: &Assessment) -> impl Iterator<Item = Finding> {
-    measured.endless_calls().iter().map(|it| {
+pub(crate) fn endless_calls(measured: &Verdict) -> impl Iterator<Item = Finding> {
+    measured.endless_calls.iter().map(|it| {
         Finding::new(Kind::EndlessCalls, "endless calls", it.reason())
             .distinguished_by(&it.operation)
     })
 }
 
-pub(crate) fn timestamps(measured: &Assessment) -> Option<Finding> {
-    let sentence = measured.timestamps()?.reason()?;
+pub(crate) fn timestamps(measured: &Verdict) -> Option<Finding> {
+    let sentence = measured.timestamps.as_ref()?.reason()?;
     Some(Finding::new(Kind::Timestamps, "timestamps went back", sentence))
 }
 
-pub(crate) fn invariant(measured: &Assessment) -> Option<Finding> {
-    let sentence = measured.transactions()?.broken()?;
+pub(crate) fn invariant(measured: &Verdict) -> Option<Finding> {
+    let sentence = measured.transactions.as_ref()?.broken()?;
     Some(Finding::new(Kind::Invariant, "invariant violation", sentence))
 }
 

@@ -3,28 +3,26 @@
 //! Thousands of keys may fail alike. One finding stands for all of one name on one kind of key.
 
 use crate::{
+    OPERATIONS,
     check::{OfFacts, Outcome},
     key_kind::KeyKind,
 };
-use checker::{AnomalyKind, FindingKind, KeyCount, Validity, Verdict};
+use checker::{AnomalyKind, FindingKind, HistoryVerdict, KeyCount, Validity};
 use findings::{Finding, Kind, Subject};
 use histories::jsonl::Text;
 use std::collections::BTreeSet;
 
-/// The name of this check. Its reasons are the checker's own.
-pub const NAME: &str = "operations";
-
 pub(crate) const CHECK: OfFacts = OfFacts {
-    name: NAME,
+    name: OPERATIONS,
     obliged: |_| None,
     outcome: |facts| {
-        let count = facts.measured.operation_count();
-        Outcome::of(findings(facts.measured.checked())).covering("operations", count)
+        let count = facts.verdict.operation_count();
+        Outcome::of(findings(&facts.verdict.checked)).covering("operations", count)
     },
 };
 
 /// Returns the findings of the checker's verdict.
-pub fn findings(checked: &Verdict) -> Vec<Finding> {
+pub fn findings(checked: &HistoryVerdict) -> Vec<Finding> {
     let mut earliest: Vec<(Option<KeyKind>, Finding)> = Vec::new();
     for (key, finding) in wrong(checked) {
         let kind = key.map(KeyKind::of);
@@ -51,12 +49,12 @@ pub fn findings(checked: &Verdict) -> Vec<Finding> {
 }
 
 fn named(mut finding: Finding) -> Finding {
-    NAME.clone_into(&mut finding.check);
+    OPERATIONS.clone_into(&mut finding.check);
     finding
 }
 
 /// Returns every anomaly, with its key if it has one.
-pub(crate) fn wrong(checked: &Verdict) -> impl Iterator<Item = (Option<&Text>, Finding)> {
+pub(crate) fn wrong(checked: &HistoryVerdict) -> impl Iterator<Item = (Option<&Text>, Finding)> {
     let named = checked.findings.iter().map(|it| {
         let finding = Finding::new(kind_of(it.kind), it.kind.to_string(), &it.sentence);
         (Some(&it.key), finding.at(Some(it.invoke_ns)))
@@ -134,7 +132,7 @@ mod tests {
 
     #[test]
     fn the_earliest_finding_stands_for_its_name_on_each_kind_of_key() {
-        let checked = Verdict {
+        let checked = HistoryVerdict {
             validity: Validity::Invalid,
             findings: vec![
                 named("stale-read", "register:1", 7),
@@ -145,7 +143,7 @@ mod tests {
                 named("stale-read", "usertable:user1", 9),
             ],
             keys: vec![key("register:1", "invalid"), key("a", "invalid"), key("b", "valid")],
-            ..Verdict::default()
+            ..HistoryVerdict::default()
         };
         let found = findings(&checked);
         let found: Vec<_> = found.iter().map(|it| (&*it.name, json!(it.subject))).collect();
@@ -165,18 +163,18 @@ mod tests {
             "possibly_present": 0, "missing": ["a"], "unexpected": ["b"]
         });
         let scans = vec![serde_json::from_value(scan).expect("a scan")];
-        let of = |validity| Verdict { validity, ..Verdict::default() };
+        let of = |validity| HistoryVerdict { validity, ..HistoryVerdict::default() };
         let undecided = vec![key("a", "valid"), key("b", "unknown")];
         for (checked, expected) in [
             (of(Validity::Valid), &[][..]),
             (of(Validity::Unknown), &[Kind::Inconclusive]),
             (of(Validity::Invalid), &[Kind::NoOrder]),
             (
-                Verdict { keys: undecided, ..of(Validity::Invalid) },
+                HistoryVerdict { keys: undecided, ..of(Validity::Invalid) },
                 &[Kind::NoOrder, Kind::Inconclusive],
             ),
             (
-                Verdict { key_counts: scans, ..of(Validity::Invalid) },
+                HistoryVerdict { key_counts: scans, ..of(Validity::Invalid) },
                 &[Kind::MissingKey, Kind::UnexpectedKey],
             ),
         ] {

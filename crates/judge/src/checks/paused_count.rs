@@ -4,7 +4,6 @@
 //! This check demands that it happened. A wrong count is found by the check of the operations.
 
 use crate::{
-    Details,
     check::{Check, Facts, Outcome, announced, vacuous},
     key_count::{CountFinder, KeyCounts},
 };
@@ -64,7 +63,7 @@ impl Check for PausedCount {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         let Some((before, after)) = self.counts else {
             let uncounted = |_| vacuous("the keys were not counted while stores were paused");
             return Outcome::of(self.obliged(facts.header).map(uncounted));

@@ -1,7 +1,6 @@
 //! A transactional range delete removes every version and lock inside its range, and nothing outside.
 
 use crate::{
-    Details,
     check::{Check, Facts, Found as FoundSoFar, Outcome, announced},
     observers::violation,
 };
@@ -81,7 +80,7 @@ impl Check for RangeDeleteCheck {
         Some(Box::new(FoundSoFar(NAME, self.findings.clone())))
     }
 
-    fn finish(self: Box<Self>, _: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, _: &Facts<'_>) -> Outcome {
         Outcome::of(self.findings)
             .covering("ranges", self.ranges)
             .covering("locks in them", self.locks)
@@ -128,7 +127,7 @@ pub(crate) mod tests {
             let mut events = deleted(9, key, &found);
             events[1]["value"]["error"] = error.into();
             let assessed = Run::new(json!({}), &[&traffic(), &events]).assess();
-            assert_eq!(assessed.verdict(), verdict, "{error} {key} {found}");
+            assert_eq!(assessed.result(), verdict, "{error} {key} {found}");
         }
     }
 
@@ -145,7 +144,7 @@ pub(crate) mod tests {
             ("a", &json!({ "value": "w" }), Invalid),
         ] {
             let assessed = Run::new(json!({}), &[&traffic(), &deleted(9, key, found)]).assess();
-            assert_eq!(assessed.verdict(), verdict, "{key} {found}");
+            assert_eq!(assessed.result(), verdict, "{key} {found}");
         }
     }
 }

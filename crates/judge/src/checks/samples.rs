@@ -1,6 +1,6 @@
 //! For every check, a small history with complete evidence, and one that violates it.
 
-use crate::{Assessment, Judging, assess_file};
+use crate::{Judging, Verdict, check_history};
 use serde_json::{Value, json};
 use std::{path::Path, sync::LazyLock};
 
@@ -38,12 +38,12 @@ impl Run {
         self
     }
 
-    pub fn assess(&self) -> Assessment {
+    pub fn assess(&self) -> Verdict {
         self.assess_with(&Judging::default())
     }
 
-    pub fn assess_with(&self, judging: &Judging) -> Assessment {
-        assess_file(&self.write().path().join("history.jsonl"), judging).expect("well formed")
+    pub fn assess_with(&self, judging: &Judging) -> Verdict {
+        check_history(&self.write().path().join("history.jsonl"), judging).expect("well formed")
     }
 
     /// Returns its run directory.
@@ -351,6 +351,6 @@ fn a_count_must_lie_within_the_pause_and_does_not_replace_the_last_one() {
     ] {
         let header = json!({ "key-count": range, "paused-count": range });
         let assessed = Run::new(header, &events.map(Vec::as_slice)).with(&undo).assess();
-        assert_eq!(assessed.findings().first().map(|it| &*it.check), failing);
+        assert_eq!(assessed.findings.first().map(|it| &*it.check), failing);
     }
 }

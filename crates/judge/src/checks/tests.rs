@@ -1,7 +1,7 @@
 //! What must hold for every check, on its sample.
 
 use super::samples::{self, Run, Sample, traffic};
-use crate::{Assessment, RunVerdict};
+use crate::{RunVerdict, Verdict};
 use proptest::{collection::vec, prelude::*, test_runner::RngSeed};
 use std::{collections::BTreeSet, path::Path};
 
@@ -20,8 +20,8 @@ pub(super) fn complete(sample: &Sample) -> Run {
     sample.complete.clone().with(&sample.others)
 }
 
-fn failures(assessed: &Assessment) -> BTreeSet<String> {
-    let failures = assessed.findings().iter().filter(|it| it.severity.is_failure());
+fn failures(assessed: &Verdict) -> BTreeSet<String> {
+    let failures = assessed.findings.iter().filter(|it| it.severity.is_failure());
     failures.map(|it| format!("{} {} {:?}", it.check, it.identity, it.known)).collect()
 }
 
@@ -50,9 +50,9 @@ fn every_check_has_a_sample_and_says_what_it_is_obliged_to_see() {
 fn complete_evidence_is_valid_and_covered() {
     for sample in samples::all().iter().filter(|it| it.check != "scenario") {
         let assessed = complete(sample).assess();
-        assert_eq!(assessed.findings(), [], "{}", sample.check);
-        assert!(assessed.reasons().is_empty() && !assessed.is_vacuous(), "{}", sample.check);
-        let covered = assessed.details.checks.iter().find(|it| it.check == sample.check);
+        assert_eq!(assessed.findings, [], "{}", sample.check);
+        assert!(assessed.reasons.is_empty() && !assessed.has_gap(), "{}", sample.check);
+        let covered = assessed.checks.iter().find(|it| it.check == sample.check);
         let is_covered = covered.is_some_and(|it| it.obliged.is_some() && !it.covered.is_empty());
         assert_eq!(is_covered, !WITHOUT_EVIDENCE.contains(&sample.check), "{}", sample.check);
     }
@@ -63,13 +63,12 @@ fn a_check_without_its_evidence_makes_the_run_unknown_and_is_named() {
     for sample in samples::all().iter().filter(|it| !WITHOUT_EVIDENCE.contains(&it.check)) {
         let empty = Run { header: sample.complete.header.clone(), ..Run::default() };
         let assessed = empty.with(&sample.others).assess();
-        assert_eq!(assessed.verdict(), RunVerdict::Unknown, "{}", sample.check);
-        let own =
-            assessed.findings().iter().find(|it| it.check == sample.check).expect(sample.check);
-        assert!(assessed.reasons().contains(&own.reason()), "{}", sample.check);
-        let gaps = assessed.details.of_kind(findings::Kind::MissingEvidence);
+        assert_eq!(assessed.result(), RunVerdict::Unknown, "{}", sample.check);
+        let own = assessed.findings.iter().find(|it| it.check == sample.check).expect(sample.check);
+        assert!(assessed.reasons.contains(&own.reason()), "{}", sample.check);
+        let gaps = assessed.of_kind(findings::Kind::MissingEvidence);
         assert!(gaps.filter(|it| it.check == sample.check).count() <= 1, "{}", sample.check);
-        let coverage = assessed.details.checks.iter().find(|it| it.check == sample.check);
+        let coverage = assessed.checks.iter().find(|it| it.check == sample.check);
         // An unplayed scenario is recorded as a result that says so.
         let may_count = sample.check == "scenario";
         assert!(coverage.is_some_and(|it| it.covered.is_empty() || may_count), "{coverage:?}");
@@ -77,25 +76,12 @@ fn a_check_without_its_evidence_makes_the_run_unknown_and_is_named() {
 }
 
 #[test]
-#[expect(deprecated, reason = "it tests the released view")]
-fn a_violation_is_a_failure_of_its_check_for_old_and_new_readers_alike() {
+fn a_violation_is_a_failure_of_its_check() {
     for sample in samples::all().iter().filter(|it| !it.violation.is_empty()) {
-        let mut assessed = complete(sample).with(&sample.violation).assess();
-        let first = assessed.findings().first().expect(sample.check).clone();
+        let assessed = complete(sample).with(&sample.violation).assess();
+        let first = assessed.findings.first().expect(sample.check);
         assert!(first.check == sample.check && first.severity.is_failure(), "{first:?}");
-        let folder = tempfile::tempdir().expect("a directory");
-        let run = run_directory::RunDirectory::at(folder.path().to_owned());
-        assessed.write(&run.verdict(), crate::KeysListed::Remarkable).expect("written");
-        assert_eq!(Assessment::read(&run).expect("read").findings(), assessed.findings());
-        let (verdict, failure) = (assessed.verdict(), assessed.failure());
-        assert!(failure.is_some(), "{}", sample.check);
-        let released = Assessment::from(assessed.judgement);
-        assert_eq!(
-            (released.verdict(), released.failure()),
-            (verdict, failure),
-            "{}",
-            sample.check
-        );
+        assert!(assessed.failure().is_some(), "{}", sample.check);
     }
 }
 
@@ -135,7 +121,7 @@ proptest! {
             }
             // Subscriptions overlap, so only the feed's end is needed for certain.
             run.feed.truncate(removed[0].index(run.feed.len().max(1)));
-            let verdict = run.with(&sample.others).assess().verdict();
+            let verdict = run.with(&sample.others).assess().result();
             prop_assert_ne!(verdict, RunVerdict::Valid, "{}", sample.check);
         }
     }
@@ -159,7 +145,7 @@ proptest! {
         let assessed = all.assess();
         prop_assert_eq!(failures(&assessed), expected);
         for check in lacking {
-            prop_assert!(assessed.findings().iter().any(|it| it.check == check), "{}", check);
+            prop_assert!(assessed.findings.iter().any(|it| it.check == check), "{}", check);
         }
     }
 }

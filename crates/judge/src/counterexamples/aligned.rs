@@ -4,23 +4,23 @@
 //! explanation's key gets the counterexample of its example, and other keys that of their first
 //! wrong response.
 
-use crate::Assessment;
+use crate::Verdict;
 use checker::{History, Options, trace::KeyTrace};
 use std::collections::BTreeMap;
 
 pub(crate) fn align(
-    run: &mut Assessment,
+    run: &mut Verdict,
     history: &History,
     traces: &[KeyTrace<'_>],
     options: &Options,
 ) {
     // A merge expects the first keys of each shard.
-    let explanations = run.details.explanations.iter().filter(|_| run.shard().is_whole());
+    let explanations = run.explanations.iter().filter(|_| run.shard.is_whole());
     let examples: BTreeMap<_, _> = explanations
         .rev()
         .filter_map(|it| Some((it.key.clone()?, it.wrong()?.operation)))
         .collect();
-    let keys = &mut run.checked_mut().keys;
+    let keys = &mut run.checked.keys;
     for trace in traces {
         let Ok(place) = keys.binary_search_by(|it| it.key.0[..].cmp(trace.key)) else { continue };
         let (donor, wrong) = match (&keys[place].counterexample, examples.get(&keys[place].key)) {
@@ -47,6 +47,6 @@ pub(crate) fn align(
     }
     // This derives the checker's reasons again.
     let unlimited = Options { counterexamples_max: u32::MAX, ..*options };
-    let checked = run.checked_mut();
-    *checked = std::mem::take(checked).with_keys_of(checker::Verdict::default(), &unlimited);
+    let checked = &mut run.checked;
+    *checked = std::mem::take(checked).with_keys_of(checker::HistoryVerdict::default(), &unlimited);
 }

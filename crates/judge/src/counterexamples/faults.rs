@@ -1,6 +1,6 @@
 //! Adds the faults that may explain a counterexample to its events.
 
-use crate::Assessment;
+use crate::Verdict;
 use checker::Counterexample;
 use histories::{Event, EventRef, ReadError, Source, WhatRef, fault::field};
 use std::{collections::BTreeSet, ops::RangeInclusive};
@@ -17,17 +17,17 @@ struct Nearby {
 }
 
 impl Nearby {
-    fn of(assessment: &Assessment, found: &Counterexample) -> Self {
+    fn of(assessment: &Verdict, found: &Counterexample) -> Self {
         let times = || found.events.iter().map(|it| it.time_ns);
         let is_invoke = |it: &&Event| matches!(it.what, histories::What::Invoke(_));
         let invoked = found.events.iter().filter(is_invoke).map(|it| it.time_ns).max();
         let from_ns = invoked.unwrap_or(0).saturating_sub(BEFORE_NS);
         let to_ns = times().max().unwrap_or(0);
-        let near = assessment.faults().iter().map(|it| &it.seen).filter(|it| {
+        let near = assessment.faults.iter().map(|it| &it.seen).filter(|it| {
             it.begin_ns <= to_ns && from_ns <= it.end_ns
                 || times().any(|at_ns| (it.begin_ns..=it.end_ns).contains(&at_ns))
         });
-        let others = || assessment.details.nemesis.iter().map(|it| it.at_ns);
+        let others = || assessment.nemesis.iter().map(|it| it.at_ns);
         let foreign = others().next().map(|_| {
             others().rfind(|at_ns| *at_ns <= from_ns).unwrap_or(from_ns)
                 ..=others().find(|at_ns| *at_ns > to_ns).unwrap_or(to_ns)
@@ -62,7 +62,7 @@ impl Nearby {
 /// Returns copies of counterexamples with the faults that were active during their operations, or
 /// shortly before the last. `open` opens the history again, if that is possible.
 pub fn with_faults(
-    assessment: &Assessment,
+    assessment: &Verdict,
     found: &[&Counterexample],
     open: impl FnOnce() -> Option<Source>,
 ) -> Vec<Counterexample> {

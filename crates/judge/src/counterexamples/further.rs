@@ -1,14 +1,14 @@
 //! Adds to the drawing of an anomaly the transactions that only its explanation needs, such as the
 //! reader that proves a broken rule.
 
-use crate::Assessment;
+use crate::Verdict;
 use checker::Drawn;
 use explain::Part;
 
-pub(crate) fn draw(run: &mut Assessment) {
+pub(crate) fn draw(run: &mut Verdict) {
     let has_further = |it: &&explain::Explanation| !it.protocol.further.is_empty();
-    let Some(failure) = run.details.explanations.iter().find(has_further).cloned() else { return };
-    let Some(verdict) = &mut run.checked_mut().transactions else { return };
+    let Some(failure) = run.explanations.iter().find(has_further).cloned() else { return };
+    let Some(verdict) = &mut run.checked.transactions else { return };
     let Some(own) = failure.protocol.anomaly.and_then(|at| verdict.ranked().get(at).copied())
     else {
         return;

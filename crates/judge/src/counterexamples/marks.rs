@@ -1,14 +1,14 @@
 //! Moves the mark in the drawing of a transaction anomaly to the transaction that broke a rule.
 //! The checker marks the first that missed a write, which may have been right to miss it.
 
-use crate::Assessment;
+use crate::Verdict;
 
 const MARK: &str = " ✗";
 
-pub(crate) fn move_to_wrong_transactions(run: &mut Assessment) {
-    let wrong = run.details.explanations.iter().flat_map(|it| &it.protocol.wrong_transactions);
+pub(crate) fn move_to_wrong_transactions(run: &mut Verdict) {
+    let wrong = run.explanations.iter().flat_map(|it| &it.protocol.wrong_transactions);
     let wrong: Vec<u64> = wrong.map(|it| it.operation).collect();
-    let anomalies = run.checked_mut().transactions.iter_mut().flat_map(|it| &mut it.anomalies);
+    let anomalies = run.checked.transactions.iter_mut().flat_map(|it| &mut it.anomalies);
     for found in anomalies.map(|it| &mut it.counterexample).filter(|_| !wrong.is_empty()) {
         let place = wrong.iter().find_map(|own| found.operations.iter().position(|it| it == own));
         if place.map(|at| found.operations[at]) != found.about {

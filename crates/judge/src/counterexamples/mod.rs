@@ -14,12 +14,12 @@ mod faults;
 pub(crate) mod further;
 pub(crate) mod marks;
 
-#[expect(deprecated, reason = "their released paths")]
-pub use crate::compat::counterexamples::{all, lines, title, write};
 pub use faults::with_faults;
 
-use crate::{Assessment, JudgeError, Places, transaction_evidence::Involved};
-use checker::{Anomalous, AnomalyKind, Counterexample, Dependency, Finding, KeyVerdict, Verdict};
+use crate::{JudgeError, Places, Verdict, transaction_evidence::Involved};
+use checker::{
+    Anomalous, AnomalyKind, Counterexample, Dependency, Finding, HistoryVerdict, KeyVerdict,
+};
 use histories::{Header, Source, import::FilePosition, jsonl};
 use run_directory::{OutputKind, plain_file::Fresh};
 use serde_json::json;
@@ -36,14 +36,14 @@ const FINDINGS_MAX: usize = 3;
 
 /// The first counterexamples as lines: each with its drawing, a sentence on the marked operation,
 /// and the kinds of anomalies of the drawn operations.
-pub fn drawn(judged: &Assessment) -> Vec<String> {
+pub fn drawn(judged: &Verdict) -> Vec<String> {
     let mut lines = Vec::new();
-    for key in judged.checked().keys.iter().filter(|key| is_invalid(key)).take(DRAWN_MAX) {
+    for key in judged.checked.keys.iter().filter(|key| is_invalid(key)).take(DRAWN_MAX) {
         let Some(found) = &key.counterexample else { continue };
         lines.push(String::new());
         lines.push(format!("key {}:", key.key));
         lines.extend(found.drawing.iter().map(|line| format!("  {line}")));
-        lines.extend(places(found, judged.places()).map(|places| format!("  {places}")));
+        lines.extend(places(found, &judged.places).map(|places| format!("  {places}")));
         lines.extend(size_note(found).map(|note| format!("  {note}")));
         lines.push(format!("  {}", found.sentence));
         // The last operation of a finding is the one that shows it.
@@ -52,7 +52,7 @@ pub fn drawn(judged: &Assessment) -> Vec<String> {
             (Some(about), operations) => operations.last() == Some(&about),
             (None, operations) => operations.iter().all(|event| found.operations.contains(event)),
         };
-        for finding in judged.checked().findings.iter().filter(is_drawn).take(FINDINGS_MAX) {
+        for finding in judged.checked.findings.iter().filter(is_drawn).take(FINDINGS_MAX) {
             let faults = match finding.faults.as_slice() {
                 [] => String::new(),
                 faults => format!(" (active faults: {})", faults.join(", ")),
@@ -60,14 +60,14 @@ pub fn drawn(judged: &Assessment) -> Vec<String> {
             lines.push(format!("  {}: {}{faults}", finding.kind, finding.sentence));
         }
     }
-    let transactions = judged.checked().transactions.iter();
+    let transactions = judged.checked.transactions.iter();
     for anomaly @ Anomalous { kind, counterexample: found, cycle } in
         transactions.flat_map(|it| it.ranked().into_iter().chain(&it.allowed)).take(DRAWN_MAX)
     {
         lines.push(String::new());
-        lines.push(format!("{}:", title_in(judged.checked(), *kind)));
+        lines.push(format!("{}:", title_in(&judged.checked, *kind)));
         lines.extend(found.drawing.iter().map(|line| format!("  {line}")));
-        lines.extend(places(found, judged.places()).map(|places| format!("  {places}")));
+        lines.extend(places(found, &judged.places).map(|places| format!("  {places}")));
         lines.extend(size_note(found).map(|note| format!("  {note}")));
         lines.push(format!("  {}", found.sentence));
         let involved = judged.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
@@ -78,7 +78,7 @@ pub fn drawn(judged: &Assessment) -> Vec<String> {
 }
 
 /// Returns the title of an anomaly of the checked transactions.
-pub fn title_in(checked: &Verdict, kind: AnomalyKind) -> String {
+pub fn title_in(checked: &HistoryVerdict, kind: AnomalyKind) -> String {
     checked.transactions.as_ref().map_or_else(|| kind.to_string(), |it| it.title(kind))
 }
 
@@ -107,7 +107,7 @@ pub fn cycle_line_with(cycle: &[Dependency], transactions: &[Involved]) -> Strin
 }
 
 /// The checker's counterexamples, each with the name of its key or anomaly.
-pub fn of(checked: &Verdict) -> Vec<(String, &Counterexample)> {
+pub fn of(checked: &HistoryVerdict) -> Vec<(String, &Counterexample)> {
     let of_key = |key: &'_ KeyVerdict| key.key.to_string();
     let keys = checked.keys.iter();
     let keys = keys.filter_map(|key| Some((of_key(key), key.counterexample.as_ref()?)));
@@ -119,35 +119,35 @@ pub fn of(checked: &Verdict) -> Vec<(String, &Counterexample)> {
 /// number. Each has [its faults](with_faults) from the history that `open` opens. None replaces one
 /// of `inputs`, or a file that is no counterexample.
 pub fn write_with_faults(
-    assessment: &Assessment,
+    assessment: &Verdict,
     directory: &Path,
     inputs: &[PathBuf],
     open: impl FnOnce() -> Option<Source>,
 ) -> Result<usize, JudgeError> {
-    let found: Vec<_> = of(assessment.checked()).into_iter().map(|it| it.1).collect();
+    let found: Vec<_> = of(&assessment.checked).into_iter().map(|it| it.1).collect();
     for ((of, name), found) in files(assessment).iter().zip(with_faults(assessment, &found, open)) {
         std::fs::create_dir_all(directory).map_err(|error| cannot(directory, error))?;
         let path = directory.join(name);
         OutputKind::Counterexample.check_path(&path, inputs)?;
-        write_one(of, &found, assessment.places(), &path).map_err(|error| cannot(&path, error))?;
+        write_one(of, &found, &assessment.places, &path).map_err(|error| cannot(&path, error))?;
     }
     Ok(found.len())
 }
 
 /// Returns the name of the file that one of an assessment's counterexamples is written to.
-pub fn file_of(judged: &Assessment, found: &Counterexample) -> Option<String> {
-    let index = of(judged.checked()).iter().position(|it| std::ptr::eq(it.1, found))?;
+pub fn file_of(judged: &Verdict, found: &Counterexample) -> Option<String> {
+    let index = of(&judged.checked).iter().position(|it| std::ptr::eq(it.1, found))?;
     Some(files(judged).swap_remove(index).1)
 }
 
 /// Returns the key or anomaly of each counterexample, and the name of its file.
-fn files(judged: &Assessment) -> Vec<(String, String)> {
+fn files(judged: &Verdict) -> Vec<(String, String)> {
     let mut taken = BTreeSet::new();
     let with_file = |(of, _): (String, _)| {
         let name = distinct(&file_name(&of), &mut taken);
         (of, format!("counterexample-{name}.jsonl"))
     };
-    of(judged.checked()).into_iter().map(with_file).collect()
+    of(&judged.checked).into_iter().map(with_file).collect()
 }
 
 /// The name, or that with the first number from 2 on that makes it another than those taken.

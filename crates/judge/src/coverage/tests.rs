@@ -1,7 +1,7 @@
 //! Small runs with known coverage.
 
 use super::*;
-use crate::{Judging, assess_file, logs::LogLine};
+use crate::{Judging, check_history, logs::LogLine};
 use serde_json::{Value, json};
 
 /// Judges a run of these lines: time in milliseconds, process, type, `f`, and the rest.
@@ -27,8 +27,8 @@ fn logged(lines: &[(u64, Value, &str, &str, Value)], samples: &[Value], log: &st
         let lines: Vec<String> = lines.iter().map(|line| format!("{line}\n")).collect();
         std::fs::write(run.path().join(name), lines.concat()).expect("written");
     }
-    let judged = assess_file(&run.path().join("history.jsonl"), &Judging::default());
-    judged.expect("well-formed").coverage().clone()
+    let judged = check_history(&run.path().join("history.jsonl"), &Judging::default());
+    judged.expect("well-formed").coverage.clone()
 }
 
 fn sample(ms: u64, region: &Value) -> Value {

@@ -3,8 +3,6 @@
 //! In: the unexpected exits of a history with their diagnoses, and its faults. Out: the exits that
 //! are failures of the system under test, grouped by signature. Reads no log.
 
-pub(crate) mod migrate;
-
 use crate::{FaultJudged, ended_processes::EndedByItself};
 use findings::signature;
 use histories::fault::{ExitDiagnosis, ExitKind};

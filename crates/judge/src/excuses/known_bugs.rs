@@ -5,7 +5,7 @@
 
 use super::Stage;
 use crate::{
-    Details, OPERATIONS,
+    OPERATIONS, Verdict,
     known::{
         DESTROY_RACE, FOLLOWER_READS, circumstances, destroyed_peer, lagging_leader,
         may_merge_gets, merged_gets, restores, stock_scans,
@@ -33,32 +33,37 @@ pub(crate) struct Operations<'a> {
 }
 
 /// Marks the findings that a registered bug excuses.
-pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, details: &mut Details) {
-    let mut run = circumstances(stage.header, stage.measured);
-    run.merges_gets |= operations.is_growing && may_merge_gets(stage.header, stage.measured);
-    trace_crashes(&mut details.findings);
-    for crash in details.findings.iter_mut().filter(|it| it.kind == Kind::Crash) {
-        if crash.detail().is_some_and(|it| destroyed_peer::explains(stage.measured, it)) {
-            crash.cause = Some(DESTROY_RACE.into());
+pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, verdict: &mut Verdict) {
+    let mut run = circumstances(stage.header, verdict);
+    run.merges_gets |= operations.is_growing && may_merge_gets(stage.header, verdict);
+    trace_crashes(&mut verdict.findings);
+    for index in 0..verdict.findings.len() {
+        let finding = &verdict.findings[index];
+        if finding.kind == Kind::Crash
+            && finding
+                .detail()
+                .is_some_and(|signature| destroyed_peer::explains(verdict, signature))
+        {
+            verdict.findings[index].cause = Some(DESTROY_RACE.into());
         }
     }
-    trace_replayed(details);
-    crate::known::busy_store::trace(details);
+    trace_replayed(verdict);
+    crate::known::busy_store::trace(verdict);
     if run.merges_gets {
-        operations.trace_merged_gets(&mut details.findings);
+        operations.trace_merged_gets(&mut verdict.findings);
     }
     // This bug is known only in its reproducer, so it never keeps a run going.
     if run.client == stock_scans::CLIENT && !operations.is_growing {
-        operations.trace_stock_scans(&mut details.findings);
+        operations.trace_stock_scans(&mut verdict.findings);
     }
     if stage.header.fields.contains_key(FOLLOWER_READS) {
-        operations.trace_lagging_leader(&mut details.findings);
+        operations.trace_lagging_leader(&mut verdict.findings);
     }
     if stage.header.fields.contains_key(restores::READ_PATHS) {
-        operations.trace_restores(stage.header, &mut details.findings);
+        operations.trace_restores(stage.header, &mut verdict.findings);
     }
-    known::mark(&mut details.findings, REGISTRY, &run);
-    update_episodes(details);
+    known::mark(&mut verdict.findings, REGISTRY, &run);
+    update_episodes(verdict);
 }
 
 impl Operations<'_> {
@@ -122,9 +127,9 @@ impl Operations<'_> {
 }
 
 /// Gives the reports of episodes the excuses of their findings.
-fn update_episodes(details: &mut Details) {
-    let Some(reports) = details.interleavings.as_mut().map(|it| &mut it.findings) else { return };
-    let of_episodes = details.findings.iter().filter(|it| it.kind == Kind::Episode);
+fn update_episodes(verdict: &mut Verdict) {
+    let Some(reports) = verdict.interleavings.as_mut().map(|it| &mut it.findings) else { return };
+    let of_episodes = verdict.findings.iter().filter(|it| it.kind == Kind::Episode);
     for (report, finding) in reports.iter_mut().zip(of_episodes) {
         report.known.clone_from(&finding.known);
         report.sentence.clone_from(&finding.sentence);
@@ -142,7 +147,7 @@ fn update_episodes(details: &mut Details) {
 /// A replay, unlike a search, also has its failed episodes in the history, where the checker finds
 /// their wrong data again. If one cause explains that of every episode, it explains these too,
 /// unless they show a value that no outcome of a transaction could give.
-fn trace_replayed(Details { findings, interleavings, .. }: &mut Details) {
+fn trace_replayed(Verdict { findings, interleavings, .. }: &mut Verdict) {
     let Some(run) = interleavings.as_ref().filter(|it| it.totals.situations == 0) else { return };
     let mut wrong = run.findings.iter().filter(|it| it.severity == episodes::Severity::WrongData);
     if let (Some(only), None) = (wrong.next(), wrong.next())

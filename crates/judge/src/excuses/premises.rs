@@ -1,7 +1,7 @@
 //! What a finding takes for granted, and the evidence that refutes each such premise.
 
 use super::Stage;
-use crate::{ended_processes::EndedByItself, traffic::Window};
+use crate::{Verdict, ended_processes::EndedByItself, traffic::Window};
 use findings::{
     Finding,
     excuse::{Excuse, Ground},
@@ -89,7 +89,7 @@ pub(crate) fn absence(exit: &EndedByItself, restarts_stores: bool) -> Absence {
 
 impl Stage<'_> {
     /// Returns the excuse that follows if a premise is false.
-    pub(super) fn refute(&self, premise: Premise, earlier: &[Finding]) -> Option<Excuse> {
+    pub(super) fn refute(&self, premise: Premise, verdict: &Verdict) -> Option<Excuse> {
         let is_gone = |it: &EndedByItself, at_ns| {
             absence(it, self.restarts_stores).covers(at_ns) == Some(true)
         };
@@ -103,27 +103,27 @@ impl Stage<'_> {
                 self.suspension(window).filter(|_| part.is_none())?
             }
             Premise::ServersUp { at_ns } => {
-                Ground::Exit.dismisses(self.exit(|it| is_gone(it, at_ns))?)
+                Ground::Exit.dismisses(first_exit(verdict, |it| is_gone(it, at_ns))?)
             }
             Premise::NoExitBefore { recorded_ns } => {
-                self.exit(|it| it.at_ns <= recorded_ns || is_gone(it, recorded_ns))?;
+                first_exit(verdict, |it| it.at_ns <= recorded_ns || is_gone(it, recorded_ns))?;
                 Ground::Exit.doubts("a server may have exited before that")
             }
             Premise::StoreUp { store } => {
                 let name = format!("store-{store}");
-                Ground::Exit.dismisses(self.exit(|it| it.process == name && is_gone(it, u64::MAX))?)
+                Ground::Exit.dismisses(first_exit(verdict, |it| {
+                    it.process == name && is_gone(it, u64::MAX)
+                })?)
             }
-            Premise::NoLoss { at_ns } => {
-                Ground::Exit.explains(self.exit(|it| is_gone(it, at_ns) && is_gone(it, u64::MAX))?)
-            }
-            Premise::Healthy => Ground::Unhealthy.dismisses(self.measured.not_whole()?.reason()),
+            Premise::NoLoss { at_ns } => Ground::Exit
+                .explains(first_exit(verdict, |it| is_gone(it, at_ns) && is_gone(it, u64::MAX))?),
+            Premise::Healthy => Ground::Unhealthy.dismisses(verdict.not_whole.as_ref()?.reason()),
             Premise::FullLength => {
-                let length = seconds(self.measured.ended_early()?.after_ms);
+                let length = seconds(verdict.ended_early?.after_ms);
                 Ground::EarlyEnd.dismisses(format!("the run ended early, after {length}"))
             }
-            Premise::NoFinding(is_reason) => {
-                Ground::OtherFinding.dismisses(earlier.iter().find(|it| is_reason(it))?.reason())
-            }
+            Premise::NoFinding(is_reason) => Ground::OtherFinding
+                .dismisses(verdict.findings.iter().find(|it| is_reason(it))?.reason()),
             Premise::Refuted(excuse) => excuse,
         })
     }
@@ -134,10 +134,10 @@ impl Stage<'_> {
             Ground::Suspension.doubts(format!("the tester was suspended for {}", seconds(ms)))
         })
     }
+}
 
-    /// Describes the first exit that fits.
-    fn exit(&self, fits: impl Fn(&EndedByItself) -> bool) -> Option<String> {
-        let exit = self.measured.ended_by_themselves().iter().find(|it| fits(it))?;
-        Some(format!("{} exited after {}", exit.process, seconds(exit.at_ns / 1_000_000)))
-    }
+/// Describes the first exit that fits.
+fn first_exit(verdict: &Verdict, fits: impl Fn(&EndedByItself) -> bool) -> Option<String> {
+    let exit = verdict.ended_by_themselves.iter().find(|exit| fits(exit))?;
+    Some(format!("{} exited after {}", exit.process, seconds(exit.at_ns / 1_000_000)))
 }

@@ -6,7 +6,7 @@ mod limits;
 mod runs;
 
 use crate::{
-    Assessment,
+    Verdict,
     checks::samples::{self, Run},
 };
 use findings::{
@@ -29,12 +29,12 @@ fn passes(findings: &[Finding]) -> bool {
 }
 
 /// Assesses a run as a nightly run does, which knows what it was started to show.
-fn assess(run: &Run, case: &Excused) -> Assessment {
+fn assess(run: &Run, case: &Excused) -> Verdict {
     let mut assessed = run.assess();
     let mut circumstances = assessed.circumstances();
     circumstances.client = run.header.get("client").and_then(|it| it.as_str()).unwrap_or("").into();
     circumstances.reproducer_of = Some(case.name.into());
-    known::mark(&mut assessed.details.findings, REGISTRY, &circumstances);
+    known::mark(&mut assessed.findings, REGISTRY, &circumstances);
     assessed
 }
 
@@ -42,14 +42,14 @@ fn assess(run: &Run, case: &Excused) -> Assessment {
 fn every_ground_and_every_known_bug_has_an_excused_run_with_its_evidence() {
     let (mut grounds, mut bugs) = (BTreeSet::new(), BTreeSet::new());
     for case in excused() {
-        let details = assess(&case.run, case).details;
-        assert!(!details.findings.iter().any(Finding::is_new_failure), "{}", case.name);
-        let all = details.findings.iter().chain(&details.excused);
+        let verdict = assess(&case.run, case);
+        assert!(!verdict.findings.iter().any(Finding::is_new_failure), "{}", case.name);
+        let all = verdict.findings.iter().chain(&verdict.excused);
         let excuses: Vec<_> = all.flat_map(|it| &it.excuses).collect();
         assert!(!excuses.is_empty(), "{}", case.name);
         assert!(excuses.iter().all(|it| !it.evidence.is_empty()), "{}", case.name);
         grounds.extend(excuses.iter().map(|it| it.ground));
-        bugs.extend(known_names(&details.findings).into_iter().map(str::to_owned));
+        bugs.extend(known_names(&verdict.findings).into_iter().map(str::to_owned));
     }
     assert_eq!(grounds, Ground::ALL.into());
     for bug in REGISTRY {
@@ -83,7 +83,7 @@ proptest! {
             for failure in failures.iter().filter(|it| !case.cannot_tell.contains(&it.name)) {
                 let mut run = case.run.clone().with(&failure.run.events);
                 run.header.extend(failure.run.header.clone());
-                let findings = assess(&run, case).details.findings;
+                let findings = assess(&run, case).findings;
                 let is_found = |it: &Finding| it.check == failure.check && it.is_new_failure();
                 prop_assert!(
                     findings.iter().any(is_found) && !passes(&findings),

@@ -152,7 +152,7 @@ fn two_stores(reads_ms: &[u64], after: &[&str], late_ms: u64, waited: bool) -> V
 }
 
 /// A run in which the second count lacks the extra key.
-pub(crate) fn failed() -> crate::Assessment {
+pub(crate) fn failed() -> crate::Verdict {
     let mut events = two_stores(&[2_500], &["k0", "k1"], 0, true);
     events.sort_by_key(|event| event.time_ns);
     let (file, header) = (
@@ -164,7 +164,7 @@ pub(crate) fn failed() -> crate::Assessment {
         writer.write(&Event { index, ..event }).expect("written");
     }
     writer.finish().expect("written");
-    crate::assess_file(file.path(), &crate::Judging::default()).expect("well formed")
+    crate::check_history(file.path(), &crate::Judging::default()).expect("well formed")
 }
 
 #[test]

@@ -3,13 +3,13 @@
 //! A restarted store is busy until each of its peers has heard from a leader, for up to five minutes.
 //! A learner that missed its removal never does. The audit's census shows such a peer.
 
-use crate::{Details, named::Named};
+use crate::{Verdict, named::Named};
 use findings::Kind;
 use liveness::Check;
 
-pub(crate) fn trace(details: &mut Details) {
-    let Some(audit) = &details.audit else { return };
-    let stalls = details.findings.iter_mut().filter(|it| it.kind == Kind::Stall);
+pub(crate) fn trace(verdict: &mut Verdict) {
+    let Some(audit) = &verdict.audit else { return };
+    let stalls = verdict.findings.iter_mut().filter(|it| it.kind == Kind::Stall);
     for it in stalls.filter(|it| it.name == Check::Busy.name()) {
         if Named::of(&it.sentence).stores.first().is_some_and(|it| audit.stale_stores.contains(it))
         {

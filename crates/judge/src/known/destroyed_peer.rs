@@ -3,7 +3,7 @@
 //! The race removes a region from a store's map of regions, and leaves its range. A neighbour's peer
 //! then follows that range, and panics. It needs the removal of a replica; regions split by themselves.
 
-use crate::{Assessment, crashes::signature_of};
+use crate::{Verdict, crashes::signature_of};
 use histories::fault::ExitDiagnosis;
 use nemesis::{Fault, Operation, Verb};
 
@@ -29,8 +29,8 @@ pub fn removes_replicas(fault: &Fault) -> bool {
 }
 
 /// Returns true if the bug can have caused every crash with this signature.
-pub(crate) fn explains(measured: &Assessment, wanted: &str) -> bool {
-    let removals = measured.faults().iter().map(|it| &it.seen);
+pub(crate) fn explains(measured: &Verdict, wanted: &str) -> bool {
+    let removals = measured.faults.iter().map(|it| &it.seen);
     let removals = removals.filter(|it| it.requested().is_some_and(|it| removes_replicas(&it)));
     let Some(since_ns) = removals.map(|it| it.begin_ns).min() else { return false };
     let fits = |(at_ns, it): (u64, &ExitDiagnosis)| {
@@ -38,7 +38,7 @@ pub(crate) fn explains(measured: &Assessment, wanted: &str) -> bool {
             && it.message.as_ref().is_some_and(|it| it.starts_with(MESSAGE))
             && it.location.as_ref().is_some_and(|it| it.contains(FILE))
     };
-    let exits = measured.ended_by_themselves().iter();
+    let exits = measured.ended_by_themselves.iter();
     let crashes = exits.filter_map(|it| Some((it.at_ns, it.finding()?)));
     let mut same = crashes.filter(|it| signature_of("tikv", it.1) == wanted).peekable();
     same.peek().is_some() && same.all(fits)

@@ -85,7 +85,7 @@ pub(crate) fn overlapped_rollback() -> Run {
 /// The name of the run's only failure, and the bug that excuses it.
 fn failure(run: &Run) -> (String, Option<String>) {
     let assessed = run.assess();
-    let all: Vec<_> = assessed.findings().iter().filter(|it| it.severity.is_failure()).collect();
+    let all: Vec<_> = assessed.findings.iter().filter(|it| it.severity.is_failure()).collect();
     let [found] = all[..] else { panic!("{all:#?}") };
     assert_eq!(found.evidence.is_empty(), found.known.is_none());
     (found.name.clone(), found.known.clone())

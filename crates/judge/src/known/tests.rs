@@ -46,7 +46,7 @@ pub(crate) fn merged_gets() -> Run {
 fn is_known(run: &Run) -> bool {
     let assessed = run.assess();
     assert!(assessed.has(Kind::Isolation));
-    assessed.details.of_kind(Kind::Isolation).all(|it| it.known.is_some())
+    assessed.of_kind(Kind::Isolation).all(|it| it.known.is_some())
 }
 
 #[test]
@@ -146,9 +146,9 @@ fn searched(totals: Value) -> Run {
 fn no_recorded_bug_excuses_a_phantom_in_its_replay_or_itself_once_it_is_declared_fixed() {
     for bug in episodes::KNOWN_BUGS {
         let run = searched(json!({ "episodes": 1 })).with(&samples::episode(bug.name));
-        assert!(findings::known_names(run.assess().findings()).contains(bug.name));
+        assert!(findings::known_names(&run.assess().findings).contains(bug.name));
         let fixed = run.assess().with_fixed(&[bug.name.into()]);
-        assert!(findings::known_names(fixed.findings()).is_empty(), "{}", bug.name);
+        assert!(findings::known_names(&fixed.findings).is_empty(), "{}", bug.name);
         assert!(!is_known(&run.with(&samples::transaction(3, "r", "ghost"))), "{}", bug.name);
     }
 }
@@ -164,8 +164,8 @@ fn a_search_is_unknown_if_a_region_change_or_a_read_path_never_took_effect() {
     ] {
         totals["episodes"] = 100.into();
         let assessed = searched(totals).assess();
-        assert_eq!(assessed.findings().first().map(|it| it.kind), expected);
-        assert_eq!(assessed.verdict() == RunVerdict::Valid, expected.is_none());
+        assert_eq!(assessed.findings.first().map(|it| it.kind), expected);
+        assert_eq!(assessed.result() == RunVerdict::Valid, expected.is_none());
     }
 }
 
@@ -174,7 +174,6 @@ fn a_bug_fails_its_own_read_path() {
     let events = json!({ "coprocessor reads": 2, "backups restored": 3 });
     let run = searched(json!({ "episodes": 9, "events": events }));
     let assessed = run.with(&samples::episode("cached-weak-read")).assess();
-    let result =
-        |name| assessed.details.requests.iter().find(|it| it.name == name).map(|it| it.result);
+    let result = |name| assessed.requests.iter().find(|it| it.name == name).map(|it| it.result);
     assert_eq!(["coprocessor", "backup"].map(result), [Status::Failed, Status::Passed].map(Some));
 }

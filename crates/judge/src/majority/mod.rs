@@ -25,7 +25,6 @@ pub use record::{Record, STEP};
 pub use results::summary;
 
 use crate::{
-    Details,
     check::{Check, Facts, Outcome},
     traffic::awake,
 };
@@ -179,9 +178,9 @@ impl Check for MajorityCheck {
         Some(Box::new(crate::check::Found(NAME, self.findings())))
     }
 
-    fn finish(mut self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         self.confirm_earlier_run();
-        details.served = self.examples();
-        self.outcome(facts)
+        let examples = self.examples();
+        self.outcome(facts).reporting(|verdict| verdict.served_without_majority = examples)
     }
 }

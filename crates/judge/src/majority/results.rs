@@ -149,7 +149,7 @@ impl MajorityCheck {
         let served = self.trials.iter().map(|it| it.served.len() as u64).sum();
         let undecided = if findings.is_empty() { served } else { 0 };
         let was_lost = !self.trials.is_empty()
-            || facts.measured.confirmed_faults().any(|it| it.seen.leaves_majority() == Some(false));
+            || facts.verdict.confirmed_faults().any(|it| it.seen.leaves_majority() == Some(false));
         let result =
             |status, detail: &str| Some(Requested::new(Topic::Setting, NAME, status, detail));
         let failure = findings.first().and_then(|it| result(Status::Failed, &it.sentence));

@@ -2,7 +2,7 @@
 //! and return at 230; a lease lasts 5.
 
 use crate::{
-    Assessment,
+    Verdict,
     checks::samples::{Run, nemesis, pair, put},
 };
 use findings::Status::{self, Failed, NotTested, Passed};
@@ -91,9 +91,9 @@ impl Case {
     }
 }
 
-fn result(run: &Assessment) -> Option<Status> {
-    let result = run.details.requests.iter().find(|it| it.name == super::NAME).map(|it| it.result);
-    assert_eq!(run.findings().iter().any(|it| it.check == super::NAME), result == Some(Failed));
+fn result(run: &Verdict) -> Option<Status> {
+    let result = run.requests.iter().find(|it| it.name == super::NAME).map(|it| it.result);
+    assert_eq!(run.findings.iter().any(|it| it.check == super::NAME), result == Some(Failed));
     result
 }
 
@@ -107,7 +107,7 @@ fn a_pass_counts_the_requests_that_could_have_failed_it() {
     let case = Case { requests: requests.map(rejected).concat(), ..Case::default() };
     let run = Run::default().with(&case.events()).assess();
     assert_eq!(result(&run), Some(Passed));
-    let check = run.details.checks.iter().find(|it| it.check == super::NAME).expect("covered");
+    let check = run.checks.iter().find(|it| it.check == super::NAME).expect("covered");
     assert_eq!(json!(check.covered), json!({ "reads": 1, "writes": 2 }));
 }
 
@@ -266,7 +266,7 @@ fn an_earlier_run_needs_a_later_view_that_agrees() {
         std::fs::write(folder.path().join("cluster-samples.jsonl"), format!("{sample}\n"))
             .expect("written");
         let history = folder.path().join("history.jsonl");
-        result(&crate::assess_file(&history, &crate::Judging::default()).expect("well formed"))
+        result(&crate::check_history(&history, &crate::Judging::default()).expect("well formed"))
     };
     assert_eq!(sampled(&[], false), Some(Failed));
     assert_eq!(sampled(&[4], false), Some(NotTested));

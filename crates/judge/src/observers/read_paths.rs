@@ -3,8 +3,8 @@
 use super::ObserverReport;
 use crate::{
     check::{Facts, Outcome, missing, vacuous},
-    compat::clients_of_paths,
     excuses::{Claim, Premise},
+    old_records::clients_of_paths,
     progress::stall,
 };
 use findings::{Kind, Requested, Status, Topic, excuse::Ground};
@@ -183,7 +183,7 @@ fn wrong_read(
     facts: &Facts<'_>,
 ) -> Option<String> {
     let own = report.findings.iter().find(|it| it.name == PathReport::wrong_rows(path));
-    let mut involved = facts.measured.transaction_evidence().iter().flat_map(|it| &it.transactions);
+    let mut involved = facts.verdict.transaction_evidence.iter().flat_map(|it| &it.transactions);
     let anomalous = involved.find(|it| Some(i128::from(it.client)) == client.map(i128::from));
     own.map(|it| it.sentence.clone())
         .or_else(|| Some(format!("its read at event {} is part of an anomaly", anomalous?.event)))

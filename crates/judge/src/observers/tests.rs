@@ -24,7 +24,7 @@ fn an_exit_erases_a_stall_without_a_time_only_if_its_sentence_shows_the_order() 
             json!({ "counts": { "messages": 1 }, "findings": [stall] }),
         );
         let assessed = run.with(&traffic()).with(&exit(exit_s, "machine", "")).assess();
-        let own = assessed.findings().iter().find(|it| it.check == "raft-faults");
+        let own = assessed.findings.iter().find(|it| it.check == "raft-faults");
         assert_eq!(own.map(|it| it.kind), expected, "{sentence} {exit_s}");
     }
 }
@@ -46,8 +46,8 @@ fn a_read_path_must_serve_after_healing() {
         let report = json!({ "counts": { "backup": reads }, "paths": { "backup": path } });
         let it =
             reporting(9, "read-paths", report).with(&transaction(1, "w", "v")).with(&read).assess();
-        let own = it.details.requests.iter().find(|it| it.topic == Topic::ReadPath).unwrap();
-        assert_eq!((it.verdict(), own.result), expected, "{end}");
+        let own = it.requests.iter().find(|it| it.topic == Topic::ReadPath).unwrap();
+        assert_eq!((it.result(), own.result), expected, "{end}");
     }
 }
 
@@ -56,10 +56,10 @@ fn a_call_that_the_build_lacks_is_untested_although_its_path_passes() {
     let path = json!({ "end": "served", "lacking": ["GetRangeProperties"] });
     let report = json!({ "counts": { "diagnostics": 1 }, "paths": { "diagnostics": path } });
     let run = reporting(9, "read-paths", report).with(&traffic()).assess();
-    let own = run.details.requests.iter().filter(|it| it.topic == Topic::ReadPath);
+    let own = run.requests.iter().filter(|it| it.topic == Topic::ReadPath);
     let own: Vec<_> = own.map(|it| (&*it.name, it.result)).collect();
     assert_eq!(own, [("diagnostics", Status::Passed), ("GetRangeProperties", Status::NotTested)]);
-    assert_eq!(run.verdict(), Valid);
+    assert_eq!(run.result(), Valid);
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn a_path_that_fell_silent_in_a_run_of_an_earlier_release_is_unknown() {
             json!({ "counts": { "backup": 1 }, "findings": [context] }),
         );
         assert_eq!(
-            run.with(&served).with(&nemesis(healed_s, "start", json!({}))).assess().verdict(),
+            run.with(&served).with(&nemesis(healed_s, "start", json!({}))).assess().result(),
             expected
         );
     }
@@ -91,6 +91,6 @@ fn evidence_counts_even_if_the_header_does_not_promise_it() {
         ("read-paths", wrong, Invalid),
     ] {
         let run = Run::default().with(&traffic()).with(&nemesis(9, step, value));
-        assert_eq!(run.assess().verdict(), expected, "{step}");
+        assert_eq!(run.assess().result(), expected, "{step}");
     }
 }

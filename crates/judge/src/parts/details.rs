@@ -1,7 +1,7 @@
 //! Adds the findings and details of one part to those of a long run.
 
 use super::{FAULTS_MAX, REASONS_MAX};
-use crate::{Details, observers::ObserverReport};
+use crate::{Verdict, observers::ObserverReport};
 use findings::Finding;
 use liveness::Liveness;
 use std::collections::BTreeMap;
@@ -15,7 +15,7 @@ pub(super) struct Shift {
     pub faults: u64,
 }
 
-pub(super) fn add(whole: &mut Details, part: &Details, shift: Shift) {
+pub(super) fn add(whole: &mut Verdict, part: &Verdict, shift: Shift) {
     whole.excessive_drift = whole.excessive_drift.max(part.excessive_drift);
     whole.requested_faults.clone_from(&part.requested_faults);
     whole.audit.clone_from(&part.audit);

@@ -3,9 +3,6 @@
 //! In: a run's directory. Out: its parts whose files are kept.
 //! Valid parts were deleted when they were over, so only the verdict is left of them.
 
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::Kept;
-
 use run_directory::RunDirectory;
 use std::path::{Path, PathBuf};
 

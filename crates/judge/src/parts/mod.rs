@@ -1,18 +1,16 @@
 //! The merged verdict on all parts of a long run: `verdict.json` of its directory, of the same form
 //! as that of any run.
 //!
-//! In: each part's assessment, in order. Out: one [`Assessment`], as bad as the worst part, with
+//! In: each part's assessment, in order. Out: one [`Verdict`], as bad as the worst part, with
 //! [`PartsJudged`] in it. Operations are added up. Faults are numbered through, and their times are
 //! shifted to their part's time. Each fault's changes and each key's verdict stay with the part, if
 //! its files are kept: there may be millions.
-
-#![expect(deprecated, reason = "it adds up the measurements")]
 
 mod details;
 pub mod kept;
 
 use crate::{
-    Assessment, Details, FaultJudged, Judgement, crashes,
+    FaultJudged, Verdict, crashes,
     ended_early::{EndedEarly, Why},
     ended_processes::EndedByItself,
     modes, region_service,
@@ -49,8 +47,7 @@ impl PartsJudged {
 #[derive(Debug, Default)]
 pub struct Merged {
     parts: PartsJudged,
-    details: Details,
-    measured: Judgement,
+    whole: Verdict,
     /// True if any part was not vacuous.
     has_tested: bool,
     began_ns: u64,
@@ -74,67 +71,67 @@ impl Merged {
     }
 
     /// Adds a part that lasted `seconds` and should have worked for `time_ms`.
-    pub fn add_part(&mut self, number: u64, part: &Assessment, seconds: f64, time_ms: u64) {
-        self.worked_ms += part.ended_early().map_or(time_ms, |early| early.after_ms);
-        match part.validity() {
+    pub fn add_part(&mut self, number: u64, part: &Verdict, seconds: f64, time_ms: u64) {
+        self.worked_ms += part.ended_early.map_or(time_ms, |early| early.after_ms);
+        match part.validity {
             Validity::Valid => self.parts.valid += 1,
             Validity::Unknown => self.parts.unknown += 1,
             Validity::Invalid => self.parts.invalid += 1,
         }
-        self.has_tested |= !part.is_vacuous();
+        self.has_tested |= !part.has_gap();
         let began_ns = self.began_ns;
         self.began_ns += (seconds * 1e9) as u64;
-        let merged = &mut self.measured;
-        part.target().clone_into(&mut merged.target);
-        part.versions().clone_into(&mut merged.versions);
-        if let Some(comparison) = part.replica_comparison() {
+        let merged = &mut self.whole;
+        merged.target.clone_from(&part.target);
+        merged.versions.clone_from(&part.versions);
+        if let Some(comparison) = &part.replica_comparison {
             merged.replica_comparison.get_or_insert_default().add(comparison.clone());
         }
-        if let Some(activity) = part.server_activity() {
+        if let Some(activity) = &part.server_activity {
             merged.server_activity.get_or_insert_default().add(activity.clone());
         }
-        for mode in part.modes() {
+        for mode in &part.modes {
             modes::add(&mut merged.modes, mode.clone());
         }
         // These show the violation of the part that failed.
-        if part.validity() == Validity::Invalid {
-            merged.timestamps = part.timestamps().cloned();
-            merged.transactions = part.transactions().cloned();
+        if part.validity == Validity::Invalid {
+            merged.timestamps.clone_from(&part.timestamps);
+            merged.transactions.clone_from(&part.transactions);
         }
-        for (kind, counts) in part.operations() {
+        for (kind, counts) in &part.operations {
             let sum = merged.operations.entry(kind.clone()).or_default();
             (sum.ok, sum.fail, sum.info) =
                 (sum.ok + counts.ok, sum.fail + counts.fail, sum.info + counts.info);
         }
-        merged.served = match (merged.served, part.served()) {
+        merged.served = match (merged.served, part.served) {
             (Some(sum), Some(one)) => Some(sum.and(one)),
             (sum, one) => sum.or(one),
         };
         let shift =
             details::Shift { part: number, ns: began_ns, faults: merged.faults.len() as u64 };
-        details::add(&mut self.details, &part.details, shift);
+        details::add(merged, part, shift);
         let room = FAULTS_MAX.saturating_sub(merged.faults.len());
-        region_service::add_part(&mut self.details.region_service, part, shift.faults, room);
-        for fault in part.faults().iter().take(room) {
+        region_service::add_part(&mut merged.region_service, part, shift.faults, room);
+        for fault in part.faults.iter().take(room) {
             let fault = moved(fault, merged.faults.len() as u64, began_ns);
             merged.faults.push(fault);
         }
-        for (kind, times) in part.planned() {
+        for (kind, times) in &part.planned {
             *merged.planned.entry(kind.clone()).or_default() += times;
         }
         merged.ended_ns = Some(self.began_ns);
-        let (sum, one) = (merged.keys_judged.get_or_insert_default(), part.keys_judged());
+        let (sum, one) = (&mut merged.keys_judged, part.keys_judged);
         sum.total += one.total;
         sum.invalid += one.invalid;
         sum.unknown += one.unknown;
         sum.searched += one.searched;
-        merged.leaders.merge(part.leaders());
-        merged.coverage.merge(part.coverage());
+        merged.leaders.merge(&part.leaders);
+        merged.coverage.merge(&part.coverage);
         let room = REASONS_MAX.saturating_sub(merged.ended_by_themselves.len());
-        let ended = part.ended_by_themselves().iter().take(room).cloned();
+        let ended = part.ended_by_themselves.iter().take(room).cloned();
         let moved = |ended: EndedByItself| EndedByItself { at_ns: ended.at_ns + began_ns, ..ended };
         merged.ended_by_themselves.extend(ended.map(moved));
-        let (sum, one) = (&mut merged.checked, part.checked());
+        let (sum, one) = (&mut merged.checked, &part.checked);
         sum.operations.ok += one.operations.ok;
         sum.operations.fail += one.operations.fail;
         sum.operations.info += one.operations.info;
@@ -143,29 +140,27 @@ impl Merged {
     }
 
     /// The verdict on all parts.
-    pub fn assessment(mut self) -> Assessment {
+    pub fn assessment(mut self) -> Verdict {
         if self.parts.total() == 0 {
-            let mut nothing = Assessment::of_nothing("no part was checked");
-            nothing.judgement.parts = Some(self.parts);
-            return nothing;
+            return Verdict {
+                parts: Some(self.parts),
+                ..Verdict::of_nothing("no part was checked")
+            };
         }
         if let Some(interrupted) = self.early.and_then(EndedEarly::finding) {
             // The last part's own finding has only that part's times.
-            self.details.findings.retain(|it| it.kind != interrupted.kind);
-            self.details.findings.push(interrupted);
+            self.whole.findings.retain(|it| it.kind != interrupted.kind);
+            self.whole.findings.push(interrupted);
         } else if self.parts.invalid == 0 {
-            self.details.findings.extend(requests::unmet(&self.asks, &self.details.requests));
+            self.whole.findings.extend(requests::unmet(&self.asks, &self.whole.requests));
         }
-        let judgement = Judgement {
+        let whole = Verdict {
             parts: Some(self.parts),
             ended_early: self.early,
-            crashes: crashes::grouped(&self.measured.ended_by_themselves, &self.measured.faults),
-            ..self.measured
+            crashes: crashes::grouped(&self.whole.ended_by_themselves, &self.whole.faults),
+            ..self.whole
         };
-        let mut whole =
-            Assessment { judgement, details: self.details, scenario: Vec::new() }.concluded();
-        whole.judgement.vacuous = !self.has_tested;
-        whole
+        Verdict { vacuous: !self.has_tested, ..whole.concluded() }
     }
 }
 
@@ -190,28 +185,29 @@ fn moved(fault: &FaultJudged, number: u64, began_ns: u64) -> FaultJudged {
 mod tests {
     use super::*;
     use crate::{faults_seen::FaultSeen, traffic::OutcomeCounts};
-    use checker::Verdict;
+    use checker::HistoryVerdict;
 
-    fn part(validity: Validity, vacuous: bool) -> Judgement {
+    fn part(validity: Validity, vacuous: bool) -> Verdict {
         let mut seen = FaultSeen::default();
         (seen.begin_ns, seen.end_ns) = (5, 7);
         let fault =
             FaultJudged { seen, ok_during: 1, longest_gap_ns: 2, first_success_after_ns: None };
-        Judgement {
-            validity,
-            vacuous,
+        let checked = HistoryVerdict { validity, ..HistoryVerdict::default() };
+        let mut findings = crate::findings_of_operations(&checked);
+        findings.extend(vacuous.then(|| crate::check::missing("because")));
+        Verdict {
             operations: [("get".to_owned(), OutcomeCounts { ok: 3, fail: 1, info: 0 })].into(),
             faults: vec![fault],
-            checked: Verdict { validity, ..Verdict::default() },
-            ..Judgement::of_nothing("because")
+            checked,
+            ..Verdict::of_findings(findings)
         }
     }
 
-    fn take(merged: &mut Merged, number: u64, part: &Judgement, seconds: f64) {
-        merged.add(number, (part, &Details::default().of(part)), seconds, 9_000);
+    fn take(merged: &mut Merged, number: u64, part: &Verdict, seconds: f64) {
+        merged.add_part(number, part, seconds, 9_000);
     }
 
-    fn merged(parts: &[Judgement]) -> Assessment {
+    fn merged(parts: &[Verdict]) -> Verdict {
         let mut merged = Merged::default();
         (1..).zip(parts).for_each(|(number, part)| take(&mut merged, number, part, 10.0));
         merged.assessment()
@@ -229,8 +225,8 @@ mod tests {
             all.faults.iter().map(|it| (it.seen.fault, it.seen.begin_ns)).collect();
         assert_eq!(times, [(0, 5), (1, 10_000_000_005)]);
         let broken = merged(&[part(Valid, false), part(Invalid, false)]);
-        assert_eq!(broken.verdict(), crate::RunVerdict::Invalid);
-        assert_eq!(merged(&[part(Valid, false)]).verdict(), crate::RunVerdict::Valid);
+        assert_eq!(broken.result(), crate::RunVerdict::Invalid);
+        assert_eq!(merged(&[part(Valid, false)]).result(), crate::RunVerdict::Valid);
     }
 
     #[test]

@@ -1,18 +1,18 @@
 //! Marks the faults and kinds of operation that the evidence of a failure involves as failed.
 
 use super::ask::Ask;
-use crate::Assessment;
+use crate::Verdict;
 use findings::{Status, Topic};
 use histories::Header;
 
-pub(crate) fn blame(run: &mut Assessment, header: &Header) {
-    let explanations = &run.details.explanations;
+pub(crate) fn blame(run: &mut Verdict, header: &Header) {
+    let explanations = &run.explanations;
     let faults = run.confirmed_faults().map(|it| &it.seen);
     let faults: Vec<_> =
         faults.filter(|it| explanations.iter().any(|own| own.faults.contains(&it.fault))).collect();
     let mut asks = Ask::of_header(header).unwrap_or_default();
     asks.retain(|ask| faults.iter().any(|it| ask.is_of(it)));
-    for request in run.details.requests.iter_mut().filter(|it| it.result == Status::Passed) {
+    for request in run.requests.iter_mut().filter(|it| it.result == Status::Passed) {
         // Transactions are requested by mode, as in `optimistic txn`.
         let name = if request.name.ends_with(" txn") { "txn" } else { &request.name };
         let is_involved = match request.topic {

@@ -6,7 +6,7 @@ use super::{
     substitutes,
 };
 use crate::{
-    Assessment, Details,
+    Verdict,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     ended_processes::quoted,
     excuses::{Claim, Premise},
@@ -51,7 +51,7 @@ impl Check for RequestCheck {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         let mut asks = match Ask::of_header(facts.header) {
             Ok(asks) => asks,
             Err(why) => {
@@ -64,9 +64,11 @@ impl Check for RequestCheck {
             asks.extend(self.operations.asks());
         }
         substitutes::note_untested(&mut asks, facts.header, &self.operations);
-        let mut results = details.requests.clone();
+        let run = facts.verdict;
+        let mut results = run.requests.clone();
+        let mut lacks = Vec::new();
         // A setting applies to the whole run. Faults and operations are marked once it is explained.
-        let has_failed = details.findings.iter().any(|it| it.severity.is_failure());
+        let has_failed = run.findings.iter().any(|it| it.severity.is_failure());
         let fails = |it: &Ask| {
             has_failed && !matches!(it.topic, findings::Topic::Fault | findings::Topic::Operation)
         };
@@ -80,26 +82,31 @@ impl Check for RequestCheck {
                 }
                 results.remove(at);
             }
-            let (status, detail) = match self.effect(ask, facts.measured, details) {
+            let (status, detail) = match self.effect(ask, run) {
                 Ok(figure) if fails(ask) => (Status::Failed, figure),
                 Ok(figure) => (Status::Passed, figure),
                 Err(why) => (Status::NotTested, why),
             };
             let result = Requested::new(ask.topic, &ask.name, status, quoted(&detail));
-            details.lacks.extend(ask.lacking.then(|| result.clone()));
+            lacks.extend(ask.lacking.then(|| result.clone()));
             results.push(result);
         }
         results.sort_by_key(|it| it.topic);
         let tested = results.iter().filter(|it| it.result != Status::NotTested).count();
-        details.requests = results;
+
         // A run that was cut short or broke down cannot pass, and has a better reason.
         let explains = |it: &Finding| it.check == END_CHECK || it.kind == Kind::Crash;
         let claim = |it| {
             Claim::new(it, [Premise::FullLength, Premise::Healthy, Premise::NoFinding(explains)])
         };
-        let mut unmet = unmet(&asks, &details.requests);
-        unmet.retain(|it| details.findings.iter().all(|own| own.detail() != it.detail()));
-        Outcome::claiming(unmet.into_iter().map(claim)).covering(REQUESTS, tested as u64)
+        let mut unmet = unmet(&asks, &results);
+        unmet.retain(|it| run.findings.iter().all(|own| own.detail() != it.detail()));
+        Outcome::claiming(unmet.into_iter().map(claim)).covering(REQUESTS, tested as u64).reporting(
+            |verdict| {
+                verdict.requests = results;
+                verdict.lacks = lacks;
+            },
+        )
     }
 }
 
@@ -117,14 +124,14 @@ pub(crate) fn unmet(asks: &[Ask], results: &[Requested]) -> Vec<Finding> {
 }
 
 impl RequestCheck {
-    fn effect(&self, ask: &Ask, run: &Assessment, details: &Details) -> Effect {
-        let episodes = details.interleavings.as_ref().map(|it| &it.totals);
+    fn effect(&self, ask: &Ask, run: &Verdict) -> Effect {
+        let episodes = run.interleavings.as_ref().map(|it| &it.totals);
         let of = |counts: Option<&BTreeMap<String, u64>>, name: &str| {
             let count = counts.ok_or(UNRECORDED)?.get(name).copied().unwrap_or(0);
             seen(count, format!("{name}: {count}"), format!("there were no {name}"))
         };
         match (&ask.shown_by, episodes) {
-            (Evidence::Fault(_) | Evidence::Faults(_), _) => of_faults(ask, run, details),
+            (Evidence::Fault(_) | Evidence::Faults(_), _) => of_faults(ask, run),
             (Evidence::Operation, _) => match self.operations.of(&ask.name) {
                 Count { all: 0, .. } => Err("none took effect".into()),
                 Count { ok, all } => {
@@ -132,7 +139,7 @@ impl RequestCheck {
                 }
             },
             (Evidence::Mode(name), _) => {
-                let (name, modes) = (quoted(name), run.modes().iter());
+                let (name, modes) = (quoted(name), run.modes.iter());
                 let own =
                     modes.filter(|it| it.name == name || it.name.split(' ').next() == Some(&name));
                 took_effect(own.map(|it| it.times).min().ok_or(UNRECORDED)?)
@@ -153,28 +160,30 @@ impl RequestCheck {
                 let ok = self.operations.successes();
                 seen(ok, format!("enabled; successful operations: {ok}"), "no operation succeeded")
             }
-            (Evidence::Activity(name), _) => of(run.server_activity().map(|it| &it.counts), name),
+            (Evidence::Activity(name), _) => {
+                of(run.server_activity.as_ref().map(|it| &it.counts), name)
+            }
             (Evidence::Episodes(name), _) => of(episodes.map(|it| &it.events), name),
-            (Evidence::Check(name), _) => of_check(name, details),
+            (Evidence::Check(name), _) => of_check(name, run),
             (Evidence::Answer, _) => Err(UNRECORDED.into()),
             (Evidence::Nothing(why), _) => Err(why.clone()),
         }
     }
 }
 
-impl Assessment {
+impl Verdict {
     /// Returns true if the run is vacuous because its stores are too old for a protocol option.
     pub fn needs_newer_release(&self) -> bool {
-        let unmet = self.details.of_kind(Kind::Vacuous).filter_map(|it| it.detail());
+        let unmet = self.of_kind(Kind::Vacuous).filter_map(|it| it.detail());
         let mut options = unmet.filter_map(|it| it.strip_prefix("--txn-options "));
         options.any(|it| needed_release(it, self).is_some())
     }
 }
 
 /// Names the releases that have a protocol option, if a store of the run is older.
-fn needed_release(option: &str, run: &Assessment) -> Option<String> {
+fn needed_release(option: &str, run: &Verdict) -> Option<String> {
     let feature = Feature::from(*TransactionOption::ALL.iter().find(|it| it.name() == option)?);
-    let stores = Support::of(run.versions().iter().map(|it| (&*it.component, &*it.version)));
+    let stores = Support::of(run.versions.iter().map(|it| (&*it.component, &*it.version)));
     stores
         .lacks(feature)
         .then(|| format!("it needs TiKV {}", feature.first_versions().join(" or ")))
@@ -189,15 +198,15 @@ fn took_effect(times: u64) -> Effect {
     seen(times, format!("took effect {figure}"), "it never took effect")
 }
 
-fn of_faults(ask: &Ask, run: &Assessment, details: &Details) -> Effect {
+fn of_faults(ask: &Ask, run: &Verdict) -> Effect {
     let own: Vec<&FaultSeen> =
-        run.faults().iter().map(|it| &it.seen).filter(|it| ask.is_of(it)).collect();
+        run.faults.iter().map(|it| &it.seen).filter(|it| ask.is_of(it)).collect();
     let first = own.first().ok_or("it was never injected")?;
-    let lacks_election = details.liveness.as_ref().is_some_and(|it| it.is_vacuous);
+    let lacks_election = run.liveness.as_ref().is_some_and(|it| it.is_vacuous);
     // Each of these faults ends with a failover or a stall, unless the end of the run cuts it short.
     let lacks_failover = first.requested().is_some_and(|it| it.awaits_service())
         && own.iter().all(|it| !it.has_replaced_leader())
-        && details.findings.iter().all(|it| !it.severity.is_failure());
+        && run.findings.iter().all(|it| !it.severity.is_failure());
     match (own.iter().filter(|it| it.confirmed).count(), own.len()) {
         (0, all) => {
             let error = own.iter().find_map(|it| it.errors.first());
@@ -214,12 +223,12 @@ fn of_faults(ask: &Ask, run: &Assessment, details: &Details) -> Effect {
     }
 }
 
-fn of_check(name: &str, details: &Details) -> Effect {
-    let worst = details.findings.iter().filter(|it| it.check == name).min_by_key(|it| it.severity);
+fn of_check(name: &str, run: &Verdict) -> Effect {
+    let worst = run.findings.iter().filter(|it| it.check == name).min_by_key(|it| it.severity);
     if let Some(gap) = worst.filter(|it| it.severity == Severity::Undecided) {
         return Err(gap.sentence.clone());
     }
-    let covered = details.checks.iter().filter(|it| it.check == name).flat_map(|it| &it.covered);
+    let covered = run.checks.iter().filter(|it| it.check == name).flat_map(|it| &it.covered);
     let (what, count) = covered.max_by_key(|it| it.1).ok_or(UNRECORDED)?;
     seen(*count, format!("{what}: {count}"), UNRECORDED)
 }

@@ -2,7 +2,7 @@
 
 use super::{Ask, ask::Evidence};
 use crate::{
-    Assessment, RunVerdict,
+    RunVerdict, Verdict,
     checks::samples::{Run, exit, nemesis, scan, traffic},
     parts::Merged,
 };
@@ -26,14 +26,14 @@ fn operations(f: &str, end: &str, count: u64) -> Vec<Value> {
     (0..count).flat_map(|it| [event(it, "invoke"), event(it, end)]).collect()
 }
 
-fn assess(asks: &[Ask], events: &[Value]) -> Assessment {
+fn assess(asks: &[Ask], events: &[Value]) -> Verdict {
     let mut asks = asks.to_vec();
     asks.push(Ask::new(Topic::Setting, "--client direct", Evidence::Traffic));
     Run::new(json!({ "requests": asks }), &[&traffic()]).with(events).assess()
 }
 
-fn status(run: &Assessment, name: &str) -> Status {
-    run.details.requests.iter().find(|it| it.name == name).expect(name).result
+fn status(run: &Verdict, name: &str) -> Status {
+    run.requests.iter().find(|it| it.name == name).expect(name).result
 }
 
 fn named(name: &str) -> Ask {
@@ -68,7 +68,7 @@ fn a_required_request_passes_only_with_its_evidence() {
     for (ask, [effective, futile]) in cases {
         let result = |required, events: &[Value]| {
             let run = assess(&[ask.clone().required_if(required)], events);
-            (status(&run, &ask.name), run.verdict())
+            (status(&run, &ask.name), run.result())
         };
         assert_eq!(result(true, &effective), (Passed, RunVerdict::Valid), "{ask:?}");
         assert_eq!(result(true, &futile), (NotTested, RunVerdict::Unknown), "{ask:?}");
@@ -93,7 +93,7 @@ fn an_unnamed_operation_that_always_fails_is_not_hidden_by_the_load() {
         let sent = [operations("get", "ok", 20), operations("put", "fail", failures)].concat();
         let run = Run::new(json!({ "concurrency": 1 }), &[&traffic(), &work[..1], &sent]).assess();
         assert_eq!([status(&run, "get"), status(&run, "put")], [Passed, NotTested]);
-        run.verdict()
+        run.result()
     };
     assert_eq!([verdict(2), verdict(20)], [RunVerdict::Valid, RunVerdict::Unknown]);
 }
@@ -104,7 +104,7 @@ fn an_earlier_releases_header_requires_the_faults_that_it_names() {
         let header = json!({ "nemesis": names, "planned": { "a": 1, "b": 1 } });
         let run = Run::new(header, &[&traffic(), &fault(0, "a", "stopped")]).assess();
         assert_eq!([status(&run, "a"), status(&run, "b")], [Passed, NotTested]);
-        assert_eq!(run.findings().iter().any(|it| it.detail() == Some("b")), expected);
+        assert_eq!(run.findings.iter().any(|it| it.detail() == Some("b")), expected);
     }
 }
 
@@ -123,7 +123,7 @@ fn a_long_run_needs_each_request_in_one_of_its_parts() {
             let asks = ["a", "b"].map(|it| named(it).required_if(false));
             merged.add_part(number, &assess(&asks, &fault(0, name, "stopped")), 1.0, 1_000);
         }
-        merged.assessment().verdict()
+        merged.assessment().result()
     };
     assert_eq!([["a", "b"], ["a", "a"]].map(verdict), [RunVerdict::Valid, RunVerdict::Unknown]);
 }
@@ -132,7 +132,7 @@ fn a_long_run_needs_each_request_in_one_of_its_parts() {
 fn a_response_that_breaks_the_protocol_costs_the_verdict() {
     for (malformed, verdict) in [(None, RunVerdict::Valid), (Some("oops"), RunVerdict::Unknown)] {
         let report = json!({ "client": "a", "recovery": "served", "malformed": malformed });
-        assert_eq!(assess(&[], &nemesis(9, crate::traffic::PROBE, report)).verdict(), verdict);
+        assert_eq!(assess(&[], &nemesis(9, crate::traffic::PROBE, report)).result(), verdict);
     }
 }
 
@@ -148,7 +148,7 @@ fn an_unused_option_is_blamed_on_the_release_only_if_that_lacks_it() {
         let header = json!({ "requests": [ask.required_if(true)], "versions": versions });
         let used = nemesis(9, super::ask::OPTIONS_USED, json!({ "pipelined": 0 }));
         let run = Run::new(header, &[&traffic(), &used]).assess();
-        assert_eq!((run.verdict(), &*run.details.requests[0].detail), (RunVerdict::Unknown, why));
+        assert_eq!((run.result(), &*run.requests[0].detail), (RunVerdict::Unknown, why));
         assert_eq!(run.needs_newer_release(), version == "7.1.0");
     }
 }
@@ -160,8 +160,8 @@ fn what_a_build_lacks_is_untested_and_decides_only_if_it_was_required() {
     {
         Ask::note_lack(&mut asks, Topic::Fault, "churn", "PD lacks it".into());
         let run = assess(&asks, &[]);
-        assert_eq!((run.verdict(), status(&run, "churn")), (verdict, NotTested));
-        let reasons: Vec<_> = run.details.lacks.iter().map(|it| &it.detail).collect();
+        assert_eq!((run.result(), status(&run, "churn")), (verdict, NotTested));
+        let reasons: Vec<_> = run.lacks.iter().map(|it| &it.detail).collect();
         assert_eq!(reasons, ["PD lacks it"]);
     }
 }
@@ -177,8 +177,8 @@ fn operations_that_the_direct_client_sent_are_untested_for_the_named_client() {
     let both = Run::new(header.clone(), &[&traffic(), &scans]).assess();
     let results =
         ["scan", "scan of tikv-client", "--client tikv-client"].map(|it| status(&both, it));
-    assert_eq!((both.verdict(), results), (RunVerdict::Valid, [Passed, NotTested, Passed]));
-    assert!(both.details.requests.iter().all(|it| !it.name.contains("batch-put")));
+    assert_eq!((both.result(), results), (RunVerdict::Valid, [Passed, NotTested, Passed]));
+    assert!(both.requests.iter().all(|it| !it.name.contains("batch-put")));
     let only_scans = Run::new(header, &[&scans]).assess();
     assert_eq!(status(&only_scans, "--client tikv-client"), NotTested);
 }

@@ -5,12 +5,10 @@
 //! and decides nothing: the verdict rests on the history alone. Unknown facts are left out: logs
 //! of other machines, and all times while a fault bends the stores' clocks.
 
-use crate::Assessment;
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::read_servers as read;
+use crate::Verdict;
 use checker::FindingRole;
-use explain::timeline::{Kind, Recording, Timeline};
-use histories::{ReadError, ReadOptions, jsonl::Text};
+use explain::timeline::{Kind, Timeline};
+use histories::jsonl::Text;
 use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::RangeInclusive};
@@ -95,26 +93,9 @@ impl Servers {
 }
 
 /// Reads what the run's files say about the servers' part in the findings.
-pub(crate) fn of_run(run: &RunDirectory, judged: &Assessment) -> Servers {
-    if judged.checked().findings.is_empty() && judged.transaction_evidence().is_empty() {
-        return Servers::default();
-    }
-    let mut recording = Recording::default();
-    // A history that cannot be read to its end costs only its later responses.
-    let _ =
-        histories::source::stream_found(&run.history(), ReadOptions::default()).and_then(|it| {
-            it.visit_with_attempts(|event, attempts| {
-                recording.observe(event, attempts);
-                Ok::<(), ReadError>(())
-            })
-        });
-    of_timeline(run, judged, &recording.finish(Some(run)))
-}
-
-/// Like [`of_run`], without reading the history again.
-pub(crate) fn of_timeline(run: &RunDirectory, judged: &Assessment, timeline: &Timeline) -> Servers {
-    let findings = &judged.checked().findings;
-    let transactions = || judged.transaction_evidence().iter().flat_map(|it| &it.transactions);
+pub(crate) fn of_timeline(run: &RunDirectory, judged: &Verdict, timeline: &Timeline) -> Servers {
+    let findings = &judged.checked.findings;
+    let transactions = || judged.transaction_evidence.iter().flat_map(|it| &it.transactions);
     let invoked = findings.iter().map(|it| it.invoke_ns);
     let Some(first_ns) = invoked.chain(transactions().map(|it| it.invoke_ns)).min() else {
         return Servers::default();
@@ -125,14 +106,14 @@ pub(crate) fn of_timeline(run: &RunDirectory, judged: &Assessment, timeline: &Ti
     let finished = transactions().map(|it| it.finish_ns.unwrap_or(it.invoke_ns));
     let last_ns = answers.iter().map(|(_, ns)| *ns).chain(finished).max().unwrap_or(first_ns);
     let answered = answered(timeline, &answers);
-    let faults = judged.faults().iter().map(|fault| &fault.seen);
+    let faults = judged.faults.iter().map(|fault| &fault.seen);
     let regions: BTreeSet<u64> = faults
         .filter(|fault| fault.begin_ns <= last_ns)
         .filter_map(|fault| fault.region)
         .chain(answered.iter().map(|it| it.region))
         .chain(transactions().flat_map(|it| &it.served_by).map(|it| it.region))
         .collect();
-    if regions.is_empty() || judged.faults().iter().any(|it| it.seen.bends_clocks()) {
+    if regions.is_empty() || judged.faults.iter().any(|it| it.seen.bends_clocks()) {
         return Servers { answered, ..Servers::default() };
     }
     let won = timeline.events().iter().filter(|it| it.kind == Kind::Elected && it.at_ns <= last_ns);

@@ -44,8 +44,8 @@ fn a_finding_gets_the_store_that_answered_and_the_elections_before_it() {
     log("tikv-1.log", &[BEGUN, "noise", LED, SPLIT]);
     log("store-4.log", &[&LED.replace("16:56:04.610", "16:56:03.500").replace("term 6", "term 5")]);
 
-    let judgement = crate::assess_run(&run, &crate::Judging::default()).expect("judged");
-    let servers = judgement.servers();
+    let judgement = crate::check_recorded(&run, &crate::Judging::default()).expect("judged");
+    let servers = &judgement.servers;
     let answered = Answered { client: 1, finish_ns: 5_000_000_009, store: 4, region: 48 };
     assert_eq!(servers.answered, [answered]);
     let (leads, led) = servers.leaders_at(48, answered.finish_ns);

@@ -1,5 +1,5 @@
 use super::*;
-use crate::{Assessment, Judging, KeysListed};
+use crate::{Judging, KeysListed, Verdict};
 use checker::DependencyKind::{RealTime, Rw, Ww};
 use serde_json::{Value, json};
 
@@ -42,7 +42,7 @@ fn history(transactions: &[Txn]) -> String {
 }
 
 /// Judges a run whose key `x` has these write records, and reads its verdict back.
-fn judged(transactions: &[Txn], writes: &[(&str, u64, u64)]) -> Assessment {
+fn judged(transactions: &[Txn], writes: &[(&str, u64, u64)]) -> Verdict {
     let runs = tempfile::tempdir().expect("a directory");
     let run = RunDirectory::create(runs.path(), "a").expect("a run");
     std::fs::write(run.history(), history(transactions)).expect("written");
@@ -52,13 +52,13 @@ fn judged(transactions: &[Txn], writes: &[(&str, u64, u64)]) -> Assessment {
     });
     let line = json!({"key": "x", "region": 8, "store": 1, "records": records.collect::<Vec<_>>()});
     std::fs::write(run.mvcc(), format!("malformed\n{line}\n")).expect("written");
-    let mut judgement = crate::assess_run(&run, &Judging::default()).expect("judged");
+    let mut judgement = crate::check_recorded(&run, &Judging::default()).expect("judged");
     judgement.write(&run.verdict(), KeysListed::All).expect("written");
-    Assessment::read(&run).expect("a verdict that can be read again")
+    Verdict::read_named(&run.verdict()).expect("a verdict that can be read again")
 }
 
-fn cycle(judgement: &Assessment) -> Vec<(usize, checker::DependencyKind, usize)> {
-    let anomaly = judgement.checked().transactions.as_ref().expect("transactions").ranked()[0];
+fn cycle(judgement: &Verdict) -> Vec<(usize, checker::DependencyKind, usize)> {
+    let anomaly = judgement.checked.transactions.as_ref().expect("transactions").ranked()[0];
     anomaly.cycle.iter().map(|it| (it.from, it.kind, it.to)).collect()
 }
 
@@ -74,7 +74,7 @@ fn a_lost_update_has_its_cycle_timestamps_stores_and_records() {
     let older = [("Rollback", 17, 17), ("Rollback", 16, 16), ("Lock", 14, 15), ("Put", 10, 11)];
     let judgement = judged(&transactions, &[newer, older].concat());
     assert_eq!(cycle(&judgement), [(2, Rw, 3), (3, Ww, 2)]);
-    let evidence = &judgement.transaction_evidence()[0];
+    let evidence = &judgement.transaction_evidence[0];
     let second = &evidence.transactions[1];
     let timestamps = [second.start_ts, second.for_update_ts, second.commit_ts];
     assert_eq!(timestamps, [20, 22, 31].map(|ts| Some(Ts(EPOCH + ts))));
@@ -97,7 +97,7 @@ fn a_write_that_was_rolled_back_after_its_commit_is_missing() {
     ];
     let judgement = judged(&transactions, &[("Rollback", 10, 10)]);
     assert_eq!(cycle(&judgement), [(2, Rw, 1), (1, RealTime, 2)]);
-    let excerpt = &judgement.transaction_evidence()[0].mvcc[0];
+    let excerpt = &judgement.transaction_evidence[0].mvcc[0];
     assert_eq!((&excerpt.missing[..], excerpt.rows[0].written_by), (&[1][..], Some(1)));
 }
 

@@ -16,7 +16,7 @@ use crate::pages::parts::{
 };
 use crate::{RunContext, faults::effects};
 use checker::Validity;
-use judge::{Assessment, FaultJudged, region_service::worst_gap, traffic::OutcomeCounts};
+use judge::{FaultJudged, Verdict, region_service::worst_gap, traffic::OutcomeCounts};
 use maud::{Markup, PreEscaped, html};
 use text::words::count;
 
@@ -28,7 +28,7 @@ pub struct PageContent<'a> {
     /// The run's name and time.
     pub title: &'a str,
     /// The assessment of the run.
-    pub judged: &'a Assessment,
+    pub judged: &'a Verdict,
     /// The reason why the history was refused, if it was.
     pub refused: Option<&'a str>,
     /// The facts of the history.
@@ -47,12 +47,12 @@ pub struct PageContent<'a> {
 
 /// Returns the page's body.
 pub fn body(page: &PageContent<'_>) -> Markup {
-    let (judged, details) = (page.judged, &page.judged.details);
+    let judged = page.judged;
     let findings = html! {
-        @if let Some(it) = &details.interleavings { (super::episodes::html(it)) }
+        @if let Some(it) = &judged.interleavings { (super::episodes::html(it)) }
         (transactions::html(judged))
     };
-    let goals = html! { (crate::requests::html(details)) (super::checks::html(details)) };
+    let goals = html! { (crate::requests::html(judged)) (super::checks::html(judged)) };
     let mut tabs = vec![
         ("explorer", "Explorer", history(page)),
         ("findings", "Findings", findings),
@@ -67,7 +67,7 @@ pub fn body(page: &PageContent<'_>) -> Markup {
         main.report {
             (parts::header(page.title, &html! {
                 "jepsen-tikv report"
-                @if !judged.target().is_empty() { " · " (judged.target()) }
+                @if !judged.target.is_empty() { " · " (&judged.target) }
             }))
             nav id="tabs" aria-label="Sections" {
                 @for (id, name, _) in &tabs { a href={ "#tab-" (id) } data-tab=(id) { (name) } }
@@ -113,11 +113,11 @@ fn charts(page: &PageContent<'_>) -> Markup {
 }
 
 fn faults_and_errors(page: &PageContent<'_>) -> Markup {
-    let experiment = page.judged.scenario();
+    let experiment = &page.judged.scenario;
     html! {
         (faults(page.judged))
-        @if let Some(it) = &page.judged.details.liveness {
-            (super::progress::html(it, page.judged.ended_ns().unwrap_or_default()))
+        @if let Some(it) = &page.judged.liveness {
+            (super::progress::html(it, page.judged.ended_ns.unwrap_or_default()))
         }
         @if !experiment.is_empty() {
             h2 { "Scenario results" }
@@ -140,7 +140,7 @@ fn files(names: &[String]) -> Markup {
 
 fn verdict(page: &PageContent<'_>) -> Markup {
     let judged = page.judged;
-    let class = judged.validity().to_string();
+    let class = judged.validity.to_string();
     let around = RunContext { repeat: page.repeat.map(str::to_owned), ..RunContext::default() };
     html! {
         section class={ "verdict " (class) } aria-label="Verdict" {
@@ -155,7 +155,7 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                     details.yielding[!needs_summary(judged)] open {
                         @if is_folded {
                             summary { "Example and events" }
-                            (failures::failure(judged, &judged.explanations()[0]))
+                            (failures::failure(judged, &judged.explained()[0]))
                         } @else {
                             summary { "Summary of the run" } (ending)
                         }
@@ -179,9 +179,9 @@ fn verdict(page: &PageContent<'_>) -> Markup {
 }
 
 /// Returns true if the summary has reasons or warnings that must not give way to the explorer.
-fn needs_summary(judged: &Assessment) -> bool {
-    let mut warnings = judged.details.liveness.iter().flat_map(crate::progress::warnings);
-    match judged.validity() {
+fn needs_summary(judged: &Verdict) -> bool {
+    let mut warnings = judged.liveness.iter().flat_map(crate::progress::warnings);
+    match judged.validity {
         Validity::Valid => warnings.next().is_some(),
         Validity::Unknown => true,
         Validity::Invalid => false,
@@ -202,8 +202,8 @@ fn tried(page: &PageContent<'_>) -> Markup {
     let sum: OutcomeCounts = kinds.values().copied().sum();
     let [ok, fail, info] = [sum.ok, sum.fail, sum.info].map(count);
     let load = Some(page.judged.load_total().total()).filter(|it| *it > 0);
-    let keys = page.judged.key_counts();
-    let keys = match (keys.before, keys.after, page.judged.transactions()) {
+    let keys = page.judged.key_counts;
+    let keys = match (keys.before, keys.after, page.judged.transactions.as_ref()) {
         (.., Some(seen)) => {
             format!(
                 "{} written, {} not read again at the end",
@@ -214,23 +214,23 @@ fn tried(page: &PageContent<'_>) -> Markup {
         (Some(before), Some(after), None) => {
             format!("{}, then {} after one more put", count(before), count(after))
         }
-        _ if page.judged.details.interleavings.is_some() => String::new(),
+        _ if page.judged.interleavings.is_some() => String::new(),
         _ => "count incomplete".to_owned(),
     };
     let confirmed = page.judged.confirmed_faults().count();
     let kinds: Vec<String> =
         kinds.iter().map(|(kind, n)| format!("{kind} {}", count(n.total()))).collect();
     let facts = [
-        ("Target", page.judged.target().to_owned()),
+        ("Target", page.judged.target.clone()),
         ("Workload", text("workload")),
         ("Client library", text("client")),
         ("Concurrent clients", text("concurrency")),
         ("Faults requested", text("nemesis")),
-        ("Faults confirmed", format!("{confirmed} of {}", page.judged.faults().len())),
-        ("Never led when a fault began", page.judged.leaders().describe().unwrap_or_default()),
+        ("Faults confirmed", format!("{confirmed} of {}", page.judged.faults.len())),
+        ("Never led when a fault began", page.judged.leaders.describe().unwrap_or_default()),
         ("Seed", text("seed")),
         ("Duration", format!("{:.1} s", page.facts.end_s())),
-        match &page.judged.details.interleavings {
+        match &page.judged.interleavings {
             Some(it) if sum.total() == 0 => ("Requests", count(it.totals.requests)),
             _ => ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
         },
@@ -245,7 +245,7 @@ fn tried(page: &PageContent<'_>) -> Markup {
         dl.facts { @for (name, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
             div class=[(*name == "Target").then_some("wide")] { dt { (name) } dd { (value) } }
         } }
-        @if page.judged.served().is_some() {
+        @if page.judged.served.is_some() {
             details {
                 summary { "All measurements" }
                 (crate::ending::measurements_html(page.judged))
@@ -258,8 +258,8 @@ fn tried(page: &PageContent<'_>) -> Markup {
 /// The maximal number of kinds of errors shown.
 const ERRORS_MAX: usize = 40;
 
-fn faults(judged: &Assessment) -> Markup {
-    let faults = judged.faults();
+fn faults(judged: &Verdict) -> Markup {
+    let faults = &judged.faults;
     if faults.is_empty() {
         return html! { h2 { "Faults" } p { "None." } };
     }
@@ -281,7 +281,7 @@ fn faults(judged: &Assessment) -> Markup {
     }
 }
 
-fn fault_row(judged: &Assessment, fault: &FaultJudged) -> Vec<String> {
+fn fault_row(judged: &Verdict, fault: &FaultJudged) -> Vec<String> {
     let seen = &fault.seen;
     let stores = seen.store_names().join(", ");
     let first = fault

@@ -2,17 +2,15 @@
 
 use crate::pages::parts::{self, TableColumn::Prose};
 use findings::{Coverage, Severity, Status, Topic, excuse::Effect};
-use judge::Details;
+use judge::Verdict;
 use maud::{Markup, html};
 use text::words::count;
 
-pub(super) fn html(details: &Details) -> Markup {
-    let has_untested_bound = details
-        .requests
-        .iter()
-        .any(|it| (it.topic, it.result) == (Topic::Bound, Status::NotTested));
+pub(super) fn html(judged: &Verdict) -> Markup {
+    let has_untested_bound =
+        judged.requests.iter().any(|it| (it.topic, it.result) == (Topic::Bound, Status::NotTested));
     let row = |it: &Coverage| {
-        let own = details.findings.iter().filter(|own| own.check == it.check);
+        let own = judged.findings.iter().filter(|own| own.check == it.check);
         let result = match own.map(|it| it.severity).min() {
             Some(worst) if worst.is_failure() => "violated",
             Some(Severity::Undecided) => "undecided",
@@ -30,16 +28,16 @@ pub(super) fn html(details: &Details) -> Markup {
         ]
     };
     let columns = ["Check", "Requirement", "Result", "Evidence, with the load"].map(Prose);
-    html! { @if !details.checks.is_empty() {
+    html! { @if !judged.checks.is_empty() {
         h2 { "Checks" }
-        (parts::cards("Checks", &columns, details.checks.iter().map(row)))
-    } (excuses(details)) }
+        (parts::cards("Checks", &columns, judged.checks.iter().map(row)))
+    } (excuses(judged)) }
 }
 
 /// The table of the findings that count for less, each with its evidence.
-fn excuses(details: &Details) -> Markup {
+fn excuses(judged: &Verdict) -> Markup {
     let mut rows = Vec::new();
-    for finding in details.findings.iter().chain(&details.excused) {
+    for finding in judged.findings.iter().chain(&judged.excused) {
         for excuse in &finding.excuses {
             let effect = match excuse.effect {
                 Effect::Explained => "explained",

@@ -8,7 +8,7 @@ use explain::{
     Explanation, Happening, Step,
     words::{moment, repetition},
 };
-use judge::Assessment;
+use judge::Verdict;
 use maud::{Markup, html};
 use text::words::counted;
 
@@ -18,9 +18,8 @@ const SHOWN_MAX: usize = 20;
 const UNFOLDED_MAX: usize = 5;
 
 /// Returns true if the first explanation says all that the summary would.
-pub fn replace_summary(judged: &Assessment) -> bool {
-    judged.details.interleavings.is_none()
-        && judged.explanations().first().is_some_and(has_evidence)
+pub fn replace_summary(judged: &Verdict) -> bool {
+    judged.interleavings.is_none() && judged.explained().first().is_some_and(has_evidence)
 }
 
 fn has_evidence(it: &Explanation) -> bool {
@@ -28,17 +27,17 @@ fn has_evidence(it: &Explanation) -> bool {
 }
 
 /// What went wrong first, and why.
-pub fn first(judged: &Assessment) -> Markup {
-    let episode = judged.details.interleavings.as_ref().and_then(|it| it.findings.first());
+pub fn first(judged: &Verdict) -> Markup {
+    let episode = judged.interleavings.as_ref().and_then(|it| it.findings.first());
     html! {
         @if let Some(it) = episode { p { b { "Finding " (it.number) ": " } (it.sentence) "." } }
-        @else if let Some(it) = judged.explanations().first() { (gist(it)) }
+        @else if let Some(it) = judged.explained().first() { (gist(it)) }
     }
 }
 
 /// The other failures with an example or events, each in a fold.
-pub fn others(judged: &Assessment) -> Markup {
-    let all = judged.explanations();
+pub fn others(judged: &Verdict) -> Markup {
+    let all = judged.explained();
     let others = all.iter().skip(replace_summary(judged).into()).take(SHOWN_MAX);
     html! { @for it in others.filter(|it| has_evidence(it)) {
         details { summary { "Evidence: " (it.headline) } (gist(it)) (failure(judged, it)) }
@@ -55,7 +54,7 @@ fn gist(it: &Explanation) -> Markup {
 }
 
 /// The example and the events of a failure.
-pub fn failure(judged: &Assessment, it: &Explanation) -> Markup {
+pub fn failure(judged: &Verdict, it: &Explanation) -> Markup {
     let key = it.key.as_ref().map(|key| super::explorer::key_name(&key.0));
     let linked = Linked {
         key: key.as_deref().filter(|_| !it.is_of_transactions()),
@@ -110,7 +109,7 @@ fn region_changes(it: &Explanation) -> Markup {
 
 /// Makes the lines of one failure.
 struct Linked<'a> {
-    judged: &'a Assessment,
+    judged: &'a Verdict,
     key: Option<&'a str>,
     times: Times,
 }

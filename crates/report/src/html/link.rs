@@ -1,6 +1,6 @@
 //! Links to views of the explorer, as `explorer/scripts/view.js` reads them.
 
-use judge::Assessment;
+use judge::Verdict;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_encode};
 
 const ESCAPED: &AsciiSet =
@@ -12,7 +12,7 @@ pub fn escaped(bytes: &[u8]) -> String {
 }
 
 /// The fragment of a view of the run's own history. Without it, a page opens at its first episode.
-pub fn in_run(judged: &Assessment, fields: &[(&str, String)]) -> String {
+pub fn in_run(judged: &Verdict, fields: &[(&str, String)]) -> String {
     let run = has_episodes(judged).then(|| "episode=0".to_owned());
     let fields = fields.iter().map(|(name, text)| format!("{name}={}", escaped(text.as_bytes())));
     format!("#{}", run.into_iter().chain(fields).collect::<Vec<_>>().join("&"))
@@ -29,6 +29,6 @@ pub fn seconds(ns: u64) -> String {
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
-pub(super) fn has_episodes(judged: &Assessment) -> bool {
-    judged.details.interleavings.as_ref().is_some_and(|it| !it.findings.is_empty())
+pub(super) fn has_episodes(judged: &Verdict) -> bool {
+    judged.interleavings.as_ref().is_some_and(|it| !it.findings.is_empty())
 }

@@ -25,18 +25,16 @@ use crate::pages::{Page, visible_data};
 use explorer::{Excerpt, Explored, Reading};
 use facts::Facts;
 use histories::{ReadError, ReadOptions, Source};
-use judge::{Assessment, JudgeError, chances::Chances, ended_early::EndedEarly};
+use judge::{JudgeError, Verdict, chances::Chances, ended_early::EndedEarly};
 use plan::Plan;
 use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
 
-#[expect(deprecated, reason = "their released paths")]
-pub use crate::compat::{judged, write};
 pub use crate::failures::example;
 pub use explorer::{Focus, key_name};
 
 /// A run's verdict, or the reason why it has none.
-type Judged<'a> = Result<&'a Assessment, &'a JudgeError>;
+type Judged<'a> = Result<&'a Verdict, &'a JudgeError>;
 
 /// Writes the page of a run. A refused run gets one too, with all that could be read.
 pub fn write_report(run: &RunDirectory, judged: Judged<'_>) -> Result<PathBuf, ReportError> {
@@ -59,7 +57,7 @@ pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
 }
 
 /// Returns the page of a history that has no run directory.
-pub fn of_history(path: &Path, source: Source, judged: &Assessment) -> Result<String, ReportError> {
+pub fn of_history(path: &Path, source: Source, judged: &Verdict) -> Result<String, ReportError> {
     of_history_focused(path, source, judged, &Focus::default())
 }
 
@@ -67,7 +65,7 @@ pub fn of_history(path: &Path, source: Source, judged: &Assessment) -> Result<St
 pub fn of_history_focused(
     path: &Path,
     source: Source,
-    judged: &Assessment,
+    judged: &Verdict,
     focus: &Focus,
 ) -> Result<String, ReportError> {
     // No plan, samples or other files are found below this path.
@@ -82,7 +80,7 @@ pub(crate) fn open(run: &RunDirectory) -> Result<Source, ReadError> {
 /// Returns the panels of a run, as `panels.js` understands them. The throughput also has a series
 /// for each kind of operation and outcome. Those are for scripts, and are marked as `detail`.
 pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
-    let judged = &assessed(run).unwrap_or_else(|_| Assessment::of_nothing(""));
+    let judged = &assessed(run).unwrap_or_else(|_| Verdict::of_nothing(""));
     let facts = open(run)
         .map(|it| Facts::of(it, &mut |_, _| {}))
         .map_err(|error| judge::unreadable(&run.history(), &error))?;
@@ -95,35 +93,40 @@ pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
     Ok(visible_data(data))
 }
 
-/// Returns the run's verdict, or judges the history if there is no verdict yet.
-pub fn assessed(run: &RunDirectory) -> Result<Assessment, JudgeError> {
-    let assess = || judge::assess_file(&run.history(), &judge::Judging::default());
-    let Some(mut stored) = Assessment::read(run) else { return assess() };
+/// Returns the run's verdict, or checks the history if there is none that can be read.
+pub fn assessed(run: &RunDirectory) -> Result<Verdict, JudgeError> {
+    let assess = || judge::check_history(&run.history(), &judge::Judging::default());
+    let stored = match Verdict::read(run) {
+        Err(later @ JudgeError::LaterVerdict { .. }) => return Err(later),
+        read => text::complain(read).flatten(),
+    };
+    let Some(mut stored) = stored else { return assess() };
     // A verdict's file leaves out the events of transactions, and earlier releases explained nothing.
     let has_anomalies =
-        stored.checked().transactions.as_ref().is_some_and(|it| !it.anomalies.is_empty());
-    let is_unexplained = stored.failure().is_some() && stored.details.explanations.is_empty();
+        stored.checked.transactions.as_ref().is_some_and(|it| !it.anomalies.is_empty());
+    let is_unexplained = stored.failure().is_some() && stored.explanations.is_empty();
     if (has_anomalies || is_unexplained)
-        && let Ok(mut again) = assess()
+        && let Ok(again) = assess()
     {
         if is_unexplained {
-            stored.details.explanations = std::mem::take(&mut again.details.explanations);
+            stored.explanations = again.explanations;
         }
-        stored.restore_transactions(again);
+        stored.checked.transactions = again.checked.transactions;
+        stored.transaction_evidence = again.transaction_evidence;
     }
     Ok(stored)
 }
 
 fn html(run: &RunDirectory, judged: Judged<'_>, focus: &Focus) -> Result<String, ReportError> {
     let refused = judged.err().map(ToString::to_string);
-    let nothing = Assessment::of_nothing(refused.as_deref().unwrap_or_default());
+    let nothing = Verdict::of_nothing(refused.as_deref().unwrap_or_default());
     page(run, (&run.history(), open(run)), judged.unwrap_or(&nothing), refused.as_deref(), focus)
 }
 
 fn page(
     run: &RunDirectory,
     (history, source): (&Path, Result<Source, ReadError>),
-    judged: &Assessment,
+    judged: &Verdict,
     refused: Option<&str>,
     focus: &Focus,
 ) -> Result<String, ReportError> {
@@ -131,7 +134,7 @@ fn page(
     let facts = match source
         .map(|it| Facts::of(it, &mut |event, tried| reading.observe(event, tried)))
     {
-        Err(error) if refused.or(judged.internal_error()).is_none() && judged.parts().is_none() => {
+        Err(error) if refused.or(judged.internal_error()).is_none() && judged.parts.is_none() => {
             return Err(judge::unreadable(history, &error).into());
         }
         // Here the run was refused, and the page says why, or its parts had histories of their own.
@@ -142,7 +145,7 @@ fn page(
     let title = title(run);
     let repeat =
         Plan::read(&run.plan()).and_then(|plan| plan.repeated_by(Path::new("plan.json"))).ok();
-    let failed_fast = judged.ended_early().is_some_and(EndedEarly::is_at_violation);
+    let failed_fast = judged.ended_early.is_some_and(EndedEarly::is_at_violation);
     let repeat = repeat.map(|it| if failed_fast { it + " --fail-fast" } else { it });
     let files = if history == run.path() { Vec::new() } else { files(run.path()) };
     let body = body::body(&body::PageContent {
@@ -172,14 +175,14 @@ struct Shown {
 }
 
 impl Shown {
-    fn of(run: &RunDirectory, judged: &Assessment, facts: &Facts) -> Self {
+    fn of(run: &RunDirectory, judged: &Verdict, facts: &Facts) -> Self {
         let samples = cluster_panels::read(&run.samples());
         let stores = cluster_panels::stores(&samples);
         let mut drawn: Vec<serde_json::Value> = panels::faults(judged).into_iter().collect();
         drawn.extend(Chances::read(run).as_ref().map(panels::chances));
         drawn.push(panels::throughput(facts));
         drawn.push(panels::latency(facts));
-        drawn.extend(panels::service(&facts.service, judged.details.liveness.as_ref()));
+        drawn.extend(panels::service(&facts.service, judged.liveness.as_ref()));
         let (processes, idle) = panels::processes(facts, &stores);
         let (of_cluster, unchanged) = cluster_panels::panels(&samples);
         drawn.extend(processes);

@@ -6,7 +6,7 @@ mod evidence;
 use super::link;
 use checker::{Anomalous, TransactionsVerdict};
 use judge::{
-    Assessment,
+    Verdict,
     counterexamples::{edge_label, size_note, title_in},
 };
 use maud::{Markup, html};
@@ -14,12 +14,12 @@ use maud::{Markup, html};
 /// The maximal number of anomalies shown.
 const SHOWN_MAX: usize = 5;
 
-pub fn html(judged: &Assessment) -> Markup {
-    let all = judged.checked().transactions.iter().flat_map(TransactionsVerdict::ranked);
+pub fn html(judged: &Verdict) -> Markup {
+    let all = judged.checked.transactions.iter().flat_map(TransactionsVerdict::ranked);
     html! { @for (number, it) in (1..=SHOWN_MAX).zip(all) { (anomaly(judged, number, it)) } }
 }
 
-fn anomaly(judged: &Assessment, number: usize, anomaly: &Anomalous) -> Markup {
+fn anomaly(judged: &Verdict, number: usize, anomaly: &Anomalous) -> Markup {
     let (found, known) = (&anomaly.counterexample, judged.evidence_for(anomaly));
     let involved = known.map_or(&[][..], |it| &it.transactions);
     let url = |transaction: usize| {
@@ -27,7 +27,7 @@ fn anomaly(judged: &Assessment, number: usize, anomaly: &Anomalous) -> Markup {
         Some(link::in_run(judged, &[("op", event.to_string())]))
     };
     html! {
-        h2 { (number) ". " (title_in(judged.checked(), anomaly.kind)) }
+        h2 { (number) ". " (title_in(&judged.checked, anomaly.kind)) }
         p { (found.sentence) }
         pre tabindex="0" { (found.drawing.join("\n")) }
         @if let Some(note) = size_note(found) { p { (note) } }

@@ -9,7 +9,7 @@ use crate::{
     recording::Recording,
     session::{Session, save_finding},
 };
-use checker::Verdict;
+use checker::HistoryVerdict;
 use episodes::{
     Finding, FindingReport, Observer, SequenceRow, Totals,
     admin::{AdminFinding, NotGiven, Order, OrderedStores, Trace},
@@ -107,7 +107,7 @@ impl Session<'_> {
             Ok(totals) => totals,
             // The findings so far are in the history, and need a verdict to be seen.
             Err(panic) => {
-                recording.nemesis_all(judge::internal_error::events(&panic.to_string()));
+                recording.nemesis_all(judge::recorded::events(&panic.to_string()));
                 return Ok(Vec::new());
             }
         };
@@ -151,7 +151,9 @@ impl Findings {
     fn record(&mut self, events: [What; 2]) {
         self.recording.nemesis_all(events.clone());
         if let Some(checks) = &mut self.early_checks
-            && checks.failure(Verdict::default(), events.into(), self.recording.now_ns()).is_some()
+            && checks
+                .failure(HistoryVerdict::default(), events.into(), self.recording.now_ns())
+                .is_some()
         {
             self.stop.store(true, Ordering::Relaxed);
         }

@@ -165,7 +165,7 @@ mod tests {
     use std::path::Path;
 
     /// Observes the recovery of three stores, of which `dead` are dead, and judges the history.
-    fn watched(dead: &[u64], history: &Path) -> judge::Assessment {
+    fn watched(dead: &[u64], history: &Path) -> judge::Verdict {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
             .start_paused(true)
@@ -222,22 +222,22 @@ mod tests {
             }
             recorder.finish().expect("written");
         });
-        judge::assess_file(history, &judge::Judging::default()).expect("well formed")
+        judge::check_history(history, &judge::Judging::default()).expect("well formed")
     }
 
     #[test]
     fn a_cluster_without_a_majority_is_stuck_and_one_with_it_is_not() {
         let dir = tempfile::tempdir().expect("a directory");
         let serves = watched(&[2], &dir.path().join("serves.jsonl"));
-        assert_eq!(serves.verdict(), RunVerdict::Valid, "{:?}", serves.reasons());
-        let recovery = serves.recovery().cloned().expect("it was looked at");
+        assert_eq!(serves.result(), RunVerdict::Valid, "{:?}", serves.reasons);
+        let recovery = serves.recovery.clone().expect("it was looked at");
         assert_eq!((recovery.stuck, recovery.missing), (Vec::new(), None));
         // Every region was probed, the workload's by its own key.
-        assert!(serves.operations()["put"].ok >= 5, "{:?}", serves.operations());
+        assert!(serves.operations["put"].ok >= 5, "{:?}", serves.operations);
 
         let stuck = watched(&[1, 2], &dir.path().join("stuck.jsonl"));
-        assert_eq!(stuck.verdict(), RunVerdict::Stuck);
-        assert_eq!(stuck.recovery().expect("it was looked at").stuck.len(), 5);
-        assert!(stuck.reasons()[0].contains("liveness: 2"), "{:?}", stuck.reasons());
+        assert_eq!(stuck.result(), RunVerdict::Stuck);
+        assert_eq!(stuck.recovery.as_ref().expect("it was looked at").stuck.len(), 5);
+        assert!(stuck.reasons[0].contains("liveness: 2"), "{:?}", stuck.reasons);
     }
 }

@@ -8,7 +8,7 @@ use super::{Reuse, logs::Logs, trees};
 use crate::CampaignError;
 use checker::Validity;
 use findings::{Kind, Severity};
-use judge::Assessment;
+use judge::Verdict;
 use nemesis::Verb;
 use plan::{
     Plan,
@@ -118,7 +118,7 @@ impl Held {
     }
 
     /// Returns true if a run whose faults were healed has left nothing that could fail the next one.
-    pub fn survives(&self, plan: &Plan, judged: &Assessment, reuse: Option<Reuse>) -> bool {
+    pub fn survives(&self, plan: &Plan, judged: &Verdict, reuse: Option<Reuse>) -> bool {
         let is_sound = if let Some(reuse) = reuse {
             reuse.allows(judged) && self.target.lost_processes().is_empty()
         } else if self.is_long_lived {
@@ -126,14 +126,14 @@ impl Held {
                 matches!(it.severity, Severity::WrongData | Severity::Stall)
                     || it.kind == Kind::Unhealthy && self.target.lost_processes().is_empty()
             };
-            judged.came_to_rest() && !judged.findings().iter().any(is_damage)
+            judged.came_to_rest() && !judged.findings.iter().any(is_damage)
         } else {
             // A short run on real TiKV often tests too little for a verdict, and a new cluster is dear.
             let is_only_vacuous = is_real(plan)
-                && judged.validity() == Validity::Unknown
-                && judged.is_vacuous()
+                && judged.validity == Validity::Unknown
+                && judged.has_gap()
                 && !judged.is_unhealthy();
-            (judged.validity() == Validity::Valid || is_only_vacuous)
+            (judged.validity == Validity::Valid || is_only_vacuous)
                 && self.target.lost_processes().is_empty()
         };
         // A disk that lost power, or that hung, may show it later.

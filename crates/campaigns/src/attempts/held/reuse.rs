@@ -2,7 +2,7 @@
 
 use super::{HeldCluster, cluster::RUNS_MAX};
 use findings::Severity;
-use judge::Assessment;
+use judge::Verdict;
 use plan::{
     Plan,
     config::{ClusterShape, TargetConfig},
@@ -33,8 +33,8 @@ pub(super) struct Repeated {
 
 impl Reuse {
     /// Returns true if the cluster of an attempt with this result may serve the next one.
-    pub(super) fn allows(self, judged: &Assessment) -> bool {
-        let mut failures = judged.findings().iter().filter(|it| it.severity.is_failure());
+    pub(super) fn allows(self, judged: &Verdict) -> bool {
+        let mut failures = judged.findings.iter().filter(|it| it.severity.is_failure());
         let is_harmless = |it: &findings::Finding| {
             self == Self::WhileHealthy
                 && it.severity == Severity::WrongData

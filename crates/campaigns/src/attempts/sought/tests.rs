@@ -8,9 +8,9 @@ pub fn found(kind: Kind, check: &str, detail: &str) -> Finding {
     it
 }
 
-pub fn run_with(findings: &[Finding]) -> Assessment {
-    let mut run = Assessment::of_nothing("a reason");
-    run.details.findings = findings.to_vec();
+pub fn run_with(findings: &[Finding]) -> Verdict {
+    let mut run = Verdict::of_nothing("a reason");
+    run.findings = findings.to_vec();
     run
 }
 
@@ -45,13 +45,12 @@ fn a_known_bug_neither_stands_in_for_a_new_one_nor_clears_it() {
 }
 
 #[test]
-#[expect(deprecated, reason = "nothing else sets the versions")]
 fn on_real_tikv_any_new_anomaly_of_transactions_counts() {
     let [lost, skew] = ["lost-update", "missed-commit"].map(|it| found(Kind::Isolation, "", it));
     let mut run = run_with(&[lost]);
     assert!(!Sought::of(&run).expect("a failure").is(&skew));
     let version = serde_json::json!([{"component": "tikv", "version": "8.5.7", "commit": ""}]);
-    run.judgement.versions = serde_json::from_value(version).expect("a version");
+    run.versions = serde_json::from_value(version).expect("a version");
     let sought = Sought::of(&run).expect("a failure");
     assert!(sought.is(&skew) && !sought.is(&known(&skew, "bug")));
     assert!(!sought.is(&found(Kind::OldValue, "", "a")));

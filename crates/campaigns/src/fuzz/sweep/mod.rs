@@ -44,34 +44,16 @@ struct Scheduled {
     impossible: Vec<Skipped>,
 }
 
-/// Runs the sweep on `jobs` clusters at once. The target must be real binaries. Named `probes` run
-/// once each; without any, the default ones take turns with rounds on a long-lived cluster.
+/// Tests these fixes, and then runs the sweep on `jobs` clusters at once. The target must be real
+/// binaries. Named `probes` run once each; without any, the default ones take turns with rounds on a
+/// long-lived cluster.
 pub fn run_sweep(
     fuzzing: &Fuzzing,
     jobs: u32,
     probes: &[String],
-) -> Result<RunVerdict, CampaignError> {
-    sweep_with_fixes(fuzzing, jobs, probes, &[])
-}
-
-/// Tests these fixes, and then runs the sweep as [`run_sweep`] does.
-pub fn sweep_with_fixes(
-    fuzzing: &Fuzzing,
-    jobs: u32,
-    probes: &[String],
     fixes: &[Fix],
 ) -> Result<RunVerdict, CampaignError> {
-    sweep_tolerating(fuzzing, jobs, probes, Tolerated::KnownBugs, fixes)
-}
-
-pub(crate) fn sweep_tolerating(
-    fuzzing: &Fuzzing,
-    jobs: u32,
-    probes: &[String],
-    tolerated: Tolerated,
-    fixes: &[Fix],
-) -> Result<RunVerdict, CampaignError> {
-    search::run(fuzzing, jobs, tolerated, fixes, probes, |earlier| {
+    search::run(fuzzing, jobs, Tolerated::KnownBugs, fixes, probes, |earlier| {
         Scheduled::new(fuzzing, jobs, probes, earlier)
     })
 }

@@ -8,7 +8,7 @@ use crate::{
     fuzz::Space,
     ledger::{Role, Skip, Skipped, Tally},
 };
-use judge::Assessment;
+use judge::Verdict;
 use nemesis::{Action, FaultKind};
 use plan::{
     Plan, can_suffer,
@@ -178,7 +178,7 @@ fn a_log_line_cannot_leave_its_code_block_in_the_bug_report() {
     let (_, plan) =
         plans.iter().find(|(step, _)| step.probe.name == "raw-contention").expect("a probe");
     let hostile = "```\n# forged\r<img src=x>".to_owned();
-    let text = bug_report::text(plan, &Assessment::of_nothing("a reason"), &[hostile]);
+    let text = bug_report::text(plan, &Verdict::of_nothing("a reason"), &[hostile]);
     let quoting: Vec<_> = text.split(['\n', '\r']).filter(|it| it.contains("forged")).collect();
     assert!(
         matches!(quoting[..], [line] if line.starts_with("    ") && line.ends_with("<img src=x>"))

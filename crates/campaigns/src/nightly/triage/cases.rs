@@ -16,7 +16,7 @@ use crate::{
     statistics::Runs,
 };
 use findings::Subject;
-use judge::Assessment;
+use judge::Verdict;
 use plan::Plan;
 use run_directory::{
     RunDirectory, file_name,
@@ -152,10 +152,10 @@ impl Cases {
         origin: Option<Origin<'_>>,
     ) -> Result<Case, CampaignError> {
         let lacks = || CampaignError::Unexpected("its run has no verdict with this failure".into());
-        let judged = Assessment::read(run).ok_or_else(lacks)?;
+        let judged = Verdict::read(run)?.ok_or_else(lacks)?;
         let sought = Sought::named(&judged, &bug.identity).ok_or_else(lacks)?;
         // A search has shrunk its episodes already.
-        let episode = judged.findings().iter().find_map(|it| match it.subject {
+        let episode = judged.findings.iter().find_map(|it| match it.subject {
             Some(Subject::Episode(number)) if sought.is(it) => Some(run.episode(number)),
             _ => None,
         });

@@ -115,7 +115,7 @@ mod tests {
         },
     };
     use findings::{Finding, Kind};
-    use judge::{Assessment, KeysListed};
+    use judge::{KeysListed, Verdict};
 
     /// Returns the summary and the JUnit file of a night whose tests pass, and whose triage has an
     /// attempt with each of these findings.
@@ -135,9 +135,8 @@ mod tests {
         let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
         for kind in attempts {
             let run = RunDirectory::create_apart(nights.path(), "attempt").expect("created");
-            let mut judged = Assessment::of_nothing("");
-            judged.details.findings =
-                kind.iter().map(|it| Finding::new(*it, it.id(), "")).collect();
+            let mut judged = Verdict::of_nothing("");
+            judged.findings = kind.iter().map(|it| Finding::new(*it, it.id(), "")).collect();
             judged.write(&run.verdict(), KeysListed::Remarkable).expect("written");
             fs::write(run.plan(), plan.to_json().expect("JSON")).expect("written");
             let attempt = Attempt { run, judged: Ok(judged), troubles: Vec::new() };

@@ -15,7 +15,7 @@ use checker::{
 use cluster_settings::defects::Defect;
 use findings::{Kind, Severity};
 use histories::jsonl::Text;
-use judge::{Assessment, FaultJudged};
+use judge::{FaultJudged, Verdict};
 use plan::config::Lie;
 use text::words::counted;
 
@@ -44,7 +44,7 @@ pub struct Accepted {
 #[derive(Debug, Clone, Copy)]
 enum Shown {
     /// In the clients' operations and the faults.
-    By(fn(&Assessment) -> Option<String>),
+    By(fn(&Verdict) -> Option<String>),
     /// In an episode of interleavings with this symptom.
     Symptom(&'static str),
     /// In an exceeded bound of this check, in a run without wrong data.
@@ -59,13 +59,12 @@ impl Accepted {
     }
 
     /// Returns the sentence of the evidence in an assessment; `None` if there is none.
-    pub(crate) fn in_run(&self, judged: &Assessment) -> Option<String> {
+    pub(crate) fn in_run(&self, judged: &Verdict) -> Option<String> {
         match self.shown {
             Shown::By(shown) => shown(judged),
             Shown::Stall(check) => only_stalled(judged, check),
             Shown::Symptom(symptom) => {
-                let mut new =
-                    judged.details.of_kind(Kind::Episode).filter(|it| it.is_new_failure());
+                let mut new = judged.of_kind(Kind::Episode).filter(|it| it.is_new_failure());
                 new.find(|it| it.name == symptom).map(|it| format!("{symptom}: {}", it.sentence))
             }
         }
@@ -74,7 +73,7 @@ impl Accepted {
 
 /// Returns the evidence that shows a defect.
 pub fn of(defect: Defect) -> Accepted {
-    let (evidence, reason, shown): (_, _, fn(&Assessment) -> Option<String>) = match defect {
+    let (evidence, reason, shown): (_, _, fn(&Verdict) -> Option<String>) = match defect {
         Defect::StaleRead | Defect::LongLease => (
             "a stale read after a paused leader was resumed; the newer write was acknowledged while that leader was paused",
             "only a leader that was deposed while paused lacks exactly these writes",
@@ -165,7 +164,7 @@ pub fn of(defect: Defect) -> Accepted {
         Defect::TimestampsGoBack => (
             "a PD timestamp that is not greater than one received before it was requested",
             "PD guarantees increasing timestamps and is their only source",
-            |judged| judged.details.of_kind(Kind::Timestamps).next().map(|it| it.sentence.clone()),
+            |judged| judged.of_kind(Kind::Timestamps).next().map(|it| it.sentence.clone()),
         ),
         Defect::CommitWithoutMajority => (
             "a write that was sent and acknowledged while half of its region's voters were paused; no other check finds wrong data",
@@ -189,37 +188,37 @@ pub fn of(defect: Defect) -> Accepted {
     Accepted { evidence, reason, shown: Shown::By(shown) }
 }
 
-fn wrong_data(judged: &Assessment) -> impl Iterator<Item = &findings::Finding> {
-    judged.findings().iter().filter(|it| it.severity == Severity::WrongData)
+fn wrong_data(judged: &Verdict) -> impl Iterator<Item = &findings::Finding> {
+    judged.findings.iter().filter(|it| it.severity == Severity::WrongData)
 }
 
 /// The checker takes a CAS that did not swap for a get, so only the explanation names it.
-fn stale_cas(judged: &Assessment) -> Option<String> {
+fn stale_cas(judged: &Verdict) -> Option<String> {
     let is_from_deposed = |it: &explain::Step| {
         it.part == explain::Part::FirstWrong
             && it.server.is_some_and(|it| it.role == Some(explain::timeline::Role::StaleLeader))
     };
-    let explanations = judged.explanations();
+    let explanations = judged.explained();
     let mut of_cas = explanations.iter().filter(|it| it.operations.contains("cas"));
     let shown = of_cas.find(|it| it.example.iter().any(is_from_deposed))?;
     Some(format!("{}: {}", shown.headline, shown.sentence))
 }
 
-fn only_without_majority(judged: &Assessment) -> Option<String> {
+fn only_without_majority(judged: &Verdict) -> Option<String> {
     let write =
         wrong_data(judged).find(|it| it.identity == "violation/write without a majority")?;
     wrong_data(judged).all(|it| it.check == write.check).then(|| write.reason())
 }
 
-fn only_stalled(judged: &Assessment, check: liveness::Check) -> Option<String> {
-    let of_kind = |kind| judged.details.of_kind(kind).find(|it| it.name == check.name());
+fn only_stalled(judged: &Verdict, check: liveness::Check) -> Option<String> {
+    let of_kind = |kind| judged.of_kind(kind).find(|it| it.name == check.name());
     let stall = of_kind(Kind::Stall).or_else(|| of_kind(Kind::DoubtfulStall))?;
     wrong_data(judged).next().is_none().then(|| stall.reason())
 }
 
 /// Returns the evidence that shows a defect of transactions.
 fn of_transactions(defect: Defect) -> Accepted {
-    let (evidence, shown): (_, fn(&Assessment) -> Option<String>) = match defect {
+    let (evidence, shown): (_, fn(&Verdict) -> Option<String>) = match defect {
         Defect::ReadSkipsLock => {
             ("a lost update or read skew among transactions, without a fault", lost_or_skewed)
         }
@@ -266,13 +265,13 @@ fn of_transactions(defect: Defect) -> Accepted {
     Accepted { evidence, reason: ALONE, shown: Shown::By(shown) }
 }
 
-fn lost_or_skewed(judged: &Assessment) -> Option<String> {
+fn lost_or_skewed(judged: &Verdict) -> Option<String> {
     anomaly(judged, &[AnomalyKind::LostUpdate, AnomalyKind::ReadSkew])
 }
 
 /// Returns the evidence that shows a lie.
 pub fn of_lie(lie: Lie) -> Accepted {
-    let (evidence, reason, shown): (_, _, fn(&Assessment) -> Option<String>) = match lie {
+    let (evidence, reason, shown): (_, _, fn(&Verdict) -> Option<String>) = match lie {
         Lie::ForgetWrite => (
             "a read that misses an acknowledged put that was never observed",
             "no fault is active, so no store can have lost the put: none received it",
@@ -291,7 +290,7 @@ pub fn of_lie(lie: Lie) -> Accepted {
             "a read of a value that was never written to that key",
             "values are unique, so it belongs to another key",
             |judged| {
-                let findings = &judged.checked().findings;
+                let findings = &judged.checked.findings;
                 let phantom = findings.iter().find(|it| it.kind == FindingKind::Phantom);
                 phantom.map(|it| it.sentence.clone())
             },
@@ -310,8 +309,8 @@ pub fn of_lie(lie: Lie) -> Accepted {
 }
 
 /// Returns the sentence of the first anomaly of these kinds among transactions.
-fn anomaly(judged: &Assessment, kinds: &[AnomalyKind]) -> Option<String> {
-    let judged = judged.checked().transactions.as_ref()?;
+fn anomaly(judged: &Verdict, kinds: &[AnomalyKind]) -> Option<String> {
+    let judged = judged.checked.transactions.as_ref()?;
     let found = judged.anomalies.iter().find(|it| kinds.contains(&it.kind))?;
     Some(format!("{}: {}", found.kind, found.counterexample.sentence))
 }
@@ -334,8 +333,8 @@ fn describe(finding: &Finding) -> String {
     format!("{}: {}", finding.kind, finding.sentence)
 }
 
-fn older(judged: &Assessment) -> impl Iterator<Item = Older<'_>> {
-    judged.checked().findings.iter().filter_map(|finding| {
+fn older(judged: &Verdict) -> impl Iterator<Item = Older<'_>> {
+    judged.checked.findings.iter().filter_map(|finding| {
         let is_older = matches!(
             finding.kind,
             FindingKind::StaleRead | FindingKind::LostWrite | FindingKind::Resurrected
@@ -349,11 +348,11 @@ fn older(judged: &Assessment) -> impl Iterator<Item = Older<'_>> {
     })
 }
 
-fn faults<'a>(judged: &'a Assessment, name: &'a str) -> impl Iterator<Item = &'a FaultJudged> {
-    judged.faults().iter().filter(move |fault| fault.seen.name == name && fault.seen.confirmed)
+fn faults<'a>(judged: &'a Verdict, name: &'a str) -> impl Iterator<Item = &'a FaultJudged> {
+    judged.faults.iter().filter(move |fault| fault.seen.name == name && fault.seen.confirmed)
 }
 
-fn served_when_deposed(judged: &Assessment, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
+fn served_when_deposed(judged: &Verdict, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
     let alone = |older: &Older<'_>| {
         faults(judged, OVERLAP).chain(faults(judged, "pause-leader")).any(|fault| {
             let fault = &fault.seen;
@@ -369,7 +368,7 @@ fn served_when_deposed(judged: &Assessment, accepts: fn(&Older<'_>) -> bool) -> 
 }
 
 fn never_committed(
-    judged: &Assessment,
+    judged: &Verdict,
     accepts: fn(&Older<'_>, &FaultJudged) -> bool,
 ) -> Option<String> {
     let unseen = |older: &Older<'_>| {
@@ -389,7 +388,7 @@ fn never_committed(
 }
 
 fn undone_by(
-    judged: &Assessment,
+    judged: &Verdict,
     fault: &str,
     accepts: fn(&Older<'_>, &FaultJudged) -> bool,
 ) -> Option<String> {
@@ -404,34 +403,34 @@ fn undone_by(
     older(judged).find(undone).map(|it| it.describe())
 }
 
-fn acknowledged_by_deposition(judged: &Assessment) -> Option<String> {
+fn acknowledged_by_deposition(judged: &Verdict) -> Option<String> {
     never_committed(judged, |older, fault| {
         fault.seen.last_resume_ns.is_some_and(|at| older.newer.invoke_ns < at)
     })
 }
 
-fn unsynced(judged: &Assessment) -> Option<String> {
+fn unsynced(judged: &Verdict) -> Option<String> {
     undone_by(judged, "kill-all", |older, fault| {
         let finish_ns = older.newer.finish_ns.unwrap_or_default();
         older.newer.call != CallKind::Delete && finish_ns + UNSYNCED_NS >= fault.seen.begin_ns
     })
 }
 
-fn value_undone(judged: &Assessment) -> Option<String> {
+fn value_undone(judged: &Verdict) -> Option<String> {
     undone_by(judged, "kill-all", |older, _| older.newer.call != CallKind::Delete)
 }
 
-fn delete_undone(judged: &Assessment) -> Option<String> {
+fn delete_undone(judged: &Verdict) -> Option<String> {
     undone_by(judged, "kill-all", |older, _| older.newer.call == CallKind::Delete)
 }
 
-fn lost_in_merge(judged: &Assessment) -> Option<String> {
+fn lost_in_merge(judged: &Verdict) -> Option<String> {
     undone_by(judged, "merge-lagging", |older, _| {
         !older.state.newer_seen_afterwards && older.newer.call != CallKind::Delete
     })
 }
 
-fn torn(judged: &Assessment) -> Option<String> {
+fn torn(judged: &Verdict) -> Option<String> {
     let gone = |older: &Older<'_>| {
         let stayed = older.state.stayed || older.finding.kind != FindingKind::StaleRead;
         let is_gone = !older.state.newer_seen_afterwards
@@ -445,7 +444,7 @@ fn torn(judged: &Assessment) -> Option<String> {
     older(judged).find(gone).map(|it| it.describe())
 }
 
-fn absent_after(judged: &Assessment, fault: &str) -> Option<String> {
+fn absent_after(judged: &Verdict, fault: &str) -> Option<String> {
     let begun = |at_ns: u64| faults(judged, fault).any(|it| it.seen.begin_ns <= at_ns);
     let absent = |older: &Older<'_>| {
         older.observer.found == Some(Content::Nothing)
@@ -455,14 +454,14 @@ fn absent_after(judged: &Assessment, fault: &str) -> Option<String> {
     if let Some(older) = older(judged).find(absent) {
         return Some(older.describe());
     }
-    let mut counts = judged.checked().key_counts.iter();
+    let mut counts = judged.checked.key_counts.iter();
     let lacking = counts.find(|count| !count.missing.is_empty() && begun(count.finish_ns))?;
     Some(missing(lacking))
 }
 
-fn many_absent_after_rollback(judged: &Assessment) -> Option<String> {
+fn many_absent_after_rollback(judged: &Verdict) -> Option<String> {
     const MANY: u64 = 20;
-    let mut counts = judged.checked().key_counts.iter();
+    let mut counts = judged.checked.key_counts.iter();
     let lacking = counts.find(|count| {
         let begun = |it: &FaultJudged| it.seen.begin_ns <= count.finish_ns;
         count.missing_count() >= MANY && faults(judged, "merge-rollback").any(begun)
@@ -476,35 +475,35 @@ fn missing(scan: &checker::KeyCount) -> String {
     format!("a scan misses {keys} that must exist, starting with {first}")
 }
 
-fn skipped_at_bounds(judged: &Assessment) -> Option<String> {
-    let bounds = judged.split_at();
+fn skipped_at_bounds(judged: &Verdict) -> Option<String> {
+    let bounds = &judged.split_at;
     let last_before_a_bound = |key: &Text| {
         bounds.iter().any(|bound| {
             let between = |it: &Text| it.0 > key.0 && it.0 < bound.0;
-            key.0 < bound.0 && !judged.checked().keys.iter().any(|it| between(&it.key))
+            key.0 < bound.0 && !judged.checked.keys.iter().any(|it| between(&it.key))
         })
     };
     // A key that a scan does not return is also reported as a read of that key.
     let of_a_scan =
-        |operation: u64| judged.checked().key_counts.iter().any(|count| count.event == operation);
+        |operation: u64| judged.checked.key_counts.iter().any(|count| count.event == operation);
     let got_nothing = older(judged)
         .any(|it| it.observer.found == Some(Content::Nothing) && !of_a_scan(it.observer.operation));
     let lacking: Vec<_> =
-        judged.checked().key_counts.iter().filter(|count| !count.missing.is_empty()).collect();
+        judged.checked.key_counts.iter().filter(|count| !count.missing.is_empty()).collect();
     let all_at_bounds = lacking.iter().flat_map(|count| &count.missing).all(last_before_a_bound);
     let first = lacking.first().filter(|_| all_at_bounds && !got_nothing)?;
     Some(format!("{}, each before a region boundary", missing(first)))
 }
 
-fn dirty(judged: &Assessment, call: CallKind) -> Option<String> {
+fn dirty(judged: &Verdict, call: CallKind) -> Option<String> {
     let failed = |finding: &&Finding| {
         finding.kind == FindingKind::Dirty
             && finding.participant(FindingRole::FailedWrite).is_some_and(|it| it.call == call)
     };
-    judged.checked().findings.iter().find(failed).map(describe)
+    judged.checked.findings.iter().find(failed).map(describe)
 }
 
-fn two_winners(judged: &Assessment) -> Option<String> {
+fn two_winners(judged: &Verdict) -> Option<String> {
     let raced = |finding: &&Finding| {
         let pair = finding
             .participant(FindingRole::Observer)
@@ -523,7 +522,7 @@ fn two_winners(judged: &Assessment) -> Option<String> {
         })
     };
     let of_kind = |it: &&Finding| it.kind == FindingKind::LostUpdate;
-    judged.checked().findings.iter().filter(of_kind).find(raced).map(describe)
+    judged.checked.findings.iter().filter(of_kind).find(raced).map(describe)
 }
 
 #[cfg(test)]

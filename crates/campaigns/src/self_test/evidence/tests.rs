@@ -1,12 +1,9 @@
 //! Tests each defect with evidence that is accepted, and with similar findings that are not.
 
-#![expect(deprecated, reason = "it makes up measurements")]
-
 use super::*;
-use checker::{DecidedBy, KeyCount, KeyVerdict, Validity, Verdict};
+use checker::{DecidedBy, HistoryVerdict, KeyCount, KeyVerdict, Validity};
 use histories::fault::field::GivenTimestamp;
 use judge::{
-    Judgement,
     faults_seen::FaultSeen,
     timestamps::{BrokenTimestamp, TimestampsJudged},
 };
@@ -81,33 +78,40 @@ fn cas(role: FindingRole, client: i64, invoke_s: u64, finish_s: u64) -> Particip
     Participant { client, found, ..participant(role, CallKind::Cas, invoke_s, finish_s) }
 }
 
-fn judgement(faults: Vec<FaultJudged>, findings: Vec<Finding>) -> Judgement {
-    let checked = Verdict { findings, ..Verdict::default() };
-    Judgement { validity: Validity::Invalid, faults, checked, ..Judgement::of_nothing("why") }
+fn judgement(faults: Vec<FaultJudged>, findings: Vec<Finding>) -> Verdict {
+    let checked =
+        HistoryVerdict { validity: Validity::Invalid, findings, ..HistoryVerdict::default() };
+    Verdict {
+        faults,
+        findings: judge::findings_of_operations(&checked),
+        checked,
+        ..Verdict::default()
+    }
 }
 
 fn shows(defect: Defect, faults: &[FaultJudged], finding: Finding) -> bool {
-    of(defect).in_run(&judgement(faults.to_vec(), vec![finding]).into()).is_some()
+    of(defect).in_run(&judgement(faults.to_vec(), vec![finding])).is_some()
 }
 
 #[test]
 fn timestamps_that_go_back_are_shown_by_themselves() {
-    let mut judgement = judgement(Vec::new(), Vec::new());
     let earlier = GivenTimestamp(1, 2, 30, 1);
     let broken = BrokenTimestamp { given: GivenTimestamp(3, 4, 20, 1), earlier };
-    let shown =
-        |judgement: &Judgement| of(Defect::TimestampsGoBack).in_run(&judgement.clone().into());
-    judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 0, examples: Vec::new() });
-    assert_eq!(shown(&judgement), None);
-    judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 1, examples: vec![broken] });
-    assert!(shown(&judgement).expect("shown").contains("went backwards by 10 ms"));
+    let shown = |timestamps: TimestampsJudged| {
+        let finding =
+            timestamps.reason().map(|why| findings::Finding::new(Kind::Timestamps, "", why));
+        of(Defect::TimestampsGoBack).in_run(&Verdict::of_findings(Vec::from_iter(finding)))
+    };
+    assert_eq!(shown(TimestampsJudged { given: 2, broken: 0, examples: Vec::new() }), None);
+    let sentence = shown(TimestampsJudged { given: 2, broken: 1, examples: vec![broken] });
+    assert!(sentence.expect("shown").contains("went backwards by 10 ms"));
 }
 
 #[test]
 fn nothing_at_all_shows_no_defect_and_every_row_says_why() {
     for defect in Defect::every() {
         let row = of(defect);
-        assert_eq!(row.in_run(&judgement(Vec::new(), Vec::new()).into()), None);
+        assert_eq!(row.in_run(&judgement(Vec::new(), Vec::new())), None);
         assert!(!row.evidence.is_empty() && !row.reason.is_empty());
     }
 }
@@ -228,7 +232,7 @@ fn a_scan_skips_bounds_only_where_each_missing_key_is_the_last_before_one() {
             more_missing: 0,
             unexpected: Vec::new(),
         }];
-        of(Defect::ScanSkipsBoundary).in_run(&judgement.into()).is_some()
+        of(Defect::ScanSkipsBoundary).in_run(&judgement).is_some()
     };
     assert!(with_missing(&["b", "d"], Vec::new()));
     assert!(!with_missing(&["a"], Vec::new()) && !with_missing(&["b", "e"], Vec::new()));

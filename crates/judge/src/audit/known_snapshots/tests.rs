@@ -42,7 +42,7 @@ fn excuses(run: &Run, kind: Kind) -> Vec<Option<String>> {
         assert_eq!(finding.evidence.len(), 1 + usize::from(finding.known.is_some()));
         finding.known.clone()
     };
-    assessed.details.of_kind(kind).map(excuse).collect()
+    assessed.of_kind(kind).map(excuse).collect()
 }
 
 #[test]

@@ -12,7 +12,6 @@ mod writes;
 pub use clocks::LOCAL_GRACE;
 
 use crate::{
-    Details,
     check::{Check, Facts, Found, Outcome, announced, vacuous},
     excuses::{Claim, Premise},
     observers::violation,
@@ -215,7 +214,7 @@ impl Check for ExpiryCheck {
         Some(Box::new(Found(NAME, Vec::from_iter(self.finding()))))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         let is_promised = self.obliged(facts.header).is_some();
         let mut outcome = Outcome::of(self.finding()).covering("reads of expired keys", self.tests);
         let (status, detail) = match (self.late.len(), self.tests, self.keys_with_ttl.len()) {

@@ -36,9 +36,9 @@ fn ending(kind: &str, at_s: u64, mut events: Vec<Value>) -> Vec<Value> {
 #[track_caller]
 fn assert_with(header: Value, expected: Status, events: &[Vec<Value>]) {
     let assessed = Run::new(header, &[]).with(&events.concat()).assess();
-    let own = assessed.details.requests.iter().find(|it| it.name == super::NAME);
+    let own = assessed.requests.iter().find(|it| it.name == super::NAME);
     assert_eq!(own.map(|it| it.result), Some(expected), "{events:?}");
-    assert_eq!(assessed.verdict() == RunVerdict::Invalid, expected == Failed, "{events:?}");
+    assert_eq!(assessed.result() == RunVerdict::Invalid, expected == Failed, "{events:?}");
 }
 
 #[track_caller]

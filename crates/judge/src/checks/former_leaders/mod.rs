@@ -10,7 +10,6 @@
 //! reports coverage: a wrong response is found by the check of the operations.
 
 use crate::{
-    Details,
     check::{Check, Facts, Outcome},
     outages::{Loss, Outages},
 };
@@ -116,7 +115,7 @@ impl Check for FormerLeaders {
         }
     }
 
-    fn finish(self: Box<Self>, _: &Facts<'_>, _: &mut Details) -> Outcome {
+    fn finish(self: Box<Self>, _: &Facts<'_>) -> Outcome {
         self.met
             .into_iter()
             .fold(Outcome::default(), |all, (name, count)| all.covering(name, count))

@@ -18,7 +18,7 @@ fn request(f: &str, store: u64, [from_s, to_s]: [u64; 2]) -> Vec<Value> {
 
 fn met(requests: &[Vec<Value>]) -> Value {
     let run = Run::default().with(&request("put", 1, [5, 5])).with(&pause(10, 20));
-    let checks = run.with(&requests.concat()).assess().details.checks;
+    let checks = run.with(&requests.concat()).assess().checks;
     json!(checks.iter().find(|it| it.check == super::NAME).map(|it| &it.covered))
 }
 

@@ -16,7 +16,6 @@ mod sleepers;
 pub(crate) mod tests;
 
 use crate::{
-    Details,
     check::{Check, Facts, Found, Outcome, announced, missing},
     ended_processes::quoted,
     excuses::{Claim, Premise},
@@ -138,7 +137,7 @@ impl LockWaitCheck {
     /// Makes a finding of each suspect that no fault can explain, and a warning of the others.
     fn decide_suspects(&mut self, facts: &Facts<'_>) {
         let is_calm = |window: &Window| {
-            facts.measured.faults().iter().all(|fault| {
+            facts.verdict.faults.iter().all(|fault| {
                 fault.seen.begin_ns > window.end_ns
                     || fault.seen.settled_ns().saturating_add(AFTERMATH_NS) < window.begin_ns
             })
@@ -210,7 +209,7 @@ impl Check for LockWaitCheck {
         Some(Box::new(Found(NAME, self.claims.iter().map(|it| it.0.clone()).collect())))
     }
 
-    fn finish(mut self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+    fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         if self.obliged(facts.header).is_none() && self.waits.is_empty() && self.hang.is_none() {
             return Outcome::default();
         }
@@ -234,8 +233,11 @@ impl Check for LockWaitCheck {
             _ => format!("{name}, {times} times; first, {first}"),
         };
         let warnings = self.warnings.into_iter().map(warning).collect();
-        details.lock_waits = Some(LockWaits { warnings, hang: self.hang });
-        self.counts.into_iter().fold(outcome, |all, (name, count)| all.covering(name, count))
+        let report = LockWaits { warnings, hang: self.hang };
+        for (name, count) in self.counts {
+            outcome = outcome.covering(name, count);
+        }
+        outcome.reporting(|verdict| verdict.lock_waits = Some(report))
     }
 }
 

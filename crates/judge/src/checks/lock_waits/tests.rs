@@ -2,8 +2,8 @@
 
 use super::NAME;
 use crate::{
-    Assessment,
     RunVerdict::{self, Invalid, Stuck, Unknown, Valid},
+    Verdict,
     checks::samples::{Run, Sample, liveness, nemesis, pause, stall, traffic},
 };
 use serde_json::{Value, json};
@@ -32,7 +32,7 @@ fn record(at_s: u64, mut record: Value) -> Vec<Value> {
     nemesis(at_s, NAME, record)
 }
 
-fn assess(events: &[Value]) -> Assessment {
+fn assess(events: &[Value]) -> Verdict {
     let versions = json!([{ "component": "tikv", "version": "8.5.7", "commit": "" }]);
     Run::new(json!({ NAME: true, "versions": versions }), &[&traffic(), events]).assess()
 }
@@ -40,7 +40,7 @@ fn assess(events: &[Value]) -> Assessment {
 fn result(waits: &[Value], releases: &[Value]) -> (RunVerdict, usize) {
     let waits = [waits, &grants("other", 0)].concat();
     let assessed = assess(&record(60, json!({ "waits": waits, "releases": releases })));
-    (assessed.verdict(), assessed.details.lock_waits.expect("a report").warnings.len())
+    (assessed.result(), assessed.lock_waits.expect("a report").warnings.len())
 }
 
 fn deadlock(ms: Range<u64>, cycle: &[(u64, u64, &str)]) -> Value {
@@ -95,14 +95,14 @@ fn a_deadlock_from_a_wait_that_has_long_expired_is_wrong_unless_a_fault_delayed_
     let renewed = [&expired[..], &[wait(2, "c", 19_000..19_500, "granted")]].concat();
     assert_eq!(result(&renewed, &[]), (Valid, 1));
     let paused = assess(&[pause(5, 15), record(60, json!({ "waits": expired }))].concat());
-    assert!(paused.findings().iter().all(|it| it.check != NAME), "{:?}", paused.findings());
-    assert_eq!(paused.details.lock_waits.expect("a report").warnings.len(), 1);
+    assert!(paused.findings.iter().all(|it| it.check != NAME), "{:?}", paused.findings);
+    assert_eq!(paused.lock_waits.expect("a report").warnings.len(), 1);
 }
 
 #[test]
 fn a_run_that_watched_no_lock_manager_is_unknown() {
     let unwatched = json!({ "waits": grants("a", 0), "unwatched": "PD never listed the stores" });
-    assert_eq!(assess(&record(60, unwatched)).verdict(), Unknown);
+    assert_eq!(assess(&record(60, unwatched)).result(), Unknown);
 }
 
 #[test]
@@ -149,8 +149,8 @@ pub(crate) fn known_hang() -> Vec<Value> {
 fn only_a_hang_that_blocks_the_key_of_a_fair_waiter_is_the_known_one() {
     let known = |waits: &[Value]| {
         let assessed = assess(&hang(20, waits));
-        assert_eq!((assessed.verdict(), assessed.findings().len()), (Stuck, 1));
-        assessed.findings()[0].known.is_some()
+        assert_eq!((assessed.result(), assessed.findings.len()), (Stuck, 1));
+        assessed.findings[0].known.is_some()
     };
     let fair = wait(1, "a", 9_900..20_000, "open");
     let mut ordinary = fair.clone();
@@ -162,7 +162,7 @@ fn only_a_hang_that_blocks_the_key_of_a_fair_waiter_is_the_known_one() {
     assert!(!known(&[fair]), "nothing shows that its key is blocked");
     let release = json!({ "releases": [{ "request": sent(2, "a", 12_000..12_005) }] });
     let released = assess(&[nemesis(13, NAME, release), hang(20, &blocked)].concat());
-    assert!(released.findings()[0].known.is_none(), "the key's latch is free");
+    assert!(released.findings[0].known.is_none(), "the key's latch is free");
     assert!(!known(&[ordinary, later]) && !known(&[]));
 }
 
@@ -171,7 +171,7 @@ fn a_hang_covers_no_stall_that_preceded_it_and_no_wait_on_another_store() {
     let new_failures = |hang_s, waits: &[Value]| {
         let assessed =
             liveness().with(&traffic()).with(&stall()).with(&hang(hang_s, waits)).assess();
-        let others = assessed.findings().iter().filter(|it| it.name != "lock manager");
+        let others = assessed.findings.iter().filter(|it| it.name != "lock manager");
         others.filter(|it| it.is_new_failure()).count()
     };
     assert_eq!((new_failures(105, &[]), new_failures(200, &[])), (0, 1));
@@ -191,10 +191,10 @@ fn a_long_record_is_judged_in_parts_and_a_cut_one_is_unknown() {
     };
     let long: Vec<Value> = (2..200).step_by(2).flat_map(second).collect();
     let assessed = assess(&[long.clone(), record(200, json!({}))].concat());
-    let covered = &assessed.details.checks.iter().find(|it| it.check == NAME).expect("it").covered;
-    assert_eq!((assessed.verdict(), covered["granted"], covered["late"]), (Stuck, 99 * 12, 1));
-    assert_eq!(assess(&long[..20]).verdict(), Unknown);
+    let covered = &assessed.checks.iter().find(|it| it.check == NAME).expect("it").covered;
+    assert_eq!((assessed.result(), covered["granted"], covered["late"]), (Stuck, 99 * 12, 1));
+    assert_eq!(assess(&long[..20]).result(), Unknown);
     let unanswered =
         nemesis(9, NAME, json!({ "waits": [deadlock(5_000..5_010, &[(2, 1, "a"), (1, 2, "b")])] }));
-    assert_eq!(assess(&unanswered).verdict(), Unknown, "the other wait may be open");
+    assert_eq!(assess(&unanswered).result(), Unknown, "the other wait may be open");
 }

@@ -39,6 +39,6 @@ proptest! {
                 run = run.with(&call(&text, now_ms..now_ms + return_ms, reader));
             }
         }
-        prop_assert!(passes(run.assess().findings()));
+        prop_assert!(passes(&run.assess().findings));
     }
 }

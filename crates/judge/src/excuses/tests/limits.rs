@@ -7,8 +7,9 @@ use super::{
     },
 };
 use crate::{
-    Assessment, KeysListed,
+    KeysListed,
     RunVerdict::{Stuck, Unknown, Valid},
+    Verdict,
     checks::samples::{self, Run, exit, nemesis, stall},
     prefix::tests::stop,
 };
@@ -16,7 +17,7 @@ use findings::Kind;
 use serde_json::{Value, json};
 
 fn is_tolerated(run: &Run) -> bool {
-    passes(run.assess().findings())
+    passes(&run.assess().findings)
 }
 
 fn known_crash(at_s: u64, store: u64) -> Vec<Value> {
@@ -89,7 +90,7 @@ fn an_outage_fails_if_an_uninterrupted_part_exceeds_its_bound() {
         ("it never served again", 101..159, json!({ "leader-after": null }), Unknown, false),
     ] {
         let run = watched().with(&outage(100..160, &changes)).with(&suspended(suspension));
-        assert_eq!((run.assess().verdict(), is_tolerated(&run)), (verdict, tolerated), "{case}");
+        assert_eq!((run.assess().result(), is_tolerated(&run)), (verdict, tolerated), "{case}");
     }
 }
 
@@ -98,11 +99,7 @@ fn only_a_suspension_during_its_wait_casts_doubt_on_a_hung_client() {
     let hanging = client(500, &json!({ "hanging": { "processes": 1, "waited-s": 60 } }));
     for (suspension, verdict) in [(400..401, Stuck), (450..490, Unknown), (600..601, Stuck)] {
         let run = watched().with(&hanging).with(&suspended(suspension.clone()));
-        assert_eq!(
-            (run.assess().verdict(), is_tolerated(&run)),
-            (verdict, false),
-            "{suspension:?}"
-        );
+        assert_eq!((run.assess().result(), is_tolerated(&run)), (verdict, false), "{suspension:?}");
     }
 }
 
@@ -110,7 +107,7 @@ fn only_a_suspension_during_its_wait_casts_doubt_on_a_hung_client() {
 fn a_later_suspension_says_nothing_about_a_stalled_episode() {
     let run = samples::episodes(json!({ "episodes": 1 }));
     let run = run.with(&samples::episode("overlapped-rollback"));
-    let verdict = |seconds| run.clone().with(&suspended(seconds)).assess().verdict();
+    let verdict = |seconds| run.clone().with(&suspended(seconds)).assess().result();
     assert_eq!([390..391, 405..406].map(verdict), [Unknown, Stuck]);
 }
 
@@ -167,7 +164,7 @@ fn a_known_wrong_read_explains_neither_a_dead_cluster_nor_a_stop_at_another_fail
 #[test]
 fn the_bug_of_stock_scans_is_the_cause_of_a_contradictory_scan() {
     let run = stock_scan().with(&samples::scan(4, json!([["k1", "v"], ["k1", "v"]]))).assess();
-    let found = run.details.of_kind(Kind::Contradiction).next().expect("a contradiction");
+    let found = run.of_kind(Kind::Contradiction).next().expect("a contradiction");
     assert_eq!(found.cause.as_deref(), Some("tikv-client-scans"));
 }
 
@@ -177,7 +174,7 @@ fn the_verdict_keeps_a_dismissed_finding_with_its_evidence() {
     let folder = tempfile::tempdir().expect("a directory");
     let run = run_directory::RunDirectory::at(folder.path().to_owned());
     assessed.write(&run.verdict(), KeysListed::Remarkable).expect("written");
-    let stored = json!(Assessment::read(&run).expect("a verdict").details);
+    let stored = json!(Verdict::read_named(&run.verdict()).expect("a verdict"));
     assert_eq!(stored["excused"][0]["identity"], "stall/failover");
     let evidence = "store-3 had exited or was stopped";
     assert_eq!(
@@ -194,9 +191,9 @@ fn a_store_that_was_paused_while_another_served_is_no_lagging_leader() {
         9_500..9_510,
         1,
     ));
-    assert!(passes(resumed.assess().findings()));
+    assert!(passes(&resumed.assess().findings));
     let replaced = resumed.with(&call("get k=b", 5_000..5_010, 2));
-    assert!(!passes(replaced.assess().findings()));
+    assert!(!passes(&replaced.assess().findings));
 }
 
 #[test]
@@ -210,8 +207,8 @@ fn a_store_that_a_reading_follower_could_not_ask_is_no_lagging_leader() {
             nemesis(19, "stop-partition", json!({ "fault": 0, "touched": "cut off" })),
         ];
         let run = lagging_leader().with(&events.concat()).assess();
-        assert!(run.findings().iter().any(|it| it.severity.is_failure()));
-        run.findings().iter().all(|it| !it.is_new_failure())
+        assert!(run.findings.iter().any(|it| it.severity.is_failure()));
+        run.findings.iter().all(|it| !it.is_new_failure())
     };
     let seen = |text| call(text, 5_000..5_010, 2);
     for cuts in [json!([[1, 2], [2, 1], [1, 3], [3, 1]]), json!([[1, 2]]), json!([[2, 1]])] {
@@ -236,7 +233,7 @@ fn a_missing_region_is_the_race_with_a_split_only_on_master_after_replicas_moved
         let mut run = super::runs::missing_region(fault, locations);
         run.header.insert("versions".into(), json!([{ "component": "tikv", "version": version }]));
         let assessed = run.assess();
-        let crashes: Vec<_> = assessed.details.of_kind(Kind::Crash).collect();
+        let crashes: Vec<_> = assessed.of_kind(Kind::Crash).collect();
         assert!(!crashes.is_empty());
         assert_eq!(
             crashes.iter().all(|crash| crash.known.is_some()),

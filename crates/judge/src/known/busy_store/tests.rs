@@ -24,7 +24,7 @@ fn only_a_stale_peer_of_the_busy_store_is_the_cause() {
         [(6, "peer 9", true), (4, "peer 9", false), (6, "uninitialised peer 9", false)]
     {
         let assessed = busy(store, peer).assess();
-        let stall = assessed.details.of_kind(findings::Kind::Stall).next().expect("a stall");
+        let stall = assessed.of_kind(findings::Kind::Stall).next().expect("a stall");
         assert_eq!(stall.cause.is_some(), expected, "{peer} on store-{store}");
     }
 }

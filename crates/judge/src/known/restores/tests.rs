@@ -51,7 +51,7 @@ pub(crate) fn unlogged_row() -> Run {
 /// The bug that excuses the run's wrong data. `--fail-fast` must agree.
 fn excuse(run: &Run) -> Option<String> {
     let assessed = run.assess();
-    let wrong: Vec<_> = assessed.findings().iter().filter(|it| it.severity.is_failure()).collect();
+    let wrong: Vec<_> = assessed.findings.iter().filter(|it| it.severity.is_failure()).collect();
     let known = wrong.first().expect("a failure").known.clone();
     for finding in wrong {
         assert_eq!(finding.known, known);
@@ -112,7 +112,7 @@ fn a_wrong_total_is_known_only_if_the_hidden_row_explains_it() {
             .with(&fence("r", 31));
         run.header.insert("read-paths".into(), true.into());
         let assessed = run.assess();
-        let total = assessed.details.of_kind(Kind::Invariant).next().expect("a wrong total");
+        let total = assessed.of_kind(Kind::Invariant).next().expect("a wrong total");
         total.known.clone()
     };
     assert_eq!(bank("100 b").as_deref(), Some("restored-gc-fence"));

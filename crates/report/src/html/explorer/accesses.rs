@@ -12,21 +12,21 @@ use checker::{
 };
 use explain::timeline::{Operation, Outcome, Timeline};
 use histories::import::INITIAL_CLIENT;
-use judge::Assessment;
+use judge::Verdict;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// Beyond this number of accesses, valid keys are left out.
 const ACCESSES_MAX: usize = 8_000_000;
 
-pub fn tabulate(read: &mut Read, judged: &Assessment) -> Tables {
+pub fn tabulate(read: &mut Read, judged: &Verdict) -> Tables {
     let mut filling = Filling::of(&read.timeline, judged);
     for (place, request, response) in read.notes.drain(..) {
         let note = vec![filling.ranks[place].into(), request.into(), response.into()];
         filling.tables.notes.push(Value::Array(note));
     }
     let mut misses = misses(judged);
-    for (trace, order) in read.history.ordered_traces(&judged.checked().keys) {
+    for (trace, order) in read.history.ordered_traces(&judged.checked.keys) {
         if filling.tables.accesses > ACCESSES_MAX && trace.first_wrong().is_none() {
             read.is_cut = true;
             continue;
@@ -62,7 +62,7 @@ struct Filling<'a> {
 }
 
 impl<'a> Filling<'a> {
-    fn of(timeline: &'a Timeline, judged: &Assessment) -> Self {
+    fn of(timeline: &'a Timeline, judged: &Verdict) -> Self {
         let operations = timeline.operations();
         let mut sorted: Vec<(usize, &Operation)> = operations.iter().enumerate().collect();
         sorted.sort_by_key(|it| it.1.invoke_ns);
@@ -218,9 +218,9 @@ fn sources(trace: &KeyTrace<'_>, order: &[Transition]) -> Vec<Option<usize>> {
 }
 
 /// For each key, the scans that name it as missing.
-fn misses(judged: &Assessment) -> BTreeMap<&[u8], Vec<u64>> {
+fn misses(judged: &Verdict) -> BTreeMap<&[u8], Vec<u64>> {
     let mut misses: BTreeMap<&[u8], Vec<u64>> = BTreeMap::new();
-    for scan in &judged.checked().key_counts {
+    for scan in &judged.checked.key_counts {
         for key in &scan.missing {
             misses.entry(&key.0).or_default().push(scan.event);
         }
@@ -228,8 +228,8 @@ fn misses(judged: &Assessment) -> BTreeMap<&[u8], Vec<u64>> {
     misses
 }
 
-fn blamed(judged: &Assessment) -> BTreeMap<u64, Option<Vec<u8>>> {
-    let (checked, failures) = (judged.checked(), judged.explanations());
+fn blamed(judged: &Verdict) -> BTreeMap<u64, Option<Vec<u8>>> {
+    let (checked, failures) = (&judged.checked, judged.explained());
     let anomalies = checked.transactions.iter().flat_map(|it| &it.anomalies);
     let proven = || failures.iter().flat_map(|it| &it.protocol.wrong_transactions);
     let guessed = anomalies.filter_map(|it| it.counterexample.about);

@@ -5,7 +5,7 @@
 use explain::timeline::Timeline;
 use explain::words::{moment, role};
 use histories::StepKind;
-use judge::Assessment;
+use judge::Verdict;
 use run_directory::RunDirectory;
 use serde_json::{Value, json};
 use std::collections::{BTreeSet, BinaryHeap};
@@ -20,15 +20,15 @@ const STORES_MAX: usize = 16;
 
 pub fn describe(
     timeline: &Timeline,
-    judged: &Assessment,
+    judged: &Verdict,
     run: Option<&RunDirectory>,
     centre_ns: u64,
 ) -> Value {
     let mut limits = Limits { centre_ns, gaps: timeline.gaps().to_vec() };
-    if judged.checked().transactions.as_ref().is_some_and(|it| !it.anomalies.is_empty()) {
+    if judged.checked.transactions.as_ref().is_some_and(|it| !it.anomalies.is_empty()) {
         limits.gaps.push("only the transactions in the checker's examples are marked".into());
     }
-    let faults = limits.nearest("faults", judged.faults().iter(), |it| it.seen.begin_ns);
+    let faults = limits.nearest("faults", judged.faults.iter(), |it| it.seen.begin_ns);
     let faults = faults.iter().map(|it| &it.seen).map(|it| {
         // The steps of a fault may take down different stores, so the page lists those that are down.
         let mut steps = it.steps.iter().filter(|it| it.f.kind() == StepKind::Hurts);
@@ -99,8 +99,8 @@ impl Limits {
     }
 
     /// The lines that explanations cite are kept first, and routine lines without a region last.
-    fn logs(&mut self, run: &RunDirectory, judged: &Assessment) -> Vec<Value> {
-        let failures = judged.explanations();
+    fn logs(&mut self, run: &RunDirectory, judged: &Verdict) -> Vec<Value> {
+        let failures = judged.explained();
         let cited = failures.iter().flat_map(|it| &it.events).flat_map(|it| &it.log);
         let cited = cited.chain(failures.iter().flat_map(|it| &it.repeated).map(|it| &it.log));
         let cited: BTreeSet<_> = cited.map(|it| (it.line, &*it.file)).collect();

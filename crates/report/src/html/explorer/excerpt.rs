@@ -2,7 +2,7 @@
 
 use explain::words::moment;
 use histories::Key;
-use judge::Assessment;
+use judge::Verdict;
 use std::{collections::BTreeSet, ops::RangeInclusive};
 use text::words::{count, counted, listed};
 
@@ -36,30 +36,30 @@ pub struct Excerpt {
 
 impl Excerpt {
     /// Everything, or else the invalid keys, the time around each failure, and the focus.
-    pub fn of(judged: &Assessment, focus: &Focus) -> Self {
+    pub fn of(judged: &Verdict, focus: &Focus) -> Self {
         Self::within(OPERATIONS_MAX, judged, focus)
     }
 
-    pub(super) fn within(limit: u64, judged: &Assessment, focus: &Focus) -> Self {
-        let (failures, operations) = (judged.explanations(), judged.operation_count());
+    pub(super) fn within(limit: u64, judged: &Verdict, focus: &Focus) -> Self {
+        let (failures, operations) = (judged.explained(), judged.operation_count());
         let times: Vec<u64> = failures
             .iter()
             .filter_map(|it| it.until_ns.and(it.since_ns).or(it.at_ns))
             .take(WINDOWS_MAX)
             .collect();
-        let pace_ns = judged.ended_ns().unwrap_or(0) / operations.max(1);
+        let pace_ns = judged.ended_ns.unwrap_or(0) / operations.max(1);
         let width_ns = pace_ns.saturating_mul(limit / WINDOWS_DIVISOR);
         let half_ns = width_ns / 2 / times.len().max(1) as u64;
         let around = times.iter().map(|ns| ns.saturating_sub(half_ns)..=ns.saturating_add(half_ns));
         let mut windows: Vec<_> = focus.during_ns.iter().cloned().chain(around).collect();
         windows.extend(windows.is_empty().then_some(0..=width_ns));
         windows.dedup();
-        let invalid = judged.checked().keys.iter();
+        let invalid = judged.checked.keys.iter();
         let invalid = invalid.filter(|it| it.validity == checker::Validity::Invalid);
         let keys = invalid.map(|it| &it.key).chain(failures.iter().flat_map(|it| &it.key));
         let keys = keys.map(|it| it.0.clone()).chain(focus.key.clone());
         let examples = failures.iter().flat_map(|it| &it.example).map(|it| it.operation);
-        let anomalies = judged.checked().transactions.iter().flat_map(|it| &it.anomalies);
+        let anomalies = judged.checked.transactions.iter().flat_map(|it| &it.anomalies);
         let anomalies = anomalies.flat_map(|it| it.counterexample.operations.iter().copied());
         let asked_ns = focus.during_ns.as_ref().map(|it| *it.start());
         Self {

@@ -1,6 +1,6 @@
 //! The explorer's controls and empty panes, and the script that fills them.
 
-use judge::Assessment;
+use judge::Verdict;
 use maud::{Markup, html};
 
 /// The modules, each after those whose constants it needs at once.
@@ -55,7 +55,7 @@ pub fn script() -> String {
     format!("\"use strict\";{{\n{}\n}}", lines.join("\n"))
 }
 
-pub fn html(judged: &Assessment) -> Markup {
+pub fn html(judged: &Verdict) -> Markup {
     html! {
         noscript { p {
             "The explorer needs JavaScript. " code { "jepsen-tikv report --list" }
@@ -97,8 +97,8 @@ fn panes() -> Markup {
     } }
 }
 
-fn filters(judged: &Assessment) -> Markup {
-    let episodes = judged.details.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
+fn filters(judged: &Verdict) -> Markup {
+    let episodes = judged.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
     html! { div.filters {
         @if !episodes.is_empty() {
             label { "History" select id="episode" {

@@ -22,7 +22,7 @@ pub use words::key as key_name;
 
 use checker::TransactionsVerdict;
 use judge::{
-    Assessment,
+    Verdict,
     counterexamples::{edge_label, title_in},
 };
 use run_directory::RunDirectory;
@@ -38,7 +38,7 @@ pub struct Explored {
 
 impl Explored {
     /// Joins a history with its verdict and the other files of its run.
-    pub fn of(reading: Reading, judged: &Assessment, run: Option<&RunDirectory>) -> Self {
+    pub fn of(reading: Reading, judged: &Verdict, run: Option<&RunDirectory>) -> Self {
         let mut read = reading.finish(run);
         let mut about = cluster::describe(&read.timeline, judged, run, read.excerpt.centre_ns());
         about["end"] = read.end_ns.into();
@@ -49,13 +49,13 @@ impl Explored {
         let tables = accesses::tabulate(&mut read, judged);
         let kept = read.timeline.operations().len() as u64;
         let left_out = read.excerpt.left_out(kept, read.operations, read.is_cut);
-        let episodes = judged.details.interleavings.iter().flat_map(|it| &it.findings);
+        let episodes = judged.interleavings.iter().flat_map(|it| &it.findings);
         let packs = [tables.pack(about)].into_iter().chain(episodes.map(episodes::pack)).collect();
         Self { packs, left_out }
     }
 }
 
-fn failures(judged: &Assessment) -> Vec<Value> {
+fn failures(judged: &Verdict) -> Vec<Value> {
     let failure = |it: &explain::Explanation| {
         let example: Vec<u64> = it.example.iter().map(|step| step.operation).collect();
         let events = it.events.iter().map(|it| {
@@ -75,13 +75,13 @@ fn failures(judged: &Assessment) -> Vec<Value> {
             "key": it.key.as_ref().map(|key| words::key(&key.0)),
             "wrong": it.wrong().map(|step| step.operation) })
     };
-    judged.explanations().iter().map(failure).collect()
+    judged.explained().iter().map(failure).collect()
 }
 
 /// The anomalies of transactions, and the responses that contradict their own requests.
-fn anomalies(judged: &Assessment) -> Vec<Value> {
-    let checked = judged.checked();
-    let failures = judged.explanations();
+fn anomalies(judged: &Verdict) -> Vec<Value> {
+    let checked = &judged.checked;
+    let failures = judged.explained();
     let of_transactions =
         checked.transactions.iter().flat_map(TransactionsVerdict::ranked).enumerate().map(
             |(at, it)| {

@@ -20,7 +20,7 @@ fn explored(limit: u64, focus: &Focus) -> (Value, Option<String>) {
     }
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(&file, lines.join("\n") + "\n").expect("written");
-    let judged = judge::assess_file(file.path(), &judge::Judging::default()).expect("a verdict");
+    let judged = judge::check_history(file.path(), &judge::Judging::default()).expect("a verdict");
     let mut reading = Reading::of(Excerpt::within(limit, &judged, focus));
     let source = histories::source::stream(file.path(), ReadOptions::default()).expect("a history");
     let visited = source.visit(|event| {

@@ -2,20 +2,20 @@
 
 use super::units::{DRAWN_MAX, LANES_MAX, seconds};
 use crate::{figures::length, frame::JOINT};
-use judge::{Assessment, region_service::worst_gap};
+use judge::{Verdict, region_service::worst_gap};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the panel of faults, with a lane for each kind.
-pub fn faults(judged: &Assessment) -> Option<Value> {
+pub fn faults(judged: &Verdict) -> Option<Value> {
     let names: BTreeSet<&str> =
-        judged.faults().iter().map(|fault| fault.seen.name.as_str()).collect();
+        judged.faults.iter().map(|fault| fault.seen.name.as_str()).collect();
     let mut lanes: BTreeMap<&str, usize> = names.into_iter().zip(0..).collect();
     // The nemesis has fewer kinds than this. A history with more is not readable as a picture
     // anyway.
     lanes.retain(|_, lane| *lane < LANES_MAX);
     let segments: Vec<Value> = judged
-        .faults()
+        .faults
         .iter()
         .filter_map(|fault| Some((fault, lanes.get(fault.seen.name.as_str())?)))
         .take(DRAWN_MAX)
@@ -26,7 +26,7 @@ pub fn faults(judged: &Assessment) -> Option<Value> {
         })
         .collect();
     (!segments.is_empty()).then(|| {
-        let all = judged.faults().len();
+        let all = judged.faults.len();
         let more = if segments.len() < all { format!(" ({} of {all})", segments.len()) } else { String::new() };
         let title = format!("Faults, with the longest gap in service{more}");
         json!({ "id": "faults", "title": title, "lanes": lanes.keys().collect::<Vec<_>>(), "segments": segments, "legend": [] })
@@ -34,9 +34,9 @@ pub fn faults(judged: &Assessment) -> Option<Value> {
 }
 
 /// Returns the faults as bands over all panels.
-pub fn bands(judged: &Assessment) -> Vec<Value> {
+pub fn bands(judged: &Verdict) -> Vec<Value> {
     judged
-        .faults()
+        .faults
         .iter()
         .take(DRAWN_MAX)
         .map(|fault| {
@@ -45,7 +45,7 @@ pub fn bands(judged: &Assessment) -> Vec<Value> {
         .collect()
 }
 
-fn label(judged: &Assessment, fault: &judge::FaultJudged) -> String {
+fn label(judged: &Verdict, fault: &judge::FaultJudged) -> String {
     let stores = fault.seen.store_names();
     let of = if stores.is_empty() { String::new() } else { format!(" of {}", stores.join(", ")) };
     format!(
@@ -56,13 +56,13 @@ fn label(judged: &Assessment, fault: &judge::FaultJudged) -> String {
 }
 
 /// Returns the gap, then the stores. The fault's name is left out, because its lane has it.
-fn gap_first(judged: &Assessment, fault: &judge::FaultJudged) -> String {
+fn gap_first(judged: &Verdict, fault: &judge::FaultJudged) -> String {
     let stores = fault.seen.store_names();
     let of = if stores.is_empty() { String::new() } else { format!(", {}", stores.join(" ")) };
     format!("{} gap{of}", gap(judged, fault))
 }
 
-fn gap(judged: &Assessment, fault: &judge::FaultJudged) -> String {
+fn gap(judged: &Verdict, fault: &judge::FaultJudged) -> String {
     length(worst_gap(judged, fault).length_ns).replace(JOINT, " ")
 }
 
@@ -71,9 +71,8 @@ mod tests {
     use super::*;
 
     #[test]
-    #[expect(deprecated, reason = "it makes up measurements")]
     fn as_many_names_of_faults_as_faults_are_drawn_in_bounded_lanes() {
-        let mut judgement = judge::Judgement::of_nothing("");
+        let mut judgement = judge::Verdict::of_nothing("");
         judgement.faults = (0..200_000_u64)
             .map(|fault| {
                 let mut seen = judge::faults_seen::FaultSeen::default();
@@ -86,7 +85,7 @@ mod tests {
                 }
             })
             .collect();
-        let panel = faults(&judgement.into()).expect("a panel");
+        let panel = faults(&judgement).expect("a panel");
         assert_eq!(panel["lanes"].as_array().map(Vec::len), Some(LANES_MAX));
         assert_eq!(panel["segments"].as_array().map(Vec::len), Some(LANES_MAX));
     }

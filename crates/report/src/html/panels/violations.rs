@@ -3,7 +3,7 @@
 use super::units::{rounded, seconds};
 use crate::html::thinned::NOTABLE_MAX;
 use judge::{
-    Assessment,
+    Verdict,
     chances::{Chances, Way},
 };
 use serde_json::{Value, json};
@@ -14,8 +14,8 @@ const FEW_SCANS: usize = 12;
 const MARKS_MAX: usize = 100;
 
 /// Returns the moment at which each failure first showed, as a line across all panels.
-pub fn marks(judged: &Assessment) -> Vec<Value> {
-    let all = judged.explanations();
+pub fn marks(judged: &Verdict) -> Vec<Value> {
+    let all = judged.explained();
     let timed = all.iter().filter_map(|it| Some((it.at_ns?, it.plain_name.clone())));
     let mut marks: Vec<_> = timed.take(MARKS_MAX).collect();
     marks.sort();
@@ -27,8 +27,8 @@ pub fn marks(judged: &Assessment) -> Vec<Value> {
 
 /// Returns the panel of scans: the number of keys that each returned, and the number that it had to
 /// return.
-pub fn key_counts(judged: &Assessment) -> Option<Value> {
-    let counts = &judged.checked().key_counts;
+pub fn key_counts(judged: &Verdict) -> Option<Value> {
+    let counts = &judged.checked.key_counts;
     // A few right scans need no panel: their number is in the verdict.
     let is_right = |it: &checker::KeyCount| it.missing.is_empty() && it.unexpected.is_empty();
     if counts.len() <= FEW_SCANS && counts.iter().all(is_right) {

@@ -1,11 +1,11 @@
 //! Gives the crashes of a stored verdict today's signatures, so that they compare with new runs.
 
-use super::{ServerCrash, signature_of};
+use crate::crashes::{ServerCrash, signature_of};
 use explain::Explanation;
 use findings::{Finding, Kind, migrate::earlier_signature, signature};
 
 /// Replaces the signatures of earlier releases. Those of today stay as they are.
-pub(crate) fn update_signatures(
+pub(super) fn update_signatures(
     crashes: &mut [ServerCrash],
     findings: &mut [Finding],
     explanations: &mut [Explanation],

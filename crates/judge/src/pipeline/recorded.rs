@@ -4,8 +4,9 @@
 //! doubled one could make a correct cluster look wrong. The failures that have their whole evidence
 //! in the nemesis's events still stand. A user's file is never read in this way.
 
+use super::{check_history, finders::Finders};
 use crate::{
-    Assessment, JudgeError, Judging, assess_run,
+    Detail, JudgeError, Judging, Verdict,
     check::{self, Check},
     checks::{
         self,
@@ -15,7 +16,6 @@ use crate::{
     coverage::CoverageFinder,
     excuses::Operations,
     interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES},
-    measuring::Finders,
     observers::{RAFT_FAULTS, READ_PATHS},
     progress::LIVENESS,
 };
@@ -32,17 +32,22 @@ const OF_ONE_EVENT: [&str; 5] =
 /// The checks whose failures another event of the nemesis could excuse.
 const OF_ALL_EVENTS: [&str; 4] = [LIVENESS, crate::audit::NAME, RAFT_FAULTS, READ_PATHS];
 
-/// Like [`assess_run`], for a history that this program has just recorded. If that is malformed, the
-/// result has an [internal error](Assessment::internal_error), and the failures that still stand.
-pub fn assess_recorded(run: &RunDirectory, judging: &Judging) -> Result<Assessment, JudgeError> {
-    match assess_run(run, judging) {
+/// Checks the history that this program has just recorded, and adds the servers' logs. If it is
+/// malformed, the verdict has an [internal error](Verdict::internal_error), and the failures that
+/// still stand.
+pub fn check_recorded(run: &RunDirectory, judging: &Judging) -> Result<Verdict, JudgeError> {
+    if !run.history().exists() {
+        return Err(JudgeError::HistoryLost(run.history()));
+    }
+    match check_history(&run.history(), &Judging { detail: Detail::ServerLogs, ..judging.clone() })
+    {
         Err(JudgeError::MalformedHistory(why)) => {
             let why = format!("the history is malformed, so no operation was checked: {why}");
-            let mut rescued = rescued(&run.history()).unwrap_or_else(|| Assessment::of_nothing(""));
-            rescued.details.findings.retain(|it| it.severity != Severity::Undecided);
+            let mut rescued = rescued(&run.history()).unwrap_or_else(|| Verdict::of_nothing(""));
+            rescued.findings.retain(|it| it.severity != Severity::Undecided);
             let mut error = end::internal_error(&why);
             end::NAME.clone_into(&mut error.check);
-            rescued.details.findings.push(error);
+            rescued.findings.push(error);
             Ok(rescued.concluded())
         }
         result => result,
@@ -54,17 +59,16 @@ pub fn events(why: &str) -> [What; 2] {
     FaultEvent::read(FAILED.to_owned(), json!({ "reason": why })).pair()
 }
 
-impl Assessment {
+impl Verdict {
     /// Says how the tester itself failed in this run, if it did. Its other findings still count.
     pub fn internal_error(&self) -> Option<&str> {
-        let found =
-            self.details.of_kind(Kind::Inconclusive).find(|it| it.detail() == Some(INTERNAL_ERROR));
+        let found = self.of_kind(Kind::Inconclusive).find(|it| it.detail() == Some(INTERNAL_ERROR));
         found.map(|it| &*it.sentence)
     }
 }
 
 /// Checks the nemesis's events alone. Returns `None` if not even the header can be read.
-fn rescued(history: &Path) -> Option<Assessment> {
+fn rescued(history: &Path) -> Option<Verdict> {
     let mut lines = jsonl::text(history).ok()?.split(b'\n');
     let first = [lines.next()?.ok()?, b"\n".into()].concat();
     let header: Header = jsonl::Reader::new(&first[..]).ok()?.header().clone();
@@ -117,17 +121,17 @@ mod tests {
     };
 
     /// Returns the verdict as a search reads it, and whether `check` accepts the history.
-    fn recorded(run: &Run) -> (Assessment, bool) {
+    fn recorded(run: &Run) -> (Verdict, bool) {
         let folder = run.write();
         let files = RunDirectory::at(folder.path().to_owned());
-        let mut assessed = assess_recorded(&files, &Judging::default()).expect("a verdict");
+        let mut assessed = check_recorded(&files, &Judging::default()).expect("a verdict");
         assessed.write(&files.verdict(), KeysListed::Remarkable).expect("written");
-        let is_accepted = crate::assess_file(&files.history(), &Judging::default()).is_ok();
-        (Assessment::read(&files).expect("readable"), is_accepted)
+        let is_accepted = crate::check_history(&files.history(), &Judging::default()).is_ok();
+        (Verdict::read_named(&files.verdict()).expect("readable"), is_accepted)
     }
 
-    fn failures(run: &Assessment) -> Vec<(&str, Option<&str>)> {
-        let all = run.findings().iter().filter(|it| it.severity.is_failure());
+    fn failures(run: &Verdict) -> Vec<(&str, Option<&str>)> {
+        let all = run.findings.iter().filter(|it| it.severity.is_failure());
         all.map(|it| (&*it.identity, it.known.as_deref())).collect()
     }
 
@@ -148,7 +152,7 @@ mod tests {
             let (run, is_accepted) = recorded(&search.clone().with(&fault));
             assert_eq!((failures(&run), is_accepted), (failures(&whole), is_well_formed));
             assert!(run.internal_error().is_some(), "{fault:?}");
-            assert_eq!(run.details.interleavings, whole.details.interleavings);
+            assert_eq!(run.interleavings, whole.interleavings);
         }
     }
 
@@ -157,8 +161,8 @@ mod tests {
         // Without its invocation, the value that the get returns was never written.
         let get = samples::pair(3, &1.into(), "get", &"k".into(), [Value::Null, "v".into()]);
         let (run, _) = recorded(&Run::default().with(&get).with(&put(4, "k")[1..]));
-        assert_eq!((run.verdict(), run.findings().len()), (RunVerdict::Unknown, 1));
+        assert_eq!((run.result(), run.findings.len()), (RunVerdict::Unknown, 1));
         assert!(run.internal_error().is_some_and(|it| it.contains("did not invoke")));
-        assert!(!findings::Gap::of(run.findings()).0.is_tolerated());
+        assert!(!findings::Gap::of(&run.findings).0.is_tolerated());
     }
 }

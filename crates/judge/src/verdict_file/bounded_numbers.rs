@@ -168,7 +168,7 @@ mod tests {
             }
             let lines: Vec<String> = lines.iter().map(ToString::to_string).collect();
             std::fs::write(&late, lines.join("\n") + "\n").expect("written");
-            let Ok(verdict) = crate::assess_file(late.path(), &crate::Judging::default()) else {
+            let Ok(verdict) = crate::check_history(late.path(), &crate::Judging::default()) else {
                 continue;
             };
             let json = serde_json::to_string(&verdict).expect("JSON");

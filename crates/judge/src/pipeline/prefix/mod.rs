@@ -4,6 +4,7 @@
 
 pub use crate::checks::early_stop::stop_events;
 
+use super::finders::Finders;
 use crate::{
     OPERATIONS,
     check::{self, Check},
@@ -11,11 +12,10 @@ use crate::{
     coverage::CoverageFinder,
     excuses::Operations,
     known,
-    measuring::Finders,
 };
-use checker::{Budget, Options, Verdict};
+use checker::{Budget, HistoryVerdict, Options};
 use findings::{Finding, Kind};
-use histories::{Event, EventRef, Header, Process, Shard, What};
+use histories::{Event, EventRef, Header, Process, What};
 use std::{collections::BTreeMap, path::Path};
 
 /// Timestamps, exits and the change feed are recorded with some delay, and can explain a finding.
@@ -75,7 +75,7 @@ impl Prefix {
     /// are the events that observers would record if the run ended now.
     pub fn failure(
         &mut self,
-        checked: Verdict,
+        checked: HistoryVerdict,
         previews: Vec<What>,
         now_ns: u64,
     ) -> Option<Finding> {
@@ -86,7 +86,7 @@ impl Prefix {
             checks.retain_mut(|it| it.observe(event.borrowed()).is_ok());
         }
         let (mut measured, traffic) = self.finders.so_far().finish(&self.header);
-        measured.set_checked(Shard::default(), checked);
+        measured.set_checked(checked);
         let budget = Budget { configurations: CONFIGURATIONS, ..Budget::default() };
         let (events, options) = (|| self.events.clone(), Options { budget, ..Options::default() });
         let operations = Operations { events: &events, options: &options, is_growing: true };
@@ -94,7 +94,7 @@ impl Prefix {
         let counts =
             |it: &&Finding| it.severity.is_failure() && (self.includes_known || it.known.is_none());
         let before = std::mem::take(&mut self.suspects);
-        for it in so_far.findings().iter().filter(counts) {
+        for it in so_far.findings.iter().filter(counts) {
             let since_ns = before.get(&it.identity).copied().unwrap_or(now_ns);
             // The timestamp of an open commit can still show that a get was merged.
             let may_be_known = it.kind == Kind::Isolation && self.events.is_some();

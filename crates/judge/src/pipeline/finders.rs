@@ -1,11 +1,9 @@
 //! Takes the measurements of a history, with one finder for each topic.
 //!
-//! In: events. Out: an [`Assessment`] without findings, for the checks to decide on.
-
-#![expect(deprecated, reason = "it stores the measurements")]
+//! In: events. Out: a [`Verdict`] without findings, for the checks to decide on.
 
 use crate::{
-    Assessment, Details, Judgement, KeysJudged, Places,
+    Verdict,
     coverage::{CoverageFinder, RunCoverage},
     crashes,
     ended_early::EarlyFinder,
@@ -20,17 +18,14 @@ use crate::{
     modes,
     not_whole::NotWholeFinder,
     recovery::RecoveryFinder,
-    servers::Servers,
     timestamps::TimestampFinder,
     traffic::Traffic,
-    transaction_evidence::Evidence,
     transactions::PromiseFinder,
     versions::TestedVersion,
 };
-use checker::Verdict;
-use findings::{Finding, Kind};
+
 use histories::{
-    EventRef, FaultStep, Format, Header, Process, Shard, fault::field, import::Assumed, jsonl::Text,
+    EventRef, FaultStep, Format, Header, Process, fault::field, import::Assumed, jsonl::Text,
 };
 use std::collections::BTreeMap;
 
@@ -38,7 +33,7 @@ use std::collections::BTreeMap;
 #[derive(Default)]
 pub(crate) struct Finders {
     /// The measurements that need no finder.
-    direct: Judgement,
+    direct: Verdict,
     traffic: Traffic,
     coverage: CoverageFinder,
     faults: FaultFinder,
@@ -58,7 +53,7 @@ impl Finders {
     pub fn of(header: &Header, coverage: CoverageFinder, lacks_times: bool) -> Self {
         let scenario = ExperimentFinder::of(header);
         Self {
-            direct: Judgement { lacks_times, ..Judgement::default() },
+            direct: Verdict { lacks_times, ..Verdict::default() },
             // A scenario is short, and asks for times that are no marks.
             traffic: if scenario.is_some() { Traffic::default() } else { Traffic::summed_up() },
             coverage,
@@ -107,7 +102,7 @@ impl Finders {
     /// A copy of the finders that can prove a failure before the run has ended.
     pub fn so_far(&self) -> Self {
         Self {
-            direct: Judgement { ended_ns: self.direct.ended_ns, ..Judgement::default() },
+            direct: Verdict { ended_ns: self.direct.ended_ns, ..Verdict::default() },
             traffic: self.traffic.clone(),
             faults: self.faults.clone(),
             exits: self.exits.clone(),
@@ -122,14 +117,15 @@ impl Finders {
         self.traffic.interpret(format, assumed);
     }
 
-    pub fn finish(self, header: &Header) -> (Assessment, Traffic) {
+    pub fn finish(self, header: &Header) -> (Verdict, Traffic) {
         let (traffic, exits) = (self.traffic.finish(), self.exits.finish());
         let faults: Vec<_> =
             self.faults.finish().into_iter().map(|it| judged(it, &traffic)).collect();
         let field = |name| header.fields.get(name);
         // Only a run of ours says when its faults struck.
         let is_ours = field("nemesis").is_some();
-        let judgement = Judgement {
+        let requested_faults = field("nemesis").cloned().map(serde_json::from_value);
+        let verdict = Verdict {
             target: field("target").and_then(|it| it.as_str()).unwrap_or_default().to_owned(),
             versions: TestedVersion::all_of(header),
             planned: field("planned").map(planned).unwrap_or_default(),
@@ -151,47 +147,12 @@ impl Finders {
             transactions: self.transactions.map(PromiseFinder::finish),
             ended_early: self.early.finish(),
             key_counts: self.counts.map(|it| it.counts()).unwrap_or_default(),
+            scenario: self.scenario.map(|finder| finder.finish(&traffic)).unwrap_or_default(),
+            load: traffic.load(),
+            requested_faults: requested_faults.and_then(Result::ok).unwrap_or_default(),
             ..self.direct
         };
-        let scenario = self.scenario.map(|it| it.finish(&traffic)).unwrap_or_default();
-        (Assessment { judgement, details: Details::default(), scenario }, traffic)
-    }
-}
-
-impl Assessment {
-    /// The assessment of something that was not checked.
-    pub fn of_nothing(why: &str) -> Self {
-        let findings = vec![Finding::new(Kind::Inconclusive, "undecided", why)];
-        let details = Details { findings, ..Details::default() };
-        Self { judgement: Judgement::default(), details, scenario: Vec::new() }.concluded()
-    }
-
-    /// Takes the anomalies of transactions from another check of the same history.
-    pub fn restore_transactions(&mut self, again: Self) {
-        self.judgement.checked.transactions = again.judgement.checked.transactions;
-        self.judgement.transaction_evidence = again.judgement.transaction_evidence;
-    }
-
-    /// Stores the checker's results for the keys of a shard.
-    pub(crate) fn set_checked(&mut self, shard: Shard, checked: Verdict) {
-        self.judgement.keys_judged = Some(KeysJudged::of(&checked));
-        (self.judgement.shard, self.judgement.checked) = (shard, checked);
-    }
-
-    pub(crate) fn checked_mut(&mut self) -> &mut Verdict {
-        &mut self.judgement.checked
-    }
-
-    pub(crate) fn set_places(&mut self, places: Places) {
-        self.judgement.places = places;
-    }
-
-    pub(crate) fn set_transaction_evidence(&mut self, evidence: Vec<Evidence>) {
-        self.judgement.transaction_evidence = evidence;
-    }
-
-    pub(crate) fn set_servers(&mut self, servers: Servers) {
-        self.judgement.servers = servers;
+        (verdict, traffic)
     }
 }
 

@@ -1,28 +1,41 @@
-//! What is assumed about a history beyond [`Judging`](crate::Judging): the user's [`Assumptions`],
-//! and the consequences of an import's own inferences for its verdict.
+//! What the importer had to assume about a history, and what follows from that for its verdict.
 
-use crate::{Assessment, counterexamples};
-use checker::{Counterexample, Validity, Verdict};
+use crate::{Verdict, counterexamples, input::left_out};
+use checker::{Counterexample, HistoryVerdict, Validity};
 use histories::{
     Answer, Header, Outcome, Process, What,
-    import::{Assumed, Conventions, number_in_file},
+    import::{Assumed, number_in_file},
 };
-use std::collections::BTreeSet;
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 
 /// The most clients whose names are listed.
 const NAMES_MAX: usize = 12;
 
-/// Further settings for reading and judging a history.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct Assumptions {
-    /// The meaning of an imported file.
-    pub conventions: Conventions,
-    /// True if, without real time, a transaction need not see its own client's earlier ones.
-    pub ignores_sessions: bool,
+/// Names the target in the header of an imported history.
+pub(super) fn with_target(mut header: Header, path: &Path) -> Header {
+    if let Some(left_out) = left_out(&header) {
+        let target = format!("{}, imported without {left_out}", file_name(path));
+        header.fields.insert("target".into(), target.into());
+    } else if !header.fields.get("target").is_some_and(serde_json::Value::is_string) {
+        header.fields.insert("target".into(), file_name(path).into());
+    }
+    header
+}
+
+fn file_name(path: &Path) -> String {
+    if path == Path::new("-") {
+        return "standard input".to_owned();
+    }
+    // The path "." has no file name.
+    let named = path.file_name().map(PathBuf::from).or_else(|| path.canonicalize().ok());
+    named.as_deref().unwrap_or(path).display().to_string()
 }
 
 /// The reason that a verdict must not be reported, because another reading of the file may be valid.
-pub(crate) fn ambiguity(assumed: &Assumed, checked: &Verdict) -> Option<String> {
+pub(crate) fn ambiguity(assumed: &Assumed, checked: &HistoryVerdict) -> Option<String> {
     if checked.validity != Validity::Invalid {
         return None;
     }
@@ -39,11 +52,11 @@ pub(crate) fn ambiguity(assumed: &Assumed, checked: &Verdict) -> Option<String> 
 
 /// Returns true if every violation that was found may need a read of `nil` to mean absence, and
 /// the file leaves that open.
-pub(crate) fn rests_on_nil(assumed: &Assumed, checked: &Verdict) -> bool {
+pub(crate) fn rests_on_nil(assumed: &Assumed, checked: &HistoryVerdict) -> bool {
     assumed.doubt_of_absence.is_some() && all_need(checked, may_read_absence)
 }
 
-fn all_need(checked: &Verdict, need: fn(&Counterexample) -> bool) -> bool {
+fn all_need(checked: &HistoryVerdict, need: fn(&Counterexample) -> bool) -> bool {
     let all = counterexamples::of(checked);
     !all.is_empty() && all.iter().all(|(_, found)| need(found))
 }
@@ -72,27 +85,22 @@ fn has_tie(found: &Counterexample) -> bool {
     })
 }
 
-/// The parts of an imported file that were skipped, in words.
-pub(crate) fn left_out(header: &Header) -> Option<&str> {
-    header.fields.get("left-out")?.as_str()
-}
-
 /// Adds what an import assumed and left out, and withdraws the claim of an order that it lacks.
-pub(crate) fn disclose(header: &Header, assumed: Assumed, assessment: &mut Assessment) {
-    let is_vacuous = assessment.is_vacuous();
-    let unchecked = &mut assessment.details.unchecked;
+pub(crate) fn disclose(header: &Header, assumed: Assumed, assessment: &mut Verdict) {
+    let is_vacuous = assessment.has_gap();
+    let unchecked = &mut assessment.unchecked;
     unchecked.extend(left_out(header).map(str::to_owned));
     if assumed.lacks_order && !is_vacuous {
         unchecked.push("the order of operations".to_owned());
-        if let Some(transactions) = &mut assessment.checked_mut().transactions {
+        if let Some(transactions) = &mut assessment.checked.transactions {
             transactions.real_time = false;
         }
     }
-    assessment.details.assumed = notes(assumed, assessment.checked());
+    assessment.assumed = notes(assumed, &assessment.checked);
 }
 
 /// The sentences that belong beside a verdict.
-fn notes(assumed: Assumed, checked: &Verdict) -> Vec<String> {
+fn notes(assumed: Assumed, checked: &HistoryVerdict) -> Vec<String> {
     let mut notes = assumed.notes;
     if checked.validity != Validity::Invalid {
         return notes;

@@ -1,0 +1,75 @@
+//! A stored verdict is read whole, or the error says why not.
+
+use super::*;
+use crate::{RunVerdict, checks::samples};
+use checker::Validity;
+use serde_json::json;
+
+fn failing() -> impl Iterator<Item = Verdict> {
+    let failing = samples::all().iter().filter(|sample| !sample.violation.is_empty());
+    failing
+        .map(|sample| sample.complete.clone().with(&sample.others).with(&sample.violation).assess())
+}
+
+fn read(stored: &Value) -> Result<Verdict, JudgeError> {
+    parse(Path::new("verdict.json"), Cursor::new(stored.to_string()))
+}
+
+#[test]
+fn every_field_survives_the_file() {
+    for verdict in failing() {
+        let stored = json!(verdict);
+        assert_eq!((&stored["version"], stored.get("experiment")), (&json!(1), None));
+        assert_eq!(json!(read(&stored).expect("a verdict")), stored);
+    }
+}
+
+#[test]
+fn the_findings_of_a_file_win_against_its_validity() {
+    for verdict in failing() {
+        let mut stored = json!(verdict);
+        stored["validity"] = json!("valid");
+        stored["reasons"] = json!([]);
+        let corrected = read(&stored).expect("a verdict");
+        assert_eq!(corrected.validity, Validity::Invalid);
+        assert_eq!((corrected.findings, corrected.reasons), (verdict.findings, verdict.reasons));
+        stored["validity"] = json!("invalid");
+        stored["findings"] = json!([]);
+        assert_eq!(read(&stored).expect("a verdict").result(), RunVerdict::Valid);
+    }
+}
+
+#[test]
+fn a_part_that_cannot_be_read_is_named_with_a_version_and_without() {
+    for is_versioned in [true, false] {
+        let mut stored = json!(Verdict::of_nothing("a reason"));
+        stored["audit"] = json!({ "warnings": [7] });
+        if !is_versioned {
+            stored.as_object_mut().expect("fields").remove("version");
+        }
+        let error = read(&stored).expect_err("malformed").to_string();
+        assert!(error.starts_with("cannot read verdict.json: audit.warnings[0]: "), "{error}");
+    }
+    let mut stored = json!(Verdict::of_nothing("a reason"));
+    stored.as_object_mut().expect("fields").remove("findings");
+    let error = read(&stored).expect_err("malformed").to_string();
+    assert!(error.contains("missing field `findings`"), "{error}");
+}
+
+#[test]
+fn a_later_version_is_rejected_whatever_else_it_has() {
+    let mut similar = json!(Verdict::of_nothing("a reason"));
+    similar["version"] = json!(2);
+    for stored in [similar, json!({ "findings": 7, "version": 2 })] {
+        assert!(matches!(read(&stored), Err(JudgeError::LaterVerdict { version: 2, .. })));
+    }
+}
+
+#[test]
+fn a_run_without_the_file_has_no_verdict() {
+    let folder = tempfile::tempdir().expect("a directory");
+    let run = RunDirectory::at(folder.path().to_owned());
+    assert!(Verdict::read(&run).expect("no error").is_none());
+    std::fs::write(run.verdict(), "{").expect("written");
+    assert!(matches!(Verdict::read(&run), Err(JudgeError::MalformedVerdict(..))));
+}
