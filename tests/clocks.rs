@@ -16,9 +16,16 @@ use std::{
     time::Duration,
 };
 
-fn fault(begin_ms: u64, kind: &str, what: &Value) -> Value {
-    json!({"begin-ms": begin_ms, "kind": kind, "what": what, "overlaps": begin_ms > 2_000,
-           "required": false, "draw": 7})
+fn fault(begin_ms: u64, mut entry: Value) -> Value {
+    entry["begin-ms"] = json!(begin_ms);
+    entry["overlaps"] = json!(begin_ms > 2_000);
+    entry["draw"] = json!(7);
+    entry
+}
+
+fn jump(victim: &str, offset_ms: i64, length_ms: u64) -> Value {
+    json!({"fault": "clock-jump", "victim": victim, "with": {"wall-offset-ms": offset_ms},
+           "length-ms": length_ms})
 }
 
 /// Replays this schedule until all of its faults are confirmed.
@@ -49,10 +56,10 @@ fn lease_reads_stay_correct_while_clocks_drift_and_jump() {
 #[ignore = "long: runs real clusters"]
 fn a_slow_leader_that_was_paused_serves_nothing_stale() {
     let place = Place::new();
-    let skew = json!({"action": "clock-skew", "whom": "leader", "drift_ppm": -40_000,
-                      "wall_offset_ms": -60_000, "length_ms": 9_000});
-    let pause = json!({"action": "pause", "whom": "leader", "length_ms": 3_000});
-    let schedule = json!([fault(1_000, "clock-skew", &skew), fault(3_000, "pause-leader", &pause)]);
+    let skew = json!({"fault": "clock-skew", "victim": "leader", "length-ms": 9_000,
+                      "with": {"drift-ppm": -40_000, "wall-offset-ms": -60_000}});
+    let pause = json!({"fault": "pause-leader", "length-ms": 3_000});
+    let schedule = json!([fault(1_000, skew), fault(3_000, pause)]);
     let arguments = "--read lease --stores 3 --regions 1 --idle-clients 10 --keys 20 --rate 40";
     let (code, said) = replay(&place, arguments, &schedule);
     assert_eq!(code, Some(0), "{said}");
@@ -69,15 +76,11 @@ fn a_slow_leader_that_was_paused_serves_nothing_stale() {
 #[ignore = "long: runs real clusters"]
 fn a_jump_of_pds_wall_clock_is_seen_and_a_killed_store_keeps_its_wrong_clock() {
     let place = Place::new();
-    let jump = |ms: i64| json!({"action": "clock-jump", "wall_offset_ms": ms, "length_ms": 2_000});
-    let of_store = json!({"action": "clock-jump", "whom": "leader", "wall_offset_ms": 7_000_000,
-                          "length_ms": 7_000});
-    let kill = json!({"action": "kill", "whom": "all", "length_ms": 500});
     let schedule = json!([
-        fault(1_000, "clock-jump", &jump(3_600_000)),
-        fault(1_500, "clock-jump", &jump(-3_600_000)),
-        fault(1_900, "clock-jump", &of_store),
-        fault(7_000, "kill-all", &kill),
+        fault(1_000, jump("pd-leader", 3_600_000, 2_000)),
+        fault(1_500, jump("pd-leader", -3_600_000, 2_000)),
+        fault(1_900, jump("leader", 7_000_000, 7_000)),
+        fault(7_000, json!({"fault": "kill-all", "length-ms": 500})),
     ]);
     let arguments = "--stores 3 --regions 1 --keys 20 --rate 40";
     let (code, said) = replay(&place, arguments, &schedule);
@@ -125,12 +128,10 @@ const DAY_S: i64 = 86_400;
 fn only_the_victim_has_a_wrong_clock_and_a_killed_tester_leaves_nothing() {
     let place = Place::new();
     let programs = place.programs();
-    let jump = json!({"action": "clock-jump", "whom": "leader", "wall_offset_ms": DAY_S * 1_000,
-                      "length_ms": 500_000});
     let arguments = format!(
         "{programs} --nemesis clock-jump --stores 3 --regions 1 --keys 20 --rate 40 --time 600"
     );
-    place.plan(&arguments, &json!([fault(1_000, "clock-jump", &jump)]));
+    place.plan(&arguments, &json!([fault(1_000, jump("leader", DAY_S * 1_000, 500_000))]));
     let replay = format!("replay plan.json {}", programs.trim_start_matches("--target binaries"));
     let mut tester = place.start(&replay);
     place.await_that("a clock that is ahead", || stores_ahead(&place) == Some(1));

@@ -71,7 +71,7 @@ fn printed_commands_lead_to_the_operations_the_fault_and_a_small_plan() {
     let shrunk = place.expect(&(next(&summary, "shrink") + " --attempts-per-step 2"), 1);
     let replay = next(&shrunk, "replay");
     let plan = Plan::read(&place.at(replay.split(' ').nth(1).expect("a file"))).expect("a plan");
-    assert!(plan.schedule.len() <= 3, "{shrunk}");
+    assert!(plan.faults.len() <= 3, "{shrunk}");
     place.expect(&next(&place.expect(&replay, 1), "report"), 0);
     assert_eq!(place.latest().canonicalize().expect("a run"), run);
 }

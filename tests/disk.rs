@@ -10,7 +10,7 @@ use crate::{
     transcript::Transcript,
 };
 use insta::assert_snapshot;
-use nemesis::FaultKind;
+use nemesis::{Family, FaultSpec};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -188,13 +188,10 @@ fn start_after_pauses(place: &Place, kind: &str) -> Child {
     let (code, drawn) = place.run(&format!("plan draw --nemesis {kind} --op-timeout 5 {LONG}"));
     assert_eq!(code, Some(0), "{drawn}");
     let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
-    let pause = |begin_ms: u64| {
-        json!({"begin-ms": begin_ms, "kind": "pause-one", "overlaps": false, "required": false,
-               "what": {"action": "pause", "whom": "one", "length_ms": 300}, "draw": begin_ms})
-    };
-    let mut fault = plan["schedule"][0].take();
+    let pause = |begin_ms: u64| json!({"begin-ms": begin_ms, "fault": "pause-one", "length-ms": 300, "draw": begin_ms});
+    let mut fault = plan["faults"][0].take();
     fault["begin-ms"] = json!(4_000);
-    plan["schedule"] = json!([pause(1_000), pause(2_000), fault]);
+    plan["faults"] = json!([pause(1_000), pause(2_000), fault]);
     plan["config"]["nemesis"]["faults"] = json!(["pause-one", kind]);
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
     place.start("replay plan.json")
@@ -277,11 +274,8 @@ fn a_mix_has_faults_of_disks_only_where_they_are_asked_for() {
     let kinds = |arguments: &str| {
         let (code, said) = place.run(&format!("plan draw --nemesis mix --time 300 {arguments}"));
         assert_eq!(code, Some(0), "{said}");
-        let of_disks = FaultKind::ALL.into_iter().filter(|kind| kind.hurts_disks());
-        of_disks
-            .map(FaultKind::name)
-            .filter(|kind| said.contains(&format!("\"kind\": \"{kind}\"")))
-            .count()
+        let of_disks = FaultSpec::all().iter().filter(|spec| spec.family == Family::Disk);
+        of_disks.filter(|spec| said.contains(&format!("\"fault\":\"{}\"", spec.name))).count()
     };
     assert_eq!((kinds(""), kinds("--disk-faults fuse")), (0, 8));
 }

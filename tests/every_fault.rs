@@ -9,7 +9,7 @@ use crate::{
         tested::{LONG_TIME, has_confirmed, has_lasted, is_tested, is_tested_once_healed},
     },
 };
-use nemesis::{Capability, FaultKind, FaultSpec, Verb};
+use nemesis::{Capability, FaultSpec, Verb};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -56,13 +56,13 @@ const HARD: &[&str] = &["memory-pressure", "freeze", "kill-pd"];
 /// Returns true if other files test the healing of a fault's mechanism: `ways_out.rs` and
 /// `left_behind.rs` for signals and PD's operators, `network.rs` for several PDs, `disk.rs` for
 /// FUSE, and `real_tikv` for real binaries. Abandoned transactions leave nothing to heal.
-fn is_tested_elsewhere(kind: FaultKind) -> bool {
+fn is_tested_elsewhere(spec: &FaultSpec) -> bool {
     use Capability::{
         Binaries, DirectTransactions, FullDisks, Fuse, Kill, MaxReplicas, Operators, Pause,
     };
     let others =
         [Pause, Kill, Operators, MaxReplicas, Fuse, FullDisks, DirectTransactions, Binaries];
-    kind.needs_pds() || others.into_iter().any(|it| kind.requires(it))
+    spec.topology.pds > 1 || others.into_iter().any(|it| spec.fault.requires(it))
 }
 
 /// A place with programs for the target `binaries`.
@@ -117,20 +117,20 @@ impl Trial {
         ));
         assert_eq!(code, Some(0), "{drawn}");
         let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
-        let drawn = plan["schedule"].as_array().expect("faults").clone();
+        let drawn = plan["faults"].as_array().expect("faults").clone();
         let fault = |(place, kind): (usize, &String)| {
-            let of_kind = drawn.iter().find(|fault| fault["kind"] == *kind);
+            let of_kind = drawn.iter().find(|fault| fault["fault"] == *kind);
             let mut fault = of_kind.unwrap_or_else(|| panic!("no {kind}")).clone();
             fault["begin-ms"] = json!(lead_ms + place as u64 * BEGINNINGS_MS / kinds.len() as u64);
             fault["overlaps"] = json!(true);
-            fault["what"]["length_ms"] = json!(length_ms);
+            fault["length-ms"] = json!(length_ms);
             if kind == "slow-network" {
                 // With so few clients a faster one slows nothing.
-                fault["what"]["kib_per_s"] = json!(4);
+                fault["with"]["kib-per-s"] = json!(4);
             }
             fault
         };
-        plan["schedule"] = kinds.iter().enumerate().map(fault).collect();
+        plan["faults"] = kinds.iter().enumerate().map(fault).collect();
         fs::write(self.path().join("plan.json"), plan.to_string()).expect("written");
         self.start(&format!("replay plan.json{programs}"))
     }
@@ -207,8 +207,8 @@ const TOGETHER: [(&[&str], &str); 2] = [
 
 #[test]
 fn each_kind_of_fault_has_its_place_in_a_table() {
-    let here = FaultKind::ALL.into_iter().filter(|kind| !is_tested_elsewhere(*kind));
-    let mut here: Vec<&str> = here.map(FaultKind::name).collect();
+    let here = FaultSpec::searchable().filter(|spec| !is_tested_elsewhere(spec));
+    let mut here: Vec<&str> = here.map(|spec| spec.name).collect();
     let mut listed = [SOFT, HARD].concat();
     here.sort_unstable();
     listed.sort_unstable();

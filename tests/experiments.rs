@@ -4,7 +4,7 @@ use crate::place::{
     Place,
     tested::{has_confirmed, is_tested},
 };
-use nemesis::AimedFault;
+use nemesis::Verb;
 use serde_json::{Value, json};
 use std::fs;
 
@@ -132,7 +132,7 @@ const ACTIONS: [(&str, &[(&str, &str)]); 4] = [
 fn every_aimed_action_has_a_row() {
     let rows = ACTIONS.iter().flat_map(|(_, rows)| *rows);
     let listed: Vec<_> = rows.filter_map(|(fault, _)| fault.split('@').next()).collect();
-    let missing = AimedFault::actions().map(|(name, _)| name).filter(|it| !listed.contains(it));
+    let missing = Verb::WORDS.iter().map(|(name, ..)| *name).filter(|it| !listed.contains(it));
     // `kubernetes::testbed` has the only target with pods.
     assert_eq!(missing.collect::<Vec<_>>(), ["delete-pod"]);
 }

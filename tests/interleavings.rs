@@ -15,7 +15,7 @@ pub fn replay_episodes(
         "plan draw --interleave --target binaries {programs} --stores 1 --seed 1 {flags}"
     ));
     let mut plan: Value = serde_json::from_str(&drawn).expect(&drawn);
-    plan["interleave"]["episodes"] = episodes.into();
+    plan["kind"]["interleavings"]["episodes"] = episodes.into();
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
     place.run(&format!("replay plan.json -v {programs}"))
 }
@@ -61,7 +61,8 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
         (path, plan.expect("JSON"))
     };
     let (path, mut plan) = plan_of(&found);
-    let clients = plan["interleave"]["episodes"][0]["clients"].as_array_mut().expect("clients");
+    let clients =
+        plan["kind"]["interleavings"]["episodes"][0]["clients"].as_array_mut().expect("clients");
     let needed = clients.len();
     clients.push(serde_json::json!({"kind": "optimistic"}));
     fs::write(&path, plan.to_string()).expect("a writable plan");
@@ -71,7 +72,7 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
     place.follow_newest();
     let mut shrunk = interleavings(&place)["findings"][0].take();
     assert_eq!(shrunk["symptom"], found["symptom"], "{said}");
-    let clients = plan_of(&shrunk).1["interleave"]["episodes"][0]["clients"].take();
+    let clients = plan_of(&shrunk).1["kind"]["interleavings"]["episodes"][0]["clients"].take();
     assert!(clients.as_array().expect("clients").len() <= needed, "{said}");
     let shrunk = shrunk["sequence"].take();
 

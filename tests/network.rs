@@ -87,14 +87,13 @@ fn a_pd_that_forgets_its_timestamps_is_caught() {
 #[ignore = "long: runs real clusters"]
 fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
     let place = Place::new();
-    let skew = json!({"action": "clock-skew", "whom": "leader", "drift_ppm": -750_000,
-                      "wall_offset_ms": 0, "length_ms": 7_000});
-    let cut = json!({"action": "partition", "shape": "leader", "length_ms": 6_500});
-    let fault = |begin_ms: u64, kind: &str, what: &Value| {
-        json!({"begin-ms": begin_ms, "kind": kind, "what": what, "overlaps": *what == cut,
-               "required": false, "draw": 1})
+    let round = |begin_ms: u64| {
+        let skew = json!({"begin-ms": begin_ms, "fault": "clock-skew", "victim": "leader",
+            "with": {"drift-ppm": -750_000, "wall-offset-ms": 0}, "length-ms": 7_000, "draw": 1});
+        let cut = json!({"begin-ms": begin_ms + 200, "fault": "partition-leader",
+            "length-ms": 6_500, "overlaps": true, "draw": 1});
+        [skew, cut]
     };
-    let round = |ms| [fault(ms, "clock-skew", &skew), fault(ms + 200, "partition-leader", &cut)];
     let flags = "--nemesis clock-skew,partition-leader --clock-drift 90 --defect stale-read \
                  --stores 3 --idle-clients 8 --op-timeout 500ms --keys 3 --rate 80 --seed 1";
     let schedule = (1_000..240_000).step_by(10_000).flat_map(round).collect();

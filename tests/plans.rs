@@ -69,9 +69,8 @@ fn a_plan_is_drawn_edited_and_carried_out_as_it_is_written() {
     let path = draw(&dir, "plan.json", "--stores 3 --concurrency 4 --time 9");
     transcript.run("plan check plan.json", 0);
     // One fault that no flags would draw.
-    let fault = json!({"begin-ms": 1_500, "kind": "kill-one", "overlaps": false, "required": false,
-        "draw": 7, "what": {"action": "kill", "whom": "one", "length_ms": 777}});
-    edited(&path, |plan| plan["schedule"] = json!([fault]));
+    let fault = json!({"begin-ms": 1_500, "fault": "kill-one", "length-ms": 777, "draw": 7});
+    edited(&path, |plan| plan["faults"] = json!([fault]));
     let output = said(&dir, &["simulate", "plan.json"], 0);
     let faults = transcript.place.faults();
     assert_eq!(faults.iter().map(|fault| &fault["name"]).collect::<Vec<_>>(), ["kill-one"]);
@@ -109,7 +108,7 @@ fn a_simulated_run_fails_again_every_time_and_shrinks_to_next_to_nothing() {
     let smallest = format!("{run}-shrink/smallest-plan.json");
     let plan: Value =
         serde_json::from_slice(&std::fs::read(&smallest).expect("a plan")).expect("JSON");
-    assert_eq!(plan["schedule"], json!([]));
+    assert_eq!(plan["faults"], json!([]));
     let size = ["/workload/concurrency", "/workload/idle-clients", "/cluster/stores"];
     assert_eq!(
         size.map(|field| plan["config"].pointer(field).and_then(Value::as_u64)),
@@ -147,7 +146,7 @@ fn a_race_shrinks_to_the_two_clients_that_it_needs() {
     said(dir.path(), &["shrink", &run, "--attempts-per-step", "2"], 1);
     let smallest = std::fs::read(format!("{run}-shrink/smallest-plan.json")).expect("a plan");
     let smallest: Value = serde_json::from_slice(&smallest).expect("JSON");
-    assert_eq!(smallest["schedule"], json!([]));
+    assert_eq!(smallest["faults"], json!([]));
     assert_eq!(smallest["config"]["workload"]["concurrency"], 2);
     assert_eq!(smallest["config"]["workload"]["idle-clients"], 0);
 }

@@ -35,7 +35,8 @@ fn an_episode_that_needs_failpoints_does_not_pass_without_them() {
     let place = Place::new();
     let drawn = place.run("plan draw --raft-faults --regions 2 --rate 100 --time 3 --seed 1").1;
     let mut plan: Value = serde_json::from_str(&drawn).expect("JSON");
-    plan["raft-faults"] = serde_json::json!({"episodes": [[{"delay": ["a", 9]}, {"wait": 200}]]});
+    plan["kind"]["raft-faults"] =
+        serde_json::json!({"episodes": [[{"delay": ["a", 9]}, {"wait": 200}]]});
     std::fs::write(place.at("plan.json"), plan.to_string()).expect("written");
     place.expect("replay plan.json", 2);
     let judged = place.judgement();
@@ -56,7 +57,7 @@ fn a_plan_is_rejected_in_a_simulation_and_with_a_malformed_step() {
     };
     let (code, said) = run("simulate", &plan);
     assert!(code == Some(64) && said.contains("cannot be simulated"), "{said}");
-    plan["raft-faults"]["episodes"] = serde_json::json!([["split", { "burst": 70_000 }]]);
+    plan["kind"]["raft-faults"]["episodes"] = serde_json::json!([["split", { "burst": 70_000 }]]);
     let (code, said) = run("plan check", &plan);
     assert!(code == Some(65) && said.contains(r#"{"burst":70000}"#), "{said}");
 }

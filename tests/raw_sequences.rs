@@ -14,7 +14,8 @@ fn write_plan(place: &Place, flags: &str, steps: &Value) {
     let (_, drawn) = place.run(&format!("plan draw {SEARCH} {flags}"));
     let mut plan: Value = serde_json::from_str(&drawn).expect(&drawn);
     let format = if flags.contains("--api-version 2") { "v2" } else { "v1" };
-    plan["interleave"]["sequences"] = json!([{"setup": {"format": format}, "steps": steps}]);
+    plan["kind"]["raw-sequences"]["sequences"] =
+        json!([{"setup": {"format": format}, "steps": steps}]);
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
 }
 
@@ -64,7 +65,10 @@ fn a_failing_sequence_is_shrunk_checked_again_and_replayed() {
     assert!(code == Some(1) && said.contains("shrunk finding 1: steps 4 → 2"), "{said}");
     place.follow_newest();
     let smallest = json!([{"step": "cas", "bytes": 8, "flags": ["expect-empty"]}, {"step": "get"}]);
-    assert_eq!(read(&place, "episode-1.json")["interleave"]["sequences"][0]["steps"], smallest);
+    assert_eq!(
+        read(&place, "episode-1.json")["kind"]["raw-sequences"]["sequences"][0]["steps"],
+        smallest
+    );
     let found = read(&place, "verdict.json")["interleavings"]["findings"].take();
     let sentence = "RawGet returned v1 (8 bytes) for k0, but no write of that key had succeeded";
     assert_eq!(found[0]["sentence"], sentence);

@@ -86,7 +86,7 @@ fn safe_ts_is_untested_on_a_build_that_does_not_report_it() {
     let programs = format!("--tikv-server {tikv} --pd-server {pd}");
     let plan: serde_json::Value =
         include_str!("../docs/plans/foreign-rollback.json").parse().expect("JSON");
-    let mut episode = plan["interleave"]["episodes"][0].clone();
+    let mut episode = plan["kind"]["interleavings"]["episodes"][0].clone();
     for client in episode["clients"].as_array_mut().expect("clients") {
         client.as_object_mut().expect("a client").remove("options");
     }

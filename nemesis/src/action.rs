@@ -44,7 +44,9 @@ pub enum FailingOperation {
 }
 
 /// The errors that a failing disk gives.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[schemars(inline)]
 pub struct DiskErrors {
     /// The operations that fail.
     pub operation: FailingOperation,

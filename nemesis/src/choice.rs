@@ -119,7 +119,7 @@ impl Injection {
             });
             let side = side
                 .as_ref()
-                .filter(|_| fault.is_stall() || fault.action.stored_as() == Verb::Pause);
+                .filter(|_| fault.is_stall() || fault.action.general_form() == Verb::Pause);
             let mut among = |down: &BTreeSet<StoreId>| {
                 victims(&fault, &Scene { servers: &servers, pds, regions, down, side }, random)
             };

@@ -23,7 +23,7 @@ fn disturbance(action: Verb, choice: &Choice, is_simulated: bool) -> Option<Dist
     use Disturbance as D;
     let (place, store) =
         (choice.scope.victims.first().copied(), choice.scope.stores().first().copied());
-    Some(match action.stored_as() {
+    Some(match action.general_form() {
         Verb::Freeze => D::Frozen { store: store? },
         Verb::CpuPressure { percent } => D::CpuPressure { store: store?, percent },
         Verb::MemoryPressure => D::MemoryPressure { store: store? },

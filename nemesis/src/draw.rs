@@ -31,15 +31,15 @@ pub(crate) struct Draw<'a> {
 
 impl Draw<'_> {
     pub(crate) fn fault(&mut self, spec: &FaultSpec) -> Fault {
-        if spec.fault.is_stored_by_name() {
-            return spec.fault.lasting(self.length_ms);
-        }
         let mut fault = spec.basis().fault.lasting(self.length_ms);
         self.fill(&mut fault);
-        if spec.fault.action != spec.fault.action.stored_as() {
-            fault.action = spec.fault.action;
+        if spec.fault.has_aim() {
+            // It takes the drawn sizes, unless it is a special form that has none of them.
+            let sizes = fault.action.parameters();
+            let action = spec.fault.action.with_parameters(sizes).unwrap_or(spec.fault.action);
+            fault = Fault { action, length_ms: fault.length_ms, ..spec.fault };
         }
-        spec.aim(spec.sized(fault))
+        spec.sized(fault)
     }
 
     fn fill(&mut self, Fault { action, victim, length_ms, .. }: &mut Fault) {

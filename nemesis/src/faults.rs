@@ -126,10 +126,7 @@ impl Deck {
             .filter(|it| names.contains(&it.name) || is_kept(it) && has_basis(it));
         let mut specs: Vec<_> =
             rows.chain(given.iter().filter(|it| it.is_aimed())).copied().collect();
-        specs.sort_by_cached_key(|it| {
-            let own_name = it.fault.is_stored_by_name().then(|| it.basis().name);
-            (own_name, it.fault.stored_kind(), it == it.basis())
-        });
+        specs.sort_by_cached_key(|spec| (spec.rank(), !spec.fault.has_aim()));
         Ok(Self { specs, overlap })
     }
 

@@ -38,7 +38,7 @@ pub(crate) async fn inject(
     planned: Scheduled,
 ) -> FaultRecord {
     let mut injection = Injection {
-        record: FaultRecord::new(fault, planned.fault.recorded_name()),
+        record: FaultRecord::new(fault, planned.fault.recorded_name(&shared.options.requested)),
         fault: planned.fault,
         random: ChaCha8Rng::seed_from_u64(planned.draw.into()),
         taken: Vec::new(),

@@ -7,6 +7,8 @@ use std::{sync::Arc, time::Duration};
 /// The options of [`run_with`](crate::run_with).
 #[derive(Default)]
 pub struct Options {
+    /// The names that the user gave, which decide those of stalls in the history.
+    pub requested: Vec<String>,
     /// A fault that would exceed these takes fewer stores or none, or ends early.
     pub limits: Option<Limits>,
     /// True if leaders and replicas move to the stores that have had the fewest turns as leader.

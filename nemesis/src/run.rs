@@ -117,7 +117,8 @@ pub fn run_with(
         let mut records = faults.records;
         for (fault, planned) in schedule.iter().enumerate() {
             records.entry(fault).or_insert_with(|| {
-                FaultRecord::not_injected(fault, planned.fault.recorded_name(), refused.clone())
+                let name = planned.fault.recorded_name(&shared.options.requested);
+                FaultRecord::not_injected(fault, name, refused.clone())
             });
         }
         let unhealed = shared.heal("healed").await;
@@ -182,12 +183,13 @@ impl Faults {
             let is_background = planned.fault.is_background();
             let tasks = if is_background { &mut self.background } else { &mut self.tasks };
             let task = tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned));
-            self.places.insert(task.id(), (fault, planned.fault.recorded_name()));
+            let name = planned.fault.recorded_name(&self.shared.options.requested);
+            self.places.insert(task.id(), (fault, name));
             if planned.required && !is_background {
                 self.finish_all().await;
                 let record = self.records.get(&fault);
                 if record.is_none_or(|record| record.error.is_some()) {
-                    return format!("the preceding {} failed", planned.fault.recorded_name());
+                    return format!("the preceding {name} failed");
                 }
             }
         }

@@ -53,7 +53,7 @@ impl Down {
 
     /// How an action leaves its victims, if it takes them down in one step.
     pub(crate) fn by(action: Verb) -> Option<Self> {
-        match action.stored_as() {
+        match action.general_form() {
             Verb::Pause => Some(Self::Paused),
             Verb::Kill => Some(Self::Killed),
             Verb::DiskError(_) => Some(Self::DiskFailed),

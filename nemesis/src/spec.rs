@@ -68,6 +68,34 @@ impl FaultSpec {
         TABLE.iter().find(|it| is_alike(it.fault.action) && it.fault.victim == victim)
     }
 
+    /// The plain row with the nearest action and victim. A fault with an aim is drawn like that row,
+    /// and takes its turns in a schedule.
+    pub fn basis(&self) -> &'static Self {
+        &TABLE[self.rank()]
+    }
+
+    /// The position of its basis in the table, by which lists of faults are ordered.
+    pub fn rank(&self) -> usize {
+        let fault = &self.fault;
+        let action = |fault: &Fault| std::mem::discriminant(&fault.action.general_form());
+        let has_role = fault.peer.is_none() && matches!(fault.victim, Who::Leader | Who::All);
+        let differences = |row: &Fault| {
+            [
+                row.name != fault.name,
+                action(row) != action(fault),
+                row.victim.is_pd() != fault.victim.is_pd(),
+                has_role && row.victim != fault.victim,
+            ]
+        };
+        let plain = TABLE.iter().enumerate().filter(|(_, row)| !row.fault.has_aim());
+        plain.min_by_key(|(_, row)| differences(&row.fault)).map_or(0, |(rank, _)| rank)
+    }
+
+    /// Gives a fault the size that this name has, if it has one.
+    pub fn sized(&self, fault: Fault) -> Fault {
+        Fault { action: fault.action.with_size(self.size), ..fault }
+    }
+
     pub(crate) fn new(name: &'static str, action: Verb, victim: Who) -> Self {
         let fault = Fault::new(name, action, victim);
         let Traits { family, requires, confirmed_by, .. } = fault.traits();

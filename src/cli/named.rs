@@ -130,7 +130,7 @@ impl NamedArgs {
             TargetConfig::Attach(attach) => self.attached(attach)?,
         };
         // Any episode can be confirmed with a program, whichever client found it.
-        if plan.kind().schedules_transactions && self.client_command.is_some() {
+        if plan.traits().schedules_transactions && self.client_command.is_some() {
             let workload = &mut plan.config.workload;
             workload.client = plan::config::ClientName::Command;
             workload.client_command = self.client_command.clone().map(UserCommand::from);

@@ -130,7 +130,7 @@ fn a_sweep_has_the_upgrade_that_its_target_names() {
     let settings = settings(&format!("sweep = true\ntargets = ['{target}']"));
     let cells = combine(&settings, 1, &read_test_flags).expect("possible").cells;
     let upgrade = cells.iter().find(|cell| cell.plan.config.nemesis.faults == ["rolling-upgrade"]);
-    assert!(upgrade.expect("a probe").plan.fault_count() > 0);
+    assert!(!upgrade.expect("a probe").plan.faults.is_empty());
 }
 
 #[test]

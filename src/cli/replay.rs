@@ -46,7 +46,7 @@ impl ReplayArgs {
     /// Returns true if the replay stops at its first failure. Episodes are all replayed.
     fn fails_fast(&self, plan: &Plan, original: Option<&Verdict>) -> bool {
         self.fail_fast.unwrap_or_else(|| {
-            !plan.kind().continues_after_failure
+            !plan.traits().continues_after_failure
                 && original.is_some_and(campaigns::replay::failed_fast)
         })
     }
@@ -77,8 +77,7 @@ pub fn plan_file(path: &Path) -> PathBuf {
 
 /// Returns a stored plan, with the programs and hosts that the flags name.
 pub fn stored(path: &Path, simulate: bool, named: &NamedArgs) -> Result<Plan, Failure> {
-    let mut request = Request::default();
-    request.simulate = simulate;
+    let request = Request { simulate, ..Request::default() };
     let mut plan = request.stored(path)?;
     named.name_in(&mut plan)?;
     Ok(plan)

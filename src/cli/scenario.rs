@@ -119,9 +119,12 @@ impl ScenarioArgs {
     ) -> Result<Plan, Failure> {
         let mut given = Given::of(self)?;
         given.set("prefix", &self.target.prefix);
-        let mut it = Request::of(given);
-        it.scenario = Some(self.scenario()?);
-        it.execution = self.watching.execution(self.ending);
+        let it = Request {
+            given,
+            kind: plan::RunKind::Scenario(self.scenario()?),
+            execution: self.watching.execution(self.ending),
+            ..Request::default()
+        };
         let mut config = self.shape.on(&self.target)?;
         let complete = |config| Ok(it.plan(it.config(config)?)?.config);
         self.shape.apply_settings(&self.target, &mut config, complete)?;
@@ -153,7 +156,7 @@ mod tests {
     fn without_flags_it_is_the_default_scenario() {
         for name in [ScenarioName::OneStore, ScenarioName::TwoStores] {
             let plan = plan(&format!("jepsen-tikv scenario {}", name.name())).expect("usable");
-            assert_eq!(plan.scenario, Some(ScenarioConfig::of(name)));
+            assert_eq!(plan.scenario(), Some(&ScenarioConfig::of(name)));
             let seed = plan.config.seed;
             assert_eq!(plan.config, Config { seed, ..Config::of_scenario(name) });
         }

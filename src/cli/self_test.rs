@@ -93,7 +93,7 @@ mod tests {
             }
             let plan = plan::Plan::draw(config).expect("drawn");
             let has_no_faults = flags.contains("--nemesis none") || args.interleave;
-            assert_eq!(plan.schedule.is_empty(), has_no_faults, "{flags}");
+            assert_eq!(plan.faults.is_empty(), has_no_faults, "{flags}");
             assert!(plan.config.time_ms <= 60_000 && trials::of(defect).plan.takes_s <= 60);
         }
     }

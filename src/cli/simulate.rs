@@ -35,9 +35,10 @@ impl SimulateArgs {
     /// Returns the plan.
     pub fn plan(&self) -> Result<Plan, Failure> {
         if let Some(path) = &self.plan {
-            let mut it = Request::default();
-            (it.simulate, it.seed, it.execution) = (true, self.test.seed, self.test.execution());
-            return Ok(it.stored(path)?);
+            let execution = self.test.execution();
+            let mut request = Request { simulate: true, execution, ..Request::default() };
+            request.given.set("seed", self.test.seed);
+            return Ok(request.stored(path)?);
         }
         let (mut request, mut config) = (self.test.request()?, self.test.config()?);
         (request.simulate, config.target) = (true, TargetConfig::Simulated);

@@ -293,29 +293,31 @@ impl TestArgs {
     /// Returns what the flags ask for, apart from the target.
     pub fn request(&self) -> Result<Request, Failure> {
         self.check_admin()?;
-        let mut it = Request::of(self.given()?);
-        it.kind = match (self.interleave, self.raft_faults) {
+        let traits = match (self.interleave, self.raft_faults) {
             (true, true) => return Err(Failure::usage("omit --interleave or --raft-faults")),
             (true, _) => match self.workload {
-                Some(Workload::Data(WorkloadName::Register)) => Some(&kind::RAW_SEQUENCES),
-                Some(Workload::Data(WorkloadName::TxnRegister)) | None => {
-                    Some(&kind::INTERLEAVINGS)
-                }
+                Some(Workload::Data(WorkloadName::Register)) => &kind::RAW_SEQUENCES,
+                Some(Workload::Data(WorkloadName::TxnRegister)) | None => &kind::INTERLEAVINGS,
                 Some(_) => {
                     return Err(Failure::usage(
                         "--interleave takes --workload register or txn-register",
                     ));
                 }
             },
-            _ if self.workload == Some(Workload::Admin) => Some(&kind::ADMIN),
-            (_, true) => Some(&kind::RAFT_FAULTS),
-            _ => None,
+            _ if self.workload == Some(Workload::Admin) => &kind::ADMIN,
+            (_, true) => &kind::RAFT_FAULTS,
+            _ => &kind::SCHEDULE,
         };
-        (it.execution, it.strict) = (self.execution(), true);
         if !self.transactions.read_paths.is_empty() && self.rotate_keys.is_some() {
             return Err(Failure::usage("--read-paths cannot be combined with --rotate-keys"));
         }
-        Ok(it)
+        Ok(Request {
+            given: self.given()?,
+            kind: (traits.requested)(),
+            execution: self.execution(),
+            strict: true,
+            ..Request::default()
+        })
     }
 
     /// Returns the checked configuration, with a seed drawn if none was given.
@@ -393,9 +395,9 @@ impl TestArgs {
         let usual_replicas = Config::default().cluster.replicas;
         let flags = [
             self.shape.replicas.filter(|it| *it != usual_replicas).and(Some("--replicas")),
-            plan.liveness.throughput_min_percent.and(Some("--throughput-min")),
-            plan.liveness.p99_max_ms.and(Some("--p99-max")),
-            plan.liveness.recovery_max_ms.and(Some("--recovery-max")),
+            plan.config.liveness.throughput_min_percent.and(Some("--throughput-min")),
+            plan.config.liveness.p99_max_ms.and(Some("--p99-max")),
+            plan.config.liveness.recovery_max_ms.and(Some("--recovery-max")),
         ];
         flags.into_iter().flatten().next()
     }
@@ -423,6 +425,10 @@ mod tests {
         args.config()
     }
 
+    fn repeating(config: &Config) -> String {
+        Plan::draw(config.clone()).and_then(|plan| plan.command_line()).expect("a command")
+    }
+
     #[test]
     fn the_command_that_repeats_a_run_gives_the_same_configuration() {
         let flags = "--nemesis kill-one,replicas --time 1500ms --seed 7 --stores 7 --replicas 5 \
@@ -432,8 +438,7 @@ mod tests {
                      --operations get=3,put=2 --region-max-keys 90 --value-bytes 12 --pd-port 4000 --store-port 5000 --atomic mixed --prefix t/";
         let flags: Vec<&str> = flags.split_whitespace().collect();
         let first = config(&flags).expect("usable");
-        let defaults = config(&[]).expect("usable");
-        let line = first.command_line(&defaults);
+        let line = repeating(&first);
         let again: Vec<&str> = line.split_whitespace().skip(2).collect();
         assert_eq!(config(&again).expect("usable"), first);
     }
@@ -463,7 +468,7 @@ mod tests {
         let flags = "--workload append --txn-mode pessimistic --async-commit --1pc --max-txn-length 9 --read-staleness 1500ms";
         let flags: Vec<&str> = flags.split_whitespace().collect();
         let first = config(&flags).expect("usable");
-        let line = first.command_line(&config(&[]).expect("usable"));
+        let line = repeating(&first);
         let again: Vec<&str> = line.split_whitespace().skip(2).collect();
         assert_eq!(config(&again).expect("usable"), first);
         config(&["--workload", "set", "--target", "attach", "--pd", "127.0.0.1:1"])

@@ -212,7 +212,6 @@ pub(super) fn targets() -> [TargetConfig; 5] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use nemesis::FaultKind;
 
     #[test]
     fn the_manual_has_the_current_reference() {
@@ -228,36 +227,34 @@ mod tests {
     fn processes_of_others_are_signalled_by_their_user_or_root() {
         let [embedded, binaries, _, attached, simulated] = targets();
         for (kind, target, root, other) in [
-            (FaultKind::PauseTwo, &embedded, "yes", "yes"),
-            (FaultKind::PauseTwo, &attached, "own", "own"),
-            (FaultKind::TransferLeader, &attached, "yes", "yes"),
-            (FaultKind::PartitionOne, &attached, "–", "–"),
-            (FaultKind::PartitionClient, &attached, "yes", "yes"),
-            (FaultKind::PartitionOne, &embedded, "yes", "yes"),
-            (FaultKind::KillTwo, &attached, "command", "command"),
-            (FaultKind::SlowDisk, &embedded, "FUSE/cgroup", "userns"),
-            (FaultKind::DiskFull, &binaries, "FUSE/tmpfs", "userns"),
-            (FaultKind::PowerFailure, &embedded, "FUSE", "userns"),
-            (FaultKind::ClockJump, &binaries, "yes", "yes"),
-            (FaultKind::Freeze, &embedded, "cgroup", "scope"),
-            (FaultKind::Freeze, &simulated, "yes", "yes"),
+            ("pause-two", &embedded, "yes", "yes"),
+            ("pause-two", &attached, "own", "own"),
+            ("transfer-leader", &attached, "yes", "yes"),
+            ("partition-one", &attached, "–", "–"),
+            ("partition-client", &attached, "yes", "yes"),
+            ("partition-one", &embedded, "yes", "yes"),
+            ("kill-two", &attached, "command", "command"),
+            ("slow-disk", &embedded, "FUSE/cgroup", "userns"),
+            ("disk-full", &binaries, "FUSE/tmpfs", "userns"),
+            ("power-failure", &embedded, "FUSE", "userns"),
+            ("clock-jump", &binaries, "yes", "yes"),
+            ("freeze", &embedded, "cgroup", "scope"),
+            ("freeze", &simulated, "yes", "yes"),
         ] {
-            let found = [User::Root, User::Other].map(|user| rights(kind.spec(), target, user));
-            assert_eq!(found, [root, other], "{}", kind.name());
+            let found = [User::Root, User::Other]
+                .map(|user| rights(&FaultSpec::named(kind).expect(kind), target, user));
+            assert_eq!(found, [root, other], "{kind}");
         }
     }
 
     #[test]
     fn each_fault_says_where_it_works() {
-        let said = |kind: FaultKind| offered(kind.spec(), &targets());
-        assert_eq!(said(FaultKind::PauseTwo), "every target");
-        assert_eq!(
-            said(FaultKind::KillOne),
-            "embedded, binaries, attach (with --kill-command), simulated"
-        );
-        assert_eq!(said(FaultKind::PartitionRing), "embedded, binaries, simulated");
+        let said = |kind: &str| offered(&FaultSpec::named(kind).expect(kind), &targets());
+        assert_eq!(said("pause-two"), "every target");
+        assert_eq!(said("kill-one"), "embedded, binaries, attach (with --kill-command), simulated");
+        assert_eq!(said("partition-ring"), "embedded, binaries, simulated");
         let of_clocks = "embedded, binaries, simulated";
-        assert_eq!([FaultKind::ClockSkew, FaultKind::ClockJump].map(said), [of_clocks; 2]);
+        assert_eq!(["clock-skew", "clock-jump"].map(said), [of_clocks; 2]);
     }
 
     #[test]

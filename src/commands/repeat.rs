@@ -36,11 +36,11 @@ pub fn simulate(args: &SimulateArgs) -> Result<Exit, Failure> {
 }
 
 pub fn shrink(shrinking: Shrinking) -> Result<Exit, Failure> {
-    let Reduction::WithinRun(ask_to_shrink) = shrinking.plan.kind().reduction else {
+    let Reduction::WithinRun(ask_to_shrink) = shrinking.plan.traits().reduction else {
         return ending(campaigns::shrink::command(&shrinking));
     };
     let mut plan = shrinking.plan.on(|config| surveyed(config.clone()))?;
-    if !(plan.kind().lists_episodes)(&plan) {
+    if !(plan.traits().lists_episodes)(&plan) {
         return Err(Failure::usage("this search has no finding to shrink"));
     }
     ask_to_shrink(&mut plan);

@@ -121,7 +121,7 @@ pub fn repeated_by(plan: &Plan, files: &RunDirectory) -> String {
     let read = Plan::read(&files.plan());
     let repeated = read.as_ref().unwrap_or(plan).repeated_by(&files.plan());
     // `scenario` has no such flag.
-    let fails_fast = plan.execution.fail_fast && plan.scenario.is_none();
+    let fails_fast = plan.execution.fail_fast && plan.scenario().is_none();
     repeated.unwrap_or_else(|_| shell_command(["jepsen-tikv", "replay", &shown(files)]))
         + if fails_fast { " --fail-fast" } else { "" }
 }

@@ -18,7 +18,7 @@ pub fn announced_schedule_and_operators_change(servers: &Servers) {
     tester.wait().expect("it exits");
 
     let (said, run) = (place.said(), place.latest());
-    let faults = Plan::read(&run.join("plan.json")).expect("a plan").schedule.len();
+    let faults = Plan::read(&run.join("plan.json")).expect("a plan").faults.len();
     assert!(said.contains(&format!("  pause-one ×{faults}\n")), "{said}");
     assert!(said.contains("up to 1 of 3 stores paused or killed"), "{said}");
     assert_eq!(servers.runtime.block_on(pd.max_replicas()).expect("a setting"), 2, "{said}");

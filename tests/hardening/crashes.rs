@@ -30,7 +30,7 @@ serve="{BINARY} internal-exec --parent-pid=$$ --called {program} -- {STAND_IN}"
 fn replay(place: &Place, programs: &str, flags: &str, schedule: Value) -> (Option<i32>, String) {
     let (_, drawn) = place.run(&format!("plan draw --target binaries {programs} {flags} {SMALL}"));
     let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
-    plan["schedule"] = schedule;
+    plan["faults"] = schedule;
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
     place.run(&format!("replay plan.json {programs}"))
 }
@@ -144,8 +144,7 @@ fn a_store_that_never_restarts_is_a_finding_even_if_its_record_is_lost() {
     let body = r#"if [ -e "$data.ran" ]; then echo starting >> "$log"; exit 1; fi
 touch "$data.ran"; $serve "$@""#;
     let programs = scripted(&place, "tikv-server", body);
-    let what = json!({ "action": "kill", "whom": "one", "length_ms": 300 });
-    let schedule = json!([{ "begin-ms": 500, "kind": "kill-one", "what": what, "overlaps": false, "required": true, "draw": 1 }]);
+    let schedule = json!([{"begin-ms": 500, "fault": "kill-one", "length-ms": 300, "required": true, "draw": 1}]);
     let (code, output) = replay(&place, &programs, "--nemesis kill-one --time 4", schedule);
     assert_eq!(code, Some(3), "{output}");
     assert_prints(&output, &["failed to restart", "without a FATAL record", "killed (kill-one)"]);
@@ -157,13 +156,10 @@ fn a_store_that_exits_long_after_an_injected_error_is_excused_and_restarted() {
     let place = Place::new();
     let body = r#"$serve "$@"; sleep 5; echo >> late-exits; exit 1"#;
     let programs = scripted(&place, "tikv-server", body);
-    let fault = |begin_ms: u64, what: Value| json!({ "begin-ms": begin_ms, "kind": what["action"], "what": what, "overlaps": false, "required": true, "draw": 1 });
     let schedule = json!([
-        fault(
-            500,
-            json!({ "action": "disk-error", "whom": "one", "operation": "write", "once": true, "length_ms": 300 })
-        ),
-        fault(9_000, json!({ "action": "disk-full", "whom": "one", "length_ms": 2_000 })),
+        {"begin-ms": 500, "fault": "disk-error", "with": {"operation": "write", "once": true},
+         "length-ms": 300, "required": true, "draw": 1},
+        {"begin-ms": 9_000, "fault": "disk-full", "length-ms": 2_000, "required": true, "draw": 1},
     ]);
     let (code, output) = replay(
         &place,

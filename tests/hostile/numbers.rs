@@ -87,8 +87,8 @@ fn extreme_numbers_in_a_plan_are_malformed() {
         ("/config/nemesis/pause-ms-max", json!(most)),
         ("/config/nemesis/interval-ms", json!(most)),
         ("/config/time-ms", json!(most)),
-        ("/schedule/0/begin-ms", json!(most)),
-        ("/schedule/0/what/length_ms", json!(most)),
+        ("/faults/0/begin-ms", json!(most)),
+        ("/faults/0/length-ms", json!(most)),
     ] {
         let mut plan = plan.clone();
         *plan.pointer_mut(pointer).unwrap_or_else(|| panic!("{pointer}")) = value;

@@ -16,8 +16,9 @@ const FOR_GOOD_MS: u64 = 3_000_000;
 /// Four times the longest interval between two heartbeats on any link.
 const LENGTH_MS: u64 = 2_000;
 
-fn action(name: &str, length_ms: u64, mut fields: Value) -> Value {
-    (fields["action"], fields["length_ms"]) = (name.into(), length_ms.into());
+/// Returns a plan's entry for a fault, without its name and its start.
+fn entry(length_ms: u64, mut fields: Value) -> Value {
+    fields["length-ms"] = length_ms.into();
     fields
 }
 
@@ -44,7 +45,7 @@ fn interrupt(mut tester: Child) -> Option<i32> {
 fn assert_effects(testbed: &Testbed, faults: &[(&str, Value, &str)]) {
     let mut schedule: Vec<_> = faults.iter().map(|it| (it.0, it.1.clone(), false)).collect();
     // It begins when all others are healed.
-    schedule.push(("pause-one", action("pause", 500, json!({"whom": "one"})), false));
+    schedule.push(("pause-one", entry(500, json!({})), false));
     let mut tester = testbed.replay("mix", &schedule);
     await_steps(testbed, &mut tester, &[(faults.len(), "resume")]);
     let (code, said) = testbed.place.interrupt_when(tester, is_tested);
@@ -58,29 +59,24 @@ fn assert_effects(testbed: &Testbed, faults: &[(&str, Value, &str)]) {
 #[test]
 #[ignore = "needs root, systemd, sshd and nftables"]
 fn network_and_disk_faults_show_their_effects() {
-    let cut = |kind, shape: &str| {
-        (kind, action("partition", LENGTH_MS, json!({"shape": shape})), "dropped")
-    };
-    let loss = json!({"lost_per_mille": 300, "twice_per_mille": 0, "late_per_mille": 0,
-                      "late_ms_max": 1});
-    let (leader, slow) = (json!({"whom": "leader"}), json!({"whom": "leader", "times": 400}));
+    let cut = |name| (name, entry(LENGTH_MS, json!({})), "dropped");
+    let loss = json!({"with": {"lost-per-mille": 300, "twice-per-mille": 0, "late-per-mille": 0,
+                               "late-ms-max": 1}});
+    let leader = json!({"victim": "leader"});
+    let slow = json!({"victim": "leader", "with": {"times": 400}});
     // Those that need the clients' writes come before the partitions, which break connections.
     let faults = [
-        ("slow-disk", action("slow-disk", LENGTH_MS, slow), "2 IOPS, was blocked"),
-        ("hung-disk", action("hung-disk", LENGTH_MS, leader), "without I/O"),
-        (
-            "slow-network",
-            action("slow-network", LENGTH_MS, json!({"kib_per_s": 4})),
-            "above 4 KiB/s",
-        ),
-        ("lose-messages", action("lose-messages", LENGTH_MS, loss), "dropped"),
-        cut("partition-leader", "leader"),
-        cut("partition-halves", "halves"),
-        cut("partition-ring", "ring"),
-        cut("partition-bridge", "bridge"),
-        cut("partition-one-way", "one-way"),
-        cut("partition-pd", "pd"),
-        cut("partition-pd-leader", "pd-leader"),
+        ("slow-disk", entry(LENGTH_MS, slow), "2 IOPS, was blocked"),
+        ("hung-disk", entry(LENGTH_MS, leader), "without I/O"),
+        ("slow-network", entry(LENGTH_MS, json!({"with": {"kib-per-s": 4}})), "above 4 KiB/s"),
+        ("lose-messages", entry(LENGTH_MS, loss), "dropped"),
+        cut("partition-leader"),
+        cut("partition-halves"),
+        cut("partition-ring"),
+        cut("partition-bridge"),
+        cut("partition-one-way"),
+        cut("partition-pd"),
+        cut("partition-pd-leader"),
     ];
     with_testbed(|testbed| {
         testbed.replicate_everywhere();
@@ -91,13 +87,12 @@ fn network_and_disk_faults_show_their_effects() {
 #[test]
 #[ignore = "needs root, systemd, sshd and nftables"]
 fn process_faults_show_their_effects_and_crashes_are_diagnosed() {
-    let (one, leader) = (|| json!({"whom": "one"}), || json!({"leader": true}));
     let faults = [
-        ("pause-one", action("pause", 500, one()), ""),
-        ("kill-one", action("kill", 500, one()), "killed host 198.18.50."),
-        ("kill-one", action("kill", 500, one()), "killed zone "),
-        ("kill-pd-leader", action("kill-pd", 500, leader()), "was down"),
-        ("pause-pd-leader", action("pause-pd", 500, leader()), "was paused"),
+        ("pause-one", entry(500, json!({})), ""),
+        ("kill-host", entry(500, json!({})), "killed host 198.18.50."),
+        ("kill-zone", entry(500, json!({})), "killed zone "),
+        ("kill-pd-leader", entry(500, json!({})), "was down"),
+        ("pause-pd-leader", entry(500, json!({})), "was paused"),
     ];
     with_testbed(|testbed| {
         let check = testbed.command(&format!("target-check --target attach {TOPOLOGY}")).output();
@@ -130,7 +125,7 @@ fn assert_failed_restart_is_diagnosed(testbed: &Testbed) {
     let (place, script) = (&testbed.place, testbed.path("bed/host1/tikv-20160/run.sh"));
     let intact = fs::read_to_string(&script).expect("a script");
     fs::write(&script, intact.replace("/mnt/tikv-20160", "/dev/null")).expect("written");
-    let kill = ("kill-one", action("kill", 500, json!({"whom": "one"})), false);
+    let kill = ("kill@host-198.18.50.1", entry(500, json!({})), false);
     let mut tester = testbed.replay("kill@host-198.18.50.1", &[kill]);
     await_steps(testbed, &mut tester, &[(0, "start")]);
     assert_eq!(interrupt(tester), Some(3), "{}", place.said());
@@ -154,15 +149,15 @@ fn assert_crash_is_diagnosed(testbed: &Testbed) {
 
 /// Kills a tester while it has a fault of every mechanism active.
 fn abandon_faults(testbed: &Testbed) {
-    let lasting = |kind, name, fields| (kind, action(name, FOR_GOOD_MS, fields), true);
+    let lasting = |name, fields| (name, entry(FOR_GOOD_MS, fields), true);
     // A fault waits until PD names the region's leader. So that leader keeps its majority, PD's own
     // is spared, and the stores are cut off from PD last.
     let faults = [
-        lasting("pause-one", "pause", json!({"whom": "one"})),
-        lasting("kill-one", "kill", json!({"whom": "one"})),
-        lasting("slow-disk", "slow-disk", json!({"whom": "leader", "times": 10})),
-        lasting("kill-pd", "kill-pd", json!({"leader": false})),
-        lasting("partition-pd", "partition", json!({"shape": "pd"})),
+        lasting("pause@follower", json!({})),
+        lasting("kill@follower", json!({})),
+        lasting("slow-disk", json!({"victim": "leader", "with": {"times": 10}})),
+        lasting("kill@pd-follower", json!({})),
+        lasting("partition-pd", json!({})),
     ];
     let nemesis = "pause@follower,kill@follower,slow-disk,kill@pd-follower,partition-pd";
     let steps = ["pause", "kill", "start-slow-disk", "kill-pd", "start-partition"];

@@ -95,7 +95,7 @@ impl Testbed {
         });
     }
 
-    /// Replays a schedule of `[kind, action, overlaps]` for at most an hour.
+    /// Replays a schedule of `[name, entry, overlaps]` for at most an hour.
     pub fn replay(&self, nemesis: &str, faults: &[(&str, Value, bool)]) -> Child {
         let flags = "--workload register --keys 10 --concurrency 4 --rate 40 --value-bytes 2000";
         let draw = format!("plan draw --target attach {TOPOLOGY} --nemesis {nemesis} {flags}");
@@ -104,16 +104,18 @@ impl Testbed {
         let mut plan: Value = serde_json::from_slice(&drawn.stdout)
             .unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&drawn.stderr)));
         let mut next_ms = 500;
-        let planned = faults.iter().zip(1..).map(|((kind, what, overlaps), number)| {
+        let planned = faults.iter().zip(1..).map(|((name, entry, overlaps), number)| {
             // A fault that begins late is delayed further, so the plan leaves time for recovery.
-            let (begin_ms, length_ms) = (next_ms, what["length_ms"].as_u64().expect("a length"));
+            let (begin_ms, length_ms) = (next_ms, entry["length-ms"].as_u64().expect("a length"));
             next_ms += if *overlaps { 500 } else { length_ms + 1_500 };
-            json!({"begin-ms": begin_ms, "kind": kind, "what": what, "overlaps": overlaps,
-                   "required": false, "draw": number})
+            let mut entry = entry.clone();
+            entry["begin-ms"] = json!(begin_ms);
+            entry["fault"] = json!(name);
+            entry["overlaps"] = json!(overlaps);
+            entry["draw"] = json!(number);
+            entry
         });
-        plan["schedule"] = planned.collect();
-        // The kills then take the scopes in turn.
-        plan["aims"] = json!([]);
+        plan["faults"] = planned.collect();
         fs::write(self.path("plan.json"), plan.to_string()).expect("written");
         self.place.spawn(&mut self.command("replay plan.json --tiup-cluster testbed"))
     }

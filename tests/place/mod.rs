@@ -157,7 +157,7 @@ impl Place {
         let (code, drawn) = self.run(&format!("--quiet plan draw {arguments}"));
         assert_eq!(code, Some(0), "{drawn}");
         let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
-        plan["schedule"] = schedule.clone();
+        plan["faults"] = schedule.clone();
         fs::write(self.0.path().join("plan.json"), plan.to_string()).expect("written");
     }
 

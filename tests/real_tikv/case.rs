@@ -5,7 +5,7 @@
 //! every fault and a fast one does not idle.
 
 use crate::place::Place;
-use nemesis::{Deck, FaultKind, Pace, PlannedFault};
+use nemesis::{Deck, Pace, Scheduled};
 use plan::Plan;
 use serde_json::{Value, json};
 
@@ -24,9 +24,9 @@ const GAP_MS: u64 = 2_000;
 /// The time in which a run must reach its marker.
 const TIME_MS_MAX: u64 = 600_000;
 
-/// A fault: its kind, `field=value` pairs that override its action, and a text that one of its
+/// A fault: its name, `field=value` pairs that override its entry or its sizes, and a text that one of its
 /// effects must contain.
-pub type Fault = (FaultKind, &'static str, &'static str);
+pub type Fault = (&'static str, &'static str, &'static str);
 
 /// A run on a cluster of its own.
 pub struct Case {
@@ -42,9 +42,9 @@ impl Case {
         let given = |flag: &str| self.flags.split(' ').any(|word| word == flag);
         let defaults = DEFAULTS.iter().filter(|(flag, _)| !given(flag));
         let defaults: Vec<&str> = defaults.flat_map(|(flag, value)| [*flag, *value]).collect();
-        let mut kinds: Vec<&str> = self.faults.iter().map(|(kind, ..)| kind.name()).collect();
+        let mut kinds: Vec<&str> = self.faults.iter().map(|(kind, ..)| *kind).collect();
         // Named with others, it would mean five replicas for the whole run.
-        kinds.retain(|kind| *kind != FaultKind::Replicas.name());
+        kinds.retain(|kind| *kind != "replicas");
         kinds.sort_unstable();
         kinds.dedup();
         let nemesis = if kinds.is_empty() { "none".to_owned() } else { kinds.join(",") };
@@ -55,7 +55,7 @@ impl Case {
         assert_eq!(code, Some(0), "{}: {drawn}", self.name);
         let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
         if !self.faults.is_empty() {
-            plan["schedule"] = json!(self.schedule());
+            plan["faults"] = json!(self.schedule());
             plan["config"]["time-ms"] = json!(TIME_MS_MAX);
         }
         let path = place.0.path().join("plan.json");
@@ -63,12 +63,12 @@ impl Case {
         Plan::read(&path).unwrap_or_else(|error| panic!("{}: {error}", self.name))
     }
 
-    fn schedule(&self) -> Vec<PlannedFault> {
-        let marker = (FaultKind::PauseOne, "length_ms=1", "");
+    fn schedule(&self) -> Vec<Scheduled> {
+        let marker = ("pause-one", "length-ms=1", "");
         let mut begin_ms = GAP_MS;
         let next = |(kind, overrides, _): &Fault| {
-            let fault = PlannedFault { begin_ms, ..planned(*kind, overrides) };
-            begin_ms += fault.what.expected_ms() + GAP_MS;
+            let fault = Scheduled { begin_ms, ..planned(kind, overrides) };
+            begin_ms += fault.fault.expected_ms() + GAP_MS;
             fault
         };
         self.faults.iter().chain([&marker]).map(next).collect()
@@ -76,23 +76,23 @@ impl Case {
 }
 
 /// A fault as the nemesis draws it from a fixed seed, with these overrides.
-fn planned(kind: FaultKind, overrides: &str) -> PlannedFault {
-    let drawn = Deck::parse(&[kind.name()]).expect("a fault").deal(&Pace {
+fn planned(name: &str, overrides: &str) -> Scheduled {
+    let pace = Pace {
         replicas: 3,
         interval_ms: GAP_MS,
         pause_ms_min: LENGTH_MS,
         pause_ms_max: LENGTH_MS,
         drift_ppm_max: 200_000,
-        all_clocks: false,
-        requests: nemesis::Requests::default(),
         duration_ms: TIME_MS_MAX,
         seed: 1,
-    })[0]
-        .stored();
-    let mut action = json!(drawn.what);
+        ..Pace::default()
+    };
+    let mut entry = json!(Deck::parse(&[name]).expect(name).deal(&pace)[0]);
     for pair in overrides.split_whitespace() {
         let (field, value) = pair.split_once('=').expect("field=value");
-        action[field] = serde_json::from_str(value).unwrap_or_else(|_| json!(value));
+        let is_size = !matches!(field, "victim" | "length-ms");
+        let owner = if is_size { &mut entry["with"] } else { &mut entry };
+        owner[field] = serde_json::from_str(value).unwrap_or_else(|_| json!(value));
     }
-    PlannedFault { what: serde_json::from_value(action).expect(overrides), ..drawn }
+    serde_json::from_value(entry).expect(overrides)
 }

@@ -7,15 +7,14 @@ mod transaction_findings;
 mod transport;
 
 use super::{case::Case, execution};
-use nemesis::FaultKind;
 
 /// Defines `ALL`, and a test for each case.
 macro_rules! cases {
-    ($($name:ident: $flags:literal [$($kind:ident $overrides:literal => $effect:literal,)*])*) => {
+    ($($name:ident: $flags:literal [$($kind:literal $overrides:literal => $effect:literal,)*])*) => {
         pub const ALL: &[Case] = &[$(Case {
             name: stringify!($name),
             flags: $flags,
-            faults: &[$((FaultKind::$kind, $overrides, $effect)),*],
+            faults: &[$(($kind, $overrides, $effect)),*],
         }),*];
         $(
             #[test]
@@ -30,102 +29,102 @@ macro_rules! cases {
 cases! {
     pauses: "--workload register --client direct \
              --operations get=6,put=3,cas=3,delete=1,scan=1,batch-get=1" [
-        PauseOne "" => "pause 1, resume 1",
-        PauseTwo "" => "pause 2, resume 2",
-        PauseTwoAny "" => "pause 2, resume 2",
-        PauseLeader "length_ms=6000" => "moved from",
-        PauseOverlap "" => "pause 1, pause 2, resume 1",
+        "pause-one" "" => "pause 1, resume 1",
+        "pause-two" "" => "pause 2, resume 2",
+        "pause-two-any" "" => "pause 2, resume 2",
+        "pause-leader" "length-ms=6000" => "moved from",
+        "pause-overlap" "" => "pause 1, pause 2, resume 1",
     ]
     kills: "--workload set --txn-mode optimistic --client tikv-client" [
-        KillOne "length_ms=500" => "kill 1, start 1",
-        KillTwo "length_ms=500" => "kill 2, start 2",
-        KillAll "length_ms=500" => "kill 3, start 3",
+        "kill-one" "length-ms=500" => "kill 1, start 1",
+        "kill-two" "length-ms=500" => "kill 2, start 2",
+        "kill-all" "length-ms=500" => "kill 3, start 3",
     ]
     kill_sequences: "--workload ycsb-a" [
-        KillLeaderLast "length_ms=500" => "kill 2, kill 1",
-        KillFollowers "length_ms=500" => "kill 2, pause 1, start 2",
+        "kill-leader-last" "length-ms=500" => "kill 2, kill 1",
+        "kill-followers" "length-ms=500" => "kill 2, pause 1, start 2",
     ]
     five_stores: "--workload register --stores 5 --api-version 2 --operations get=6,put-ttl=3" [
-        TransferLeader "" => "moved from",
-        MoveReplica "" => "moved from",
-        Replicas "to=5" => "to 5 voters",
-        PartitionRing "" => "held back",
-        PartitionBridge "" => "held back",
-        Replicas "to=3" => "to 3 voters",
+        "transfer-leader" "" => "moved from",
+        "move-replica" "" => "moved from",
+        "replicas" "to=5" => "to 5 voters",
+        "partition-ring" "" => "held back",
+        "partition-bridge" "" => "held back",
+        "replicas" "to=3" => "to 3 voters",
     ]
     regions_raw: "--workload register" [
-        Split "" => "was split",
-        TransferLeader "" => "moved from",
-        Merge "" => "was merged into",
-        MergeRollback "" => "rolled back",
-        MergeLagging "" => "was merged into",
+        "split" "" => "was split",
+        "transfer-leader" "" => "moved from",
+        "merge" "" => "was merged into",
+        "merge-rollback" "" => "rolled back",
+        "merge-lagging" "" => "was merged into",
     ]
     regions_transactional: "--workload append --async-commit --1pc" [
-        Split "" => "was split",
-        AbandonTransaction "" => "abandoned mid-commit",
-        Merge "" => "was merged into",
-        PartitionClient "length_ms=5000" => "held back",
+        "split" "" => "was split",
+        "abandon-transaction" "" => "abandoned mid-commit",
+        "merge" "" => "was merged into",
+        "partition-client" "length-ms=5000" => "held back",
     ]
     partitions: "--workload bank --keys 8 --read-staleness 2" [
-        PartitionOne "" => "held back",
-        PartitionLeader "length_ms=6000" => "moved from",
-        PartitionHalves "" => "held back",
-        PartitionOneWay "" => "held back",
-        PartitionPd "" => "held back",
+        "partition-one" "" => "held back",
+        "partition-leader" "length-ms=6000" => "moved from",
+        "partition-halves" "" => "held back",
+        "partition-one-way" "" => "held back",
+        "partition-pd" "" => "held back",
     ]
     messages: "--workload counter --txn-mode pessimistic" [
-        DelayMessages "" => "messages took",
-        LoseMessages "lost_per_mille=200" => "lost",
-        SlowNetwork "kib_per_s=4" => "KiB/s at most",
+        "delay-messages" "" => "messages took",
+        "lose-messages" "lost-per-mille=200" => "lost",
+        "slow-network" "kib-per-s=4" => "KiB/s at most",
     ]
     namespaces: "--network namespaces --workload register --atomic off \
                  --operations get=6,put=3,batch-put=1,batch-delete=1,delete-range=1" [
-        PartitionLeader "length_ms=6000" => "moved from",
-        LoseMessages "lost_per_mille=200" => "lost",
-        PartitionClient "" => "held back",
+        "partition-leader" "length-ms=6000" => "moved from",
+        "lose-messages" "lost-per-mille=200" => "lost",
+        "partition-client" "" => "held back",
     ]
     pds: "--workload txn-register --pd-count 3" [
-        TransferPdLeader "" => "pd",
-        PausePd "" => "was paused",
-        KillPd "length_ms=500" => "was down",
-        PausePdLeader "" => "was paused",
-        KillPdLeader "length_ms=500" => "was down",
-        PartitionPdLeader "" => "held back",
+        "transfer-pd-leader" "" => "pd",
+        "pause-pd" "" => "was paused",
+        "kill-pd" "length-ms=500" => "was down",
+        "pause-pd-leader" "" => "was paused",
+        "kill-pd-leader" "length-ms=500" => "was down",
+        "partition-pd-leader" "" => "held back",
     ]
     clocks: "--workload register" [
-        ClockJump "whom=leader wall_offset_ms=3600000" => "wall clock was 60 min ahead",
-        ClockJump "whom=leader wall_offset_ms=-3600000" => "wall clock was 60 min behind",
-        ClockSkew "whom=leader drift_ppm=-50000" => "behind, its wall clock",
-        ClockSkew "drift_ppm=50000" => "ahead, its wall clock",
+        "clock-jump" "victim=leader wall-offset-ms=3600000" => "wall clock was 60 min ahead",
+        "clock-jump" "victim=leader wall-offset-ms=-3600000" => "wall clock was 60 min behind",
+        "clock-skew" "victim=leader drift-ppm=-50000" => "behind, its wall clock",
+        "clock-skew" "drift-ppm=50000" => "ahead, its wall clock",
     ]
     control_groups: "--workload ycsb-a" [
-        Freeze "" => "was frozen",
-        CpuPressure "" => "was throttled",
-        MemoryPressure "whom=leader" => "hit the memory limit",
+        "freeze" "" => "was frozen",
+        "cpu-pressure" "" => "was throttled",
+        "memory-pressure" "victim=leader" => "hit the memory limit",
     ]
     disk_delays: "--workload register" [
-        SlowDisk "" => "times as long",
-        HungDisk "" => "waited",
-        SlowPdDisk "length_ms=5000" => "times as long",
-        HungPdDisk "length_ms=5000" => "waited",
+        "slow-disk" "" => "times as long",
+        "hung-disk" "" => "waited",
+        "slow-pd-disk" "length-ms=5000" => "times as long",
+        "hung-pd-disk" "length-ms=5000" => "waited",
     ]
     disk_errors: "--workload ycsb-a" [
-        DiskError "operation=write once=false length_ms=500" => "failed",
-        DiskError "operation=sync once=true length_ms=500" => "failed",
-        DiskError "operation=read once=false length_ms=500" => "failed",
-        FlipBit "whom=leader" => "returned a flipped bit",
+        "disk-error" "operation=write once=false length-ms=500" => "failed",
+        "disk-error" "operation=sync once=true length-ms=500" => "failed",
+        "disk-error" "operation=read once=false length-ms=500" => "failed",
+        "flip-bit" "victim=leader" => "returned a flipped bit",
     ]
     disk_full: "--workload ycsb-a --value-bytes 20000" [
-        DiskFull "almost=true" => "disk usage AlmostFull",
-        DiskFull "whom=leader length_ms=6000" => "failed with ENOSPC",
+        "disk-full" "almost=true" => "disk usage AlmostFull",
+        "disk-full" "victim=leader length-ms=6000" => "failed with ENOSPC",
     ]
     disk_full_without_fuse: "--workload ycsb-a --disk-faults system" [
-        DiskFull "almost=true" => "reported disk usage",
-        DiskFull "" => "no space was left",
+        "disk-full" "almost=true" => "reported disk usage",
+        "disk-full" "" => "no space was left",
     ]
     disk_power: "--workload ycsb-a" [
-        PowerFailure "whom=leader length_ms=500" => "unsynced write",
-        PowerFailure "whom=all length_ms=500" => "power-failure 3",
+        "power-failure" "victim=leader length-ms=500" => "unsynced write",
+        "power-failure" "victim=stores length-ms=500" => "power-failure 3",
     ]
     // Without faults: a follower panics if it loses a read-index response (tikv/tikv#20000).
     reads_of_followers: "--workload register --replica-read follower --client direct --time 6" []
@@ -133,7 +132,7 @@ cases! {
     gzip: "--client direct --keys 50 --set server.grpc-compression-type=gzip --time 6" []
     deflate: "--client direct --keys 50 --set server.grpc-compression-type=deflate --time 6" []
     reads_of_former_routes: "--workload register --replica-read former --time 10" [
-        Split "" => "was split",
+        "split" "" => "was split",
     ]
     read_paths: "--workload bank --rate 40 --read-paths all --time 20" []
     transaction_steps: "--workload table --regions 3 --replica-read any --time 20" []

@@ -4,7 +4,6 @@
 //! run shows them all.
 
 use super::case::Case;
-use nemesis::FaultKind;
 use plan::{
     Plan,
     config::{Lie, OperationName, ReplicaRead, WorkloadConfig, WorkloadName},
@@ -80,9 +79,9 @@ fn of_faults(case: &Case, verdict: &Value) -> Vec<String> {
             list(&verdict["faults"]).find(|it| it["fault"] == index).unwrap_or(&Value::Null);
         let found = format!("{}; {}", steps(fault), fault["effects"]);
         if fault["confirmed"] != true || list(&fault["errors"]).count() > 0 {
-            unmet.push(format!("fault {index}, {}, is not confirmed: {fault}", kind.name()));
+            unmet.push(format!("fault {index}, {kind}, is not confirmed: {fault}"));
         } else if !found.contains(effect) {
-            unmet.push(format!("fault {index}, {}, lacks {effect:?}: {found}", kind.name()));
+            unmet.push(format!("fault {index}, {kind}, lacks {effect:?}: {found}"));
         }
     }
     unmet
@@ -138,7 +137,7 @@ fn of_workload(workload: &WorkloadConfig, verdict: &Value) -> Vec<String> {
 
 fn has_only_known_crashes(case: &Case, verdict: &Value) -> bool {
     let crashes = || list(&verdict["crashes"]);
-    case.faults.iter().any(|(kind, ..)| *kind == FaultKind::PowerFailure)
+    case.faults.iter().any(|(kind, ..)| *kind == "power-failure")
         && crashes().count() > 0
         && crashes().all(|crash| text(&crash["message"]).contains(KNOWN_PD_CRASH))
 }

@@ -4,7 +4,6 @@
 
 use super::{case::Case, effects};
 use crate::place::Place;
-use nemesis::Capability;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -25,7 +24,7 @@ pub fn run(case: &Case) {
     let mut binaries = format!("--tikv-server {tikv} --pd-server {pd}");
     let prefix = format!("real-tikv-{}-", case.name);
     let mut place = Place(tempfile::TempDir::with_prefix(prefix).expect("a directory"));
-    if case.faults.iter().any(|(kind, ..)| kind.requires(Capability::SecondBinary)) {
+    if case.faults.iter().any(|(kind, ..)| *kind == "rolling-upgrade") {
         // The same build under another name is another executable to the kernel.
         let (first, second) =
             (fs::canonicalize(&tikv).expect("a file"), place.0.path().join("second"));

@@ -6,16 +6,19 @@ use crate::place::{
     Place, history_lines,
     tested::{LONG_TIME, is_tested},
 };
-use nemesis::FaultKind::Failpoint;
 use serde_json::{Value, json};
 
 pub const DELAYS: Case = Case {
     name: "failpoint_delays",
     flags: "--workload bank --keys 8 --async-commit",
     faults: &[
-        (Failpoint, "point=before-set-lock-in-memory whom=leader delay_ms=50", "delayed by 50 ms"),
-        (Failpoint, "point=apply_before_commit_merge delay_ms=300", "delayed by 300 ms"),
-        (Failpoint, "point=apply_snap_cleanup_range delay_ms=300", "delayed by 300 ms"),
+        (
+            "failpoint",
+            "point=before-set-lock-in-memory victim=leader delay-ms=50",
+            "delayed by 50 ms",
+        ),
+        ("failpoint", "point=apply_before_commit_merge delay-ms=300", "delayed by 300 ms"),
+        ("failpoint", "point=apply_snap_cleanup_range delay-ms=300", "delayed by 300 ms"),
     ],
 };
 
@@ -23,9 +26,9 @@ const CRASHES: Case = Case {
     name: "failpoint_crashes",
     flags: "--workload register",
     faults: &[
-        (Failpoint, "point=raft_between_save delay_ms=null", "crashed at raft_between_save"),
-        (Failpoint, "point=apply_before_split delay_ms=null", "crashed at apply_before_split"),
-        (Failpoint, "point=apply_snap_cleanup_range delay_ms=null", "crashed at apply_snap_"),
+        ("failpoint", "point=raft_between_save delay-ms=null", "crashed at raft_between_save"),
+        ("failpoint", "point=apply_before_split delay-ms=null", "crashed at apply_before_split"),
+        ("failpoint", "point=apply_snap_cleanup_range delay-ms=null", "crashed at apply_snap_"),
     ],
 };
 
@@ -71,7 +74,7 @@ fn raft_messages_are_filtered_while_threads_are_held() {
         ));
         let mut plan: Value = serde_json::from_str(&drawn).expect(&drawn);
         // Every write passes this failpoint.
-        plan["raft-faults"]["episodes"] = json!([[
+        plan["kind"]["raft-faults"]["episodes"] = json!([[
             {"hold-threads": ["on_handle_apply", "follower"]}, "await-hold", {"stall": ["apply", "leader", 300]},
             {"filter": {"action": "reorder", "to": "follower"}}, "split", {"wait": 800}, "heal", "release-threads"
         ]]);

@@ -1,32 +1,31 @@
 //! The operations of an administrator on real TiKV, each with its effect asserted.
 
 use super::{case::Case, execution};
-use nemesis::FaultKind::{
-    AddStore, Compact, DecommissionStore, KillAll, PartitionPd, ReplaceStore, RollingRestart,
-    RollingUpgrade, SlowDisk,
-};
 
 pub const ALL: [&Case; 4] = [&RESTARTS, &UPGRADE, &MEMBERSHIP, &NEW_STORES_SUFFER_FAULTS];
 
 const RESTARTS: Case = Case {
     name: "restarts",
     flags: "--workload bank --keys 8",
-    faults: &[(Compact, "", "was compacted"), (RollingRestart, "length_ms=500", "after SIGTERM")],
+    faults: &[
+        ("compact", "", "was compacted"),
+        ("rolling-restart", "length-ms=500", "after SIGTERM"),
+    ],
 };
 
 const UPGRADE: Case = Case {
     name: "upgrade",
     flags: "--workload register",
-    faults: &[(RollingUpgrade, "length_ms=500", "now runs"), (Compact, "", "was compacted")],
+    faults: &[("rolling-upgrade", "length-ms=500", "now runs"), ("compact", "", "was compacted")],
 };
 
 const MEMBERSHIP: Case = Case {
     name: "membership",
     flags: "--workload ycsb-a",
     faults: &[
-        (ReplaceStore, "length_ms=500", "were all rebuilt"),
-        (AddStore, "", "joined and votes"),
-        (DecommissionStore, "", "is a tombstone"),
+        ("replace-store", "length-ms=500", "were all rebuilt"),
+        ("add-store", "", "joined and votes"),
+        ("decommission-store", "", "is a tombstone"),
     ],
 };
 
@@ -35,10 +34,10 @@ const NEW_STORES_SUFFER_FAULTS: Case = Case {
     name: "new_stores",
     flags: "--workload register --client direct --stores 1 --replicas 1",
     faults: &[
-        (DecommissionStore, "", "is a tombstone"),
-        (SlowDisk, "", "times as long"),
-        (PartitionPd, "", "held back"),
-        (KillAll, "length_ms=500", "kill 1, start 1"),
+        ("decommission-store", "", "is a tombstone"),
+        ("slow-disk", "", "times as long"),
+        ("partition-pd", "", "held back"),
+        ("kill-all", "length-ms=500", "kill 1, start 1"),
     ],
 };
 

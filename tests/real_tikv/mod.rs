@@ -28,7 +28,6 @@ pub use execution::{binary, kept_on_failure};
 
 use crate::place::Place;
 use clap::ValueEnum;
-use nemesis::FaultKind;
 use plan::{
     Plan,
     config::{
@@ -51,7 +50,8 @@ fn the_cases_cover_every_fault() {
         .chain([&failpoints::DELAYS])
         .chain(maintenance::ALL)
         .flat_map(|case| case.faults);
-    assert_covered(&FaultKind::ALL, faults.map(|(kind, ..)| *kind));
+    let all: Vec<_> = nemesis::FaultSpec::searchable().map(|spec| spec.name).collect();
+    assert_covered(&all, faults.map(|(kind, ..)| *kind));
 }
 
 /// Draws the plan of every case, and asserts that together they use every option.

@@ -93,7 +93,7 @@ fn text_of(plan: &str) -> String {
         return text;
     }
     let mut plan: serde_json::Value = serde_json::from_str(&text).expect("JSON");
-    let sequences = &mut plan["interleave"]["sequences"];
+    let sequences = &mut plan["kind"]["raw-sequences"]["sequences"];
     *sequences = vec![sequences[0].clone(); 5].into();
     plan.to_string()
 }

@@ -9,7 +9,7 @@ fn data_survives_files_and_a_setting_that_the_store_refuses() {
     kept_on_failure(|place| {
         let published = include_str!("../../docs/plans/key-ttl-panic.json");
         let mut plan: Value = serde_json::from_str(published).expect("JSON");
-        plan["interleave"]["sequences"][0]["steps"] = json!([
+        plan["kind"]["raw-sequences"]["sequences"][0]["steps"] = json!([
             {"step": "import", "count": 4, "bytes": 8},
             {"step": "backup", "count": 4},
             {"step": "put", "bytes": 8},
@@ -34,7 +34,8 @@ fn a_quick_read_is_held_until_gc_has_passed_it() {
     kept_on_failure(|place| {
         let published = include_str!("../../docs/plans/gc-during-read.json");
         let mut plan: Value = serde_json::from_str(published).expect("JSON");
-        plan["interleave"]["sequences"][0]["steps"][1]["during"]["during"]["times"] = json!(1);
+        plan["kind"]["raw-sequences"]["sequences"][0]["steps"][1]["during"]["during"]["times"] =
+            json!(1);
         std::fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
         let (code, said) = place.run(&format!("replay plan.json {}", programs()));
         assert!(code == Some(1) && said.contains("1. gc-during-read"), "{said}");

@@ -58,7 +58,7 @@ fn old_plans_keep_their_episodes_and_options() {
             let fixture = Fixture::of(release, folder);
             let old = fixture.json(file);
             assert!(old.pointer(part).is_some(), "{file}");
-            assert_eq!(json!(Plan::read(&fixture.at(file)).expect(file)), old, "{file}");
+            super::plans::assert_nothing_is_lost(&fixture.at(file));
         }
     }
 }
@@ -74,10 +74,8 @@ fn old_plans_keep_their_topology() {
             let plan = Plan::read(&fixture.at(file)).expect(file);
             let TargetConfig::Attach(attach) = &plan.config.target else { panic!("{file}") };
             assert_eq!(attach.access, topology);
-            assert_eq!(json!(plan.schedule), fixture.json(file)["schedule"]);
             // The release's kills took the scopes in turn.
-            let aims = &json!(plan)["aims"];
-            let names: Vec<_> = (0..4).map(|at| &aims[at]["fault"]).collect();
+            let names: Vec<_> = plan.faults[..4].iter().map(|it| it.fault.name).collect();
             assert_eq!(json!(names), json!(["kill-host", "kill-zone", "kill-one", "kill-host"]));
             assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));
         }

@@ -1,7 +1,6 @@
 //! The releases' aimed faults, zones, service bounds, read paths, pods, end records and findings.
 
 use super::{WITH_EXPERIMENTS, episodes::assert_same_verdict, fixture::Fixture};
-use plan::Plan;
 use serde_json::{Value, json};
 use std::fs;
 
@@ -19,7 +18,7 @@ fn old_plans_keep_their_aims_zones_read_paths_and_pods() {
             let fixture = Fixture::of(release, folder);
             let old = fixture.json(file);
             assert!(old.pointer(part).is_some(), "{file}");
-            assert_eq!(json!(Plan::read(&fixture.at(file)).expect(file)), old, "{file}");
+            super::plans::assert_nothing_is_lost(&fixture.at(file));
         }
     }
 }

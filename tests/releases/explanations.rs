@@ -4,7 +4,6 @@ use super::{
     WITH_EXPLANATIONS, episodes::assert_same_verdict, fixture::Fixture,
     json_fields::assert_fields_kept,
 };
-use plan::Plan;
 use serde_json::{Value, json};
 
 const PLAN: &str = "runs/latest/plan.json";
@@ -30,7 +29,7 @@ fn old_plans_keep_their_stalls_and_races() {
             let fixture = Fixture::of(release, folder);
             let old = fixture.json(file);
             assert!(old.pointer(part).is_some(), "{folder}");
-            assert_eq!(json!(Plan::read(&fixture.at(file)).expect(file)), old, "{folder}");
+            super::plans::assert_nothing_is_lost(&fixture.at(file));
         }
     }
 }

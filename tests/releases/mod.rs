@@ -12,6 +12,7 @@ mod explanations;
 mod fixture;
 mod json_fields;
 mod nights;
+mod plans;
 mod requests;
 mod rounds;
 mod runs;

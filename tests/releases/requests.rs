@@ -1,7 +1,6 @@
 //! The releases' raw sequences, standard test, and requests in histories and verdicts.
 
 use super::{WITH_REQUESTS, episodes::assert_same_verdict, fixture::Fixture};
-use plan::Plan;
 use serde_json::{Value, json};
 
 #[test]
@@ -15,7 +14,7 @@ fn old_plans_keep_their_raw_sequences_standard_test_and_strictness() {
             let fixture = Fixture::of(release, folder);
             let old = fixture.json(file);
             assert!(old.pointer(part).is_some(), "{folder}");
-            assert_eq!(json!(Plan::read(&fixture.at(file)).expect(file)), old, "{folder}");
+            super::plans::assert_nothing_is_lost(&fixture.at(file));
         }
     }
 }

@@ -4,8 +4,7 @@ use super::{
     WITH_ROUNDS, episodes::assert_same_verdict, fixture::Fixture,
     json_fields::assert_documented_kept,
 };
-use plan::Plan;
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::{fs, path::PathBuf};
 
 /// Returns the run directory of the last round. Only rounds have kept their histories.
@@ -61,7 +60,7 @@ fn old_plans_keep_their_round_churn_and_administration() {
         ] {
             let old = fixture.json(&file);
             assert!(old.pointer(part).is_some(), "{part}");
-            assert_eq!(json!(Plan::read(&file).expect(part)), old, "{part}");
+            super::plans::assert_nothing_is_lost(&file);
         }
     }
 }

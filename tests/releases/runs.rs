@@ -8,9 +8,8 @@ use super::{
 use serde_json::{Value, json};
 use std::{fs, process::Child};
 
-/// Fields of the first release's plans and history headers that are read, but not written: they
-/// would change the hash of every plan of the second.
-const REPLACED_BY_STOCK_CLIENT: [&str; 2] = [".config.workload.client-retries", ".client-retries"];
+/// Fields of old plans and history headers that are read, but not written.
+const REPLACED: [&str; 3] = [".config.workload.client-retries", ".client-retries", ".schedule"];
 
 /// Returns the recorded runs of all releases.
 fn recorded_runs() -> impl Iterator<Item = Fixture> {
@@ -180,13 +179,14 @@ fn the_panels_have_the_series_of_every_release() {
 fn assert_replay_keeps_fields(fixture: &Fixture, files: &[&str], replay: impl FnOnce()) {
     let read = |file: &&str| fixture.text(format!("runs/latest/{file}"));
     let old: Vec<String> = files.iter().map(read).collect();
-    let old_plan = fixture.json("runs/latest/plan.json");
+    let faults = || plan::Plan::named(&fixture.at("runs/latest")).expect("a plan").faults;
+    let old_faults = faults();
     replay();
     fixture.place.follow_newest();
-    assert_eq!(fixture.json("runs/latest/plan.json")["schedule"], old_plan["schedule"]);
+    assert_eq!(faults(), old_faults);
     for (file, old) in files.iter().zip(&old) {
         let what = format!("{file} of {}", fixture.release);
-        assert_documented_kept(&what, old, &read(file), &REPLACED_BY_STOCK_CLIENT);
+        assert_documented_kept(&what, old, &read(file), &REPLACED);
     }
 }
 

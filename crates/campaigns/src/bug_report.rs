@@ -161,7 +161,7 @@ fn settings(plan: &Plan) -> Vec<String> {
     lines.extend(target.failpoints().iter().map(|point| format!("failpoint {point}")));
     let flags = plan.client_flags();
     lines.extend(
-        (plan.kind().runs_workload() && !flags.is_empty())
+        (plan.traits().runs_workload() && !flags.is_empty())
             .then(|| format!("clients: {}", flags.join(" "))),
     );
     lines
@@ -208,7 +208,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Verdict, log_lines: &[String]) -> St
             &report::summary(judgement, &RunContext::default(), form),
         ));
     }
-    if !plan.read_paths.is_empty() {
+    if !plan.config.workload.read_paths.is_empty() {
         parts.push(
             "\nTiDB and BR were not run: the tester sent the requests that they would send.\n"
                 .into(),

@@ -104,7 +104,7 @@ impl Next {
         let files = RunDirectory::at(run.to_owned());
         let Ok(plan) = Plan::read(&files.plan()) else { return self };
         let words = plan.named_again(run);
-        let reduction = plan.kind().reduction;
+        let reduction = plan.traits().reduction;
         if matches!(reduction, Reduction::WithinRun(_)) && files.episode(1).exists() {
             // The search has shrunk its findings already.
             let number =

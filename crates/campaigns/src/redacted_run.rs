@@ -8,13 +8,11 @@ use crate::{
     CampaignError, bug_report,
     old_secrets::{OldSecrets, replace_strings},
 };
-use plan::config::Config;
 use run_directory::{
     RunDirectory,
     plain_file::{self, PLAN_BYTES_MAX, VERDICT_BYTES_MAX},
     run_files,
 };
-use serde::Deserialize;
 use serde_json::Value;
 use std::{
     fs::{self, File},
@@ -129,7 +127,7 @@ impl Contents {
 impl Filter {
     fn of(run: &RunDirectory) -> io::Result<Self> {
         let plan: Value = plain_file::json(&run.plan(), PLAN_BYTES_MAX).unwrap_or_default();
-        let mut redaction = match Config::deserialize(&plan["config"]) {
+        let mut redaction = match plan::migrate::config(&plan) {
             Ok(config) => Redaction::of(&config),
             Err(error) if plan["config"]["target"]["kind"] == "attach" => {
                 return Err(io::Error::other(format!("its plan.json is damaged: {error}")));

@@ -150,7 +150,7 @@ impl Search {
             Way::ShorterRuns => {
                 let time_ms = (at_ns / 1_000_000).max(1);
                 plan.config.time_ms = plan.config.time_ms.min(time_ms);
-                plan.drop_faults_from(time_ms);
+                plan.faults.retain(|fault| fault.begin_ms < time_ms);
             }
         }
         plan

@@ -12,12 +12,12 @@ impl Plan {
     /// Returns true if the workload's keys are split off into regions of their own, so that the
     /// change feed meets no other application's rows or locks.
     pub fn confines_change_feed(&self) -> bool {
-        self.change_feed && self.config.target.capabilities().shared
+        self.config.workload.change_feed && self.config.target.capabilities().shared
     }
 
     /// Rejects a change feed that does not fit the rest of the plan, or that lacks permission.
     pub fn check_change_feed(&self) -> Result<(), PlanError> {
-        if self.change_feed && !self.config.target.allows_faults() {
+        if self.config.workload.change_feed && !self.config.target.allows_faults() {
             return Err(PlanError::Config(
                 "--change-feed splits regions: pass --allow-faults to confirm".into(),
             ));
@@ -30,7 +30,7 @@ impl Plan {
         let Config { target, cluster, workload, .. } = &self.config;
         let is_v1 = cluster.api_version == ApiVersion::V1;
         let why = match () {
-            () if !self.change_feed => return Ok(()),
+            () if !self.config.workload.change_feed => return Ok(()),
             () if !target.capabilities().real_tikv => {
                 "needs real TiKV: use --target binaries, playground or attach"
             }
@@ -60,8 +60,9 @@ mod tests {
         (config.workload.name, config.workload.prefix) =
             (WorkloadName::TxnRegister, "test/".into());
         config.nemesis.faults.clear();
-        let plan = Plan { change_feed: true, ..Plan::draw(config).expect("a plan") };
-        let mut read = crate::reading::parse(&plan.to_json().expect("JSON")).expect("readable");
+        config.workload.change_feed = true;
+        let plan = Plan::draw(config).expect("a plan");
+        let mut read = Plan::parse(&plan.to_json().expect("JSON")).expect("readable");
         assert!(read.is_destructive() && read.check_change_feed().is_err());
         read.config.target = plan.config.target;
         read.check_change_feed().expect("permitted");

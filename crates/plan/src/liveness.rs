@@ -1,6 +1,9 @@
 //! A plan's settings for the liveness checks, and the conditions in which stalls happen.
 
-use crate::{Plan, PlanError, config::Config};
+use crate::{
+    Plan, PlanError,
+    config::{Config, is_default},
+};
 use histories::Key;
 use nemesis::{Deck, FaultSpec, Verb};
 use schemars::JsonSchema;
@@ -46,19 +49,16 @@ impl LivenessConfig {
     }
 }
 
-pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
-}
-
 impl Plan {
     /// Returns true if the run checks liveness.
     pub fn checks_liveness(&self) -> bool {
-        let (target, it) = (&self.config.target, &self.liveness);
+        let (target, it) = (&self.config.target, &self.config.liveness);
         // A simulation has its own check of recovery, and a failpoint can delay anything.
-        let is_usual = (!target.capabilities().virtual_time || self.awaits_service())
+        let is_usual = (!target.capabilities().virtual_time
+            || self.has_fault(nemesis::Fault::awaits_service))
             && target.failpoints().is_empty();
         let is_wanted = it.failover_max_ms.is_some() || it.idle_regions > 0 || self.loses_store();
-        self.kind().allows_liveness
+        self.traits().allows_liveness
             && it.checks.unwrap_or(is_usual || is_wanted || it.has_service_bounds())
     }
 
@@ -69,7 +69,7 @@ impl Plan {
 
     /// The first keys of the idle regions, and the key after the last one.
     pub fn idle_keys(&self) -> Vec<Key> {
-        let (prefix, count) = (&self.config.workload.prefix, self.liveness.idle_regions);
+        let (prefix, count) = (&self.config.workload.prefix, self.config.liveness.idle_regions);
         let numbers = (0..=count).filter(|_| count > 0);
         numbers.map(|number| format!("{prefix}~idle:{number:04}").into_bytes()).collect()
     }
@@ -83,21 +83,21 @@ impl Plan {
     /// The settings that real stores need for these conditions.
     pub(crate) fn liveness_settings(&self) -> impl Iterator<Item = &'static str> {
         let needed =
-            [(self.liveness.idle_regions > 0, HIBERNATE), (self.loses_store(), REPORT_SOON)];
+            [(self.config.liveness.idle_regions > 0, HIBERNATE), (self.loses_store(), REPORT_SOON)];
         needed.into_iter().filter_map(|(is_needed, setting)| is_needed.then_some(setting))
     }
 
     /// Rejects settings of liveness that do not fit the rest of the plan.
     pub fn check_liveness(&self) -> Result<(), PlanError> {
-        let (Config { target, cluster, .. }, it) = (&self.config, &self.liveness);
+        let (Config { target, cluster, .. }, it) = (&self.config, &self.config.liveness);
         let is_local = target.capabilities().own_processes;
         let is_shared = target.capabilities().shared;
-        let flag = self.kind().flag.unwrap_or_default();
+        let flag = self.traits().flag.unwrap_or_default();
         let why = match () {
             () if it.failover_max_ms.is_some_and(|ms| !(1..=FAILOVER_MS_MAX).contains(&ms)) => {
                 "--failover-max must be above 0 and at most 24 hours"
             }
-            () if !self.kind().runs_workload() && !is_default(it) => {
+            () if !self.traits().runs_workload() && !is_default(it) => {
                 &format!("--{flag} has its own checks of progress: omit the flags of liveness")
             }
             () if it.idle_regions > IDLE_REGIONS_MAX => "--idle-regions must be at most 2000",

@@ -33,14 +33,16 @@ impl Plan {
     pub fn check_read_paths(&self) -> Result<(), PlanError> {
         use WorkloadName::{Bank, Counter, TxnRegister};
         let Config { target, cluster, workload, .. } = &self.config;
-        let has = |path| self.read_paths.contains(&path);
-        let (is_attached, kind) = (target.capabilities().shared, self.kind());
+        let has = |path| self.config.workload.read_paths.contains(&path);
+        let (is_attached, kind) = (target.capabilities().shared, self.traits());
         let unfit = match () {
-            () if self.read_paths.is_empty() => return Ok(()),
+            () if self.config.workload.read_paths.is_empty() => return Ok(()),
             () if !is_attached && !target.capabilities().server_settings => {
                 "needs real TiKV: use --target binaries or attach"
             }
-            () if is_attached && self.read_paths != [ReadPath::Coprocessor].into() => {
+            () if is_attached
+                && self.config.workload.read_paths != [ReadPath::Coprocessor].into() =>
+            {
                 "can only be coprocessor on an attached cluster"
             }
             () if is_attached && !begins_table(&workload.prefix) => {
@@ -55,7 +57,7 @@ impl Plan {
                 "needs --interleave, or --workload bank, counter or txn-register"
             }
             () if workload.client != ClientName::Direct => "needs --client direct",
-            () if self.change_feed => "cannot be combined with --change-feed",
+            () if self.config.workload.change_feed => "cannot be combined with --change-feed",
             () if kind.schedules_transactions => return Ok(()),
             () if has(ReadPath::Flashback) => "flashback needs --interleave",
             () if !kind.allows_read_paths => {
@@ -76,7 +78,7 @@ impl Plan {
             if self.config.target.capabilities().shared {
                 *path == ReadPath::Coprocessor
             } else {
-                *path != ReadPath::Flashback || self.kind().schedules_transactions
+                *path != ReadPath::Flashback || self.traits().schedules_transactions
             }
         })
     }
@@ -93,11 +95,14 @@ impl Plan {
             // Runs that share a cluster differ in the end of their prefix.
             format!("t{:0>8}", prefix.get(prefix.len().saturating_sub(8)..).unwrap_or_default())
         };
-        (!self.read_paths.is_empty() && self.kind().runs_workload()).then(|| table + "_rrow:")
+        (!self.config.workload.read_paths.is_empty() && self.traits().runs_workload())
+            .then(|| table + "_rrow:")
     }
 
     pub(crate) fn read_path_settings(&self) -> impl Iterator<Item = &'static str> {
-        OF_MEMORY_ENGINE.into_iter().filter(|_| self.read_paths.contains(&ReadPath::MemoryEngine))
+        OF_MEMORY_ENGINE
+            .into_iter()
+            .filter(|_| self.config.workload.read_paths.contains(&ReadPath::MemoryEngine))
     }
 }
 
@@ -119,7 +124,7 @@ mod tests {
         (workload.name, workload.client) = (WorkloadName::Bank, ClientName::Direct);
         (workload.keys, workload.prefix) = (10, prefix.into());
         plan.config.target = target;
-        plan.read_paths = plan.all_read_paths().collect();
+        plan.config.workload.read_paths = plan.all_read_paths().collect();
         plan
     }
 
@@ -131,7 +136,7 @@ mod tests {
             let mut plan = plan(attached(), prefix);
             assert_eq!(plan.check_read_paths().is_ok(), fits, "{prefix}");
             assert!(plan.row_prefix().expect("a table").starts_with(prefix));
-            plan.read_paths.insert(ReadPath::Backup);
+            plan.config.workload.read_paths.insert(ReadPath::Backup);
             assert!(plan.check_read_paths().expect_err("a backup").to_string().contains("only"));
         }
     }
@@ -142,7 +147,7 @@ mod tests {
             let mut plan = plan(binaries(&[], None), prefix);
             plan.check_read_paths().expect("all that fit");
             assert_eq!(plan.row_prefix().as_deref(), Some(rows));
-            plan.read_paths.insert(ReadPath::Flashback);
+            plan.config.workload.read_paths.insert(ReadPath::Flashback);
             plan.check_read_paths().expect_err("a history cannot have a flashback");
         }
     }

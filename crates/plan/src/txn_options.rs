@@ -37,7 +37,7 @@ impl Plan {
             return Some(format!("--txn-options {name} needs --client direct"));
         }
         let why = "needs --interleave, which can tell client-go's bugs from TiKV's";
-        (option == TransactionOption::ClientGo && !self.kind().schedules_transactions)
+        (option == TransactionOption::ClientGo && !self.traits().schedules_transactions)
             .then(|| format!("--txn-options {name} {why}"))
     }
 
@@ -49,10 +49,15 @@ impl Plan {
         let transactions = &workload.transactions;
         let commits_quickly = transactions.async_commit
             || transactions.one_pc
-            || self.txn_options.iter().any(|other| matches!(other, O::AsyncCommit | O::OnePc));
+            || self
+                .config
+                .workload
+                .txn_options
+                .iter()
+                .any(|other| matches!(other, O::AsyncCommit | O::OnePc));
         Some(match (option, workload.name) {
             // Episodes generate transactions for every option.
-            _ if !self.kind().runs_workload() => return None,
+            _ if !self.traits().runs_workload() => return None,
             (O::LockWaits, _) if workload.client == ClientName::Direct => {
                 "--interleave; concurrent transactions always wait for locks"
             }
@@ -91,13 +96,14 @@ impl Plan {
         let workload = &self.config.workload;
         let can_choose = workload.name.is_transactional()
             && matches!(workload.client, ClientName::Direct | ClientName::Command);
-        let why = match self.txn_options.iter().find_map(|it| self.txn_obstacle(*it)) {
-            Some(why) => why,
-            None if self.txn_options.is_empty() || can_choose => return Ok(()),
-            None => "--txn-options needs a transactional workload, and --client direct or \
+        let why =
+            match self.config.workload.txn_options.iter().find_map(|it| self.txn_obstacle(*it)) {
+                Some(why) => why,
+                None if self.config.workload.txn_options.is_empty() || can_choose => return Ok(()),
+                None => "--txn-options needs a transactional workload, and --client direct or \
                      --client-command"
-                .into(),
-        };
+                    .into(),
+            };
         Err(PlanError::Config(why))
     }
 }

@@ -170,7 +170,7 @@ impl Course<'_> {
         if let Some(warning) = self.stage.cluster.timing().await.lease_warning() {
             self.progress.line(&warning);
         }
-        let looks = self.options.fail_fast && self.stage.plan.kind().runs_workload();
+        let looks = self.options.fail_fast && self.stage.plan.traits().runs_workload();
         let (listener, events) = looks.then(std::sync::mpsc::channel).unzip();
         let history = self.run.history();
         let options =

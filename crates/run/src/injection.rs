@@ -50,6 +50,7 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
             })
         });
         let mut options = nemesis::Options::default();
+        options.requested.clone_from(&plan.config.nemesis.faults);
         options.limits = limits;
         options.rotates_leaders = plan.is_standard_test();
         options.catches_up = plan.is_standard_test();
@@ -59,7 +60,7 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
         options.hooks = clients.clone().map(|it| it as _);
         options.regions = memberships.map(|it| it as _);
         let target = self.cluster.clone();
-        let report = nemesis::run_with(&plan.faults(), options, target, observer, stop).await;
+        let report = nemesis::run_with(&plan.faults, options, target, observer, stop).await;
         if let Some(clients) = clients {
             match &clients.chasers {
                 Some(chasers) => chasers.finish().await,

@@ -60,7 +60,9 @@ const TRIGGERS: [Trigger; 5] = [
     // cannot cause it, because subscribers stay out of their regions.
     Trigger {
         bug: "feed-lock-panic",
-        applies: |plan| plan.change_feed && plan.config.workload.name.is_transactional(),
+        applies: |plan| {
+            plan.config.workload.change_feed && plan.config.workload.name.is_transactional()
+        },
         options: &[TransactionOption::AsyncCommit, TransactionOption::OnePc],
         flag: |plan| match &plan.config.workload.transactions {
             it if it.async_commit => Some("--change-feed with --async-commit"),
@@ -70,7 +72,7 @@ const TRIGGERS: [Trigger; 5] = [
             }
             _ => None,
         },
-        leave_out: |plan| plan.change_feed &= plan.strict,
+        leave_out: |plan| plan.config.workload.change_feed &= plan.strict,
     },
     // A follower repeats the ReadIndex request of a transactional read instead.
     Trigger {
@@ -154,8 +156,9 @@ pub(crate) fn risks(plan: &Plan, builds: &[ServerBuild]) -> Vec<Risk> {
 /// Returns the plan's options without those that can crash its cluster, unless the user has named
 /// them or accepted the crash.
 pub(crate) fn used_options(plan: &Plan, builds: &[ServerBuild]) -> Options {
-    let is_all = plan.all_txn_options().all(|option| plan.txn_options.contains(&option));
-    let mut used = plan.txn_options.clone();
+    let is_all =
+        plan.all_txn_options().all(|option| plan.config.workload.txn_options.contains(&option));
+    let mut used = plan.config.workload.txn_options.clone();
     if plan.strict && !is_all {
         return used;
     }
@@ -180,7 +183,8 @@ fn risky_options(
     builds: &[ServerBuild],
 ) -> impl Iterator<Item = (TransactionOption, Risk)> {
     active(plan, builds).flat_map(move |(trigger, bug)| {
-        let options = trigger.options.iter().filter(move |it| plan.txn_options.contains(it));
+        let options =
+            trigger.options.iter().filter(move |it| plan.config.workload.txn_options.contains(it));
         options.map(move |it| (*it, risk(&format!("--txn-options {}", it.name()), bug)))
     })
 }
@@ -299,7 +303,7 @@ mod tests {
     #[test]
     fn an_option_is_left_out_if_any_store_may_have_its_bug() {
         let mut plan = attached(WorkloadName::Table);
-        plan.txn_options = [AsyncCommit, SharedLocks, Pipelined].into();
+        plan.config.workload.txn_options = [AsyncCommit, SharedLocks, Pipelined].into();
         for (versions, left) in [
             ("7.5.7", &[AsyncCommit, SharedLocks, Pipelined][..]),
             ("8.5.5", &[AsyncCommit, SharedLocks]),
@@ -312,7 +316,7 @@ mod tests {
             assert_eq!(risks(&plan, &stores(versions)), []);
         }
         plan.config.target = fixtures::binaries();
-        assert_eq!(used_options(&plan, &stores("8.5.7")), plan.txn_options);
+        assert_eq!(used_options(&plan, &stores("8.5.7")), plan.config.workload.txn_options);
     }
 
     fn risk_names(plan: &Plan, versions: &str) -> Vec<&'static str> {
@@ -348,9 +352,9 @@ mod tests {
     fn a_named_option_is_a_risk_and_one_of_all_is_left_out_unless_its_crash_is_accepted() {
         let mut plan = attached(WorkloadName::Table);
         plan.strict = true;
-        plan.txn_options = [AsyncCommit, Pipelined].into();
+        plan.config.workload.txn_options = [AsyncCommit, Pipelined].into();
         assert_eq!(risk_names(&plan, "8.5.7"), ["flushed-lock-panic"]);
-        plan.txn_options = plan.all_txn_options().collect();
+        plan.config.workload.txn_options = plan.all_txn_options().collect();
         assert!(risk_names(&plan, "8.5.7").is_empty());
         plan.config.target.accept_crashes(vec!["flushed-lock-panic".into()]);
         let used = used_options(&plan, &stores("8.5.7"));
@@ -373,7 +377,8 @@ mod tests {
     #[test]
     fn a_flag_is_a_risk_only_where_it_can_crash_a_store() {
         let (mut raw, mut feed) = (attached(WorkloadName::Register), attached(WorkloadName::Bank));
-        (feed.change_feed, feed.config.workload.replica_read) = (true, ReplicaRead::Any);
+        (feed.config.workload.change_feed, feed.config.workload.replica_read) =
+            (true, ReplicaRead::Any);
         for (plan, is_raw) in [(&raw, true), (&feed, false)] {
             assert_eq!(risks(plan, &stores("8.5.7")), []);
             assert_eq!(forbids_replica_reads(plan, &stores("8.5.7")), is_raw);

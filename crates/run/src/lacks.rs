@@ -32,7 +32,7 @@ pub(crate) async fn announce(plan: &Plan, target: &UnderTest, progress: &Progres
 }
 
 fn subjects(plan: &Plan, target: &UnderTest) -> Vec<Subject> {
-    let (kind, is_round) = (plan.kind(), is_audited(plan) && plan.is_round());
+    let (kind, is_round) = (plan.traits(), is_audited(plan) && plan.is_round());
     // Embedded stores that stand in for TiKV promise nothing that the audit checks.
     let audit = if is_embedded(&target.builds()) { Subject::Audit } else { Subject::AuditedCensus };
     let parts = [
@@ -45,13 +45,14 @@ fn subjects(plan: &Plan, target: &UnderTest) -> Vec<Subject> {
         (Subject::AuditedRepair, is_round),
         (Subject::AuditedEviction, is_round),
         (Subject::Churn, plan.has_fault(|it| it.action == Verb::Churn)),
-        (Subject::RegionChanges, plan.fault_count() > 0 || kind.flag == RAFT_FAULTS.flag),
+        (Subject::RegionChanges, !plan.faults.is_empty() || kind.flag == RAFT_FAULTS.flag),
     ];
     let parts = parts.into_iter().filter_map(|(subject, is_used)| is_used.then_some(subject));
     // A path that is newer than the stores is named with the release that it needs.
     let stores = support(&target.builds());
     // A stored episode needs only the calls that it makes, and names one that is missing.
-    let paths = plan.read_paths.iter().copied().filter(|_| !plan.replays_episodes());
+    let paths =
+        plan.config.workload.read_paths.iter().copied().filter(|_| !plan.replays_episodes());
     let paths = paths.filter(|it| plan::read_paths::lacking(*it, &stores).is_none());
     let pools = Pool::ALL.into_iter().filter(|it| plan.may_stall(*it));
     parts.chain(paths.map(Subject::ReadPath)).chain(pools.map(Subject::Stalls)).collect()

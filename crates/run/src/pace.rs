@@ -37,7 +37,7 @@ pub struct Free {
 
 /// Returns the plan as it will run on an attached cluster. Plans for other targets stay unchanged.
 pub fn before_consent(plan: &Plan) -> Result<Plan, RunError> {
-    if plan.fault_count() == 0 {
+    if plan.faults.is_empty() {
         return Ok(plan.clone());
     }
     let Some(timing) = targets::survey::timing(&plan.config)? else { return Ok(plan.clone()) };
@@ -53,7 +53,7 @@ pub async fn paced(
     target: &UnderTest,
     progress: &Progress,
 ) -> Result<Option<Plan>, RunError> {
-    if plan.fault_count() == 0 || !plan.kind().has_schedule {
+    if plan.faults.is_empty() || !plan.traits().has_schedule {
         return Ok(None);
     }
     progress.phase("reading the servers' timers", None);
@@ -151,13 +151,11 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
     }
     let mut plan = if config == plan.config { plan.clone() } else { redrawn(plan, config)? };
     // A few short faults must not be all that a run draws.
-    if free.pause_max && longest_on_leader(&plan).is_some_and(|ms| ms < long_ms) {
-        let first = plan.faults().iter().position(aims_at_leader);
-        plan.edit_faults(|index, fault| {
-            if Some(index) == first {
-                fault.length_ms = long_ms;
-            }
-        });
+    if free.pause_max
+        && longest_on_leader(&plan).is_some_and(|ms| ms < long_ms)
+        && let Some(first) = plan.faults.iter().position(aims_at_leader)
+    {
+        plan.faults[first].fault.length_ms = long_ms;
     }
     Ok(plan)
 }
@@ -181,7 +179,7 @@ fn survivable_hang_ms(timing: &Timing) -> Option<u64> {
 }
 
 fn longest_hang_ms(plan: &Plan) -> Option<u64> {
-    let faults = plan.faults().into_iter().map(|it| it.fault);
+    let faults = plan.faults.iter().map(|it| it.fault);
     faults
         .filter(|it| it.action == Verb::HungDisk && !it.victim.is_pd())
         .map(|it| it.length_ms)
@@ -216,7 +214,7 @@ fn aims_at_leader(it: &Scheduled) -> bool {
 fn longest_on_leader(plan: &Plan) -> Option<u64> {
     let length =
         |it: &Scheduled| it.fault.length_ms.min(plan.config.time_ms.saturating_sub(it.begin_ms));
-    plan.faults().iter().filter(|it| aims_at_leader(it)).map(length).max()
+    plan.faults.iter().filter(|it| aims_at_leader(it)).map(length).max()
 }
 
 fn warning(plan: &Plan, timing: &Timing) -> Option<String> {

@@ -142,12 +142,12 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         for library in libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]) {
             library.use_options(&txn_options);
             // A change feed would deliver both values of a repeated key.
-            if self.plan.boundary_values && !self.plan.change_feed {
+            if self.plan.config.workload.boundary_values && !self.plan.config.workload.change_feed {
                 library.vary_requests();
             }
         }
         let redaction = targets::redaction::Redaction::of(&self.plan.config);
-        if self.plan.kind().runs_workload() {
+        if self.plan.traits().runs_workload() {
             let prepared = libraries.prepare(self.busy_clients() as usize).await;
             prepared.map_err(|mut error| {
                 if let Some(redaction) = &redaction {

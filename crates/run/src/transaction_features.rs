@@ -23,7 +23,13 @@ pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {
 /// reports. It would ignore their fields, and so give responses that are wrong for TiKV.
 pub(crate) fn ignored_options(plan: &Plan, builds: &[ServerBuild]) -> Options {
     let is_stand_in = is_stand_in(&plan.config, builds);
-    plan.txn_options.iter().copied().filter(|it| is_stand_in && !it.is_embedded()).collect()
+    plan.config
+        .workload
+        .txn_options
+        .iter()
+        .copied()
+        .filter(|it| is_stand_in && !it.is_embedded())
+        .collect()
 }
 
 fn is_stand_in(config: &Config, builds: &[ServerBuild]) -> bool {
@@ -77,16 +83,24 @@ pub(crate) fn effects(
         }
     }
     // Which options apply depends on the workload, so they count together.
-    if plan.txn_options.iter().any(|it| *it != RangeDeletes) && plan.kind().runs_workload() {
+    if plan.config.workload.txn_options.iter().any(|it| *it != RangeDeletes)
+        && plan.traits().runs_workload()
+    {
         let times = |option: &TransactionOption| count(TransactionEffect::Used(*option));
-        let used: Vec<&str> =
-            plan.txn_options.iter().filter(|it| times(it) > 0).map(|it| it.name()).collect();
-        let asked = || plan.txn_options.iter().map(|it| it.name()).collect();
+        let used: Vec<&str> = plan
+            .config
+            .workload
+            .txn_options
+            .iter()
+            .filter(|it| times(it) > 0)
+            .map(|it| it.name())
+            .collect();
+        let asked = || plan.config.workload.txn_options.iter().map(|it| it.name()).collect();
         let named = if used.is_empty() { asked() } else { used };
         let name = format!("--txn-options {}", named.join(","));
         effects.push(ModeEffect {
             name,
-            times: plan.txn_options.iter().map(times).sum(),
+            times: plan.config.workload.txn_options.iter().map(times).sum(),
             tries: None,
         });
     }
@@ -95,11 +109,12 @@ pub(crate) fn effects(
 
 /// Returns the events that count the uses of each option that the plan asks for.
 pub(crate) fn option_events(plan: &Plan, libraries: &Libraries) -> Vec<What> {
-    let (mut options, it) = (plan.txn_options.clone(), &plan.config.workload.transactions);
+    let (mut options, it) =
+        (plan.config.workload.txn_options.clone(), &plan.config.workload.transactions);
     options.remove(&RangeDeletes);
     options.extend(it.async_commit.then_some(TransactionOption::AsyncCommit));
     options.extend(it.one_pc.then_some(TransactionOption::OnePc));
-    if options.is_empty() || !plan.kind().runs_workload() {
+    if options.is_empty() || !plan.traits().runs_workload() {
         return Vec::new();
     }
     let count = |option: TransactionOption| (option.name(), libraries.uses(option));
@@ -121,7 +136,7 @@ mod tests {
         let mut plan = Plan::draw(Config::default()).expect("a plan");
         plan.config.workload.transactions.features =
             [FairLocking, Heartbeats, AsyncFallback, Stalls, LateRequests].into();
-        plan.txn_options = [Pipelined].into();
+        plan.config.workload.txn_options = [Pipelined].into();
         let count = |effect| u64::from(effect == TransactionEffect::Heartbeat);
         let times: Vec<_> = effects(&plan, &[], count).iter().map(|it| it.times).collect();
         assert_eq!((times.len(), times.iter().sum::<u64>()), (6, 1));
@@ -130,13 +145,13 @@ mod tests {
     #[test]
     fn clients_get_only_the_options_that_every_store_has() {
         let mut plan = Plan::draw(Config::default()).expect("a plan");
-        plan.txn_options = [Pipelined, SharedLocks].into();
+        plan.config.workload.txn_options = [Pipelined, SharedLocks].into();
         let builds = ["8.5.7", "9.0.0-beta.1"].map(|it| ServerBuild {
             component: "tikv",
             version: it.into(),
             commit: String::new(),
         });
-        assert_eq!(options(&plan, &builds[..1]), plan.txn_options);
+        assert_eq!(options(&plan, &builds[..1]), plan.config.workload.txn_options);
         assert_eq!(options(&plan, &builds), [Pipelined].into());
     }
 
@@ -145,7 +160,7 @@ mod tests {
         use TransactionOption::{BatchLocks, CheckTsReads};
         let mut plan = Plan::draw(Config::default()).expect("a plan");
         plan.config.target = crate::fixtures::attached();
-        plan.txn_options = [BatchLocks, CheckTsReads].into();
+        plan.config.workload.txn_options = [BatchLocks, CheckTsReads].into();
         let builds = |commit: &str| {
             [
                 ServerBuild { component: "tikv", version: "8.5.0".into(), commit: commit.into() },
@@ -153,9 +168,9 @@ mod tests {
             ]
         };
         assert_eq!(options(&plan, &builds("")), [BatchLocks].into());
-        assert_eq!(options(&plan, &builds("3f446cfa")), plan.txn_options);
+        assert_eq!(options(&plan, &builds("3f446cfa")), plan.config.workload.txn_options);
 
-        plan.txn_options.clear();
+        plan.config.workload.txn_options.clear();
         plan.config.workload.transactions.features =
             [TransactionFeature::FairLocking, TransactionFeature::Heartbeats].into();
         for (commit, has_fair_locking) in [("", false), ("3f446cfa", true)] {

@@ -9,7 +9,7 @@ use targets::observed_cluster::ObservedCluster;
 impl Course<'_> {
     pub(crate) async fn name_victims(&self) -> Result<(), RunError> {
         let (plan, target) = (self.stage.plan, &self.stage.cluster);
-        if plan.zones == 0 && !plan.has_fault(Fault::has_aim) {
+        if plan.config.cluster.zones == 0 && !plan.has_fault(Fault::has_aim) {
             return Ok(());
         }
         target.await_whole(self.stage.whole_within()).await?;
@@ -24,7 +24,7 @@ impl Course<'_> {
             if id.is_some_and(|id| id != number) && is_named(number) {
                 self.progress.line(&format!("the plan's @store-{number} is {place} in this run"));
             }
-            if let Some(zone) = zone.filter(|_| plan.zones > 0) {
+            if let Some(zone) = zone.filter(|_| plan.config.cluster.zones > 0) {
                 zones.entry(zone).or_default().push(place.to_string());
             }
         }
@@ -37,7 +37,7 @@ impl Course<'_> {
 
 /// Rejects a fault that names a store which an attached cluster lacks, before any other fault begins.
 fn reject_absent_stores(plan: &plan::Plan, servers: &[Server]) -> Result<(), PlanError> {
-    for fault in plan.faults().into_iter().map(|scheduled| scheduled.fault) {
+    for fault in plan.faults.iter().map(|scheduled| scheduled.fault) {
         if fault.ends().any(|end| matches!(end, Who::Store(_))) {
             fault.check(servers).map_err(|why| {
                 PlanError::Config(format!("nemesis {} cannot be used here: {why}", fault.name))

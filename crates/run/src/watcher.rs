@@ -57,7 +57,7 @@ impl Session<'_> {
             looks.push_back(look);
             let mut in_force = self.in_force.lock().clone();
             // Episodes inject their own faults, of which the nemesis knows nothing.
-            if in_force.is_empty() && !self.stage.plan.kind().runs_workload() {
+            if in_force.is_empty() && !self.stage.plan.traits().runs_workload() {
                 in_force.push("episodes".into());
             }
             let pace = look.since(&looks[0]);

@@ -79,7 +79,7 @@ pub fn obtain_with_risks(
         impact.add(&part, &servers);
         risks.extend(risks_of(&part));
     }
-    impact.faults.extend(Fault::named("pause@store").filter(|_| plan.scenario.is_some()));
+    impact.faults.extend(Fault::named("pause@store").filter(|_| plan.scenario().is_some()));
     hosts::reject_outage(attach, impact.limits.fault_ms)?;
     sentences(plan, attach, &impact).iter().for_each(text::result);
     hosts::consent(attach, &impact.faults)?.iter().for_each(text::result);
@@ -107,8 +107,7 @@ fn announce_outages(plan: &Plan, limits: Limits) -> Result<Limits, UnderTestErro
 
 /// Returns the cluster's servers, and rejects an aimed fault whose victim is not among them.
 fn victims(plan: &Plan, attach: &AttachConfig) -> Result<Vec<Server>, UnderTestError> {
-    let aims =
-        plan.faults().into_iter().map(|it| it.fault).filter(Fault::has_aim).collect::<Vec<_>>();
+    let aims = plan.faults.iter().map(|it| it.fault).filter(Fault::has_aim).collect::<Vec<_>>();
     if aims.is_empty() {
         return Ok(Vec::new());
     }
@@ -214,7 +213,7 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
         config.workload.prefix,
         if attach.keep_keys { "leave" } else { "delete" }
     ));
-    if let Some(scenario) = &plan.scenario {
+    if let Some(scenario) = plan.scenario() {
         let name = scenario.name;
         said.push(format!("will inject faults: scenario {} {}", name.name(), name.hurts()));
         if name == ScenarioName::TwoStores {

@@ -19,7 +19,7 @@ pub(crate) struct Impact {
 
 impl Impact {
     pub(crate) fn add(&mut self, plan: &Plan, servers: &[Server]) {
-        let (faults, shape) = (plan.faults(), &plan.config.cluster);
+        let (faults, shape) = (plan.faults.clone(), &plan.config.cluster);
         let domain = |index: usize| {
             let fault = Some(faults[index].fault).filter(|it| it.victim.is_domain());
             fault.and_then(|it| it.check(servers).ok()).unwrap_or(1)
@@ -28,7 +28,7 @@ impl Impact {
         if spares_a_store(plan) {
             limits.stores_killed = limits.stores_killed.min(shape.stores.saturating_sub(1));
         }
-        if let Some(scenario) = &plan.scenario {
+        if let Some(scenario) = plan.scenario() {
             limits.stores_down = if scenario.name == ScenarioName::TwoStores { 2 } else { 1 };
         }
         self.limits = self.limits.union(limits.with_members(&faults, servers));

@@ -98,8 +98,9 @@ impl Workload {
 
     /// The workload of a plan, whose keys may be the rows of a table.
     pub fn of_plan(plan: &plan::Plan) -> Self {
-        let mut workload = Self::of(&plan.config).with_boundary_values(plan.boundary_values);
-        workload.allows_empty_values &= !plan.change_feed;
+        let mut workload =
+            Self::of(&plan.config).with_boundary_values(plan.config.workload.boundary_values);
+        workload.allows_empty_values &= !plan.config.workload.change_feed;
         if let Some(prefix) = plan.row_prefix() {
             let row = |number| format!("{prefix}{number:04}").into_bytes();
             workload.keys = (0..workload.config.keys).map(row).collect();
@@ -438,31 +439,23 @@ impl Values {
 mod tests {
     use super::*;
     use plan::config::{
-        AtomicMode, ClientName, Distribution, OperationName, OperationWeights, ReplicaRead,
-        TransactionConfig, parse_weight,
+        AtomicMode, ClientName, Distribution, OperationName, OperationWeights, parse_weight,
     };
     use std::collections::BTreeSet;
 
     fn config(name: WorkloadName, distribution: Distribution) -> WorkloadConfig {
         WorkloadConfig {
             name,
-            operations: None,
             keys: 50,
             distribution,
             value_bytes: 20,
             client: ClientName::Direct,
-            client_command: None,
-            lie: None,
-            client_retries: false,
             atomic: name.atomic(),
-            replica_read: ReplicaRead::Leader,
-            transport: plan::config::Transport::Unary,
-            transactions: TransactionConfig::default(),
-            prefix: String::new(),
             concurrency: 4,
             idle_clients: 1,
             rate: None,
             op_timeout_ms: 1000,
+            ..WorkloadConfig::default()
         }
     }
 

@@ -13,16 +13,13 @@ use crate::{
     target::StoreId,
 };
 use rand::seq::SliceRandom;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// The longest wait for a cluster that can afford to lose a disk.
 const SAFE_WITHIN: Duration = Duration::from_secs(30);
 
 /// An operation on one store.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Operation {
     /// Terminate the store with SIGTERM, and start it again.
     Restart,
@@ -54,15 +51,6 @@ impl Operation {
     /// Returns true if the cluster afterwards differs from the one that its plan describes.
     pub fn is_lasting(self) -> bool {
         !matches!(self, Self::Restart | Self::Compact)
-    }
-
-    /// The victim of an operation that is not aimed.
-    pub(crate) fn victim(self) -> Who {
-        match self {
-            Self::Restart | Self::Upgrade => Who::All,
-            Self::Compact | Self::Decommission | Self::Replace => Who::One,
-            Self::Add => Who::Cluster,
-        }
     }
 
     pub(crate) fn traits(self) -> Traits {

@@ -3,6 +3,7 @@
 //! Everything that the program knows about a fault follows from these. Its name is only a label,
 //! so `pause-leader` and `pause@leader` are scheduled, limited, injected and checked alike.
 
+mod entry;
 mod pool;
 mod scope;
 pub(crate) mod size;
@@ -18,6 +19,8 @@ pub use verb::Verb;
 pub use victims::{Server, Who};
 
 use crate::{Capability, ChangeState, Confirmation, Family, FaultSpec, Operation, VotersLost};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 /// One fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,14 +35,11 @@ pub struct Fault {
     pub peer: Option<Who>,
     /// The time until it is healed. It means nothing for a change that PD makes at its own pace.
     pub length_ms: u64,
-    /// The victim in a stored plan's `what`, if the true one is stored in its `aims`.
-    pub(crate) stand_in: Option<Who>,
-    /// True for a stall that the user did not name. Histories have all these under one name.
-    pub is_unnamed: bool,
 }
 
 /// A fault at its place in a schedule.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(into = "entry::Entry", try_from = "entry::Entry")]
 pub struct Scheduled {
     /// Its start, since the start of the load.
     pub begin_ms: u64,
@@ -62,12 +62,39 @@ impl Scheduled {
 
 impl Fault {
     pub(crate) fn new(name: &'static str, action: Verb, victim: Who) -> Self {
-        Self { name, action, victim, peer: None, length_ms: 0, stand_in: None, is_unnamed: false }
+        Self { name, action, victim, peer: None, length_ms: 0 }
     }
 
     /// Returns what a name stands for, without the length and sizes that a schedule draws.
     pub fn named(name: &str) -> Option<Self> {
         FaultSpec::named(name).map(|it| it.fault)
+    }
+
+    /// Returns the definition of its name.
+    ///
+    /// # Panics
+    ///
+    /// If the name was replaced by one that `--nemesis` does not take.
+    pub fn spec(&self) -> FaultSpec {
+        FaultSpec::named(self.name).expect("a fault has a name of --nemesis")
+    }
+
+    /// Returns true if it is a special form of a plain fault, its [basis](FaultSpec::basis). A history
+    /// then gives its `scope`.
+    pub fn has_aim(&self) -> bool {
+        self.name.contains('@')
+            || self.victim.is_domain()
+            || self.action != self.action.general_form()
+    }
+
+    /// Its name in a history. The stalls that are not among the `requested` names share one.
+    pub fn recorded_name(&self, requested: &[String]) -> &'static str {
+        match self.name {
+            "kill-host" | "kill-zone" => "kill-one",
+            "delete-pod" => "delete-pod@store",
+            name if self.is_stall() && requested.iter().all(|own| own.trim() != name) => "stall",
+            name => name,
+        }
     }
 
     /// Returns true if it has this action and this victim.
@@ -129,7 +156,7 @@ impl Fault {
 
     /// Returns true if its purpose is a failover, so that it must outlast an election.
     pub fn deposes_leader(&self) -> bool {
-        matches!(self.action.stored_as(), Verb::Pause | Verb::Kill | Verb::Partition(None))
+        matches!(self.action.general_form(), Verb::Pause | Verb::Kill | Verb::Partition(None))
             && self.ends().eq([Who::Leader])
     }
 
@@ -174,7 +201,8 @@ impl Fault {
         }
     }
 
-    pub(crate) fn is_change_at_pd(&self) -> bool {
+    /// Returns true if PD performs it at its own pace, so that it has no length.
+    pub fn is_change_at_pd(&self) -> bool {
         matches!(self.confirmed_by(), Confirmation::ChangeAtPd | Confirmation::Merge)
     }
 

@@ -105,13 +105,7 @@ impl Fault {
             _ => "store",
         };
         let name = format!("stall@{victim}={}", pool.name());
-        Self::of_one_store(&name, length_ms).expect("a valid name")
-    }
-
-    /// A fault that hits one store and has no drawn size, as a schedule has it.
-    pub fn of_one_store(name: &str, length_ms: u64) -> Option<Self> {
-        let stand_in = name.contains('@').then_some(Who::One);
-        Some(Self { length_ms, stand_in, ..Self::named(name)? })
+        Self::named(&name).expect("a valid name").lasting(length_ms)
     }
 
     /// Returns true if it stops a thread pool.

@@ -18,7 +18,7 @@ pub struct Scope {
     pub disk_delay_ms: Option<u64>,
     /// True if the victims' pods are deleted, in place of a kill.
     pub deletes_pods: bool,
-    /// The action, which can be a newer form of the disturbance; see [`Verb::stored_as`].
+    /// The action, which can be a newer form of the disturbance; see [`Verb::general_form`].
     pub action: Option<Verb>,
     /// The seed of the choices that the target makes.
     pub seed: u64,

@@ -73,7 +73,7 @@ fn split(text: &str, separator: char) -> (&str, Option<&str>) {
     text.split_once(separator).map_or((text, None), |(first, rest)| (first, Some(rest)))
 }
 
-/// Released types have static names, and a run has only a few.
+/// A fault is `Copy`, so its name is static. A run has only a few.
 fn interned(text: &str) -> &'static str {
     static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
     let mut names = NAMES.lock();

@@ -101,11 +101,11 @@ fn every_fault_is_the_same_after_it_was_stored() {
             );
         }
     }
-    specs.retain(|it| !it.fault.is_stored_by_name());
     assert!(specs.len() > 150);
     for spec in specs {
         for it in dealt(spec.name) {
-            assert_eq!(Scheduled::of_stored(&it.stored(), &spec), it);
+            let read = serde_json::from_value(serde_json::json!(it));
+            assert_eq!(read.map_err(|error| error.to_string()), Ok(it));
             assert_eq!(it.fault.traits().requires, spec.requires, "{it:?}");
         }
     }
@@ -113,8 +113,7 @@ fn every_fault_is_the_same_after_it_was_stored() {
 
 #[test]
 fn a_name_and_its_aimed_form_give_the_same_faults() {
-    let values =
-        |name| dealt(name).into_iter().map(|it| Fault { name: "", stand_in: None, ..it.fault });
+    let values = |name| dealt(name).into_iter().map(|it| Fault { name: "", ..it.fault });
     for (name, aimed) in [
         ("pause-leader", "pause@leader"),
         ("partition-one", "partition@store"),

@@ -5,88 +5,127 @@ use crate::{
     Capability, ChangeState, Confirmation, DiskErrors, Failpoint, Family, Operation, Shape,
     VotersLost,
 };
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
-/// An action with its size. In a sequence of steps, `election_ms` is the
-/// longest wait for a new leader.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the table of names and the plan's schema describe them")]
+/// An action with its sizes. Its fields are those of `with` in a plan. What serde skips follows from
+/// the fault's name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case", deny_unknown_fields)]
+#[expect(missing_docs, reason = "the table of names describes them")]
 pub enum Verb {
     Pause,
     PauseUntilFailover,
+    #[serde(skip)]
     PauseInChange(ChangeState),
     Kill,
     DeletePod,
     Freeze,
     /// Without a pool, the fault's seed chooses one.
+    #[serde(skip)]
     Stall(Option<Pool>),
     CpuPressure {
+        /// The share of the CPU time that is left.
         percent: u64,
     },
     MemoryPressure,
     /// Without a shape, it cuts the victims off from the other servers.
+    #[serde(skip)]
     Partition(Option<Shape>),
     /// Cuts the victims off from clients too.
     Isolate,
     Delay {
+        /// The longest delay of a message.
+        #[serde(rename = "delay-ms-max")]
         ms: u64,
     },
-    /// The shares are per thousand messages.
     Loss {
+        /// The messages per thousand that are lost.
+        #[serde(rename = "lost-per-mille")]
         lost: u32,
+        /// The messages per thousand that are delivered twice.
+        #[serde(rename = "twice-per-mille")]
         twice: u32,
+        /// The messages per thousand that are late.
+        #[serde(rename = "late-per-mille")]
         late: u32,
+        /// The longest delay of a late message.
         late_ms_max: u64,
     },
     SlowNetwork {
+        /// The bandwidth of each link.
         kib_per_s: u64,
     },
     SlowDisk {
+        /// The factor by which the disk is slower.
         times: u64,
     },
     DiskDelay {
+        /// The time that is added to each disk operation.
+        #[serde(rename = "delay-ms")]
         ms: u64,
     },
     HungDisk,
     DiskFull {
+        /// True if writes still succeed, but less space is free than the store reserves. A
+        /// simulated disk is always completely full.
+        #[serde(default)]
         almost: bool,
     },
     DiskError(DiskErrors),
     PowerFailure,
     FlipBit,
     ClockJump {
+        /// The jump of the wall clock. A negative one goes back.
+        #[serde(rename = "wall-offset-ms")]
         ms: i64,
     },
     ClockSkew {
+        /// The drift of the clock in parts per million. A positive one is too fast.
         drift_ppm: i32,
+        /// The offset of the wall clock.
         wall_offset_ms: i64,
     },
     AbandonTransactions,
     Failpoint {
         point: Failpoint,
+        /// The delay at the point. Without one, the store crashes there.
+        #[serde(skip_serializing_if = "Option::is_none")]
         delay_ms: Option<u64>,
     },
+    #[serde(skip)]
     Operate(Operation),
     TransferPdLeader,
     TransferLeader,
     MoveReplica,
     MaxReplicas {
+        /// The number of replicas.
         to: u32,
     },
     Split,
     Merge,
     MergeLagging,
     MergeRollback {
+        /// The longest wait for another leader and the end of the merge.
+        #[serde(rename = "election-wait-ms-max")]
         election_ms: u64,
     },
     PauseOverlap {
+        /// The longest wait for writes of another leader.
+        #[serde(rename = "election-wait-ms-max")]
         election_ms: u64,
+        /// The time for which that leader then serves undisturbed.
         serve_ms: u64,
     },
     KillFollowers {
+        /// The shortest time for which the leader is without followers.
         alone_ms: u64,
+        /// The longest wait for another leader.
+        #[serde(rename = "election-wait-ms-max")]
         election_ms: u64,
     },
     KillLeaderLast {
+        /// The time for which the leader is without followers.
         alone_ms: u64,
     },
     Churn,
@@ -129,10 +168,10 @@ impl Verb {
         ("stall", Self::Stall(None), &Pool::NAMES),
     ];
 
-    /// The action under which plans and histories store it. A few were released as forms of an
-    /// older one. Every other action, and any new one, is stored as itself.
+    /// The action of which this is a special form, and whose steps it has in a history. Most actions
+    /// are their own.
     #[must_use]
-    pub fn stored_as(self) -> Self {
+    pub fn general_form(self) -> Self {
         match self {
             Self::PauseUntilFailover | Self::PauseInChange(_) => Self::Pause,
             Self::DeletePod => Self::Kill,
@@ -156,7 +195,9 @@ impl Verb {
                 Self::SlowNetwork { kib_per_s }
             }
             (Self::SlowDisk { .. }, Some(Size::Times(times))) => Self::SlowDisk { times },
-            (Self::SlowDisk { .. }, Some(Size::Ms(ms))) => Self::DiskDelay { ms: ms as u64 },
+            (Self::SlowDisk { .. } | Self::DiskDelay { .. }, Some(Size::Ms(ms))) => {
+                Self::DiskDelay { ms: ms as u64 }
+            }
             (Self::ClockJump { .. }, Some(Size::Ms(ms))) => Self::ClockJump { ms },
             (Self::Stall(_), Some(Size::Pool(pool))) => Self::Stall(Some(pool)),
             _ => self,
@@ -170,7 +211,7 @@ impl Verb {
 
     /// Returns true if it can be aimed at PD on every target that has it.
     pub(crate) fn works_on_pd(self) -> bool {
-        let it = self.stored_as();
+        let it = self.general_form();
         it.works_on_links()
             || matches!(it, Self::Pause | Self::Kill | Self::SlowDisk { .. } | Self::HungDisk)
     }

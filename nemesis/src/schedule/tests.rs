@@ -122,15 +122,6 @@ fn ten_seconds_have_a_whole_fault() {
 }
 
 #[test]
-fn a_schedule_survives_its_json() {
-    let planned = schedule(&["mix"], &pace(120_000, 3));
-    let planned: Vec<_> = planned.iter().map(Scheduled::stored).collect();
-    let json = serde_json::to_string(&planned).expect("written");
-    let again: Vec<crate::PlannedFault> = serde_json::from_str(&json).expect("read");
-    assert_eq!(again, planned);
-}
-
-#[test]
 fn each_kind_of_disk_error_has_its_turn_whichever_is_the_first() {
     for seed in 0..7 {
         let planned = schedule(&["disk-error"], &pace(120_000, seed));

@@ -183,7 +183,7 @@ pub fn command() -> clap::Command {
 
 /// Gives a flag of `test` the values that the kinds of run imply for it.
 pub fn with_implied(arg: Arg) -> Arg {
-    plan::kind::all().fold(arg, |arg, kind| {
+    plan::kind::ALL.into_iter().fold(arg, |arg, kind| {
         let implied = kind.implies.iter().find(|(flag, _)| arg.get_long() == Some(flag));
         let Some((flag, (_, value))) = kind.flag.zip(implied) else { return arg };
         let (flag, given) = flag.split_once(' ').unwrap_or((flag, "true"));

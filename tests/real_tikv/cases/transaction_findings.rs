@@ -76,7 +76,7 @@ fn an_async_commit_is_recovered_once() {
     steps.extend([recovery.clone(), recovery].concat());
     steps.push(ask("ResolveLock", "c"));
     let clients = [client(&["a", "b", "c"]), client(&["a", "c"])];
-    plan["interleave"]["episodes"] =
+    plan["kind"]["interleavings"]["episodes"] =
         json!([{ "regions": [0, 1, 0], "clients": clients, "steps": steps }]);
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
     let (code, said) = place.run(&format!("replay plan.json {programs}"));

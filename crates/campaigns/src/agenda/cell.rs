@@ -34,7 +34,7 @@ impl Cell {
             return;
         }
         let time_ms = time_ms / 1_000 * 1_000;
-        if self.plan.kind().has_schedule {
+        if self.plan.traits().has_schedule {
             self.plan.shorten_round(time_ms);
         }
         (self.time_ms, self.plan.config.time_ms) = (time_ms, time_ms);

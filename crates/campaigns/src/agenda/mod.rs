@@ -251,7 +251,8 @@ impl Agenda {
             // None overtakes the probe that has waited longest.
             let cluster = self.clusters.get(&job).filter(|_| usage.spent_ms(Share::Probes) > 0);
             let fits = |it: &Cell| {
-                it.plan.kind().leaves_cluster_reusable && Some(&it.plan.cluster_needed()) == cluster
+                it.plan.traits().leaves_cluster_reusable
+                    && Some(&it.plan.cluster_needed()) == cluster
             };
             let cell = self.choice.take_next(CELLS_AHEAD, fits)?;
             Some(Test { step: self.steps[&cell.label].clone(), cell })
@@ -267,7 +268,7 @@ impl Agenda {
         let room_ms = self.room_ms(step, &cell.label, usage).saturating_sub(overhead_ms);
         if matches!(step.role, Role::Probe { .. } | Role::Random) {
             let is_named = self.limit.cut == Cut::Named;
-            if !is_named && !cell.plan.kind().has_schedule && room_ms >= SEARCH_MS_MIN {
+            if !is_named && !cell.plan.traits().has_schedule && room_ms >= SEARCH_MS_MIN {
                 let probes_ms =
                     self.shared_ms(usage).map_or(self.limit.ms, |it| it / PROBES_DIVISOR);
                 cell.shorten(room_ms.min((probes_ms / SEARCH_DIVISOR).max(SEARCH_MS_MIN)));

@@ -116,7 +116,7 @@ impl HeldCluster {
             None if plan.is_round() => plan.clone(),
             None => self.with_own_keys(plan),
         };
-        plan.execution.fail_fast |= self.fail_fast && !plan.kind().continues_after_failure;
+        plan.execution.fail_fast |= self.fail_fast && !plan.traits().continues_after_failure;
         write_whole(&run.plan(), &plan.to_json()?)?;
         let reuse = self.repeated.as_ref().map(|it| it.reuse);
         Ok(Request { run: run.path().to_owned(), output, unstored: plan.unstored(), reuse })

@@ -82,7 +82,7 @@ impl Sought {
         let is_real = !plan.config.target.capabilities().virtual_time;
         plan.execution.fail_fast = !self.focus.runs_to_end;
         plan.execution.stops_at_known = self.is_registered();
-        plan.execution.is_brief = self.focus.is_brief && is_real && plan.kind().runs_workload();
+        plan.execution.is_brief = self.focus.is_brief && is_real && plan.traits().runs_workload();
     }
 
     fn is_registered(&self) -> bool {

@@ -91,7 +91,7 @@ impl Edges {
         let (edge, name) =
             if is_lease { (self.lease, "a lease expiry") } else { (self.election, "an election") };
         let mut is_moved = false;
-        plan.edit_faults(|_, fault| {
+        for nemesis::Scheduled { fault, .. } in &mut plan.faults {
             match (&mut fault.action, fault.victim, is_lease) {
                 (Verb::Pause, Who::Leader, _) | (Verb::Pause, Who::TwoFollowers, true) => {
                     fault.length_ms = edge.next_ms(random).min(most_ms);
@@ -102,10 +102,10 @@ impl Edges {
                     true,
                 ) => *alone_ms = edge.next_ms(random).min(most_ms),
                 (Verb::PauseOverlap { serve_ms, .. }, _, false) => *serve_ms = 0,
-                _ => return,
+                _ => continue,
             }
             is_moved = true;
-        });
+        }
         is_moved.then(|| {
             format!(
                 "its faults were timed to coincide with {name}, observed after {}",
@@ -119,7 +119,6 @@ impl Edges {
 mod tests {
     use super::*;
     use judge::faults_seen::{LeaderMove, StoreFaultStep};
-    use nemesis::Action;
     use plan::config::Config;
     use rand::SeedableRng;
     use rand_chacha::ChaCha8Rng;
@@ -139,10 +138,9 @@ mod tests {
     }
 
     fn length_ms(plan: &Plan) -> u64 {
-        let lengths = plan.schedule.iter().map(|fault| match fault.what {
-            Action::Pause { length_ms, .. } | Action::KillFollowers { alone_ms: length_ms, .. } => {
-                length_ms
-            }
+        let lengths = plan.faults.iter().map(|scheduled| match scheduled.fault.action {
+            Verb::Pause => scheduled.fault.length_ms,
+            Verb::KillFollowers { alone_ms, .. } => alone_ms,
             other => panic!("{other:?}"),
         });
         lengths.max().expect("pauses")

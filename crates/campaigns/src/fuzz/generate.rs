@@ -183,18 +183,13 @@ fn workloads(space: &Space) -> impl Strategy<Value = WorkloadConfig> + use<> {
                     }
                     _ => client,
                 },
-                client_command: None,
-                lie: None,
-                client_retries: false,
                 atomic: if name.is_transactional() { AtomicMode::Off } else { atomic(name) },
-                replica_read: ReplicaRead::Leader,
-                transport: plan::config::Transport::Unary,
-                transactions: TransactionConfig::default(),
                 prefix: prefix.clone(),
                 concurrency,
                 idle_clients: (idle as u32).min(concurrency - 1),
                 rate: Some(rate),
                 op_timeout_ms: 2_000,
+                ..WorkloadConfig::default()
             }
         },
     )
@@ -297,6 +292,7 @@ fn faults(space: &Space) -> impl Strategy<Value = NemesisConfig> + use<> {
             interval_ms,
             pause_ms_min: one_ms.min(other_ms),
             pause_ms_max: one_ms.max(other_ms),
+            ..NemesisConfig::default()
         },
     )
 }
@@ -372,6 +368,7 @@ fn configurations(
             workload,
             nemesis,
             time_ms,
+            ..Config::default()
         }
     })
 }
@@ -500,7 +497,7 @@ mod tests {
             space.profile.faults = vec![name.into()];
             for seed in 0..10 {
                 let plan = plan(seed, &space, None).expect(name);
-                assert_eq!((plan.check(), plan.faults()[0].fault.name), (Ok(()), name));
+                assert_eq!((plan.check(), plan.faults[0].fault.name), (Ok(()), name));
             }
         }
     }

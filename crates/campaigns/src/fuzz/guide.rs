@@ -191,7 +191,7 @@ impl Guide {
         let rounds = self.rounds.get_or_insert_with(|| Rounds::new(space, random));
         let mut plan = rounds.plan(seed, space, self.cluster.as_ref(), random)?;
         // The faults that are allowed may need a larger cluster, or not fit one plan together.
-        if plan.fault_count() == 0 || plan.check().is_err() {
+        if plan.faults.is_empty() || plan.check().is_err() {
             return generate::plan(seed, space, None);
         }
         if space.target.is_ours() {
@@ -228,13 +228,13 @@ impl Guide {
             return Ok(Some(child));
         }
         (child.config.seed, child.branch) = (seed, None);
-        let mut faults = child.faults();
+        let mut faults = child.faults.clone();
         match random.random_range(0..4) {
             0 => {}
             1 => {
                 let from_ms = random.random_range(0..child.config.time_ms);
                 faults.retain(|fault| fault.begin_ms < from_ms);
-                let rest = other.faults().into_iter().filter(|fault| fault.begin_ms >= from_ms);
+                let rest = other.faults.iter().copied().filter(|fault| fault.begin_ms >= from_ms);
                 faults.extend(rest);
                 child.config.time_ms = child.config.time_ms.max(other.config.time_ms);
             }
@@ -249,7 +249,7 @@ impl Guide {
                 }
             }
         }
-        child.set_faults(&faults);
+        child.faults = faults;
         child.name_its_faults();
         Ok(child.check().is_ok().then_some(child))
     }
@@ -315,7 +315,7 @@ mod tests {
                 let space = Space { profile: profile.clone(), ..space };
                 for plan in first(&space, 1, 2 * IN_A_ROW) {
                     assert_eq!(plan.check(), Ok(()), "{text}");
-                    assert!(!plan.schedule.is_empty(), "{text}");
+                    assert!(!plan.faults.is_empty(), "{text}");
                     let config = &plan.config;
                     let is_within = |(least, most), it: u64| (least..=most).contains(&it);
                     assert!(is_within(profile.time_ms, config.time_ms), "{text}");

@@ -10,25 +10,24 @@ use plan::{
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// The parts of a configuration: their type in the schema, and their place in a plan.
-const PARTS: [(&str, &str); 4] = [
+/// The parts of a configuration: their type in the schema, and their place in it.
+const PARTS: [(&str, &str); 5] = [
     ("ClusterShape", "/cluster"),
     ("WorkloadConfig", "/workload"),
     ("TransactionConfig", "/workload/transactions"),
     ("NemesisConfig", "/nemesis"),
+    ("LivenessConfig", "/liveness"),
 ];
 
-/// The fields of a plan, other than its options, that the probes of the sweep never vary.
-const NOT_SWEPT: [(&str, &str); 9] = [
-    ("/$schema", "describes the file"),
-    ("/branch", "only `when` branches a simulation"),
-    ("/format", "describes the file"),
-    ("/store-ids", "a probe counts stores in the order of starting"),
-    ("/strict", "a search as a whole must test what the user named"),
-    ("/standard-test", "a probe has its own short schedule"),
-    ("/scenario", "has a command of its own"),
-    ("/tool-version", "describes the file"),
-    ("/version", "describes the file"),
+/// The options that only the probes of the sweep vary. Random plans vary the others.
+const SWEPT: [&str; 7] = [
+    "/liveness/checks",
+    "/liveness/idle-regions",
+    "/liveness/keep-operators",
+    "/workload/boundary-values",
+    "/workload/change-feed",
+    "/workload/read-paths",
+    "/workload/txn-options",
 ];
 
 /// Returns the configurations of random plans from a profile that allows everything.
@@ -74,34 +73,22 @@ fn every_option_is_searched_or_excluded_with_a_reason() {
             }
         }
     }
-    let excluded =
-        not_searched().filter_map(|it| Some(it.strip_prefix("/config")?.into())).collect();
+    let excluded = not_searched().filter_map(|it| Some(it.strip_prefix("/config")?.into()));
+    let excluded = excluded.chain(SWEPT.map(String::from)).collect();
     assert_eq!(constant, excluded, "draw the option in generate.rs, or declare it not_searched");
 }
 
 #[test]
-fn every_option_of_the_plan_itself_is_swept_or_excluded_with_a_reason() {
-    let schema: Value =
-        serde_json::from_str(&Plan::json_schema().expect("a schema")).expect("JSON");
+fn the_sweep_varies_the_options_that_random_plans_do_not() {
     let space = fixtures::real(BinariesConfig::default());
     let sweep = Sweep::new(1, &space, "");
     let probes =
         [sweep.first_pass(), sweep.later(0..1)].into_iter().flat_map(|it| it.expect("a sweep"));
     let plans: Vec<Value> = probes.filter_map(|it| Some(json!(it.test.ok()?.cell.plan))).collect();
-    let mut constant = BTreeSet::new();
-    for (name, field) in schema["properties"].as_object().expect("fields") {
-        // A group of options that every plan has is compared option by option.
-        let group = field["$ref"].as_str().and_then(|it| schema.pointer(&it[1..]));
-        let pointers = match group.and_then(|it| it["properties"].as_object()) {
-            _ if name == "config" => Vec::new(),
-            Some(options) => options.keys().map(|option| format!("/{name}/{option}")).collect(),
-            None => vec![format!("/{name}")],
-        };
-        let is_constant =
-            |at: &String| plans.iter().all(|it| it.pointer(at) == plans[0].pointer(at));
-        constant.extend(pointers.into_iter().filter(is_constant));
+    let options = SWEPT.map(|option| format!("/config{option}"));
+    let kinds = ["/kind/interleavings", "/kind/raft-faults", "/round"];
+    for place in options.iter().map(String::as_str).chain(kinds) {
+        let varies = plans.iter().any(|plan| plan.pointer(place) != plans[0].pointer(place));
+        assert!(varies, "set {place} in sweep/plans.rs");
     }
-    let options = not_searched().filter(|it| !it.starts_with("/config/"));
-    let excluded = options.chain(NOT_SWEPT.map(|it| it.0.to_owned())).collect();
-    assert_eq!(constant, excluded, "set the option in sweep/plans.rs, or declare it not_searched");
 }

@@ -121,7 +121,7 @@ impl Rounds {
         }
         plan.config.time_ms = at_ms.clamp(least_ms, most_ms);
         faults.retain(|fault| fault.begin_ms < most_ms);
-        plan.set_faults(&faults);
+        plan.faults = faults;
         plan.name_its_faults();
         Ok(plan)
     }
@@ -248,7 +248,13 @@ fn drawn(
     let wanted = if outlasts { ELECTION_MS } else { SHORT_MS };
     let (pause_ms_min, pause_ms_max) = within(space.profile.pause_ms, wanted);
     let faults = vec![kind.name.into()];
-    let nemesis = NemesisConfig { faults, interval_ms: 0, pause_ms_min, pause_ms_max };
+    let nemesis = NemesisConfig {
+        faults,
+        interval_ms: 0,
+        pause_ms_min,
+        pause_ms_max,
+        ..NemesisConfig::default()
+    };
     // The run is long enough that the fault is not cut.
     let alone = Config {
         seed: random.random(),
@@ -256,5 +262,5 @@ fn drawn(
         time_ms: 10_000 + 2 * pause_ms_max,
         ..config.clone()
     };
-    Plan::draw(alone).ok()?.faults().first().copied()
+    Plan::draw(alone).ok()?.faults.first().copied()
 }

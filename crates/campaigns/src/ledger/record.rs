@@ -223,7 +223,7 @@ impl Effort {
             *faults.entry(fault.seen.name.clone()).or_default() += 1;
         }
         let worked_ms = judged.worked_ms(plan.config.time_ms);
-        let workload = plan.kind().own_workload.unwrap_or(plan.config.workload.name.name());
+        let workload = plan.traits().own_workload.unwrap_or(plan.config.workload.name.name());
         let is_decided = judged.result() != RunVerdict::Unknown;
         let stores = judged.versions.iter().filter(|it| it.component == "tikv");
         Self {

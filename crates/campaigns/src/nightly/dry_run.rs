@@ -134,12 +134,12 @@ fn passed(row: NightRow, took_ms: u64) -> NightRow {
 
 /// A probe's workload and faults.
 fn contents(plan: &Plan) -> String {
-    if plan.kind().own_workload == plan::kind::ADMIN.own_workload {
+    if plan.traits().own_workload == plan::kind::ADMIN.own_workload {
         return "admin: restarts, elections".into();
     }
     let faults =
         plan.config.nemesis.faults.iter().map(String::as_str).filter(|it| !it.contains('@'));
-    let mut parts: Vec<_> = plan.kind().flag.into_iter().chain(faults).collect();
+    let mut parts: Vec<_> = plan.traits().flag.into_iter().chain(faults).collect();
     parts.extend(plan.has_fault(plan::Fault::is_stall).then_some("stall"));
     if parts.len() > FAULTS_SHOWN {
         parts.splice(FAULTS_SHOWN - 1.., ["…"]);

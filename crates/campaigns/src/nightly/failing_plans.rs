@@ -52,10 +52,10 @@ impl FailingPlan {
 
 /// Returns a plan without its seed, the values drawn from it, and the version that drew it.
 fn apart_from_its_seed(plan: &Path) -> Option<Value> {
-    let mut plan: Value = plain_file::json(plan, PLAN_BYTES_MAX).ok()?;
+    let mut plan = serde_json::to_value(plan::Plan::read(plan).ok()?).ok()?;
     plan["config"].as_object_mut()?.remove("seed")?;
     let fields = plan.as_object_mut()?;
-    for drawn in ["schedule", "tool-version"] {
+    for drawn in ["faults", "tool-version"] {
         fields.remove(drawn);
     }
     Some(plan)
@@ -149,9 +149,9 @@ mod tests {
         let plans = FailingPlans::of(directory.path());
         let plan = directory.path().join("plan.json");
         let keep = |seed: u64, keys: u64, outcome| {
-            let text = format!(
-                r#"{{"config":{{"seed":{seed},"keys":{keys}}},"schedule":[{seed}],"tool-version":"{seed}"}}"#
-            );
+            let mut config = plan::config::Config { seed, ..Default::default() };
+            config.workload.keys = keys;
+            let text = plan::Plan::draw(config).and_then(|drawn| drawn.to_json()).expect("a plan");
             std::fs::write(&plan, text).expect("written");
             plans.keep(&plan, &format!("run-{seed}"), outcome).expect("kept");
             plans.all().len()

@@ -223,7 +223,7 @@ pub(super) fn planned(
 }
 
 fn count_faults(faults: &mut usize, cell: &Cell) -> Result<(), CampaignError> {
-    *faults += cell.plan.schedule.len();
+    *faults += cell.plan.faults.len();
     if *faults > FAULTS_MAX {
         return Err(CampaignError::Malformed(format!(
             "the runs of the settings exceed the limit of {FAULTS_MAX} faults: use a shorter time"
@@ -477,7 +477,7 @@ mod tests {
     #[test]
     fn the_faults_of_all_cells_are_limited() {
         let cell = &combine(&NightSettings::default(), 1, &read).expect("a matrix").cells[0];
-        let mut faults = FAULTS_MAX - cell.plan.schedule.len();
+        let mut faults = FAULTS_MAX - cell.plan.faults.len();
         assert!(count_faults(&mut faults, cell).is_ok());
         assert!(matches!(count_faults(&mut faults, cell), Err(CampaignError::Malformed(_))));
     }
@@ -490,7 +490,7 @@ mod tests {
                 let settings = NightSettings::parse(&text).expect("TOML");
                 for cell in combine(&settings, 1, &read).expect("a matrix").cells {
                     let Work::PlanAsCommand(plan) = cell.work() else { panic!("{}", cell.label) };
-                    let expected = fails_fast && !plan.kind().continues_after_failure;
+                    let expected = fails_fast && !plan.traits().continues_after_failure;
                     assert_eq!(plan.execution.fail_fast, expected, "{}", cell.label);
                     let is_printed = cell.arguments.contains(&"--fail-fast".to_owned());
                     assert_eq!(is_printed, expected && !sweep, "{}", cell.label);

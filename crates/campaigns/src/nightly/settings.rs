@@ -337,7 +337,7 @@ impl NightSettings {
     /// Returns true if a cell or probe ends at its first violation. A declared issue would then end
     /// it before another violation shows.
     pub(super) fn fails_fast(&self, plan: &Plan) -> bool {
-        self.known_issues.is_empty() && !plan.kind().continues_after_failure
+        self.known_issues.is_empty() && !plan.traits().continues_after_failure
     }
 
     /// Returns the known issues: those of the settings and, for a night on real TiKV, those that

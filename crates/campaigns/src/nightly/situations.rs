@@ -55,7 +55,7 @@ pub fn missed_within_reach(rows: &[NightRow], matrix: &Matrix) -> Vec<Sometimes>
 }
 
 fn within_reach(plan: &Plan) -> impl Iterator<Item = Sometimes> {
-    let (faults, voters) = (plan.faults(), plan.config.cluster.replicas);
+    let (faults, voters) = (plan.faults.clone(), plan.config.cluster.replicas);
     let shows_routes = shows_routes(plan);
     let can_reach = move |situation, &Scheduled { fault, overlaps, .. }: &Scheduled| {
         let (action, lost) = (fault.action, fault.voters_lost().of(voters));

@@ -15,7 +15,6 @@ use histories::Shard;
 use plan::{
     Execution, Plan, PlanError, Request,
     config::{ApiVersion, Config},
-    options::Given,
     stress::Stress,
 };
 
@@ -96,7 +95,7 @@ fn standard_test(settings: &NightSettings, seed: u64, space: &Space) -> Result<P
     (cluster.defects, workload.prefix) = (space.defects.clone(), space.prefix.clone());
     cluster.read = space.read.unwrap_or_default();
     cluster.api_version = space.api_version.unwrap_or_default();
-    let request = Request::of(Given::default());
+    let request = Request::default();
     request.plan(request.config(config)?)
 }
 

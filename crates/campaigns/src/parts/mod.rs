@@ -81,7 +81,8 @@ pub fn plans(plan: &Plan, part_ms: u64) -> impl Iterator<Item = Result<Plan, pla
     let count = count(plan, part_ms);
     // Each part would copy the whole schedule.
     let mut plan = plan.clone();
-    (plan.schedule, plan.strict) = (Vec::new(), false);
+    plan.faults.clear();
+    plan.strict = false;
     (1..=count).map(move |number| {
         let mut config = plan.config.clone();
         config.time_ms /= count;

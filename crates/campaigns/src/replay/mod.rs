@@ -67,7 +67,7 @@ pub fn many(
         if virtual_time {
             "a run in virtual time is deterministic"
         } else {
-            plan.kind().repetition
+            plan.traits().repetition
         }
     ));
     if plan.execution.is_brief {
@@ -152,7 +152,7 @@ pub(crate) fn recorded(run: &Path) -> Option<Verdict> {
 pub fn aim(plan: &mut Plan, run: &Path) {
     let is_real = !plan.config.target.capabilities().virtual_time;
     if is_real
-        && !plan.kind().continues_after_failure
+        && !plan.traits().continues_after_failure
         && let Some(sought) = recorded(run).as_ref().and_then(Sought::of)
     {
         sought.aim(plan);

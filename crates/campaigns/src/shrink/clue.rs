@@ -24,16 +24,16 @@ pub struct Clue {
 impl Clue {
     /// Returns the clue of a plan's run, unless nothing says when it failed.
     pub fn of(plan: &Plan, run: &Verdict, wanted: &Failure) -> Option<Self> {
-        if !plan.kind().has_schedule || plan.branch.is_some() {
+        if !plan.traits().has_schedule || plan.branch.is_some() {
             return None;
         }
         let faults = || {
             let all = run.faults.iter().map(|it| &it.seen);
-            all.filter(|it| it.fault < plan.fault_count() as u64)
+            all.filter(|it| it.fault < plan.faults.len() as u64)
         };
         // A history's clock starts before the keys are loaded, and the schedule's afterwards.
         let origin_ns = faults().next().map_or(0, |first| {
-            first.begin_ns.saturating_sub(plan.faults()[first.fault as usize].begin_ms * 1_000_000)
+            first.begin_ns.saturating_sub(plan.faults[first.fault as usize].begin_ms * 1_000_000)
         });
         let stopped = run.ended_early.filter(|_| crate::replay::failed_fast(run));
         let stopped = stopped.map(|it| origin_ns + it.after_ms.min(WEEK_MS) * 1_000_000);

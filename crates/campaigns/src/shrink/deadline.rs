@@ -49,7 +49,7 @@ impl Deadline {
             return Duration::ZERO;
         }
         let planned = Duration::from_millis(plan.config.time_ms);
-        let is_listed = (plan.kind().lists_episodes)(plan);
+        let is_listed = (plan.traits().lists_episodes)(plan);
         self.overhead(is_fresh) + if is_listed { planned.min(EPISODE) } else { planned }
     }
 

@@ -7,8 +7,7 @@ use plan::Plan;
 use serde_json::Value;
 
 /// The fields that a plan's description has, or that follow from its schedule.
-const DESCRIBED: [&str; 9] = [
-    "/aims",
+const DESCRIBED: [&str; 8] = [
     "/config/cluster/regions",
     "/config/cluster/replicas",
     "/config/cluster/stores",
@@ -64,7 +63,7 @@ fn changes(path: &str, old: &Value, new: &Value) -> Vec<String> {
     vec![change]
 }
 
-/// Shortens a path to its lists and its last field: `schedule[0].length_ms`.
+/// Shortens a path to its lists and its last field: `faults[0].length-ms`.
 fn name(path: &str) -> String {
     let mut parts: Vec<String> = Vec::new();
     for part in path.split('/') {
@@ -99,14 +98,13 @@ mod tests {
     #[test]
     fn schedules_of_equal_size_are_told_apart() {
         let plan = |lengths: &[u64]| {
-            let faults: Vec<Value> =
-                lengths.iter().map(|it| json!({ "what": { "length_ms": it } })).collect();
-            json!({ "schedule": faults })
+            let faults: Vec<Value> = lengths.iter().map(|it| json!({ "length-ms": it })).collect();
+            json!({ "faults": faults })
         };
         let to = |lengths: &[u64]| changes("", &plan(&[7, 8, 9]), &plan(lengths)).concat();
-        assert_eq!(to(&[7, 5, 9]), "schedule[1].length_ms 8 → 5");
-        assert_eq!(to(&[7, 9]), "without schedule[1]");
-        assert_eq!(to(&[7]), "without schedule[1–2]");
-        assert_eq!(to(&[9]), "without schedule[0–1]");
+        assert_eq!(to(&[7, 5, 9]), "faults[1].length-ms 8 → 5");
+        assert_eq!(to(&[7, 9]), "without faults[1]");
+        assert_eq!(to(&[7]), "without faults[1–2]");
+        assert_eq!(to(&[9]), "without faults[0–1]");
     }
 }

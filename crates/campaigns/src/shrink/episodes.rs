@@ -82,7 +82,11 @@ fn number(finding: &Finding) -> Option<u32> {
 fn search_like(like: &Plan) -> Option<Plan> {
     let Config { cluster, workload, .. } = &like.config;
     let is_tested = matches!(workload.client, ClientName::Direct | ClientName::TikvClient);
-    if like.fault_count() > 0 || !like.kind().has_schedule || !is_tested || workload.lie.is_some() {
+    if !like.faults.is_empty()
+        || !like.traits().has_schedule
+        || !is_tested
+        || workload.lie.is_some()
+    {
         return None;
     }
     let is_transactional = workload.name.is_transactional();
@@ -110,17 +114,19 @@ fn search_like(like: &Plan) -> Option<Plan> {
         ..WorkloadConfig::default()
     };
     config.nemesis.faults.clear();
+    config.nemesis.clock_drift_percent = None;
+    config.liveness = plan::LivenessConfig::default();
     config.time_ms = SEARCH_MS;
     let mut given = Given::default();
     given.set("replicas", stores);
     given.set("api-version", cluster.api_version);
-    let mut request = Request::of(given);
-    request.kind = Some(if is_transactional { &INTERLEAVINGS } else { &RAW_SEQUENCES });
+    let traits = if is_transactional { &INTERLEAVINGS } else { &RAW_SEQUENCES };
+    let request = Request { given, kind: (traits.requested)(), ..Request::default() };
     let mut search = request.plan(config).ok()?;
     if is_transactional {
-        search.txn_options = options(like);
-        search.change_feed = like.change_feed;
-        search.read_paths.clone_from(&like.read_paths);
+        search.config.workload.txn_options = options(like);
+        search.config.workload.change_feed = like.config.workload.change_feed;
+        search.config.workload.read_paths.clone_from(&like.config.workload.read_paths);
     }
     search.execution.fail_fast = true;
     // Only a known bug that is sought is worth the time to shrink it.
@@ -139,7 +145,7 @@ fn options(like: &Plan) -> transactions::Options {
         (TransactionOption::FollowerReads, workload.replica_read != ReplicaRead::Leader),
     ];
     let chosen = chosen.into_iter().filter_map(|(option, is_on)| is_on.then_some(option));
-    like.txn_options.iter().copied().chain(chosen).collect()
+    like.config.workload.txn_options.iter().copied().chain(chosen).collect()
 }
 
 #[cfg(test)]
@@ -154,8 +160,12 @@ mod tests {
             for plan in without_faults(&round, 10_000) {
                 let search = search_like(&plan).expect("a search");
                 let workload = &plan.config.workload;
-                assert_eq!(search.kind().schedules_transactions, workload.name.is_transactional());
-                let has_async = search.txn_options.contains(&TransactionOption::AsyncCommit);
+                assert_eq!(
+                    search.traits().schedules_transactions,
+                    workload.name.is_transactional()
+                );
+                let has_async =
+                    search.config.workload.txn_options.contains(&TransactionOption::AsyncCommit);
                 assert_eq!(has_async, workload.transactions.async_commit);
             }
         }

@@ -33,7 +33,7 @@ pub fn in_virtual_time(plan: &Plan, clue: &Clue, passes: u32) -> Vec<Guess> {
 /// soon, because it is the most likely to fail.
 pub fn on_processes(plan: &Plan, clue: Option<&Clue>, passes: u32) -> Vec<Guess> {
     let mut all = Vec::new();
-    if plan.kind().has_schedule {
+    if plan.traits().has_schedule {
         let at_ms = clue.map_or(plan.config.time_ms, |it| it.at_ms.into());
         let time_ms = (2 * at_ms).next_multiple_of(1_000).clamp(CALM_MS[0], CALM_MS[1]);
         all.extend(leaps::without_faults(plan, time_ms.min(plan.config.time_ms)));
@@ -82,10 +82,10 @@ mod tests {
     #[test]
     fn a_round_is_tried_without_faults_then_with_churn_alone_and_soon_as_it_was() {
         let round = some_rounds().swap_remove(0);
-        let begun = round.faults().iter().filter(|it| it.begin_ms < 30_000).count();
+        let begun = round.faults.iter().filter(|it| it.begin_ms < 30_000).count();
         let clue = Clue { at_ms: 30_000, lengths_ms: vec![1_000; begun], ..Clue::default() };
         let all = on_processes(&round, Some(&clue), 2);
-        let faults: Vec<_> = all.iter().map(|it| it.plan.fault_count()).collect();
+        let faults: Vec<_> = all.iter().map(|it| it.plan.faults.len()).collect();
         assert_eq!(faults[..3], [0, 0, 1]);
         assert!(faults[3..=3 + LIKELY].iter().any(|it| *it >= begun), "{faults:?}");
         assert_eq!(faults[..faults.len() / 2], faults[faults.len() / 2..]);

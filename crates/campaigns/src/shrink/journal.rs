@@ -16,15 +16,15 @@
 //! If earlier rounds ran before a step's plan, its hash ends with `+` and a hash of theirs.
 //! [`crate::journal`] reads and writes the lines.
 
-use super::{clue::Clue, odds::Counts, plan_hash::PlanText};
+use super::{clue::Clue, odds::Counts};
 use crate::{
     CampaignError,
     attempts::{Sought, sought::Focus},
     journal::{Contents, Format, Journal},
 };
 use findings::Failure;
-use plan::Plan;
-use run_directory::plain_file::JOURNAL_BYTES_MAX;
+use plan::{Plan, migrate::OldText};
+use run_directory::plain_file::{self, JOURNAL_BYTES_MAX, PLAN_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, marker::PhantomData, path::Path};
 
@@ -123,7 +123,8 @@ pub struct ShrinkJournal {
     file: Journal<ShrinkStep>,
     head: Head,
     steps: Steps,
-    plan_text: PlanText,
+    /// Present if the journal was begun with the hashes of an older format of plans.
+    old_text: Option<OldText>,
 }
 
 type Steps = BTreeMap<(String, TrialPurpose), ShrinkStep>;
@@ -174,20 +175,28 @@ impl Head {
 
 impl ShrinkJournal {
     /// Creates a journal, or opens an existing one, which must be about the same plan with the same
-    /// number of attempts. `begin` finds the wanted anomalies for a new journal.
+    /// number of attempts. `source` is the plan's file, and `begin` finds the wanted anomalies for a new journal.
     pub fn of_plan(
         path: &Path,
         plan: &Plan,
+        source: &Path,
         attempts_per_step: u32,
         begin: impl FnOnce() -> Result<Wanted, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let found = FORMAT.read(path)?;
-        let plan_text = match &found {
-            Some(found) => PlanText::with_hash(plan, &found.header.plan_hash)?,
-            None => PlanText::Current,
-        };
-        let journal = Self::open(path, found, &plan_text.hash(plan)?, attempts_per_step, begin)?;
-        Ok(Self { plan_text, ..journal })
+        let mut plan_hash = plan::hash(&plan.to_json()?);
+        let mut old_text = None;
+        if let Some(Contents { header, .. }) = &found
+            && header.plan_hash != plan_hash
+        {
+            let stored = plain_file::read(source, PLAN_BYTES_MAX).unwrap_or_default();
+            old_text = OldText::with_hash(plan, &stored, &header.plan_hash)?;
+            if old_text.is_some() {
+                plan_hash.clone_from(&header.plan_hash);
+            }
+        }
+        let journal = Self::open(path, found, &plan_hash, attempts_per_step, begin)?;
+        Ok(Self { old_text, ..journal })
     }
 
     fn open(
@@ -208,12 +217,12 @@ impl ShrinkJournal {
         let file = Journal::at(path, &head)?;
         file.begin().map_err(|error| CampaignError::File("write", path.into(), error))?;
         let steps = steps.into_iter().map(|it| ((it.plan_hash.clone(), it.purpose), it)).collect();
-        Ok(Self { file, head, steps, plan_text: PlanText::Current })
+        Ok(Self { file, head, steps, old_text: None })
     }
 
-    /// Returns the hash by which this journal identifies a plan.
-    pub fn hash(&self, plan: &Plan) -> Result<String, CampaignError> {
-        self.plan_text.hash(plan)
+    /// Returns the text whose hash identifies a plan in this journal.
+    pub fn text_of(&self, plan: &Plan) -> Result<Vec<u8>, plan::PlanError> {
+        self.old_text.as_ref().map_or_else(|| plan.to_json(), |old| old.of(plan))
     }
 
     /// Returns the failure that every kept step must show. Earlier releases stored only its

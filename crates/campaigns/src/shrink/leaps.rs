@@ -38,7 +38,7 @@ pub fn edited(plan: &Plan, edits: &[Edit]) -> Plan {
 /// the replicas and the settings.
 pub fn without_faults(plan: &Plan, time_ms: u64) -> [Plan; 2] {
     let mut calm = plan.clone();
-    calm.set_faults(&[]);
+    calm.faults.clear();
     calm.name_its_faults();
     calm.config.time_ms = time_ms;
     let least = [ONE_STORE, &[contended_keys, few_keys]].concat();
@@ -49,9 +49,9 @@ pub fn without_faults(plan: &Plan, time_ms: u64) -> [Plan; 2] {
 /// costs time only where the shorter one would have passed.
 pub fn repeated(plan: &Plan) -> Option<Plan> {
     let once_ms = plan.config.time_ms;
-    let times = Some(LONG_MS / once_ms).filter(|it| *it > 1 && plan.kind().has_schedule)?;
+    let times = Some(LONG_MS / once_ms).filter(|it| *it > 1 && plan.traits().has_schedule)?;
     let (background, others): (Vec<Scheduled>, Vec<_>) =
-        plan.faults().into_iter().partition(|it| it.fault.is_background());
+        plan.faults.iter().copied().partition(|it| it.fault.is_background());
     let mut longer = plan.clone();
     longer.config.time_ms = once_ms * times;
     let mut faults = Vec::from_iter(background.first().copied());
@@ -62,14 +62,14 @@ pub fn repeated(plan: &Plan) -> Option<Plan> {
         it.1.begin_ms += it.0 * once_ms;
         faults.push(it.1);
     }
-    longer.set_faults(&faults);
+    longer.faults = faults;
     longer.check().is_ok().then_some(longer)
 }
 
 fn one_store(plan: &mut Plan) {
-    (plan.config.cluster.replicas, plan.zones) = (1, 0);
+    (plan.config.cluster.replicas, plan.config.cluster.zones) = (1, 0);
     plan.config.workload.replica_read = ReplicaRead::Leader;
-    plan.txn_options.remove(&TransactionOption::FollowerReads);
+    plan.config.workload.txn_options.remove(&TransactionOption::FollowerReads);
     fewest_stores(plan);
 }
 
@@ -108,7 +108,7 @@ pub fn half_the_clients(plan: &mut Plan) {
 }
 
 fn few_clients(plan: &mut Plan) {
-    let has_faults = plan.fault_count() > 0;
+    let has_faults = !plan.faults.is_empty();
     let workload = &mut plan.config.workload;
     if workload.concurrency > CLIENTS {
         workload.idle_clients = workload.idle_clients.min(has_faults.into());
@@ -123,19 +123,19 @@ pub fn few_keys(plan: &mut Plan) {
 }
 
 fn without_observers(plan: &mut Plan) {
-    plan.change_feed = false;
-    plan.read_paths.clear();
+    plan.config.workload.change_feed = false;
+    plan.config.workload.read_paths.clear();
 }
 
 fn without_protocol_options(plan: &mut Plan) {
-    plan.txn_options.clear();
+    plan.config.workload.txn_options.clear();
     plan.config.workload.transactions.features.clear();
 }
 
 fn plain_requests(plan: &mut Plan) {
     let workload = &mut plan.config.workload;
     (workload.transport, workload.replica_read) = Default::default();
-    (workload.transactions.read_staleness_ms, plan.boundary_values) = (0, false);
+    (workload.transactions.read_staleness_ms, plan.config.workload.boundary_values) = (0, false);
 }
 
 #[cfg(test)]
@@ -151,7 +151,7 @@ mod tests {
             assert_eq!((least.check(), calm.check()), (Ok(()), Ok(())));
             assert_eq!([cluster.stores, cluster.pds, calm.config.cluster.stores], [1, 1, 3]);
             assert!(target.settings().is_empty() && target.stress_groups().is_empty());
-            assert!(!least.is_round() && least.fault_count() + calm.fault_count() == 0);
+            assert!(!least.is_round() && least.faults.len() + calm.faults.len() == 0);
             assert_eq!(calm.config.workload.replica_read, round.config.workload.replica_read);
             assert_eq!(edited(&round, LOAD).config.workload.concurrency, CLIENTS);
         }
@@ -161,7 +161,7 @@ mod tests {
     fn a_small_standard_test_keeps_every_kind_of_operation() {
         let mut config = plan::config::Config::default();
         config.nemesis.faults = vec!["pause-two".into()];
-        let standard = Plan::draw_standard(config, true).expect("a plan");
+        let standard = plan::Request::default().plan(config).expect("a plan");
         let [least, _] = without_faults(&standard, 10_000);
         for small in [least, edited(&standard, LOAD)] {
             assert_eq!(small.config.workload.name, plan::config::WorkloadName::Register);
@@ -174,7 +174,7 @@ mod tests {
         let mut plan = some_rounds().swap_remove(0);
         assert_eq!(repeated(&plan), None);
         plan.shorten_round(10_000);
-        let (faults, longer) = (plan.faults(), repeated(&plan).expect("it is short").faults());
+        let (faults, longer) = (plan.faults.clone(), repeated(&plan).expect("it is short").faults);
         assert_eq!(longer.len() - 1, (faults.len() - 1) * 4);
         let churn: Vec<_> = longer.into_iter().filter(is_churn).collect();
         assert_eq!((churn.len(), churn[0].fault.length_ms), (1, LONG_MS));

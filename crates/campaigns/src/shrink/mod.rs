@@ -15,7 +15,6 @@ mod leaps;
 mod migrate;
 mod needed_rounds;
 mod odds;
-mod plan_hash;
 mod printing;
 mod runner;
 mod search;
@@ -69,7 +68,7 @@ pub struct Shrinking {
 /// Shrinks a plan.
 pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     let plan = args.plan.clone().on(|config| surveyed(config.clone()))?;
-    if let plan::kind::Reduction::Never(why) = plan.kind().reduction {
+    if let plan::kind::Reduction::Never(why) = plan.traits().reduction {
         return Err(CampaignError::Unsuited(why.into()));
     }
     let mut plan = consent::obtain(&plan)?;
@@ -86,10 +85,13 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     let mut runner = Runner::new(args.runs_dir.clone(), deadline)?;
     runner.earlier = earlier;
     let (journal_file, file) = (folder.join(JOURNAL), folder.join(SMALLEST_PLAN));
-    let journal = ShrinkJournal::of_plan(&journal_file, &plan, args.attempts_per_step, || {
-        let wanted = of_run.clone().zip(recorded).map(|it| Wanted::of(it.0, &plan, &it.1));
-        wanted.map_or_else(|| first_failure(&plan, &mut runner, args.attempts_per_step), Ok)
-    })?;
+    let source =
+        if run.is_dir() { run_directory::RunDirectory::at(run.into()).plan() } else { run.into() };
+    let journal =
+        ShrinkJournal::of_plan(&journal_file, &plan, &source, args.attempts_per_step, || {
+            let wanted = of_run.clone().zip(recorded).map(|it| Wanted::of(it.0, &plan, &it.1));
+            wanted.map_or_else(|| first_failure(&plan, &mut runner, args.attempts_per_step), Ok)
+        })?;
     let sought = journal.sought(of_run);
     sought.aim(&mut plan);
     printing::beginning(&plan, &journal, &journal_file, deadline);

@@ -34,7 +34,7 @@ pub fn beginning(plan: &Plan, journal: &ShrinkJournal, file: &Path, deadline: De
     let mut first = None;
     if let Some(clue) = journal.clue() {
         let seconds = f64::from(clue.at_ms) / 1e3;
-        let begun = plan.faults().into_iter().take(clue.lengths_ms.len()).enumerate().next_back();
+        let begun = plan.faults.iter().copied().take(clue.lengths_ms.len()).enumerate().next_back();
         let when = if clue.quiet_ms == 0 { "during" } else { "after" };
         let fault = begun.map(|(at, it)| format!(", {when} fault {at} ({})", it.fault.name));
         print(&format!(
@@ -101,7 +101,7 @@ pub fn result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Camp
     }
     text::result(format_args!("smallest plan: {}", shown_path(file)));
     print(&format!("it has {}", best.describe()));
-    if best.fault_count() == 0 && best.kind().has_schedule && !target.virtual_time {
+    if best.faults.is_empty() && best.traits().has_schedule && !target.virtual_time {
         print("with --fail-fast it ends at its failure, so its length is only an upper limit");
     }
     if !earlier.is_empty() {
@@ -113,7 +113,8 @@ pub fn result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Camp
         if target.virtual_time { String::new() } else { format!(" --times {}", replays(counts)) };
     next = next.step("Run the smallest plan again:", &format!("{replay}{times}"));
     let file = &folder.join(episodes::FILE);
-    if let Some(episode) = episodes::read(file, &best.config).filter(|_| best.kind().has_schedule) {
+    if let Some(episode) = episodes::read(file, &best.config).filter(|_| best.traits().has_schedule)
+    {
         let purpose = "Run a few requests that also fail, perhaps for another reason:";
         next = next.step(purpose, &format!("replay {}", episode.named_again(file)));
     }

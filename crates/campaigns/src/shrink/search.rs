@@ -89,11 +89,10 @@ impl Search<'_> {
     fn run_simulated(&mut self) -> Result<(), Stop> {
         let mut clue = self.trial.journal.clue().cloned();
         while let Some(known) = clue {
-            let (faults, passes) =
-                (self.best.fault_count(), self.trial.journal.attempts_per_step());
+            let (faults, passes) = (self.best.faults.len(), self.trial.journal.attempts_per_step());
             let mut all = guesses::in_virtual_time(&self.best, &known, passes).into_iter();
             clue = self.first_failing(&mut all)?.and_then(|it| it.clue);
-            clue = clue.filter(|_| (FEW + 1..faults).contains(&self.best.fault_count()));
+            clue = clue.filter(|_| (FEW + 1..faults).contains(&self.best.faults.len()));
         }
         self.simplify_all(&PlanPart::ALL)
     }
@@ -148,7 +147,7 @@ impl Search<'_> {
 
     /// Tries the faults that a long plan's own failure points at.
     fn narrow(&mut self, clue: Option<&Clue>) -> Result<(), Stop> {
-        let others = self.best.faults().iter().filter(|it| !it.fault.is_background()).count();
+        let others = self.best.faults.iter().filter(|it| !it.fault.is_background()).count();
         if let Some(clue) = clue.filter(|_| others > FEW) {
             self.first_failing(&mut guesses::narrower(&self.best, clue).into_iter())?;
         }
@@ -191,7 +190,7 @@ impl Search<'_> {
     /// A plan without faults that ends at its failure lasts as long as that may take. One attempt
     /// that passes then rejects a step, and a shorter plan would only fail less often.
     fn of_ample_length(&self, mut plan: Plan) -> Plan {
-        let is_calm = plan.fault_count() == 0 && plan.kind().has_schedule;
+        let is_calm = plan.faults.is_empty() && plan.traits().has_schedule;
         if let Some(time_ms) = self.trial.reference.expected_ms_max()
             && is_calm
             && self.stops_early()
@@ -204,12 +203,12 @@ impl Search<'_> {
     }
 
     fn simplify_real(&mut self) -> Result<(), Stop> {
-        if self.best.kind().has_schedule {
+        if self.best.traits().has_schedule {
             let has_load = self.leap(leaps::LOAD)?;
             let has_cluster = self.leap(leaps::CLUSTER)?;
             self.simplify(PlanPart::Faults)?;
             self.keep(self.of_ample_length(self.best.clone()))?;
-            if self.best.fault_count() == 0 {
+            if self.best.faults.is_empty() {
                 self.leap(leaps::ONE_STORE)?;
             }
             let has_options = self.leap(leaps::OPTIONS)?;
@@ -234,7 +233,7 @@ impl Search<'_> {
         }
         let mut parts = PlanPart::ALL.to_vec();
         // Fewer operations, or less time to fail in, only make a failure rarer.
-        let is_ample = self.stops_early() && self.best.fault_count() == 0;
+        let is_ample = self.stops_early() && self.best.faults.is_empty();
         parts.retain(|it| match it {
             PlanPart::Rate => false,
             PlanPart::Time | PlanPart::Tail => !is_ample,

@@ -31,7 +31,7 @@ pub struct Suspects<'a> {
 
 impl<'a> Suspects<'a> {
     pub fn new(plan: &'a Plan, clue: &'a Clue) -> Self {
-        let begun = plan.faults().into_iter().take(clue.lengths_ms.len()).collect();
+        let begun = plan.faults.iter().copied().take(clue.lengths_ms.len()).collect();
         Self { plan, clue, begun }
     }
 
@@ -46,7 +46,7 @@ impl<'a> Suspects<'a> {
     pub fn generous(&self) -> Plan {
         let at_ms = u64::from(self.clue.at_ms);
         let time_ms = self.cut().config.time_ms + at_ms.clamp(QUIET_MS_MAX / 2, QUIET_MS_MAX);
-        let mut faults = self.plan.faults();
+        let mut faults = self.plan.faults.clone();
         faults.retain(|it| it.begin_ms + TAIL_MS <= time_ms);
         self.derived(&faults, time_ms)
     }
@@ -99,7 +99,7 @@ impl<'a> Suspects<'a> {
 
     /// Keeps the distinct plans that have fewer faults, or as many in less time.
     fn smaller(&self, plans: impl IntoIterator<Item = Plan>) -> Vec<Plan> {
-        let size = |it: &Plan| (it.fault_count(), it.config.time_ms);
+        let size = |it: &Plan| (it.faults.len(), it.config.time_ms);
         let mut kept = Vec::new();
         for plan in plans {
             if size(&plan) < size(self.plan) && plan.check().is_ok() && !kept.contains(&plan) {
@@ -170,8 +170,8 @@ impl<'a> Suspects<'a> {
     fn derived(&self, schedule: &[Scheduled], time_ms: u64) -> Plan {
         let mut plan = self.plan.clone();
         plan.config.time_ms = time_ms.next_multiple_of(500).min(plan.config.time_ms);
-        if schedule != plan.faults() {
-            plan.set_faults(schedule);
+        if schedule != plan.faults {
+            plan.faults = schedule.to_vec();
             plan.name_its_faults();
         }
         plan
@@ -181,7 +181,6 @@ impl<'a> Suspects<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use nemesis::PlannedFault;
     use plan::config::Config;
 
     fn long_plan() -> Plan {
@@ -191,14 +190,14 @@ mod tests {
     }
 
     fn during(plan: &Plan, fault: usize) -> Clue {
-        let at_ms = plan.schedule[fault].begin_ms as u32 + 100;
+        let at_ms = plan.faults[fault].begin_ms as u32 + 100;
         Clue { at_ms, lengths_ms: vec![2_000; fault + 1], ..Clue::default() }
     }
 
     /// Returns the places that the faults of a derived plan have in the original.
     fn places(derived: &Plan, plan: &Plan) -> Vec<usize> {
-        let place = |it: &PlannedFault| plan.schedule.iter().position(|own| own.draw == it.draw);
-        derived.schedule.iter().filter_map(place).collect()
+        let place = |it: &Scheduled| plan.faults.iter().position(|own| own.draw == it.draw);
+        derived.faults.iter().filter_map(place).collect()
     }
 
     #[test]
@@ -209,39 +208,39 @@ mod tests {
         assert_eq!(places(&short[0], &plan), [0, 30]);
         assert_eq!(places(&short[1], &plan), [0, 12]);
         assert!(short[0].config.time_ms <= 15_000, "{}", short[0].describe());
-        assert!(short.iter().rev().skip(1).all(|it| it.schedule.len() <= FEW));
+        assert!(short.iter().rev().skip(1).all(|it| it.faults.len() <= FEW));
     }
 
     #[test]
     fn overlapping_faults_keep_their_distance() {
         let mut plan = long_plan();
-        plan.schedule[30].overlaps = true;
-        plan.schedule[30].begin_ms = plan.schedule[29].begin_ms + 300;
+        plan.faults[30].overlaps = true;
+        plan.faults[30].begin_ms = plan.faults[29].begin_ms + 300;
         let first = &Suspects::new(&plan, &during(&plan, 30)).short()[0];
         assert_eq!(places(first, &plan), [0, 29, 30]);
-        assert!(first.schedule[2].overlaps);
-        assert_eq!(first.schedule[2].begin_ms - first.schedule[1].begin_ms, 300);
+        assert!(first.faults[2].overlaps);
+        assert_eq!(first.faults[2].begin_ms - first.faults[1].begin_ms, 300);
     }
 
     #[test]
     fn one_plan_repeats_the_race_of_the_failure_and_keeps_the_repetitions_apart() {
         let config = Config { seed: 3, time_ms: 300_000, ..Config::default() };
-        let plan = Plan::draw_standard(config, true).expect("a plan");
-        let last = plan.schedule.iter().rposition(|it| it.overlaps).expect("a race");
-        let first = plan.schedule[..last].iter().rposition(|it| !it.overlaps).expect("its start");
+        let plan = plan::Request::default().plan(config).expect("a plan");
+        let last = plan.faults.iter().rposition(|it| it.overlaps).expect("a race");
+        let first = plan.faults[..last].iter().rposition(|it| !it.overlaps).expect("its start");
         let shape = |all: &[Scheduled]| -> Vec<_> {
             all.iter().map(|it| (it.fault.name, it.draw, it.overlaps)).collect()
         };
-        let expected = shape(&plan.faults()[first..=last]).repeat(RACES);
+        let expected = shape(&plan.faults[first..=last]).repeat(RACES);
         let short = Suspects::new(&plan, &during(&plan, last)).short();
-        assert!(short.iter().any(|it| shape(&it.faults()) == expected), "{expected:?}");
+        assert!(short.iter().any(|it| shape(&it.faults) == expected), "{expected:?}");
     }
 
     #[test]
     fn a_failure_before_the_first_fault_needs_none() {
         let (plan, clue) = (long_plan(), Clue { at_ms: 400, ..Clue::default() });
         let short = Suspects::new(&plan, &clue).short();
-        assert_eq!((short.len(), short[0].schedule.len(), short[0].config.time_ms), (1, 0, 3_500));
+        assert_eq!((short.len(), short[0].faults.len(), short[0].config.time_ms), (1, 0, 3_500));
     }
 
     #[test]

@@ -140,11 +140,15 @@ impl<'a> Trial<'a> {
 
     /// Returns the hash that identifies a plan after the current earlier rounds.
     pub fn hash(&self, plan: &Plan) -> Result<String, CampaignError> {
-        let own = self.journal.hash(plan)?;
+        let own = plan::hash(&self.journal.text_of(plan)?);
         if self.earlier().is_empty() {
             return Ok(own);
         }
-        let earlier = self.earlier().plans().map(Plan::to_json).collect::<Result<Vec<_>, _>>()?;
+        let earlier = self
+            .earlier()
+            .plans()
+            .map(|round| self.journal.text_of(round))
+            .collect::<Result<Vec<_>, _>>()?;
         Ok(format!("{own}+{}", plan::hash(&earlier.concat())))
     }
 
@@ -307,7 +311,7 @@ impl<'a> Trial<'a> {
         let own = (each.saturating_mul(CONFIRMING_RUNS - 1) + last).min(self.time / 3);
         // The checks that are not skipped take about as long as the start of a cluster.
         let passing = self.runner.cost(plan, !plan.execution.is_brief);
-        let is_small = plan.fault_count() <= FEW && self.reference.counts().is_some();
+        let is_small = plan.faults.len() <= FEW && self.reference.counts().is_some();
         let later_runs = if is_small { self.later_runs } else { 0 };
         own + passing.saturating_mul(later_runs).min(self.time * 2 / 5)
     }

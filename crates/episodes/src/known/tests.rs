@@ -178,7 +178,7 @@ fn each_bug_explains_all_of_the_recording_of_its_plan() {
         assert_eq!(finding.report(), Ok(reports.first().cloned()));
         assert_eq!(reports[0].crash, finding.trace.crash);
         let episode = serde_json::to_value(finding.episode()).expect("JSON");
-        assert_eq!(plan["interleave"]["episodes"][0], episode, "{}", bug.name);
+        assert_eq!(plan["kind"]["interleavings"]["episodes"][0], episode, "{}", bug.name);
     }
 }
 

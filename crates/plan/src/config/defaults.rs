@@ -5,8 +5,9 @@ use super::{
     NemesisConfig, NetworkMode, ReplicaRead, TargetConfig, TransactionConfig, WorkloadConfig,
     WorkloadName,
 };
-use crate::scenario::ScenarioName;
+use crate::{LivenessConfig, scenario::ScenarioName};
 use cluster_settings::{profile::Profile, read_mode::ReadMode};
+use std::collections::BTreeSet;
 
 /// The times of randomly scheduled faults, in milliseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,6 +53,7 @@ impl Default for ClusterShape {
             stores: 6,
             replicas: 3,
             pds: 1,
+            zones: 0,
             regions: 1,
             region_max_keys: None,
             enable_ttl: false,
@@ -81,11 +83,14 @@ impl Default for WorkloadConfig {
             client: ClientName::TikvClient,
             client_command: None,
             lie: None,
-            client_retries: false,
             atomic: AtomicMode::Off,
             replica_read: ReplicaRead::Leader,
             transport: super::Transport::Unary,
             transactions: TransactionConfig::default(),
+            txn_options: BTreeSet::new(),
+            read_paths: BTreeSet::new(),
+            change_feed: false,
+            boundary_values: false,
             prefix: String::new(),
             concurrency: 16,
             idle_clients: 4,
@@ -95,25 +100,32 @@ impl Default for WorkloadConfig {
     }
 }
 
+impl Default for NemesisConfig {
+    fn default() -> Self {
+        let times = FaultTimes::of_profile(Profile::default());
+        Self {
+            faults: vec!["pause-two".to_owned()],
+            interval_ms: times.interval_ms,
+            pause_ms_min: times.pause_ms_min,
+            pause_ms_max: times.pause_ms_max,
+            clock_drift_percent: None,
+        }
+    }
+}
+
 impl Default for Config {
     /// The test without any flags. Its seed is 0; a user's run draws one.
     fn default() -> Self {
-        let faults = vec!["pause-two".to_owned()];
-        let cluster = ClusterShape::default();
-        let times = FaultTimes::of_profile(cluster.profile);
         let workload = WorkloadConfig::default();
+        let nemesis = NemesisConfig::default();
         Self {
-            name: default_name(workload.name, &faults),
+            name: default_name(workload.name, &nemesis.faults),
             seed: 0,
             target: TargetConfig::Embedded,
-            nemesis: NemesisConfig {
-                faults,
-                interval_ms: times.interval_ms,
-                pause_ms_min: times.pause_ms_min,
-                pause_ms_max: times.pause_ms_max,
-            },
-            cluster,
+            cluster: ClusterShape::default(),
             workload,
+            nemesis,
+            liveness: LivenessConfig::default(),
             time_ms: 60_000,
         }
     }

@@ -42,11 +42,12 @@ pub use transport::Transport;
 pub use user_command::{COMMAND_FLAGS, UserCommand, hide_arguments};
 pub use workloads::{WorkloadName, WorkloadSpec};
 
-use crate::PlanError;
+use crate::{LivenessConfig, PlanError, read_paths::ReadPath};
 pub use cluster_settings::api_version::ApiVersion;
 use cluster_settings::{profile::Profile, read_mode::ReadMode};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// The longest prefix of keys, a small part of the 8 KiB that TiKV lets a key have.
 const PREFIX_BYTES_MAX: usize = 1 << 10;
@@ -73,6 +74,9 @@ pub struct Config {
     pub workload: WorkloadConfig,
     /// The faults of the nemesis.
     pub nemesis: NemesisConfig,
+    /// The liveness checks.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub liveness: LivenessConfig,
     /// The duration for which clients and nemesis run, milliseconds.
     pub time_ms: u64,
 }
@@ -88,6 +92,9 @@ pub struct ClusterShape {
     /// The number of PD members.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     pub pds: u32,
+    /// The number of zones of a cluster that the tester starts.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub zones: u32,
     /// The number of regions into which the workload's key range is split.
     pub regions: u32,
     /// The number of keys above which a region is split.
@@ -106,10 +113,10 @@ pub struct ClusterShape {
     /// The first store's port; the others use consecutive ports. 0 = choose free ones.
     pub store_port: u16,
     /// How processes connect to each other.
-    #[serde(default, skip_serializing_if = "NetworkMode::is_auto")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub network: NetworkMode,
     /// How disk faults are injected.
-    #[serde(default, skip_serializing_if = "DiskMode::is_auto")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub disk_faults: DiskMode,
     /// True if the plan's faults fill in-memory disks, set when the cluster is started.
     #[serde(skip)]
@@ -132,6 +139,10 @@ pub struct ClusterShape {
 /// Returns the name of a flag's value.
 pub fn value_name(value: &impl clap::ValueEnum) -> String {
     value.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
+}
+
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 fn one() -> u32 {
@@ -234,14 +245,6 @@ pub enum ReplicaRead {
     Former,
 }
 
-impl ReplicaRead {
-    /// Returns true if the leader alone answers.
-    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde gives a reference")]
-    fn is_leader(&self) -> bool {
-        *self == Self::Leader
-    }
-}
-
 /// How the processes that the run starts connect to each other.
 #[derive(
     Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
@@ -257,14 +260,6 @@ pub enum NetworkMode {
     Direct,
     /// Each process in its own network namespace; needs root, `ip` and `nft`
     Namespaces,
-}
-
-impl NetworkMode {
-    /// Returns true if the plan's faults decide.
-    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde gives a reference")]
-    fn is_auto(&self) -> bool {
-        *self == Self::Auto
-    }
 }
 
 /// The control groups of stores that the run starts.
@@ -295,14 +290,6 @@ pub enum DiskMode {
     Off,
 }
 
-impl DiskMode {
-    /// Returns true if the plan's faults decide.
-    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde gives a reference")]
-    fn is_auto(&self) -> bool {
-        *self == Self::Auto
-    }
-}
-
 /// The client workload.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
@@ -328,14 +315,11 @@ pub struct WorkloadConfig {
     /// The misbehaviour that a proxy injects; `None` = no proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lie: Option<Lie>,
-    /// True in older plans for the client `tikv-client-stock`; never written.
-    #[serde(default, skip_serializing)]
-    pub client_retries: bool,
     /// The mode for raw writes.
     #[serde(default)]
     pub atomic: AtomicMode,
     /// The replicas that serve reads.
-    #[serde(default, skip_serializing_if = "ReplicaRead::is_leader")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub replica_read: ReplicaRead,
     /// The gRPC transport of the direct client.
     #[serde(default, skip_serializing_if = "Transport::is_unary")]
@@ -343,6 +327,18 @@ pub struct WorkloadConfig {
     /// Transaction settings; only for transactional workloads.
     #[serde(default, skip_serializing_if = "TransactionConfig::is_default")]
     pub transactions: TransactionConfig,
+    /// The options from which transactions draw. Interleavings draw from all if none is given.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub txn_options: ::transactions::Options,
+    /// The ways of reading besides get and scan.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub read_paths: BTreeSet<ReadPath>,
+    /// True if subscribers follow the change feed.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub change_feed: bool,
+    /// True if some sizes, limits and TTLs are at their boundaries.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub boundary_values: bool,
     /// The prefix of every key.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub prefix: String,
@@ -360,7 +356,7 @@ pub struct WorkloadConfig {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct NemesisConfig {
-    /// The faults' names; empty = none.
+    /// The names that were given to `--nemesis`. The plan's own `faults` were drawn from them.
     pub faults: Vec<String>,
     /// The approximate time from one fault's end to the next one's start, milliseconds.
     pub interval_ms: u64,
@@ -368,6 +364,9 @@ pub struct NemesisConfig {
     pub pause_ms_min: u64,
     /// The longest pause, milliseconds.
     pub pause_ms_max: u64,
+    /// The largest drift that `clock-skew` draws, instead of what leases tolerate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clock_drift_percent: Option<u32>,
 }
 
 impl WorkloadConfig {
@@ -537,6 +536,7 @@ impl Config {
             ("interval-ms", nemesis.interval_ms),
             ("pause-ms-min", nemesis.pause_ms_min),
             ("pause-ms-max", nemesis.pause_ms_max),
+            ("clock-drift", nemesis.clock_drift_percent.unwrap_or(0).into()),
             ("region-max-keys", cluster.region_max_keys.unwrap_or(0)),
             ("max-txn-length", workload.transactions.length_max.into()),
             ("read-staleness-ms", workload.transactions.read_staleness_ms.into()),

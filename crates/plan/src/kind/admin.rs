@@ -1,12 +1,13 @@
 //! Runs in which clients administer the cluster.
 
-use super::{EPISODES_MAX, Interleave, Kind, RAW_SEQUENCES, interleave, saved};
+use super::{EPISODES_MAX, RAW_SEQUENCES, RunKind, Traits, interleave, saved, standard::FRUGAL};
 use crate::episodes::admin::{Fault, STEPS_MAX, Step};
 use crate::{
     Plan,
     config::{ClientName, Config, DiskMode, TargetConfig},
-    standard::FRUGAL,
 };
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 pub const NEEDS_BINARIES: &str = "--workload admin changes the settings of real servers, restarts them \
                               and deletes their data: use test --target binaries";
@@ -23,7 +24,7 @@ const SETTINGS: [&str; 5] = [
 ];
 
 /// Episodes of changes to settings, rules, schedulers and stores, with restarts and elections.
-pub const ADMIN: Kind = Kind {
+pub const ADMIN: Traits = Traits {
     flag: Some("workload admin"),
     implies: &[("stores", "2"), ("pd-count", "3"), ("nemesis", "none")],
     own_workload: Some("admin"),
@@ -32,7 +33,7 @@ pub const ADMIN: Kind = Kind {
     not_simulated: Some(NEEDS_BINARIES),
     run_name: Some("admin"),
     uses_keys: false,
-    adopt: |plan| *plan = plan.with_admin_episodes(Vec::new()),
+    requested: || RunKind::Admin(Admin::default()),
     check,
     settings: |_| [SETTINGS, FRUGAL].concat(),
     describe: |plan| interleave::describe(plan, "administration", listed(plan).len()),
@@ -42,12 +43,23 @@ pub const ADMIN: Kind = Kind {
     ..RAW_SEQUENCES
 };
 
+/// Episodes of changes to settings, rules, schedulers and stores.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Admin {
+    /// The episodes to run once each. If there are none, the seed generates them for `time-ms`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub episodes: Vec<Vec<Step>>,
+    /// True to shrink the episodes that fail, each for at most `time-ms`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub shrink: bool,
+}
+
 impl Plan {
     /// The same plan with these episodes of administration, or without any for a search.
     #[must_use]
     pub fn with_admin_episodes(&self, episodes: Vec<Vec<Step>>) -> Self {
-        let interleave = Some(Interleave { admin: Some(episodes), ..Interleave::default() });
-        Self { interleave, ..self.clone() }
+        Self { kind: RunKind::Admin(Admin { episodes, shrink: false }), ..self.clone() }
     }
 }
 
@@ -56,32 +68,30 @@ pub(crate) fn check_administered(target: &TargetConfig) -> Result<(), String> {
 }
 
 fn listed(plan: &Plan) -> &[Vec<Step>] {
-    plan.interleave.as_ref().and_then(|it| it.admin.as_deref()).unwrap_or_default()
+    if let RunKind::Admin(listed) = &plan.kind { &listed.episodes } else { &[] }
 }
 
 fn check(plan: &Plan) -> Result<(), String> {
     let Config { target, cluster, workload, nemesis, .. } = &plan.config;
     check_administered(target)?;
-    let has_others = |it: &Interleave| !it.episodes.is_empty() || !it.sequences.is_empty();
     let mut steps = listed(plan).iter().flatten();
     let unfit = match () {
-        () if !nemesis.faults.is_empty() || plan.fault_count() > 0 || plan.scenario.is_some() => {
+        () if !nemesis.faults.is_empty() || !plan.faults.is_empty() => {
             "chooses its own faults: omit --nemesis"
         }
         () if workload.client != ClientName::Direct
             || workload.lie.is_some()
             || workload.operations.is_some()
             || interleave::has_workload_flags(workload)
-            || plan.change_feed
-            || plan.boundary_values
-            || plan.interleave.as_ref().is_some_and(has_others) =>
+            || plan.config.workload.change_feed
+            || plan.config.workload.boundary_values =>
         {
             "reads and writes no keys: omit the flags of clients and their operations"
         }
         () if matches!(cluster.disk_faults, DiskMode::Fuse | DiskMode::System)
             || cluster.small_disks
             || cluster.regions != 1
-            || plan.zones > 0
+            || plan.config.cluster.zones > 0
             || plan.is_round() =>
         {
             "starts its own clusters: omit --disk-faults, --regions and --zones"
@@ -95,7 +105,9 @@ fn check(plan: &Plan) -> Result<(), String> {
             "takes at most 1000 episodes of 5000 steps"
         }
         () => {
-            return steps.try_for_each(Step::check).map_err(|it| format!("interleave.admin: {it}"));
+            return steps
+                .try_for_each(Step::check)
+                .map_err(|it| format!("kind.admin.episodes: {it}"));
         }
     };
     Err(format!("--workload admin {unfit}"))
@@ -112,7 +124,7 @@ mod tests {
         let binaries = BinariesConfig { tikv_server, pd_server, ..Default::default() };
         let mut config = Config { target: TargetConfig::Binaries(binaries), ..Config::default() };
         config.nemesis.faults.clear();
-        let request = Request { kind: Some(&ADMIN), ..Request::default() };
+        let request = Request { kind: (ADMIN.requested)(), ..Request::default() };
         request.plan(request.config(config).expect("usable")).expect("a plan")
     }
 

@@ -1,11 +1,12 @@
 //! Runs of concurrent clients, under the faults of a schedule or of a scenario.
 
-use super::{Kind, Reduction};
-use crate::{Plan, config::Config, counted};
+use super::{Reduction, RunKind, Traits};
+use crate::{Plan, config::Config};
 use nemesis::Deck;
+use text::words::counted;
 
 /// Concurrent clients under scheduled faults. The other kinds say how they differ from it.
-pub const SCHEDULE: Kind = Kind {
+pub const SCHEDULE: Traits = Traits {
     flag: None,
     implies: &[],
     own_workload: None,
@@ -27,7 +28,7 @@ pub const SCHEDULE: Kind = Kind {
     has_clients_per_region: false,
     prefers_direct_client: false,
     uses_keys: true,
-    adopt: |_| (),
+    requested: || RunKind::Workload,
     check: |_| Ok(()),
     settings: |_| Vec::new(),
     describe,
@@ -35,7 +36,7 @@ pub const SCHEDULE: Kind = Kind {
 };
 
 /// Concurrent clients under the script of a scenario.
-pub const SCENARIO: Kind = Kind {
+pub const SCENARIO: Traits = Traits {
     has_schedule: false,
     tolerates_stress: false,
     reduction: Reduction::Never("a scenario is a fixed script and cannot be shrunk"),
@@ -50,10 +51,10 @@ pub const SCENARIO: Kind = Kind {
 fn describe(plan: &Plan) -> String {
     let kinds: Vec<&str> =
         plan.planned().into_keys().filter(|it| *it != Deck::LOSE_STORE).collect();
-    let faults = match &plan.scenario {
+    let faults = match plan.scenario() {
         Some(scenario) => format!("scenario {}", scenario.name.name()),
         None if kinds.is_empty() => "no faults".into(),
-        None => format!("{} ({})", counted(plan.fault_count() as u64, "fault"), kinds.join(", ")),
+        None => format!("{} ({})", counted(plan.faults.len() as u64, "fault"), kinds.join(", ")),
     };
     with_size(plan, &faults)
 }

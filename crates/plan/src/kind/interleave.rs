@@ -1,17 +1,17 @@
 //! Runs whose transactions a scheduler interleaves.
 
-use super::{EPISODES_MAX, Kind, Reduction, SCHEDULE, saved};
-use crate::episodes::{Episode, raw::Sequence};
+use super::{EPISODES_MAX, Reduction, RunKind, SCHEDULE, Traits, saved, shrink_within_run};
+use crate::episodes::Episode;
 use crate::{
     Plan,
     config::{ClientName, Config, ReplicaRead, TransactionConfig, Transport, WorkloadConfig},
-    counted,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use text::words::counted;
 
 /// Episodes of a few transactions whose every step is scheduled.
-pub const INTERLEAVINGS: Kind = Kind {
+pub const INTERLEAVINGS: Traits = Traits {
     flag: Some("interleave"),
     implies: &[("stores", "1"), ("nemesis", "none"), ("workload", "txn-register")],
     own_workload: Some("interleavings"),
@@ -22,12 +22,12 @@ pub const INTERLEAVINGS: Kind = Kind {
     leaves_cluster_reusable: false,
     tolerates_stress: false,
     repetition: "each on a new cluster",
-    reduction: Reduction::WithinRun(|plan| plan.interleave.get_or_insert_default().shrink = true),
+    reduction: Reduction::WithinRun(shrink_within_run),
     lists_episodes: |plan| !listed(plan).is_empty(),
     allows_liveness: false,
     not_simulated: Some("interleavings need real processes and cannot be simulated"),
     run_name: Some("interleave"),
-    adopt: |plan| plan.interleave = Some(Interleave::default()),
+    requested: || RunKind::Interleavings(Interleavings::default()),
     check,
     settings: |_| SETTINGS.to_vec(),
     describe: |plan| describe(plan, "interleavings", listed(plan).len()),
@@ -48,23 +48,13 @@ const SETTINGS: [&str; 5] = [
     "gc.ratio-threshold=0.9",
 ];
 
-/// Episodes of a few transactions whose every step is scheduled, or with the workload `register`,
-/// sequences of raw calls. They replace the workload and the faults.
+/// Episodes of a few transactions whose every step is scheduled.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Interleave {
+pub struct Interleavings {
     /// The episodes to run once each. If there are none, the seed generates them for `time-ms`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub episodes: Vec<Episode>,
-    /// The raw sequences to run, instead of those that the seed generates.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub sequences: Vec<Sequence>,
-    /// Present for `--workload admin`: its episodes, or none if the seed generates them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub admin: Option<Vec<Vec<crate::episodes::admin::Step>>>,
-    /// True if a search of raw sequences keeps to API V1, instead of taking each format in turn.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub only_api_v1: bool,
     /// True to shrink the episodes that fail, each for at most `time-ms`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shrink: bool,
@@ -73,7 +63,7 @@ pub struct Interleave {
 impl Plan {
     /// Returns true if it has stored interleavings instead of generating them.
     pub fn replays_episodes(&self) -> bool {
-        self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty())
+        !listed(self).is_empty()
     }
 
     /// Returns true if one of its episodes holds a request at a failpoint.
@@ -83,24 +73,26 @@ impl Plan {
 
     /// Makes it run each of its interleavings this many times.
     pub fn repeat_episodes(&mut self, times: usize) {
-        if let Some(it) = &mut self.interleave {
-            it.episodes = vec![std::mem::take(&mut it.episodes); times].concat();
+        if let RunKind::Interleavings(Interleavings { episodes, .. }) = &mut self.kind {
+            *episodes = vec![std::mem::take(episodes); times].concat();
         }
     }
 
     /// The same plan with these episodes instead of a search.
     #[must_use]
     pub fn with_episodes(&self, episodes: Vec<Episode>) -> Self {
-        Self { interleave: Some(Interleave { episodes, ..Interleave::default() }), ..self.clone() }
+        Self {
+            kind: RunKind::Interleavings(Interleavings { episodes, shrink: false }),
+            ..self.clone()
+        }
     }
 }
 
 fn listed(plan: &Plan) -> &[Episode] {
-    plan.interleave.as_ref().map_or(&[], |it| &it.episodes)
+    if let RunKind::Interleavings(listed) = &plan.kind { &listed.episodes } else { &[] }
 }
 
 fn check(plan: &Plan) -> Result<(), String> {
-    let Some(interleave) = &plan.interleave else { return Ok(()) };
     let Config { target, workload, .. } = &plan.config;
     let unfit = match () {
         () if !target.capabilities().own_processes => {
@@ -112,12 +104,11 @@ fn check(plan: &Plan) -> Result<(), String> {
         () if !matches!(workload.client, ClientName::Direct | ClientName::Command) => {
             "needs --client direct or --client-command"
         }
-        () if !interleave.sequences.is_empty() => "needs the workload register for raw sequences",
-        () if interleave.episodes.len() > EPISODES_MAX => "takes at most 1000 episodes",
+        () if listed(plan).len() > EPISODES_MAX => "takes at most 1000 episodes",
         () => {
             check_cluster(plan)?;
-            return interleave.episodes.iter().enumerate().try_for_each(|(at, it)| {
-                it.check().map_err(|why| format!("interleave.episodes[{at}]: {why}"))
+            return listed(plan).iter().enumerate().try_for_each(|(at, it)| {
+                it.check().map_err(|why| format!("kind.interleavings.episodes[{at}]: {why}"))
             });
         }
     };
@@ -133,7 +124,7 @@ pub(super) fn has_workload_flags(workload: &WorkloadConfig) -> bool {
 pub(super) fn check_cluster(plan: &Plan) -> Result<(), String> {
     let Config { cluster, nemesis, .. } = &plan.config;
     let unfit = match () {
-        () if !nemesis.faults.is_empty() || plan.fault_count() > 0 || plan.scenario.is_some() => {
+        () if !nemesis.faults.is_empty() || !plan.faults.is_empty() => {
             "chooses its own faults: omit --nemesis"
         }
         () if cluster.replicas != cluster.stores => {

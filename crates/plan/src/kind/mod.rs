@@ -1,45 +1,67 @@
-//! The kinds of run, and what each needs and allows. Other code reads a [`Kind`]'s fields, and never
-//! asks which one it is. The crate `run` has the driver of each.
+//! The kinds of run. A [`RunKind`] has what a plan stores for its kind, and its [`Traits`] say what the
+//! kind needs and allows. Other code reads those instead of asking which kind it is. The crate `run`
+//! has the driver of each.
 
 pub(crate) mod admin;
-mod compat;
 mod concurrent;
 mod interleave;
 mod raft;
 mod raw;
+pub(crate) mod round;
+mod standard;
 #[cfg(test)]
 mod tests;
 
-pub use admin::{ADMIN, NEEDS_BINARIES as ADMIN_NEEDS_BINARIES};
+pub use admin::{ADMIN, Admin, NEEDS_BINARIES as ADMIN_NEEDS_BINARIES};
 pub use concurrent::{SCENARIO, SCHEDULE};
-pub use interleave::{INTERLEAVINGS, Interleave};
+pub use interleave::{INTERLEAVINGS, Interleavings};
 pub use raft::RAFT_FAULTS;
-pub use raw::RAW_SEQUENCES;
+pub use raw::{RAW_SEQUENCES, RawSequences};
+pub use standard::StandardTest;
 
-use crate::episodes::{Episode, raw::Sequence};
 use crate::{
     Plan, PlanError,
-    config::{Config, WorkloadName},
+    config::Config,
+    episodes::{Episode, raw::Sequence},
     raft::RaftFaults,
     scenario::ScenarioConfig,
 };
 use run_directory::RunDirectory;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 /// The most episodes in a plan.
 const EPISODES_MAX: usize = 1_000;
 
-/// The kinds that were released with this list, whose length is a part of its type.
-pub const ALL: [&Kind; 5] = [&SCHEDULE, &SCENARIO, &INTERLEAVINGS, &RAW_SEQUENCES, &RAFT_FAULTS];
-
-/// All kinds.
-pub fn all() -> impl Iterator<Item = &'static Kind> {
-    ALL.into_iter().chain([&ADMIN])
-}
+/// The traits of all kinds.
+pub const ALL: [&Traits; 6] =
+    [&SCHEDULE, &SCENARIO, &INTERLEAVINGS, &RAW_SEQUENCES, &RAFT_FAULTS, &ADMIN];
 
 /// A kind of run.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum RunKind {
+    /// Concurrent clients run the configured workload under the plan's faults.
+    #[default]
+    Workload,
+    /// The same, with the additions of the standard test.
+    StandardTest(StandardTest),
+    /// The workload runs under a script instead of listed faults.
+    Scenario(ScenarioConfig),
+    /// The workload runs under faults on Raft messages.
+    RaftFaults(RaftFaults),
+    /// A scheduler interleaves a few transactions.
+    Interleavings(Interleavings),
+    /// Sequences of raw calls and background work run on their own keys.
+    RawSequences(RawSequences),
+    /// Clients administer the cluster.
+    Admin(Admin),
+}
+
+/// What a kind of run needs and allows.
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
-pub struct Kind {
+pub struct Traits {
     /// Its flag of `test`, with any value. This also names the header field that promises its evidence.
     pub flag: Option<&'static str>,
     /// The values that its flag gives to other flags.
@@ -79,8 +101,8 @@ pub struct Kind {
     pub(crate) prefers_direct_client: bool,
     /// False if it reads and writes no keys, and so tests no client.
     pub(crate) uses_keys: bool,
-    /// Makes a drawn plan one of this kind.
-    pub(crate) adopt: fn(&mut Plan),
+    /// Returns the kind as its flag asks for it, without stored episodes.
+    pub requested: fn() -> RunKind,
     /// Says why a plan does not fit it.
     pub(crate) check: fn(&Plan) -> Result<(), String>,
     /// The settings of TiKV that it needs.
@@ -91,17 +113,6 @@ pub struct Kind {
 }
 
 type Found = Result<Option<Plan>, PlanError>;
-
-/// What a plan has for the driver of its kind.
-#[derive(Debug, Clone, Copy)]
-pub enum Contents<'a> {
-    Schedule,
-    Scenario(&'a ScenarioConfig),
-    Interleavings(&'a Interleave),
-    RawSequences(&'a Interleave),
-    RaftFaults(&'a RaftFaults),
-    Admin(&'a Interleave),
-}
 
 /// How a failing plan becomes smaller.
 #[derive(Debug, Clone, Copy)]
@@ -116,7 +127,7 @@ pub enum Reduction {
     WithinRun(fn(&mut Plan)),
 }
 
-impl Kind {
+impl Traits {
     /// Returns true if concurrent clients run the configured workload, which observers can follow.
     pub fn runs_workload(&self) -> bool {
         self.own_workload.is_none()
@@ -124,39 +135,41 @@ impl Kind {
 }
 
 impl Plan {
-    /// Its kind of run. If it has the fields of several, the check of this one rejects it.
-    pub fn kind(&self) -> &'static Kind {
-        match self.contents() {
-            Contents::Schedule => &SCHEDULE,
-            Contents::Scenario(_) => &SCENARIO,
-            Contents::Interleavings(_) => &INTERLEAVINGS,
-            Contents::RawSequences(_) => &RAW_SEQUENCES,
-            Contents::RaftFaults(_) => &RAFT_FAULTS,
-            Contents::Admin(_) => &ADMIN,
+    /// What its kind of run needs and allows.
+    pub fn traits(&self) -> &'static Traits {
+        match self.kind {
+            RunKind::Workload | RunKind::StandardTest(_) => &SCHEDULE,
+            RunKind::Scenario(_) => &SCENARIO,
+            RunKind::RaftFaults(_) => &RAFT_FAULTS,
+            RunKind::Interleavings(_) => &INTERLEAVINGS,
+            RunKind::RawSequences(_) => &RAW_SEQUENCES,
+            RunKind::Admin(_) => &ADMIN,
         }
+    }
+
+    /// Its scenario, if it runs one.
+    pub fn scenario(&self) -> Option<&ScenarioConfig> {
+        if let RunKind::Scenario(scenario) = &self.kind { Some(scenario) } else { None }
     }
 
     /// A plan of the size that each of its findings is saved in.
     #[must_use]
     pub fn with_one_episode(&self) -> Self {
-        match self.contents() {
-            Contents::RawSequences(_) => self.with_sequences(vec![Sequence::default()]),
-            Contents::Admin(_) => self.with_admin_episodes(vec![Vec::new()]),
+        match self.kind {
+            RunKind::RawSequences(_) => self.with_sequences(vec![Sequence::default()]),
+            RunKind::Admin(_) => self.with_admin_episodes(vec![Vec::new()]),
             _ => self.with_episodes(vec![Episode::default()]),
         }
     }
+}
 
-    pub fn contents(&self) -> Contents<'_> {
-        match (&self.raft_faults, &self.interleave, &self.scenario) {
-            (Some(it), ..) => Contents::RaftFaults(it),
-            (_, Some(it), _) if it.admin.is_some() => Contents::Admin(it),
-            (_, Some(it), _) if self.config.workload.name == WorkloadName::Register => {
-                Contents::RawSequences(it)
-            }
-            (_, Some(it), _) => Contents::Interleavings(it),
-            (.., Some(it)) => Contents::Scenario(it),
-            _ => Contents::Schedule,
-        }
+/// Makes a plan shrink the episodes that it lists.
+fn shrink_within_run(plan: &mut Plan) {
+    if let RunKind::Interleavings(Interleavings { shrink, .. })
+    | RunKind::RawSequences(RawSequences { shrink, .. })
+    | RunKind::Admin(Admin { shrink, .. }) = &mut plan.kind
+    {
+        *shrink = true;
     }
 }
 

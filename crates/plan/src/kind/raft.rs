@@ -1,12 +1,11 @@
 //! Runs with faults on Raft messages.
 
-use super::{EPISODES_MAX, Found, Kind, Reduction, SCHEDULE, concurrent, saved};
+use super::{EPISODES_MAX, Found, Reduction, RunKind, SCHEDULE, Traits, concurrent, saved};
 use crate::episodes::fewer_steps;
 use crate::{
     Plan, PlanError,
     config::{Config, NetworkMode, WorkloadName},
-    counted,
-    limits::AtMost,
+    file::limits::AtMost,
     raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep},
     stress::{Need, is_set_by_user},
 };
@@ -16,9 +15,10 @@ use run_directory::{
 };
 use serde::Deserialize;
 use std::io::{BufReader, Read};
+use text::words::counted;
 
 /// Concurrent clients on key ranges that each run episodes of faults on Raft messages.
-pub const RAFT_FAULTS: Kind = Kind {
+pub const RAFT_FAULTS: Traits = Traits {
     flag: Some("raft-faults"),
     implies: &[("stores", "4"), ("regions", "12"), ("nemesis", "none"), ("workload", "register")],
     has_schedule: false,
@@ -28,7 +28,7 @@ pub const RAFT_FAULTS: Kind = Kind {
         fewer_steps(listed(plan)).into_iter().map(|it| plan.with_raft_episodes(it)).collect()
     }),
     lists_episodes: |plan| {
-        plan.raft_faults.iter().any(|it| RaftFaults { stalls: true, ..it.clone() } != search())
+        plan.raft_faults().is_some_and(|it| RaftFaults { stalls: true, ..it.clone() } != search())
     },
     is_destructive: true,
     needs_proxy: true,
@@ -37,7 +37,7 @@ pub const RAFT_FAULTS: Kind = Kind {
     run_name: Some("raft-faults"),
     has_clients_per_region: true,
     prefers_direct_client: true,
-    adopt: |plan| plan.raft_faults = Some(search()),
+    requested: || RunKind::RaftFaults(search()),
     check,
     settings,
     describe,
@@ -108,24 +108,31 @@ fn episodes_of_anomaly(run: &RunDirectory) -> Result<Vec<Vec<RaftStep>>, PlanErr
 }
 
 impl Plan {
+    pub(crate) fn raft_faults(&self) -> Option<&RaftFaults> {
+        if let RunKind::RaftFaults(faults) = &self.kind { Some(faults) } else { None }
+    }
+
     /// Returns true if its schedule or its Raft episodes may stall this pool.
     pub fn may_stall(&self, pool: crate::Pool) -> bool {
         let names_it =
             |it: &RaftStep| matches!(it, RaftStep::Stall(name, ..) if name == pool.name());
-        self.raft_faults.as_ref().is_some_and(|it| {
+        self.raft_faults().is_some_and(|it| {
             it.stalls && it.episodes.is_empty() || it.episodes.iter().flatten().any(names_it)
         }) || self.has_fault(|it| [None, Some(pool)].map(crate::Verb::Stall).contains(&it.action))
     }
 
     /// Returns true for a Raft search without stalls, which no flags give.
     pub(crate) fn searches_without_stalls(&self) -> bool {
-        self.raft_faults.as_ref().is_some_and(|it| !it.stalls)
+        self.raft_faults().is_some_and(|it| !it.stalls)
     }
 
     /// The same plan with these episodes of Raft faults instead of a search.
     #[must_use]
     pub fn with_raft_episodes(&self, episodes: Vec<Vec<RaftStep>>) -> Self {
-        Self { raft_faults: Some(RaftFaults { episodes, ..RaftFaults::default() }), ..self.clone() }
+        Self {
+            kind: RunKind::RaftFaults(RaftFaults { episodes, ..RaftFaults::default() }),
+            ..self.clone()
+        }
     }
 }
 
@@ -135,7 +142,7 @@ fn search() -> RaftFaults {
 }
 
 fn listed(plan: &Plan) -> &[Vec<RaftStep>] {
-    plan.raft_faults.as_ref().map_or(&[], |it| &it.episodes)
+    plan.raft_faults().map_or(&[], |it| &it.episodes)
 }
 
 fn found(plan: &Plan, run: &RunDirectory) -> Found {
@@ -165,10 +172,10 @@ fn describe(plan: &Plan) -> String {
 
 fn check(plan: &Plan) -> Result<(), String> {
     use WorkloadName::{Bank, Counter, Set};
-    let Some(faults) = &plan.raft_faults else { return Ok(()) };
+    let Some(faults) = plan.raft_faults() else { return Ok(()) };
     let episodes: Vec<_> = faults.episodes.iter().chain(&faults.corpus).collect();
     let Config { target, cluster, workload, nemesis, .. } = &plan.config;
-    let has_faults = !nemesis.faults.is_empty() || plan.fault_count() > 0;
+    let has_faults = !nemesis.faults.is_empty() || !plan.faults.is_empty();
     let why = match () {
         () if !target.capabilities().own_processes => {
             "needs a proxy between the stores: use --target binaries or embedded"
@@ -176,9 +183,7 @@ fn check(plan: &Plan) -> Result<(), String> {
         () if !matches!(cluster.network, NetworkMode::Auto | NetworkMode::Proxy) => {
             "needs a proxy between the stores: omit --network"
         }
-        () if has_faults || plan.scenario.is_some() || plan.interleave.is_some() => {
-            "chooses its own faults: omit --nemesis and --interleave"
-        }
+        () if has_faults => "chooses its own faults: omit --nemesis",
         () if cluster.replicas < 3 => "needs at least 3 replicas",
         () if matches!(workload.name, Bank | Counter | Set) => {
             "gives each range its own clients: use the workload register, ycsb-a, txn-register, append or table"

@@ -1,14 +1,16 @@
 //! Runs of generated sequences of raw calls.
 
-use super::{EPISODES_MAX, INTERLEAVINGS, Interleave, Kind, interleave, saved};
+use super::{EPISODES_MAX, INTERLEAVINGS, RunKind, Traits, interleave, saved};
 use crate::episodes::raw::{Format, Sequence, Setup, Step};
 use crate::{
     Plan,
-    config::{ApiVersion, ClientName, ClusterShape, Config, DiskMode, WorkloadName},
+    config::{ApiVersion, ClientName, ClusterShape, Config, DiskMode, WorkloadName, is_default},
 };
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 /// Sequences of raw calls and background work, each on its own keys.
-pub const RAW_SEQUENCES: Kind = Kind {
+pub const RAW_SEQUENCES: Traits = Traits {
     own_workload: Some("raw-sequences"),
     schedules_transactions: false,
     records_operations: false,
@@ -17,6 +19,7 @@ pub const RAW_SEQUENCES: Kind = Kind {
     not_simulated: Some("raw sequences need real processes and cannot be simulated"),
     run_name: Some("raw-sequences"),
     prefers_direct_client: true,
+    requested: || RunKind::RawSequences(RawSequences::default()),
     check,
     settings: |_| SETTINGS.to_vec(),
     describe: |plan| interleave::describe(plan, "raw sequences", listed(plan).len()),
@@ -33,6 +36,21 @@ const SETTINGS: [&str; 3] = [
     "resolved-ts.advance-ts-interval=20s",
 ];
 
+/// Sequences of raw calls and background work. They need the workload `register`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct RawSequences {
+    /// The sequences to run once each. If there are none, the seed generates them for `time-ms`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub sequences: Vec<Sequence>,
+    /// True if a search keeps to API V1, instead of taking each format in turn.
+    #[serde(skip_serializing_if = "is_default")]
+    pub only_api_v1: bool,
+    /// True to shrink the sequences that fail, each for at most `time-ms`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub shrink: bool,
+}
+
 impl Plan {
     /// The same plan with these raw sequences instead of a search.
     #[must_use]
@@ -41,13 +59,16 @@ impl Plan {
         if let Some(first) = sequences.first() {
             set_format(&mut plan.config.cluster, first.setup.format);
         }
-        Self { interleave: Some(Interleave { sequences, ..Interleave::default() }), ..plan }
+        Self {
+            kind: RunKind::RawSequences(RawSequences { sequences, ..RawSequences::default() }),
+            ..plan
+        }
     }
 
     /// Makes it run each raw sequence this many times if a call races with one of its requests.
     /// Their overlap at the client does not prove that they met in the store.
     pub fn repeat_races(&mut self, times: usize) {
-        if let Some(raw) = &mut self.interleave {
+        if let RunKind::RawSequences(raw) = &mut self.kind {
             for sequence in std::mem::take(&mut raw.sequences) {
                 let races =
                     sequence.steps.iter().any(|it| it.during.is_some() && !it.verb.is_shared());
@@ -67,13 +88,7 @@ impl Plan {
     }
 
     pub(crate) fn requires_api_v1(&self) -> bool {
-        self.interleave.as_ref().is_some_and(|it| it.only_api_v1)
-    }
-
-    /// Keeps a search of raw sequences to API V1, which is also the default of its configuration.
-    pub(crate) fn require_api_v1(&mut self) {
-        let is_raw = self.config.workload.name == WorkloadName::Register;
-        self.interleave.iter_mut().for_each(|it| it.only_api_v1 = is_raw);
+        matches!(self.kind, RunKind::RawSequences(RawSequences { only_api_v1: true, .. }))
     }
 
     /// The configuration of the cluster for a raw sequence. The user's settings win.
@@ -93,7 +108,7 @@ fn set_format(cluster: &mut ClusterShape, format: Format) {
 }
 
 fn listed(plan: &Plan) -> &[Sequence] {
-    plan.interleave.as_ref().map_or(&[], |it| &it.sequences)
+    if let RunKind::RawSequences(listed) = &plan.kind { &listed.sequences } else { &[] }
 }
 
 fn check(plan: &Plan) -> Result<(), String> {
@@ -111,19 +126,17 @@ fn check(plan: &Plan) -> Result<(), String> {
         () if workload.operations.is_some()
             || workload.atomic != workload.name.atomic()
             || interleave::has_workload_flags(workload)
-            || plan.change_feed =>
+            || plan.config.workload.change_feed =>
         {
             "generates its own calls and GC: omit flags such as --operations, --atomic and --gc"
         }
         () if matches!(cluster.disk_faults, DiskMode::Fuse | DiskMode::System)
             || cluster.small_disks
-            || plan.zones > 0 =>
+            || plan.config.cluster.zones > 0 =>
         {
             "starts its own clusters: omit --disk-faults and --zones"
         }
-        () if plan.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty()) => {
-            "runs sequences, and not the episodes of transactions"
-        }
+        () if workload.name != WorkloadName::Register => "needs that workload in config.workload",
         () if let Some(step) = unsupported => &format!(
             "needs --target binaries for this plan's {}",
             step.cf.map_or(step.verb.name(), |_| "column family")
@@ -132,7 +145,7 @@ fn check(plan: &Plan) -> Result<(), String> {
         () => {
             interleave::check_cluster(plan)?;
             return listed(plan).iter().enumerate().try_for_each(|(at, it)| {
-                it.check().map_err(|why| format!("interleave.sequences[{at}]: {why}"))
+                it.check().map_err(|why| format!("kind.raw-sequences.sequences[{at}]: {why}"))
             });
         }
     };

@@ -7,8 +7,10 @@ fn requested(request: &Request) -> Result<Plan, PlanError> {
     request.plan(request.config(config)?)
 }
 
-fn of(kind: &'static Kind) -> Request {
-    Request { kind: Some(kind), workload: Some(WorkloadName::TxnRegister), ..Request::default() }
+fn of(kind: &'static Traits) -> Request {
+    let mut request = Request { kind: (kind.requested)(), ..Request::default() };
+    request.given.set("workload", WorkloadName::TxnRegister);
+    request
 }
 
 #[test]
@@ -18,7 +20,7 @@ fn a_kind_with_a_flag_keeps_it_in_its_file_its_name_and_its_command() {
     {
         let drawn = requested(&of(kind)).expect(flag);
         let plan = Plan::parse(&drawn.to_json().expect("JSON")).expect(flag);
-        assert_eq!((plan.kind().flag, &*plan.config.name), (Some(flag), flag));
+        assert_eq!((plan.traits().flag, &*plan.config.name), (Some(flag), flag));
         assert!(plan.command_line().expect(flag).ends_with(&format!(" --{flag}")));
         assert!(!(kind.lists_episodes)(&plan));
         let simulated = requested(&Request { simulate: true, ..of(kind) });
@@ -31,25 +33,21 @@ fn given_values_override_the_defaults_of_a_kind_and_those_the_built_in_ones() {
     let keys = |request| requested(&request).expect("a plan").config.workload.keys;
     assert_eq!(keys(of(&SCHEDULE)), WorkloadName::TxnRegister.default_keys());
     assert_eq!(keys(of(&RAFT_FAULTS)), 16);
-    assert_eq!(keys(Request { keys: Some(7), ..of(&RAFT_FAULTS) }), 7);
+    let mut seven = of(&RAFT_FAULTS);
+    seven.given.set("keys", 7);
+    assert_eq!(keys(seven), 7);
 }
 
 #[test]
 fn only_a_raft_search_that_asks_for_stalls_has_them() {
     let new = requested(&of(&RAFT_FAULTS)).expect("a plan");
     let mut stored = serde_json::json!(new);
-    stored["raft-faults"] = serde_json::json!({});
+    stored["kind"]["raft-faults"] = serde_json::json!({});
     let old = Plan::parse(stored.to_string().as_bytes()).expect("a plan");
     for (plan, stalls, command) in [(new, true, " test "), (old, false, " replay ")] {
         assert!(plan.repeated_by("plan.json".as_ref()).expect("a command").contains(command));
-        assert_eq!(plan.raft_faults.map(|it| it.stalls), Some(stalls));
+        assert_eq!(plan.raft_faults().map(|it| it.stalls), Some(stalls));
     }
-}
-
-#[test]
-fn a_plan_of_two_kinds_is_rejected() {
-    let plan = requested(&of(&INTERLEAVINGS)).expect("a plan").with_raft_episodes(Vec::new());
-    assert!(plan.check().expect_err("two kinds").contains("omit --nemesis and --interleave"));
 }
 
 #[test]
@@ -57,12 +55,12 @@ fn raft_episodes_shrink_to_the_steps_that_a_failure_needs() {
     use RaftStep::{Heal, Idle, Split};
     use proptest::strategy::ValueTree;
     let plan = requested(&of(&RAFT_FAULTS)).expect("a plan");
-    let Reduction::OfEpisodes(smaller) = plan.kind().reduction else { panic!() };
+    let Reduction::OfEpisodes(smaller) = plan.traits().reduction else { panic!() };
     let large = plan.with_raft_episodes(vec![vec![Heal], vec![Idle, Split, Heal], vec![Idle]]);
     let mut tree = crate::episodes::Shrinker::new(large, smaller);
     let mut has_more = tree.simplify();
     while has_more {
-        let steps = tree.current().raft_faults.expect("episodes").episodes.concat();
+        let steps = tree.current().raft_faults().expect("episodes").episodes.concat();
         has_more = if steps.contains(&Split) { tree.simplify() } else { tree.complicate() };
     }
     assert_eq!(tree.current(), plan.with_raft_episodes(vec![vec![Split]]));

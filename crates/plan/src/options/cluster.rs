@@ -36,7 +36,8 @@ pub(super) const OPTIONS: &[Declaration] = &[
         ..field!("--region-max-keys", config.cluster.region_max_keys, goal::splits)
             .not_searched("the fault split makes the same splits at planned times")
     },
-    field!("--zones", zones, goal::traffic).not_searched("only aimed faults use them"),
+    field!("--zones", config.cluster.zones, goal::traffic)
+        .not_searched("only aimed faults use them"),
     Declaration {
         printed: |plan| Printed::always_if(plan.requires_api_v1()),
         ..field!("--api-version", config.cluster.api_version, goal::traffic)
@@ -68,7 +69,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
             let is_unused = plan.config.cluster.disk_faults != DiskMode::Off
                 && !plan.has_fault(|it| it.family() == Family::Disk)
                 // Its episodes fill and slow down the disks.
-                && plan.raft_faults.is_none();
+                && plan.raft_faults().is_none();
             in_simulation(plan).or(because(
                 is_unused,
                 "it only prepares the disks, and no disk fault is scheduled",
@@ -96,7 +97,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
 
 fn replicas(plan: &Plan) -> Option<Value> {
     let stores = plan.config.cluster.stores;
-    when(!plan.kind().runs_workload(), stores)
+    when(!plan.traits().runs_workload(), stores)
         .or(when(plan.is_standard_test(), ClusterShape::default().replicas.min(stores)))
 }
 

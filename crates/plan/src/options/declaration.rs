@@ -4,7 +4,7 @@
 
 use super::{Evidence, Goal, goal};
 use crate::{
-    Plan, PlanError,
+    Plan, PlanError, RunKind,
     config::{Config, shell_word},
     scenario::{ScenarioConfig, ScenarioName},
 };
@@ -14,7 +14,7 @@ use std::sync::LazyLock;
 
 /// A plan in which each field has its built-in default.
 pub(super) static BUILT_IN: LazyLock<Plan> = LazyLock::new(|| Plan {
-    scenario: Some(ScenarioConfig::of(ScenarioName::OneStore)),
+    kind: RunKind::Scenario(ScenarioConfig::of(ScenarioName::OneStore)),
     ..Plan::blank(Config::default())
 });
 
@@ -126,9 +126,9 @@ impl Declaration {
         Self { not_searched: Some(reason), ..self }
     }
 
-    /// Returns true if its field is in [`Config`], which is final before the faults are drawn.
-    pub fn is_in_config(&self) -> bool {
-        self.place.starts_with("config.")
+    /// The path of its field in `plan.json`.
+    pub fn path(&self) -> String {
+        self.place.replace('_', "-")
     }
 
     /// The flag without its dashes.
@@ -138,7 +138,7 @@ impl Declaration {
 
     /// Returns true if its value differs from the default that the plan's other options give it.
     pub fn is_set(&self, plan: &Plan) -> bool {
-        let implied = || plan.kind().implies.iter().find(|it| it.0 == self.name());
+        let implied = || plan.traits().implies.iter().find(|it| it.0 == self.name());
         let default = plan
             .standard()
             .and_then(|_| (self.standard_default)(plan))

@@ -33,7 +33,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
         // Under service bounds all faults have the longest length.
         printed: |plan| {
             let default_fits = usual(plan).pause_ms_min <= plan.config.nemesis.pause_ms_max;
-            Printed::never_if(plan.liveness.has_service_bounds() && default_fits)
+            Printed::never_if(plan.config.liveness.has_service_bounds() && default_fits)
         },
         ..field!("--pause-ms-min", config.nemesis.pause_ms_min, goal::none)
     },
@@ -48,7 +48,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
             let skews = plan.has_fault(|it| matches!(it.action, Verb::ClockSkew { .. }));
             because(!skews, "no clock-skew is scheduled")
         },
-        ..field!("--clock-drift", clock_drift_percent, goal::none)
+        ..field!("--clock-drift", config.nemesis.clock_drift_percent, goal::none)
             .not_searched("more drift than leases tolerate fails a correct cluster")
     },
 ];
@@ -58,8 +58,8 @@ fn usual(plan: &Plan) -> FaultTimes {
 }
 
 fn without_schedule(plan: &Plan) -> Option<String> {
-    let is_calm = plan.config.nemesis.faults.is_empty() && plan.fault_count() == 0;
-    because(is_calm && plan.scenario.is_none(), NO_FAULT)
+    let is_calm = plan.config.nemesis.faults.is_empty() && plan.faults.is_empty();
+    because(is_calm && plan.scenario().is_none(), NO_FAULT)
 }
 
 fn without_lengths(plan: &Plan) -> Option<String> {
@@ -74,8 +74,8 @@ fn without_lengths(plan: &Plan) -> Option<String> {
         )
     };
     // Under service bounds, the length is also the time for which a fault's effect is measured.
-    let is_used = plan.scenario.is_some()
-        || plan.liveness.has_service_bounds()
+    let is_used = plan.scenario().is_some()
+        || plan.config.liveness.has_service_bounds()
         || plan.has_fault(|fault| has_length(&fault.action))
         || plan.requested_faults().iter().any(|(spec, _)| has_length(&spec.fault.action));
     without_schedule(plan).or_else(|| because(!is_used, "none of these faults has a length"))
@@ -84,7 +84,7 @@ fn without_lengths(plan: &Plan) -> Option<String> {
 /// Without its flag, a time follows the run's length under service bounds, and the servers' timers
 /// on real TiKV. A plan from a file does not say whether it had the flag.
 fn if_pinned(plan: &Plan, is_free: bool) -> Printed {
-    let is_paced = plan.config.target.capabilities().real_tikv && plan.fault_count() > 0;
+    let is_paced = plan.config.target.capabilities().real_tikv && !plan.faults.is_empty();
     let is_pinned = !is_free && plan.execution != Execution::default();
-    Printed::always_if(plan.liveness.has_service_bounds() || is_paced && is_pinned)
+    Printed::always_if(plan.config.liveness.has_service_bounds() || is_paced && is_pinned)
 }

@@ -46,7 +46,7 @@ impl Given {
     /// Returns a configuration with these values, and the others unchanged.
     pub fn applied_to(&self, config: Config) -> Result<Config, PlanError> {
         let mut plan = Plan::blank(config);
-        fill(&mut plan, |it, _| self.0.get(it.name()).cloned())?;
+        self.write(&mut plan)?;
         Ok(plan.config)
     }
 
@@ -58,11 +58,9 @@ impl Given {
         self.0.get(name).map(|it| typed(name, it)).transpose()
     }
 
-    pub(crate) fn write_outside_config(&self, plan: &mut Plan) -> Result<(), PlanError> {
-        fill(plan, |it, _| self.0.get(it.name()).cloned().filter(|_| !it.is_in_config()))?;
-        fill(plan, |it, plan| {
-            (it.default)(plan).filter(|_| !it.is_in_config() && !self.has(it.name()))
-        })
+    /// Writes these values into a plan, whose kind decides what `all` stands for in a list.
+    pub(crate) fn write(&self, plan: &mut Plan) -> Result<(), PlanError> {
+        fill(plan, |option, _| self.0.get(option.name()).cloned())
     }
 
     /// Gives the other options their defaults.

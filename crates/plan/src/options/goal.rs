@@ -93,7 +93,7 @@ pub(super) fn counted(option: &Declaration, plan: &Plan) -> Vec<Goal> {
 /// For an option that makes regions split.
 pub(super) fn splits(option: &Declaration, plan: &Plan) -> Vec<Goal> {
     let are_counted =
-        plan.config.target.capabilities().has_dedicated_tikv() && plan.kind().runs_workload();
+        plan.config.target.capabilities().has_dedicated_tikv() && plan.traits().runs_workload();
     let shown_by =
         if are_counted { Evidence::Activity("splits".into()) } else { Evidence::Traffic };
     option.goal(plan, shown_by).only_if(option.is_set(plan))

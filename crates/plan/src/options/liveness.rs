@@ -13,38 +13,39 @@ use nemesis::Who;
 
 pub(super) const OPTIONS: &[Declaration] = &[
     // The checks add their own goals.
-    Declaration { form: Form::OnOrOff, ..field!("--liveness", liveness.checks, goal::none) },
+    Declaration { form: Form::OnOrOff, ..field!("--liveness", config.liveness.checks, goal::none) },
     Declaration {
         moot: |plan| {
             without_faults(plan)
                 .or_else(|| because(spares_leaders(plan), "the faults hit only followers"))
-                .or_else(|| beyond_the_run(plan, plan.liveness.failover_max_ms?))
+                .or_else(|| beyond_the_run(plan, plan.config.liveness.failover_max_ms?))
         },
         form: Form::Time,
-        ..field!("--failover-max", liveness.failover_max_ms, bound)
+        ..field!("--failover-max", config.liveness.failover_max_ms, bound)
             .not_searched("only the user may replace the bound that the timers give")
     },
     Declaration {
         form: Form::Unit("%"),
-        ..field!("--throughput-min", liveness.throughput_min_percent, bound)
+        ..field!("--throughput-min", config.liveness.throughput_min_percent, bound)
             .not_searched("the user's own criterion")
     },
     Declaration {
         moot: |plan| {
-            without_faults(plan).or_else(|| beyond_the_run(plan, plan.liveness.p99_max_ms?))
+            without_faults(plan).or_else(|| beyond_the_run(plan, plan.config.liveness.p99_max_ms?))
         },
         form: Form::Unit("ms"),
-        ..field!("--p99-max", liveness.p99_max_ms, bound).not_searched("the user's own criterion")
+        ..field!("--p99-max", config.liveness.p99_max_ms, bound)
+            .not_searched("the user's own criterion")
     },
     Declaration {
         form: Form::Time,
-        ..field!("--recovery-max", liveness.recovery_max_ms, bound)
+        ..field!("--recovery-max", config.liveness.recovery_max_ms, bound)
             .not_searched("the user's own criterion")
     },
-    field!("--idle-regions", liveness.idle_regions, goal::traffic),
+    field!("--idle-regions", config.liveness.idle_regions, goal::traffic),
     Declaration {
         moot: |plan| in_simulation(plan).or(without_faults(plan)),
-        ..field!("--keep-operators", liveness.keep_operators, goal::none)
+        ..field!("--keep-operators", config.liveness.keep_operators, goal::none)
     },
 ];
 
@@ -54,11 +55,11 @@ fn bound(option: &Declaration, plan: &Plan) -> Vec<Goal> {
 }
 
 fn without_faults(plan: &Plan) -> Option<String> {
-    because(plan.kind().has_schedule && plan.fault_count() == 0 && !plan.loses_store(), NO_FAULT)
+    because(plan.traits().has_schedule && plan.faults.is_empty() && !plan.loses_store(), NO_FAULT)
 }
 
 fn spares_leaders(plan: &Plan) -> bool {
-    plan.kind().has_schedule
+    plan.traits().has_schedule
         && plan.config.cluster.regions == 1
         && !plan.loses_store()
         && !plan.has_fault(|it| it.ends().any(|who| who != Who::Follower))

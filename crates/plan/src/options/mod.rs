@@ -5,7 +5,6 @@
 //! goals from the declarations, `given` fills a plan from them, and `untested` finds what to refuse.
 
 mod cluster;
-mod compat;
 mod declaration;
 mod faults;
 mod given;
@@ -54,14 +53,23 @@ pub fn built_in(flag: &str) -> Option<&'static str> {
 
 /// Returns the places in `plan.json` of the options that no search varies, as JSON pointers.
 pub fn not_searched() -> impl Iterator<Item = String> {
-    let places = all().filter(|it| it.not_searched.is_some()).map(|it| it.place);
-    places.map(|it| format!("/{}", it.replace('.', "/").replace('_', "-")))
+    let options = all().filter(|option| option.not_searched.is_some());
+    options.map(|option| format!("/{}", option.path().replace('.', "/")))
+}
+
+/// Returns the path in `plan.json` of the option that a message names by its flag or its field.
+pub(crate) fn place_of(flag: &str) -> Option<String> {
+    let field = format!(".{}", flag.strip_prefix("--")?);
+    let mut stored = all().filter(|option| !option.place.is_empty());
+    let by_flag = all().find(|option| option.flag == flag);
+    let option = by_flag.or_else(|| stored.find(|option| option.path().ends_with(&field)))?;
+    (!option.place.is_empty()).then(|| option.path())
 }
 
 impl Plan {
     /// The command that repeats the plan, without flags that are at their defaults or cannot matter.
     pub fn command_line(&self) -> Result<String, PlanError> {
-        let command = match &self.scenario {
+        let command = match self.scenario() {
             Some(scenario) => &format!("scenario {}", scenario.name.name()),
             None => command_of(&self.config),
         };
@@ -103,7 +111,7 @@ impl Plan {
     /// Each fault, kind of operation, read path, bound and setting that the plan asks for.
     pub fn goals(&self) -> Vec<Goal> {
         // Stored episodes use only a part of what their search was asked for.
-        let is_strict = self.strict && !(self.kind().lists_episodes)(self);
+        let is_strict = self.strict && !(self.traits().lists_episodes)(self);
         let mut goals: Vec<Goal> = Vec::new();
         for mut goal in all().flat_map(|it| it.goals_of(self)) {
             goal.required &= is_strict;

@@ -69,10 +69,11 @@ impl Plan {
 }
 
 pub(super) fn goals(plan: &Plan) -> Vec<Goal> {
-    let (schedule, mut others, mut all) = (plan.faults(), plan.planned(), Vec::new());
+    let (schedule, mut others, mut all) = (&plan.faults, plan.planned(), Vec::new());
+    let names = &plan.config.nemesis.faults;
     for (spec, is_named) in plan.requested_faults() {
-        let recorded = spec.fault.recorded_name();
-        let alike = (0..).zip(&schedule).filter(|it| it.1.fault.recorded_name() == recorded);
+        let recorded = spec.fault.recorded_name(names);
+        let alike = (0..).zip(schedule).filter(|it| it.1.fault.recorded_name(names) == recorded);
         let (own, namesakes): (Vec<_>, Vec<_>) = alike.partition(|it| it.1.fault.name == spec.name);
         let why = is_named.then(|| plan.why_unscheduled(&spec)).flatten();
         // The name of the standard test stands for all its pauses, of which the last may be dropped.

@@ -50,12 +50,14 @@ pub(super) const OPTIONS: &[Declaration] = &[
 pub(super) const KINDS: &[Declaration] = &[
     Declaration {
         goals: own_check,
-        ..Declaration::read_by("--interleave", |plan| json!(plan.kind().flag == Some("interleave")))
+        ..Declaration::read_by("--interleave", |plan| {
+            json!(plan.traits().flag == Some("interleave"))
+        })
     },
     Declaration {
         goals: own_check,
         ..Declaration::read_by("--raft-faults", |plan| {
-            json!(plan.kind().flag == Some("raft-faults"))
+            json!(plan.traits().flag == Some("raft-faults"))
         })
     },
 ];
@@ -86,21 +88,21 @@ pub(super) const SCENARIO: &[Declaration] = &[
 ];
 
 fn only_in(name: ScenarioName, plan: &Plan) -> Option<String> {
-    let is_other = plan.scenario.as_ref().is_some_and(|scenario| scenario.name != name);
+    let is_other = plan.scenario().is_some_and(|scenario| scenario.name != name);
     because(is_other, &format!("only the scenario {} has it", name.name()))
 }
 
 fn scripted<T: Serialize>(plan: &Plan, get: fn(&ScenarioConfig) -> T) -> Value {
-    json!(plan.scenario.as_ref().map(get))
+    json!(plan.scenario().map(get))
 }
 
 /// A scenario has no scheduled faults, and ends by itself.
 fn unless_scripted(plan: &Plan) -> Printed {
-    if plan.scenario.is_some() { Printed::Never } else { Printed::Always }
+    if plan.scenario().is_some() { Printed::Never } else { Printed::Always }
 }
 
 fn name(plan: &Plan) -> String {
-    match (&plan.scenario, plan.kind().run_name) {
+    match (plan.scenario(), plan.traits().run_name) {
         (Some(scenario), _) => Config::of_scenario(scenario.name).name,
         (_, Some(name)) => name.into(),
         _ => default_name(plan.config.workload.name, &plan.config.nemesis.faults),
@@ -108,6 +110,6 @@ fn name(plan: &Plan) -> String {
 }
 
 fn own_check(option: &Declaration, plan: &Plan) -> Vec<Goal> {
-    let check = plan.kind().own_workload.unwrap_or(option.name());
+    let check = plan.traits().own_workload.unwrap_or(option.name());
     option.goal(plan, Evidence::Check(check.into())).only_if(option.is_set(plan))
 }

@@ -52,12 +52,16 @@ pub(super) const OPTIONS: &[Declaration] = &[
             .not_searched("drawing them would change what existing seeds mean")
     },
     Declaration {
-        set: |plan, names| chosen(names, plan.all_txn_options()).map(|all| plan.txn_options = all),
-        ..field!("--txn-options", txn_options, protocol_options)
+        set: |plan, names| {
+            chosen(names, plan.all_txn_options()).map(|all| plan.config.workload.txn_options = all)
+        },
+        ..field!("--txn-options", config.workload.txn_options, protocol_options)
     },
     Declaration {
-        set: |plan, names| chosen(names, plan.all_read_paths()).map(|all| plan.read_paths = all),
-        ..field!("--read-paths", read_paths, read_paths)
+        set: |plan, names| {
+            chosen(names, plan.all_read_paths()).map(|all| plan.config.workload.read_paths = all)
+        },
+        ..field!("--read-paths", config.workload.read_paths, read_paths)
     },
 ];
 
@@ -102,28 +106,35 @@ fn protocol_options(option: &Declaration, plan: &Plan) -> Vec<Goal> {
         Goal::setting(format!("{} {name}", option.flag), Evidence::Option(name.into()))
     };
     // Range deletes have a client of their own, whose check requires them.
-    let drawn = plan.txn_options.iter().filter(|it| **it != TransactionOption::RangeDeletes);
+    let drawn = plan
+        .config
+        .workload
+        .txn_options
+        .iter()
+        .filter(|it| **it != TransactionOption::RangeDeletes);
     drawn.map(|it| goal(it.name()).required_if(is_named(*it, plan))).collect()
 }
 
 /// Returns the protocol options that were named one by one.
 pub(super) fn named_options(plan: &Plan) -> impl Iterator<Item = Named> {
-    plan.txn_options.iter().filter(|option| is_named(**option, plan)).map(|option| Named {
-        flag: format!("txn-options {}", option.name()),
-        why_untested: plan.need_of(*option).map(|need| format!("it needs {need}")),
-    })
+    plan.config.workload.txn_options.iter().filter(|option| is_named(**option, plan)).map(
+        |option| Named {
+            flag: format!("txn-options {}", option.name()),
+            why_untested: plan.need_of(*option).map(|need| format!("it needs {need}")),
+        },
+    )
 }
 
 /// Returns false if `all` may have stood for the option.
 fn is_named(option: TransactionOption, plan: &Plan) -> bool {
     // In the plans of earlier releases, `all` stood for fewer.
     let mut all = plan.all_txn_options().filter(|it| *it <= TransactionOption::ClientGo);
-    option.is_load() || all.any(|it| !plan.txn_options.contains(&it))
+    option.is_load() || all.any(|it| !plan.config.workload.txn_options.contains(&it))
 }
 
 fn read_paths(_: &Declaration, plan: &Plan) -> Vec<Goal> {
     // `all` stands for those that the stores turn out to have.
-    let are_named = plan.all_read_paths().any(|it| !plan.read_paths.contains(&it));
+    let are_named = plan.all_read_paths().any(|it| !plan.config.workload.read_paths.contains(&it));
     let goal = |name| Goal::new(Topic::ReadPath, name, Evidence::Answer).required_if(are_named);
-    plan.read_paths.iter().map(|it| goal(it.name())).collect()
+    plan.config.workload.read_paths.iter().map(|it| goal(it.name())).collect()
 }

@@ -97,7 +97,7 @@ impl Plan {
         let has_zone = value.as_array().is_some_and(|labels| labels.contains(&"zone".into()));
         match setting.key() {
             _ if setting.servers() != Servers::Pd => None,
-            "replication.location-labels" if self.zones > 0 && !has_zone => {
+            "replication.location-labels" if self.config.cluster.zones > 0 && !has_zone => {
                 Some("--zones puts the label zone first")
             }
             "schedule.max-store-down-time" if self.loses_store() => {
@@ -106,7 +106,7 @@ impl Plan {
             "schedule.leader-schedule-limit"
             | "schedule.region-schedule-limit"
             | "schedule.hot-region-schedule-limit"
-                if self.kind().schedules_transactions && value.as_integer() != Some(0) =>
+                if self.traits().schedules_transactions && value.as_integer() != Some(0) =>
             {
                 Some("--interleave sets it to 0")
             }

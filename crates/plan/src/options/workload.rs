@@ -25,12 +25,12 @@ const RATE_PER_REGION: u64 = 8;
 
 pub(super) const OPTIONS: &[Declaration] = &[
     Declaration {
-        get: |plan| match plan.kind().flag.and_then(|it| it.strip_prefix("workload ")) {
+        get: |plan| match plan.traits().flag.and_then(|it| it.strip_prefix("workload ")) {
             Some(kind) => json!(kind),
             None => json!(plan.config.workload.name),
         },
         ..field!("--workload", config.workload.name, |it, plan| {
-            it.goal(plan, Evidence::Traffic).only_if(plan.kind().runs_workload())
+            it.goal(plan, Evidence::Traffic).only_if(plan.traits().runs_workload())
         })
     },
     Declaration {
@@ -53,7 +53,10 @@ pub(super) const OPTIONS: &[Declaration] = &[
         moot: |plan| left_to_episodes(plan).or(has_lists(plan)),
         ..field!("--value-bytes", config.workload.value_bytes, goal::none)
     },
-    Declaration { moot: has_lists, ..field!("--boundary-values", boundary_values, goal::traffic) },
+    Declaration {
+        moot: has_lists,
+        ..field!("--boundary-values", config.workload.boundary_values, goal::traffic)
+    },
     Declaration {
         needs_trust: true,
         // Deserializing would drop the arguments.
@@ -70,13 +73,13 @@ pub(super) const OPTIONS: &[Declaration] = &[
         default: |plan| Some(json!(client(plan))),
         ..field!("--client", config.workload.client, |it, plan| {
             let is_library = plan.config.workload.client != ClientName::Command;
-            it.goal(plan, Evidence::Traffic).only_if(is_library && plan.kind().uses_keys)
+            it.goal(plan, Evidence::Traffic).only_if(is_library && plan.traits().uses_keys)
         })
     },
+    // A request turns it into the client.
     Declaration {
         form: Form::OnOrOff,
-        ..field!("--client-retries", config.workload.client_retries, goal::none)
-            .not_searched("known to apply writes twice")
+        ..Declaration::read_by("--client-retries", |_| json!(false))
     },
     Declaration {
         moot: without_writes_to_lie_about,
@@ -103,7 +106,11 @@ pub(super) const OPTIONS: &[Declaration] = &[
         .not_searched("simulations lack it, and drawing it would change existing seeds"),
     Declaration {
         default: |plan| {
-            let prefix = if plan.read_paths.is_empty() { ATTACHED_PREFIX } else { ATTACHED_TABLE };
+            let prefix = if plan.config.workload.read_paths.is_empty() {
+                ATTACHED_PREFIX
+            } else {
+                ATTACHED_TABLE
+            };
             when(plan.config.target.capabilities().shared, prefix)
         },
         moot: without_keys,
@@ -117,11 +124,11 @@ pub(super) const OPTIONS: &[Declaration] = &[
     Declaration {
         default: |plan| {
             let quarter = plan.config.workload.concurrency / 4;
-            Some(json!(if plan.kind().has_clients_per_region { 0 } else { quarter }))
+            Some(json!(if plan.traits().has_clients_per_region { 0 } else { quarter }))
         },
         moot: |plan| {
             let why = "each region has its own busy clients";
-            left_to_episodes(plan).or(because(plan.kind().has_clients_per_region, why))
+            left_to_episodes(plan).or(because(plan.traits().has_clients_per_region, why))
         },
         ..field!("--idle-clients", config.workload.idle_clients, goal::none)
     },
@@ -134,27 +141,27 @@ pub(super) const OPTIONS: &[Declaration] = &[
         ..field!("--rate", config.workload.rate, goal::none)
     },
     Declaration {
-        moot: |plan| left_to_episodes(plan).filter(|_| !plan.kind().records_operations),
+        moot: |plan| left_to_episodes(plan).filter(|_| !plan.traits().records_operations),
         form: Form::Time,
         ..field!("--op-timeout", config.workload.op_timeout_ms, goal::none)
             .not_searched("the lengths of faults vary around it instead")
     },
-    field!("--change-feed", change_feed, |it, plan| {
-        let shown_by = if plan.kind().runs_workload() {
+    field!("--change-feed", config.workload.change_feed, |it, plan| {
+        let shown_by = if plan.traits().runs_workload() {
             Evidence::Check(it.name().into())
         } else {
             Evidence::Episodes("subscriptions".into())
         };
-        it.goal(plan, shown_by).required_if(true).only_if(plan.change_feed)
+        it.goal(plan, shown_by).required_if(true).only_if(plan.config.workload.change_feed)
     }),
 ];
 
 pub(super) fn left_to_episodes(plan: &Plan) -> Option<String> {
-    because(!plan.kind().runs_workload(), "episodes choose their own keys, values and delays")
+    because(!plan.traits().runs_workload(), "episodes choose their own keys, values and delays")
 }
 
 fn without_keys(plan: &Plan) -> Option<String> {
-    because(!plan.kind().uses_keys, "this run reads and writes no keys")
+    because(!plan.traits().uses_keys, "this run reads and writes no keys")
 }
 
 fn without_writes_to_lie_about(plan: &Plan) -> Option<String> {
@@ -175,17 +182,17 @@ fn has_lists(plan: &Plan) -> Option<String> {
 }
 
 fn per_region(plan: &Plan, each: u64) -> Option<u64> {
-    plan.kind().has_clients_per_region.then(|| each * u64::from(plan.config.cluster.regions))
+    plan.traits().has_clients_per_region.then(|| each * u64::from(plan.config.cluster.regions))
 }
 
 fn client(plan: &Plan) -> ClientName {
     let it = &plan.config.workload;
     // Under service bounds, a client that is slow to fail over would be taken for a slow cluster.
-    let needs_direct = plan.kind().prefers_direct_client
+    let needs_direct = plan.traits().prefers_direct_client
         || it.name.is_transactional()
         || it.transport == Transport::Batch
         || it.replica_read != ReplicaRead::Leader
-        || plan.liveness.has_service_bounds();
+        || plan.config.liveness.has_service_bounds();
     match it.client_command {
         Some(_) => ClientName::Command,
         None if needs_direct => ClientName::Direct,

@@ -105,7 +105,7 @@ impl Phase<'_> {
         let Session { stage, workers, progress, .. } = *self.session;
         let (plan, observer) = (stage.plan, self.observer());
         if let Some(monitor) = self.monitor.filter(|_| plan.loses_store())
-            && let Err(failure) = monitor.lose_store(plan.fault_count() as u64, &*observer).await
+            && let Err(failure) = monitor.lose_store(plan.faults.len() as u64, &*observer).await
         {
             progress.line(&format!("lose-store: {failure}"));
         }

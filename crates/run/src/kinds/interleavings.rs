@@ -2,13 +2,16 @@
 
 use super::{Driver, Driving};
 use crate::{fail_fast::FailFast, session::Session};
-use plan::Interleave;
-
-pub(super) struct Interleavings(pub Interleave);
+use plan::kind::Interleavings;
 
 impl Driver for Interleavings {
     fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
         let phase = "interleaving transactions";
-        Box::pin(session.run_scheduler(phase, self.0.clone(), crate::testbeds::run_transactions))
+        Box::pin(session.run_scheduler(
+            phase,
+            self.clone(),
+            self.shrink,
+            crate::testbeds::run_transactions,
+        ))
     }
 }

@@ -16,7 +16,7 @@ mod scheduler;
 
 use crate::{RunError, fail_fast::FailFast, session::Session};
 use futures::future::BoxFuture;
-use plan::{Plan, kind::Contents};
+use plan::{Plan, RunKind};
 
 /// Ends with the failures of healing, in sentences.
 type Driving<'a> = BoxFuture<'a, Result<Vec<String>, RunError>>;
@@ -28,12 +28,12 @@ pub(crate) trait Driver: Sync {
 }
 
 pub(crate) fn driver(plan: &Plan) -> Box<dyn Driver + Send> {
-    match plan.contents() {
-        Contents::Schedule => Box::new(activity::Schedule),
-        Contents::Scenario(it) => Box::new(it.clone()),
-        Contents::Interleavings(it) => Box::new(interleavings::Interleavings(it.clone())),
-        Contents::RawSequences(it) => Box::new(raw_sequences::RawSequences(it.clone())),
-        Contents::Admin(it) => Box::new(admin::Admin(it.clone())),
-        Contents::RaftFaults(it) => Box::new(it.clone()),
+    match &plan.kind {
+        RunKind::Workload | RunKind::StandardTest(_) => Box::new(activity::Schedule),
+        RunKind::Scenario(it) => Box::new(it.clone()),
+        RunKind::Interleavings(it) => Box::new(it.clone()),
+        RunKind::RawSequences(it) => Box::new(it.clone()),
+        RunKind::Admin(it) => Box::new(it.clone()),
+        RunKind::RaftFaults(it) => Box::new(it.clone()),
     }
 }

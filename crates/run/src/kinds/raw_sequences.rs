@@ -2,13 +2,16 @@
 
 use super::{Driver, Driving};
 use crate::{fail_fast::FailFast, session::Session};
-use plan::Interleave;
-
-pub(super) struct RawSequences(pub Interleave);
+use plan::kind::RawSequences;
 
 impl Driver for RawSequences {
     fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
         let phase = "running raw sequences";
-        Box::pin(session.run_scheduler(phase, self.0.clone(), crate::testbeds::run_raw_sequences))
+        Box::pin(session.run_scheduler(
+            phase,
+            self.clone(),
+            self.shrink,
+            crate::testbeds::run_raw_sequences,
+        ))
     }
 }

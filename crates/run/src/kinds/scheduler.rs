@@ -21,7 +21,7 @@ use judge::{
     interleavings::{finding_events, raw_finding_events, totals_events},
     prefix::Prefix,
 };
-use plan::{Interleave, Plan};
+use plan::Plan;
 use run_directory::RunDirectory;
 use std::{
     collections::BTreeMap,
@@ -53,9 +53,9 @@ struct Findings {
 struct StopOnDrop(Arc<AtomicBool>);
 
 /// Runs the listed episodes or searches for some, and blocks until that is over.
-type Scheduler = fn(
+type Scheduler<Listed> = fn(
     &Plan,
-    Interleave,
+    Listed,
     (&Arc<UnderTest>, &Handle),
     &dyn crate::testbeds::History,
     &mut dyn Observer,
@@ -63,14 +63,15 @@ type Scheduler = fn(
 
 impl Session<'_> {
     #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
-    pub(super) async fn run_scheduler(
+    pub(super) async fn run_scheduler<Listed: Send + 'static>(
         &self,
         phase: &str,
-        listed: Interleave,
-        schedule: Scheduler,
+        listed: Listed,
+        shrinks: bool,
+        schedule: Scheduler<Listed>,
     ) -> Result<Vec<String>, RunError> {
         let (plan, target, recording) = (self.stage.plan, &self.stage.cluster, self.recording);
-        let is_search = !(plan.kind().lists_episodes)(plan);
+        let is_search = !(plan.traits().lists_episodes)(plan);
         let time = is_search.then(|| Duration::from_millis(plan.config.time_ms));
         self.progress.phase(phase, time);
         let stop = StopOnDrop(Arc::default());
@@ -85,7 +86,7 @@ impl Session<'_> {
                 .fail_fast
                 .then(|| Prefix::new(self.stage.header(0), &self.run.history(), false)),
             orders: OrderAudit::new(plan, Arc::clone(target), Arc::clone(recording)),
-            shrinks: listed.shrink,
+            shrinks,
             steps: BTreeMap::new(),
         };
         let (cluster, runtime) = (Arc::clone(target), Handle::current());

@@ -43,12 +43,12 @@ impl Monitor<'_, UnderTest> {
     /// Waits until just before the first fault. If the baseline lets no bound be tested, and the
     /// plan asks for no other check, it records and returns the reason.
     pub(crate) async fn useless_baseline(&self, plan: &Plan) -> Option<String> {
-        let asks_more = plan.liveness.failover_max_ms.is_some()
-            || plan.change_feed
+        let asks_more = plan.config.liveness.failover_max_ms.is_some()
+            || plan.config.workload.change_feed
             || plan.loses_store()
-            || !plan.read_paths.is_empty();
+            || !plan.config.workload.read_paths.is_empty();
         let bounds = self.setup.lock().service_bounds.filter(|_| !asks_more)?;
-        let first_ms = plan.faults().first()?.begin_ms;
+        let first_ms = plan.faults.first()?.begin_ms;
         *self.baseline.lock() = Some(Series::default());
         sleep(Duration::from_millis(first_ms.saturating_sub(BEFORE_FAULT_MS))).await;
         let series = self.baseline.lock().take()?;

@@ -52,7 +52,7 @@ pub(crate) struct Memberships {
 
 /// Returns true if a plan's faults can take a majority.
 pub(crate) fn are_needed(plan: &plan::Plan) -> bool {
-    plan.scenario.is_some()
+    plan.scenario().is_some()
         || plan
             .has_fault(|it| it.voters_lost() != VotersLost::None || it.family() == Family::Network)
 }
@@ -67,7 +67,7 @@ impl Memberships {
     ) -> Arc<Self> {
         let api: ApiVersion = stage.plan.config.cluster.api_version.into();
         recording.nemesis_all(Record::Setup { api_v2: api == ApiVersion::V2, lease_ms }.events());
-        let users_bound_ms = stage.plan.liveness.failover_max_ms.unwrap_or_default();
+        let users_bound_ms = stage.plan.config.liveness.failover_max_ms.unwrap_or_default();
         Arc::new(Self {
             source: Source::new(stage, simulation),
             recording: Arc::clone(recording),

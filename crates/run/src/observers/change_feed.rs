@@ -70,7 +70,7 @@ impl<'a> Subscribers<'a> {
     /// Creates the file, if the plan has a change feed.
     pub async fn begin(session: &'a Session<'a>) -> Result<Option<Self>, RunError> {
         let (stage, path) = (session.stage, session.run.change_feed());
-        if !stage.plan.change_feed {
+        if !stage.plan.config.workload.change_feed {
             return Ok(None);
         }
         let first_ts = first_ts(stage).await?;

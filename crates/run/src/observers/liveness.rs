@@ -21,16 +21,16 @@ impl<'a> Liveness<'a> {
     /// Begins the checks, if the plan has them.
     pub async fn begin(session: &'a Session<'a>) -> Option<Self> {
         let (plan, target) = (session.stage.plan, &session.stage.cluster);
-        target.keep_operators(plan.liveness.keep_operators);
+        target.keep_operators(plan.config.liveness.keep_operators);
         if !plan.checks_liveness() {
             return None;
         }
         let mut setup = ::liveness::Setup::new(target.timing().await);
-        setup.failover_max_ms = plan.liveness.failover_max_ms;
+        setup.failover_max_ms = plan.config.liveness.failover_max_ms;
         setup.pd_members = plan.affects_pd().then_some(target.pd_endpoints().len() as u32);
-        if plan.liveness.has_service_bounds() {
+        if plan.config.liveness.has_service_bounds() {
             let (bounds, given) =
-                (setup.service_bounds.insert(ServiceBounds::default()), &plan.liveness);
+                (setup.service_bounds.insert(ServiceBounds::default()), &plan.config.liveness);
             bounds.throughput_min_percent = given.throughput_min_percent;
             (bounds.p99_max_ms, bounds.recovery_max_ms) = (given.p99_max_ms, given.recovery_max_ms);
         }

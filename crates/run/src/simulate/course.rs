@@ -116,7 +116,7 @@ impl SimulatedCourse<'_> {
 
     fn monitor(&self, recording: &Arc<Recording>) -> Monitor<'_, SimulatedTarget> {
         let mut setup = Setup::new(self.timing());
-        setup.failover_max_ms = self.stage.plan.liveness.failover_max_ms;
+        setup.failover_max_ms = self.stage.plan.config.liveness.failover_max_ms;
         // `recover` takes the place of the waits.
         setup.required = Some(vec![Check::Service]);
         Monitor::begin(&self.stage, recording, setup)

@@ -44,6 +44,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             has_lulls: self.plan.config.target.needs_idle_regions(),
             are_in_step: self
                 .plan
+                .config
+                .workload
                 .txn_options
                 .contains(&transactions::TransactionOption::ShortWaits),
             load_batch: self.load_batch(),
@@ -96,7 +98,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     pub(crate) fn tests_client(&self) -> bool {
         let Config { target, workload, .. } = &self.plan.config;
         workload.client != ClientName::Direct
-            && self.plan.kind().runs_workload()
+            && self.plan.traits().runs_workload()
             && !target.capabilities().virtual_time
     }
 

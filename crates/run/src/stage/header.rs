@@ -16,11 +16,11 @@ use workload::Workload;
 
 /// The header of a plan's history, for any target.
 pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) -> Header {
-    let (config, kind) = (&plan.config, plan.kind());
-    let faults = match &plan.scenario {
+    let (config, kind) = (&plan.config, plan.traits());
+    let faults = match plan.scenario() {
         Some(scenario) => serde_json::json!([scenario.name]),
         // An edited plan may have no faults left.
-        None if plan.fault_count() == 0 && !plan.loses_store() => serde_json::json!([]),
+        None if plan.faults.is_empty() && !plan.loses_store() => serde_json::json!([]),
         None => serde_json::json!(config.nemesis.faults),
     };
     let value = serde_json::json!({
@@ -58,7 +58,8 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
     }
     let promised = [
         // An episode's subscriptions are checked with its trace.
-        (plan.change_feed && kind.runs_workload()).then_some(judge::observers::CHANGE_FEED),
+        (plan.config.workload.change_feed && kind.runs_workload())
+            .then_some(judge::observers::CHANGE_FEED),
         kind.flag,
         kind.own_workload.filter(|_| !kind.records_operations),
         plan.row_prefix().and(Some(judge::observers::READ_PATHS)),
@@ -73,7 +74,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
         let splits: Vec<Text> = splits.into_iter().map(Text).collect();
         fields.insert("split-at".into(), serde_json::json!(splits));
     }
-    if let Some(scenario) = &plan.scenario {
+    if let Some(scenario) = plan.scenario() {
         fields.insert("scenario".into(), serde_json::json!(scenario));
     }
     Header { fields }
@@ -83,7 +84,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
 pub(crate) fn compares_replicas(plan: &Plan) -> bool {
     let (target, shape) = (&plan.config.target, &plan.config.cluster);
     target.capabilities().real_tikv
-        && plan.kind().runs_workload()
+        && plan.traits().runs_workload()
         && shape.stores.min(shape.replicas) > 1
         && !plan.execution.is_brief
 }
@@ -91,14 +92,14 @@ pub(crate) fn compares_replicas(plan: &Plan) -> bool {
 /// Returns true if a run of this plan ends with an audit. Only a round promises its results.
 pub(crate) fn is_audited(plan: &Plan) -> bool {
     plan.config.target.capabilities().controls_tikv()
-        && plan.kind().runs_workload()
+        && plan.traits().runs_workload()
         && !plan.execution.is_brief
 }
 
 /// Returns true for a search of administration that gives orders, and so promises their audit.
 fn gives_orders(plan: &Plan) -> bool {
-    plan.kind().own_workload == Some(judge::admin::NAME)
-        && !(plan.kind().lists_episodes)(plan)
+    plan.traits().own_workload == Some(judge::admin::NAME)
+        && !(plan.traits().lists_episodes)(plan)
         && plan.config.cluster.stores > 1
         && u128::from(plan.config.time_ms) >= episodes::admin::ORDERS_FROM.as_millis()
 }
@@ -127,7 +128,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
                 && !self.workload.is_transactional();
         let options =
             crate::transaction_features::options(self.plan, &self.cluster.server_builds());
-        let has = |option| options.contains(&option) && self.plan.kind().runs_workload();
+        let has = |option| options.contains(&option) && self.plan.traits().runs_workload();
         for (field, is_promised) in [
             (judge::lock_waits::NAME, has(TransactionOption::ShortWaits)),
             (judge::range_deletes::NAME, has(TransactionOption::RangeDeletes)),
@@ -139,7 +140,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             (judge::client::FIELD, self.tests_client()),
             (
                 promises::TIMESTAMPS_FIELD,
-                self.plan.affects_pd() && self.plan.kind().runs_workload(),
+                self.plan.affects_pd() && self.plan.traits().runs_workload(),
             ),
             (promises::RECOVERY_FIELD, config.target.capabilities().virtual_time),
         ] {

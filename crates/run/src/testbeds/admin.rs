@@ -15,7 +15,7 @@ use episodes::{
 use futures::future::{join, join_all};
 use histories::fault::ExitKind;
 use nemesis::awake::Instant;
-use plan::{Interleave, Plan};
+use plan::{Plan, kind};
 use std::{sync::Arc, time::Duration};
 use targets::{
     UnderTestError,
@@ -55,15 +55,16 @@ struct AdminCluster<'a> {
 /// Runs a plan's episodes of administration. The error says why it could not begin.
 pub fn run(
     plan: &Plan,
-    Interleave { admin, shrink, .. }: Interleave,
+    kind::Admin { episodes, shrink }: kind::Admin,
     (target, runtime): (&Arc<UnderTest>, &Handle),
     history: &dyn History,
     observer: &mut dyn Observer,
 ) -> Result<Totals, String> {
     let time = Duration::from_millis(plan.config.time_ms);
-    let goal = match admin.filter(|it| !it.is_empty()) {
-        Some(episodes) => Goal::Replay { episodes, shrink_for: time * u32::from(shrink) },
-        None => Goal::Search { seed: plan.config.seed, time },
+    let goal = if episodes.is_empty() {
+        Goal::Search { seed: plan.config.seed, time }
+    } else {
+        Goal::Replay { episodes, shrink_for: time * u32::from(shrink) }
     };
     let ports = Ports::of(target, runtime)?;
     let mut cluster = AdminCluster { plan, target, history, ports, is_used: false };

@@ -28,7 +28,7 @@ pub use http_ports::HttpPorts;
 pub use raw::run as run_raw_sequences;
 
 use episodes::{Abilities, Goal, Observer, Totals};
-use plan::{Interleave, Plan, config::ClientName};
+use plan::{Plan, config::ClientName, kind::Interleavings};
 use proto::read_paths::ReadPath;
 use std::{sync::Arc, time::Duration};
 use targets::{lacks::Subject, under_test::UnderTest};
@@ -49,13 +49,13 @@ pub trait History {
 /// The error says why it could not begin.
 pub fn run_transactions(
     plan: &Plan,
-    Interleave { episodes, shrink, .. }: Interleave,
+    Interleavings { episodes, shrink }: Interleavings,
     (target, runtime): (&Arc<UnderTest>, &Handle),
     history: &dyn History,
     observer: &mut dyn Observer,
 ) -> Result<Totals, String> {
     let mut abilities = abilities(plan, target, runtime);
-    let mut released: Vec<_> = plan.read_paths.iter().copied().collect();
+    let mut released: Vec<_> = plan.config.workload.read_paths.iter().copied().collect();
     released.retain(|it| plan::read_paths::lacking(*it, &support(target)).is_none());
     let lacking = |path: &ReadPath| {
         if target.lack_of_path(*path, &released).is_some() {
@@ -64,16 +64,19 @@ pub fn run_transactions(
         let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();
         Some(format!("{} (needs TiKV {})", path.name(), versions.join(" or ")))
     };
-    let untested: Vec<String> = plan.read_paths.iter().filter_map(lacking).collect();
-    if !untested.is_empty() && (untested.len() == plan.read_paths.len() || !episodes.is_empty()) {
+    let untested: Vec<String> =
+        plan.config.workload.read_paths.iter().filter_map(lacking).collect();
+    if !untested.is_empty()
+        && (untested.len() == plan.config.workload.read_paths.len() || !episodes.is_empty())
+    {
         return Err(format!("this build lacks --read-paths {}", untested.join(", ")));
     }
     abilities.read_paths.retain(|path| lacking(path).is_none());
     for episode in &episodes {
         require(episode, &abilities)?;
     }
-    if !plan.txn_options.is_empty() {
-        abilities.options.retain(|option| plan.txn_options.contains(option));
+    if !plan.config.workload.txn_options.is_empty() {
+        abilities.options.retain(|option| plan.config.workload.txn_options.contains(option));
     }
     let mut cluster =
         cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
@@ -113,13 +116,13 @@ fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     abilities.is_tikv = !target.is_embedded();
     abilities.hides_safe_ts = target.lack_of(&Subject::SafeTs).is_some();
     abilities.lacks_gc = target.lack_of(&Subject::EpisodeGc).is_some();
-    abilities.has_change_feed = plan.change_feed;
+    abilities.has_change_feed = plan.config.workload.change_feed;
     abilities.has_followers = plan.config.cluster.stores > 1;
     abilities.has_failpoints = abilities.is_tikv && runtime.block_on(target.has_failpoints());
     let stores = support(target);
-    abilities.read_paths.clone_from(&plan.read_paths);
+    abilities.read_paths.clone_from(&plan.config.workload.read_paths);
     // Only the coprocessor reads the in-memory engine.
-    if plan.read_paths.contains(&ReadPath::MemoryEngine) {
+    if plan.config.workload.read_paths.contains(&ReadPath::MemoryEngine) {
         abilities.read_paths.insert(ReadPath::Coprocessor);
     }
     abilities.has_index_lookups = stores.has(Feature::IndexLookups);

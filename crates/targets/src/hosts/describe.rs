@@ -71,7 +71,7 @@ pub fn consent(attach: &AttachConfig, faults: &[Fault]) -> Result<Vec<String>, U
             "will pause servers with SIGSTOP",
         ),
         (
-            has(|it| it.action.stored_as() == Verb::Kill || it.requires(Capability::Kill)),
+            has(|it| it.action.general_form() == Verb::Kill || it.requires(Capability::Kill)),
             inventory.describe_kills(),
         ),
         (

@@ -44,7 +44,7 @@ impl UnderTest {
             }
         };
         self.servers.lock().clone_from(&servers);
-        if plan.zones > 0 {
+        if plan.config.cluster.zones > 0 {
             let zones = servers.iter().filter_map(|it| Some((it.store()?, it.zone.clone()?)));
             self.make_zones(&zones.collect()).await?;
         }

@@ -144,9 +144,9 @@ impl Held {
         is_sound
             && !hurts_disks
             && !alters_cluster
-            && plan.kind().leaves_cluster_reusable
+            && plan.traits().leaves_cluster_reusable
             && !plan.loses_store()
-            && plan.liveness.idle_regions == 0
+            && plan.config.liveness.idle_regions == 0
     }
 
     /// Copies the logs into a run's directory. A round gets only the lines since the previous one.

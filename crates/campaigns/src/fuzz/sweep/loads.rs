@@ -6,7 +6,7 @@ use plan::config::{
     },
     ReplicaRead, TransactionMode, WorkloadName,
 };
-use plan::kind::{self, Kind};
+use plan::kind::{self, Traits};
 use transactions::TransactionOption::{
     self, Deadlines, FairLocking, LockIfExists, MixedLocks, RangeDeletes, ShortWaits,
     StatementRetries,
@@ -46,7 +46,7 @@ pub struct Load {
     /// Failpoints that widen the races of this workload, if the build has failpoints.
     pub delays: &'static [&'static str],
     /// A kind with a workload of its own ignores most other fields.
-    pub kind: &'static Kind,
+    pub kind: &'static Traits,
     /// True for subscribers of the change feed, on real TiKV.
     pub change_feed: bool,
     /// True for all read paths that the build has.

@@ -36,7 +36,7 @@ pub fn arrange(plan: &mut Plan) {
     let random = &mut ChaCha8Rng::seed_from_u64(plan.config.seed);
     random.set_stream(3);
     let (mut all, drawn): (Vec<_>, Vec<_>) =
-        plan.faults().into_iter().partition(|it| it.fault.name == CHURN);
+        plan.faults.iter().copied().partition(|it| it.fault.name == CHURN);
     let mut drawn = drawn.iter().map(|it| brief(it.fault)).cycle();
     let stages = STAGES.map(|it| on_every_store(it, plan));
     let (time_ms, mut at_ms) = (plan.config.time_ms, 0);
@@ -75,7 +75,7 @@ pub fn arrange(plan: &mut Plan) {
     *names = all.iter().filter(|it| !it.fault.is_stall()).map(|it| it.fault.name.into()).collect();
     names.sort_unstable();
     names.dedup();
-    plan.set_faults(&all);
+    plan.faults = all;
 }
 
 /// Restarting every store in turn would leave no time for the round's other faults.
@@ -98,5 +98,5 @@ fn lagging_kill(store: u32, cause: &str, lag_ms: u64, random: &mut ChaCha8Rng) -
 }
 
 fn named(name: &str, length_ms: u64) -> Fault {
-    Fault::of_one_store(name, length_ms).expect("a valid name")
+    Fault::named(name).expect("a valid name").lasting(length_ms)
 }

@@ -98,7 +98,8 @@ impl Sweep {
         match plan {
             Ok(mut plan) => {
                 plan.execution = self.execution.unwrap_or(plan.execution);
-                plan.execution.fail_fast |= self.fails_fast && !plan.kind().continues_after_failure;
+                plan.execution.fail_fast |=
+                    self.fails_fast && !plan.traits().continues_after_failure;
                 Ok(Test::of_plan(label, step, plan))
             }
             Err(why) => Err(Impossible { label, step, why }),

@@ -197,7 +197,10 @@ impl Step {
         let Probe { name, load, .. } = &self.probe;
         let is_fixed = self.cluster < FIRST_PASS.len() as u64;
         let is_real = plan.config.target.capabilities().controls_tikv();
-        if load.read_paths && plan.read_paths.is_empty() && (is_fixed || load.is_generated()) {
+        if load.read_paths
+            && plan.config.workload.read_paths.is_empty()
+            && (is_fixed || load.is_generated())
+        {
             Some("the target has none of the read paths of TiDB and BR")
         } else if !is_real && ABOUT_DELAYS.contains(name) {
             Some("only real TiKV has threads that can be delayed")
@@ -245,8 +248,10 @@ impl Step {
                 interval_ms,
                 pause_ms_min,
                 pause_ms_max,
+                ..NemesisConfig::default()
             },
             time_ms: seconds * 1_000,
+            ..Config::default()
         };
         // TiKV encodes keys in groups of eight bytes, so their length decides where a group ends.
         let padding = "_".repeat((self.seed % 8) as usize);
@@ -340,16 +345,14 @@ impl Step {
             !(config.target.capabilities().shared && **it == TransactionOption::OpenBounds)
         });
         given.set("txn-options", options.collect::<Vec<_>>());
-        let mut request = Request::of(given);
-        request.kind = Some(load.kind);
-        request.is_literal = true;
-        request
+        Request { given, kind: (load.kind.requested)(), is_literal: true, ..Request::default() }
     }
 
     /// Returns the plan of the step's configuration.
     pub fn plan(&self, config: Config) -> Result<Plan, CampaignError> {
         config.check()?;
-        let mut plan = self.request(&config).plan(config)?;
+        let request = self.request(&config);
+        let mut plan = request.plan(request.given.applied_to(config)?)?;
         if let Some(tikv_server) = plan.config.target.tikv_server()
             && self.probe.load.read_paths
         {
@@ -357,16 +360,19 @@ impl Step {
             let version = tikv_version(tikv_server).map(|it| format!("{}.{}.{}", it.0, it.1, it.2));
             let stores = Support::of(version.as_deref().map(|it| ("tikv", it)));
             let is_there = |path: &ReadPath| read_paths::lacking(*path, &stores).is_none();
-            plan.read_paths = plan.all_read_paths().filter(is_there).collect();
+            plan.config.workload.read_paths = plan.all_read_paths().filter(is_there).collect();
             // That engine would have to be switched on for all rounds.
-            plan.read_paths.retain(|it| self.round.is_none() || *it != ReadPath::MemoryEngine);
+            plan.config
+                .workload
+                .read_paths
+                .retain(|it| self.round.is_none() || *it != ReadPath::MemoryEngine);
             // Elsewhere a round still runs with ordinary reads.
             if plan.check_read_paths().is_err() {
-                plan.read_paths.clear();
+                plan.config.workload.read_paths.clear();
             }
         }
-        let (mut faults, mut points) = (plan.faults(), self.probe.points.iter().cycle());
-        for Scheduled { fault, .. } in &mut faults {
+        let mut points = self.probe.points.iter().cycle();
+        for Scheduled { fault, .. } in &mut plan.faults {
             if let Verb::Failpoint { point, delay_ms } = &mut fault.action
                 && let Some(chosen) = points.next()
             {
@@ -375,7 +381,6 @@ impl Step {
                 (fault.victim, *delay_ms) = (Who::One, ms.parse().ok());
             }
         }
-        plan.set_faults(&faults);
         if self.probe.isolates {
             isolate_leaders(&mut plan);
         }
@@ -415,7 +420,7 @@ fn isolate_leaders(plan: &mut Plan) {
         cut.overlaps = true;
         [it, cut]
     };
-    plan.set_faults(&plan.faults().into_iter().flat_map(with_partition).collect::<Vec<_>>());
+    plan.faults = plan.faults.iter().copied().flat_map(with_partition).collect();
     plan.name_its_faults();
 }
 

@@ -87,7 +87,7 @@ fn a_probe_with_encryption_rotates_its_keys_rarely_too() {
 #[test]
 fn a_round_restarts_one_store_instead_of_all() {
     let plans = rounds(&space(BinariesConfig::default()), 2);
-    let has = |name| plans.iter().any(|plan| plan.faults().iter().any(|it| it.fault.name == name));
+    let has = |name| plans.iter().any(|plan| plan.faults.iter().any(|it| it.fault.name == name));
     assert!(has("restart@store") && !has("rolling-restart"));
 }
 
@@ -103,7 +103,7 @@ fn a_few_rounds_have_churn_a_long_outage_and_kills_of_lagging_stores() {
         plans.windows(2).all(|it| it[0].is_administered_round() != it[1].is_administered_round())
     );
     let kills_during = |plan: &Plan, is_cause: fn(&nemesis::Fault) -> bool| {
-        let faults = plan.faults();
+        let faults = plan.faults.clone();
         let mut kills = faults.iter().filter(|it| it.fault.action == Verb::Kill && it.overlaps);
         kills.any(|kill| {
             faults.iter().any(|it| {

@@ -41,7 +41,7 @@ pub(super) fn on_every_store(pool: Pool, plan: &Plan) -> Pool {
 
 /// Stalls the probe's pools from the start of each fault until shortly before the next one.
 pub(super) fn add(plan: &mut Plan, probe: &Probe) {
-    let (pools, own) = (probe.stalled_pools(plan), plan.faults());
+    let (pools, own) = (probe.stalled_pools(plan), plan.faults.clone());
     if pools.is_empty() || !plan.config.target.is_started_here() {
         return;
     }
@@ -65,5 +65,5 @@ pub(super) fn add(plan: &mut Plan, probe: &Probe) {
         }
     }
     all.sort_by_key(|it| it.begin_ms);
-    plan.set_faults(&all);
+    plan.faults = all;
 }

@@ -9,7 +9,7 @@ use crate::{
     ledger::{Role, Skip, Skipped, Tally},
 };
 use judge::Verdict;
-use nemesis::{Action, FaultKind};
+use nemesis::Verb;
 use plan::{
     Plan, can_suffer,
     config::{ApiVersion, BinariesConfig, WorkloadName},
@@ -39,9 +39,9 @@ fn the_first_pass_has_every_workload_and_fault_family() {
     for workload in WorkloadName::all() {
         assert!(plans.iter().any(|(_, it)| it.config.workload.name == *workload), "{workload:?}");
     }
-    let faults = plans.iter().flat_map(|(_, plan)| &plan.schedule);
-    let families: BTreeSet<_> = faults.map(|it| it.kind.spec().family.name()).collect();
-    assert_eq!(families, FaultKind::ALL.iter().map(|it| it.spec().family.name()).collect());
+    let faults = plans.iter().flat_map(|(_, plan)| &plan.faults);
+    let families: BTreeSet<_> = faults.map(|it| it.fault.family().name()).collect();
+    assert_eq!(families, nemesis::FaultSpec::searchable().map(|it| it.family.name()).collect());
     for name in FIRST_PASS.iter().flat_map(|round| round.setup.stress) {
         assert!(GROUPS.iter().any(|group| group.name == *name), "{name}");
     }
@@ -82,7 +82,7 @@ fn the_probes_of_a_round_share_a_cluster_and_get_their_failpoints() {
     }
     let (_, plan) =
         plans.iter().find(|(step, _)| step.probe.name == "slow-merges").expect("listed");
-    let Action::Failpoint { point, delay_ms, .. } = plan.schedule[0].what else { panic!() };
+    let Verb::Failpoint { point, delay_ms } = plan.faults[0].fault.action else { panic!() };
     assert_eq!((point.name(), delay_ms), ("apply_before_commit_merge", Some(1_200)));
 }
 
@@ -93,14 +93,15 @@ fn later_rounds_reach_every_fault_and_every_plan_can_be_read_again() {
         let mut kinds = BTreeSet::new();
         for step in steps(1, &space).take(if api_version.is_none() { 400 } else { 60 }) {
             let plan = plan_of(&step, &space);
-            kinds.extend(plan.schedule.iter().map(|fault| fault.kind));
+            kinds.extend(plan.faults.iter().map(|scheduled| scheduled.fault.spec().basis().name));
             if step.cluster < 20 {
                 assert_eq!(Plan::parse(&plan.to_json().expect("JSON")).as_ref(), Ok(&plan));
                 assert!(api_version.is_none_or(|it| it == plan.config.cluster.api_version));
             }
         }
-        let offered =
-            FaultKind::ALL.into_iter().filter(|it| can_suffer(&space.target, it.name()).is_ok());
+        let offered = nemesis::FaultSpec::searchable()
+            .map(|spec| spec.name)
+            .filter(|name| can_suffer(&space.target, name).is_ok());
         let missing: Vec<_> = offered.filter(|kind| !kinds.contains(kind)).collect();
         assert!(api_version.is_some() || missing.is_empty(), "{missing:?}");
     }
@@ -125,7 +126,7 @@ fn stalls_replace_the_delays_of_a_build_without_failpoints() {
         let space = space(BinariesConfig { lacks_failpoints, ..Default::default() });
         let plan = plan_of(&steps(1, &space).find(|it| it.probe.name == name).expect(name), &space);
         assert_eq!(Plan::parse(&plan.to_json().expect("JSON")).as_ref(), Ok(&plan));
-        let pools = plan.faults().into_iter().filter_map(|it| it.fault.name.split_once('='));
+        let pools = plan.faults.iter().copied().filter_map(|it| it.fault.name.split_once('='));
         Vec::from_iter(pools.map(|it| it.1).collect::<BTreeSet<_>>())
     };
     for (name, pools) in [

@@ -78,8 +78,12 @@ impl Best {
             archive,
             plan: plan.describe() + &rounds,
             shows: self.evidence.as_ref().map(Attempt::failures_in_short).unwrap_or_default(),
-            faults: plan.fault_count(),
-            clients: if plan.kind().runs_workload() { plan.config.workload.concurrency } else { 1 },
+            faults: plan.faults.len(),
+            clients: if plan.traits().runs_workload() {
+                plan.config.workload.concurrency
+            } else {
+                1
+            },
             runs,
             seconds: self.confirmed.failed_after.as_secs_f64() / f64::from(runs.failed.max(1)),
         }
@@ -126,7 +130,7 @@ impl Course<'_> {
 
     /// Goes as far as the time allows.
     pub fn run(&mut self, best: &mut Best) -> Result<(), Stop> {
-        let reduction = best.plan.kind().reduction;
+        let reduction = best.plan.traits().reduction;
         let can_shrink = matches!(reduction, Reduction::OfSchedule | Reduction::OfEpisodes(_));
         if can_shrink && !self.case.is_searched {
             self.case.is_searched = in_time(self.shrink(best))?;
@@ -156,8 +160,13 @@ impl Course<'_> {
         let Case { wanted, folder, .. } = &*self.case;
         let first = Best::read(&self.case.plan(), self.case)?;
         let begin = || Ok(wanted.clone());
-        let journal =
-            ShrinkJournal::of_plan(&folder.join(JOURNAL), &first.plan, ATTEMPTS_PER_STEP, begin)?;
+        let journal = ShrinkJournal::of_plan(
+            &folder.join(JOURNAL),
+            &first.plan,
+            &self.case.plan(),
+            ATTEMPTS_PER_STEP,
+            begin,
+        )?;
         self.runner.earlier = first.earlier;
         let mut trial = Trial::new(self.runner, journal, wanted.sought.clone(), self.say);
         trial.later_runs = if self.baseline.is_some() { BASELINE_RUNS } else { 0 };

@@ -52,7 +52,7 @@ impl Files<'_> {
         folders::copy_pages(evidence.run.path(), &archive);
         *result = with;
         let episode = episodes::read(&self.case.episode(), self.build);
-        if let Some(episode) = episode.filter(|_| plan.kind().has_schedule) {
+        if let Some(episode) = episode.filter(|_| plan.traits().has_schedule) {
             let file = archive.with_file_name(format!("episode.{name}.json"));
             write_whole(&file, &episode.to_json()?)?;
             result.episode = Some(self.below(&file));

@@ -249,7 +249,7 @@ impl Triage {
         case.failed_on = programs(build);
         let plan = runner.on_its_build(&best.plan)?;
         result.replay_flags = plan.config.named_words();
-        if plan.execution.fail_fast && plan.kind().runs_workload() {
+        if plan.execution.fail_fast && plan.traits().runs_workload() {
             result.replay_flags.insert(0, "--fail-fast".into());
         }
         let own = || Build::all_of(&plan.config, plan.config.target.name());

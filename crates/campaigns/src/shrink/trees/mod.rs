@@ -97,7 +97,7 @@ impl PlanPart {
     pub fn tree(self, plan: &Plan) -> PlanTree {
         let config = &plan.config;
         match self {
-            Self::Faults => match plan.kind().reduction {
+            Self::Faults => match plan.traits().reduction {
                 Reduction::OfEpisodes(smaller) => Box::new(Shrinker::new(plan.clone(), smaller)),
                 _ => Box::new(WithoutFaults::of(plan)),
             },
@@ -188,10 +188,11 @@ fn plainer_transactions(plan: &Plan) -> Vec<Plan> {
     let features = &plan.config.workload.transactions.features;
     plans.extend(features.iter().map(|feature| without(&|it| _ = it.features.remove(feature))));
     plans.extend([without(&|it| it.one_pc = false), without(&|it| it.async_commit = false)]);
-    plans.extend(runs(plan.txn_options.len()).map(|run| {
-        let (mut plainer, mut options) = (plan.clone(), Vec::from_iter(&plan.txn_options));
+    plans.extend(runs(plan.config.workload.txn_options.len()).map(|run| {
+        let (mut plainer, mut options) =
+            (plan.clone(), Vec::from_iter(&plan.config.workload.txn_options));
         options.drain(run);
-        plainer.txn_options = options.into_iter().copied().collect();
+        plainer.config.workload.txn_options = options.into_iter().copied().collect();
         plainer
     }));
     plans.retain(|plainer| plainer != plan);
@@ -241,11 +242,11 @@ fn with_replicas(plan: &Plan, replicas: u32) -> Plan {
     let mut simpler = plan.clone();
     let fewer = simpler.config.cluster.replicas - replicas;
     simpler.config.cluster.replicas = replicas;
-    simpler.edit_faults(|_, fault| {
-        if let Verb::MaxReplicas { to } = &mut fault.action {
+    for scheduled in &mut simpler.faults {
+        if let Verb::MaxReplicas { to } = &mut scheduled.fault.action {
             *to = to.saturating_sub(fewer).max(1);
         }
-    });
+    }
     simpler
 }
 

@@ -21,12 +21,12 @@ pub struct WithoutFaults {
 
 impl WithoutFaults {
     pub fn of(plan: &Plan) -> Self {
-        Self { plan: plan.clone(), length: plan.fault_count(), at: 0, without: false }
+        Self { plan: plan.clone(), length: plan.faults.len(), at: 0, without: false }
     }
 
     /// Moves to the next existing run of faults; false if every single fault was tried.
     fn next(&mut self) -> bool {
-        let count = self.plan.fault_count();
+        let count = self.plan.faults.len();
         if self.at >= count {
             self.at = 0;
             self.length = self.length.min(count) / 2;
@@ -37,7 +37,7 @@ impl WithoutFaults {
     }
 
     fn left(&self) -> Vec<nemesis::Scheduled> {
-        let mut left = self.plan.faults();
+        let mut left = self.plan.faults.clone();
         if self.without {
             let end = (self.at + self.length).min(left.len());
             let overlaps = left.drain(self.at..end).all(|it| it.overlaps);
@@ -55,14 +55,14 @@ impl ValueTree for WithoutFaults {
 
     fn current(&self) -> Plan {
         let mut plan = self.plan.clone();
-        plan.set_faults(&self.left());
+        plan.faults = self.left();
         plan.name_its_faults();
         plan
     }
 
     fn simplify(&mut self) -> bool {
         // Faults that were left out stay out; the next ones have moved to their place.
-        self.plan.set_faults(&self.left());
+        self.plan.faults = self.left();
         self.next()
     }
 

@@ -58,23 +58,23 @@ proptest! {
         let plan = plan(seed);
         let needed: Vec<u32> = needed
             .into_iter()
-            .filter_map(|place| plan.schedule.get(place))
+            .filter_map(|place| plan.faults.get(place))
             .map(|fault| fault.draw)
             .collect();
         let smallest = shrunk(&plan, |plan| {
-            let has = |draw: &u32| plan.schedule.iter().any(|fault| fault.draw == *draw);
+            let has = |draw: &u32| plan.faults.iter().any(|fault| fault.draw == *draw);
             needed.iter().all(has)
                 && plan.config.workload.concurrency >= clients
                 && plan.config.workload.keys >= keys
                 && plan.config.time_ms >= time_ms
         });
-        let left: Vec<u32> = smallest.schedule.iter().map(|fault| fault.draw).collect();
+        let left: Vec<u32> = smallest.faults.iter().map(|fault| fault.draw).collect();
         prop_assert_eq!(left, needed);
         prop_assert_eq!(smallest.config.workload.concurrency, clients);
         prop_assert_eq!(smallest.config.workload.keys, keys);
         prop_assert_eq!(smallest.config.time_ms, time_ms.next_multiple_of(TIME_STEP_MS));
         prop_assert_eq!(smallest.config.cluster.stores, 1);
-        prop_assert!(smallest.schedule.iter().all(|it| it.begin_ms <= smallest.config.time_ms));
+        prop_assert!(smallest.faults.iter().all(|it| it.begin_ms <= smallest.config.time_ms));
         prop_assert_eq!(smallest.config.workload.rate, Some(10));
     }
 }
@@ -82,22 +82,22 @@ proptest! {
 #[test]
 fn faults_come_early_and_are_as_short_as_the_failure_lets_them() {
     let mut plan = plan(3);
-    plan.schedule.retain(|fault| fault.what.no_longer_than(300) != fault.what);
-    plan.schedule.truncate(2);
-    let draws: Vec<u32> = plan.schedule.iter().map(|fault| fault.draw).collect();
+    plan.faults.retain(|fault| fault.fault.no_longer_than(300) != fault.fault);
+    plan.faults.truncate(2);
+    let draws: Vec<u32> = plan.faults.iter().map(|fault| fault.draw).collect();
     assert_eq!(draws.len(), 2);
     let smallest = shrunk(&plan, |plan| {
-        let [first, second] = plan.schedule.as_slice() else { return false };
+        let [first, second] = plan.faults.as_slice() else { return false };
         let gap_ms = second.begin_ms - first.begin_ms;
-        let is_long = |fault: &nemesis::PlannedFault| fault.what.no_longer_than(200) != fault.what;
+        let is_long = |fault: &nemesis::Scheduled| fault.fault.no_longer_than(200) != fault.fault;
         is_long(first) && gap_ms >= 400
     });
-    let [first, second] = smallest.schedule.as_slice() else { panic!("two are needed") };
+    let [first, second] = smallest.faults.as_slice() else { panic!("two are needed") };
     assert_eq!([first.draw, second.draw].to_vec(), draws);
     assert!(first.begin_ms <= 50, "{first:?}");
     assert!((400..=500).contains(&(second.begin_ms - first.begin_ms)), "{first:?} {second:?}");
-    assert_eq!(first.what.no_longer_than(250), first.what);
-    assert_eq!(second.what.no_longer_than(50), second.what);
+    assert_eq!(first.fault.no_longer_than(250), first.fault);
+    assert_eq!(second.fault.no_longer_than(50), second.fault);
     assert!(smallest.config.time_ms <= 1_000, "{}", smallest.config.time_ms);
 }
 

@@ -14,13 +14,15 @@ const RATES: [u64; 4] = [10, 25, 50, 100];
 
 /// Shortens the gap before the fault at a place; all later faults begin earlier by as much.
 pub fn gap_before(plan: &Plan, place: usize) -> Option<PlanTree> {
-    let faults = plan.faults();
+    let faults = &plan.faults;
     let begin_ms = faults.get(place)?.begin_ms;
     let before_ms = place.checked_sub(1).map_or(0, |before| faults[before].begin_ms);
     let gap_ms = begin_ms.saturating_sub(before_ms);
     let with = |most_ms: u64| {
         let mut simpler = plan.clone();
-        simpler.retime_faults(|ms| if ms < begin_ms { ms } else { ms - (gap_ms - most_ms) });
+        for later in simpler.faults.iter_mut().filter(|fault| fault.begin_ms >= begin_ms) {
+            later.begin_ms -= gap_ms - most_ms;
+        }
         simpler
     };
     let smaller = MOST_MS.into_iter().filter(|most_ms| *most_ms < gap_ms);
@@ -29,14 +31,10 @@ pub fn gap_before(plan: &Plan, place: usize) -> Option<PlanTree> {
 
 /// Shortens the fault at a place.
 pub fn length_of(plan: &Plan, place: usize) -> Option<PlanTree> {
-    let what = plan.faults().get(place)?.fault;
+    let what = plan.faults.get(place)?.fault;
     let with = |most_ms: u64| {
         let mut simpler = plan.clone();
-        simpler.edit_faults(|index, fault| {
-            if index == place {
-                *fault = what.no_longer_than(most_ms);
-            }
-        });
+        simpler.faults[place].fault = what.no_longer_than(most_ms);
         simpler
     };
     let shorter = MOST_MS.into_iter().filter(|most_ms| what.no_longer_than(*most_ms) != what);
@@ -46,13 +44,15 @@ pub fn length_of(plan: &Plan, place: usize) -> Option<PlanTree> {
 /// Fits the same faults into less time, each begun earlier in proportion.
 pub fn shortened(plan: &mut Plan, time_ms: u64) {
     let before_ms = plan.config.time_ms.max(1);
-    plan.retime_faults(|ms| ms * time_ms / before_ms);
+    for fault in &mut plan.faults {
+        fault.begin_ms = fault.begin_ms * time_ms / before_ms;
+    }
     plan.config.time_ms = time_ms;
 }
 
 /// Ends the run earlier, but not before the last fault begins; the faults stay in their places.
 pub fn cut(plan: &mut Plan, time_ms: u64) {
-    let last_begins_ms = plan.faults().last().map_or(0, |fault| fault.begin_ms);
+    let last_begins_ms = plan.faults.last().map_or(0, |fault| fault.begin_ms);
     let floor_ms = (last_begins_ms + 1).next_multiple_of(TIME_STEP_MS);
     plan.config.time_ms = time_ms.max(floor_ms).min(plan.config.time_ms);
 }

@@ -35,12 +35,12 @@ fn a_plan_keeps_its_groups_and_is_replayed_once_they_differ_from_the_seeds() {
     stressed.nemesis.faults = vec!["pause-one".into()];
     let plan = Plan::draw(stressed.clone()).expect("a plan");
     assert!(!plan.config.target.stress_groups().is_empty());
-    let read = crate::reading::parse(&plan.to_json().expect("JSON")).expect("read");
+    let read = Plan::parse(&plan.to_json().expect("JSON")).expect("read");
     assert_eq!(read, plan);
     assert!(plan.repeated_by(Path::new("p")).expect("a command").ends_with(" --stress"));
     let unstressed =
         Plan::draw(Config { target: Config::default().target, ..stressed }).expect("a plan");
-    assert_eq!(unstressed.schedule, plan.schedule);
+    assert_eq!(unstressed.faults, plan.faults);
 
     let reseeded = Plan::draw(Config { seed: 2, ..plan.config.clone() }).expect("a plan");
     assert_eq!(reseeded.config.target, plan.config.target);
@@ -81,13 +81,13 @@ fn a_run_with_gc_always_compacts_and_has_no_consistency_check() {
     assert!(is_checked(&bank));
     for operation in ["put-ttl", "delete-range"] {
         let mut workload = Config::default().workload;
-        assert!(crate::replicas_stay_identical(&workload, &[].into()));
+        assert!(crate::replicas_stay_identical(&workload));
         let weights = serde_json::json!({ "get": 1, "put": 1, operation: 1 });
         workload.operations = Some(serde_json::from_value(weights).expect("weights"));
-        assert!(!crate::replicas_stay_identical(&workload, &[].into()), "{operation}");
+        assert!(!crate::replicas_stay_identical(&workload), "{operation}");
     }
     let mut idle = Plan::draw(bank.clone()).expect("a plan");
-    idle.liveness.idle_regions = 10;
+    idle.config.liveness.idle_regions = 10;
     assert!(matches!(idle.started().target, TargetConfig::Binaries(it) if !it.consistency_check));
     bank.workload.transactions.gc = true;
     assert!(!is_checked(&bank));

@@ -124,7 +124,7 @@ impl<'a> ReadPaths<'a> {
             it.length_ms > LOG_RETRIES_MS && it.action != Verb::Churn
                 || matches!(it.action, Verb::DiskFull { .. } | Verb::DiskError(_) | Verb::FlipBit)
         };
-        let mut faults = self.session.stage.plan.faults().into_iter().map(|it| it.fault);
+        let mut faults = self.session.stage.plan.faults.iter().map(|it| it.fault);
         let fatal = faults.find(pauses_log).filter(|_| path == ReadPath::LogBackup);
         fatal
             .map(|it| format!("TiKV may have paused the task on purpose under {}", it.name))
@@ -156,7 +156,7 @@ impl PathReaders {
         let running = watch::Sender::new(());
         let (mut cluster, new) =
             (Cluster::new(stage, &running).await.map_err(failed)?, table.clone());
-        let uses_memory = plan.read_paths.contains(&ReadPath::MemoryEngine);
+        let uses_memory = plan.config.workload.read_paths.contains(&ReadPath::MemoryEngine);
         let created = spawn_blocking(move || {
             if uses_memory {
                 cluster.split_after_tables()?;
@@ -176,10 +176,10 @@ impl PathReaders {
         let stores = support(&stage.cluster.builds());
         // Lookups are known to crash a store (`lookup-lock-panic`).
         let has_lookups = stores.has(Feature::IndexLookups) && plan.config.target.is_ours();
-        let mut released: Vec<_> = plan.read_paths.iter().copied().collect();
+        let mut released: Vec<_> = plan.config.workload.read_paths.iter().copied().collect();
         released.retain(|it| lacking(*it, &stores).is_none());
         let (mut clients, mut absent) = (Vec::new(), Vec::new());
-        for (number, &path) in (0..).zip(&plan.read_paths) {
+        for (number, &path) in (0..).zip(&plan.config.workload.read_paths) {
             if let Some(feature) = lacking(path, &stores) {
                 let versions = feature.first_versions().join(" or ");
                 progress.line(&format!("not tested: {}, which needs TiKV {versions}", path.name()));

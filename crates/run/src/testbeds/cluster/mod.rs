@@ -102,7 +102,7 @@ impl Cluster {
             };
             cluster.timestamp(None).await?;
             cluster.advance_clock(CLOCK_LEAD).await?;
-            if !plan.read_paths.is_empty() {
+            if !plan.config.workload.read_paths.is_empty() {
                 cluster.tables = Some(tables::Tables::new(target, cluster.last_ts).await?);
                 cluster.split(&cluster.lane(tables::LANE_OF_COPIES)).await?;
             }

@@ -22,7 +22,7 @@ use episodes::{
     raw::{self, Bed, Goal, Sequence, Setup, Step, Trace},
 };
 use link::Live;
-use plan::{Interleave, Plan};
+use plan::{Plan, kind};
 use std::{
     sync::Arc,
     time::{Duration, Instant},
@@ -55,7 +55,7 @@ struct RawCluster<'a> {
 /// Runs a plan's sequences. The error says why it could not begin.
 pub fn run(
     plan: &Plan,
-    Interleave { sequences, shrink, .. }: Interleave,
+    kind::RawSequences { sequences, shrink, .. }: kind::RawSequences,
     (target, runtime): (&Arc<UnderTest>, &Handle),
     history: &dyn History,
     observer: &mut dyn Observer,

@@ -131,24 +131,17 @@ fn bench(
     rate: Option<u64>,
 ) -> Bench {
     let config = WorkloadConfig {
-        operations: None,
         name,
         keys: 20,
         distribution: Distribution::Uniform,
         value_bytes: 10,
         client: ClientName::Direct,
-        client_command: None,
-        lie: None,
-        client_retries: false,
         atomic: if name.is_transactional() { AtomicMode::Off } else { AtomicMode::On },
-        replica_read: config::ReplicaRead::Leader,
-        transport: config::Transport::Unary,
-        transactions: config::TransactionConfig::default(),
-        prefix: String::new(),
         concurrency: 6,
         idle_clients: idle.len() as u32,
         rate,
         op_timeout_ms: OP_TIMEOUT.as_millis() as u64,
+        ..WorkloadConfig::default()
     };
     let folder = tempfile::tempdir().expect("a folder");
     let recorder = Recorder::create(

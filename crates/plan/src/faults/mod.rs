@@ -1,12 +1,18 @@
 //! The faults of a plan: which of them the target allows, and what the cluster needs for them.
 
+mod aims;
+pub(crate) mod clock_drift;
+mod experiment;
+mod store_ids;
+
 use crate::{
-    Plan, PlanError, clock_drift,
+    Plan, PlanError,
     config::{
         ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, OperationName,
         OperationWeights, TargetConfig, TransactionMode, WorkloadConfig,
     },
     scenario::{ScenarioConfig, ScenarioName},
+    stress,
 };
 use nemesis::{
     Capability, Deck, FAULTS_MAX, Family, Fault, FaultSpec, FaultsError, Pace, Possible, Requests,
@@ -15,43 +21,56 @@ use nemesis::{
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Plan {
-    /// Draws the schedule again for another configuration, and keeps the rest of the plan.
+    /// Draws the faults again for another configuration, and keeps the rest of the plan.
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
-        let is_standard = self.is_standard_test() && config.allows_standard_test();
-        let names = config.nemesis.faults.clone();
-        let config = if is_standard { without_faults(config) } else { config };
-        let Self { tool_version, config, schedule, aims, named_faults, .. } =
-            Self::draw_with(config, self.clock_drift_percent)?;
-        let (scenario, branch) = (None, None);
-        let mut plan = Self {
-            tool_version,
-            config,
-            schedule,
-            aims,
-            named_faults,
-            scenario,
-            branch,
-            ..self.clone()
-        };
-        if is_standard {
-            plan.config.nemesis.faults = names;
-            plan.deal_standard_faults()?;
-        } else if plan.liveness.has_service_bounds() {
+        let tool_version = env!("CARGO_PKG_VERSION").into();
+        let mut plan = Self { tool_version, config, branch: None, ..self.clone() };
+        plan.draw_faults()?;
+        if plan.config.liveness.has_service_bounds() && !plan.draws_standard_faults() {
             plan.hold_faults()?;
         }
         Ok(plan)
     }
 
-    /// Sets the configured faults to the kinds in the schedule, from which some were removed.
+    /// Returns true if the plan has such a fault.
+    pub fn has_fault(&self, is_it: impl Fn(&Fault) -> bool) -> bool {
+        self.faults.iter().any(|scheduled| is_it(&scheduled.fault))
+    }
+
+    /// Returns true if a fault can affect PD, and so its timestamps.
+    pub fn affects_pd(&self) -> bool {
+        self.has_fault(Fault::risks_timestamps)
+    }
+
+    /// The plan without its stalls.
+    #[must_use]
+    pub fn without_stalls(&self) -> Self {
+        self.without_faults(Fault::is_stall)
+    }
+
+    /// The plan without some of its faults.
+    #[must_use]
+    pub fn without_faults(&self, is_dropped: impl Fn(&Fault) -> bool) -> Self {
+        let mut plan = self.clone();
+        let mut overlaps = true;
+        // A fault that overlapped only those now waits for the earlier ones in their place.
+        plan.faults.retain_mut(|scheduled| {
+            let is_kept = !is_dropped(&scheduled.fault);
+            scheduled.overlaps &= overlaps;
+            overlaps = scheduled.overlaps || is_kept;
+            is_kept
+        });
+        plan
+    }
+
+    /// Sets the configured names to those of its faults, after some were added or removed.
     pub fn name_its_faults(&mut self) {
-        let both = self.schedule.iter().zip(self.faults_of_schedule());
-        let names: BTreeSet<_> = both.map(|(stored, it)| (stored.kind, it.fault.name)).collect();
-        let all = self.faults().into_iter().map(|it| it.fault);
-        let own: BTreeSet<_> = all.filter(Fault::is_stored_by_name).map(|it| it.name).collect();
-        let names = own.into_iter().chain(names.into_iter().map(|it| it.1));
-        let names = names.chain(self.loses_store().then_some(Deck::LOSE_STORE));
+        let names: BTreeSet<_> = self.faults.iter().map(|scheduled| scheduled.fault.name).collect();
+        let mut specs: Vec<_> = names.into_iter().filter_map(FaultSpec::named).collect();
+        specs.sort_by_cached_key(|spec| (!spec.fault.is_background(), spec.rank()));
+        let lost_store = self.loses_store().then_some(Deck::LOSE_STORE);
+        let names = specs.iter().map(|spec| spec.name).chain(lost_store);
         self.config.nemesis.faults = names.map(Into::into).collect();
-        self.narrow_aims();
     }
 
     /// Warnings for the user before the start, in sentences.
@@ -81,25 +100,48 @@ impl Plan {
     /// Planned faults by their names in the history.
     pub fn planned(&self) -> BTreeMap<&'static str, u64> {
         let mut planned = BTreeMap::from_iter(self.loses_store().then_some((Deck::LOSE_STORE, 1)));
-        for it in self.faults() {
-            *planned.entry(it.fault.recorded_name()).or_default() += 1;
+        for Scheduled { fault, .. } in &self.faults {
+            *planned.entry(fault.recorded_name(&self.config.nemesis.faults)).or_default() += 1;
         }
         planned
     }
 
-    /// Draws the schedule that the configuration determines.
-    pub(crate) fn deal_faults(&mut self) -> Result<(), PlanError> {
-        let drawn = faults(&self.config)?.deal(&pace(&self.config, self.clock_drift_percent));
-        self.set_drawn_faults(&drawn)
+    /// Draws the stress settings and the faults that the configuration determines.
+    pub(crate) fn draw_faults(&mut self) -> Result<(), PlanError> {
+        if self.draws_standard_faults() {
+            // The name of the standard test says nothing about the settings that suit it.
+            let names = std::mem::take(&mut self.config.nemesis.faults);
+            stress::resolve(&mut self.config)?;
+            self.config.nemesis.faults = names;
+            return self.deal_standard_faults();
+        }
+        stress::resolve(&mut self.config)?;
+        self.set_drawn_faults(faults(&self.config)?.deal(&pace(&self.config)))
     }
 
-    pub(crate) fn set_drawn_faults(&mut self, faults: &[Scheduled]) -> Result<(), PlanError> {
+    fn draws_standard_faults(&self) -> bool {
+        self.is_standard_test() && self.config.allows_standard_test()
+    }
+
+    /// Rejects a scenario that the target or its settings do not allow.
+    pub(crate) fn check_scenario(&self) -> Result<(), PlanError> {
+        let Some(scenario) = self.scenario() else { return Ok(()) };
+        if self.config.target.stress().is_some() {
+            return Err(PlanError::Config(
+                "--stress changes the timing and the regions that a scenario relies on: use it with test"
+                    .into(),
+            ));
+        }
+        fits(&self.config, scenario)
+    }
+
+    pub(crate) fn set_drawn_faults(&mut self, faults: Vec<Scheduled>) -> Result<(), PlanError> {
         if faults.len() > FAULTS_MAX {
             return Err(PlanError::Config(format!(
                 "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
             )));
         }
-        self.set_faults(faults);
+        self.faults = faults;
         Ok(())
     }
 
@@ -133,15 +175,15 @@ impl Plan {
     /// A schedule may be edited, or drawn again once the target's pace is known.
     fn possible_faults(&self) -> Vec<Fault> {
         let named = faults(&self.config).unwrap_or_default().specs;
-        self.faults().iter().map(|it| it.fault).chain(named.iter().map(|it| it.fault)).collect()
+        self.faults.iter().map(|it| it.fault).chain(named.iter().map(|it| it.fault)).collect()
     }
 }
 
-pub(crate) fn pace(config: &Config, clock_drift_percent: Option<u32>) -> Pace {
+pub(crate) fn pace(config: &Config) -> Pace {
     let (mut pace, nemesis) = (Pace::default(), &config.nemesis);
     (pace.replicas, pace.interval_ms) = (config.cluster.replicas, nemesis.interval_ms);
     (pace.pause_ms_min, pace.pause_ms_max) = (nemesis.pause_ms_min, nemesis.pause_ms_max);
-    pace.drift_ppm_max = clock_drift::drawn_ppm_max(config, clock_drift_percent);
+    pace.drift_ppm_max = clock_drift::drawn_ppm_max(config);
     pace.all_clocks = config.target.supports(Capability::PdClock);
     pace.requests = requests(&config.workload);
     (pace.duration_ms, pace.seed) = (config.time_ms, config.seed);
@@ -299,7 +341,7 @@ pub(crate) fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), Pla
 
 /// Rejects a fault that is never injected on hosts.
 fn allow_on_hosts(spec: &FaultSpec) -> Result<(), FaultsError> {
-    let what = match spec.fault.action.stored_as() {
+    let what = match spec.fault.action.general_form() {
         Verb::SlowDisk { .. } | Verb::HungDisk => return Ok(()),
         _ if spec.family == Family::Disk => "inject faults that can destroy data",
         Verb::Delay { .. } => "delay messages between hosts",
@@ -368,9 +410,4 @@ pub(crate) fn fit<S: AsRef<str>>(
         faults.require(allow_on_hosts)?;
     }
     Ok(faults.fit(possible)?)
-}
-
-pub(crate) fn without_faults(mut config: Config) -> Config {
-    config.nemesis.faults.clear();
-    config
 }

@@ -13,7 +13,7 @@
 
 use crate::{
     Plan, PlanError,
-    config::{Config, ServerSetting, Servers, bounds},
+    config::{Config, ServerSetting, Servers},
     times::parse_ms,
 };
 use cluster_settings::read_mode::ReadMode;
@@ -32,16 +32,6 @@ const REAL_PPM: u32 = 50_000;
 const WITHOUT_LEASES_PPM: u32 = 200_000;
 
 impl Plan {
-    /// Draws the schedule again, with clocks that drift by up to this percentage.
-    pub fn with_clock_drift(mut self, percent: u32) -> Result<Self, PlanError> {
-        self.clock_drift_percent = Some(percent);
-        self.check_clock_drift()?;
-        if !self.skews_clocks() {
-            return Err(PlanError::Config("--clock-drift needs clock-skew in --nemesis".into()));
-        }
-        self.redrawn(self.config.clone())
-    }
-
     /// Returns the drift that the leases tolerate, in parts per million, if the schedule has more.
     pub fn exceeded_drift_ppm(&self) -> Option<u32> {
         tolerated_ppm(&self.config).filter(|it| self.scheduled_drift_ppm() > *it)
@@ -55,37 +45,34 @@ impl Plan {
         ))
     }
 
-    pub(crate) fn check_clock_drift(&self) -> Result<(), PlanError> {
-        bounds::flag("clock-drift", self.clock_drift_percent.unwrap_or(0))
-    }
-
     /// Cuts the drift of real stores to what leases tolerate, unless the plan asks for more. Released
     /// plans have up to 20 %, which never reached the lease and would now fail a correct cluster.
     /// Returns a sentence about the cut, if there was one.
     pub(crate) fn limit_unrequested_drift(&mut self) -> Option<String> {
         let is_real = self.config.target.capabilities().controls_tikv();
-        let most =
-            self.exceeded_drift_ppm().filter(|_| is_real && self.clock_drift_percent.is_none());
+        let most = self
+            .exceeded_drift_ppm()
+            .filter(|_| is_real && self.config.nemesis.clock_drift_percent.is_none());
         let (most, stored) = (most?.cast_signed(), self.scheduled_drift_ppm());
-        self.edit_faults(|_, fault| {
-            if let Verb::ClockSkew { drift_ppm, .. } = &mut fault.action {
+        for scheduled in &mut self.faults {
+            if let Verb::ClockSkew { drift_ppm, .. } = &mut scheduled.fault.action {
                 *drift_ppm = (*drift_ppm).clamp(-most, most);
             }
-        });
+        }
         Some(format!(
-            "the plan's drift_ppm of up to {stored} is cut to the {most} that leases tolerate; to \
-             keep it, add \"clock-drift-percent\": {} to the plan",
+            "the plan's drift-ppm of up to {stored} is cut to the {most} that leases tolerate; to \
+             keep it, add \"clock-drift-percent\": {} to config.nemesis",
             stored.div_ceil(PPM_PER_PERCENT)
         ))
     }
 
     /// Rejects more drift than `--read lease` tolerates, unless the plan asks for it.
     pub(crate) fn clocks_fit(&self) -> Result<(), PlanError> {
-        let is_checked =
-            self.config.cluster.read == ReadMode::Lease && self.clock_drift_percent.is_none();
+        let is_checked = self.config.cluster.read == ReadMode::Lease
+            && self.config.nemesis.clock_drift_percent.is_none();
         self.exceeded_drift_ppm().filter(|_| is_checked).map_or(Ok(()), |most_ppm| {
             Err(PlanError::Config(format!(
-                "drift_ppm {} with lease reads: a lease is safe up to {most_ppm}; use less, or \
+                "drift-ppm {} with lease reads: a lease is safe up to {most_ppm}; use less, or \
                  \"read\": \"read-index\"",
                 self.scheduled_drift_ppm()
             )))
@@ -93,7 +80,7 @@ impl Plan {
     }
 
     fn scheduled_drift_ppm(&self) -> u32 {
-        let drifts = self.faults().into_iter().map(|it| match it.fault.action {
+        let drifts = self.faults.iter().copied().map(|it| match it.fault.action {
             Verb::ClockSkew { drift_ppm, .. } => drift_ppm.unsigned_abs(),
             _ => 0,
         });
@@ -102,8 +89,8 @@ impl Plan {
 }
 
 /// The largest drift to draw.
-pub(crate) fn drawn_ppm_max(config: &Config, percent: Option<u32>) -> u32 {
-    match (percent, tolerated_ppm(config)) {
+pub(crate) fn drawn_ppm_max(config: &Config) -> u32 {
+    match (config.nemesis.clock_drift_percent, tolerated_ppm(config)) {
         (Some(percent), _) => percent * PPM_PER_PERCENT,
         (None, Some(ppm)) if config.target.capabilities().controls_tikv() => ppm.min(REAL_PPM),
         (None, ppm) => ppm.unwrap_or(WITHOUT_LEASES_PPM),
@@ -173,6 +160,12 @@ mod tests {
         Plan::draw(config).expect("a plan")
     }
 
+    fn with_drift(fault: &str, percent: u32) -> Result<Plan, PlanError> {
+        let mut request = crate::Request::default();
+        request.given.set("clock-drift", percent);
+        request.plan(request.config(plan(fault, "").config)?)
+    }
+
     #[test]
     fn the_default_drift_fits_the_settings_of_every_store() {
         for (settings, expected_ppm) in [
@@ -203,20 +196,20 @@ mod tests {
     #[test]
     fn a_stored_plan_breaks_leases_only_if_it_asks_to() {
         let read = |plan: &Plan| Plan::parse(&plan.to_json().expect("JSON")).expect("a plan");
-        let mut stored = plan("clock-skew", "").with_clock_drift(20).expect("a plan");
-        assert_eq!(read(&stored).schedule, stored.schedule);
-        stored.clock_drift_percent = None;
+        let mut stored = with_drift("clock-skew", 20).expect("a plan");
+        assert_eq!(read(&stored).faults, stored.faults);
+        stored.config.nemesis.clock_drift_percent = None;
         assert_eq!(read(&stored).scheduled_drift_ppm(), 58_823);
     }
 
     #[test]
     fn more_drift_is_drawn_on_request_with_a_warning() {
-        let asked = plan("clock-skew", "").with_clock_drift(50).expect("a plan");
+        let asked = with_drift("clock-skew", 50).expect("a plan");
         assert!((400_000..=500_000).contains(&asked.scheduled_drift_ppm()));
         assert!(asked.warnings().expect("known faults").concat().contains("the 5.88 % that"));
         let repeat = asked.repeated_by("plan.json".as_ref()).expect("a command");
         assert!(repeat.contains("--clock-drift 50"), "{repeat}");
-        asked.with_clock_drift(91).expect_err("too much");
-        plan("clock-jump", "").with_clock_drift(50).expect_err("nothing drifts");
+        with_drift("clock-skew", 91).expect_err("too much");
+        with_drift("clock-jump", 50).expect_err("nothing drifts");
     }
 }

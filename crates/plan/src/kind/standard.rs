@@ -1,12 +1,13 @@
 //! The standard test, which `pause-two` on its own stands for on a cluster that the tester starts.
 //!
-//! Only flags have that meaning. [`Plan::draw`] and stored plans keep the released one, unless the
-//! plan has the field `standard-test`.
+//! Only flags have that meaning. [`Plan::draw`] and stored plans only pause two followers, unless
+//! their kind is the standard test.
 
+use super::RunKind;
 use crate::{
     Plan, PlanError,
     config::{ClientName, ClusterShape, Config, ReplicaRead, ServerSetting, WorkloadName},
-    faults::{pace, possible, without_faults},
+    faults::{pace, possible},
 };
 use cluster_settings::profile::Profile;
 use nemesis::{Capability, Deck, Fault, Stalls, Verb, Who};
@@ -49,15 +50,21 @@ impl ServerSetting {
 /// requests to each paused leader.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub(crate) struct StandardTest {
+pub struct StandardTest {
     /// True if some clients send every kind of raw operation to a few extra keys.
-    pub(crate) contended_keys: bool,
+    contended_keys: bool,
     /// The `draw` of the pause during which the keys are counted.
     #[serde(skip_serializing_if = "Option::is_none")]
     count_during: Option<u32>,
     /// True if overlapping faults hit the same stores, and clients chase the writes around them.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     races: bool,
+}
+
+impl StandardTest {
+    pub(crate) fn new(contended_keys: bool) -> Self {
+        Self { contended_keys, count_during: None, races: true }
+    }
 }
 
 impl Config {
@@ -71,13 +78,6 @@ impl Config {
 }
 
 impl Plan {
-    /// Draws the standard test. Call [`Self::redrawn`] after setting the plan's other options.
-    pub fn draw_standard(config: Config, contended_keys: bool) -> Result<Self, PlanError> {
-        let mut plan = Self::draw(without_faults(config.clone()))?;
-        plan.standard_test = Some(StandardTest { contended_keys, count_during: None, races: true });
-        plan.redrawn(config)
-    }
-
     /// Returns true for the standard test, and for plans that were derived from it.
     pub fn is_standard_test(&self) -> bool {
         self.standard().is_some()
@@ -88,7 +88,7 @@ impl Plan {
         let ClusterShape { stores, replicas, .. } = self.config.cluster;
         self.config.allows_standard_test()
             && replicas.min(stores) == ClusterShape::default().replicas.min(stores)
-            && !self.liveness.has_service_bounds()
+            && !self.config.liveness.has_service_bounds()
     }
 
     /// Returns true for a standard test of the default workload without its contended keys, which
@@ -137,13 +137,13 @@ impl Plan {
         self.standard().is_some_and(|it| it.contended_keys)
             && workload.name == WorkloadName::YcsbA
             && matches!(workload.client, ClientName::TikvClient | ClientName::Direct)
-            && !self.change_feed
+            && !self.config.workload.change_feed
     }
 
     /// The index of the pause during which the keys are counted. It must leave a majority, also
     /// after the schedule was edited.
     pub fn counted_pause(&self) -> Option<usize> {
-        let (draw, faults) = (self.standard()?.count_during?, self.faults());
+        let (draw, faults) = (self.standard()?.count_during?, &self.faults);
         let index = faults.iter().position(|it| it.draw == draw)?;
         let resized = faults[..index].iter().rev().find_map(|it| match it.fault.action {
             Verb::MaxReplicas { to } => Some(to),
@@ -160,7 +160,10 @@ impl Plan {
 
     /// Nobody has consented to any of it on an attached cluster.
     pub(crate) fn standard(&self) -> Option<StandardTest> {
-        self.standard_test.filter(|_| !self.config.target.capabilities().shared)
+        match self.kind {
+            RunKind::StandardTest(test) if !self.config.target.capabilities().shared => Some(test),
+            _ => None,
+        }
     }
 
     /// The configured faults. The standard test fits every cluster, whatever its name needs.
@@ -176,7 +179,7 @@ impl Plan {
     pub(crate) fn deal_standard_faults(&mut self) -> Result<(), PlanError> {
         let Config { cluster, workload, target, time_ms, .. } = &self.config;
         let regions = u64::from(cluster.regions)
-            + u64::from(self.liveness.idle_regions)
+            + u64::from(self.config.liveness.idle_regions)
             + cluster.region_max_keys.map_or(0, |most| workload.keys / most.max(1));
         let mut possible = possible(&self.config);
         if regions > RESIZED_REGIONS_MAX {
@@ -190,7 +193,7 @@ impl Plan {
             (_, false) => Stalls::OfWriter,
             (_, true) => Stalls::OfAllPools,
         };
-        let pace = pace(&self.config, None);
+        let pace = pace(&self.config);
         let faults = if self.provokes_races() {
             nemesis::schedule_with_races(
                 &pace,
@@ -203,9 +206,10 @@ impl Plan {
             nemesis::standard_schedule(&pace, &possible, has_experiment)
         };
         let first = faults.iter().find(|it| it.fault.action == Verb::Pause);
-        self.standard_test.get_or_insert_default().count_during =
-            first.filter(|_| has_experiment).map(|it| it.draw);
-        self.set_drawn_faults(&faults)
+        if let RunKind::StandardTest(test) = &mut self.kind {
+            test.count_during = if has_experiment { first.map(|pause| pause.draw) } else { None };
+        }
+        self.set_drawn_faults(faults)
     }
 }
 

@@ -70,10 +70,10 @@ mod tests {
     fn the_longest_schedule_of_any_fault_is_within_the_limit() {
         let mut config = Config { time_ms: 3_600_000, ..Config::default() };
         config.nemesis.faults = vec!["mix".into()];
-        for fault in Plan::draw(config).expect("a plan").schedule {
+        for fault in Plan::draw(config).expect("a plan").faults {
             let commas = serde_json::to_string(&fault).expect("JSON").matches(',').count();
-            // One more separates the faults, and a kill's scope has two.
-            assert!((commas + 3) * nemesis::FAULTS_MAX < ELEMENTS_MAX, "{fault:?}");
+            // One more separates the faults.
+            assert!((commas + 1) * nemesis::FAULTS_MAX < ELEMENTS_MAX, "{fault:?}");
         }
     }
 }

@@ -14,7 +14,7 @@ const BOUND_MS_MAX: u64 = 3_600_000;
 impl Plan {
     /// Replaces the schedule. Without a given rest or length, every fault runs once and lasts twice
     /// as long as a rest.
-    pub fn into_experiment(
+    pub(crate) fn into_experiment(
         mut self,
         rest_ms: Option<u64>,
         length_ms: Option<u64>,
@@ -26,7 +26,7 @@ impl Plan {
             None => time_ms / (3 * count + 1),
         });
         let length = length_ms.unwrap_or(time_ms.saturating_sub((count + 1) * rest) / count);
-        let recovery_ms = self.liveness.recovery_max_ms.unwrap_or(0);
+        let recovery_ms = self.config.liveness.recovery_max_ms.unwrap_or(0);
         if rest_ms.is_some_and(|ms| ms < REST_MS_MIN)
             || self.config.workload.rate.is_some_and(|it| it < RATE_MIN)
         {
@@ -62,7 +62,7 @@ impl Plan {
 
     /// Repeats the named faults for as long as one and its rest fit.
     pub(crate) fn hold_faults(&mut self) -> Result<(), PlanError> {
-        let drawn = crate::faults::pace(&self.config, self.clock_drift_percent);
+        let drawn = super::pace(&self.config);
         let (rest_ms, length_ms) = (drawn.interval_ms, drawn.pause_ms_max);
         let count = drawn.duration_ms.saturating_sub(rest_ms) / (length_ms + rest_ms).max(1);
         let (mut faults, mut alone) = (Vec::new(), drawn);
@@ -83,21 +83,21 @@ impl Plan {
             }
             faults.push(it);
         }
-        self.set_drawn_faults(&faults)
+        self.set_drawn_faults(faults)
     }
 
     /// Returns true if the run measures throughput and latency around its faults.
     pub fn measures_service(&self) -> bool {
         let target = &self.config.target;
         self.checks_liveness()
-            && self.fault_count() > 0
+            && !self.faults.is_empty()
             && !target.capabilities().virtual_time
             && !target.needs_idle_regions()
     }
 
     /// Rejects service bounds that the run could not check.
     pub(crate) fn check_experiment(&self) -> Result<(), PlanError> {
-        let (it, faults) = (&self.liveness, &self.config.nemesis.faults);
+        let (it, faults) = (&self.config.liveness, &self.config.nemesis.faults);
         let mut times = it.p99_max_ms.into_iter().chain(it.recovery_max_ms);
         let why = match () {
             () if !it.has_service_bounds() => return Ok(()),
@@ -138,22 +138,19 @@ mod tests {
         let mut config = Config { time_ms: time_s * 1_000, ..Config::default() };
         config.nemesis.faults = vec!["delay@store-2=50ms".into(), "kill-one".into()];
         let mut plan = Plan::draw(config).expect("a plan");
-        plan.liveness.recovery_max_ms = Some(30_000);
+        plan.config.liveness.recovery_max_ms = Some(30_000);
         plan.into_experiment(rest, length).map_err(|it| it.to_string())
     }
 
     fn seconds(plan: &Plan) -> Vec<(u64, u64)> {
-        plan.schedule
-            .iter()
-            .map(|it| (it.begin_ms / 1_000, it.what.expected_ms() / 1_000))
-            .collect()
+        plan.faults.iter().map(|it| (it.begin_ms / 1_000, it.fault.expected_ms() / 1_000)).collect()
     }
 
     #[test]
     fn each_fault_is_held_in_order_after_a_baseline() {
         let plan = experiment(140, None, None).expect("fits");
         assert_eq!(seconds(&plan), [(20, 40), (80, 40)]);
-        assert_eq!(plan.aims()[&0].text(), "delay@store-2=50ms");
+        assert_eq!(plan.faults[0].fault.name, "delay@store-2=50ms");
         let again = plan.repeated_by(Path::new("plan.json")).expect("a command");
         assert!(again.starts_with("jepsen-tikv test") && again.contains("--recovery-max 30"));
         assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));

@@ -39,7 +39,7 @@ impl Plan {
     pub fn ends_consistency_checks(&self) -> bool {
         self.is_round()
             && matches!(self.config.target, TargetConfig::Binaries(_))
-            && !replicas_stay_identical(&self.config.workload, &self.txn_options)
+            && !replicas_stay_identical(&self.config.workload)
     }
 
     /// Adds an operator to a round.
@@ -61,13 +61,12 @@ impl Plan {
         if time_ms >= self.config.time_ms {
             return;
         }
-        let (mut faults, end_ms) = (self.faults(), time_ms.saturating_sub(CALM_MS));
-        faults.retain(|it| it.begin_ms < end_ms);
-        for it in &mut faults {
-            it.fault = it.fault.no_longer_than(end_ms - it.begin_ms);
+        let end_ms = time_ms.saturating_sub(CALM_MS);
+        self.faults.retain(|scheduled| scheduled.begin_ms < end_ms);
+        for scheduled in &mut self.faults {
+            scheduled.fault = scheduled.fault.no_longer_than(end_ms - scheduled.begin_ms);
         }
         self.config.time_ms = time_ms;
-        self.set_faults(&faults);
     }
 
     /// The audit of a round removes a replica and evicts a store, which no user has consented to.
