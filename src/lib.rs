@@ -21,14 +21,13 @@ use crate::{
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 use std::process::ExitCode;
 use std::time::Duration;
-use targets::survey::surveyed;
 
 /// All of the program: reads the command line, does what it says, and tells how it ended.
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
     run_directory::tester::announce(env!("COMMIT"));
     targets::own_program::restore_name();
-    run::open_files::allow_all();
+    run::preflight::open_files::allow_all();
     run::interrupt::at_second_signal(forced_exit::after_grace_period);
     let ended = CommandLine::of_process()
         .and_then(|line| line.parse().and_then(execute).map_err(|failure| line.explain(failure)));
@@ -107,16 +106,14 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
         cli::Command::Test(args) => commands::test::command(&args),
         cli::Command::BenchRecording(args) => {
-            commands::run_steps::recording_cost(&args.plan(args.config()?)?, &args.runs_dir)
+            commands::run_steps::recording_cost(args.plan(args.config()?)?, &args.runs_dir)
         }
         cli::Command::Plan(args) => args.run(),
         cli::Command::When(args) => ending(campaigns::when::command(&args.search()?)),
         cli::Command::Bisect(args) => args.run(),
         cli::Command::Verify(args) => commands::verify::command(&args),
         cli::Command::Replay(args) => commands::repeat::replay(&args),
-        cli::Command::Scenario(args) => {
-            commands::test::carry_out(&args.plan(surveyed)?, None, &args.runs_dir)
-        }
+        cli::Command::Scenario(args) => commands::repeat::scenario(&args),
         cli::Command::Load(args) => commands::ycsb::load(&args),
         cli::Command::Ycsb(args) => commands::ycsb::run(&args),
         cli::Command::Count(args) => commands::count::command(&args),

@@ -6,9 +6,8 @@
 //! store's own logic, without sockets and disk.
 #![no_main]
 
-use cluster_settings::{api_version::ApiVersion, profile::Profile, read_mode::ReadMode};
-#![no_main]
 use cluster::simulation::{Simulation, SimulationConfig, store_address};
+use cluster_settings::{api_version::ApiVersion, profile::Profile, read_mode::ReadMode};
 use http::Request;
 use libfuzzer_sys::fuzz_target;
 use prost::Message;

@@ -60,7 +60,10 @@ fn effect(command: Command) -> Result<String, Failure> {
             String::from_utf8(tested_plan(&args)?.to_json()?).expect("UTF-8")
         }
         Command::Simulate(args) => of_plan(args.plan()?),
-        Command::Scenario(args) => of_plan(args.plan(Ok)?),
+        Command::Scenario(args) => of_plan(
+            args.plan(|config| Ok((config, targets::survey::Survey::default())))
+                .map(|(plan, _)| plan)?,
+        ),
         Command::TargetCheck(args) => format!("{:?}", Config { seed: 0, ..args.config()? }),
         Command::Monitor(args) => format!("{:?}", args.config()?),
         Command::SelfTest(args) => format!("{:?}", args.self_test()?),

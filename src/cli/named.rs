@@ -21,8 +21,8 @@ use plan::{
     },
     options::Untested,
 };
+use run::preflight::consent;
 use std::path::{Path, PathBuf};
-use targets::consent;
 
 /// The flags that name what a plan may not choose.
 #[derive(Debug, Default, Args)]
@@ -82,7 +82,7 @@ pub struct NamedArgs {
     /// attach: send requests that can cause these known crashes, separated by commas
     /// (docs/real-tikv.md)
     #[arg(long, value_name = "NAME", value_delimiter = ',', hide_short_help = true)]
-    #[arg(value_parser = clap::builder::PossibleValuesParser::new(run::consent::crash_names()))]
+    #[arg(value_parser = clap::builder::PossibleValuesParser::new(run::preflight::crash_names()))]
     pub allow_crash: Vec<String>,
     /// attach: write raw keys to an API v1 cluster that holds transactional data, or the reverse;
     /// this can make the other data unreadable

@@ -103,7 +103,10 @@ fn plan(parser: &mut clap::Command, words: &[String]) -> Option<Plan> {
             args.tested_plan(&args.request().ok()?, &args.config().ok()?, alone).ok()
         }
         Command::Simulate(args) => args.plan().ok(),
-        Command::Scenario(args) => args.plan(Ok).ok(),
+        Command::Scenario(args) => args
+            .plan(|config| Ok((config, targets::survey::Survey::default())))
+            .map(|(plan, _)| plan)
+            .ok(),
         _ => None,
     }
 }

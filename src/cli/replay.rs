@@ -7,7 +7,7 @@ use judge::Verdict;
 use plan::{Plan, Request};
 use run_directory::RunDirectory;
 use std::path::{Path, PathBuf};
-use targets::survey::surveyed;
+use targets::survey::{Survey, survey_plan};
 
 /// The flags of `replay`.
 #[derive(Debug, Args)]
@@ -51,10 +51,9 @@ impl ReplayArgs {
         })
     }
 
-    /// Returns the plan to execute.
-    pub fn plan(&self) -> Result<Plan, Failure> {
-        let mut plan =
-            stored(&self.run, self.simulate, &self.named)?.on(|it| surveyed(it.clone()))?;
+    /// Returns the plan to execute, and the survey of its target.
+    pub fn plan(&self) -> Result<(Plan, Survey), Failure> {
+        let (mut plan, survey) = survey_plan(stored(&self.run, self.simulate, &self.named)?)?;
         if self.times.is_none() {
             plan.execution = self.watching.execution(self.ending);
         }
@@ -66,7 +65,7 @@ impl ReplayArgs {
             campaigns::replay::aim(&mut plan, &self.run);
             plan.execution.fail_fast |= self.fail_fast.is_some();
         }
-        Ok(plan)
+        Ok((plan, survey))
     }
 }
 

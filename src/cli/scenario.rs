@@ -13,7 +13,7 @@ use plan::{
 };
 use serde::Serialize;
 use std::path::PathBuf;
-use targets::UnderTestError;
+use targets::{UnderTestError, survey::Survey};
 
 /// The flags of `scenario`.
 #[derive(Debug, Args, Serialize)]
@@ -115,8 +115,8 @@ impl ScenarioArgs {
     /// Returns the checked plan: workload A, and no drawn faults. `survey` looks at the target.
     pub fn plan(
         &self,
-        survey: fn(Config) -> Result<Config, UnderTestError>,
-    ) -> Result<Plan, Failure> {
+        survey: fn(Config) -> Result<(Config, Survey), UnderTestError>,
+    ) -> Result<(Plan, Survey), Failure> {
         let mut given = Given::of(self)?;
         given.set("prefix", &self.target.prefix);
         let it = Request {
@@ -128,10 +128,13 @@ impl ScenarioArgs {
         let mut config = self.shape.on(&self.target)?;
         let complete = |config| Ok(it.plan(it.config(config)?)?.config);
         self.shape.apply_settings(&self.target, &mut config, complete)?;
-        let config = survey(it.config(config)?)?;
+        let (config, survey) = survey(it.config(config)?)?;
         self.shape.refuse_another_shape(&config)?;
         let plan = it.plan(config)?;
-        plan.untested().into_iter().next().map_or(Ok(plan), |untested| Err(untested.into()))
+        plan.untested()
+            .into_iter()
+            .next()
+            .map_or(Ok((plan, survey)), |untested| Err(untested.into()))
     }
 }
 
@@ -149,7 +152,7 @@ mod tests {
         else {
             panic!("not a scenario")
         };
-        args.plan(Ok)
+        args.plan(|config| Ok((config, Survey::default()))).map(|(plan, _)| plan)
     }
 
     #[test]

@@ -105,7 +105,7 @@ pub struct TargetArgs {
     /// attach: send requests that can cause these known crashes, separated by commas
     /// (docs/real-tikv.md)
     #[arg(long, value_name = "NAME", value_delimiter = ',', hide_short_help = true)]
-    #[arg(value_parser = clap::builder::PossibleValuesParser::new(run::consent::crash_names()))]
+    #[arg(value_parser = clap::builder::PossibleValuesParser::new(run::preflight::crash_names()))]
     pub allow_crash: Vec<String>,
     /// attach: write raw keys to an API v1 cluster that holds transactional data, or the reverse;
     /// this can make the other data unreadable

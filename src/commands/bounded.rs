@@ -72,7 +72,10 @@ fn prepare(words: &[String]) -> Result<(), Failure> {
         Test(args) | BenchRecording(args) => args.plan(args.config()?).map(drop),
         Simulate(args) => args.plan().map(drop),
         Fuzz(args) => args.fuzzing().map(drop),
-        Scenario(args) => args.plan(Ok).map(drop),
+        Scenario(args) => args
+            .plan(|config| Ok((config, targets::survey::Survey::default())))
+            .map(|(plan, _)| plan)
+            .map(drop),
         cli::Command::Plan(args) => match args.command {
             cli::plan::PlanCommand::Draw(args) => args.plan(args.config()?).map(drop),
             _ => Ok(()),

@@ -8,11 +8,11 @@ use crate::{
     failure::{Exit, Failure},
 };
 use campaigns::attempts::children::SETTINGS_PREFIX;
-use run::interrupt::SignalListener;
+use run::{interrupt::SignalListener, preflight::consent};
 use run_directory::shown_path;
 use std::path::{Path, PathBuf};
 use targets::{
-    UnderTestError, consent,
+    UnderTestError,
     kubernetes::{Launcher, Task, is_in_pod},
 };
 

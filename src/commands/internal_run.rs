@@ -2,8 +2,8 @@
 //! directories already have.
 
 use crate::{
-    cli::{InternalRunArgs, watching},
-    commands::test,
+    cli::InternalRunArgs,
+    commands::test::{self, Requester},
     failure::{Exit, Failure},
 };
 use plan::Plan;
@@ -14,8 +14,7 @@ use run_directory::RunDirectory;
 pub fn command(args: &InternalRunArgs) -> Result<Exit, Failure> {
     let run = RunDirectory::at(args.directory.clone());
     let plan = Plan::read_whole(&run.plan(), args.unstored.clone().unwrap_or_default())?;
-    watching::check(&plan.execution)?;
-    test::carry_out_in(&plan, &run, None)
+    test::run(plan, Requester::Campaign(&run))
 }
 
 /// Executes the plans of the directories that standard input names, on a cluster that is kept.

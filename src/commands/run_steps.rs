@@ -4,10 +4,13 @@ use crate::{
     failure::{Exit, Failure},
     watch::{audience::Watching, ended_page::EndedPage, tui::Tui},
 };
-use campaigns::attempts::RunOptions;
-use plan::Plan;
+use plan::{Execution, Plan};
 use run::{
-    Purpose, Run, RunSettings, audience::Nobody, interrupt::SignalListener, open_files, simulate,
+    Purpose, Run, RunError, RunTarget,
+    interrupt::{Interrupt, SignalListener},
+    preflight::open_files,
+    recording::audience::Nobody,
+    simulate,
 };
 use run_directory::{RunDirectory, shown, write_whole};
 use std::{path::Path, time::Duration};
@@ -101,14 +104,16 @@ fn real(plan: &Plan, files: &RunDirectory, page: &mut EndedPage) -> Result<Vec<S
     let seen = tui.as_ref().map(Tui::seen);
     let addresses = (options.live, options.metrics);
     let watching = runtime.block_on(Watching::begin(plan, addresses, seen, &progress))?;
+    let interrupt = Interrupt::listen().map_err(RunError::System)?;
     let run = Run {
         plan,
+        purpose: Purpose::Test,
         directory: files,
-        options: RunOptions::of(plan).settings,
+        interrupt: &interrupt,
         progress: &progress,
         audience: &watching,
     };
-    let troubles = runtime.block_on(run.carry_out(Purpose::Test));
+    let troubles = runtime.block_on(run.run(RunTarget::New));
     *page = watching.ended_page();
     runtime.shutdown_timeout(Duration::from_secs(5));
     drop(tui);
@@ -127,18 +132,21 @@ pub fn repeated_by(plan: &Plan, files: &RunDirectory) -> String {
 }
 
 /// Measures the cost of recording: windows of work with and without it in turn, in one run.
-pub fn recording_cost(plan: &Plan, runs_dir: &Path) -> Result<Exit, Failure> {
+pub fn recording_cost(mut plan: Plan, runs_dir: &Path) -> Result<Exit, Failure> {
+    plan.execution = Execution { history_segment_mib: Some(0), ..Execution::default() };
     let run = RunDirectory::create(runs_dir, "recording-cost")?;
     let progress = Progress::new();
     let runtime = targets::core_share::client_runtime().map_err(Failure::software)?;
+    let interrupt = Interrupt::listen().map_err(RunError::System)?;
     let measured = Run {
-        plan,
+        plan: &plan,
+        purpose: Purpose::RecordingCost,
         directory: &run,
-        options: RunSettings::default(),
+        interrupt: &interrupt,
         progress: &progress,
         audience: &Nobody,
     };
-    let lines = runtime.block_on(measured.carry_out(Purpose::RecordingCost))?;
+    let lines = runtime.block_on(measured.run(RunTarget::New))?;
     progress.finish();
     for line in lines {
         text::result(line);

@@ -30,13 +30,12 @@ use plan::{
 };
 use run::{
     interrupt::{Interrupt, Urgency},
+    preflight::consent,
     stage::ClusterUnderTest,
 };
 use run_directory::RunDirectory;
 use std::{error::Error, time::Duration};
-use targets::{
-    consent, heal, observed_cluster::ObservedCluster, shared::KeyMode, under_test::UnderTest,
-};
+use targets::{heal, observed_cluster::ObservedCluster, shared::KeyMode, under_test::UnderTest};
 use tokio::time::Instant;
 use workload::Workload;
 
@@ -79,10 +78,10 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     heal::on_cluster_of(&config.target)?;
     heal::before_a_run()?;
     let can_kill = target_check_hosts::print(&config.target)?;
-    let (config, skipped) = target_check_apis::survey(config)?;
+    let (config, survey, skipped) = target_check_apis::survey(config)?;
     args.shape.refuse_another_shape(&config)?;
     let plan = Plan::draw(config)?;
-    let limits = consent::obtain_for_check(&plan, skipped.transactions.is_none())?;
+    let limits = consent::obtain_for_check(&plan, skipped.transactions.is_none(), &survey)?;
     let config = plan.config;
     if config.target.capabilities().shared {
         run::interrupt::heal_at_ctrl_z();

@@ -6,7 +6,7 @@ use plan::config::{Config, TargetConfig, WorkloadName};
 use targets::{
     UnderTestError,
     shared::{KeyMode, SharedCluster},
-    survey::surveyed,
+    survey::{self, Survey, surveyed},
 };
 
 /// For each API, the reason for leaving it out; `None` if it is tried.
@@ -19,9 +19,12 @@ pub struct SkippedApis {
 }
 
 /// Surveys the target. The workload of the result is raw, unless that API is skipped.
-pub fn survey(raw: Config) -> Result<(Config, SkippedApis), Failure> {
+pub fn survey(raw: Config) -> Result<(Config, Survey, SkippedApis), Failure> {
     let mut skipped = SkippedApis::default();
-    let TargetConfig::Attach(attach) = &raw.target else { return Ok((surveyed(raw)?, skipped)) };
+    let TargetConfig::Attach(attach) = &raw.target else {
+        let (config, survey) = survey::survey(raw)?;
+        return Ok((config, survey, skipped));
+    };
     if !attach.allow_mixed_apis {
         let security = targets::security(&raw.target)?;
         let cluster = SharedCluster::new(&attach.pd, security.as_ref(), raw.cluster.api_version)?;
@@ -39,9 +42,10 @@ pub fn survey(raw: Config) -> Result<(Config, SkippedApis), Failure> {
     let mut transactional = raw.clone();
     transactional.workload.name = WorkloadName::TxnRegister;
     if skipped.raw.is_some() {
-        return Ok((surveyed(transactional)?, skipped));
+        let (config, survey) = survey::survey(transactional)?;
+        return Ok((config, survey, skipped));
     }
-    let raw = surveyed(raw)?;
+    let (raw, survey) = survey::survey(raw)?;
     // The prefix must be free in both APIs.
     if skipped.transactions.is_none() {
         match surveyed(transactional) {
@@ -51,5 +55,5 @@ pub fn survey(raw: Config) -> Result<(Config, SkippedApis), Failure> {
             other => drop(other?),
         }
     }
-    Ok((raw, skipped))
+    Ok((raw, survey, skipped))
 }

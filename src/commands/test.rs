@@ -1,7 +1,9 @@
-//! `test`, and every other command that carries one plan out: `scenario`, `simulate`, `replay`.
+//! `test`, and the one way in which any command runs a plan: `scenario`, `simulate` and `replay`
+//! call [`run`] too.
 //!
-//! The whole flow: flags → configuration → plan.json → history.jsonl → verdict.json → what a person
-//! reads. Each stage gets the values and files of the one before, and asks nobody else.
+//! flags → survey → plan → consent → plan.json → history.jsonl → verdict.json → report
+//!
+//! Each step gets the values and files of the one before, and asks nobody else.
 
 use super::run_steps::{begin_judging, create_directory, record, repeated_by};
 use crate::{
@@ -12,81 +14,119 @@ use crate::{
 use campaigns::{attempts::RunOptions, coverage, next::Next, parts, replay, shrink::SMALLEST_PLAN};
 use judge::{RunVerdict, Verdict};
 use plan::Plan;
-use run::{consent, pace};
+use run::preflight::{consent, pace};
 use run_directory::RunDirectory;
 use std::path::Path;
-use targets::survey::{reject_bad_settings, surveyed};
+use targets::survey::{Survey, reject_bad_settings, survey};
 
-/// One run, or one part of a long run after another.
-pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
-    let request = args.request()?;
-    let mut config = args.config()?;
-    if let Some(part_ms) = args.rotate_keys {
-        parts::prepare(&mut config, part_ms)?;
-        let plan = args.tested_plan(&request, &surveyed(config)?, |plan| {
-            let paced = pace::before_consent(plan)?;
-            Ok(parts::plans(&paced, part_ms).take(RUNS_TRIED).collect::<Result<_, _>>()?)
-        })?;
-        let plan = pace::before_consent(&plan)?;
-        args.warn_of_single_fault(&plan);
-        let plan = consent::obtain_for_parts(&plan, &mut parts::plans(&plan, part_ms))?;
-        reject_bad_settings(&plan.started())?;
-        plan.warn_of_aims();
-        let free = RunOptions::of(&plan).settings.free;
-        return ending(parts::test(&plan, part_ms, &args.runs_dir, free));
-    }
-    let paced = |plan: &Plan| Ok(vec![pace::before_consent(plan)?]);
-    let plan = args.tested_plan(&request, &surveyed(config)?, paced)?;
-    args.warn_of_single_fault(&plan);
-    carry_out(&plan, None, &args.runs_dir)
+/// Who asked for a run.
+#[derive(Clone, Copy)]
+pub enum Requester<'a> {
+    /// The user, who may have to consent first.
+    User {
+        /// What was found on the target.
+        survey: &'a Survey,
+        /// The earlier run or the plan's file that this run repeats.
+        from: Option<&'a Path>,
+        /// The folder in which the run gets its directory.
+        runs_dir: &'a Path,
+    },
+    /// A campaign, which has the user's consent, has put the plan into this directory, and counts
+    /// the run itself.
+    Campaign(&'a RunDirectory),
 }
 
-/// Carries a plan out in a run directory of its own, and judges it. Asks first before faults on a
-/// cluster that somebody else started. Notes if it fails otherwise than the run that it is `from`.
-pub fn carry_out(plan: &Plan, from: Option<&Path>, runs_dir: &Path) -> Result<Exit, Failure> {
-    let original = from.and_then(replay::failure_of);
-    watching::check(&plan.execution)?;
-    if plan.execution.json {
-        text::results_to_stderr();
+/// Draws a plan from the flags, and runs it.
+pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
+    if let Some(part_ms) = args.rotate_keys {
+        return command_in_parts(args, part_ms);
     }
-    let plan = consent::obtain(&pace::before_consent(plan)?)?;
-    let files = create_directory(&plan, from, runs_dir)?; // → plan.json
-    let exit = carry_out_in(&plan, &files, Some(runs_dir))?;
-    original.inspect(|original| replay::note_other_failure(original, &files));
-    if matches!(exit, Exit::Invalid | Exit::Stuck)
-        && !plan.execution.json
-        && let Some(judged) = text::complain(Verdict::read(&files)).flatten()
+    let request = args.request()?;
+    let (config, survey) = survey(args.config()?)?;
+    let as_run = |plan: &Plan| Ok(vec![pace::fit_lengths(plan, &survey)?]);
+    let plan = args.tested_plan(&request, &config, as_run)?;
+    args.warn_of_single_fault(&plan);
+    run(plan, Requester::User { survey: &survey, from: None, runs_dir: &args.runs_dir })
+}
+
+/// Obtains consent, runs a plan, checks its history and reports the verdict.
+pub fn run(mut plan: Plan, requester: Requester<'_>) -> Result<Exit, Failure> {
+    watching::check(&plan.execution)?;
+    let mut earlier_failure = None;
+    let files = match requester {
+        Requester::Campaign(files) => files.clone(),
+        Requester::User { survey, from, runs_dir } => {
+            // `from` may be the link `latest`, which is about to move.
+            earlier_failure = from.and_then(replay::failure_of);
+            if plan.execution.json {
+                text::results_to_stderr();
+            }
+            plan = consent::obtain(&pace::fit_lengths(&plan, survey)?, survey)?;
+            create_directory(&plan, from, runs_dir)? // → plan.json
+        }
+    };
+    let options = RunOptions::of(&plan);
+
+    let (troubles, mut page) = record(&plan, &files)?; // → history.jsonl
+
+    let quit_at_signal = begin_judging(&files, &page)?;
+    let judged = judge::check_recorded(&files, &options.judging());
+    if let Requester::User { runs_dir, .. } = requester
+        && let Ok(judgement) = &judged
     {
-        let next = Next::default().examine(&files, &judged);
-        let is_shrunk = from.is_some_and(|it| it.ends_with(SMALLEST_PLAN));
-        (if is_shrunk { next } else { next.shrink(files.path()) }).print();
+        coverage::count(runs_dir, &plan, &judgement.coverage);
+    }
+    let conclusion = Conclusion::of(&judged);
+    let internal_error =
+        judged.as_ref().ok().and_then(Verdict::internal_error).map(Failure::software);
+
+    // → verdict.json, report.html, the terminal
+    let repeat = repeated_by(&plan, &files);
+    let verdict = report::conclude_with(&files, judged, &troubles, &repeat, options.output);
+    if matches!(verdict, Ok(RunVerdict::Invalid | RunVerdict::Stuck)) {
+        text::complain(campaigns::bug_report::write(&files));
+    }
+    drop(quit_at_signal);
+    page.end(conclusion, &files);
+    let exit = internal_error.map_or_else(|| ending(verdict), Err)?;
+
+    if let Some(failure) = &earlier_failure {
+        replay::note_other_failure(failure, &files);
+    }
+    if let Requester::User { from, .. } = requester
+        && matches!(exit, Exit::Invalid | Exit::Stuck)
+        && !plan.execution.json
+    {
+        print_next_commands(&files, from);
     }
     Ok(exit)
 }
 
-/// Carries a plan out in a run directory that has it already, and judges it. The run is counted in
-/// the coverage of `counted_in`.
-pub fn carry_out_in(
-    plan: &Plan,
-    files: &RunDirectory,
-    counted_in: Option<&Path>,
-) -> Result<Exit, Failure> {
-    let options = RunOptions::of(plan);
-    let (troubles, mut page) = record(plan, files)?; // → history.jsonl
-    let quits = begin_judging(files, &page)?;
-    let judged = judge::check_recorded(files, &options.judging());
-    if let (Some(runs_dir), Ok(judgement)) = (counted_in, &judged) {
-        coverage::count(runs_dir, plan, &judgement.coverage);
+/// Prints the commands that examine a failed run, and the one that shrinks it.
+fn print_next_commands(files: &RunDirectory, from: Option<&Path>) {
+    let Some(judged) = text::complain(Verdict::read(files)).flatten() else { return };
+    let mut next = Next::default().examine(files, &judged);
+    let is_shrunk = from.is_some_and(|path| path.ends_with(SMALLEST_PLAN));
+    if !is_shrunk {
+        next = next.shrink(files.path());
     }
-    let conclusion = Conclusion::of(&judged);
-    let own_fault = judged.as_ref().ok().and_then(Verdict::internal_error).map(Failure::software);
-    // → verdict.json, report.html, the terminal
-    let verdict =
-        report::conclude_with(files, judged, &troubles, &repeated_by(plan, files), options.output);
-    if matches!(verdict, Ok(RunVerdict::Invalid | RunVerdict::Stuck)) {
-        text::complain(campaigns::bug_report::write(files));
-    }
-    drop(quits);
-    page.end(conclusion, files);
-    own_fault.map_or_else(|| ending(verdict), Err)
+    next.print();
+}
+
+/// `test --rotate-keys`: one long run in parts, each of which is checked at its end.
+fn command_in_parts(args: &TestArgs, part_ms: u64) -> Result<Exit, Failure> {
+    let request = args.request()?;
+    let mut config = args.config()?;
+    parts::prepare(&mut config, part_ms)?;
+    let (config, survey) = survey(config)?;
+    let first_parts = |plan: &Plan| {
+        let paced = pace::fit_lengths(plan, &survey)?;
+        Ok(parts::plans(&paced, part_ms).take(RUNS_TRIED).collect::<Result<_, _>>()?)
+    };
+    let plan = pace::fit_lengths(&args.tested_plan(&request, &config, first_parts)?, &survey)?;
+    args.warn_of_single_fault(&plan);
+    let plan = consent::obtain_for_parts(&plan, &mut parts::plans(&plan, part_ms), &survey)?;
+    reject_bad_settings(&plan.started())?;
+    plan.warn_of_aims();
+    ending(parts::test(&plan, part_ms, &args.runs_dir))
 }

@@ -107,7 +107,7 @@ impl From<RunError> for Failure {
         use RunError as E;
         let exit = match error {
             E::SimulationOver | E::System(_) => Exit::Software,
-            E::Clients(_) | E::Loading(_) | E::Pace(_) | E::NoRecorder(_) | E::Recording(_) => {
+            E::Clients(_) | E::Loading(_) | E::NoRecorder(_) | E::Recording(_) => {
                 Exit::TargetOrDisk
             }
             E::Interrupted => Exit::Interrupted,

@@ -18,8 +18,10 @@ use parking_lot::Mutex;
 use plan::Plan;
 use run::{
     RunError,
-    audience::{Audience, Joining, Listeners, Running},
-    listener::{Listener, RunEvent},
+    recording::{
+        audience::{Audience, Joining, Listeners, Running},
+        listener::{Listener, RunEvent},
+    },
 };
 use std::{net::SocketAddr, sync::Arc};
 use text::progress::Progress;

@@ -14,14 +14,14 @@ use judge::{
 };
 use parking_lot::Mutex;
 use plan::{Branch, Plan};
-use run::consent;
+use run::preflight::consent;
 use run_directory::RunDirectory;
 use std::{
     path::PathBuf,
     sync::atomic::{AtomicU32, Ordering},
     thread::available_parallelism,
 };
-use targets::heal;
+use targets::{heal, survey::survey};
 
 /// The part of the moments that is tried at equal distances.
 const EVEN_PART: u32 = 3;
@@ -60,7 +60,8 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
     } else {
         Way::ShorterRuns
     };
-    let search = &Search { plan: consent::obtain(&search.plan)?, ..search.clone() };
+    let (_, survey) = survey(search.plan.config.clone())?;
+    let search = &Search { plan: consent::obtain(&search.plan, &survey)?, ..search.clone() };
     if way == Way::ShorterRuns {
         heal::before_a_run()?;
     }

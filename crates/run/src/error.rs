@@ -3,7 +3,7 @@
 use histories::RecordError;
 use std::io;
 
-/// The reason why a run was not carried out to its end.
+/// The reason why a run did not reach its end.
 #[derive(Debug, thiserror::Error)]
 pub enum RunError {
     /// The run was interrupted twice, or once before the cluster and the keys were ready.
@@ -15,9 +15,6 @@ pub enum RunError {
     /// The keys cannot be loaded.
     #[error("{0}")]
     Loading(String),
-    /// The target's pace cannot be measured.
-    #[error(transparent)]
-    Pace(nemesis::TargetError),
     /// The history cannot be begun.
     #[error(transparent)]
     NoRecorder(RecordError),

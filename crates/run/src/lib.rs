@@ -1,101 +1,39 @@
-//! One run, from the plan to the history: start the target, load, let clients and nemesis work side
-//! by side, heal, count the keys.
+//! One run, from the plan to the history. Start at [`Run::run`].
 //!
 //! In: a plan, the run's directory, and the listeners. Out: the history, and the target's own
-//! troubles. In every case the target is terminated at the end, after paused stores have been
-//! resumed. It knows no overall verdict, no report, no page and no flag. Start at [`course`].
+//! troubles. It knows no overall verdict, no report, no page and no flag.
+//!
+//! A module uses only those below it:
+//!
+//! | Module | Job |
+//! |---|---|
+//! | `runner`, [`simulate`] | The steps of a run, on real processes or in virtual time |
+//! | `kinds` | What each kind of run does between the start and the end of its history |
+//! | `faults` | Executes the plan's faults, and prints their progress |
+//! | `observers` | Gather evidence during the run, and audit the cluster after it |
+//! | `testbeds` | Execute episodes on a cluster |
+//! | [`stage`] | A plan on its cluster: the clients' connections and the history's header |
+//! | `workers` | The clients' tasks: the load, the workload and the final reads |
+//! | [`recording`] | Writes each event to the history, and passes it to listeners |
+//! | [`preflight`] | Before a run: its risks, the lengths of its faults, and the user's consent |
+//! | [`interrupt`] | Ctrl-C and other signals |
 
-mod aimed_lines;
-pub mod audience;
-pub mod clock;
-pub mod consent;
-mod counting;
-pub mod course;
 mod error;
-mod event_lines;
-mod fail_fast;
-#[cfg(test)]
-mod fixtures;
-mod gc;
-mod injection;
+mod faults;
 pub mod interrupt;
 mod kinds;
-mod known_crashes;
-mod lacks;
-mod leaders;
-pub mod listener;
-mod liveness;
-pub mod measurement;
-mod memberships;
-mod mvcc_dump;
 mod observers;
-pub mod open_files;
-pub mod pace;
-mod previews;
-mod program_transactions;
-pub mod raft_faults;
-mod reading_again;
+pub mod preflight;
 pub mod recording;
-mod recording_cost;
-mod replica_comparison;
-pub mod scenario;
-mod service_meter;
-mod session;
+mod runner;
 pub mod simulate;
 pub mod stage;
-mod table_rows;
-pub mod testbeds;
-mod transaction_features;
-mod victims;
-mod watcher;
+mod testbeds;
 mod workers;
 
 pub use error::RunError;
-pub use stage::header::header;
-
-use crate::{audience::Audience, pace::Free};
-use plan::Plan;
-use run_directory::RunDirectory;
-use text::progress::Progress;
-
-/// Idle clients wait this much longer than the longest pause: for a new leader, and for their turn.
-pub const IDLE_BEYOND_PAUSE_MS: u64 = 6_000;
+pub use runner::{Purpose, Run, RunTarget};
 
 /// Size in MiB at which a history segment is compressed and the next begun, unless the user sets
 /// it.
 pub const HISTORY_SEGMENT_MIB: u64 = 256;
-
-/// The purpose of a run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Purpose {
-    /// Clients and faults side by side, then a verdict.
-    Test,
-    /// Measures the throughput that recording costs.
-    RecordingCost,
-}
-
-/// Settings of a run that are not in its plan.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct RunSettings {
-    /// Ends the run as soon as a violation is seen.
-    pub fail_fast: bool,
-    /// Size in bytes at which a history segment is compressed and the next begun.
-    pub history_segment_bytes: Option<u64>,
-    /// Values of the plan that the user left open and the target's measured pace may change.
-    pub free: Free,
-}
-
-/// A run to be carried out.
-#[derive(Clone, Copy)]
-pub struct Run<'a> {
-    /// The plan, which determines the run.
-    pub plan: &'a Plan,
-    /// The directory of the run's files, which already holds the plan.
-    pub directory: &'a RunDirectory,
-    /// The settings of the run.
-    pub options: RunSettings,
-    /// Shows the progress.
-    pub progress: &'a Progress,
-    /// Supplies the listeners.
-    pub audience: &'a dyn Audience,
-}

@@ -7,10 +7,11 @@ use text::words::seconds;
 
 /// The faults of one or more plans that run in turn.
 #[derive(Debug, Default)]
-pub(crate) struct Impact {
-    pub(crate) limits: Limits,
+pub struct Impact {
+    /// The most that they do at once.
+    pub limits: Limits,
     /// One fault of each name, action and victim.
-    pub(crate) faults: Vec<Fault>,
+    pub faults: Vec<Fault>,
     /// The number of faults under each name of `--nemesis`.
     counts: BTreeMap<String, usize>,
     /// The values that `max-replicas` gets.
@@ -18,7 +19,8 @@ pub(crate) struct Impact {
 }
 
 impl Impact {
-    pub(crate) fn add(&mut self, plan: &Plan, servers: &[Server]) {
+    /// Adds the faults of a plan, whose aimed faults choose among `servers`.
+    pub fn add(&mut self, plan: &Plan, servers: &[Server]) {
         let (faults, shape) = (plan.faults.clone(), &plan.config.cluster);
         let domain = |index: usize| {
             let fault = Some(faults[index].fault).filter(|it| it.victim.is_domain());
@@ -45,7 +47,7 @@ impl Impact {
     }
 
     /// `plan` gives the cluster's size and the total time.
-    pub(crate) fn sentences(&self, plan: &Plan) -> Vec<String> {
+    pub fn sentences(&self, plan: &Plan) -> Vec<String> {
         let (total, shape) = (self.counts.values().sum::<usize>(), &plan.config.cluster);
         if total == 0 {
             return vec!["will inject no faults".into()];
@@ -93,7 +95,7 @@ fn spares_a_store(plan: &Plan) -> bool {
 }
 
 /// Names the servers that are down before any fault, and what that means for these limits.
-pub(crate) fn already_down(outages: &[Outage], limits: Limits) -> Vec<String> {
+pub fn already_down(outages: &[Outage], limits: Limits) -> Vec<String> {
     let mut lines: Vec<_> =
         outages.iter().map(|it| format!("already down: {}", it.sentence)).collect();
     for (before, ours, servers, loser) in [
@@ -110,7 +112,8 @@ pub(crate) fn already_down(outages: &[Outage], limits: Limits) -> Vec<String> {
     lines
 }
 
-pub(crate) fn replica_change(from: u32, to: u32) -> [String; 2] {
+/// Announces a change of `max-replicas`.
+pub fn replica_change(from: u32, to: u32) -> [String; 2] {
     let verb = if to > from { "adds" } else { "removes" };
     [
         format!("will set max-replicas from {from} to {to} for the whole cluster, and restore it:"),

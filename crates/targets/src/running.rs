@@ -4,7 +4,7 @@ use crate::{
     UnderTestError,
     attached::AttachedCluster,
     deployment::Deployment,
-    hosts::{HostCluster, Hosts},
+    hosts::{HostCluster, HostSurvey, Hosts},
     machines::Machines,
     parts::{Parts, Remote},
     redaction::OwnKeys,
@@ -47,6 +47,14 @@ impl RunningCluster {
             Self::ByPorts(cluster) => {
                 cluster.stores().into_keys().map(NetworkPlace::Store).map(Server::new).collect()
             }
+        }
+    }
+
+    /// What the inventory says about the hosts, if there is one. It blocks.
+    pub fn hosts(&self) -> Option<HostSurvey> {
+        match self {
+            Self::Listed(hosts) => Some(HostSurvey::of(hosts)),
+            Self::ByPorts(_) => None,
         }
     }
 

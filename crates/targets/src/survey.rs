@@ -1,8 +1,9 @@
 //! Surveys a target before anything is done to it.
 //!
-//! In: a configuration. Out: the configuration with the facts found. Only a cluster that somebody
-//! else started is surveyed; all others will be as configured. Leftovers of a killed tester are
-//! healed first; otherwise nothing is changed.
+//! In: a configuration. Out: the configuration fitted to the target, and a [`Survey`], from which
+//! `run::preflight` decides without asking the target again. Only a cluster that somebody else
+//! started is asked; all others will be as configured. Leftovers of a killed tester are healed
+//! first; otherwise nothing is changed.
 
 use super::{
     clocks::refuse_without_library, groups::refuse_without_groups, means::mode_here,
@@ -10,13 +11,17 @@ use super::{
 };
 use crate::{
     UnderTestError, failpoints,
+    hosts::HostSurvey,
     outages::PdView,
     running::RunningCluster,
     shared::{SharedCluster, key_mode},
 };
 use client::{PdHttp, pd_http::ServerBuild};
-use nemesis::{Capability, gate::Outage};
-use plan::config::{Config, Found, TargetConfig};
+use nemesis::{Capability, Pool, Server, gate::Outage};
+use plan::{
+    Plan,
+    config::{AttachConfig, Config, Found, TargetConfig},
+};
 use std::{path::Path, time::Duration};
 use workload::Workload;
 
@@ -28,55 +33,97 @@ pub use crate::{
 
 const PD_PATIENCE: Duration = Duration::from_secs(5);
 
-/// Adds the facts found about the target to a configuration.
-pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
-    let TargetConfig::Attach(attach) = &config.target else {
+/// What is known about a target. A cluster that the tester has yet to start has the default.
+#[derive(Debug, Clone, Default)]
+pub struct Survey {
+    /// The servers' builds. There are none if PD does not report them, and every known bug then
+    /// counts as present.
+    pub builds: Vec<ServerBuild>,
+    /// The servers' timers, if the servers run.
+    pub timing: Option<liveness::Timing>,
+    /// The servers that faults can name.
+    pub servers: Vec<Server>,
+    /// The servers that are down. If PD does not tell, none is accepted as down, and the gate
+    /// reports them.
+    pub outages: Vec<Outage>,
+    /// The hosts, if an inventory lists them.
+    pub hosts: Option<HostSurvey>,
+    /// The thread pools that can be stalled, or why none can; `None` if no store was examined.
+    pub stallable_pools: Option<Result<Vec<Pool>, String>>,
+}
+
+/// Surveys the target of a configuration. Returns the configuration fitted to it, and the survey.
+pub fn survey(mut config: Config) -> Result<(Config, Survey), UnderTestError> {
+    let TargetConfig::Attach(attach) = config.target.clone() else {
         config.cluster.disk_faults = mode_here(&config)?;
         note_missing_failpoints(&mut config);
         refuse_without_library(&config)?;
         refuse_without_namespaces(&config)?;
         refuse_without_groups(&config, None)?;
-        return Ok(config);
+        return Ok((config, Survey::default()));
     };
     // A killed tester may have left stores paused, and then nobody answers.
-    super::heal::on_cluster_of(&config.target)?;
-    let security = super::security(&config.target)?;
-    let attach = attach.clone();
+    crate::heal::on_cluster_of(&config.target)?;
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
-    let surveyed: Result<Config, UnderTestError> = runtime.block_on(async move {
-        let cluster = RunningCluster::find(&attach, security.as_ref()).await?;
-        let (endpoints, why_not) = (cluster.pd_endpoints(), cluster.fit(&mut config)?);
-        let pd = PdHttp::of_members(&endpoints, PD_PATIENCE, security.as_ref())?;
-        let rules = pd.placement_rules().await?;
-        let (start, end) = Workload::prefix_range_of_regions(&config);
-        let wanted = match pd.first_regions(&start, Some(&end), 1).await?.first() {
-            Some(region) => pd.voters_wanted(region.id).await?,
-            None => pd.max_replicas().await?,
-        } as u32;
-        config.cluster.replicas = replicas(wanted, &pd, config.cluster.stores).await?;
-        let shared = SharedCluster::new(&endpoints, security.as_ref(), config.cluster.api_version)?;
-        if !attach.allow_mixed_apis {
-            shared
-                .reject_mixed_apis(key_mode(config.workload.name), &config.workload.prefix)
-                .await?;
-        }
-        refuse_taken_prefix(&config, &shared).await?;
-        let found = Found {
-            pause: why_not.is_none(),
-            why_not,
-            // A schedule returns to the plan's count, which must therefore be PD's setting.
-            max_replicas: config.cluster.replicas == wanted
-                && rules.iter().all(client::pd_http::PlacementRule::is_default),
-        };
-        let mut attach = attach;
-        attach.found = Some(found);
-        config.target = TargetConfig::Attach(attach);
-        Ok(config)
-    });
+    let survey = runtime.block_on(survey_attached(&mut config, attach));
     runtime.shutdown_background();
-    let config: Config = surveyed?;
+    let survey = survey?;
     config.check()?;
-    Ok(config)
+    Ok((config, survey))
+}
+
+/// Surveys the target of a stored plan. Returns the plan fitted to it, and the survey.
+pub fn survey_plan(plan: Plan) -> Result<(Plan, Survey), UnderTestError> {
+    let (config, survey) = survey(plan.config.clone())?;
+    Ok((plan.on(|_| Ok::<_, UnderTestError>(config))?, survey))
+}
+
+/// Returns a configuration fitted to its target, for a caller that asks for no consent.
+pub fn surveyed(config: Config) -> Result<Config, UnderTestError> {
+    Ok(survey(config)?.0)
+}
+
+async fn survey_attached(
+    config: &mut Config,
+    mut attach: AttachConfig,
+) -> Result<Survey, UnderTestError> {
+    let security = crate::security(&config.target)?;
+    let security = security.as_ref();
+    let cluster = RunningCluster::find(&attach, security).await?;
+    let why_no_pauses = cluster.fit(config)?;
+    let endpoints = cluster.pd_endpoints();
+    let pd = PdHttp::of_members(&endpoints, PD_PATIENCE, security)?;
+
+    let rules = pd.placement_rules().await?;
+    let (start, end) = Workload::prefix_range_of_regions(config);
+    let wanted = match pd.first_regions(&start, Some(&end), 1).await?.first() {
+        Some(region) => pd.voters_wanted(region.id).await?,
+        None => pd.max_replicas().await?,
+    } as u32;
+    config.cluster.replicas = replicas(wanted, &pd, config.cluster.stores).await?;
+
+    let shared = SharedCluster::new(&endpoints, security, config.cluster.api_version)?;
+    if !attach.allow_mixed_apis {
+        shared.reject_mixed_apis(key_mode(config.workload.name), &config.workload.prefix).await?;
+    }
+    refuse_taken_prefix(config, &shared).await?;
+
+    attach.found = Some(Found {
+        pause: why_no_pauses.is_none(),
+        why_not: why_no_pauses,
+        // A schedule returns to the plan's count, which must therefore be PD's setting.
+        max_replicas: config.cluster.replicas == wanted
+            && rules.iter().all(client::pd_http::PlacementRule::is_default),
+    });
+    config.target = TargetConfig::Attach(attach);
+    Ok(Survey {
+        builds: pd.builds().await.unwrap_or_default(),
+        timing: Some(crate::status_pages::timing(&pd, security).await),
+        servers: cluster.victims(),
+        outages: PdView::read(&pd).await.unwrap_or_default().outages(),
+        hosts: cluster.hosts(),
+        stallable_pools: None,
+    })
 }
 
 /// Returns the replicas of a healthy region. A small cluster has fewer stores than PD wants voters.
@@ -91,37 +138,25 @@ async fn replicas(wanted: u32, pd: &PdHttp, stores_up: u32) -> Result<u32, Under
     Ok(wanted.min(stores))
 }
 
-/// Reads the timers of an attached cluster. Other targets do not run yet.
-pub fn timing(config: &Config) -> Result<Option<liveness::Timing>, UnderTestError> {
-    ask_pd(config, crate::status_pages::timing)
-}
-
-/// Reads the builds of an attached cluster. There are none if PD does not report them.
+/// Reads only the builds of an attached cluster, to follow its upgrades. There are none if PD does not report them.
 pub fn builds(config: &Config) -> Result<Vec<ServerBuild>, UnderTestError> {
-    Ok(ask_pd(config, async |pd, _| pd.builds().await.ok())?.flatten().unwrap_or_default())
+    Ok(ask_pd(config, async |pd| pd.builds().await.ok())?.flatten().unwrap_or_default())
 }
 
 /// Reads the id of an attached cluster.
 pub fn cluster_id(config: &Config) -> Result<Option<u64>, UnderTestError> {
-    Ok(ask_pd(config, async |pd, _| pd.cluster_id().await)?.transpose()?)
-}
-
-/// Finds the servers of an attached cluster that are down. If PD does not tell, none is accepted as
-/// down, and the gate reports them.
-pub(crate) fn outages(config: &Config) -> Result<Vec<Outage>, UnderTestError> {
-    let view = ask_pd(config, async |pd, _| PdView::read(pd).await.ok())?;
-    Ok(view.flatten().unwrap_or_default().outages())
+    Ok(ask_pd(config, async |pd| pd.cluster_id().await)?.transpose()?)
 }
 
 fn ask_pd<T>(
     config: &Config,
-    ask: impl AsyncFnOnce(&PdHttp, Option<&client::Security>) -> T,
+    ask: impl AsyncFnOnce(&PdHttp) -> T,
 ) -> Result<Option<T>, UnderTestError> {
     let TargetConfig::Attach(attach) = &config.target else { return Ok(None) };
     let security = super::security(&config.target)?;
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
     let pd = PdHttp::of_members(&attach.pd, PD_PATIENCE, security.as_ref())?;
-    Ok(Some(runtime.block_on(ask(&pd, security.as_ref()))))
+    Ok(Some(runtime.block_on(ask(&pd))))
 }
 
 /// Leaves `failpoint` out of `mix` if the program does not seem to have failpoints. If they are

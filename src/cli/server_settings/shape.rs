@@ -212,7 +212,10 @@ mod tests {
         for line in ["test", "scenario one-store", "target-check"] {
             let config = match command(line) {
                 Command::Test(it) => it.config(),
-                Command::Scenario(it) => it.plan(Ok).map(|plan| plan.config),
+                Command::Scenario(it) => it
+                    .plan(|config| Ok((config, targets::survey::Survey::default())))
+                    .map(|(plan, _)| plan)
+                    .map(|plan| plan.config),
                 Command::TargetCheck(it) => it.config(),
                 other => panic!("{other:?}"),
             };

@@ -9,8 +9,8 @@ use super::{
     spec::{Life, Spec},
 };
 use crate::failure::{Exit, Failure};
+use run::preflight::consent;
 use std::{net::IpAddr, path::Path};
-use targets::consent;
 
 /// Returns the cluster of a tag; without a tag the only one that runs or whose supervisor was
 /// killed.

@@ -21,16 +21,16 @@ use judge::{Judging, Verdict};
 use plan::{Plan, config::Config};
 use report::{Output, conclude_with};
 use run::{
-    HISTORY_SEGMENT_MIB, Purpose, Run, RunSettings,
-    audience::{Audience, Joining, Running},
+    Purpose, Run, RunTarget,
     interrupt::{Interrupt, SignalListener, Urgency},
-    pace::Free,
+    preflight::consent,
+    recording::audience::{Audience, Joining, Running},
 };
 use run_directory::{RunDirectory, shown, write_whole};
 use state::MonitorFolder;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use targets::{
-    consent, heal,
+    heal,
     survey::{self, surveyed},
 };
 use text::{complain, progress::Progress, shell::shell_command};
@@ -47,7 +47,8 @@ pub fn command(args: &MonitorArgs) -> Result<Exit, Failure> {
     heal::before_a_run()?;
     let listener = SignalListener::start()?;
     // Wrong flags and addresses are reported at once, not tried for months.
-    consent::obtain(&Plan::draw(surveyed(config.clone())?)?)?;
+    let (fitted, survey) = survey::survey(config.clone())?;
+    consent::obtain(&Plan::draw(fitted)?, &survey)?;
     let mut folder = MonitorFolder::open(&args.dir)?;
     if let Some(id) = survey::cluster_id(&config)? {
         folder.tie_to(id)?;
@@ -111,7 +112,7 @@ impl Monitor {
             self.folder.tie_to(id)?;
         }
         let files = self.folder.begin()?;
-        let (judged, troubles) = match self.carry_out(&files, interrupt) {
+        let (judged, troubles) = match self.record(&files, interrupt) {
             Ok(troubles) => (
                 judge::check_recorded(&files, &Judging::default()).map_err(Failure::from),
                 troubles,
@@ -124,32 +125,26 @@ impl Monitor {
         self.conclude(&files, judged, &troubles)
     }
 
-    fn carry_out(
-        &self,
-        files: &RunDirectory,
-        interrupt: &Interrupt,
-    ) -> Result<Vec<String>, Failure> {
+    fn record(&self, files: &RunDirectory, interrupt: &Interrupt) -> Result<Vec<String>, Failure> {
         let state = &self.folder.state;
         let mut config = self.config.clone();
         config.seed = state.seed.wrapping_add(state.parts);
         // Other monitors of the same cluster must not write these keys.
         config.workload.prefix =
             format!("{}{:08x}-{}/", config.workload.prefix, state.seed, state.parts);
-        let plan = Plan::draw(surveyed(config)?)?;
+        let mut plan = Plan::draw(surveyed(config)?)?;
+        plan.execution.fail_fast = true;
         write_whole(&files.plan(), &plan.to_json()?)?;
         let run = Run {
             plan: &plan,
+            purpose: Purpose::Test,
             directory: files,
-            options: RunSettings {
-                fail_fast: true,
-                history_segment_bytes: Some(HISTORY_SEGMENT_MIB << 20),
-                free: Free::default(),
-            },
+            interrupt,
             progress: &self.progress,
             audience: &self.measured,
         };
         let runtime = Runtime::new().map_err(Failure::software)?;
-        let troubles = runtime.block_on(run.carry_out_until(Purpose::Test, interrupt));
+        let troubles = runtime.block_on(run.run(RunTarget::New));
         runtime.shutdown_timeout(Duration::from_secs(5));
         troubles.map_err(|error| Failure::from(error).explained(files))
     }

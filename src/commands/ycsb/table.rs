@@ -13,7 +13,7 @@ use super::{
 use client::{Answer, Operation, RawKv, RequestOutcome};
 use parking_lot::{Mutex, MutexGuard};
 use rand::{RngExt, distr::Alphabetic, rng};
-use run::measurement::Measurement;
+use run::recording::measurement::Measurement;
 use std::{collections::HashSet, sync::Arc, time::Duration};
 use tokio::time::Instant;
 use workload::ycsb::hash;

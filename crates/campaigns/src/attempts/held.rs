@@ -23,9 +23,9 @@ use judge::RunVerdict;
 use plan::{Plan, Unstored};
 use report::conclude_paged;
 use run::{
-    Purpose, Run,
-    audience::Nobody,
+    Purpose, Run, RunTarget,
     interrupt::{Interrupt, Urgency},
+    recording::audience::Nobody,
 };
 use run_directory::{RunDirectory, write_whole};
 use serde::{Deserialize, Serialize};
@@ -235,19 +235,24 @@ async fn one(
     let plan = Plan::read_whole(&files.plan(), order.unstored.clone())?;
     let progress = Progress::new();
     let chosen = RunOptions::of(&plan);
-    let options = chosen.settings;
-    let run =
-        Run { plan: &plan, directory: files, options, progress: &progress, audience: &Nobody };
+    let run = Run {
+        plan: &plan,
+        purpose: Purpose::Test,
+        directory: files,
+        interrupt,
+        progress: &progress,
+        audience: &Nobody,
+    };
     let inherited = match held.take() {
         Some(cluster) => cluster.again(&run).await?,
         None => None,
     };
     let mut cluster = match inherited {
         Some(cluster) => cluster,
-        None => Held::start(&run, clusters, interrupt).await?,
+        None => Held::start(&run, clusters).await?,
     };
     cluster.target.set_range(Workload::of_plan(&plan).range());
-    let recorded = run.carry_out_on(&cluster.target, Purpose::Test, interrupt).await;
+    let recorded = run.run(RunTarget::Running(&cluster.target)).await;
     progress.finish();
     let troubles = match recorded {
         Ok(troubles) => troubles,

@@ -17,7 +17,7 @@ use crate::{
 use checker::Validity;
 use judge::{RunVerdict, Verdict};
 use plan::{Plan, config::Config};
-use run::consent;
+use run::preflight;
 use run_directory::shown;
 use std::{
     path::Path,
@@ -159,7 +159,7 @@ impl<S: Source> Campaign for Search<'_, S> {
         self.file.keep_up(ledger, &self.scope);
         let Some(mut candidate) = self.next_plan(job, ledger)? else { return Ok(None) };
         printing::start(&candidate, self.started.elapsed());
-        consent::fit_to_cluster(&mut candidate.plan).iter().for_each(text::result);
+        preflight::fit_to_cluster(&mut candidate.plan).iter().for_each(text::result);
         Ok(Some(Task {
             work: Work::Plan(Box::new(candidate.plan.clone())),
             folder: self.fuzzing.runs_dir.clone(),

@@ -64,7 +64,7 @@ impl Campaign for Night<'_> {
         for risk in due
             .test()
             .into_iter()
-            .flat_map(|it| run::consent::fit_to_cluster(&mut it.cell.plan.clone()))
+            .flat_map(|it| run::preflight::fit_to_cluster(&mut it.cell.plan.clone()))
         {
             self.progress.line(&format!("{}: {risk}", first_row.label));
         }

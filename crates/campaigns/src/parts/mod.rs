@@ -19,14 +19,11 @@ mod tally;
 use crate::{CampaignError, coverage};
 use checker::Validity;
 use judge::{RunVerdict, Verdict};
-use plan::{Plan, config::Config};
+use plan::{Execution, Plan, config::Config};
 use run::{
-    HISTORY_SEGMENT_MIB, Purpose, RunSettings,
-    audience::Nobody,
-    course::Course,
+    Purpose, Run, RunTarget,
     interrupt::{Interrupt, Urgency},
-    pace::{self, Free},
-    stage::Stage,
+    recording::audience::Nobody,
 };
 use run_directory::{RunDirectory, plain_file, shown, write_whole};
 use serde::Serialize;
@@ -99,12 +96,7 @@ fn count(plan: &Plan, part_ms: u64) -> u64 {
 }
 
 /// Runs all parts.
-pub fn test(
-    plan: &Plan,
-    part_ms: u64,
-    runs_dir: &Path,
-    free: Free,
-) -> Result<RunVerdict, CampaignError> {
+pub fn test(plan: &Plan, part_ms: u64, runs_dir: &Path) -> Result<RunVerdict, CampaignError> {
     heal::before_a_run()?;
     let run = RunDirectory::create(runs_dir, &plan.config.name)?;
     write_whole(&run.plan(), &plan.to_json()?)?;
@@ -117,7 +109,7 @@ pub fn test(
     let progress = Progress::new();
     let runtime = targets::core_share::client_runtime().map_err(CampaignError::System)?;
     let parts = Parts { plan, part_ms, run: &run, progress: &progress };
-    let ended = runtime.block_on(parts.carry_out(free));
+    let ended = runtime.block_on(parts.run());
     runtime.shutdown_timeout(Duration::from_secs(5));
     progress.finish();
     let tally = ended.map_err(|error| CampaignError::InParts(run.clone(), Box::new(error)))?;
@@ -136,7 +128,7 @@ struct Parts<'a> {
 }
 
 impl Parts<'_> {
-    async fn carry_out(&self, free: Free) -> Result<Tally, CampaignError> {
+    async fn run(&self) -> Result<Tally, CampaignError> {
         let interrupt = Interrupt::listen().map_err(CampaignError::System)?;
         self.progress.phase(self.plan.config.target.beginning(), None);
         let range = Workload::prefix_range_of_regions(&self.plan.config);
@@ -146,14 +138,16 @@ impl Parts<'_> {
             () = interrupt.at_least(Urgency::Early) => return Err(run::RunError::Interrupted.into()),
         };
         let all = async {
-            if let Some(lie) = self.plan.config.workload.lie {
-                target.begin_lies(lie, self.plan.config.seed).await?;
-            }
-            let paced = pace::paced(self.plan, free, &target, self.progress).await?;
-            if let Some(paced) = &paced {
-                write_whole(&self.run.plan(), &paced.to_json()?)?;
-            }
-            let parts = Parts { plan: paced.as_ref().unwrap_or(self.plan), ..*self };
+            let whole = Run {
+                plan: self.plan,
+                purpose: Purpose::Test,
+                directory: self.run,
+                interrupt: &interrupt,
+                progress: self.progress,
+                audience: &Nobody,
+            };
+            let fitted = whole.fit(&target).await?;
+            let parts = Parts { plan: &fitted, ..*self };
             parts.one_after_another(&target, &interrupt).await
         };
         let tally = tokio::select! {
@@ -182,7 +176,16 @@ impl Parts<'_> {
             if interrupt.urgency() != Urgency::None {
                 break;
             }
-            if self.one(number, &plan?, target, interrupt, &mut tally).await? {
+            let mut plan = plan?;
+            // A violation ends its part, and the lengths of faults are those of the whole.
+            plan.execution = Execution {
+                fail_fast: true,
+                history_segment_mib: None,
+                free_interval: false,
+                free_pause_max: false,
+                ..plan.execution
+            };
+            if self.one(number, &plan, target, interrupt, &mut tally).await? {
                 break;
             }
         }
@@ -204,29 +207,19 @@ impl Parts<'_> {
     ) -> Result<bool, CampaignError> {
         let run = RunDirectory::at(self.run.path().join("parts").join(format!("{number:06}")));
         std::fs::create_dir_all(run.path()).map_err(CampaignError::Io)?;
-        let plan_json = plan.to_json()?;
-        write_whole(&run.plan(), &plan_json)?;
+        write_whole(&run.plan(), &plan.to_json()?)?;
         // Faults must hit the regions of this part, not those that earlier ones left.
         target.set_range(Workload::of_plan(plan).range());
         let began = Instant::now();
-        let stage = Stage {
+        let part = Run {
             plan,
-            plan_hash: &plan::hash(&plan_json),
-            workload: Workload::of_plan(plan),
-            cluster: Arc::clone(target),
-        };
-        let course = Course {
-            stage,
-            run: &run,
+            purpose: Purpose::Part,
+            directory: &run,
+            interrupt,
             progress: self.progress,
-            options: RunSettings {
-                fail_fast: true,
-                history_segment_bytes: Some(HISTORY_SEGMENT_MIB << 20),
-                free: Free::default(),
-            },
             audience: &Nobody,
         };
-        let troubles = course.perform(Purpose::Test, interrupt).await?;
+        let troubles = part.run(RunTarget::Running(target)).await?;
         let seconds = began.elapsed().as_secs_f64();
         let (judgement, judged_seconds) = judged(&run).await?;
         let history_bytes =

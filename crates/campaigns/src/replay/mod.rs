@@ -27,10 +27,10 @@ use crate::{
 use findings::Failure;
 use judge::{RunVerdict, Verdict};
 use plan::Plan;
-use run::consent;
+use run::preflight::consent;
 use run_directory::{RunDirectory, shown};
 use std::{ops::RangeInclusive, path::Path};
-use targets::heal;
+use targets::{heal, survey::Survey};
 use text::words::counted;
 
 const BRIEF: &str =
@@ -51,13 +51,14 @@ struct Replays<'a> {
 /// that is repeated.
 pub fn many(
     plan: &Plan,
+    survey: &Survey,
     from: &Path,
     times: u32,
     runs_dir: &Path,
 ) -> Result<RunVerdict, CampaignError> {
     // The link `latest` may point to another run later.
     let from = &std::fs::canonicalize(from).unwrap_or_else(|_| from.to_owned());
-    let plan = &consent::obtain(plan)?;
+    let plan = &consent::obtain(plan, survey)?;
     heal::before_a_run()?;
     let virtual_time = plan.config.target.capabilities().virtual_time;
     text::result(format_args!(

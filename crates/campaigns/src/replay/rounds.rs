@@ -18,10 +18,10 @@ use findings::Failure;
 use judge::{KeysListed, RunVerdict};
 use plan::Plan;
 use report::RunContext;
-use run::consent;
+use run::preflight::consent;
 use run_directory::{RunDirectory, shown, shown_path};
 use std::path::Path;
-use targets::survey::{refuse_place, reject_bad_settings};
+use targets::survey::{Survey, refuse_place, reject_bad_settings};
 
 struct Replay<'a> {
     plan: &'a Plan,
@@ -46,6 +46,7 @@ enum Relevance {
 /// rounds runs that often and gets a failure rate.
 pub fn after_rounds(
     plan: &Plan,
+    survey: &Survey,
     earlier: &EarlierRounds,
     from: &Path,
     times: Option<u32>,
@@ -54,7 +55,7 @@ pub fn after_rounds(
     if plan.execution.json {
         text::results_to_stderr();
     }
-    let plan = &consent::obtain(plan)?;
+    let plan = &consent::obtain(plan, survey)?;
     refuse_place(&plan.started(), runs_dir)?;
     reject_bad_settings(&plan.started())?;
     // The link `latest` may point to another run later.

@@ -33,7 +33,7 @@ pub(crate) use deadline::Deadline;
 pub(crate) use journal::{ShrinkJournal, Wanted};
 use judge::RunVerdict;
 use plan::Plan;
-use run::{consent, interrupt};
+use run::{interrupt, preflight::consent};
 use run_directory::shown_path;
 pub(crate) use runner::{AttemptObserver, Runner, Stop};
 pub(crate) use search::{Depth, Search};
@@ -41,7 +41,7 @@ use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
-use targets::{heal, survey::surveyed};
+use targets::{heal, survey::survey_plan};
 use text::words::counted;
 pub(crate) use trial::{Confirmed, Trial};
 
@@ -67,11 +67,11 @@ pub struct Shrinking {
 
 /// Shrinks a plan.
 pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
-    let plan = args.plan.clone().on(|config| surveyed(config.clone()))?;
+    let (plan, survey) = survey_plan(args.plan.clone())?;
     if let plan::kind::Reduction::Never(why) = plan.traits().reduction {
         return Err(CampaignError::Unsuited(why.into()));
     }
-    let mut plan = consent::obtain(&plan)?;
+    let mut plan = consent::obtain(&plan, &survey)?;
     let deadline = Deadline::within(args.time);
     let earlier = EarlierRounds::read(&args.run, &plan)?;
     let folder = folder(&args.run)?;

@@ -14,11 +14,13 @@ use std::collections::BTreeMap;
 pub struct Misbehaviour {
     /// The time on the history's clock; 0 during the setup.
     pub at_ns: u64,
+    /// The store's id.
     pub store: u64,
     deviation: Deviation,
 }
 
 impl Misbehaviour {
+    /// What the store did.
     pub fn act(&self) -> Act {
         self.deviation.act
     }

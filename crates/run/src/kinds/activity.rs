@@ -4,11 +4,10 @@
 
 use crate::{
     RunError,
-    liveness::Monitor,
-    memberships::Memberships,
-    scenario::{self, Script, ScriptParts},
-    session::Session,
-    watcher::RunObserver,
+    faults::RunObserver,
+    kinds::scenario::{self, Script, ScriptParts},
+    observers::{liveness::Monitor, memberships::Memberships},
+    stage::session::Session,
 };
 use futures::{FutureExt, future::BoxFuture};
 use nemesis::{NemesisReport, Observer};
@@ -90,7 +89,7 @@ impl Activity for ScenarioConfig {
         };
         let script = Script::new(self.clone(), parts);
         Box::pin(async move {
-            Worked { unhealed: scenario::carry_out(&script).await, counted: script.counted() }
+            Worked { unhealed: scenario::run(&script).await, counted: script.counted() }
         })
     }
 }

@@ -1,7 +1,7 @@
 //! The driver of episodes of administration.
 
 use super::{Driver, Driving};
-use crate::{fail_fast::FailFast, session::Session};
+use crate::{recording::fail_fast::FailFast, stage::session::Session};
 use plan::kind::Admin;
 
 impl Driver for Admin {

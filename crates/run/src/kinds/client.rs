@@ -1,11 +1,9 @@
 //! Gathers the evidence on the client under test: what it lacks, its exits, and its recovery.
 
 use crate::{
-    previews::Source,
-    reading_again::read_again,
-    session::Session,
-    stage::{COUNT_WITHIN, transactional_options},
-    workers::RecoveryProbe,
+    recording::previews::Source,
+    stage::{COUNT_WITHIN, session::Session, transactional_options},
+    workers::{RecoveryProbe, reading_again::read_again},
 };
 use client::{DirectTransactions, ProgramExit, RawKv};
 use judge::client::{ClientExit, ClientReport, Recovery};

@@ -1,4 +1,12 @@
-//! Drives a run of the configured workload: begin to observe, load, work under faults, settle.
+//! Drives a run of the configured workload:
+//!
+//! 1. The observers begin.
+//! 2. The clients load the keys.
+//! 3. Clients and faults run concurrently, until the time is over or something ends them early.
+//! 4. The faults are healed, the cluster recovers, and the keys are counted.
+//! 5. The observers audit the cluster and complete their evidence.
+//!
+//! An [`Activity`] supplies the clients and faults of step 3.
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
@@ -8,13 +16,13 @@ use super::{
 };
 use crate::{
     RunError,
-    event_lines::EventLines,
-    fail_fast::{self, FailFast},
-    leaders::LeadersWatched,
-    listener::RunEvent,
+    faults::RunObserver,
     observers::Observers,
-    session::Session,
-    watcher::{Ending, RunObserver},
+    recording::{
+        fail_fast::{self, FailFast},
+        listener::RunEvent,
+    },
+    stage::{session::Session, watcher::Ending},
 };
 use futures::{FutureExt, future::join_all};
 use histories::fault::ModeEffect;
@@ -27,90 +35,97 @@ use std::{
 use tokio::sync::{oneshot, watch};
 
 impl<A: Activity> Driver for A {
-    fn drive<'a>(&'a self, session: &'a Session<'a>, looking: Option<FailFast>) -> Driving<'a> {
-        drive(self, session, looking).boxed()
+    fn drive<'a>(&'a self, session: &'a Session<'a>, fail_fast: Option<FailFast>) -> Driving<'a> {
+        drive(self, session, fail_fast).boxed()
     }
 }
 
+/// Returns the failures of healing, in sentences.
 async fn drive<'a>(
     activity: &dyn Activity,
     session: &'a Session<'a>,
-    looking: Option<FailFast>,
+    fail_fast: Option<FailFast>,
 ) -> Result<Vec<String>, RunError> {
+    let cluster = &session.stage.cluster;
     session.warn_of_withheld();
     if session.stage.plan.ends_consistency_checks() {
-        session.stage.cluster.end_consistency_checks().boxed().await?;
+        cluster.end_consistency_checks().boxed().await?;
     }
     let observers = Observers::begin(session).await?;
     let monitor = observers.monitor();
-    let observed = async {
-        let work = work(activity, session, &observers, looking).boxed();
-        let (worked, serves) = match monitor {
+    let work_and_recover = async {
+        let work = work(activity, session, &observers, fail_fast).boxed();
+        let (worked, is_serving) = match monitor {
             Some(monitor) => monitor.during(work).boxed().await?,
             None => (work.await?, true),
         };
-        let is_whole = session.settle(worked.counted, (monitor, serves)).await;
-        session.probe_client(is_whole && worked.unhealed.is_empty()).boxed().await;
-        Ok((worked.unhealed, is_whole))
+        let is_healthy = session.settle(worked.counted, monitor, is_serving).await;
+        session.probe_client(is_healthy && worked.unhealed.is_empty()).boxed().await;
+        Ok((worked.unhealed, is_healthy))
     };
-    let mut unhealed = observers.follow(observed.boxed()).await?;
+    let mut unhealed = observers.follow(work_and_recover.boxed()).await?;
     unhealed.extend(observers.left_behind());
-    unhealed.extend(session.stage.cluster.gate().advice().boxed().await);
+    unhealed.extend(cluster.gate().advice().boxed().await);
+    // The listeners live on, so that they hear of the last exits.
     let _listeners = observers.finish().await?;
     session.note_ended();
     Ok(unhealed)
 }
 
-/// Loads, and then lets clients and faults work until the time or the script is over.
+/// Loads the keys, and then runs clients and faults until they are stopped and healed.
 async fn work(
     activity: &dyn Activity,
     session: &Session<'_>,
     observers: &Observers<'_>,
-    looking: Option<FailFast>,
+    fail_fast: Option<FailFast>,
 ) -> Result<Worked, RunError> {
     let Session { stage, recording, progress, .. } = *session;
-    let (config, (stopper, stop)) = (&stage.plan.config, watch::channel(false));
-    let of_ms = (!activity.is_scripted()).then_some(config.time_ms);
-    let readers = observers.clients(&stop).await?;
-    if stage.workload.loads() && session.load(&stop, of_ms.is_some()).await? {
-        recording.ended_early(EndedEarly::now(Duration::ZERO, of_ms, Why::NotLoaded));
-        return Ok(Worked::default());
+    let config = &stage.plan.config;
+    let planned_ms = if activity.is_scripted() { None } else { Some(config.time_ms) };
+    let (stop_sender, stop) = watch::channel(false);
+    let observer_clients = observers.clients(&stop).await?;
+    if stage.workload.loads() {
+        let is_cluster_lost = session.load(&stop, !activity.is_scripted()).await?;
+        if is_cluster_lost {
+            recording.ended_early(EndedEarly::now(Duration::ZERO, planned_ms, Why::NotLoaded));
+            return Ok(Worked::default());
+        }
     }
 
-    let time = of_ms.map(Duration::from_millis);
+    let time = planned_ms.map(Duration::from_millis);
     progress.phase("clients and faults", time);
     recording.take_measurement();
     let began = Instant::now();
-    let events = Arc::new(RunObserver {
-        recording: Arc::clone(recording),
-        in_force: Arc::clone(&session.in_force),
-        progress: progress.clone(),
-        lines: time.map(|_| EventLines::default()),
-        leaders: LeadersWatched::default(),
-    });
     let phase = Phase {
         session,
         monitor: observers.monitor(),
         memberships: observers.memberships.clone(),
-        events,
+        events: Arc::new(RunObserver::new(session, !activity.is_scripted())),
         stop: &stop,
     };
     recording.emit(RunEvent::Work(true));
     stage.cluster.gate().agree(stage.cluster.limits(stage.plan));
-    let (over, is_over) = oneshot::channel();
-    let (worked, clients, (), ended, hits, _) = tokio::join!(
-        activity.faults(&phase).inspect(|_| _ = over.send(())),
+    let (faults_end, faults_ended) = oneshot::channel();
+    let stop_at_end = async {
+        let ending = end(session, observers, began, time, faults_ended, fail_fast.as_ref()).await;
+        let elapsed = began.elapsed();
+        stop_sender.send_replace(true);
+        (ending, elapsed)
+    };
+    let (worked, clients, (), (ending, elapsed), failpoint_hits, _) = tokio::join!(
+        activity.faults(&phase).inspect(|_| _ = faults_end.send(())),
         activity.clients(&phase),
         stage.collect_garbage(recording, &stop),
-        until_over(session, observers, (began, time), is_over, looking.as_ref(), &stopper),
+        stop_at_end,
         stage.cluster.keep_failpoints(config.target.failpoints(), &stop),
-        join_all(readers),
+        join_all(observer_clients),
     );
     clients?;
-    session.recording.nemesis_all(hits.iter().flat_map(ModeEffect::events));
+
+    recording.nemesis_all(failpoint_hits.iter().flat_map(ModeEffect::events));
     recording.emit(RunEvent::Work(false));
-    if let (Ending::Early(why), after) = ended? {
-        recording.ended_early(EndedEarly::now(after, of_ms, why));
+    if let Ending::Early(why) = ending? {
+        recording.ended_early(EndedEarly::now(elapsed, planned_ms, why));
     }
     if let Some(why) = stage.cluster.gate().conclude().await {
         recording.nemesis_all(judge::promises::stop_events(&why));
@@ -118,48 +133,48 @@ async fn work(
     Ok(worked)
 }
 
-/// Stops clients and faults at the end of the time or the script, a failure, a signal or an error.
-async fn until_over(
+/// Waits for the first reason to stop clients and faults. A script has no `time`, and ends with its
+/// faults.
+async fn end(
     session: &Session<'_>,
     observers: &Observers<'_>,
-    (began, time): (Instant, Option<Duration>),
+    began: Instant,
+    time: Option<Duration>,
     faults_ended: oneshot::Receiver<()>,
-    looking: Option<&FailFast>,
-    stop: &watch::Sender<bool>,
-) -> Result<(Ending, Duration), RunError> {
-    let mut hung = session.hung.subscribe();
-    let ended = tokio::select! {
-        ended = session.watch(time) => ended,
-        found = fail_fast::failure(looking) => {
-            session.has_failed.store(true, Ordering::Relaxed);
-            if let Some(monitor) = observers.monitor().filter(|_| session.is_hurried()) {
-                monitor.hurry();
-            }
-            session.recording.nemesis_all(judge::prefix::stop_events(&found));
-            session.announce(&format!("found {}: ending the run early", fail_fast::describe(&found)));
-            session.lines(began);
-            Ok(Ending::Early(Why::BrokenPromise))
-        }
-        Ok(Some(store)) = hung.wait_for(Option::is_some).map(|it| it.map(|it| *it)) => {
-            observers.monitor().iter().for_each(|it| it.hurry());
-            session.announce(&format!("ending the run early, because the lock manager of store-{store} has hung"));
-            session.lines(began);
-            Ok(Ending::InTime)
-        }
-        Some(flaw) = observers.futile(session.stage.plan) => {
-            session.announce(&format!("ending the run early, because no bound can be tested: {flaw}"));
-            Ok(Ending::InTime)
-        }
-        why = session.stage.cluster.gate().closed() => {
-            session.announce(&format!("ending the run early, because no more faults are safe: {why}"));
-            Ok(Ending::InTime)
-        }
+    fail_fast: Option<&FailFast>,
+) -> Result<Ending, RunError> {
+    let announce = |why: &str| session.announce(&format!("ending the run early, because {why}"));
+    tokio::select! {
+        // The time is over, a signal came, or recording failed.
+        ending = session.watch(time) => ending,
         Ok(()) = faults_ended, if time.is_none() => {
             session.lines(began);
             Ok(Ending::InTime)
         }
-    };
-    let after = began.elapsed();
-    stop.send_replace(true);
-    Ok((ended?, after))
+        failure = fail_fast::failure(fail_fast) => {
+            session.has_failed.store(true, Ordering::Relaxed);
+            if session.is_hurried() {
+                observers.hurry();
+            }
+            session.recording.nemesis_all(judge::prefix::stop_events(&failure));
+            let failure = fail_fast::describe(&failure);
+            session.announce(&format!("found {failure}: ending the run early"));
+            session.lines(began);
+            Ok(Ending::Early(Why::BrokenPromise))
+        }
+        store = session.hung_store() => {
+            observers.hurry();
+            announce(&format!("the lock manager of store-{store} has hung"));
+            session.lines(began);
+            Ok(Ending::InTime)
+        }
+        Some(reason) = observers.futile(session.stage.plan) => {
+            announce(&format!("no bound can be tested: {reason}"));
+            Ok(Ending::InTime)
+        }
+        reason = session.stage.cluster.gate().closed() => {
+            announce(&format!("no more faults are safe: {reason}"));
+            Ok(Ending::InTime)
+        }
+    }
 }

@@ -2,7 +2,11 @@
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
-use crate::{RunError, liveness::Monitor, mvcc_dump, session::Session, stage::COUNT_WITHIN};
+use crate::{
+    RunError,
+    observers::{liveness::Monitor, mvcc_dump},
+    stage::{COUNT_WITHIN, session::Session},
+};
 use histories::jsonl::Text;
 use judge::not_whole::NotWhole;
 use nemesis::awake::Instant;
@@ -57,7 +61,8 @@ impl Session<'_> {
     pub(super) async fn settle(
         &self,
         one_more_is_put: bool,
-        (monitor, serves): (Option<&Monitor<'_, UnderTest>>, bool),
+        monitor: Option<&Monitor<'_, UnderTest>>,
+        serves: bool,
     ) -> bool {
         let (target, began) = (&self.stage.cluster, Instant::now());
         let failure = match monitor {

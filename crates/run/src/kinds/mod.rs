@@ -12,9 +12,10 @@ mod interleavings;
 mod keys;
 mod raft_faults;
 mod raw_sequences;
+mod scenario;
 mod scheduler;
 
-use crate::{RunError, fail_fast::FailFast, session::Session};
+use crate::{RunError, recording::fail_fast::FailFast, stage::session::Session};
 use futures::future::BoxFuture;
 use plan::{Plan, RunKind};
 
@@ -22,9 +23,9 @@ use plan::{Plan, RunKind};
 type Driving<'a> = BoxFuture<'a, Result<Vec<String>, RunError>>;
 
 pub(crate) trait Driver: Sync {
-    /// Does everything between the history's header and its end. `looking` follows the workload's
+    /// Does everything between the history's header and its end. `fail_fast` follows the workload's
     /// operations if the run ends at its first violation.
-    fn drive<'a>(&'a self, session: &'a Session<'a>, looking: Option<FailFast>) -> Driving<'a>;
+    fn drive<'a>(&'a self, session: &'a Session<'a>, fail_fast: Option<FailFast>) -> Driving<'a>;
 }
 
 pub(crate) fn driver(plan: &Plan) -> Box<dyn Driver + Send> {

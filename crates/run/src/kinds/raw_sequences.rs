@@ -1,7 +1,7 @@
 //! The driver of sequences of raw calls and background work.
 
 use super::{Driver, Driving};
-use crate::{fail_fast::FailFast, session::Session};
+use crate::{recording::fail_fast::FailFast, stage::session::Session};
 use plan::kind::RawSequences;
 
 impl Driver for RawSequences {

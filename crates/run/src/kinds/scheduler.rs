@@ -7,7 +7,7 @@ use crate::{
     RunError,
     observers::audit::orders::OrderAudit,
     recording::Recording,
-    session::{Session, save_finding},
+    stage::session::{Session, save_finding},
 };
 use checker::HistoryVerdict;
 use episodes::{
@@ -82,7 +82,9 @@ impl Session<'_> {
             progress: self.progress.clone(),
             stop: Arc::clone(&stop.0),
             early_checks: self
-                .options
+                .stage
+                .plan
+                .execution
                 .fail_fast
                 .then(|| Prefix::new(self.stage.header(0), &self.run.history(), false)),
             orders: OrderAudit::new(plan, Arc::clone(target), Arc::clone(recording)),

@@ -1,8 +1,7 @@
 //! An operator who makes harmless changes during a round, and undoes them before the audit.
 
 use super::{Client, Observer, Step};
-use crate::session::Session;
-use crate::testbeds::Ports;
+use crate::{stage::session::Session, testbeds::Ports};
 use episodes::admin::Round;
 use futures::{FutureExt, future::BoxFuture};
 use parking_lot::Mutex;

@@ -11,8 +11,7 @@
 use super::{Observer, Step};
 use crate::{
     RunError,
-    session::Session,
-    stage::{Stage, transactional_options},
+    stage::{Stage, session::Session, transactional_options},
 };
 use client::{
     DirectTransactions, ScriptClient,

@@ -6,7 +6,7 @@
 //! or a full disk does not end the run.
 
 use super::Observer;
-use crate::{clock::Clock, session::Session};
+use crate::{recording::clock::Clock, stage::session::Session};
 use cluster::simulation::{SimulatedProcessState, Simulation, store_address};
 use explain::timeline::{RegionBounds, SIMULATED_EPOCH_MS, SampleLines};
 use histories::cluster_sample::{ProcessWord, RegionSeen, Sample, StoreSeen};

@@ -4,9 +4,9 @@
 
 use super::{Observer, Step};
 use crate::{
-    known_crashes, replica_comparison,
-    session::Session,
-    stage::{Stage, header::compares_replicas},
+    observers::replica_comparison,
+    preflight::known_crashes,
+    stage::{Stage, header::compares_replicas, session::Session},
 };
 use client::{
     DirectClient,

@@ -4,7 +4,7 @@
 //! same connection. No fault has that effect, and such a store never recovers, so the run then ends.
 
 use super::{Observer, Step};
-use crate::{session::Session, transaction_features};
+use crate::stage::{session::Session, transaction_features};
 use client::{DirectClient, direct::WaitLog};
 use futures::{
     FutureExt, StreamExt,

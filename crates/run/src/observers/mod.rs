@@ -1,5 +1,8 @@
 //! The observers of a real run's workload. They gather evidence, and decide nothing.
 //!
+//! Most watch while the clients work. `replica_comparison`, `mvcc_dump` and `audit` examine the
+//! cluster after the faults. A simulation shares `liveness` and `memberships`.
+//!
 //! Each implements the steps of [`Observer`] that it needs, and has a place in [`Observers::begin`].
 
 mod admin;
@@ -7,23 +10,26 @@ pub(crate) mod audit;
 mod change_feed;
 pub(crate) mod cluster_samples;
 pub(crate) mod inspection;
-mod liveness;
+pub(crate) mod liveness;
 mod lock_waits;
+pub(crate) mod memberships;
+pub(crate) mod mvcc_dump;
 mod path_readers;
 mod range_deletes;
+pub(crate) mod replica_comparison;
 pub(crate) mod timestamps;
 
 use crate::{
     RunError,
-    audience::{Listeners, Running},
-    liveness::Monitor,
-    memberships::{self, Memberships},
-    session::Session,
+    recording::audience::{Listeners, Running},
+    stage::session::Session,
 };
 use futures::{
     FutureExt,
     future::{BoxFuture, join_all, ok, pending, ready},
 };
+use liveness::Monitor;
+use memberships::Memberships;
 use std::{convert::Infallible, sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
 use tokio::{sync::watch, time::sleep};
@@ -96,7 +102,7 @@ impl<'a> Observers<'a> {
         let listeners = session.audience.join(running).await?;
         session.recording.set_listeners(&listeners);
         let timestamps = timestamps::Askers::begin(session);
-        let liveness = liveness::Liveness::begin(session).await;
+        let liveness = liveness::observer::Liveness::begin(session).await;
         let feed = change_feed::Subscribers::begin(session).await?;
         let monitor = liveness.as_ref().map(|it| Arc::clone(&it.monitor));
         let paths = path_readers::ReadPaths::new(session, monitor.clone());
@@ -137,6 +143,13 @@ impl<'a> Observers<'a> {
     /// The monitor of liveness, which the faults and the wait for a healthy cluster also use.
     pub fn monitor(&self) -> Option<&Monitor<'a, UnderTest>> {
         self.monitor.as_deref()
+    }
+
+    /// Cuts the monitor's waits short, because the run has already failed.
+    pub fn hurry(&self) {
+        if let Some(monitor) = &self.monitor {
+            monitor.hurry();
+        }
     }
 
     /// Prepares the observers' own clients.

@@ -1,7 +1,7 @@
 //! A client that writes a few keys of its own and deletes them as a range, again and again.
 
 use super::{Client, Observer, Step};
-use crate::{session::Session, stage::transactional_options, transaction_features};
+use crate::stage::{session::Session, transaction_features, transactional_options};
 use client::{DirectTransactions, direct::TransactionFeatures};
 use futures::{
     FutureExt,

@@ -5,7 +5,7 @@
 //! `judge` does, from the history.
 
 use super::{Observer, Step};
-use crate::{recording::Recording, session::Session};
+use crate::{recording::Recording, stage::session::Session};
 use client::TimestampClient;
 use cluster::simulation::Simulation;
 use futures::FutureExt;

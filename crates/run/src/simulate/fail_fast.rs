@@ -4,7 +4,7 @@
 //! history. No timer is set, because it would change the order in which tasks are polled. Up to its
 //! early end, the run is therefore the same as without the flag.
 
-use crate::{fail_fast::SoFar, recording::Recording};
+use crate::recording::{Recording, fail_fast::SoFar};
 use checker::Validity;
 use findings::Finding;
 use histories::{Event, RecordedEvent};

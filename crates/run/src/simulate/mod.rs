@@ -1,14 +1,14 @@
-//! Carries a plan out in virtual time, in one thread, with every delay and loss from the seed. The
+//! Runs a plan in virtual time, in one thread, with every delay and loss from the seed. The
 //! ordinary clients, workload, nemesis and recorder work against a simulated cluster.
 //!
 //! In: a plan. Out: an ordinary history. The same plan and the same binary give the same history,
 //! byte for byte, on any machine. It runs at the processor's speed: a second of the plan takes a
 //! few milliseconds.
 
-mod course;
 mod disturbances;
 mod fail_fast;
 mod recovery;
+mod runner;
 mod target;
 mod wire;
 
@@ -18,9 +18,9 @@ use crate::{
     stage::Stage,
 };
 use cluster::simulation::{Simulation, SimulationConfig, truth::Misbehaviour};
-use course::SimulatedCourse;
 use plan::Plan;
 use run_directory::RunDirectory;
+use runner::SimulatedRun;
 use std::{sync::Arc, task::Poll};
 use target::SimulatedTarget;
 use workload::Workload;
@@ -28,7 +28,7 @@ use workload::Workload;
 /// Applied entries kept in a log: fewer than in real stores, so that snapshots are needed.
 const LOG_ENTRIES_KEPT: u64 = 64;
 
-/// Carries a plan out in virtual time and writes its history, and samples of the cluster. Returns
+/// Runs a plan in virtual time and writes its history, and samples of the cluster. Returns
 /// the failures of healing, in sentences.
 pub fn record(
     plan: &Plan,
@@ -63,12 +63,12 @@ fn record_prepared(
         let stage = stage(plan, &plan_hash);
         let simulation = stage.cluster.simulation().clone();
         prepare(&simulation);
-        let course = SimulatedCourse { stage, interrupt };
+        let run = SimulatedRun { stage, interrupt };
         tokio::select! {
             // Always in this order: a random choice would make two runs differ.
             biased;
             () = interrupted_with(interrupt, Urgency::Now) => Err(RunError::Interrupted),
-            result = course.perform(files) => result,
+            result = run.run(files) => result,
             () = simulation.run() => Err(RunError::SimulationOver),
         }
     })

@@ -156,7 +156,7 @@ fn gap(regions: &[SimulatedRegion]) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{clock::Clock, simulate::wire::Simulated};
+    use crate::{recording::clock::Clock, simulate::wire::Simulated};
     use client::{DirectClient, DirectOptions};
     use cluster::simulation::{NetworkNode, SimulationConfig, pd_address};
     use cluster_settings::{api_version::ApiVersion, profile::Profile, read_mode::ReadMode};

@@ -415,7 +415,7 @@ impl ClusterUnderTest for SimulatedTarget {
         if config.workload.name.is_transactional() {
             let options = transactional_options(config, op_timeout);
             let abandoning = Arc::clone(&self.abandoning);
-            let features = crate::transaction_features::of(config, &[]);
+            let features = crate::stage::transaction_features::of(config, &[]);
             return Arc::new(DirectTransactions::with_features(
                 client, options, abandoning, features,
             ));

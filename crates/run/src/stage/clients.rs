@@ -2,10 +2,8 @@
 
 use super::{ClusterUnderTest, Stage, transactional_options};
 use crate::{
-    IDLE_BEYOND_PAUSE_MS,
     recording::Recording,
-    table_rows::as_rows,
-    transaction_features,
+    stage::{table_rows::as_rows, transaction_features},
     workers::{Libraries, Workers},
 };
 use client::{DirectTransactions, RawKv};
@@ -13,6 +11,9 @@ use histories::fault::ModeEffect;
 use plan::config::{ClientName, Config, ReplicaRead, Transport, value_name};
 use std::{sync::Arc, time::Duration};
 use workload::Workload;
+
+/// Idle clients wait this much longer than the longest pause: for a new leader, and for their turn.
+const IDLE_BEYOND_PAUSE_MS: u64 = 6_000;
 
 /// The most keys and bytes in a batch of the load, and the least number of batches.
 const LOAD_BATCH_KEYS: usize = 64;

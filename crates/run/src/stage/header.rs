@@ -127,7 +127,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             matches!(config.workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
                 && !self.workload.is_transactional();
         let options =
-            crate::transaction_features::options(self.plan, &self.cluster.server_builds());
+            crate::stage::transaction_features::options(self.plan, &self.cluster.server_builds());
         let has = |option| options.contains(&option) && self.plan.traits().runs_workload();
         for (field, is_promised) in [
             (judge::lock_waits::NAME, has(TransactionOption::ShortWaits)),

@@ -1,7 +1,10 @@
 //! The client libraries of a cluster of real processes.
 
 use super::{CALLS_TRIED, ClusterUnderTest, transactional_options};
-use crate::{program_transactions, transaction_features, workers::replica_read};
+use crate::{
+    stage::{program_transactions, transaction_features},
+    workers::replica_read,
+};
 use client::{
     DirectClient, DirectOptions, DirectTransactions, ProgramClient, ProgramOptions, RawKv,
     TikvClient, TikvClientOptions, TransactionalClient,

@@ -10,6 +10,7 @@
 //! All timestamps come from PD, and no store ever sees one from the future.
 //!
 //! `raw` and `admin` are the testbeds of raw sequences and of administration, which need no gate.
+//! `raft` is the proxy between the stores for Raft faults.
 
 mod admin;
 mod clients;
@@ -17,6 +18,7 @@ mod cluster;
 mod gate;
 mod http_ports;
 mod programs;
+pub mod raft;
 mod raw;
 mod stores;
 mod testbed;

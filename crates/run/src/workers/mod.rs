@@ -9,18 +9,18 @@
 
 mod chase_requests;
 mod chasers;
+pub(crate) mod counting;
 mod expiry;
+pub(crate) mod gc;
 mod old_routes;
+pub(crate) mod reading_again;
 mod recovery;
 
 pub(crate) use chasers::Chasers;
 pub(crate) use old_routes::OldRoutes;
 pub(crate) use recovery::RecoveryProbe;
 
-use crate::{
-    recording::{Client, Recording},
-    service_meter::Stopwatch,
-};
+use crate::recording::{Client, Recording, service_meter::Stopwatch};
 use client::{RawKv, ReadFrom, Supervisor, direct::TransactionEffect};
 use futures::future::{try_join, try_join_all};
 use histories::{ClientId, FaultEvent, FaultStep, Key, Operation, Outcome, What, fault::field};

@@ -44,9 +44,9 @@ pub trait Inventory: Send + Sync + std::fmt::Debug {
         true
     }
 
-    /// Fails if a fault of this length would make the cluster's manager replace a server.
-    fn reject_outage(&self, _length_ms: u64) -> Result<(), String> {
-        Ok(())
+    /// Finds out if the cluster's manager replaces a server that is down for long.
+    fn can_fail_over(&self) -> Result<bool, String> {
+        Ok(false)
     }
 
     /// Fails if this step would do so now, or if the manager would not bring its victims back.

@@ -35,8 +35,7 @@ mod topology;
 mod zones;
 
 pub(crate) use cluster::HostCluster;
-pub use describe::{HostCheck, check};
-pub(crate) use describe::{consent, reject_outage};
+pub use describe::{HostCheck, HostSurvey, check};
 pub(crate) use servers::Hosts;
 
 use crate::host_shell::in_parallel;

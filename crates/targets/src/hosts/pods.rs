@@ -153,8 +153,8 @@ impl Inventory for Pods {
         self.cluster.why_no_agents.is_none()
     }
 
-    fn reject_outage(&self, length_ms: u64) -> Result<(), String> {
-        failover::reject_outage(&self.cluster, &self.pods, length_ms)
+    fn can_fail_over(&self) -> Result<bool, String> {
+        failover::is_possible(&self.cluster, &self.pods)
     }
 
     fn check_return(&self, step: &Step) -> Result<(), String> {

@@ -26,8 +26,13 @@ fn resources(cluster: &Cluster, pods: &[Pod]) -> Result<Vec<Value>, String> {
     Ok(all)
 }
 
-pub fn reject_outage(cluster: &Cluster, pods: &[Pod], length_ms: u64) -> Result<(), String> {
-    if length_ms <= OUTAGE_MS_MAX || resources(cluster, pods)?.is_empty() {
+pub fn is_possible(cluster: &Cluster, pods: &[Pod]) -> Result<bool, String> {
+    Ok(!resources(cluster, pods)?.is_empty())
+}
+
+/// Rejects a long fault, unless [`is_possible`] has ruled a failover out.
+pub fn reject_outage(is_possible: &Result<bool, String>, length_ms: u64) -> Result<(), String> {
+    if length_ms <= OUTAGE_MS_MAX || !is_possible.clone()? {
         return Ok(());
     }
     Err(format!(

@@ -68,7 +68,8 @@ fn a_long_fault_needs_proof_that_there_is_no_failover() {
         ("PD", "exit 1", 600, true),
     ] {
         let pods = [pod("pd", owner, &json!([]))];
-        let result = failover::reject_outage(&cluster(kubectl), &pods, length_s * 1_000);
+        let is_possible = failover::is_possible(&cluster(kubectl), &pods);
+        let result = failover::reject_outage(&is_possible, length_s * 1_000);
         assert_eq!(result.is_ok(), is_allowed, "{owner} {kubectl} {length_s}");
     }
 }

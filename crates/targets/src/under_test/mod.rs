@@ -264,13 +264,16 @@ impl UnderTest {
         *self.range.lock() = range;
     }
 
-    /// Puts a lying proxy between the clients and the cluster.
+    /// Puts a lying proxy between the clients and the cluster, unless an earlier run has.
     pub fn begin_lies(&self, lie: Lie, seed: u64) -> BoxFuture<'_, Result<(), UnderTestError>> {
         async move {
             if self.security.is_some() {
                 return Err(UnderTestError::Unsuited(
                     "--lie: the proxy does not support TLS: omit the flag for this cluster".into(),
                 ));
+            }
+            if self.lies.get().is_some() {
+                return Ok(());
             }
             let lie_log = self.record.directory().join("lies.jsonl");
             let lies = Lies::begin(&self.pd_endpoints, lie, seed, &lie_log).await?;

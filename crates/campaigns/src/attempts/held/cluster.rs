@@ -14,7 +14,7 @@ use plan::{
     Plan,
     config::{ApiVersion, ClusterShape, DiskMode, TargetConfig},
 };
-use run::{Run, interrupt::Interrupt};
+use run::Run;
 use run_directory::RunDirectory;
 use std::{collections::BTreeSet, path::Path, sync::Arc, time::Duration};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
@@ -42,13 +42,9 @@ pub(super) struct Held {
 }
 
 impl Held {
-    pub async fn start(
-        run: &Run<'_>,
-        clusters: &Path,
-        interrupt: &Interrupt,
-    ) -> Result<Self, CampaignError> {
+    pub async fn start(run: &Run<'_>, clusters: &Path) -> Result<Self, CampaignError> {
         let (home, plan) = (RunDirectory::create_apart(clusters, "cluster")?, run.plan);
-        let target = run.start(&home, interrupt).await.map_err(|error| {
+        let target = run.start(&home).await.map_err(|error| {
             // The cluster's folder is removed with its job, so the run gets the logs.
             Logs::default().copy(&home, run.directory);
             let [from, to] = [home.path(), run.directory.path()].map(|it| it.display().to_string());

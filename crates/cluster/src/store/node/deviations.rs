@@ -19,9 +19,23 @@ pub struct Deviation {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Act {
     /// It served a read without confirmation. That is wrong if another replica had applied more.
-    UnconfirmedRead { region: u64, applied: u64 },
+    UnconfirmedRead {
+        /// The region of the read.
+        region: u64,
+        /// The index that the replica had applied.
+        applied: u64,
+    },
     /// It voted, which is wrong if one of its earlier processes voted otherwise in the term.
-    Vote { region: u64, term: u64, candidate: u64, is_own: bool },
+    Vote {
+        /// The region of the election.
+        region: u64,
+        /// Its term.
+        term: u64,
+        /// The peer that got the vote.
+        candidate: u64,
+        /// True if it voted for itself.
+        is_own: bool,
+    },
     /// It gave a response that its state did not justify.
     Response,
     /// It lost or altered data.

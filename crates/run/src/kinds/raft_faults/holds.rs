@@ -5,7 +5,7 @@
 //!   `HELD_MAX`. No step that blocks can prolong it.
 //! - No hold is active while a store shuts down or starts.
 
-use crate::raft_faults::Traffic;
+use crate::testbeds::raft::Traffic;
 use futures::future::BoxFuture;
 use nemesis::Pool;
 use parking_lot::Mutex;

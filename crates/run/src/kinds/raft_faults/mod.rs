@@ -14,8 +14,13 @@ mod range;
 mod suspects;
 
 use super::activity::{Activity, Phase};
-use crate::raft_faults::{Proxy, Search, Traffic};
-use crate::{RunError, previews::Source, session::Session, workers::Workers};
+use crate::{
+    RunError,
+    recording::previews::Source,
+    stage::session::Session,
+    testbeds::raft::{Proxy, Search, Traffic},
+    workers::Workers,
+};
 use abandoned::{Peers, REMOVED_WITHIN, Replica};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;

@@ -2,7 +2,7 @@
 //! sequences that a real PD can produce.
 
 use super::range::Range;
-use crate::raft_faults::Cast;
+use crate::testbeds::raft::Cast;
 use client::pd_http::{PdHttpError, PdRegion};
 use histories::Key;
 use nemesis::Cluster;

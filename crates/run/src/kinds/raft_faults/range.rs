@@ -1,8 +1,11 @@
 //! One key range: its clients, the steps of its episodes, and the check after each.
 
 use super::{Shared, holds::Hold};
-use crate::raft_faults::Cast;
-use crate::{observers::inspection, replica_comparison, workers::Workers};
+use crate::{
+    observers::{inspection, replica_comparison},
+    testbeds::raft::Cast,
+    workers::Workers,
+};
 use client::DirectClient;
 use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};

@@ -1,6 +1,6 @@
 //! The recent episodes of each range, which are saved as a plan when something fails.
 
-use crate::session::save_finding;
+use crate::stage::session::save_finding;
 use judge::{observers::ObserverFinding, raft_episodes::described};
 use plan::{Plan, raft::RaftStep};
 use run_directory::RunDirectory;

@@ -17,7 +17,11 @@ mod snapshot_log;
 mod watermark;
 
 use super::Observer;
-use crate::{interrupt::Urgency, liveness::Monitor, session::Session, stage::header::is_audited};
+use crate::{
+    interrupt::Urgency,
+    observers::liveness::Monitor,
+    stage::{header::is_audited, session::Session},
+};
 use census::{Census, live_stores};
 use clients::Clients;
 use damage::LogTail;
@@ -98,7 +102,7 @@ impl<'a> Audit<'a> {
         Some(audit)
     }
 
-    async fn carry_out(&self) {
+    async fn run(&self) {
         let Session { stage, progress, recording, .. } = *self.session;
         let (pd, clients) = (stage.cluster.pd(), Clients::new(stage));
         progress.phase("auditing the cluster", None);
@@ -279,7 +283,7 @@ impl Observer<'_> for Audit<'_> {
         Box::pin(async move {
             let is_due = is_whole || self.session.is_hurried();
             if is_due && self.session.stage.cluster.lost().is_none() {
-                self.carry_out().await;
+                self.run().await;
             }
             if let Err(why) = self.report_failed_snapshots().await {
                 self.session.recording.nemesis_all(Record::UnreadLog(why).events());

@@ -3,7 +3,7 @@
 //! An unmet order counts against PD only while it has no reason to wait, and runs no operator.
 
 use super::polling::{Failure, Look, Polled, poll};
-use crate::{liveness::with_starvation, recording::Recording};
+use crate::{observers::liveness::with_starvation, recording::Recording};
 use client::{PdHttp, pd_http::PdRegion};
 use episodes::admin::{NotGiven, Order, OrderedStores};
 use futures::{FutureExt, future::BoxFuture};

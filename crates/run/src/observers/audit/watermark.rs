@@ -8,7 +8,7 @@ use super::{
     clients::Clients,
     polling::{Failure, Look, Polled},
 };
-use crate::{session::Session, transaction_features};
+use crate::stage::{session::Session, transaction_features};
 use client::{
     ScriptClient,
     direct::mvcc::{MvccInfo, Op, is_unsupported},

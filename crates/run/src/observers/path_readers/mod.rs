@@ -15,8 +15,10 @@ use self::{
 };
 use super::{Client, Observer};
 use crate::{
-    RunError, liveness::Monitor, previews::Source, recording::Recording, session::Session,
-    transaction_features::support,
+    RunError,
+    observers::liveness::Monitor,
+    recording::{Recording, previews::Source},
+    stage::{session::Session, transaction_features::support},
 };
 use ::liveness::Check;
 use futures::{

@@ -4,6 +4,8 @@
 //! `link` to the servers. A `wave` runs many sequences between the steps that they share, which are
 //! in `background`. This file replaces the cluster whenever a wave needs another one.
 
+#![expect(clippy::disallowed_types, reason = "only real runs have raw sequences")]
+
 mod background;
 mod calls;
 mod client;

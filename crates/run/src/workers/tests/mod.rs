@@ -7,7 +7,7 @@ mod recovery;
 mod versions;
 
 use super::*;
-use crate::clock::Clock;
+use crate::recording::clock::Clock;
 use client::{Answer, Cause, ClientError, Operation, Reply};
 use futures::future::BoxFuture;
 use histories::{Event, Header, Process, Recorder, RecorderOptions, What, jsonl};
