@@ -75,7 +75,7 @@ fn every_run_of_a_campaign_starts_the_same_build() {
     );
     let replay = format!("replay plan.json --times 2 {programs}");
     let (_, said) = outcome(place.wrapper(place.at("tester")).args(replay.split(' ')));
-    assert_eq!(fs::read_to_string(place.at("starts")).expect(&said), "old\nold\n", "{said}");
+    assert_eq!(fs::read_to_string(place.at("starts")).expect(&said), "old\n".repeat(5), "{said}");
 }
 
 #[test]

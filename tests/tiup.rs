@@ -180,6 +180,25 @@ fn the_runs_of_a_search_do_not_update_its_servers() {
 }
 
 #[test]
+fn a_nightly_playground_is_identified_by_its_programs() {
+    let folder = tempfile::tempdir().expect("a directory");
+    let script = r#"cd "$0"; printf '#!/bin/sh\necho "$0.server"' >tiup
+        printf '#!/bin/sh\necho Git Commit Hash: abc' >tiup.server; chmod +x tiup*"#;
+    let written = std::process::Command::new("sh").args(["-c", script]).arg(folder.path()).status();
+    assert!(written.expect("sh runs").success());
+    let playground = plan::config::PlaygroundConfig {
+        tiup: folder.path().join("tiup"),
+        version: Some("nightly".into()),
+        region_split_size: None,
+    };
+    let target = plan::config::TargetConfig::Playground(playground);
+    let config = plan::config::Config { target, ..Default::default() };
+    let builds = targets::builds::Build::all_of(&config, "playground");
+    let servers = builds.iter().filter(|build| build.commit == "abc" && !build.sha256.is_empty());
+    assert_eq!(servers.count(), 2, "{builds:?}");
+}
+
+#[test]
 fn a_version_supplies_only_the_missing_binary_and_must_exist() {
     let tiup = WithTiup::new();
     let draw = "plan draw --target binaries --tikv-server tikv-server";

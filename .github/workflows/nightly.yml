@@ -50,6 +50,8 @@ jobs:
     needs: build
     runs-on: ubuntu-24.04
     timeout-minutes: 350
+    # Two jobs at once would lose each other's results, and could both open a bug's issue.
+    concurrency: night-${{ matrix.target }}-${{ github.ref }}
     strategy:
       fail-fast: false
       matrix:
@@ -127,48 +129,14 @@ jobs:
           path: nights
           key: nights-${{ matrix.target }}-${{ github.run_id }}-${{ github.run_attempt }}
       - name: Issues
-        if: always() && github.event_name == 'schedule'
+        if: always() && (github.event_name == 'schedule' || github.ref_name == github.event.repository.default_branch)
         env:
           GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
           TARGET: ${{ matrix.target }}
           CODE: ${{ steps.night.outputs.code }}
           RUN: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
-        run: |
-          export GH_REPO=$GITHUB_REPOSITORY
-          # keep KEY TITLE open|closed FILE: gives the issue with this key in its title a state and a text.
-          keep() {
-            local mark="[$TARGET $1]" found
-            { head -c 62000 "$4" && printf '\nArtifacts: %s\n' "$RUN"; } > issue.md
-            found=$(MARK=$mark gh issue list --state all --search "\"$1\" in:title" --json number,state,title \
-              --jq 'map(select(.title | endswith(env.MARK)))[0] // empty | "\(.number) \(.state)"')
-            if [[ ! $found =~ ^[0-9] ]]; then
-              [ "$3" = closed ] || gh issue create --title "${2:0:120} $mark" --body-file issue.md
-              return
-            fi
-            [ "${found#* } $3" = "CLOSED closed" ] || gh issue edit "${found% *}" --body-file issue.md
-            case "${found#* } $3" in
-            "OPEN closed") gh issue close "${found% *}" ;;
-            "CLOSED open") gh issue reopen "${found% *}" ;;
-            esac
-          }
-          night=nights/latest explained=''
-          for file in "$night"/issues/*.md; do
-            [ -e "$file" ] || continue
-            key=$(basename "$file" .md)
-            bug=$(jq --arg key "$key" '.bugs[] | select(.key == $key)' "$night/summary.json")
-            case $(jq --raw-output .state <<< "$bug") in
-            fixed) keep "$key" "" closed "$file" ;;
-            new | back | ongoing) keep "$key" "$(jq --raw-output .title <<< "$bug")" open "$file" && explained=yes ;;
-            esac
-          done
-          # One more issue is for a job whose exit code those bugs do not explain.
-          summary=$night/summary.md
-          if [ ! -e "$summary" ]; then
-            summary=none.md
-            echo "The run wrote no summary; see the job's log." > "$summary"
-          fi
-          case $CODE$explained in 0 | 0yes | 1yes | 3yes) state=closed ;; *) state=open ;; esac
-          keep job "The nightly job has no verdict" "$state" "$summary"
+        run: .github/keep-issues.sh
 
   # Every fault, workload and read mode on the stable release (docs/real-tikv.md).
   real-binaries:

@@ -1,6 +1,7 @@
 //! The shipped action, workflows and batch script, run against mock programs.
 
 mod cancellation;
+mod issues;
 mod runner;
 mod stages;
 
@@ -134,31 +135,6 @@ fn a_workflow_reports_its_own_run_and_never_the_cached_one() {
             assert_eq!(runner.read("issue.md").contains(issue), opens_issue);
         }
     }
-}
-
-#[test]
-fn the_workflow_keeps_one_issue_for_each_bug() {
-    let bugs = r#"{"bugs":[{"key":"a","state":"new","title":"$(first)"},{"key":"b","state":"ongoing","title":"b"},
-        {"key":"c","state":"fixed","title":"c"},{"key":"d","state":"back","title":"d"}]}"#;
-    let mut runner = runner_with(&format!(
-        "mkdir -p nights/2/issues; ln -sfn 2 nights/latest; cd nights/2; echo '{bugs}' >summary.json
-        for file in summary issues/a issues/b issues/c issues/d; do yes | head -c 99999 >$file.md; done; exit 1"
-    ));
-    runner.mock(
-        "gh",
-        r#"case "$2 $MARK" in "list "*" b]") echo 2 OPEN ;; "list "*" c]") echo 3 OPEN ;; "list "*" d]") echo 4 CLOSED ;;
-        list*) ;; create*) echo "gh $2 ${4%% *}" ;; *) echo "gh $2 $3" ;; esac"#,
-    );
-    let steps = &caching_jobs()[0];
-    assert_eq!(
-        runner.steps(&steps[position(steps, "actions/cache/restore@")..]),
-        [1],
-        "{}",
-        runner.log
-    );
-    let calls: Vec<_> = runner.log.lines().filter_map(|it| it.strip_prefix("gh ")).collect();
-    assert_eq!(calls, ["create $(first)", "edit 2", "edit 3", "close 3", "edit 4", "reopen 4"]);
-    assert!(runner.read("issue.md").len() < 65_536);
 }
 
 #[test]

@@ -8,6 +8,10 @@ use std::{
 };
 use yaml_rust2::{Yaml, YamlLoader};
 
+/// A repository without issues, which saves the text of a new one.
+const GH: &str =
+    r#"[ "$2" != list ] || exec echo []; echo gh "$@"; for last; do :; done; cp "$last" issue.md"#;
+
 pub struct Runner {
     directory: tempfile::TempDir,
     /// The values of expressions; a later one overrides. Any other expression is empty.
@@ -34,12 +38,14 @@ fn entries(mapping: &Yaml) -> impl Iterator<Item = (&str, &Yaml)> {
 impl Runner {
     pub fn new() -> Self {
         let directory = tempfile::tempdir().expect("a directory");
-        let mut runner =
-            Self { directory, values: Vec::new(), log: String::new(), uploaded: Vec::new() };
+        let values = vec![("matrix.target".into(), "embedded".into())];
+        let mut runner = Self { directory, values, log: String::new(), uploaded: Vec::new() };
         // No step may reach the network.
         runner.mock("curl", "exit 7");
         runner.mock("sudo", "echo sudo \"$@\"");
-        runner.mock("gh", "echo gh \"$@\"");
+        runner.mock("gh", GH);
+        let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join(".github");
+        std::os::unix::fs::symlink(scripts, runner.path(".github")).expect("linked");
         runner
     }
 
@@ -52,6 +58,12 @@ impl Runner {
 
     pub fn read(&self, name: &str) -> String {
         fs::read_to_string(self.path(name)).unwrap_or_default()
+    }
+
+    pub fn write(&self, name: &str, text: &str) {
+        let path = self.path(name);
+        fs::create_dir_all(path.parent().expect("a folder")).expect("created");
+        fs::write(path, text).expect("written");
     }
 
     /// Returns the value of an expression.

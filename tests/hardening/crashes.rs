@@ -170,3 +170,57 @@ fn a_store_that_exits_long_after_an_injected_error_is_excused_and_restarted() {
     assert_eq!(code, Some(0), "{output}");
     assert!(place.0.path().join("late-exits").exists(), "{output}");
 }
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn attempts_that_do_not_start_decide_nothing_and_are_tried_again() {
+    let place = Place::new();
+    let body = r#"if [ -n "$data" ] && [ -e full ]; then echo 'No space left on device' >&2; exit 1; fi
+if [ -n "$data" ] && rm once 2>/dev/null; then exit 1; fi
+$serve "$@""#;
+    let programs = scripted(&place, "tikv-server", body);
+    let flags =
+        "--stores 1 --replicas 1 --keys 2 --concurrency 2 --rate 100 --nemesis none --time 2";
+    place.plan(&format!("--target binaries {programs} {flags}"), &json!([]));
+    fs::write(place.at("once"), "").expect("written");
+    let output = place.expect(&format!("replay plan.json --times 1 {programs}"), 0);
+    assert_prints(&output, &["1: failed to run", "2: valid", "failed in 0 of 1 run"]);
+
+    fs::write(place.at("full"), "").expect("written");
+    for command in ["replay plan.json --times 1", "shrink plan.json --attempts-per-step 1"] {
+        let output = place.expect(&format!("{command} {programs}"), 74);
+        assert_prints(&output, &["5 attempts in a row had no verdict", "No space left on device"]);
+    }
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn shrink_stops_while_no_plan_starts_and_then_skips_only_a_plan_that_cannot() {
+    let place = Place::new();
+    // A store crashes in every run, but the last store of a smaller cluster does not start.
+    let body = r#"[ -n "$data" ] || { $serve "$@"; exit; }
+[ ! -e full ] || exit 1
+for flag; do case $flag in --config=*) config=${flag#*=};; esac; done
+grep -q 'max-replicas = 3' "$(dirname "$config")"/pd*.toml || exit 1
+touch "$log.began"
+$serve "$@" &
+case $data in *tikv-1) ;; *) wait; exit;; esac
+until find runs -name history.jsonl -newer "$log.began" | xargs -r grep -q '"type":"ok","f":"get"'; do sleep 0.1; done
+fatal '[lib.rs:563] ["oops"] [location=src/peer.rs:75]'; exit 1"#;
+    let programs = scripted(&place, "tikv-server", body);
+    let flags = "--workload register --stores 3 --keys 1 --concurrency 2 --rate 50 --nemesis none";
+    place.expect(&format!("test --target binaries {programs} {flags} --time 2 --fail-fast"), 3);
+    let run = place.latest().canonicalize().expect("a run").display().to_string();
+    let journal = || fs::read_to_string(format!("{run}-shrink/journal.jsonl")).expect("a journal");
+    let shrink = format!("shrink {run} {programs} --attempts-per-step 1 --times 1");
+
+    fs::write(place.at("full"), "").expect("written");
+    assert_prints(&place.expect(&shrink, 74), &["had no verdict", "rerun the same command"]);
+    assert_eq!(journal().lines().count(), 1, "{}", journal());
+
+    fs::remove_file(place.at("full")).expect("removed");
+    let mut tester = place.start(&shrink);
+    place.await_output(&mut tester, "skipped, because this plan gets no verdict");
+    crate::place::end_by(nix::sys::signal::Signal::SIGINT, &mut tester);
+    assert!(journal().contains(r#""attempts":0,"undecided":1"#), "{}", journal());
+}

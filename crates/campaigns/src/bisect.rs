@@ -4,11 +4,12 @@
 //! In: a plan, and versions from the oldest to the newest. Out: the first bad one, the rate at
 //! which the plan fails on it, and the certainty; or the reason why that cannot be told. `statistics`
 //! tells good versions from bad ones. One whose runs mostly have no verdict is skipped, which can leave a range as the answer.
+//! If a version that has run before no longer does, the machine is at fault, and the search stops.
 
 use crate::{
     CampaignError,
     attempts::{
-        Attempts,
+        Attempts, Streak,
         held::{HeldCluster, Reuse},
     },
     bug_report,
@@ -68,6 +69,8 @@ pub fn search(
         let run = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
         attempts.repeat(&mut held, Reuse::AfterPass, plan, run)
     };
+    let mut streaks: Vec<Option<Streak>> = vec![None; versions.len()];
+    let mut last_gap = String::new();
     let found = first_bad(versions.len(), runs_max, |place| {
         let attempt = match repeat(&plans[place]) {
             Ok(result) => result.attempt,
@@ -83,6 +86,16 @@ pub fn search(
             text::complain(bug_report::write(&attempt.run));
         }
         text::result(format_args!("{}: {}", versions[place].name, attempt.describe()));
+        if !attempt.has_verdict() {
+            last_gap = format!("; the last reason was: {}", attempt.gap().1);
+        }
+        if attempt.judged.is_ok() {
+            streaks[place] = Some(Streak::default());
+        } else if let Some(Err(error)) = streaks[place].as_mut().map(|streak| streak.add(&attempt))
+        {
+            failure = Some(error);
+            return None;
+        }
         Some(towards(&mut original, attempt.validity(), attempt.findings()))
     });
     if let Some(failure) = failure {
@@ -109,7 +122,9 @@ pub fn search(
             Ok(RunVerdict::Unknown)
         }
         Found::AllSkipped => {
-            text::result("inconclusive: too few runs had a verdict on every version");
+            text::result(format_args!(
+                "inconclusive: too few runs had a verdict on every version{last_gap}"
+            ));
             Ok(RunVerdict::Unknown)
         }
         Found::Unclear { place, runs } => {
@@ -160,7 +175,7 @@ fn first_bad(
     let mut runs = vec![Runs::default(); versions];
     let mut once = |place: usize, runs: &mut [Runs]| run(place).map(|it| runs[place].add(it));
     let mut newest = versions - 1;
-    while runs[newest].failed < FAILURES && runs[newest].all() < runs_max {
+    while runs[newest].failed < FAILURES && !is_spent(runs[newest], runs_max) {
         if once(newest, &mut runs).is_none() {
             return Found::Interrupted;
         }
@@ -170,7 +185,7 @@ fn first_bad(
         }
     }
     if runs[newest].failed == 0 {
-        return Found::Unclear { place: newest, runs: runs[newest].all() };
+        return Found::Unclear { place: newest, runs: runs[newest].valid };
     }
     let valid_needed = runs[newest].valid_needed(versions.ilog2() + 1);
     let (mut good_below, mut bad) = (0, newest);
@@ -182,8 +197,8 @@ fn first_bad(
             bad = place;
         } else if runs[place].valid >= valid_needed {
             good_below = place + 1;
-        } else if runs[place].all() >= runs_max {
-            return Found::Unclear { place, runs: runs[place].all() };
+        } else if is_spent(runs[place], runs_max) {
+            return Found::Unclear { place, runs: runs[place].valid };
         } else if once(place, &mut runs).is_none() {
             return Found::Interrupted;
         }
@@ -191,7 +206,16 @@ fn first_bad(
     if good_below < bad {
         return Found::Range { first: good_below, bad };
     }
-    Found::FirstBad { place: bad, failed: runs[bad].failed, runs: runs[bad].all() }
+    Found::FirstBad {
+        place: bad,
+        failed: runs[bad].failed,
+        runs: runs[bad].failed + runs[bad].valid,
+    }
+}
+
+/// Runs without a verdict are repeated, and have a limit of their own.
+fn is_spent(runs: Runs, runs_max: u32) -> bool {
+    (runs.valid + runs.failed).max(runs.unknown) >= runs_max
 }
 
 #[cfg(test)]
@@ -254,6 +278,17 @@ mod tests {
         }
         assert_eq!(found("g??bb"), Found::Range { first: 1, bad: 3 });
         assert_eq!(found("??"), Found::AllSkipped);
+    }
+
+    #[test]
+    fn a_run_without_a_verdict_is_repeated_and_not_counted() {
+        let mut is_lucky = [true; 2];
+        let found = first_bad(2, 6, |place| {
+            is_lucky[place] = !is_lucky[place];
+            let verdict = if place == 0 { Validity::Valid } else { Validity::Invalid };
+            Some(if is_lucky[place] { Validity::Unknown } else { verdict })
+        });
+        assert_eq!(found, Found::FirstBad { place: 1, failed: 3, runs: 3 });
     }
 
     #[test]

@@ -3,6 +3,7 @@
 //! In: a configuration. Out: a [`Build`] of the tester, of each server and of the client program.
 //! A file is read only once, unless it changes.
 
+use crate::tiup::{self, Component};
 use crate::{
     binaries::blocking,
     configuration_check, own_program,
@@ -79,7 +80,7 @@ impl Build {
     }
 
     /// Returns the builds with which a run would begin now. `target` is the name of its target.
-    /// A playground's servers are known beforehand only if its version is a release.
+    /// A playground's servers are known beforehand only if its version is a release or `nightly`.
     pub fn all_of(config: &Config, target: &str) -> Vec<Self> {
         let _ = programs::hold(config);
         let mut all = match &config.target {
@@ -94,6 +95,14 @@ impl Build {
             TargetConfig::Attach(_) => {
                 let listed = survey::builds(config).unwrap_or_default().into_iter();
                 listed.map(|it| Self::reported(it.component, &it.version, &it.commit)).collect()
+            }
+            TargetConfig::Playground(it) if it.version.as_deref() == Some("nightly") => {
+                let installed = |(program, component)| {
+                    let path = tiup::server(&it.tiup, component, "nightly").ok()?;
+                    Some(server(program, &path))
+                };
+                let servers = [(Program::Tikv, Component::Tikv), (Program::Pd, Component::Pd)];
+                servers.into_iter().filter_map(installed).collect()
             }
             TargetConfig::Playground(it) => {
                 let release = it.version.iter().filter(|it| it.matches('.').count() == 2);

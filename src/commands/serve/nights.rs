@@ -30,11 +30,7 @@ pub fn file(root: &Path, path: &str) -> Option<Response> {
     }
     let file = inside(&night, rest).filter(|_| rest.starts_with("failing/"))?;
     // A copy of a run's report may run its scripts, as the original does.
-    let kind = match file.extension()?.to_str()? {
-        "html" => "report.html",
-        "md" => "bug-report.txt",
-        _ => rest,
-    };
+    let kind = if file.extension()? == "html" { "report.html" } else { rest };
     let mut opened = plain_file::open(&file).ok()?;
     Some(responses::file(kind, responses::streamed(move |to| io::copy(&mut opened, to).map(drop))))
 }

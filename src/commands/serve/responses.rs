@@ -43,9 +43,10 @@ pub fn json(text: String, known: Option<&HeaderValue>) -> Response {
 pub fn file(name: &str, body: Body) -> Response {
     let (media_type, policy) = match name.rsplit_once('.').unwrap_or_default() {
         ("report", "html") => ("text/html; charset=utf-8", REPORT_POLICY),
-        (_, "json" | "jsonl" | "log" | "txt" | "toml" | "journal" | "edn" | "html" | "xml") => {
-            ("text/plain; charset=utf-8", FILE_POLICY)
-        }
+        (
+            _,
+            "json" | "jsonl" | "log" | "txt" | "toml" | "journal" | "edn" | "html" | "xml" | "md",
+        ) => ("text/plain; charset=utf-8", FILE_POLICY),
         _ => ("application/octet-stream", FILE_POLICY),
     };
     plain(([(CONTENT_TYPE, media_type), (CONTENT_SECURITY_POLICY, policy)], body))
@@ -109,5 +110,16 @@ impl Write for Sending {
 
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bug_report_is_shown_as_text() {
+        let response = file("bug-report.md", Body::empty());
+        assert_eq!(response.headers()[CONTENT_TYPE], "text/plain; charset=utf-8");
     }
 }

@@ -37,6 +37,8 @@ pub enum State {
     Valid,
     /// Judged: not linearizable.
     Invalid,
+    /// Judged: no response was wrong, but a server crashed or the cluster did not serve in time.
+    Stuck,
     /// Judged, and not decided, or the run tested too little.
     Unknown,
     /// The history breaks the rules of histories.
@@ -94,7 +96,11 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
     let plan: Value = plain_file::json(&run.plan(), PLAN_BYTES_MAX).unwrap_or_default();
     let tail = tail::read(&run.history());
     let verdict = verdict_head::read(&run.verdict());
-    let state = state(run, verdict.as_ref());
+    let mut state = state(run, verdict.as_ref());
+    let whole = whole_verdict(run, state);
+    if whole.as_ref().is_some_and(|whole| whole.is_stuck) {
+        state = State::Stuck;
+    }
     let torn = tail.is_some_and(|tail| tail.torn) && state != State::Running;
     let (name, began) = id.rsplit_once('/').unwrap_or(("", id));
     let text = |field: &str, way: &str| {
@@ -112,7 +118,7 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
         id: id.to_owned(),
         name: name.to_owned(),
         began: stamp(began).unwrap_or_else(|| modified(run.path())),
-        reason: reason(run, state).map_or_else(|| says.clone(), |reason| secrets.hide_in(&reason)),
+        reason: whole.map_or_else(|| says.clone(), |whole| secrets.hide_in(&whole.reason)),
         says,
         target: secrets.hide_in(&target.unwrap_or_else(|| text("target", "/config/target/kind"))),
         workload: text("workload", "/config/workload/name"),
@@ -160,14 +166,23 @@ fn is_running(run: &RunDirectory) -> bool {
     touched.min().is_some_and(|ago| ago < RECENT)
 }
 
-/// Returns the judge's reason in a few words. A verdict that is unusually long is not read for it.
-fn reason(run: &RunDirectory, state: State) -> Option<String> {
+/// What the head of a verdict does not tell.
+struct WholeVerdict {
+    /// The reason in a few words.
+    reason: String,
+    is_stuck: bool,
+}
+
+/// Reads the verdict of a run that did not pass, unless it is unusually long.
+fn whole_verdict(run: &RunDirectory, state: State) -> Option<WholeVerdict> {
     let is_judged = matches!(state, State::Invalid | State::Unknown);
     let length = run.verdict().symlink_metadata().ok()?.len();
     if !is_judged || length > VERDICT_READ_MAX {
         return None;
     }
-    judge::Verdict::read(run).ok().flatten().map(|it| report::in_short_of(&it))
+    let verdict = judge::Verdict::read(run).ok().flatten()?;
+    let is_stuck = verdict.result() == findings::RunVerdict::Stuck;
+    Some(WholeVerdict { reason: report::in_short_of(&verdict), is_stuck })
 }
 
 fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {
@@ -177,7 +192,9 @@ fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {
             format!("{torn}the history is malformed: see its report")
         }
         State::Unjudged => {
-            format!("{torn}it has no readable verdict.json: run jepsen-tikv check on it")
+            format!(
+                "{torn}it has no readable verdict.json: open its report, or run jepsen-tikv check to print its verdict"
+            )
         }
         State::Running => "it is still running or being checked".to_owned(),
         _ => verdict.and_then(|it| it.reasons.first().cloned()).unwrap_or_default(),
@@ -217,6 +234,18 @@ fn modified(path: &Path) -> String {
 mod tests {
     use super::*;
     use std::fs::File;
+
+    #[test]
+    fn a_run_that_only_crashed_is_listed_as_stuck() {
+        use findings::{Finding, Kind};
+        let place = tempfile::tempdir().expect("a directory");
+        let run = RunDirectory::at(place.path().to_owned());
+        for (kind, state) in [(Kind::Crash, State::Stuck), (Kind::OldValue, State::Invalid)] {
+            let mut verdict = judge::Verdict::of_findings(vec![Finding::new(kind, "a", "b")]);
+            verdict.write(&run.verdict(), judge::KeysListed::All).expect("written");
+            assert_eq!(read(&run, "test/x").state, state);
+        }
+    }
 
     #[test]
     fn a_run_s_name_tells_when_it_began() {

@@ -4,9 +4,9 @@
 (() => {
   const EVERY_MS = 2000;
   const byId = id => document.getElementById(id);
-  const WORDS = { valid: "VALID", invalid: "INVALID", unknown: "UNKNOWN", refused: "REFUSED", running: "running", unjudged: "no verdict" };
-  const CLASSES = { valid: "valid", invalid: "invalid", refused: "invalid", unknown: "unknown", running: "running", unjudged: "unknown" };
-  const WORST_FIRST = ["invalid", "refused", "unjudged", "unknown", "running", "valid"];
+  const WORDS = { valid: "VALID", invalid: "INVALID", stuck: "STUCK", unknown: "UNKNOWN", refused: "REFUSED", running: "running", unjudged: "no verdict" };
+  const CLASSES = { valid: "valid", invalid: "invalid", stuck: "invalid", refused: "invalid", unknown: "unknown", running: "running", unjudged: "unknown" };
+  const WORST_FIRST = ["invalid", "stuck", "refused", "unjudged", "unknown", "running", "valid"];
   const path = id => id.split("/").map(encodeURIComponent).join("/");
   const COLUMNS = [
     { id: "state", title: "Verdict", order: row => WORST_FIRST.indexOf(row.state) },

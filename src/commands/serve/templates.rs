@@ -27,7 +27,7 @@ pub fn list(root: &Path) -> String {
                     placeholder="name, target, fault, seed"; }
                 label { "Verdict " select id="state" {
                     option value="" { "all" }
-                    @for it in ["invalid", "unknown", "valid", "running"] { option value=(it) { (it) } }
+                    @for it in ["invalid", "stuck", "unknown", "valid", "running"] { option value=(it) { (it) } }
                     option value="unjudged refused" { "without a verdict" }
                 } }
                 button type="button" id="compare" disabled { "Compare two" }
@@ -39,7 +39,7 @@ pub fn list(root: &Path) -> String {
             } }))
             p.dim {
                 "A run's name opens its report. Gap: the longest time without a success during a "
-                "fault. Select two runs to compare them."
+                "fault. The operations include the load. Select two runs to compare them."
             }
             p.dim id="nothing" hidden {
                 "No matching runs. " code { "jepsen-tikv test" }

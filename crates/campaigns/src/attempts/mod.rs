@@ -11,10 +11,12 @@ mod options;
 mod other_build;
 mod repetition;
 pub(crate) mod sought;
+mod streak;
 
 pub use options::RunOptions;
 pub(crate) use other_build::on_build;
 pub(crate) use sought::Sought;
+pub(crate) use streak::Streak;
 
 use crate::CampaignError;
 use checker::Validity;
@@ -180,6 +182,11 @@ impl Attempt {
     /// Returns the verdict; unknown if the plan could not be executed.
     pub fn validity(&self) -> Validity {
         self.judged.as_ref().map_or(Validity::Unknown, |verdict| verdict.validity)
+    }
+
+    /// Returns true if it passed or failed. Any other attempt proves nothing.
+    pub fn has_verdict(&self) -> bool {
+        self.validity() != Validity::Unknown
     }
 
     /// Returns the number of operations, of all outcomes. Raw sequences only count theirs.

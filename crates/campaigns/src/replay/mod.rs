@@ -17,7 +17,7 @@ pub use seeds::seeds;
 
 use crate::{
     CampaignError,
-    attempts::{Attempts, RunResult, Sought, time_max},
+    attempts::{Attempts, RunResult, Sought, Streak, time_max},
     bug_report,
     coverage::RunsCounted,
     executor::{Campaign, Executor, Task, Work},
@@ -29,7 +29,7 @@ use judge::{RunVerdict, Verdict};
 use plan::Plan;
 use run::preflight::consent;
 use run_directory::{RunDirectory, shown};
-use std::{ops::RangeInclusive, path::Path};
+use std::path::Path;
 use targets::{heal, survey::Survey};
 use text::words::counted;
 
@@ -42,9 +42,19 @@ struct Replays<'a> {
     from: &'a Path,
     runs_dir: &'a Path,
     attempts: &'a Attempts,
-    numbers: RangeInclusive<u32>,
+    /// The runs so far, and the verdicts that are still wanted.
+    begun: u32,
+    wanted: u32,
+    streak: Streak,
+    obstacle: Option<Obstacle>,
     coverage: RunsCounted,
     likeness: Likeness,
+}
+
+/// The reason why runs kept having no verdict.
+enum Obstacle {
+    NotExecuted(CampaignError),
+    Unknown(CampaignError),
 }
 
 /// Executes a plan several times, and reports how many runs failed. `from` is the run or the plan
@@ -76,8 +86,18 @@ pub fn many(
     }
     let (attempts, original) = (&Attempts::new()?, failure_of(from));
     let (coverage, likeness) = (RunsCounted::new(runs_dir), Likeness::default());
-    let mut replays =
-        Replays { plan, from, runs_dir, attempts, numbers: 1..=times, coverage, likeness };
+    let mut replays = Replays {
+        plan,
+        from,
+        runs_dir,
+        attempts,
+        begun: 0,
+        wanted: times,
+        streak: Streak::default(),
+        obstacle: None,
+        coverage,
+        likeness,
+    };
     let mut ledger = Ledger::default();
     Executor::new(attempts).run(&mut replays, &mut ledger)?;
     let tally = ledger.tally(&Scope::default());
@@ -88,9 +108,16 @@ pub fn many(
         print_next(&ledger, &tally);
     }
     if attempts.are_interrupted() {
-        tally.interrupted(Some(times.into()), "times")
-    } else {
-        Ok(tally.verdict)
+        return tally.interrupted(Some(times.into()), "times");
+    }
+    let has_failed = tally.count(RunOutcome::Invalid) > 0;
+    match replays.obstacle {
+        None => Ok(tally.verdict),
+        Some(Obstacle::NotExecuted(error)) if !has_failed => Err(error),
+        Some(Obstacle::NotExecuted(error) | Obstacle::Unknown(error)) => {
+            text::failure(error);
+            Ok(if has_failed { tally.verdict } else { RunVerdict::Unknown })
+        }
     }
 }
 
@@ -98,8 +125,12 @@ impl Campaign for Replays<'_> {
     type Label = u32;
 
     fn next(&mut self, _job: usize, _: &Ledger) -> Result<Option<Task<u32>>, CampaignError> {
-        Ok(self.numbers.next().map(|label| Task {
-            label,
+        if self.wanted == 0 || self.obstacle.is_some() {
+            return Ok(None);
+        }
+        self.begun += 1;
+        Ok(Some(Task {
+            label: self.begun,
             work: Work::Replay(Box::new(self.plan.clone()), self.from.into()),
             folder: self.runs_dir.into(),
             time_max: time_max(self.plan),
@@ -121,6 +152,18 @@ impl Campaign for Replays<'_> {
             text::complain(bug_report::write(run));
         }
         let is_deterministic = self.plan.config.target.capabilities().virtual_time;
+        if attempt.has_verdict() || is_deterministic && attempt.judged.is_ok() {
+            self.wanted -= 1;
+            self.streak = Streak::default();
+        } else if let Err(error) = self.streak.add(&attempt) {
+            let obstacle =
+                if attempt.judged.is_ok() { Obstacle::Unknown } else { Obstacle::NotExecuted };
+            self.obstacle = Some(obstacle(error));
+        }
+        // Without a history, it cannot hide a failure.
+        if attempt.judged.is_err() && !run.history().exists() {
+            return Ok(None);
+        }
         self.likeness.add(attempt.findings(), is_deterministic.then_some(run))?;
         if let Ok(judged) = &attempt.judged {
             self.coverage.count(self.plan, &judged.coverage);

@@ -6,7 +6,7 @@
 use super::{Likeness, failure_of, note_other_failure, print_next};
 use crate::{
     CampaignError,
-    attempts::{Attempt, Attempts, RunOptions},
+    attempts::{Attempt, Attempts, RunOptions, Streak},
     bug_report::{self, SMALLEST_PLAN},
     coverage,
     earlier_rounds::{self, EarlierRounds},
@@ -69,7 +69,7 @@ pub fn after_rounds(
         || read(SMALLEST_PLAN).is_some_and(|it| Some(it) == read("plan.json"));
     let mut rates = Vec::new();
     for rounds in earlier.growing().filter(|it| !is_shrunk || it.len() == earlier.len()) {
-        let rate = replay.measure(&rounds, times.unwrap_or(1))?;
+        let rate = replay.measure(&rounds, times)?;
         rates.extend(rate.filter(|_| times.is_some()).inspect(|it| text::result(it)));
         let has_ended = |(relevance, attempt): &(Relevance, Attempt)| {
             *relevance == Relevance::Recurrence || attempt.judged.is_err()
@@ -106,19 +106,33 @@ impl Replay<'_> {
     fn measure(
         &mut self,
         rounds: &EarlierRounds,
-        times: u32,
+        times: Option<u32>,
     ) -> Result<Option<String>, CampaignError> {
+        let mut wanted = times.unwrap_or(1);
         let (plan, selection) = (self.plan, rounds.describe());
         let load_ms: u64 = rounds.plans().chain([plan]).map(|it| it.config.time_ms).sum();
-        let seconds = (load_ms * u64::from(times)).div_ceil(1_000);
+        let seconds = (load_ms * u64::from(wanted)).div_ceil(1_000);
         text::result(format_args!("running the round {selection}: {seconds} s of load"));
         let (mut ledger, mut likeness) = (Ledger::default(), Likeness::default());
-        for number in 1..=times {
+        let mut streak = Streak::default();
+        let mut number = 0;
+        while wanted > 0 {
+            number += 1;
             let Some(attempt) = self.attempt(rounds)? else { break };
             let run = shown(&attempt.run);
             text::result(format_args!("{number:>4}: {} ({run})", attempt.describe()));
             if let Ok(judged) = &attempt.judged {
                 coverage::count(self.runs_dir, plan, &judged.coverage);
+            }
+            if attempt.has_verdict() || times.is_none() {
+                wanted -= 1;
+            }
+            if let Err(error) = streak.add(&attempt) {
+                if self.ledger.first_failure().is_none() {
+                    return Err(error);
+                }
+                text::failure(error);
+                wanted = 0;
             }
             likeness.add(attempt.findings(), None)?;
             ledger.append(self.record(attempt, Some(plan)));

@@ -4,7 +4,11 @@
 //! wrong responses can have different causes, so it replaces the plan only if
 //! [`Sought::has_cause_of`](crate::attempts::Sought::has_cause_of) holds. Any other is kept beside it.
 
-use super::{journal::TrialPurpose, runner::Stop, trial::Trial};
+use super::{
+    journal::TrialPurpose,
+    runner::Stop,
+    trial::{SKIPPED, Trial},
+};
 use crate::attempts::{held::Reuse, on_build};
 use findings::{Finding, Subject, known::REGISTRY};
 use plan::{
@@ -43,7 +47,13 @@ pub fn search(trial: &mut Trial<'_>, like: &Plan, folder: &Path) -> Result<Optio
 /// Runs the search, and writes a failing episode to `file`. Returns true if it has the same cause.
 fn run(trial: &mut Trial<'_>, search: &Plan, like: &Plan, file: &Path) -> Result<bool, Stop> {
     let spare = trial.time_to_confirm(like) + SHRINKING;
-    let attempt = trial.runner.run(search, Reuse::Never, spare)?.attempt;
+    let mut step = trial.journal.next_step(trial.hash(search)?, TrialPurpose::Probe, search);
+    let Some(tried) = trial.run_to_verdict(search, Reuse::Never, spare)? else {
+        step.undecided = 1;
+        trial.record(&step, "", SKIPPED)?;
+        return Ok(false);
+    };
+    let attempt = tried.attempt;
     let all = attempt.findings();
     let mut episodes = all.iter().filter_map(|it| Some((number(it)?, it)));
     let same = episodes.clone().find(|(_, it)| {
@@ -61,7 +71,6 @@ fn run(trial: &mut Trial<'_>, search: &Plan, like: &Plan, file: &Path) -> Result
         (_, Some(_)) => "an episode fails too, but may have another cause",
         _ => "no episode fails",
     };
-    let mut step = trial.journal.next_step(trial.hash(search)?, TrialPurpose::Probe, search);
     (step.attempts, step.failed) = (1, same.is_some().into());
     attempt.discard();
     trial.record(&step, "", result)?;

@@ -97,8 +97,11 @@ pub struct ShrinkStep {
     pub purpose: TrialPurpose,
     /// The plan's hash.
     pub plan_hash: String,
-    /// The number of attempts.
+    /// The number of attempts that had a verdict.
     pub attempts: u32,
+    /// The number of times that the plan itself, and not the machine, gave no verdict.
+    #[serde(default)]
+    pub undecided: u32,
     /// The number of attempts that failed as wanted.
     pub failed: u32,
     /// The number of those that ended at their failure.
@@ -281,6 +284,7 @@ impl ShrinkJournal {
             purpose,
             plan_hash,
             attempts,
+            undecided: 0,
             failed,
             stopped_early,
             worked_ms,
@@ -312,6 +316,7 @@ mod tests {
             purpose,
             plan_hash,
             attempts: 3,
+            undecided: 0,
             failed,
             stopped_early: 0,
             worked_ms: 0,

@@ -25,7 +25,7 @@ mod trial;
 pub use crate::bug_report::SMALLEST_PLAN;
 use crate::{
     CampaignError,
-    attempts::{Sought, held::Reuse},
+    attempts::{Sought, Streak, held::Reuse},
     earlier_rounds::{self, EarlierRounds},
     replay,
 };
@@ -122,6 +122,9 @@ fn end(
 ) -> Result<String, CampaignError> {
     let (steps, resume) = (counted(now, "step"), "rerun the same command to resume");
     match stop {
+        Some(Stop::Failure(CampaignError::NotCarriedOut(cause))) => {
+            Err(CampaignError::NotCarriedOut(format!("{cause}; {resume}")))
+        }
         Some(Stop::Failure(failure)) => Err(failure),
         Some(Stop::Interrupted) => Err(CampaignError::Interrupted(format!(
             "interrupted after {steps}; the smallest plan so far is {}; {resume}",
@@ -153,8 +156,11 @@ pub fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
 /// Executes a plan that has no recorded failure until it fails.
 fn first_failure(plan: &Plan, runner: &mut Runner, times: u32) -> Result<Wanted, CampaignError> {
     // In virtual time every attempt is the same.
-    let most = if plan.config.target.capabilities().virtual_time { 1 } else { times };
-    for number in 0..most {
+    let is_simulated = plan.config.target.capabilities().virtual_time;
+    let most = if is_simulated { 1 } else { times };
+    let mut streak = Streak::default();
+    let mut number = 0;
+    while number < most {
         // The plan may fail long before its end, so any time is worth a try.
         let tried = runner.run_anyway(plan, Reuse::AfterPass).map_err(|stop| match stop {
             Stop::Failure(failure) => failure,
@@ -171,7 +177,11 @@ fn first_failure(plan: &Plan, runner: &mut Runner, times: u32) -> Result<Wanted,
         })?;
         let attempt = tried.attempt;
         text::note(format_args!("the original plan: {}", attempt.describe()));
+        streak.add(&attempt)?;
         let judged = attempt.judged.as_ref().ok();
+        if attempt.has_verdict() || is_simulated && judged.is_some() {
+            number += 1;
+        }
         let wanted = judged.and_then(|it| Some(Wanted::of(Sought::of(it)?, plan, it)));
         attempt.discard();
         if let Some(wanted) = wanted {

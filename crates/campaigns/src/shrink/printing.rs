@@ -89,6 +89,7 @@ pub fn result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Camp
             "failed again, and always will: the run is deterministic".to_owned()
         }
         all @ 1.. => format!("failed in {} of {}{fresh}", counts.failed, runs(all)),
+        0 if recorded.is_some() => format!("had no verdict{fresh}"),
         0 if evidence.is_some() => "was not confirmed within the time limit".to_owned(),
         0 => "was not run within the time limit".to_owned(),
     };

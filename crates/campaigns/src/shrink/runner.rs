@@ -4,7 +4,7 @@ use super::{deadline::Deadline, odds::Counts};
 use crate::{
     CampaignError,
     attempts::{
-        Attempt, Attempts, Sought,
+        Attempt, Attempts, Sought, Streak,
         held::{HeldCluster, Reuse},
         on_build,
     },
@@ -19,9 +19,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The number of attempts in a row that cannot be executed before the search gives up.
-const NOT_CARRIED_OUT_MAX: u32 = 5;
-
 /// Runs plans until the deadline.
 #[derive(Debug)]
 pub struct Runner {
@@ -35,7 +32,8 @@ pub struct Runner {
     pub build: Option<Config>,
     pub observer: Option<Box<dyn AttemptObserver>>,
     pub effort: Effort,
-    not_carried_out: u32,
+    /// The attempts that could not be executed.
+    not_executed: Streak,
 }
 
 /// Sees every attempt before its files are removed, whatever the attempt was meant to show.
@@ -89,18 +87,16 @@ impl Tried {
 impl Runner {
     pub fn new(runs_dir: PathBuf, deadline: Deadline) -> Result<Self, CampaignError> {
         let attempts = Attempts::within(deadline.left())?;
-        let (held, earlier, build, effort, not_carried_out) = Default::default();
-        let observer = None;
         Ok(Self {
-            held,
+            held: HeldCluster::default(),
             attempts,
             runs_dir,
             deadline,
-            earlier,
-            build,
-            observer,
-            effort,
-            not_carried_out,
+            earlier: EarlierRounds::default(),
+            build: None,
+            observer: None,
+            effort: Effort::default(),
+            not_executed: Streak::default(),
         })
     }
 
@@ -182,22 +178,11 @@ impl Runner {
 
     /// Returns how long the clients worked, or an error once too many attempts did not run.
     fn worked_ms(&mut self, plan: &Plan, attempt: &Attempt) -> Result<u64, CampaignError> {
-        match &attempt.judged {
-            Ok(judged) => {
-                self.not_carried_out = 0;
-                Ok(judged.worked_ms(plan.config.time_ms))
-            }
-            Err(_) if self.not_carried_out + 1 < NOT_CARRIED_OUT_MAX => {
-                self.not_carried_out += 1;
-                Ok(0)
-            }
-            Err(reason) => {
-                self.not_carried_out = 0;
-                Err(CampaignError::NotCarriedOut(format!(
-                    "{NOT_CARRIED_OUT_MAX} consecutive attempts failed to run, the last one at {}: {reason}",
-                    attempt.run.path().display()
-                )))
-            }
-        }
+        let Ok(judged) = &attempt.judged else {
+            self.not_executed.add(attempt)?;
+            return Ok(0);
+        };
+        self.not_executed = Streak::default();
+        Ok(judged.worked_ms(plan.config.time_ms))
     }
 }

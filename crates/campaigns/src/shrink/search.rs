@@ -82,6 +82,7 @@ impl Search<'_> {
     }
 
     fn keep(&mut self, plan: Plan) -> Result<(), Stop> {
+        self.trial.best = Some(plan.clone());
         self.best = plan;
         Ok(self.trial.earlier().write_smallest(self.folder, &self.best)?)
     }

@@ -6,26 +6,33 @@
 //! failed. On real processes every try is the same plan, and `odds` tells a failure from luck.
 //! Tries share a cluster, which may have suffered from earlier ones. So the last kept plan is
 //! confirmed on fresh clusters, and that result is recorded in place of its step.
+//!
+//! An attempt without a verdict is repeated. If a plan keeps having none while another has one, it
+//! is too small to run or to test anything, and is skipped. Otherwise the search stops.
 
 use super::{
     clue::Clue,
     difference,
     journal::{ShrinkJournal, ShrinkStep, TrialPurpose},
     odds::{Counts, Reference},
-    runner::{Runner, Stop},
+    runner::{Runner, Stop, Tried},
     suspects::FEW,
 };
 use crate::{
     CampaignError,
-    attempts::{Attempt, Sought, held::Reuse},
+    attempts::{Attempt, Sought, Streak, held::Reuse},
     earlier_rounds::EarlierRounds,
     replay::runs,
 };
+use checker::Validity;
 use plan::Plan;
 use std::time::Duration;
 
 /// The steps leave time for so many runs that confirm their result.
 const CONFIRMING_RUNS: u32 = 3;
+/// After so many attempts without a verdict, another plan shows whether the machine is the cause.
+const DOUBTED_AFTER: u32 = 3;
+pub const SKIPPED: &str = "skipped, because this plan gets no verdict";
 
 /// Tries plans.
 pub struct Trial<'a> {
@@ -41,6 +48,9 @@ pub struct Trial<'a> {
     /// The last failed attempt of the current step, and of the last plan that was kept.
     failed: Option<Evidence>,
     kept: Option<Evidence>,
+    /// The plans that are known to get a verdict: the last that passed, and the last that was kept.
+    passed: Option<Plan>,
+    pub(super) best: Option<Plan>,
     /// The number of runs of the result on another build, for which the steps leave time.
     pub later_runs: u32,
     /// The time that was left at the beginning.
@@ -109,6 +119,8 @@ impl<'a> Trial<'a> {
             confirming,
             failed,
             kept,
+            passed: None,
+            best: None,
             later_runs: 0,
             time,
             say,
@@ -249,11 +261,18 @@ impl<'a> Trial<'a> {
             self.confirming = Some(Confirming { plan_hash: plan_hash.clone(), so_far });
         }
         let mut step = self.journal.next_step(plan_hash, purpose, candidate);
-        while goes_on(step.counts()) {
-            self.add_attempt(&nth(candidate, step.attempts), &mut step)?;
+        loop {
+            // In virtual time the next attempt has another seed, which may get a verdict.
+            let is_skipped = step.undecided > 0 && !is_simulated(candidate);
+            let attempts = step.attempts + step.undecided;
+            if is_skipped || !goes_on(Counts { attempts, ..step.counts() }) {
+                break;
+            }
+            self.add_attempt(&nth(candidate, attempts), &mut step)?;
         }
         let rate = format!("failed in {} of {}", step.failed, runs(step.attempts));
         let result = match purpose {
+            _ if step.attempts == 0 => SKIPPED.to_owned(),
             _ if step.failed == 0 => format!("did not fail in {}", runs(step.attempts)),
             _ if !self.keeps(&step) => format!("{rate}, too rarely"),
             TrialPurpose::Rate | TrialPurpose::Reference => format!("repeated, {rate}"),
@@ -273,12 +292,66 @@ impl<'a> Trial<'a> {
         Ok(self.journal.note(step.clone())?)
     }
 
+    /// Runs a plan until it has a verdict. Returns `None` if the plan is the reason that it has none.
+    pub fn run_to_verdict(
+        &mut self,
+        plan: &Plan,
+        reuse: Reuse,
+        spare: Duration,
+    ) -> Result<Option<Tried>, Stop> {
+        let mut streak = Streak::default();
+        let mut is_machine_sound = false;
+        loop {
+            let tried = self.runner.run(plan, reuse, spare)?;
+            if tried.attempt.validity() == Validity::Valid {
+                self.passed = Some(plan.clone());
+            }
+            if tried.attempt.has_verdict() {
+                return Ok(Some(tried));
+            }
+            if is_machine_sound || is_simulated(plan) && tried.attempt.judged.is_ok() {
+                tried.attempt.discard();
+                return Ok(None);
+            }
+            self.reject(tried.attempt, &mut streak)?;
+            if streak.length() >= DOUBTED_AFTER
+                && let Some(control) = self.control(plan)
+            {
+                let attempt = self.runner.run(&control, reuse, spare)?.attempt;
+                is_machine_sound = attempt.has_verdict();
+                if is_machine_sound {
+                    attempt.discard();
+                } else {
+                    self.reject(attempt, &mut streak)?;
+                }
+            }
+        }
+    }
+
+    /// Returns another plan that has had a verdict.
+    fn control(&self, plan: &Plan) -> Option<Plan> {
+        let mut known = self.passed.iter().chain(&self.best);
+        known.find(|other| *other != plan && self.can_run(other)).cloned()
+    }
+
+    /// Drops an attempt without a verdict. The one that ends the search stays for the user.
+    fn reject(&mut self, attempt: Attempt, streak: &mut Streak) -> Result<(), Stop> {
+        streak.add(&attempt)?;
+        (self.say)(&format!("no verdict, trying again: {}", attempt.gap().1));
+        attempt.discard();
+        Ok(())
+    }
+
     fn add_attempt(&mut self, plan: &Plan, step: &mut ShrinkStep) -> Result<(), Stop> {
         let confirms = step.purpose == TrialPurpose::Rate;
         let tried = if confirms {
-            self.runner.run(plan, Reuse::Never, Duration::ZERO)?
+            self.run_to_verdict(plan, Reuse::Never, Duration::ZERO)?
         } else {
-            self.runner.run(plan, Reuse::WhileHealthy, self.time_to_confirm(plan))?
+            self.run_to_verdict(plan, Reuse::WhileHealthy, self.time_to_confirm(plan))?
+        };
+        let Some(tried) = tried else {
+            step.undecided += 1;
+            return Ok(());
         };
         let counts = tried.counts(&self.sought);
         step.add(counts);
@@ -317,9 +390,13 @@ impl<'a> Trial<'a> {
     }
 }
 
+fn is_simulated(plan: &Plan) -> bool {
+    plan.config.target.capabilities().virtual_time
+}
+
 /// Returns the plan of the attempt with this number.
 fn nth(candidate: &Plan, number: u32) -> Plan {
-    if candidate.config.target.capabilities().virtual_time {
+    if is_simulated(candidate) {
         seeded(candidate, candidate.config.seed.wrapping_add(number.into()))
     } else {
         candidate.clone()
