@@ -3,7 +3,7 @@
 //! In: any text. Out: nothing. No text makes a parser panic, and an accepted value can be written
 //! and read again.
 
-use crate::cli::defaults::CommandLine;
+use crate::cli::parsing::defaults::CommandLine;
 use campaigns::{fuzz, nightly};
 use plan::Plan;
 use std::collections::BTreeMap;

@@ -15,7 +15,8 @@ mod logging;
 mod watch;
 
 use crate::{
-    cli::defaults::CommandLine,
+    cli::parsing::defaults::CommandLine,
+    commands::{catalogues, clients, preflight, results, running},
     failure::{Exit, Failure, ending, process_limit},
 };
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
@@ -51,8 +52,8 @@ fn execute(mut cli: cli::Cli) -> Result<Exit, Failure> {
     logging::begin(&cli.verbosity);
     process_limit::guard(|| {
         watch_process_limit(&cli.command)?;
-        commands::named_run::resolve(&mut cli.command)?;
-        commands::in_pod::command(&mut cli)?.map_or_else(|| dispatch(cli.command), Ok)
+        results::named_run::resolve(&mut cli.command)?;
+        running::in_pod::command(&mut cli)?.map_or_else(|| dispatch(cli.command), Ok)
     })
 }
 
@@ -83,22 +84,22 @@ fn watch_process_limit(command: &cli::Command) -> Result<(), Failure> {
 
 fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
     match command {
-        cli::Command::Defects { name } => commands::defects::command(name.as_deref()),
+        cli::Command::Defects { name } => catalogues::defects::command(name.as_deref()),
         cli::Command::Nemeses { matrix, reference } => {
-            Ok(commands::nemeses::command(matrix, reference))
+            Ok(catalogues::nemeses::command(matrix, reference))
         }
-        cli::Command::Export(args) => commands::export::command(&args),
+        cli::Command::Export(args) => results::export::command(&args),
         cli::Command::Heal(args) => {
             let healed = targets::heal::command(args.directory.as_deref())?;
             Ok(if healed.doubtful.is_empty() { Exit::Valid } else { Exit::Unknown })
         }
-        cli::Command::InternalClient => commands::internal_client::command(),
+        cli::Command::InternalClient => running::internal_client::command(),
         cli::Command::InternalExec(args) => Ok(args.run().map(|()| Exit::Valid)?),
         cli::Command::InternalProbe(args) => Ok(args.run().map(|()| Exit::Valid)?),
         cli::Command::InternalPd(args) => Ok(args.run().map(|()| Exit::Valid)?),
-        cli::Command::InternalRun(args) => commands::internal_run::command(&args),
-        cli::Command::InternalRuns(args) => commands::internal_run::many(&args),
-        cli::Command::TargetCheck(args) => commands::target_check::command(&args),
+        cli::Command::InternalRun(args) => running::internal_run::command(&args),
+        cli::Command::InternalRuns(args) => running::internal_run::many(&args),
+        cli::Command::TargetCheck(args) => preflight::target_check::command(&args),
         cli::Command::InternalStore(args) => Ok(args.run().map(|()| Exit::Valid)?),
         cli::Command::SelfTest(args) if args.short => {
             ending(campaigns::self_test::short(&args.self_test()?))
@@ -106,17 +107,17 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
         cli::Command::Test(args) => commands::test::command(&args),
         cli::Command::BenchRecording(args) => {
-            commands::run_steps::recording_cost(args.plan(args.config()?)?, &args.runs_dir)
+            running::run_steps::recording_cost(args.plan(args.config()?)?, &args.runs_dir)
         }
         cli::Command::Plan(args) => args.run(),
         cli::Command::When(args) => ending(campaigns::when::command(&args.search()?)),
         cli::Command::Bisect(args) => args.run(),
-        cli::Command::Verify(args) => commands::verify::command(&args),
-        cli::Command::Replay(args) => commands::repeat::replay(&args),
-        cli::Command::Scenario(args) => commands::repeat::scenario(&args),
-        cli::Command::Load(args) => commands::ycsb::load(&args),
-        cli::Command::Ycsb(args) => commands::ycsb::run(&args),
-        cli::Command::Count(args) => commands::count::command(&args),
+        cli::Command::Verify(args) => results::verify::command(&args),
+        cli::Command::Replay(args) => running::repeat::replay(&args),
+        cli::Command::Scenario(args) => running::repeat::scenario(&args),
+        cli::Command::Load(args) => clients::ycsb::load(&args),
+        cli::Command::Ycsb(args) => clients::ycsb::run(&args),
+        cli::Command::Count(args) => clients::count::command(&args),
         cli::Command::Fuzz(args) => {
             let fuzzing = args.fuzzing()?;
             let (fixes, jobs) = (args.fixes(&fuzzing)?, args.jobs.unwrap_or(1));
@@ -126,18 +127,18 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
                 (None, false) => campaigns::fuzz::command_with_fixes(&fuzzing, &fixes),
             })
         }
-        cli::Command::Simulate(args) => commands::repeat::simulate(&args),
-        cli::Command::Shrink(args) => commands::repeat::shrink(args.shrinking()?),
-        cli::Command::Doctor(args) => commands::doctor::command(&args),
+        cli::Command::Simulate(args) => running::repeat::simulate(&args),
+        cli::Command::Shrink(args) => running::repeat::shrink(args.shrinking()?),
+        cli::Command::Doctor(args) => preflight::doctor::command(&args),
         cli::Command::Completions(args) => args.run(),
         cli::Command::Man(args) => args.run(),
-        cli::Command::Coverage(args) => commands::coverage::command(&args),
+        cli::Command::Coverage(args) => results::coverage::command(&args),
         cli::Command::Nightly(args) => args.run(),
-        cli::Command::Monitor(args) => commands::monitor::command(&args),
-        cli::Command::Minimize(args) => commands::minimize::command(&args),
-        cli::Command::Report(args) => commands::report::command(&args),
-        cli::Command::Serve(args) => commands::serve::command(&args),
-        cli::Command::Check(args) => commands::check::command(&args),
+        cli::Command::Monitor(args) => running::monitor::command(&args),
+        cli::Command::Minimize(args) => results::minimize::command(&args),
+        cli::Command::Report(args) => results::report::command(&args),
+        cli::Command::Serve(args) => results::serve::command(&args),
+        cli::Command::Check(args) => results::check::command(&args),
         cli::Command::Cluster(args) => commands::clusters::command(&args.command),
         cli::Command::InternalSupervisor(_) => commands::clusters::detached_supervisor(),
     }

@@ -3,11 +3,12 @@
 
 use crate::place::cluster::Cluster;
 use client::{
-    Answer, ApiVersion, DirectClient, DirectOptions, DirectTransactions, Operation, PdHttp, RawKv,
-    RequestOutcome, TikvClient, TikvClientOptions, TransactionalClient, TransactionalOptions,
+    DirectClient, DirectOptions, DirectTransactions, PdHttp, RawKv, RequestOutcome, TikvClient,
+    TikvClientOptions, TransactionalClient, TransactionalOptions,
 };
-use histories::{Mode, Step, Transaction};
+use histories::{Answer, Mode, Operation, Step, Transaction};
 use nix::sys::signal::Signal;
+use proto::kvrpcpb::ApiVersion;
 use std::{
     future::Future,
     sync::Arc,

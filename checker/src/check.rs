@@ -150,7 +150,7 @@ impl HistoryVerdict {
     }
 
     /// Says how many invalid keys there are beside those with a counterexample, if there are any.
-    pub fn more_invalid_keys(&self) -> Option<String> {
+    pub(crate) fn more_invalid_keys(&self) -> Option<String> {
         let invalid = self.keys.iter().filter(|key| key.validity == Validity::Invalid);
         let (explained, more): (Vec<_>, Vec<_>) = invalid.partition(|key| key.is_explained());
         let and = if explained.is_empty() { "" } else { "and " };

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use histories::{EventRef, StepKind, WhatRef, fault::field};
 
-/// Observations that have no variant in the released `FaultStep`.
+/// The events of the nemesis that only observe, and have no variant in `FaultStep`.
 const OBSERVATIONS: [&str; 7] =
     ["admin", "audit", "liveness", "membership", "raft-faults", "episode-failed", "episodes-run"];
 

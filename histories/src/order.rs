@@ -51,11 +51,6 @@ impl EventOrder {
         Self::default()
     }
 
-    /// The index that the next event must have, which is also the number of events seen.
-    pub fn next_index(&self) -> u64 {
-        self.next_index
-    }
-
     /// Checks the next event's index.
     pub fn index(&mut self, found: u64) -> Result<(), MalformedReason> {
         if found != self.next_index {

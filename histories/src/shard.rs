@@ -25,7 +25,7 @@ impl Default for Shard {
 
 impl Shard {
     /// The largest number of parts.
-    pub const OF_MAX: u32 = 100_000;
+    pub(crate) const OF_MAX: u32 = 100_000;
 
     /// Returns true if there is no other part.
     pub fn is_whole(&self) -> bool {

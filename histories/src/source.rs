@@ -73,7 +73,7 @@ pub struct Source {
     /// The position up to which the file is read.
     pub position: Position,
     /// The place in the file of the event of each index; of an imported history that is read whole.
-    /// [`Self::visit_with_positions`] finds those of a streamed one.
+    /// [`Self::visit_with_attempts`] finds those of a streamed one.
     pub places: Vec<FilePosition>,
     events: Events,
 }
@@ -103,23 +103,8 @@ impl Source {
         }
     }
 
-    /// Like [`Self::visit`], and returns the positions of an imported history's invocations.
-    pub fn visit_with_positions<E: From<ReadError> + Send>(
-        self,
-        listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
-    ) -> Result<FilePositions, E> {
-        self.visit_with_assumptions(listener).map(|(positions, _)| positions)
-    }
-
-    /// Like [`Self::visit_with_positions`], and returns what a streamed import inferred.
-    pub fn visit_with_assumptions<E: From<ReadError> + Send>(
-        self,
-        mut listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
-    ) -> Result<(FilePositions, Assumed), E> {
-        self.visit_with_attempts(|event, _| listener(event))
-    }
-
-    /// Like [`Self::visit_with_assumptions`], with the attempts that a client recorded.
+    /// Like [`Self::visit`], with the attempts that a client recorded. Returns the positions of an
+    /// imported history's invocations, and what its import inferred.
     pub fn visit_with_attempts<E: From<ReadError> + Send>(
         mut self,
         mut listener: impl FnMut(EventRef<'_>, &[Attempt]) -> Result<(), E> + Send,

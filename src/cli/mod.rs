@@ -1,106 +1,54 @@
-//! The command line: typed flags, a file for each command, and their conversion to checked values.
+//! The command line: the arguments of the [`commands`], the [`flags`] that they share, their
+//! [`parsing`], and the [`help`].
 //!
 //! In: the arguments. Out: a [`Command`]. Wrong usage is one sentence and exit code 64, never a
 //! run.
 
-mod applicable;
-mod bisect;
-mod check;
-mod cluster;
-mod count;
-mod coverage;
-pub mod defaults;
-mod doctor;
-#[cfg(test)]
-mod documented;
-mod ending;
-mod equivalents;
-#[cfg(test)]
-mod every_option_tests;
-mod examples;
-mod export;
-mod fuzz;
-mod heal;
+mod commands;
+pub mod flags;
 mod help;
-pub mod kubernetes;
-mod liveness;
-mod minimize;
-mod monitor;
-mod named;
+pub mod parsing;
 #[cfg(test)]
-mod night_matrix;
-mod nightly;
-#[cfg(test)]
-mod options_kept;
-mod pd;
-pub(crate) mod plan;
-mod private;
-mod quantities;
-mod reading;
-#[cfg(test)]
-mod repeated;
-mod replay;
-mod report;
-mod running;
-mod scenario;
-mod self_test;
-mod serve;
-mod server_settings;
-mod shape;
-mod shell;
-mod shrink;
-mod simulate;
-mod suggested;
-mod target;
-mod target_check;
-mod target_words;
-mod test;
-mod topology;
-mod transactions;
-mod verify;
-pub mod watching;
-mod when;
-mod workload;
-mod ycsb;
+mod tests;
 
-pub use ::plan::times::parse_ms;
-pub use bisect::BisectArgs;
-pub use check::{CheckArgs, EngineName};
-pub use cluster::{
-    ChosenArgs, CleanArgs, ClusterArgs, ClusterCommand, ConfigArgs, ConfigCommand, DownArgs,
-    StatusArgs, UpArgs,
+pub use commands::{
+    bisect::BisectArgs,
+    check::{CheckArgs, EngineName},
+    cluster::{
+        ChosenArgs, CleanArgs, ClusterArgs, ClusterCommand, ConfigArgs, ConfigCommand, DownArgs,
+        StatusArgs, UpArgs,
+    },
+    count::CountArgs,
+    coverage::CoverageArgs,
+    doctor::DoctorArgs,
+    export::ExportArgs,
+    fuzz::FuzzArgs,
+    heal::HealArgs,
+    minimize::MinimizeArgs,
+    monitor::MonitorArgs,
+    nightly::NightlyArgs,
+    plan::PlanArgs,
+    replay::ReplayArgs,
+    report::ReportArgs,
+    scenario::ScenarioArgs,
+    self_test::SelfTestArgs,
+    serve::ServeArgs,
+    shell::{CompletionsArgs, ManArgs},
+    shrink::ShrinkArgs,
+    simulate::SimulateArgs,
+    target_check::TargetCheckArgs,
+    test::{RUNS_TRIED, TestArgs},
+    verify::VerifyArgs,
+    when::WhenArgs,
+    ycsb::YcsbArgs,
 };
-pub use count::CountArgs;
-pub use coverage::CoverageArgs;
-pub use doctor::DoctorArgs;
-pub use ending::EndingArgs;
-pub use export::ExportArgs;
-pub use fuzz::FuzzArgs;
-pub use heal::HealArgs;
-pub use minimize::MinimizeArgs;
-pub use monitor::MonitorArgs;
-pub use nightly::NightlyArgs;
-pub use pd::PdFlags;
-pub use plan::PlanArgs;
-pub use reading::ReadArgs;
-pub use replay::ReplayArgs;
-pub use report::ReportArgs;
-pub use scenario::ScenarioArgs;
-pub use self_test::SelfTestArgs;
-pub use serve::ServeArgs;
-pub use shell::{CompletionsArgs, ManArgs};
-pub use shrink::ShrinkArgs;
-pub use simulate::SimulateArgs;
-pub use target::on_path;
-pub use target_check::TargetCheckArgs;
-pub use test::{RUNS_TRIED, TestArgs};
-pub use verify::VerifyArgs;
-pub use when::WhenArgs;
-pub use ycsb::YcsbArgs;
+pub use flags::{ending::EndingArgs, pd::PdFlags, reading::ReadArgs, target::on_path};
+pub use plan::times::parse_ms;
 
 use crate::failure::Failure;
-use ::plan::config::bounds;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
+use parsing::{applicable, equivalents, private, running::Running, suggested};
+use plan::config::bounds;
 use std::{ffi::OsString, path::PathBuf};
 use text::escaped;
 
@@ -267,8 +215,8 @@ pub struct InternalRunArgs {
     /// A run directory that contains only its plan, or the directory for the runs' clusters.
     pub directory: PathBuf,
     /// The part of the plan that its file leaves out.
-    #[arg(long, value_name = "JSON", value_parser = |text: &str| serde_json::from_str::<::plan::Unstored>(text))]
-    pub unstored: Option<::plan::Unstored>,
+    #[arg(long, value_name = "JSON", value_parser = |text: &str| serde_json::from_str::<plan::Unstored>(text))]
+    pub unstored: Option<plan::Unstored>,
 }
 
 /// The argument of `internal-supervisor`: the rest comes through its standard input.
@@ -330,7 +278,7 @@ fn parse_with<T: Into<OsString> + Clone>(
         error.exit()
     };
     let matches = command.try_get_matches_from_mut(&arguments).map_err(refused)?;
-    applicable::refuse_others(&running::Running::of(&command, &matches))?;
+    applicable::refuse_others(&Running::of(&command, &matches))?;
     bounds::command_line(&matches)?;
     Cli::from_arg_matches(&matches).map_err(refused)
 }

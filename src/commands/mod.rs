@@ -1,38 +1,12 @@
-//! The subcommands, a file or a folder for each: from the checked flags to the exit code.
+//! The subcommands, from their checked flags to the exit code. Begin with [`test`].
 
-#[cfg(test)]
-mod bounded;
-pub mod check;
-pub mod check_list;
+pub mod catalogues;
+pub mod clients;
 pub mod clusters;
-pub mod count;
-pub mod coverage;
-pub mod defects;
-pub mod doctor;
-pub mod export;
-pub mod in_pod;
-pub mod internal_client;
-pub mod internal_run;
-mod listing;
-pub mod minimize;
-pub mod monitor;
-pub mod named_run;
-pub mod nemeses;
-#[cfg(feature = "parquet")]
-mod parquet_file;
-pub mod pd_endpoints;
-pub mod repeat;
-pub mod report;
-pub mod run_steps;
-pub mod serve;
-pub mod target_check;
-mod target_check_apis;
-mod target_check_hosts;
-mod target_check_transfer;
+pub mod preflight;
+pub mod results;
+pub mod running;
 pub mod test;
-pub mod transactions_check;
-pub mod verify;
-pub mod ycsb;
 
 use crate::failure::Failure;
 
@@ -42,15 +16,4 @@ fn block_on<T>(work: impl Future<Output = Result<T, Failure>>) -> Result<T, Fail
     let result = runtime.block_on(work);
     runtime.shutdown_background();
     result
-}
-
-/// Returns a number with its noun: "1 store", "2 stores", "2 processes".
-fn quantity(number: impl std::fmt::Display, noun: &str) -> String {
-    let number = number.to_string();
-    let suffix = match number.as_str() {
-        "1" => "",
-        _ if noun.ends_with('s') => "es",
-        _ => "s",
-    };
-    format!("{number} {noun}{suffix}")
 }

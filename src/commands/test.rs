@@ -5,9 +5,9 @@
 //!
 //! Each step gets the values and files of the one before, and asks nobody else.
 
-use super::run_steps::{begin_judging, create_directory, record, repeated_by};
 use crate::{
-    cli::{RUNS_TRIED, TestArgs, watching},
+    cli::{RUNS_TRIED, TestArgs, flags::watching},
+    commands::running::run_steps::{begin_judging, create_directory, record, repeated_by},
     failure::{Exit, Failure, ending},
     watch::ended_page::Conclusion,
 };

@@ -4,8 +4,9 @@
 use super::servers::Servers;
 use crate::place::{BINARY, Place, outcome};
 use base64::{Engine, engine::general_purpose::STANDARD};
-use client::{DirectClient, DirectOptions, Operation, RawKv};
+use client::{DirectClient, DirectOptions, RawKv};
 use flate2::read::ZlibDecoder;
+use histories::Operation;
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,

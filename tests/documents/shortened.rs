@@ -172,7 +172,7 @@ pub fn tested_elsewhere(command: &str) -> Option<&'static str> {
             Some("tests/embedded_cluster/stock_clients.rs runs clients of others")
         }
         "export" if command.ends_with(".parquet") => {
-            Some("src/commands/parquet_file.rs tests it, if it is built")
+            Some("src/commands/results/parquet_file.rs tests it, if it is built")
         }
         _ => None,
     }

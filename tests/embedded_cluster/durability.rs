@@ -1,7 +1,8 @@
 //! Every process, PD among them, is killed at any instant, and no acknowledged write is lost.
 
 use crate::place::{PATIENCE, cluster::Cluster, until};
-use client::{Answer, DirectClient, DirectOptions, Operation, RawKv, RequestOutcome};
+use client::{DirectClient, DirectOptions, RawKv, RequestOutcome};
+use histories::{Answer, Operation};
 use std::{
     collections::BTreeSet,
     sync::{

@@ -5,7 +5,8 @@
 
 use super::durability::{OP_TIMEOUT, client, lost, put_of};
 use crate::place::{PATIENCE, cluster::Cluster};
-use client::{Answer, Operation, RawKv, RequestOutcome};
+use client::{RawKv, RequestOutcome};
+use histories::{Answer, Operation};
 use std::{
     collections::BTreeSet,
     fs::File,

@@ -5,7 +5,8 @@ use super::{
     fixture::{Fixture, http_get},
     json_fields::{assert_documented_kept, assert_fields_kept, assert_metrics_kept},
 };
-use client::{Answer, DirectClient, DirectOptions, Operation, RawKv, RequestOutcome};
+use client::{DirectClient, DirectOptions, RawKv, RequestOutcome};
+use histories::{Answer, Operation};
 use serde_json::{Value, json};
 use std::{
     fs::{self, File, Permissions},

@@ -19,7 +19,7 @@ pub struct Zone {
 
 impl Zone {
     /// Returns true if the value holds throughout [m, M].
-    pub fn is_forward(&self) -> bool {
+    pub(crate) fn is_forward(&self) -> bool {
         self.initial || self.smallest_return < self.largest_invocation
     }
 

@@ -122,7 +122,7 @@ impl<'a> Sweep<'a> {
     }
 
     /// Returns true if only one write can have left the state that a call found.
-    pub fn has_one_source(&self, call: &Call, is_wrong: bool) -> bool {
+    pub(crate) fn has_one_source(&self, call: &Call, is_wrong: bool) -> bool {
         let others_by = match self.begun(call.expects, call) {
             [_] if call.expects != ABSENT => return true,
             [.., (_, by), _] => Some(*by),
@@ -133,7 +133,7 @@ impl<'a> Sweep<'a> {
 
     /// Returns true if the key certainly had the state of a read at some time before its request.
     /// Any other read tells of a new write.
-    pub fn may_be_stale(&self, read: &Call) -> bool {
+    pub(crate) fn may_be_stale(&self, read: &Call) -> bool {
         let mut writers = self.begun(read.expects, read).iter();
         read.expects == ABSENT
             || read.writes == UNLIKE
@@ -174,7 +174,7 @@ impl<'a> Sweep<'a> {
     }
 
     /// The first write of the value that a call found, even if it began later.
-    pub fn first_writer(&self, call: &Call) -> Option<usize> {
+    pub(crate) fn first_writer(&self, call: &Call) -> Option<usize> {
         let is_value = (ABSENT + 1..IMPOSSIBLE).contains(&call.expects) && call.writes != UNLIKE;
         Some(self.writers.get(&call.expects).filter(|_| is_value)?.first()?.0)
     }

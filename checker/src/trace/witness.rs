@@ -50,7 +50,7 @@ impl Witness {
     }
 
     /// The write that precedes a call.
-    pub fn write_before(&self, at: usize) -> Option<usize> {
+    pub(crate) fn write_before(&self, at: usize) -> Option<usize> {
         self.steps[self.positions[at]?.checked_sub(1)?].write
     }
 
@@ -63,7 +63,7 @@ impl Witness {
 
     /// The end of the view of a response, from before the `earlier` call on. Of the pending writes
     /// that the order does not need by then, it has only the `spare` ones. `None` if that saves nothing.
-    pub fn end_of_view(
+    pub(crate) fn end_of_view(
         &self,
         (views, work): (&Views<'_>, &Work),
         at: usize,

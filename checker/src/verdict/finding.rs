@@ -126,7 +126,7 @@ pub struct Participant {
 
 impl Participant {
     /// Returns true if it stands for the key's initial value, which no client wrote.
-    pub fn is_initial(&self) -> bool {
+    pub(crate) fn is_initial(&self) -> bool {
         self.client == INITIAL_CLIENT.cast_signed()
     }
 }

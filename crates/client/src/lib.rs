@@ -31,14 +31,12 @@ mod transactions;
 pub use attempts::RpcAttempt;
 pub use cause::{Cause, RegionErrorKind};
 pub use direct::{Abandoning, DirectClient, DirectOptions, DirectTransactions, ReadFrom};
-pub use histories::{Answer, Operation};
 pub use keyspace::spoken_api;
 pub use pd_http::{PdHttp, PdHttpError};
 pub use program::{
     ChildProcess, Program, ProgramClient, ProgramExit, ProgramNeeds, ProgramOptions,
     ProgramTransactions, ScheduledProgram, StartProgram, Supervisor,
 };
-pub use proto::kvrpcpb::ApiVersion;
 pub use request::{ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome};
 pub use scripts::ScriptClient;
 pub use security::{Security, SecurityError, http_client};

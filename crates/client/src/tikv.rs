@@ -16,10 +16,11 @@ use crate::fate::{Sent, fate};
 use crate::request::may_span_regions;
 use crate::shared_client::SharedClient;
 use crate::{
-    Answer, ApiVersion, Cause, ClientError, DirectClient, DirectOptions, Operation, RawKv, Reply,
-    RequestOutcome, Security,
+    Cause, ClientError, DirectClient, DirectOptions, RawKv, Reply, RequestOutcome, Security,
 };
 use futures::future::BoxFuture;
+use histories::{Answer, Operation};
+use proto::kvrpcpb::ApiVersion;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;

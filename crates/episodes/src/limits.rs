@@ -54,7 +54,7 @@ fn entries(trace: &Trace) -> usize {
     };
     trace.events.iter().map(of_event).sum::<usize>()
         + trace.clients.iter().map(|it| it.writes.len()).sum::<usize>()
-        + trace.feed.iter().map(|it| 1 + it.keys().len()).sum::<usize>()
+        + trace.feed.iter().map(|it| 1 + it.keys.len()).sum::<usize>()
         + size(&trace.records)
         + size(&trace.left_by_gc)
         + trace.tracked.len()

@@ -3,7 +3,7 @@
 //! Requests and responses keep the fields that checks, coverage and reports need. A finished trace
 //! has small timestamps in the same order as the real ones, so that two executions can be compared.
 
-use crate::episode::{Fate, KEYS_MAX, KeyName, Kind, is_default};
+use crate::episode::{Fate, KeyName, Kind, is_default};
 pub(crate) use plan::{episodes::method::Method, named};
 use proto::read_paths::{ReadOption, ReadPath};
 use serde::{Deserialize, Serialize};
@@ -169,14 +169,13 @@ pub(crate) enum End {
 
 /// A broken guarantee of the change feed. Its timestamps are the real ones.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
+#[serde(rename_all = "kebab-case", from = "crate::migrate::StoredFeedViolation")]
 pub(crate) struct FeedViolation {
     pub(crate) name: String,
     pub(crate) sentence: String,
     pub(crate) is_stall: bool,
-    /// The keys that it names. Earlier releases did not record them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) keys: Option<BTreeSet<KeyName>>,
+    /// The keys that it names.
+    pub(crate) keys: BTreeSet<KeyName>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -382,17 +381,6 @@ impl Call {
 
     pub(crate) fn errors(&self) -> impl Iterator<Item = &KeyError> {
         self.response.iter().flat_map(|response| &response.errors)
-    }
-}
-
-impl FeedViolation {
-    pub(crate) fn keys(&self) -> BTreeSet<KeyName> {
-        // The sentences of earlier releases name a key as in "the write of b".
-        let of_old_file = || {
-            let is_named = |key: &KeyName| self.sentence.contains(&format!(" of {key} "));
-            (0..KEYS_MAX).map(KeyName::at).filter(is_named).collect()
-        };
-        self.keys.clone().unwrap_or_else(of_old_file)
     }
 }
 

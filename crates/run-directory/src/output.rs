@@ -12,7 +12,7 @@ use std::{
 };
 
 /// The comment of a run's archive.
-pub const ARCHIVE_MARK: &str = "a run of jepsen-tikv";
+pub(crate) const ARCHIVE_MARK: &str = "a run of jepsen-tikv";
 /// The words in the first line of an exported EDN file.
 pub const EDN_MARK: &str = "exported by jepsen-tikv";
 /// The beginning of `created_by` in the footer of a Parquet file.

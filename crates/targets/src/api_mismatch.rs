@@ -5,7 +5,7 @@ use crate::UnderTestError;
 /// Refuses a cluster that speaks another version of TiKV's API, as this error of a store shows.
 pub fn refuse_other_api(error: &str) -> Result<(), UnderTestError> {
     let flag = match client::spoken_api(error) {
-        Some(client::ApiVersion::V2) => "2 of TiKV's API: add --api-version 2",
+        Some(proto::kvrpcpb::ApiVersion::V2) => "2 of TiKV's API: add --api-version 2",
         Some(_) if error.contains("V1ttl") && !error.contains("V2") => {
             "1 of TiKV's API with TTL, which has no transactions: use --workload register"
         }

@@ -11,10 +11,14 @@ pub fn count(number: impl Display) -> String {
     groups.collect::<Vec<_>>().join(",")
 }
 
-/// Returns a whole number with its noun, whose plural must be regular: "1 key", "2,000 keys".
+/// Returns a whole number with its noun, whose plural must be regular: "1 key", "2,000 processes".
 pub fn counted(number: impl Display, noun: &str) -> String {
     let number = count(number);
-    let ending = if number == "1" { "" } else { "s" };
+    let ending = match number.as_str() {
+        "1" => "",
+        _ if noun.ends_with('s') => "es",
+        _ => "s",
+    };
     format!("{number} {noun}{ending}")
 }
 
@@ -58,6 +62,7 @@ mod tests {
     #[test]
     fn numbers_and_times() {
         assert_eq!([0, 1, 12_345].map(|n| counted(n, "key")), ["0 keys", "1 key", "12,345 keys"]);
+        assert_eq!(counted(2, "process"), "2 processes");
         assert_eq!([1_500, 10_000].map(seconds), ["1.5 s", "10 s"]);
         assert_eq!(decimal_seconds(1_999_500_000, 3), "2.000");
         assert_eq!(decimal_seconds(1_795_461_767_471_455_057, 9), "1795461767.471455057");

@@ -11,7 +11,7 @@ const STATES_MAX: usize = 10_000_000;
 
 /// Checks that no order of the operations explains their answers. Those of unknown outcome need not
 /// take effect.
-pub fn has_no_order(calls: &[Call]) -> Result<(), String> {
+pub(crate) fn has_no_order(calls: &[Call]) -> Result<(), String> {
     if calls.len() > OPERATIONS_MAX {
         return Err(format!("{} operations are too many to try every order", calls.len()));
     }

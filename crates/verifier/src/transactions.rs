@@ -217,7 +217,7 @@ impl Transactions {
     }
 
     /// Checks that no order of these transactions explains their answers, by trying all.
-    pub fn has_no_order(&self) -> Result<(), String> {
+    pub(crate) fn has_no_order(&self) -> Result<(), String> {
         const TRANSACTIONS_MAX: usize = 32;
         const STATES_MAX: usize = 1_000_000;
         if self.share_snapshots().is_err() {
@@ -284,7 +284,7 @@ impl Transactions {
     }
 
     /// Checks that the order of the timestamps does not explain the answers.
-    pub fn are_not_in_timestamp_order(&self) -> Result<(), String> {
+    pub(crate) fn are_not_in_timestamp_order(&self) -> Result<(), String> {
         let mut moments = Vec::new();
         for (event, txn) in &self.0 {
             let writes = txn.writes().next().is_some();

@@ -229,7 +229,7 @@ impl Workload {
     }
 
     /// A key of the workload's range that no operation of it uses: the extra key after the faults.
-    pub fn extra_key(&self) -> Key {
+    pub(crate) fn extra_key(&self) -> Key {
         let mut key = self.own_range().0;
         key.extend_from_slice(ONE_MORE);
         key

@@ -76,11 +76,6 @@ impl<R: BufRead> Reader<R> {
         &self.header
     }
 
-    /// The number of the line read last, counted from 1 (the header).
-    pub fn line_number(&self) -> u64 {
-        self.line_number
-    }
-
     /// True if the source is uncompressed on the way.
     pub(super) fn is_compressed(&self) -> bool {
         self.is_compressed

@@ -5,7 +5,7 @@
 
 use crate::{
     cli::{ConfigArgs, ConfigCommand},
-    commands::pd_endpoints,
+    commands::clients::pd_endpoints,
     failure::{Exit, Failure},
 };
 use client::pd_http::PdHttpError;

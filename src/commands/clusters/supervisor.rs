@@ -7,7 +7,7 @@
 
 use super::{control, migrate, options::ClusterOptions, ports, spec::Spec};
 use crate::{
-    commands::{block_on, quantity},
+    commands::block_on,
     failure::{Exit, Failure},
     watch::live::{self, Live, PageSubject},
 };
@@ -22,6 +22,7 @@ use targets::{
     state::OwnRecord,
     under_test::UnderTest,
 };
+use text::words::counted;
 
 /// The time that the cluster may take until it is whole.
 const WHOLE_WITHIN: Duration = Duration::from_mins(5);
@@ -107,7 +108,7 @@ impl Supervisor<'_> {
             () = interrupt.at_least(Urgency::Early) => Ok(()),
         };
         let count = cluster.with_local(|all, _| all.running().len()).await;
-        let processes = quantity(count.ok().flatten().unwrap_or_default(), "process");
+        let processes = counted(count.ok().flatten().unwrap_or_default(), "process");
         text::result(format_args!("Stopping {processes} of {} ...", directory.tag()));
         cluster.terminate().await;
         text::result("All processes have exited.");
@@ -122,8 +123,8 @@ impl Supervisor<'_> {
             "Starting the embedded cluster {}: {}{}, {}, profile {}{defects_note}",
             directory.tag(),
             if shape.pds > 1 { format!("{} PDs, ", shape.pds) } else { String::new() },
-            quantity(shape.stores, "store"),
-            quantity(shape.replicas, "replica"),
+            counted(shape.stores, "store"),
+            counted(shape.replicas, "replica"),
             shape.profile.name()
         ));
         let earlier = ClusterFile::read(&directory.cluster());
@@ -193,7 +194,7 @@ impl Supervisor<'_> {
             return Ok(None);
         }
         let source = PageSubject {
-            title: format!("cluster {}, {}", directory.tag(), quantity(self.shape.stores, "store")),
+            title: format!("cluster {}, {}", directory.tag(), counted(self.shape.stores, "store")),
             pd_endpoints: cluster.pd_endpoints().to_vec(),
             security: None,
             processes: Some(cluster.clone()),

@@ -2,7 +2,7 @@
 //! out.
 
 use super::status::{ClusterStatus, Instance, RegionStatus};
-use crate::commands::quantity;
+use text::words::counted;
 
 /// Columns and their alignment; true = right, for numbers. With TiKV's ports and all stores Up, a
 /// line fits 80 columns.
@@ -37,7 +37,7 @@ pub fn lines(status: &ClusterStatus) -> Vec<String> {
     }
     match status.regions.len().saturating_sub(REGIONS_MAX) {
         0 => {}
-        more => lines.push(format!("and {}; --json lists all", quantity(more, "more region"))),
+        more => lines.push(format!("and {}; --json lists all", counted(more, "more region"))),
     }
     lines
 }

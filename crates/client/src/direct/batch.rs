@@ -8,8 +8,9 @@ use super::regions::Route;
 use super::{DirectClient, Refusal};
 use crate::attempts::AttemptLog;
 use crate::fate::{Fate, Sent, fate};
-use crate::{Answer, Cause, ClientError, RequestOutcome};
+use crate::{Cause, ClientError, RequestOutcome};
 use futures::future::join_all;
+use histories::Answer;
 use proto::kvrpcpb::{
     KvPair, RawBatchDeleteRequest, RawBatchGetRequest, RawBatchPutRequest, RawDeleteRangeRequest,
 };

@@ -5,7 +5,7 @@
 //! was split. Spans are never joined, so a merged region has several subscriptions.
 
 use super::{ANSWER_BYTES_MAX, DirectClient, Route};
-use crate::{ApiVersion, ClientError};
+use crate::ClientError;
 use futures::{
     FutureExt, StreamExt,
     future::BoxFuture,
@@ -17,6 +17,7 @@ use parking_lot::{Mutex, MutexGuard};
 use proto::{
     cdcpb::{self, ChangeDataEvent, ChangeDataRequest},
     keys::{KeyMode, decoded_bound},
+    kvrpcpb::ApiVersion,
     metapb::Region,
 };
 use std::{

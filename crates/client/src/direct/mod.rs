@@ -31,21 +31,19 @@ use crate::cause::{RegionErrorKind, region_error_line};
 use crate::fate::{Sent, fate};
 use crate::keyspace::{prefixed, stripped};
 use crate::request::may_span_regions;
-use crate::{
-    Answer, ApiVersion, Cause, ClientError, Operation, RawKv, ReplicaReads, Reply, RequestOutcome,
-    Security,
-};
+use crate::{Cause, ClientError, RawKv, ReplicaReads, Reply, RequestOutcome, Security};
 use ::transactions::Support;
 pub use batch_commands::{BatchCommands, BatchCounts};
 pub use change_feed::{ChangeFeed, FeedProgress};
 pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, Tls};
 use former::FormerRoutes;
 use futures::future::BoxFuture;
+use histories::{Answer, Operation};
 use parking_lot::{Mutex, MutexGuard};
 pub(crate) use pd::timestamps;
 pub use pd::{Pd, PdIntroduction, SafePoint};
 pub use probe::{Probe, ProbeFailure, ProbedRegion};
-use proto::kvrpcpb::Context;
+use proto::kvrpcpb::{ApiVersion, Context};
 use proto::tikvpb::tikv_client::TikvClient as StoreClient;
 use proto::{errorpb, keys, metapb};
 use regions::{RegionCache, Route};

@@ -1,12 +1,12 @@
 //! Reads the MVCC records of a key with `MvccGetByKey`, which changes nothing and resolves no lock.
 
 use super::{DirectClient, Refusal, StoreClient};
-use crate::{ApiVersion, Cause, ClientError, attempts::AttemptLog};
+use crate::{Cause, ClientError, attempts::AttemptLog};
 use futures::{FutureExt, future::BoxFuture};
 pub use proto::kvrpcpb::{MvccInfo, MvccLock, MvccValue, MvccWrite, Op};
 use proto::{
     keys::{self, KeyMode},
-    kvrpcpb::MvccGetByKeyRequest,
+    kvrpcpb::{ApiVersion, MvccGetByKeyRequest},
 };
 use std::time::Duration;
 

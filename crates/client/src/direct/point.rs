@@ -1,8 +1,9 @@
 //! Operations on one key: one RPC each.
 
 use super::{DirectClient, Refusal};
+use crate::ClientError;
 use crate::attempts::AttemptLog;
-use crate::{Answer, ClientError};
+use histories::Answer;
 use proto::kvrpcpb::{RawCasRequest, RawDeleteRequest, RawGetRequest, RawPutRequest};
 
 impl DirectClient {

@@ -5,7 +5,7 @@
 
 use super::{DirectClient, StoreClient, grpc_line, pd::no_route};
 use crate::{
-    ApiVersion, ClientError,
+    ClientError,
     cause::{RegionErrorKind, region_error_line},
 };
 use futures::{FutureExt, future::BoxFuture};
@@ -13,7 +13,9 @@ use histories::Key;
 use proto::{
     errorpb,
     keys::{self, KeyMode},
-    kvrpcpb::{BatchRollbackRequest, Context, GetRequest, RawDeleteRequest, RawGetRequest},
+    kvrpcpb::{
+        ApiVersion, BatchRollbackRequest, Context, GetRequest, RawDeleteRequest, RawGetRequest,
+    },
     metapb::{self, PeerRole},
 };
 use std::collections::BTreeSet;

@@ -5,7 +5,7 @@
 //! Nothing is retried, and locks are returned, not resolved.
 
 use super::{DirectClient, Refusal, Route, StoreClient, pd::no_route};
-use crate::{ApiVersion, Cause, ClientError, attempts::AttemptLog};
+use crate::{Cause, ClientError, attempts::AttemptLog};
 use futures::{
     FutureExt,
     future::{BoxFuture, join_all},
@@ -13,7 +13,7 @@ use futures::{
 use histories::{Key, fault::ReplicaEntry, jsonl::Text};
 use proto::{
     keys::{KeyMode, decoded_bound},
-    kvrpcpb::{Context, KvPair, RawScanRequest, ScanRequest},
+    kvrpcpb::{ApiVersion, Context, KvPair, RawScanRequest, ScanRequest},
     metapb::Peer,
 };
 use std::{collections::BTreeMap, time::Duration};

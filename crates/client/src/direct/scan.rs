@@ -6,7 +6,8 @@
 use super::regions::Route;
 use super::{DirectClient, Refusal};
 use crate::attempts::AttemptLog;
-use crate::{Answer, ClientError, spoken_api};
+use crate::{ClientError, spoken_api};
+use histories::Answer;
 use proto::kvrpcpb::{KeyRange, KvPair, RawBatchScanRequest, RawScanRequest, RawScanResponse};
 use std::time::Duration;
 
@@ -18,7 +19,7 @@ const WAIT_MS_MAX: u64 = 200;
 /// Higher than any key that exists; a reverse scan without an upper bound begins here.
 pub(super) const BEYOND_ALL_KEYS: [u8; 64] = [0xff; 64];
 
-/// The range to scan. Bounds and order are those of [`crate::Operation::Scan`].
+/// The range to scan. Bounds and order are those of [`histories::Operation::Scan`].
 #[derive(Debug)]
 pub(super) struct Scan<'a> {
     pub(super) start: &'a [u8],

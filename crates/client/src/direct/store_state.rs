@@ -3,13 +3,13 @@
 //! Nothing is retried, and no deadline is set.
 
 use super::{DirectClient, Refusal, StoreClient, grpc_line, unary};
-use crate::{ApiVersion, Cause, ClientError, attempts::AttemptLog};
+use crate::{Cause, ClientError, attempts::AttemptLog};
 use futures::{FutureExt, TryFutureExt, future::BoxFuture};
 use prost::Message;
 use proto::{
     debugpb::{GetRegionReadProgressRequest, GetRegionReadProgressResponse},
     keys::KeyMode,
-    kvrpcpb::RawGetKeyTtlRequest,
+    kvrpcpb::{ApiVersion, RawGetKeyTtlRequest},
 };
 use tonic::Code;
 

@@ -408,14 +408,6 @@ impl PdHttp {
         }
     }
 
-    /// Asks for a split at the middle of the region's keys, as its leader finds it, and returns
-    /// when PD has accepted the operator. TiKV finds no middle in a small region, and the
-    /// operator then blocks the region until it times out; prefer [`Self::split_region`].
-    pub async fn split_region_in_the_middle(&self, region: u64) -> Result<(), PdHttpError> {
-        let operator = json!({ "name": "split-region", "region_id": region, "policy": "scan" });
-        self.post("operators", &operator).await
-    }
-
     /// The cluster's id: no two clusters have the same.
     pub async fn cluster_id(&self) -> Result<u64, PdHttpError> {
         let answer: answers::ClusterAnswer = self.get("cluster").await?;

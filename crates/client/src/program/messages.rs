@@ -2,8 +2,8 @@
 //! them. A response whose reads do not fit its request is invalid.
 
 use super::{process::not_understood, reported};
-use crate::{Answer, Cause, ClientError, RequestOutcome, transactions::seen};
-use histories::{Committed, Key, Mode, Seen, Step, jsonl::Text};
+use crate::{Cause, ClientError, RequestOutcome, transactions::seen};
+use histories::{Answer, Committed, Key, Mode, Seen, Step, jsonl::Text};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 use std::time::Duration;

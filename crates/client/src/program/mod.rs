@@ -23,10 +23,10 @@ mod transactions;
 
 use crate::attempts::AttemptLog;
 use crate::fate::{Sent, fate};
-use crate::{Cause, ClientError, Operation, RawKv, Reply, RequestOutcome, Security};
+use crate::{Cause, ClientError, RawKv, Reply, RequestOutcome, Security};
 pub use abilities::ProgramNeeds;
 use futures::future::BoxFuture;
-use histories::{Outcome, jsonl::exchange};
+use histories::{Operation, Outcome, jsonl::exchange};
 use pool::Pool;
 use process::{Handshake, Process, not_understood};
 use proto::kvrpcpb::ApiVersion;

@@ -12,14 +12,13 @@ use super::{
     process::{Handshake, Process},
 };
 use crate::{
-    ClientError, OpenTransaction, Operation, RawKv, ReplicaReads, Reply, RequestOutcome,
-    TransactionalOptions,
+    ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome, TransactionalOptions,
     attempts::AttemptLog,
     direct::TransactionEffect,
     transactions::{execute, no_answer, not_applied},
 };
 use futures::future::BoxFuture;
-use histories::{Mode, Seen, Step};
+use histories::{Mode, Operation, Seen, Step};
 use parking_lot::Mutex;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::{Instant, timeout_at};

@@ -25,14 +25,12 @@ use crate::attempts::AttemptLog;
 use crate::direct::DirectTransactions;
 use crate::shared_client::SharedClient;
 use crate::tikv::{crate_config, line};
-use crate::{
-    Answer, ApiVersion, Cause, ClientError, OpenTransaction, Operation, RawKv, Reply,
-    RequestOutcome, Security,
-};
+use crate::{Cause, ClientError, OpenTransaction, RawKv, Reply, RequestOutcome, Security};
 use fate::{CommitCause, Protocol, fate};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use histories::{Committed, Key, Mode, Seen, Step, Value};
+use histories::{Answer, Committed, Key, Mode, Operation, Seen, Step, Value};
+use proto::kvrpcpb::ApiVersion;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;

@@ -2,7 +2,8 @@
 
 use super::fake::FakeCluster;
 use super::{PATIENCE, both, bytes, direct, get, not_applied, ok, put};
-use client::{Answer, Cause, Operation, RawKv};
+use client::{Cause, RawKv};
+use histories::{Answer, Operation};
 
 #[tokio::test]
 async fn every_operation_is_answered_over_three_regions() {

@@ -10,10 +10,10 @@ mod mishaps;
 mod tls;
 
 use client::{
-    Answer, Cause, DirectClient, DirectOptions, Operation, RawKv, Reply, RequestOutcome,
-    TikvClient, TikvClientOptions,
+    Cause, DirectClient, DirectOptions, RawKv, Reply, RequestOutcome, TikvClient, TikvClientOptions,
 };
 use fake::FakeCluster;
+use histories::{Answer, Operation};
 use std::time::Duration;
 
 /// Long enough for a machine under load, where an answer is expected.

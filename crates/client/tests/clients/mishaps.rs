@@ -2,8 +2,9 @@
 
 use super::fake::{self, FakeCluster, Step};
 use super::{PATIENCE, SHORT, both, bytes, direct, get, not_applied, ok, put, tikv, unknown};
-use client::{Answer, Cause, DirectClient, DirectOptions, Operation, RawKv, RegionErrorKind};
+use client::{Cause, DirectClient, DirectOptions, RawKv, RegionErrorKind};
 use client::{TikvClient, TikvClientOptions};
+use histories::{Answer, Operation};
 use tonic::Code;
 
 #[tokio::test]

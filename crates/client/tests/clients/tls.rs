@@ -3,9 +3,10 @@
 
 use crate::{PATIENCE, bytes, fake::FakeCluster, get, ok, put};
 use client::{
-    Answer, DirectClient, DirectOptions, PdHttp, RawKv, RequestOutcome, Security, SecurityError,
+    DirectClient, DirectOptions, PdHttp, RawKv, RequestOutcome, Security, SecurityError,
     TikvClient, TikvClientOptions,
 };
+use histories::Answer;
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
 use std::{path::PathBuf, sync::Arc};
 use tempfile::TempDir;

@@ -27,7 +27,7 @@ pub use execution::READY_WITHIN;
 pub use finding::{AdminFinding, UNPROMISED_LOSS};
 pub use known::known_bugs;
 pub use orders::{NotGiven, Order, OrderedStores};
-pub use plan::episodes::admin::{Change, Family, Fault, Step};
+pub(crate) use plan::episodes::admin::{Change, Family, Fault, Step};
 pub use round::Round;
 pub use routes::{Request, Server};
 pub use search::{Goal, ORDERS_FROM, run};

@@ -83,7 +83,7 @@ impl Failure {
     }
 
     /// The items that later episodes leave alone, so that they are not ended in the same way.
-    pub fn culprits(&self) -> Vec<String> {
+    pub(crate) fn culprits(&self) -> Vec<String> {
         let sent = self.episode.steps.iter().rev().flat_map(|it| &it.changes);
         match self.explained.cause {
             _ if !self.is_fatal() => Vec::new(),

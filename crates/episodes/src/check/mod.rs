@@ -102,7 +102,7 @@ pub(crate) fn violations(trace: &Trace) -> Vec<Violation> {
     }));
     for it in &trace.feed {
         let symptom = if it.is_stall { Symptom::FeedStops } else { Symptom::WrongFeed };
-        let subject = Subject::of([], it.keys()).if_named();
+        let subject = Subject::of([], it.keys.clone()).if_named();
         found.push(Violation {
             detail: it.name.clone(),
             ..symptom.because(subject, format!("{}: {}", it.name, it.sentence))

@@ -118,12 +118,12 @@ impl Failed {
     }
 
     /// The failure that blames a crash on this execution.
-    pub fn by_crash(sequence: &Sequence, trace: &Trace, message: &str) -> Self {
+    pub(crate) fn by_crash(sequence: &Sequence, trace: &Trace, message: &str) -> Self {
         let trace = Trace { crash: Some(message.into()), ..trace.clone() };
         Self::new(sequence, &trace, crash(sequence, &trace))
     }
 
-    pub fn is_crash(&self) -> bool {
+    pub(crate) fn is_crash(&self) -> bool {
         self.violation.symptom == Symptom::Crash
     }
 
@@ -134,7 +134,7 @@ impl Failed {
     }
 
     /// Returns true if another sequence would probably spend a cluster on the same bug.
-    pub fn warns_of(&self, other: &Sequence) -> bool {
+    pub(crate) fn warns_of(&self, other: &Sequence) -> bool {
         match self.violation.known {
             Some(bug) => known::risks(other).any(|it| it == bug),
             None => self.is_crash() && ingredients(&self.sequence).is_subset(&ingredients(other)),

@@ -23,7 +23,7 @@ mod trace;
 pub use data::{Keys, Value};
 pub use finding::RawFinding;
 pub use overlap::has_lasting_read;
-pub use plan::episodes::raw::*;
+pub(crate) use plan::episodes::raw::*;
 pub use search::{Goal, run};
 pub use trace::{Call, Checksum, Pairs, Response, Trace};
 

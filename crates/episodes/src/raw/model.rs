@@ -69,7 +69,7 @@ impl<'a> Model<'a> {
     }
 
     /// The backup that a call restores.
-    pub fn backup_of(&self, call: &Call) -> Option<&'a Call> {
+    pub(crate) fn backup_of(&self, call: &Call) -> Option<&'a Call> {
         let earlier =
             |it: &&Call| call.verb == Verb::Restore && it.time_us.start < call.time_us.start;
         self.trace.calls.iter().take_while(earlier).find(|it| {
@@ -120,7 +120,7 @@ impl Version<'_> {
     }
 
     /// The bounds of its remaining TTL. A store counts the whole seconds that its clock has begun.
-    pub fn seconds_left(&self, read: &Call) -> Option<RangeInclusive<u64>> {
+    pub(crate) fn seconds_left(&self, read: &Call) -> Option<RangeInclusive<u64>> {
         let origin = self.origin.filter(|_| self.ttl > 0)?;
         let least_us =
             read.time_us.start.saturating_sub(origin.end_us()).saturating_sub(CLOCK_SLACK_US);
@@ -130,7 +130,7 @@ impl Version<'_> {
         Some(least..=self.ttl.saturating_sub(least_us / SECOND_US))
     }
 
-    pub fn is_by(&self, verb: Verb) -> bool {
+    pub(crate) fn is_by(&self, verb: Verb) -> bool {
         self.write.is_some_and(|it| it.verb == verb)
     }
 }

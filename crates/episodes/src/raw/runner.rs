@@ -50,7 +50,7 @@ impl<'a> Runner<'a> {
     }
 
     /// Returns true if a sequence would probably spend a cluster on a crash that has been seen.
-    pub fn would_crash_again(&self, sequence: &Sequence) -> bool {
+    pub(crate) fn would_crash_again(&self, sequence: &Sequence) -> bool {
         self.seen.iter().any(|it| it.warns_of(sequence))
             || known::risks(sequence).any(|bug| self.observer.has_seen(bug))
     }

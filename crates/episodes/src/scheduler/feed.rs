@@ -57,7 +57,7 @@ impl Scheduler<'_> {
         let awaits_resolved = self.is_thorough || self.number.is_multiple_of(RESOLVED_ONE_IN);
         for it in self.bed.check_feed(&self.keys.all(), awaits_resolved)? {
             let (sentence, keys) = self.keys.shorten(it.sentence);
-            let (found, keys) = (&mut self.state.trace.feed, Some(keys));
+            let found = &mut self.state.trace.feed;
             if found.iter().all(|known| known.name != it.name || known.keys != keys) {
                 let (name, is_stall) = (it.name.into(), it.is_stall);
                 found.push(FeedViolation { name, sentence, is_stall, keys });

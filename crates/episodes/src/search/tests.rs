@@ -2,11 +2,11 @@
 
 use super::{Goal, Observer, run};
 use crate::{
-    Abilities, CallId, ClusterEvent, Episode, Finding, Job, News, Patience, Testbed, Totals,
-    Trouble,
+    Abilities, CallId, ClusterEvent, Finding, Job, News, Patience, Testbed, Totals, Trouble,
 };
 use bytes::Bytes;
 use histories::{Key, Outcome};
+use plan::episodes::Episode;
 use proto::kvrpcpb::MvccInfo;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, time::Duration};

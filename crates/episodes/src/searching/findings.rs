@@ -63,7 +63,7 @@ impl<B: Bench> Findings<B> {
     }
 
     /// Shrinks the findings that get a time.
-    pub fn shrink_all(&mut self, time: impl Fn(&B::Failure) -> Option<Duration>) -> Done<B> {
+    pub(crate) fn shrink_all(&mut self, time: impl Fn(&B::Failure) -> Option<Duration>) -> Done<B> {
         let shrunk = (0..self.groups.len()).try_for_each(|at| {
             let mut smaller = self.groups[at].failure.clone();
             let Some(time) = time(&smaller) else { return Ok(()) };

@@ -10,12 +10,12 @@ use crate::testbeds::{
 use client::PdHttp;
 use episodes::{
     Observer, Totals, Trouble,
-    admin::{self, Bed, Fault, Goal, Reply, Request, Server, Servers},
+    admin::{self, Bed, Goal, Reply, Request, Server, Servers},
 };
 use futures::future::{join, join_all};
 use histories::fault::ExitKind;
 use nemesis::awake::Instant;
-use plan::{Plan, kind};
+use plan::{Plan, episodes::admin::Fault, kind};
 use std::{sync::Arc, time::Duration};
 use targets::{
     UnderTestError,

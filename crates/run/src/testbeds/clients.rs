@@ -5,10 +5,12 @@
 
 use crate::testbeds::gate::Gate;
 use client::{
-    Answer, ApiVersion, DirectClient, DirectOptions, DirectTransactions, RequestOutcome,
-    ScriptClient, TransactionalOptions,
+    DirectClient, DirectOptions, DirectTransactions, RequestOutcome, ScriptClient,
+    TransactionalOptions,
 };
 use episodes::{Job, Trouble};
+use histories::Answer;
+use proto::kvrpcpb::ApiVersion;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{
     runtime::{Builder, Runtime},

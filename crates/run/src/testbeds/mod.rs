@@ -84,9 +84,9 @@ pub fn run_transactions(
         cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
     // Its other steps can still show a bug, so it runs.
     let skipped = (abilities.hides_safe_ts
-        && episodes.iter().any(episodes::Episode::reads_safe_ts))
+        && episodes.iter().any(plan::episodes::Episode::reads_safe_ts))
     .then(|| "an episode looks at safe-ts, which this build does not report".into());
-    let skips_gc = abilities.lacks_gc && episodes.iter().any(episodes::Episode::collects);
+    let skips_gc = abilities.lacks_gc && episodes.iter().any(plan::episodes::Episode::collects);
     let skipped =
         skipped.or(skips_gc.then(|| "an episode needs GC, which this build lacks".into()));
     let clients: Box<dyn clients::Clients> = if plan.config.workload.client == ClientName::Command {
@@ -143,7 +143,7 @@ fn support(target: &UnderTest) -> Support {
 }
 
 /// Rejects an episode that would silently be another one on this cluster.
-fn require(episode: &episodes::Episode, abilities: &Abilities) -> Result<(), String> {
+fn require(episode: &plan::episodes::Episode, abilities: &Abilities) -> Result<(), String> {
     let lacks = match episode.options().difference(&abilities.options).next() {
         Some(TransactionOption::FollowerReads) => "a second store".to_owned(),
         Some(option) => {

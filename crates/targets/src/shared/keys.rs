@@ -2,9 +2,9 @@
 
 use super::{KeyMode, RPC_TIMEOUT, SharedCluster, retry};
 use crate::UnderTestError;
-use client::{Answer, ClientError, Operation, RawKv, RequestOutcome};
+use client::{ClientError, RawKv, RequestOutcome};
 use futures::{FutureExt, future::BoxFuture};
-use histories::Key;
+use histories::{Answer, Key, Operation};
 use std::time::Duration;
 use tokio::time::Instant;
 use workload::Workload;

@@ -37,12 +37,12 @@ struct CachedValue {
 }
 
 impl LockCache {
-    pub fn add_lock(&mut self, key: Key, locked_ts: u64, start_ts: u64) {
+    pub(crate) fn add_lock(&mut self, key: Key, locked_ts: u64, start_ts: u64) {
         self.locks.insert((key, locked_ts, start_ts));
     }
 
     /// Gives a value to the locks that were taken while it was the key's newest.
-    pub fn add_value(&mut self, key: &Key, newest: Range<u64>, value: Option<&Text>) {
+    pub(crate) fn add_value(&mut self, key: &Key, newest: Range<u64>, value: Option<&Text>) {
         if self.locks.is_empty() || newest.is_empty() {
             return;
         }

@@ -51,7 +51,7 @@ impl Subscription {
     }
 
     /// Returns the version that a row completes. The error is a commit without a prewrite.
-    pub fn assemble(&mut self, row: Row) -> Result<Option<Row>, Row> {
+    pub(crate) fn assemble(&mut self, row: Row) -> Result<Option<Row>, Row> {
         let transaction = (row.key.clone(), row.start_ts);
         // A resolved timestamp that has already passed the lock does not fall.
         let holds_at = row.start_ts.max(self.resolved);
@@ -76,14 +76,14 @@ impl Subscription {
     }
 
     /// Ends the initial scan, and returns the versions of its early commits.
-    pub fn initialize(&mut self) -> Vec<Row> {
+    pub(crate) fn initialize(&mut self) -> Vec<Row> {
         self.is_initialized = true;
         let early = std::mem::take(&mut self.early);
         early.into_iter().filter_map(|commit| self.assemble(commit).ok().flatten()).collect()
     }
 
     /// The prewrites that have neither committed nor been rolled back, oldest first.
-    pub fn open_prewrites(&self) -> Vec<(u64, &Text)> {
+    pub(crate) fn open_prewrites(&self) -> Vec<(u64, &Text)> {
         let mut open: Vec<_> =
             self.prewrites.keys().map(|(key, start_ts)| (*start_ts, key)).collect();
         open.sort_unstable();
@@ -91,7 +91,7 @@ impl Subscription {
     }
 
     /// The open prewrites whose lock the resolved timestamp has reached, and not passed.
-    pub fn holding_prewrites(&self) -> impl Iterator<Item = &Row> {
+    pub(crate) fn holding_prewrites(&self) -> impl Iterator<Item = &Row> {
         let holding = self.prewrites.values().filter(|prewrite| prewrite.holds_at == self.resolved);
         holding.map(|prewrite| &prewrite.row)
     }

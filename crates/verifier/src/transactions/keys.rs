@@ -93,7 +93,7 @@ impl Transactions {
     }
 
     /// Checks that a transaction read a value that its key cannot have had at that timestamp.
-    pub fn has_unexplained_read(&self, event: u64) -> Result<(), String> {
+    pub(crate) fn has_unexplained_read(&self, event: u64) -> Result<(), String> {
         let txn =
             self.0.get(&event).ok_or_else(|| format!("event {event} is not a transaction"))?;
         let mut reads = txn.timed_reads();

@@ -14,11 +14,11 @@ use super::{
     refused,
 };
 use crate::{
-    Answer, Cause, ClientError, OpenTransaction, Reply, RequestOutcome,
+    Cause, ClientError, OpenTransaction, Reply, RequestOutcome,
     transactions::{no_answer, not_applied},
 };
 use futures::future::BoxFuture;
-use histories::{Committed, Key, Mode, Seen, Step};
+use histories::{Answer, Committed, Key, Mode, Seen, Step};
 use proto::kvrpcpb::{BatchRollbackRequest, CommitRequest, CommitRole};
 use std::sync::atomic::Ordering;
 use tokio::time::timeout_at;

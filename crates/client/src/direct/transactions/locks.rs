@@ -5,14 +5,14 @@
 //! commit all keys decide together (`async_recovery`).
 
 use super::{DirectTransactions, calls::Session, refused};
-use crate::{ApiVersion, ClientError};
+use crate::ClientError;
 use futures::{StreamExt, stream};
 use histories::Key;
 use parking_lot::Mutex;
 use proto::{
     keys::{KeyMode, physical_ms},
     kvrpcpb::{
-        Action, CheckTxnStatusRequest, CommitRequest, KeyError, LockInfo, Op,
+        Action, ApiVersion, CheckTxnStatusRequest, CommitRequest, KeyError, LockInfo, Op,
         PessimisticRollbackRequest, ResolveLockRequest, ScanLockRequest,
     },
 };

@@ -32,7 +32,7 @@ mod wait_log;
 
 use super::{ChangeFeed, DirectClient};
 use crate::{
-    Cause, ClientError, OpenTransaction, Operation, RawKv, ReplicaReads, Reply, ScriptClient,
+    Cause, ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, ScriptClient,
     TransactionalOptions,
     transactions::{execute, no_answer, not_applied},
 };
@@ -42,7 +42,7 @@ use calls::{Backoff, Session};
 use features::{Features, Pace, SHORT_TTL};
 pub use features::{LATE_BY_MAX, TransactionEffect, TransactionFeatures};
 use futures::future::BoxFuture;
-use histories::{Key, Mode, Seen, Step};
+use histories::{Key, Mode, Operation, Seen, Step};
 use proto::{
     keys::{KeyMode, composed},
     kvrpcpb::KeyError,

@@ -10,12 +10,12 @@ use super::{
     locks::{Resolver, unshared},
     refused,
 };
-use crate::{ApiVersion, ClientError, Operation, RawKv, RequestOutcome};
+use crate::{ClientError, RawKv, RequestOutcome};
 use futures::{FutureExt, future::BoxFuture};
-use histories::{Key, Mode, Step, Transaction};
+use histories::{Key, Mode, Operation, Step, Transaction};
 use proto::{
     keys::{KeyMode, decoded_bound, encoded},
-    kvrpcpb::{ScanLockRequest, ScanLockResponse, ScanRequest, ScanResponse},
+    kvrpcpb::{ApiVersion, ScanLockRequest, ScanLockResponse, ScanRequest, ScanResponse},
 };
 use std::{sync::Arc, time::Duration};
 use transactions::Options;

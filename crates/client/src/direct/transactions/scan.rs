@@ -9,11 +9,11 @@ use super::{
     reads::Snapshot,
     refused,
 };
-use crate::{ApiVersion, ClientError};
+use crate::ClientError;
 use histories::{Key, Scan, Value};
 use proto::{
     keys::{decoded_bound, encoded},
-    kvrpcpb::{KvPair, ScanRequest},
+    kvrpcpb::{ApiVersion, KvPair, ScanRequest},
 };
 use std::collections::BTreeMap;
 use transactions::TransactionOption;

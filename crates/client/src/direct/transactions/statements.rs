@@ -7,12 +7,12 @@ use super::{
     shown,
 };
 use crate::{
-    ApiVersion, Cause, ClientError,
+    Cause, ClientError,
     keyspace::prefixed_step,
     transactions::{appended, seen},
 };
 use histories::{Key, Mode, Seen, Step, Value};
-use proto::keys::KeyMode;
+use proto::{keys::KeyMode, kvrpcpb::ApiVersion};
 use transactions::{Statement, TransactionOption};
 
 impl Open {

@@ -46,7 +46,11 @@ pub(super) struct Subscriptions {
 }
 
 impl Subscriptions {
-    pub(super) fn new(pd: Vec<String>, api_version: client::ApiVersion, stores: Support) -> Self {
+    pub(super) fn new(
+        pd: Vec<String>,
+        api_version: proto::kvrpcpb::ApiVersion,
+        stores: Support,
+    ) -> Self {
         let client =
             DirectClient::new(pd, DirectOptions { api_version, ..DirectOptions::default() });
         let records = Arc::new(Mutex::new(Vec::new()));
@@ -198,8 +202,11 @@ mod tests {
 
     /// Checks a subscription to key a that has delivered nothing, while this key has a version.
     fn check(written: &[u8], records: Vec<Record>) -> (Vec<&'static str>, bool) {
-        let mut own =
-            Subscriptions::new(vec!["pd".into()], client::ApiVersion::V1, Support::default());
+        let mut own = Subscriptions::new(
+            vec!["pd".into()],
+            proto::kvrpcpb::ApiVersion::V1,
+            Support::default(),
+        );
         own.ranges.push((b"a".to_vec(), b"a0".to_vec()));
         *own.records.lock() = records;
         let write = MvccWrite {

@@ -13,12 +13,15 @@ pub(crate) use exits::Exits;
 
 use crate::testbeds::stores::Stores;
 use bytes::Bytes;
-use client::{ApiVersion, PdHttp};
+use client::PdHttp;
 use episodes::{ClusterEvent, Trouble};
 use histories::Key;
 use nemesis::{Cluster as _, awake::Instant};
 use plan::Plan;
-use proto::keys::{KeyMode, physical_ms};
+use proto::{
+    keys::{KeyMode, physical_ms},
+    kvrpcpb::ApiVersion,
+};
 use std::{
     fmt::Display,
     sync::{

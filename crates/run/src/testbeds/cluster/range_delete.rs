@@ -5,7 +5,6 @@ use crate::testbeds::{
     gate::Call,
     stores::{POLL, decoded},
 };
-use client::ApiVersion;
 use episodes::{RangeRequest, Trouble};
 use histories::Key;
 use nemesis::awake::Instant;
@@ -14,7 +13,7 @@ use proto::{
     errorpb,
     keys::decoded_bound,
     kvrpcpb::{
-        DeleteRangeRequest, DeleteRangeResponse, UnsafeDestroyRangeRequest,
+        ApiVersion, DeleteRangeRequest, DeleteRangeResponse, UnsafeDestroyRangeRequest,
         UnsafeDestroyRangeResponse,
     },
 };

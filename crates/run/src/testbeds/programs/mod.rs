@@ -15,9 +15,9 @@ use crate::testbeds::{
 };
 use activity::Activity;
 use client::{ProgramOptions, ScheduledProgram, StartProgram};
-use episodes::{Abilities, Episode, Job, Trouble};
+use episodes::{Abilities, Job, Trouble};
 use nemesis::awake::Instant;
-use plan::Plan;
+use plan::{Plan, episodes::Episode};
 use proxy::{Backend, Proxy};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use targets::{client_process_id, under_test::UnderTest};

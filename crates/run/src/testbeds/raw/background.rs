@@ -5,8 +5,9 @@ use super::{
     link::{DONE_WITHIN, Link},
 };
 use ::client::direct::SafePoint;
-use episodes::raw::{Cf, Flag, Response, Setup, Step, Verb};
+use episodes::raw::Response;
 use nemesis::awake::Instant;
+use plan::episodes::raw::{Cf, Flag, Setup, Step, Verb};
 use prost::Message;
 use proto::debugpb::{BottommostLevelCompaction, Db};
 use proto::read_paths::{Error, wire};

@@ -3,7 +3,8 @@
 use super::client::{Client, Part, STALE, Task};
 use crate::testbeds::stores::region_error;
 use bytes::Bytes;
-use episodes::raw::{Cf, Checksum, Flag, Pairs, Response, Step, Value, Verb};
+use episodes::raw::{Checksum, Pairs, Response, Value};
+use plan::episodes::raw::{Cf, Flag, Step, Verb};
 use prost::Message;
 use proto::read_paths::{Error, wire};
 use proto::{

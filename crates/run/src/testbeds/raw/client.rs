@@ -6,8 +6,9 @@ use super::{
     link::{DONE_WITHIN, Link},
 };
 use crate::testbeds::stores::Route;
-use episodes::raw::{Argument, Call, Flag, Format, Keys, Response, Sequence, Step, Trace, Verb};
+use episodes::raw::{Call, Keys, Response, Trace};
 use parking_lot::Mutex;
+use plan::episodes::raw::{Argument, Flag, Format, Sequence, Step, Verb};
 use proto::keys::{decode_first, decoded_bound, encoded};
 use proto::read_paths::Error;
 use std::{

@@ -4,7 +4,8 @@ use super::{
     calls::{only, served},
     client::{Client, Part, Task},
 };
-use episodes::raw::{Checksum, Flag, Format, Response, Step, Value, Verb};
+use episodes::raw::{Checksum, Response, Value};
+use plan::episodes::raw::{Flag, Format, Step, Verb};
 use prost::Message;
 use proto::kvrpcpb::ApiVersion;
 use proto::read_paths::{Error, wire};

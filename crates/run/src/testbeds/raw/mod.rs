@@ -21,10 +21,14 @@ use crate::testbeds::{
 };
 use episodes::{
     Observer, Totals, Trouble,
-    raw::{self, Bed, Goal, Sequence, Setup, Step, Trace},
+    raw::{self, Bed, Goal, Trace},
 };
 use link::Live;
-use plan::{Plan, kind};
+use plan::{
+    Plan,
+    episodes::raw::{Sequence, Setup, Step},
+    kind,
+};
 use std::{
     sync::Arc,
     time::{Duration, Instant},

@@ -6,8 +6,9 @@ use super::{
     wave::run_own_steps,
 };
 use crate::testbeds::{gate::Call, stores::Route};
-use episodes::raw::{RawFinding, Response, Sequence, Step, Trace, Verb};
+use episodes::raw::{RawFinding, Response, Trace};
 use parking_lot::Mutex;
+use plan::episodes::raw::{Sequence, Step, Verb};
 use prost::Message;
 use proto::read_paths::{Error, wire};
 use proto::{

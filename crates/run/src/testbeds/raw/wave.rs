@@ -8,10 +8,11 @@ use super::{
 use crate::testbeds::cluster::other;
 use episodes::{
     Trouble,
-    raw::{Sequence, Trace, has_lasting_read},
+    raw::{Trace, has_lasting_read},
 };
 use nemesis::Pool;
 use parking_lot::{Condvar, Mutex};
+use plan::episodes::raw::Sequence;
 use proto::read_paths::Error;
 use std::{
     sync::atomic::{AtomicBool, Ordering},

@@ -6,15 +6,19 @@ use crate::testbeds::{
     raw::tests::requests_of,
 };
 use client::{
-    ApiVersion, DirectClient, DirectOptions, DirectTransactions, RawKv, ReadFrom, RequestOutcome,
-    ScriptClient, TransactionalOptions, direct::TransactionFeatures,
+    DirectClient, DirectOptions, DirectTransactions, RawKv, ReadFrom, RequestOutcome, ScriptClient,
+    TransactionalOptions, direct::TransactionFeatures,
 };
 use episodes::{
     Finding, Observer, Trouble,
-    raw::{self, Bed, Format, Goal, Sequence, Trace},
+    raw::{self, Bed, Goal, Trace},
 };
 use histories::{Operation, Transaction};
-use plan::config::{self, OperationName, OperationWeights, WorkloadConfig, WorkloadName};
+use plan::{
+    config::{self, OperationName, OperationWeights, WorkloadConfig, WorkloadName},
+    episodes::raw::{Format, Sequence},
+};
+use proto::kvrpcpb::ApiVersion;
 use std::{
     sync::{Arc, mpsc::channel},
     time::Duration,

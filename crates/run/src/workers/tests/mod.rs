@@ -8,9 +8,11 @@ mod versions;
 
 use super::*;
 use crate::recording::clock::Clock;
-use client::{Answer, Cause, ClientError, Operation, Reply};
+use client::{Cause, ClientError, Reply};
 use futures::future::BoxFuture;
-use histories::{Event, Header, Process, Recorder, RecorderOptions, What, jsonl};
+use histories::{
+    Answer, Event, Header, Operation, Process, Recorder, RecorderOptions, What, jsonl,
+};
 use parking_lot::Mutex;
 use plan::config::{
     ApiVersion, AtomicMode, ClientName, Distribution, WorkloadConfig, WorkloadName,

@@ -1,10 +1,8 @@
 //! A store of versions with snapshot isolation, as a client library of transactions.
 
-use client::{
-    Answer, Cause, ClientError, OpenTransaction, Operation, RawKv, Reply, RequestOutcome,
-};
+use client::{Cause, ClientError, OpenTransaction, RawKv, Reply, RequestOutcome};
 use futures::future::BoxFuture;
-use histories::{Committed, Key, Mode, Seen, Step, Value};
+use histories::{Answer, Committed, Key, Mode, Operation, Seen, Step, Value};
 use parking_lot::Mutex;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 

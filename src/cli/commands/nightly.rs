@@ -1,0 +1,163 @@
+//! The flags of `nightly`.
+
+use crate::{
+    cli::{
+        Command,
+        flags::{target_words::TargetWords, watching},
+        parse_from, parse_ms,
+    },
+    failure::{Exit, Failure, ending},
+};
+use campaigns::{
+    ExitCodes,
+    nightly::{self, ChosenSettings, MergeOptions, NightSettings, NightlyOptions, Span},
+};
+use clap::{Args, Subcommand};
+use histories::Shard;
+use plan::Plan;
+use std::path::PathBuf;
+
+/// The flags of `nightly`.
+#[derive(Debug, Args)]
+#[command(after_long_help = Exit::table(), args_conflicts_with_subcommands = true)]
+pub struct NightlyArgs {
+    /// The subcommand, if it is not a night that is wanted.
+    #[command(subcommand)]
+    pub command: Option<NightlyCommand>,
+    /// File of runs and settings (docs/nightly.md) [default: built-in tests]
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
+    /// Total time limit, including the self-test except with --shard (seconds, or with a unit: 10m,
+    /// 6h) [default: 1h]
+    #[arg(long = "time-limit", alias = "budget", value_name = "TIME", value_parser = parse_ms)]
+    pub budget: Option<u64>,
+    /// Number of clusters that run at once; allow two cores for each [default: 1]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
+    pub jobs: Option<u16>,
+    /// Random seed of the order and of every run [default: random, and printed]
+    #[arg(long)]
+    pub seed: Option<u64>,
+    /// Output directory, with one subdirectory per nightly run; failed plans are kept here and
+    /// retried first
+    #[arg(long, value_name = "DIR", default_value = "nights")]
+    pub out: PathBuf,
+    /// Directory whose coverage.json also records these runs
+    #[arg(long, value_name = "DIR", default_value = "runs")]
+    pub runs_dir: PathBuf,
+    /// Run the I-th of N equal parts of the matrix (docs/many-machines.md)
+    #[arg(long, value_name = "I/N", requires = "seed")]
+    pub shard: Option<Shard>,
+    /// Start a new nightly run instead of resuming an interrupted one
+    #[arg(long)]
+    pub fresh: bool,
+    /// Also print failures as GitHub Actions annotations
+    #[arg(long)]
+    pub github_annotations: bool,
+    /// Known bugs that this build fixes, separated by commas: run their plans first, and fail if one
+    /// appears (docs/track-record.md)
+    #[arg(long, value_name = "BUGS", value_delimiter = ',')]
+    pub fixed: Vec<String>,
+    /// A good build, on which each new failure's reproducer also runs
+    ///
+    /// It is a directory with tikv-server and pd-server, a release (v8.5.7), or a target as in
+    /// --config.
+    #[arg(long, value_name = "TARGET")]
+    pub baseline: Option<String>,
+    /// List the runs that would fit in the time limit, and run nothing
+    #[arg(long)]
+    pub dry_run: bool,
+    /// The cluster under test: --target replaces the targets of --config, other flags add to them
+    #[command(flatten)]
+    pub target: TargetWords,
+}
+
+/// The subcommands of `nightly`.
+#[derive(Debug, Subcommand)]
+pub enum NightlyCommand {
+    /// Merge the shards of `nightly`, `fuzz` or `simulate --runs` into one result
+    Merge(MergeArgs),
+}
+
+/// The flags of `nightly merge`.
+#[derive(Debug, Args)]
+#[command(after_long_help = Exit::table())]
+pub struct MergeArgs {
+    /// Shard directories: a nightly run, the --out of `nightly` (its latest run is used), or the
+    /// --runs-dir of `fuzz` or `simulate`
+    #[arg(required = true, value_name = "DIR")]
+    pub shards: Vec<PathBuf>,
+    /// Output directory; its coverage.json records the merged runs
+    #[arg(long, value_name = "DIR", default_value = "nights")]
+    pub out: PathBuf,
+    /// Also print failures as GitHub Actions annotations
+    #[arg(long)]
+    pub github_annotations: bool,
+}
+
+/// The codes that a night reads from its runs, and writes into its summary.
+const EXIT_CODES: ExitCodes = ExitCodes(|end| Exit::from(end).code());
+
+impl NightlyArgs {
+    /// Runs a night, or merges the shards of one.
+    pub fn run(&self) -> Result<Exit, Failure> {
+        let Some(NightlyCommand::Merge(merge)) = &self.command else {
+            return ending(nightly::run(&self.night()?, &read_test_flags));
+        };
+        let mut options = MergeOptions::new(merge.shards.clone(), merge.out.clone(), EXIT_CODES);
+        options.github_annotations = merge.github_annotations;
+        ending(nightly::merge_shards(&options, &read_test_flags))
+    }
+
+    /// Returns the night with checked settings.
+    fn night(&self) -> Result<NightlyOptions, Failure> {
+        let (out, runs_dir) = (self.out.clone(), self.runs_dir.clone());
+        let ChosenSettings { mut settings, fixed, jobs, triage, baseline, disk_limit } =
+            NightSettings::chosen(self.config.as_deref(), &self.target.0)?;
+        if let Some(ms) = self.budget {
+            settings.budget = Span { ms };
+        }
+        settings.check()?;
+        let mut options = NightlyOptions::new(settings, out, runs_dir, EXIT_CODES);
+        options.fixed = [fixed, self.fixed.clone()].concat();
+        options.fixed.sort();
+        options.fixed.dedup();
+        options.jobs = self.jobs.map(usize::from).or(jobs).unwrap_or(1);
+        options.triage = triage.unwrap_or(true);
+        options.baseline = self.baseline.clone().or(baseline).filter(|it| !it.trim().is_empty());
+        options.disk_limit = disk_limit;
+        options.dry_run = self.dry_run;
+        options.seed = self.seed;
+        options.fresh = self.fresh;
+        options.shard = self.shard.unwrap_or_default();
+        options.github_annotations = self.github_annotations;
+        Ok(options)
+    }
+}
+
+/// Parses the words of a command line that begins with `test`, as a user would type them.
+pub fn read_test_flags(words: &[String]) -> Result<Plan, String> {
+    let program = std::iter::once("jepsen-tikv".to_owned());
+    let parsed = parse_from(program.chain(words.iter().cloned())).map_err(|it| {
+        // The usage of `test` follows the first paragraph.
+        let error = it.sentence.split("\n\n").next().unwrap_or_default();
+        error.lines().map(str::trim).collect::<Vec<_>>().join(" ")
+    })?;
+    let Command::Test(mut args) = parsed.command else {
+        return Err("the matrix produced a command other than test".into());
+    };
+    if args.rotate_keys.is_some() {
+        return Err(
+            "--rotate-keys is not supported in a nightly run: use it with jepsen-tikv test".into(),
+        );
+    }
+    // A cell has no terminal.
+    args.watching.tui = false;
+    let plan = || {
+        watching::check(&args.execution())?;
+        let config = args.config()?;
+        // The cell may not run until hours later.
+        targets::programs::hold(&config)?;
+        args.plan(config)
+    };
+    plan().map_err(|failure| failure.sentence)
+}

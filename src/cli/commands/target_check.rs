@@ -1,0 +1,45 @@
+//! The flags of `target-check`.
+
+use crate::{
+    cli::flags::{shape::ShapeArgs, target::TargetArgs},
+    failure::{Exit, Failure},
+};
+use clap::Args;
+use plan::{Plan, config::Config};
+use std::path::PathBuf;
+
+/// The flags of `target-check`.
+#[derive(Debug, Args)]
+#[command(after_long_help = Exit::table())]
+pub struct TargetCheckArgs {
+    /// The cluster under test
+    #[command(flatten)]
+    pub target: TargetArgs,
+    /// The cluster's shape
+    #[command(flatten)]
+    pub shape: ShapeArgs,
+    /// Directory for runs
+    #[arg(long, value_name = "DIR", default_value = "runs")]
+    pub runs_dir: PathBuf,
+}
+
+impl TargetCheckArgs {
+    /// Returns a checked configuration; of its workload only the prefix matters.
+    pub fn config(&self) -> Result<Config, Failure> {
+        let mut config = Config { name: "target-check".into(), ..self.shape.on(&self.target)? };
+        if config.workload.prefix.is_empty() {
+            config.workload.prefix = "target-check/".into();
+        }
+        self.shape
+            .apply_settings(&self.target, &mut config, |it| Ok(it.check().map(|()| it)?))?;
+        config.check()?;
+        // The check mounts the disks and kills a store without a schedule.
+        let is_tried =
+            |flag: &str| matches!(flag, "disk-faults" | "kill-command" | "start-command");
+        let untested = Plan::draw(config.clone())?.untested();
+        match untested.into_iter().find(|option| !is_tried(&option.flag)) {
+            Some(option) => Err(option.into()),
+            None => Ok(config),
+        }
+    }
+}

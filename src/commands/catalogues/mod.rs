@@ -1,0 +1,4 @@
+//! The commands that list faults and defects.
+
+pub mod defects;
+pub mod nemeses;

@@ -1,0 +1,232 @@
+//! Gathers what a listing adds to a history: the timeline, and the responses that were wrong.
+//!
+//! Nothing here fails a listing. Whatever cannot be found out becomes a gap.
+
+use super::{is_during, objections, row::Note};
+use crate::{
+    cli::ReportArgs,
+    commands::results::{check, named_run},
+};
+use checker::{
+    Collector, History, KeyVerdict, RangeDetail, Validity,
+    trace::{Blame, KeyTrace},
+};
+use explain::timeline::{Recording, Timeline};
+use histories::{Format, Key, Process, ReadError, jsonl::Text};
+use judge::{Verdict, explaining::run_of};
+use std::collections::BTreeMap;
+use text::words::counted;
+
+/// The timeline learns the kind of keys, and regions that no log states, from this many operations.
+const OPERATIONS_MAX: usize = 100_000;
+/// The number of calls on invalid keys that are held in memory.
+const CALLS_MAX: u64 = 4_000_000;
+
+/// The marks of each operation, by the index of its invocation.
+pub(super) type Marks = BTreeMap<u64, Vec<Mark>>;
+
+/// Why a response is wrong.
+pub(super) enum Mark {
+    /// It has a state that the key cannot have had.
+    State { key: Key, found: Option<String>, expected: String, is_certain: bool },
+    /// It missed keys, or its transaction broke a rule or may be the wrong one of an anomaly.
+    Anomaly { text: String, is_certain: bool },
+    /// Not a mark of a wrong response, but its transaction's name in the example.
+    Named(String),
+}
+
+impl Mark {
+    pub fn key(&self) -> Option<&[u8]> {
+        match self {
+            Self::State { key, .. } => Some(key),
+            Self::Anomaly { .. } | Self::Named(_) => None,
+        }
+    }
+
+    pub fn note(&self, names_key: bool) -> Note {
+        let is_doubtful = matches!(
+            self,
+            Self::State { is_certain: false, .. } | Self::Anomaly { is_certain: false, .. }
+        );
+        let kind = match self {
+            Self::Named(_) => "note",
+            _ if is_doubtful => "WRONG?",
+            _ => "WRONG",
+        };
+        Note { kind, text: self.describe(names_key) }
+    }
+
+    fn describe(&self, names_key: bool) -> String {
+        match self {
+            Self::State { key, found: Some(found), expected, .. } if names_key => {
+                format!("{} = {found}, {expected}", Text(key.clone()))
+            }
+            Self::State { expected: text, .. } | Self::Anomaly { text, .. } | Self::Named(text) => {
+                text.clone()
+            }
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Evidence {
+    pub timeline: Timeline,
+    pub marks: Marks,
+    /// What the listing lacks, in sentences.
+    pub gaps: Vec<String>,
+}
+
+impl Evidence {
+    pub fn gather(args: &ReportArgs, key: Option<&Key>) -> Self {
+        let (Ok(path), Some(source)) =
+            (named_run::history(&args.run), check::reopen(&args.run, args.reading))
+        else {
+            let gap = "a pipe is read only once, so wrong responses are not marked, and --key needs a whole key";
+            return Self { gaps: vec![gap.into()], ..Self::default() };
+        };
+        let (run, mut recording) = (run_of(&path), Recording::default());
+        // The listing reports a malformed line when it gets there.
+        let _malformed = source.visit_with_attempts(|event, attempts| {
+            if event.process == Process::Nemesis || recording.operation_count() < OPERATIONS_MAX {
+                recording.observe(event, attempts);
+            }
+            Ok::<(), ReadError>(())
+        });
+        let timeline = recording.finish(run.as_ref());
+        let mut evidence = Self { gaps: timeline.gaps().to_vec(), timeline, marks: Marks::new() };
+
+        let judged = match run.filter(|it| it.history() == path) {
+            Some(run) => report::html::assessed(&run),
+            None => judge::check_history(&path, &args.reading.judging(&args.run)),
+        };
+        let marked = judged.ok().and_then(|it| {
+            evidence.mark_transactions(&it);
+            evidence.mark_examples(&it);
+            evidence.mark_keys(&it, args, key)?;
+            if key.is_none() {
+                evidence.mark_misses(&it);
+            }
+            Some(())
+        });
+        if marked.is_none() {
+            evidence.gaps.push(
+                "wrong responses are not marked, because `check` rejects this history".into(),
+            );
+        }
+        evidence
+    }
+
+    /// Marks the responses that other checks found wrong, and names the example's transactions.
+    fn mark_examples(&mut self, judged: &Verdict) {
+        for it in judged.explained().iter() {
+            for operation in it.marked.iter().map(|it| &it.operation) {
+                // The details are those of the example.
+                let is_example = it.wrong().is_some_and(|it| it.operation == *operation);
+                let detail =
+                    it.details.first().filter(|_| is_example).map(|it| format!(": {}", it.text));
+                let text = it.plain_name.clone() + &detail.unwrap_or_default();
+                self.marks
+                    .entry(*operation)
+                    .or_default()
+                    .push(Mark::Anomaly { text, is_certain: true });
+            }
+            for step in it.example.iter().filter(|_| it.protocol.rule.is_some()) {
+                let mark = Mark::Named(step.text.clone());
+                self.marks.entry(step.operation).or_default().insert(0, mark);
+            }
+        }
+    }
+
+    fn mark_transactions(&mut self, judged: &Verdict) {
+        let Some(verdict) = &judged.checked.transactions else { return };
+        let failures = judged.explained();
+        let wrong = || failures.iter().flat_map(|it| &it.protocol.wrong_transactions);
+        let own = wrong().map(|it| (it.operation, it));
+        for (event, it) in own.chain(wrong().filter_map(|it| Some((it.or?, it)))) {
+            let mark = Mark::Anomaly { text: it.statement.clone(), is_certain: it.or.is_none() };
+            self.marks.entry(event).or_insert(vec![mark]);
+        }
+        if !self.marks.is_empty() {
+            let gap = "transactions are marked only where a broken rule is proven, up to 1,000";
+            return self.gaps.push(gap.into());
+        }
+        for (anomaly, number) in verdict.ranked().into_iter().zip(1..) {
+            let events = &anomaly.counterexample.operations;
+            for (event, place) in events.iter().zip(1..) {
+                let text = format!("T{place} of anomaly {number}: {}", verdict.title(anomaly.kind));
+                let mark = Mark::Anomaly { text, is_certain: events.len() == 1 };
+                self.marks.entry(*event).or_default().push(mark);
+            }
+        }
+        if !self.marks.is_empty() {
+            self.gaps.push("only the transactions in the checker's examples are marked".into());
+        }
+    }
+
+    /// Marks the scans that missed keys, unless the traces have marked each of those misses.
+    fn mark_misses(&mut self, judged: &Verdict) {
+        for scan in &judged.checked.key_counts {
+            let Some(first) = scan.missing.first() else { continue };
+            let marks = self.marks.entry(scan.event).or_default();
+            if (marks.len() as u64) < scan.missing_count() {
+                let keys = counted(scan.missing_count(), "key");
+                let text = format!("missed {keys} that must exist, starting with {first}");
+                marks.insert(0, Mark::Anomaly { text, is_certain: true });
+            }
+        }
+    }
+
+    fn mark_keys(&mut self, judged: &Verdict, args: &ReportArgs, key: Option<&Key>) -> Option<()> {
+        let selected =
+            judged.checked.keys.iter().filter(|it| key.is_none_or(|key| it.key.0 == *key));
+        let mut room = CALLS_MAX;
+        let (traced, others): (Vec<&KeyVerdict>, Vec<_>) =
+            selected.filter(|it| it.validity != Validity::Valid).partition(|it| {
+                let fits = it.validity == Validity::Invalid && it.calls <= room;
+                room -= if fits { it.calls } else { 0 };
+                fits
+            });
+        let has_clock = judged.has_clock();
+        let mut incomplete = others.len();
+        if !traced.is_empty() {
+            let history = read(args, &traced)?;
+            for trace in history.traces(&traced) {
+                incomplete += usize::from(!trace.is_complete);
+                self.mark(&trace, has_clock, |ns| !has_clock || is_during(args, ns));
+            }
+        }
+        if incomplete > 0 {
+            self.gaps.push(format!(
+                "marks may be missing on {incomplete} of the keys, which are undecided or too costly to trace"
+            ));
+        }
+        Some(())
+    }
+
+    fn mark(&mut self, trace: &KeyTrace<'_>, has_clock: bool, is_listed: impl Fn(u64) -> bool) {
+        for access in trace.accesses.iter().filter(|it| it.finish_ns.is_none_or(&is_listed)) {
+            let Some(expected) = objections::against(trace, access, has_clock) else { continue };
+            let (key, found) = (trace.key.to_vec(), access.found.map(|it| trace.name(it)));
+            let is_certain = access.wrong.as_ref().is_some_and(|it| it.blame == Blame::Certain);
+            let mark = Mark::State { key, found, expected, is_certain };
+            self.marks.entry(access.operation).or_default().push(mark);
+        }
+    }
+}
+
+/// Reads the calls on some keys, and keeps nothing else.
+fn read(args: &ReportArgs, keys: &[&KeyVerdict]) -> Option<History> {
+    let source = check::reopen(&args.run, args.reading)?;
+    let detail = if keys.len() == 1 { RangeDetail::Full } else { RangeDetail::Bounded };
+    let mut collector = Collector::of_keys(keys.iter().map(|it| it.key.0.clone()))
+        .with_range_detail(detail)
+        .with_impossible(source.impossible_responses())
+        .lacking_times(source.lacks_times())
+        .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log));
+    let mut is_accepted = true;
+    let visited = source.visit(|event| {
+        is_accepted = is_accepted && collector.observe(event).is_ok();
+        Ok::<(), ReadError>(())
+    });
+    (visited.is_ok() && is_accepted).then(|| collector.finish())
+}

@@ -1,0 +1,8 @@
+//! The commands that run plans, besides `test`, and what they share with it.
+
+pub mod in_pod;
+pub mod internal_client;
+pub mod internal_run;
+pub mod monitor;
+pub mod repeat;
+pub mod run_steps;
