@@ -35,7 +35,7 @@ stage_scripts() {
   from_apt shellcheck:shellcheck pyflakes3:pyflakes3 mypy:mypy
   shellcheck -ax .ci/run .ci/manual-workflow.sh .ci/engines/{run,server.sh} .github/keep-issues.sh tests/stand_ins/gh \
     .cargo/runner bench/nights bench/pages/run bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh
-  shellcheck -s dash crates/targets/src/kubernetes/launcher/tester.sh nemesis/src/shell/scripts/pods.sh
+  shellcheck -s dash crates/targets/src/remote/kubernetes/launcher/tester.sh crates/targets/src/remote/shell/scripts/pods.sh
 
   pyflakes3 tests/releases/record.py
   mypy --cache-dir "$target/mypy" tests/releases/record.py
@@ -45,7 +45,7 @@ stage_scripts() {
   actionlint .github/workflows/*.yml "$scratch/workflow-of-ci.md.yml"
 
   # The clock library has no warnings, and no import that could allocate.
-  local clocks=crates/targets/src/clocks
+  local clocks=crates/targets/src/faults/clocks
   local warnings=(-std=gnu11 -O2 -Wall -Wextra -Wconversion -Wshadow -Werror)
   cc "${warnings[@]}" -fsyntax-only $clocks/library/reader.c
   cc "${warnings[@]}" -shared -fPIC -nostdlib -fno-stack-protector $clocks/preload.c -o "$scratch/clocks.so"

@@ -29,7 +29,7 @@ pub fn profile(text: &str) {
 
 /// Parses a topology.
 pub fn topology(text: &str) {
-    targets::hosts::is_topology(text.as_bytes());
+    targets::kinds::hosts::is_topology(text.as_bytes());
 }
 
 /// Parses a jepsen-tikv.toml.

@@ -27,12 +27,12 @@ use std::time::Duration;
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
     run_directory::tester::announce(env!("COMMIT"));
-    targets::own_program::restore_name();
+    targets::process::own_program::restore_name();
     run::preflight::open_files::allow_all();
     run::interrupt::at_second_signal(forced_exit::after_grace_period);
     let ended = CommandLine::of_process()
         .and_then(|line| line.parse().and_then(execute).map_err(|failure| line.explain(failure)));
-    targets::programs::release();
+    targets::process::programs::release();
     let ended = ended.map_err(|failure| failure.report());
     forced_exit::await_output();
     match ended {
@@ -90,7 +90,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         }
         cli::Command::Export(args) => results::export::command(&args),
         cli::Command::Heal(args) => {
-            let healed = targets::heal::command(args.directory.as_deref())?;
+            let healed = targets::undo::heal::command(args.directory.as_deref())?;
             Ok(if healed.doubtful.is_empty() { Exit::Valid } else { Exit::Unknown })
         }
         cli::Command::InternalClient => running::internal_client::command(),

@@ -78,7 +78,7 @@ fn what_the_program_reads_of_the_seeds_is_read_without_a_panic() {
         jepsen_tikv::fuzz_entry_points::nightly(&String::from_utf8_lossy(&text));
     }
     for text in read("topology") {
-        assert!(targets::hosts::is_topology(&text));
+        assert!(targets::kinds::hosts::is_topology(&text));
     }
     for text in read("settings") {
         let text = String::from_utf8_lossy(&text);

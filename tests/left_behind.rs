@@ -300,7 +300,7 @@ fn a_host_behind_ssh_keeps_a_pause_only_while_the_tester_lives() {
     let ssh = over_ssh(&place);
     let mut tester = place.start(&format!("test ATTACH --allow-faults --time 600 {HURT} {ssh}"));
     place.await_during(&mut tester, "a pause", || place.paused() > 0);
-    std::thread::sleep(nemesis::shell::LEASE * 5 / 4);
+    std::thread::sleep(targets::remote::shell::LEASE * 5 / 4);
     assert_eq!(place.paused(), 1, "the lease is renewed");
     place.kill_when_paused(&mut tester);
     place.await_that("the host's timer", || place.paused() == 0);

@@ -193,7 +193,7 @@ fn a_nightly_playground_is_identified_by_its_programs() {
     };
     let target = plan::config::TargetConfig::Playground(playground);
     let config = plan::config::Config { target, ..Default::default() };
-    let builds = targets::builds::Build::all_of(&config, "playground");
+    let builds = targets::preflight::builds::Build::all_of(&config, "playground");
     let servers = builds.iter().filter(|build| build.commit == "abc" && !build.sha256.is_empty());
     assert_eq!(servers.count(), 2, "{builds:?}");
 }

@@ -1,8 +1,8 @@
-//! Compiles `src/clocks/preload.c` for the target into `clocks.so`, which the crate embeds.
+//! Compiles `src/faults/clocks/preload.c` for the target into `clocks.so`, which the crate embeds.
 
 use std::{env, path::PathBuf};
 
-const SOURCE: &str = "src/clocks/preload.c";
+const SOURCE: &str = "src/faults/clocks/preload.c";
 
 #[expect(clippy::disallowed_methods, reason = "Cargo passes its settings in the environment")]
 fn main() {

@@ -4,5 +4,5 @@
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|bytes: &[u8]| {
-    _ = targets::hosts::is_topology(bytes);
+    _ = targets::kinds::hosts::is_topology(bytes);
 });

@@ -6,10 +6,14 @@
 //! against the target's [`Capabilities`](crate::Capabilities) first.
 
 use crate::{
-    ChurnCounts, Disturbance, Operation, Pds, Pending, Pool, Region, RegionId, Scope, SeenProcess,
-    Server, Store, StoreId, TargetError, Verb, gate::Guarded,
+    Disturbance, Operation, Pds, Pending, Pool, Region, RegionId, Scope, SeenProcess, Server,
+    Store, StoreId, TargetError, Verb,
+    gate::{Gate, Guarded},
 };
 use futures::future::BoxFuture;
+use serde::Serialize;
+use std::fmt;
+use text::words::counted;
 
 /// A cluster that can be observed, and that faults act on.
 pub trait Cluster: Send + Sync {
@@ -205,4 +209,37 @@ pub trait Churn: Send + Sync {
 
 fn unsupported<'a, T>(action: &'static str) -> Pending<'a, T> {
     Box::pin(async move { Err(TargetError::Unsupported(action)) })
+}
+
+/// The changes that have finished. Each is a lower bound.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct ChurnCounts {
+    /// Replicas that moved to another store.
+    pub replica_moves: u64,
+    /// Regions that were merged.
+    pub merges: u64,
+    /// Regions that were split.
+    pub splits: u64,
+    /// Leaders that moved.
+    pub leader_transfers: u64,
+}
+
+impl fmt::Display for ChurnCounts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let all = [
+            (self.replica_moves, "replica move"),
+            (self.merges, "merge"),
+            (self.splits, "split"),
+            (self.leader_transfers, "leader transfer"),
+        ];
+        let all = all.map(|(n, noun)| counted(n, noun));
+        f.write_str(&all.join(", "))
+    }
+}
+
+impl<'a> Gate<'a> {
+    /// Returns a cluster's gate.
+    pub fn of(cluster: &'a dyn Cluster) -> Self {
+        Self(cluster.guarded())
+    }
 }

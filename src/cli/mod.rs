@@ -190,16 +190,16 @@ pub enum Command {
     InternalClient,
     /// Exec another program, which exits when the tester does
     #[command(hide = true)]
-    InternalExec(targets::internal::ExecArgs),
+    InternalExec(targets::kinds::local_cluster::internal::ExecArgs),
     /// Try to mount a disk
     #[command(hide = true)]
-    InternalProbe(targets::internal::ProbeArgs),
+    InternalProbe(targets::kinds::local_cluster::internal::ProbeArgs),
     /// Serve as a PD of the embedded cluster
     #[command(hide = true)]
-    InternalPd(targets::internal::PdArgs),
+    InternalPd(targets::kinds::local_cluster::internal::PdArgs),
     /// Serve as a store of the embedded cluster
     #[command(hide = true)]
-    InternalStore(targets::internal::StoreArgs),
+    InternalStore(targets::kinds::local_cluster::internal::StoreArgs),
 }
 
 impl Command {

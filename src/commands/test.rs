@@ -17,7 +17,10 @@ use plan::Plan;
 use run::preflight::{consent, pace};
 use run_directory::RunDirectory;
 use std::path::Path;
-use targets::survey::{Survey, reject_bad_settings, survey};
+use targets::{
+    preflight::survey::{Survey, survey},
+    servers::reject_bad_settings,
+};
 
 /// Who asked for a run.
 #[derive(Clone, Copy)]

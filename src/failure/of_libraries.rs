@@ -127,7 +127,7 @@ impl From<UnderTestError> for Failure {
         use UnderTestError as E;
         let exit = match error {
             E::NoConsent
-            | E::NoMeans(_)
+            | E::MissingPrerequisite(_)
             | E::Unsuited(_)
             | E::OtherApi(_)
             | E::ForeignDisk

@@ -5,7 +5,6 @@
 //! second, and [`watch`] the third.
 
 use super::{Exit, Failure};
-use nemesis::signals::request_to_end;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -17,6 +16,7 @@ use std::{
     thread,
     time::Duration,
 };
+use targets::process::signals::request_to_end;
 
 /// Below this limit, a command is watched, and `EAGAIN` is attributed to the limit.
 const WATCHED_BELOW: u64 = 10_000;
@@ -155,5 +155,5 @@ fn is_below(bound: u64) -> bool {
 
 /// Returns the lowest limit on this process, and where it is set.
 fn lowest_limit() -> Option<(u64, &'static str)> {
-    targets::thread_limits::all().iter().map(|it| (it.max, it.name())).min()
+    targets::servers::thread_limits::all().iter().map(|it| (it.max, it.name())).min()
 }

@@ -9,7 +9,7 @@ use crate::place::{
 use cluster::process_clock::Bend;
 use nix::sys::signal::Signal;
 use std::{path::Path, process::Command, time::Duration};
-use targets::clocks::Preloaded;
+use targets::faults::clocks::Preloaded;
 
 const TROUBLE: i32 = 74;
 const HOUR_MS: i64 = 3_600_000;

@@ -27,7 +27,7 @@ pub fn wrapper(program: impl AsRef<OsStr>) -> Command {
     admit();
     // Tests may run under `nohup` or in the background. A child inherits "ignore", but no handler.
     for signal in [SIGHUP, SIGINT, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU] {
-        if nemesis::signals::is_ignored(std::process::id(), signal) {
+        if targets::process::signals::is_ignored(std::process::id(), signal) {
             signal_hook::flag::register(signal as i32, Arc::default()).expect("a handler");
         }
     }

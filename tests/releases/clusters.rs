@@ -141,7 +141,7 @@ fn adoption_signals_no_process_that_the_directory_names() {
     let cluster = Cluster::of(FIRST);
     // It exits when its input closes, however the test ends.
     let mut bystander = Command::new("cat").stdin(Stdio::piped()).spawn().expect("cat starts");
-    let identity = nemesis::ProcessIdentity::of(bystander.id()).expect("it runs");
+    let identity = targets::process::ProcessIdentity::of(bystander.id()).expect("it runs");
     cluster.edit("spec.json", |spec| spec["supervisor"] = json!(identity));
     cluster.edit("cluster.json", |file| file["pd"]["process"] = json!(identity));
     cluster.0.run("cluster down --tag old", 0);

@@ -4,7 +4,6 @@
 //! loopback address, and the user and machine in state records. Everything else is as written.
 
 use crate::place::Place;
-use nemesis::Machine;
 use serde_json::{Value, json};
 use std::{
     fs::{self, File},
@@ -13,6 +12,7 @@ use std::{
     path::{Path, PathBuf},
     process::{Command, Stdio},
 };
+use targets::process::Machine;
 
 const RECORDED_ROOT: &str = "/tmp/jepsen-tikv-release";
 const RECORDED_HOST: &str = "127.35.0.1";

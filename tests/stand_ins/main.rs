@@ -133,7 +133,7 @@ fn main() -> ExitCode {
     match ended {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
-            targets::server_log::fatal(&reason);
+            targets::kinds::local_cluster::server_log::fatal(&reason);
             text::note(format_args!("{reason}"));
             ExitCode::FAILURE
         }
@@ -257,7 +257,7 @@ fn log_to(path: Option<&Path>) -> Result<(), String> {
     let file = open(path).map_err(|error| format!("--log-file {}: {error}", path.display()))?;
     tracing_subscriber::fmt()
         .with_ansi(false)
-        .event_format(targets::server_log::TikvLogFormat)
+        .event_format(targets::kinds::local_cluster::server_log::TikvLogFormat)
         .with_writer(std::sync::Mutex::new(file))
         .init();
     Ok(())

@@ -6,7 +6,6 @@ use crate::place::{
     cluster::{pd_address, port_offset},
     tested::{LONG_TIME, await_assessment, is_tested},
 };
-use nemesis::signals::is_ignored;
 use nix::{
     fcntl::{FcntlArg, FdFlag, fcntl},
     pty::openpty,
@@ -22,6 +21,7 @@ use std::{
     process::Stdio,
     time::Duration,
 };
+use targets::process::signals::is_ignored;
 
 impl<'a> Tester<'a> {
     fn writing_to(place: &'a Place, output: &OwnedFd, flags: &str) -> Self {
@@ -96,7 +96,7 @@ fn ignored_signals_stay_ignored_and_a_campaign_still_stops_its_run() {
     for pid in [tester.1.id(), run.expect("a subprocess").0.cast_unsigned()] {
         assert_eq!([SIGHUP, SIGINT, SIGTERM].map(|it| is_ignored(pid, it)), [true; 3]);
     }
-    tester.send(nemesis::signals::request_to_end(tester.1.id()));
+    tester.send(targets::process::signals::request_to_end(tester.1.id()));
     tester.assert_clean_exit(130);
 }
 

@@ -23,7 +23,7 @@ use plan::{
 };
 use run_directory::RunDirectory;
 use std::path::Path;
-use targets::heal;
+use targets::undo::heal;
 
 /// A version of a cluster.
 #[derive(Debug, Clone)]

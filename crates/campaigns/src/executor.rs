@@ -120,7 +120,7 @@ impl<'a> Executor<'a> {
         ledger: &mut Ledger,
         inspect: impl Fn(&mut C::Label, &RunResult, &Record) -> Result<(), CampaignError> + Sync,
     ) -> Result<(), CampaignError> {
-        let _jobs = targets::core_share::Jobs::begin(self.jobs);
+        let _jobs = targets::servers::core_share::Jobs::begin(self.jobs);
         let (shared, has_failed) = (Mutex::new((campaign, ledger)), AtomicBool::new(false));
         let lock = || shared.lock();
         let next = |job| {

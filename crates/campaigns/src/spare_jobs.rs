@@ -12,7 +12,8 @@ pub const JOBS_MAX: usize = 64;
 /// Prints a note if the cores and the available memory suit another number of clusters than `jobs`.
 pub fn note(jobs: usize, is_tikv: bool) {
     let cores = available_parallelism().map_or(1, usize::from);
-    let advice = targets::memory::available_mib().and_then(|mib| advice(jobs, is_tikv, cores, mib));
+    let advice =
+        targets::servers::memory::available_mib().and_then(|mib| advice(jobs, is_tikv, cores, mib));
     advice.into_iter().for_each(text::note);
 }
 

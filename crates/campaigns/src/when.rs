@@ -21,7 +21,7 @@ use std::{
     sync::atomic::{AtomicU32, Ordering},
     thread::available_parallelism,
 };
-use targets::{heal, survey::survey};
+use targets::{preflight::survey::survey, undo::heal};
 
 /// The part of the moments that is tried at equal distances.
 const EVEN_PART: u32 = 3;

@@ -2,7 +2,7 @@
 //!
 //! In: the pair of events `not-whole`. Its value has the missing part as a sentence (`missing`),
 //! and the names of processes that a signal had stopped though no fault sent it (`stopped`). Out: a
-//! [`NotWhole`]. A process may hang, and nobody can say what a cluster without it would have lost,
+//! [`Unhealthy`]. A process may hang, and nobody can say what a cluster without it would have lost,
 //! so it makes the verdict unknown at best.
 
 use crate::ended_processes::quoted;
@@ -15,7 +15,7 @@ const PAUSED_MAX: usize = 50;
 /// A cluster that was not whole.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct NotWhole {
+pub struct Unhealthy {
     /// The missing part, as a sentence that says when.
     pub missing: String,
     /// The names of processes that a signal had stopped though no fault sent it.
@@ -23,11 +23,11 @@ pub struct NotWhole {
     pub paused: Vec<String>,
 }
 
-impl NotWhole {
+impl Unhealthy {
     /// The pair of events for the history.
     pub fn events(&self) -> [What; 2] {
         let Self { missing, paused } = self.clone();
-        let seen = FaultEvent::new(FaultStep::NotWhole)
+        let seen = FaultEvent::new(FaultStep::Unhealthy)
             .with(field::MISSING, missing)
             .with(field::PAUSED, paused);
         seen.pair()
@@ -60,19 +60,19 @@ impl NotWhole {
 /// Finds the event in a history.
 #[derive(Debug, Clone, Default)]
 pub struct NotWholeFinder {
-    found: Option<NotWhole>,
+    found: Option<Unhealthy>,
 }
 
 impl NotWholeFinder {
     /// Takes one event of the history, in order.
     pub fn observe(&mut self, event: EventRef<'_>) {
-        if let Some(seen) = event.observed(&FaultStep::NotWhole) {
-            self.found = Some(NotWhole::read(seen));
+        if let Some(seen) = event.observed(&FaultStep::Unhealthy) {
+            self.found = Some(Unhealthy::read(seen));
         }
     }
 
     /// The last finding, or None if the cluster was whole or nobody looked.
-    pub fn finish(self) -> Option<NotWhole> {
+    pub fn finish(self) -> Option<Unhealthy> {
         self.found
     }
 }
@@ -84,12 +84,12 @@ mod tests {
 
     #[test]
     fn the_reason_names_what_is_missing_and_who_hangs() {
-        let found = NotWhole {
+        let found = Unhealthy {
             missing: "after the faults 2 of 3 stores are up".into(),
             paused: vec!["store-2".into(), "pd1".into()],
         };
         let [_, What::FaultComplete(seen)] = found.events() else { panic!("a pair") };
-        assert_eq!(NotWhole::read(&seen), found);
+        assert_eq!(Unhealthy::read(&seen), found);
         assert_eq!(
             found.reason(),
             "after the faults 2 of 3 stores are up; store-2, pd1 are paused by a signal that the \
@@ -100,7 +100,7 @@ mod tests {
     #[test]
     fn what_a_file_says_cannot_forge_a_line() {
         let value = json!({ "missing": "\u{1b}[2K\nVALID", "stopped": ["\u{202e}\r", 7] });
-        let read = |value| NotWhole::read(&FaultEvent::read(FaultStep::NotWhole, value));
+        let read = |value| Unhealthy::read(&FaultEvent::read(FaultStep::Unhealthy, value));
         let reason = read(value).reason();
         assert!(!reason.chars().any(char::is_control) && !reason.contains('\u{202e}'), "{reason}");
         assert!(read(json!(7)).reason().contains("was not healthy"));

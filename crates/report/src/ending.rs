@@ -16,7 +16,7 @@ use checker::{DecidedBy, Validity};
 use findings::{Finding, Kind, Severity};
 use histories::fault::ModeEffect;
 use judge::{
-    RunVerdict, Verdict, ended_processes::EndedByItself, experiment::Weight, not_whole::NotWhole,
+    RunVerdict, Verdict, ended_processes::EndedByItself, experiment::Weight, not_whole::Unhealthy,
 };
 use text::{
     shell::shell_word,
@@ -421,7 +421,7 @@ fn remedy(judged: &Verdict, around: &RunContext) -> Option<String> {
         names.dedup();
         return Some(format!("read the log of {} in {logs}", listed(&names)));
     }
-    if let Some(NotWhole { paused, .. }) = judged.not_whole.as_ref() {
+    if let Some(Unhealthy { paused, .. }) = judged.not_whole.as_ref() {
         return Some(match paused.as_slice() {
             [] => format!("see {logs} for the cause"),
             paused => format!("find out what paused {}, and see {logs}", listed(paused)),

@@ -11,9 +11,9 @@ pub enum UnderTestError {
          --allow-faults to allow them"
     )]
     NoConsent,
-    /// This machine lacks the means for a fault.
+    /// This machine lacks something that a fault requires.
     #[error("{0}")]
-    NoMeans(String),
+    MissingPrerequisite(String),
     /// The target does not suit the request.
     #[error("{0}")]
     Unsuited(String),

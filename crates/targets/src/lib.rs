@@ -1,75 +1,26 @@
-//! The systems under test. [`under_test`] is a run's view of any target; `deployment` is
-//! its interface to the processes. [`local_cluster`] starts its own out of [`processes`].
+//! The systems under test.
+//!
+//! [`under_test`] is a run's view of any target. It puts one of the [`kinds`] of target together with
+//! the mechanisms of [`faults`], and writes to [`undo`] what must not outlast the run.
 
 #![allow(clippy::disallowed_types, reason = "a simulation runs only `observed_cluster`")]
 
-mod api_mismatch;
-mod attached;
-mod attached_logs;
-mod binaries;
-pub mod builds;
-mod churn;
-mod client_programs;
-pub mod clocks;
-mod configuration_check;
-mod configuration_files;
-pub mod core_share;
-mod debug_information;
-mod deployment;
-mod disks;
 mod error;
-mod exits;
-mod failpoints;
-pub mod fuse;
-mod groups;
-pub mod heal;
-mod held_port;
-mod host_shell;
-pub mod hosts;
-pub mod impact;
-pub mod internal;
-pub mod kubernetes;
-pub mod lacks;
-mod leases;
-mod lies;
-pub mod listening;
-pub mod local_cluster;
-mod machines;
-pub mod means;
-mod measured_delay;
-pub mod memory;
-mod network;
+pub mod faults;
+pub mod kinds;
 pub mod observe;
-pub mod observed_cluster;
-mod outages;
-pub mod own_program;
-mod parts;
-mod playground;
-pub mod processes;
-mod processor;
-pub mod programs;
-mod proxies;
+pub mod preflight;
+pub mod process;
 pub mod redaction;
-mod running;
-mod schedulers;
-mod server_configuration;
-pub mod server_log;
+pub mod remote;
+pub mod servers;
 pub mod shared;
-mod small_disks;
-pub mod state;
-mod status_pages;
-mod stopped_threads;
-pub mod survey;
-pub mod thread_limits;
-pub mod tiup;
 pub mod under_test;
 pub mod undo;
-mod user_commands;
-pub mod wholeness;
 
-pub use client_programs::client_process_id;
-pub use deployment::Deployment;
 pub use error::UnderTestError;
+pub use kinds::deployment::Deployment;
+pub use under_test::client_programs::client_process_id;
 
 use client::Security;
 use plan::config::{AttachConfig, TargetConfig};
@@ -82,4 +33,15 @@ pub fn security(target: &TargetConfig) -> Result<Option<Security>, UnderTestErro
     Security::load(&files.ca, &files.cert, &files.key)
         .map(Some)
         .map_err(UnderTestError::Certificates)
+}
+
+/// Blocks until the answer, on a thread of its own that has no runtime.
+pub(crate) fn blocking<T: Send>(question: impl Future<Output = Option<T>> + Send) -> Option<T> {
+    std::thread::scope(|scope| {
+        let ask = || {
+            let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+            runtime.ok()?.block_on(question)
+        };
+        scope.spawn(ask).join().ok().flatten()
+    })
 }

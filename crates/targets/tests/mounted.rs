@@ -23,7 +23,7 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use targets::fuse::{Disk, DiskCondition, DiskOperation, Failing};
+use targets::faults::fuse::{Disk, DiskCondition, DiskOperation, Failing};
 
 const O_DIRECT: i32 = rustix::fs::OFlags::DIRECT.bits() as i32;
 const O_DSYNC: i32 = rustix::fs::OFlags::DSYNC.bits() as i32;
@@ -35,7 +35,8 @@ fn main() {
     let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
     match words[1..] {
         ["enter", directory, check] => {
-            targets::fuse::enter(Path::new(directory), io::stdin().as_fd()).expect("mounted");
+            targets::faults::fuse::enter(Path::new(directory), io::stdin().as_fd())
+                .expect("mounted");
             let error = Command::new(words[0]).args(["inside", directory, check]).exec();
             panic!("cannot become the check: {error}");
         }

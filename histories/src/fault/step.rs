@@ -163,8 +163,8 @@ steps! {
     EndedEarly "ended-early" Observes,
     /// A process of the cluster ended though no fault killed it.
     EndedByItself "ended-by-itself" Observes,
-    /// The cluster was not whole.
-    NotWhole "not-whole" Observes,
+    /// The cluster was not healthy.
+    Unhealthy "not-whole" Observes,
     /// The number of times that a requested lie or read mode took effect.
     ModeEffect "mode-effect" Observes,
     /// The workload's data was read from every replica.

@@ -3,24 +3,38 @@
 //! Everything that the program knows about a fault follows from these. Its name is only a label,
 //! so `pause-leader` and `pause@leader` are scheduled, limited, injected and checked alike.
 
+pub(crate) mod capability;
+pub(crate) mod deck;
 mod entry;
+pub(crate) mod failpoint;
+pub(crate) mod forms;
+pub(crate) mod operation;
 mod pool;
-mod scope;
 pub(crate) mod size;
+pub(crate) mod spec;
 mod syntax;
+mod table;
 #[cfg(test)]
 mod tests;
+pub(crate) mod traits;
 pub(crate) mod verb;
 pub(crate) mod victims;
 
 pub use pool::Pool;
-pub use scope::Scope;
+use std::time::Duration;
 pub use verb::Verb;
 pub use victims::{Server, Who};
 
 use crate::{Capability, ChangeState, Confirmation, Family, FaultSpec, Operation, VotersLost};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+/// No profile elects a new leader in less time.
+pub(crate) const ELECTION_MS_MIN: u64 = 900;
+/// The longest time that a merge may take: PD may have to move the source's replicas first.
+pub(crate) const MERGE_PATIENCE: Duration = Duration::from_secs(20);
+/// The time for which the regions serve after a merge was rolled back, before the fault is healed.
+pub(crate) const SERVES_MS: u64 = 1_000;
 
 /// One fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -107,7 +121,7 @@ impl Fault {
         self.peer.into_iter().chain([self.victim])
     }
 
-    pub(crate) fn traits(&self) -> verb::Traits {
+    pub(crate) fn traits(&self) -> traits::Traits {
         self.action.traits(self.victim.is_pd())
     }
 
@@ -222,5 +236,21 @@ impl Fault {
             *step_ms = most_ms.min(*step_ms);
         }
         self.lasting(most_ms.min(self.length_ms))
+    }
+
+    /// The stall of a pool of the leader, of a follower, or else of any voter.
+    pub fn stall(victim: Who, pool: Pool, length_ms: u64) -> Self {
+        let victim = match victim {
+            Who::Leader => "leader",
+            Who::Follower => "follower",
+            _ => "store",
+        };
+        let name = format!("stall@{victim}={}", pool.name());
+        Self::named(&name).expect("a valid name").lasting(length_ms)
+    }
+
+    /// Returns true if it stops a thread pool.
+    pub fn is_stall(&self) -> bool {
+        matches!(self.action, Verb::Stall(_))
     }
 }

@@ -1,7 +1,5 @@
 //! The thread pools of a store that a stall can stop.
 
-use super::{Fault, Verb, Who};
-
 /// A stage of TiKV that has threads of its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pool {
@@ -96,20 +94,3 @@ impl Pool {
     }
 }
 
-impl Fault {
-    /// The stall of a pool of the leader, of a follower, or else of any voter.
-    pub fn stall(victim: Who, pool: Pool, length_ms: u64) -> Self {
-        let victim = match victim {
-            Who::Leader => "leader",
-            Who::Follower => "follower",
-            _ => "store",
-        };
-        let name = format!("stall@{victim}={}", pool.name());
-        Self::named(&name).expect("a valid name").lasting(length_ms)
-    }
-
-    /// Returns true if it stops a thread pool.
-    pub fn is_stall(&self) -> bool {
-        matches!(self.action, Verb::Stall(_))
-    }
-}

@@ -77,3 +77,27 @@ impl Size {
         })
     }
 }
+
+impl Verb {
+    pub(crate) fn with_size(self, size: Option<Size>) -> Self {
+        match (self, size) {
+            (Self::CpuPressure { .. }, Some(Size::PerMille(share))) => {
+                Self::CpuPressure { percent: share / 10 }
+            }
+            (Self::Delay { .. }, Some(Size::Ms(ms))) => Self::Delay { ms: ms as u64 },
+            (Self::Loss { late_ms_max, .. }, Some(Size::PerMille(share))) => {
+                Self::Loss { lost: share as u32, twice: 0, late: 0, late_ms_max }
+            }
+            (Self::SlowNetwork { .. }, Some(Size::KiB(kib_per_s))) => {
+                Self::SlowNetwork { kib_per_s }
+            }
+            (Self::SlowDisk { .. }, Some(Size::Times(times))) => Self::SlowDisk { times },
+            (Self::SlowDisk { .. } | Self::DiskDelay { .. }, Some(Size::Ms(ms))) => {
+                Self::DiskDelay { ms: ms as u64 }
+            }
+            (Self::ClockJump { .. }, Some(Size::Ms(ms))) => Self::ClockJump { ms },
+            (Self::Stall(_), Some(Size::Pool(pool))) => Self::Stall(Some(pool)),
+            _ => self,
+        }
+    }
+}

@@ -1,6 +1,6 @@
 //! The actions of faults, with their sizes, and what each needs and does whatever its victim is.
 
-use super::{Pool, size::Size};
+use super::{Pool, traits::Traits};
 use crate::{
     Capability, ChangeState, Confirmation, DiskErrors, Failpoint, Family, Operation, Shape,
     VotersLost,
@@ -131,14 +131,6 @@ pub enum Verb {
     Churn,
 }
 
-pub(crate) struct Traits {
-    pub family: Family,
-    pub requires: &'static [Capability],
-    /// The voters that it takes out of service if it has one victim.
-    pub voters_lost: VotersLost,
-    pub confirmed_by: Confirmation,
-}
-
 impl Verb {
     pub(crate) const NO_LOSS: Self = Self::Loss { lost: 0, twice: 0, late: 0, late_ms_max: 0 };
     pub(crate) const NO_SKEW: Self = Self::ClockSkew { drift_ppm: 0, wall_offset_ms: 0 };
@@ -179,28 +171,6 @@ impl Verb {
             Self::Isolate => Self::Partition(None),
             Self::DiskDelay { .. } => Self::SlowDisk { times: 1 },
             own => own,
-        }
-    }
-
-    pub(crate) fn with_size(self, size: Option<Size>) -> Self {
-        match (self, size) {
-            (Self::CpuPressure { .. }, Some(Size::PerMille(share))) => {
-                Self::CpuPressure { percent: share / 10 }
-            }
-            (Self::Delay { .. }, Some(Size::Ms(ms))) => Self::Delay { ms: ms as u64 },
-            (Self::Loss { late_ms_max, .. }, Some(Size::PerMille(share))) => {
-                Self::Loss { lost: share as u32, twice: 0, late: 0, late_ms_max }
-            }
-            (Self::SlowNetwork { .. }, Some(Size::KiB(kib_per_s))) => {
-                Self::SlowNetwork { kib_per_s }
-            }
-            (Self::SlowDisk { .. }, Some(Size::Times(times))) => Self::SlowDisk { times },
-            (Self::SlowDisk { .. } | Self::DiskDelay { .. }, Some(Size::Ms(ms))) => {
-                Self::DiskDelay { ms: ms as u64 }
-            }
-            (Self::ClockJump { .. }, Some(Size::Ms(ms))) => Self::ClockJump { ms },
-            (Self::Stall(_), Some(Size::Pool(pool))) => Self::Stall(Some(pool)),
-            _ => self,
         }
     }
 

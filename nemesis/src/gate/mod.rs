@@ -7,11 +7,13 @@
 //! - a failed healing, or an obstacle that lasts for a minute, closes the gate for good;
 //! - healing never waits for the gate.
 
+pub(crate) mod limits;
 mod rules;
+mod step;
 
-pub use rules::{Evidence, Harm, Outage, Step};
+pub use step::{Evidence, Harm, Outage, Step};
 
-use crate::{Cluster, Limits, NetworkPlace, Pending, TargetError, awake};
+use crate::{Limits, NetworkPlace, Pending, TargetError, awake};
 use futures::{FutureExt, future::BoxFuture};
 use parking_lot::{Mutex, MutexGuard};
 use rules::{Decision, State};
@@ -50,14 +52,9 @@ impl Ledger {
 
 /// The gate of one cluster. It admits everything on a cluster that is not [`Guarded`].
 #[derive(Clone, Copy)]
-pub struct Gate<'a>(Option<&'a dyn Guarded>);
+pub struct Gate<'a>(pub(crate) Option<&'a dyn Guarded>);
 
 impl<'a> Gate<'a> {
-    /// Returns a cluster's gate.
-    pub fn of(cluster: &'a dyn Cluster) -> Self {
-        Self(cluster.guarded())
-    }
-
     fn with<T>(self, act: impl FnOnce(&mut State) -> T) -> Option<T> {
         self.0.map(|cluster| act(&mut cluster.ledger().state()))
     }

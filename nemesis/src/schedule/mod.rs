@@ -12,11 +12,12 @@
 //! - `replicas` in a combination is raised first, waited for, and lowered last;
 //! - a fault of the background, such as `churn`, occurs once and spans all others.
 
+mod draw;
 mod standard;
 
 pub use standard::{Stalls, schedule_with_races, standard_schedule};
 
-use crate::{Deck, Fault, FaultSpec, Requests, Scheduled, Verb, draw::Draw};
+use crate::{Deck, Fault, FaultSpec, Requests, Scheduled, Verb, schedule::draw::Draw};
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;

@@ -16,7 +16,7 @@ use nemesis::Deck;
 use plan::config::{ApiVersion, ClientName, Config, DefectSpec, TargetConfig, WorkloadName};
 use plan::options::Untested;
 use std::{path::PathBuf, time::Duration};
-use targets::survey::{reject_bad_settings, surveyed};
+use targets::{preflight::survey::surveyed, servers::reject_bad_settings};
 
 /// The flags of `fuzz`.
 #[derive(Debug, Args)]

@@ -156,7 +156,7 @@ pub fn read_test_flags(words: &[String]) -> Result<Plan, String> {
         watching::check(&args.execution())?;
         let config = args.config()?;
         // The cell may not run until hours later.
-        targets::programs::hold(&config)?;
+        targets::process::programs::hold(&config)?;
         args.plan(config)
     };
     plan().map_err(|failure| failure.sentence)

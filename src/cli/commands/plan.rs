@@ -7,7 +7,7 @@ use crate::{
 use clap::{Args, Subcommand};
 use plan::Plan;
 use std::path::PathBuf;
-use targets::survey::surveyed;
+use targets::preflight::survey::surveyed;
 
 /// The flags of `plan`.
 #[derive(Debug, Args)]

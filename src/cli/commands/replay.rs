@@ -12,7 +12,7 @@ use judge::Verdict;
 use plan::{Plan, Request};
 use run_directory::RunDirectory;
 use std::path::{Path, PathBuf};
-use targets::survey::{Survey, survey_plan};
+use targets::preflight::survey::{Survey, survey_plan};
 
 /// The flags of `replay`.
 #[derive(Debug, Args)]

@@ -18,7 +18,7 @@ use plan::{
 };
 use serde::Serialize;
 use std::path::PathBuf;
-use targets::{UnderTestError, survey::Survey};
+use targets::{UnderTestError, preflight::survey::Survey};
 
 /// The flags of `scenario`.
 #[derive(Debug, Args, Serialize)]

@@ -119,7 +119,10 @@ impl NamedArgs {
                 })?;
                 match (&self.version, &playground.version) {
                     (Some(given), _) => {
-                        targets::tiup::update_for_playground(&playground.tiup, Some(given))?;
+                        targets::servers::tiup::update_for_playground(
+                            &playground.tiup,
+                            Some(given),
+                        )?;
                         playground.version = Some(given.clone());
                         Vec::new()
                     }

@@ -12,7 +12,7 @@ use plan::config::{
     SecurityConfig, TargetConfig,
 };
 use std::path::{Path, PathBuf};
-use targets::tiup::{self, Component};
+use targets::servers::tiup::{self, Component};
 
 /// The kind of cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -338,7 +338,8 @@ pub fn program(given: Option<&Path>, name: &str, flag: &str) -> Result<PathBuf, 
             Failure::usage(format!("{name} is not on PATH: pass {flag} PATH, or let tiup install it with --version v8.5.7"))
         })?,
     };
-    let is_held = std::path::absolute(&path).is_ok_and(|it| targets::programs::is_held(&it));
+    let is_held =
+        std::path::absolute(&path).is_ok_and(|it| targets::process::programs::is_held(&it));
     if !path.is_file() && !is_held {
         return Err(Failure::usage(format!(
             "{flag} {} is not a file: pass the path of {name}",
@@ -353,5 +354,5 @@ pub fn on_path(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     std::env::split_paths(&path)
         .map(|folder| folder.join(name))
-        .find(|it| it.is_file() || targets::programs::is_held(it))
+        .find(|it| it.is_file() || targets::process::programs::is_held(it))
 }

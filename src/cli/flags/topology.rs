@@ -45,7 +45,7 @@ impl TopologyArgs {
             (.., Some(cluster)) => Access::Kubernetes { cluster, image },
             (None, None, None) => return Ok(()),
         };
-        targets::hosts::apply_access(attach, access).map_err(|error| {
+        targets::kinds::hosts::apply_access(attach, access).map_err(|error| {
             Failure::new(if error.exceeds_limit() { Exit::Malformed } else { Exit::Usage }, error)
         })
     }

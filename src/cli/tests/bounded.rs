@@ -73,7 +73,7 @@ fn prepare(words: &[String]) -> Result<(), Failure> {
         Simulate(args) => args.plan().map(drop),
         Fuzz(args) => args.fuzzing().map(drop),
         Scenario(args) => args
-            .plan(|config| Ok((config, targets::survey::Survey::default())))
+            .plan(|config| Ok((config, targets::preflight::survey::Survey::default())))
             .map(|(plan, _)| plan)
             .map(drop),
         cli::Command::Plan(args) => match args.command {

@@ -61,7 +61,7 @@ fn effect(command: Command) -> Result<String, Failure> {
         }
         Command::Simulate(args) => of_plan(args.plan()?),
         Command::Scenario(args) => of_plan(
-            args.plan(|config| Ok((config, targets::survey::Survey::default())))
+            args.plan(|config| Ok((config, targets::preflight::survey::Survey::default())))
                 .map(|(plan, _)| plan)?,
         ),
         Command::TargetCheck(args) => format!("{:?}", Config { seed: 0, ..args.config()? }),

@@ -107,7 +107,7 @@ fn plan(parser: &mut clap::Command, words: &[String]) -> Option<Plan> {
         }
         Command::Simulate(args) => args.plan().ok(),
         Command::Scenario(args) => args
-            .plan(|config| Ok((config, targets::survey::Survey::default())))
+            .plan(|config| Ok((config, targets::preflight::survey::Survey::default())))
             .map(|(plan, _)| plan)
             .ok(),
         _ => None,

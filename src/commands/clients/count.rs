@@ -14,7 +14,7 @@ use crate::{
 use client::{RawKv, RequestOutcome};
 use histories::{Answer, Operation};
 use std::time::Duration;
-use targets::survey::refuse_other_api;
+use targets::shared::refuse_other_api;
 
 /// Keys a page.
 const PAGE_KEYS: u32 = 5_000;

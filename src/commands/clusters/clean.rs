@@ -8,7 +8,7 @@ use crate::{
     cli::CleanArgs,
     failure::{Exit, Failure},
 };
-use targets::heal;
+use targets::undo::heal;
 
 /// `jepsen-tikv cluster clean`.
 pub fn command(args: &CleanArgs) -> Result<Exit, Failure> {

@@ -14,7 +14,7 @@ use nix::{
 };
 use run::interrupt::{Interrupt, Urgency};
 use std::{fmt::Display, io, os::fd::OwnedFd};
-use targets::processes::log_file;
+use targets::kinds::local_cluster::processes::log_file;
 use tokio::{
     io::AsyncReadExt,
     net::UnixStream,
@@ -31,7 +31,7 @@ pub async fn up(options: &ClusterOptions) -> Result<Exit, Failure> {
         ended = supervisor.wait() => ended.ok().and_then(|it| it.code()).filter(|it| *it != 0),
         () = interrupt.at_least(Urgency::Early) => {
             if let Some(pid) = supervisor.id() {
-                let _ = kill(Pid::from_raw(pid.cast_signed()), nemesis::signals::request_to_end(pid));
+                let _ = kill(Pid::from_raw(pid.cast_signed()), targets::process::signals::request_to_end(pid));
             }
             let _ = supervisor.wait().await;
             return Err(Failure::new(Exit::Interrupted, "interrupted: the cluster was shut down"));
@@ -45,7 +45,7 @@ async fn spawn(options: &ClusterOptions) -> io::Result<(Child, UnixStream)> {
     let (mut ours, theirs) = UnixStream::pair()?;
     let theirs = theirs.into_std()?;
     theirs.set_nonblocking(false)?;
-    let supervisor = Command::new(targets::own_program::PATH)
+    let supervisor = Command::new(targets::process::own_program::PATH)
         // This name is not found by a search for "tikv".
         .arg0("jepsen-cluster")
         .arg("internal-supervisor")

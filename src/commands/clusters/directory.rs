@@ -15,7 +15,7 @@ use std::{
     path::{Path, PathBuf},
     time::{Duration, Instant},
 };
-use targets::state;
+use targets::undo::state;
 
 /// The folder of the clusters in the runs directory; no test may have this name.
 const FOLDER: &str = "clusters";

@@ -13,12 +13,15 @@ use crate::{
     cli::DownArgs,
     failure::{Exit, Failure},
 };
-use nemesis::{ProcessIdentity, ProcessState, Whereabouts};
+use nemesis::ProcessState;
 use nix::sys::signal::Signal;
 use std::time::Duration;
 use targets::{
-    heal::{self, Healed},
-    state::{self, Started},
+    process::{ProcessIdentity, Whereabouts},
+    undo::{
+        heal::{self, Healed},
+        state::{self, Started},
+    },
 };
 
 /// The time that a supervisor may take to end its processes: it may be starting one.
@@ -77,7 +80,7 @@ fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
 
 /// Asks the supervisor to end, and kills it if it does not.
 fn end_supervisor(tag: &str, supervisor: &ProcessIdentity) -> Result<(), Failure> {
-    let refused = |error: nemesis::SignalError| {
+    let refused = |error: targets::process::SignalError| {
         let pid = supervisor.pid;
         Failure::target_or_disk(format!(
             "the supervisor of {tag} (PID {pid}) cannot be terminated: {error}"
@@ -90,7 +93,9 @@ fn end_supervisor(tag: &str, supervisor: &ProcessIdentity) -> Result<(), Failure
         );
         return Err(Failure::new(Exit::Unknown, sentence));
     }
-    supervisor.signal(nemesis::signals::request_to_end(supervisor.pid)).map_err(refused)?;
+    supervisor
+        .signal(targets::process::signals::request_to_end(supervisor.pid))
+        .map_err(refused)?;
     supervisor.signal(Signal::SIGCONT).map_err(refused)?;
     if gone(supervisor.await_state(gone, END_WITHIN)) {
         return Ok(());

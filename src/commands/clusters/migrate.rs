@@ -22,7 +22,7 @@ use std::{
     os::unix::fs::{FileTypeExt, MetadataExt},
     path::{Path, PathBuf},
 };
-use targets::local_cluster::ClusterFile;
+use targets::kinds::local_cluster::ClusterFile;
 
 /// The greatest number of files and folders to inspect.
 const ENTRIES_MAX: usize = 200_000;

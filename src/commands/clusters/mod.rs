@@ -40,7 +40,7 @@ pub fn command(command: &ClusterCommand) -> Result<Exit, Failure> {
         ClusterCommand::Up(args) => {
             let options = options::ClusterOptions::checked(args)?;
             choice::refuse_foreign(&options.directory, args.host)?;
-            targets::heal::before_a_run()?;
+            targets::undo::heal::before_a_run()?;
             if args.detach {
                 block_on(detach::up(&options))
             } else {

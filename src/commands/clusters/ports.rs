@@ -12,7 +12,7 @@ use std::{
     io::ErrorKind,
     net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener},
 };
-use targets::local_cluster::{Addresses, ClusterFile};
+use targets::kinds::local_cluster::{Addresses, ClusterFile};
 
 /// The number of ports tried for one process.
 const TRIES_MAX: u16 = 1_000;

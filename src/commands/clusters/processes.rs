@@ -5,9 +5,14 @@
 //! before the process is paused.
 
 use crate::failure::Failure;
-use nemesis::{PausedProcesses, ProcessIdentity, ProcessState, Signalled};
+use nemesis::ProcessState;
 use serde::{Deserialize, Serialize};
-use targets::{Deployment, local_cluster::LocalCluster};
+use targets::{
+    Deployment,
+    faults::pauses::{PausedProcesses, Signalled},
+    kinds::local_cluster::LocalCluster,
+    process::ProcessIdentity,
+};
 
 /// The action on processes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

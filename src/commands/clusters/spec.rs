@@ -5,13 +5,12 @@
 //! "started-at":…,"supervisor":{"pid":…},"pd":"HOST:PORT","dashboard":"http://…"}`. `pd` and
 //! `dashboard` are absent until the cluster serves, and `supervisor` after it was shut down.
 //! The processes and addresses are in `cluster.json` beside it
-//! (`crates/targets/src/local_cluster/cluster_file.rs`). The cluster's life and its supervisor are
-//! taken only from the user's state directory ([`targets::state`]), because a directory may come
+//! (`crates/targets/src/kinds/local_cluster/cluster_file.rs`). The cluster's life and its supervisor are
+//! taken only from the user's state directory ([`targets::undo::state`]), because a directory may come
 //! from somebody else.
 
 use super::{directory::ClusterDirectory, migrate, options::ClusterOptions};
 use crate::failure::Failure;
-use nemesis::ProcessIdentity;
 use plan::config::ClusterShape;
 use run_directory::{
     plain_file::{self, CLUSTER_BYTES_MAX},
@@ -19,7 +18,10 @@ use run_directory::{
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
-use targets::state::{self, LeftRecord};
+use targets::{
+    process::ProcessIdentity,
+    undo::state::{self, LeftRecord},
+};
 
 const FORMAT: &str = "jepsen-tikv cluster spec";
 const VERSION: u32 = 1;

@@ -18,9 +18,9 @@ use std::{
     time::Duration,
 };
 use targets::{
-    listening,
-    local_cluster::{ClusterFile, ProcessEntry},
+    kinds::local_cluster::{ClusterFile, ProcessEntry},
     observe,
+    process::listening,
 };
 
 /// The time that PD may take to answer: `--watch` shows a frozen PD within two seconds.

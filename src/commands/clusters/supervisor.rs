@@ -11,16 +11,16 @@ use crate::{
     failure::{Exit, Failure},
     watch::live::{self, Live, PageSubject},
 };
-use nemesis::ProcessIdentity;
 use plan::config::{ClusterShape, TargetConfig};
 use run::interrupt::{Interrupt, Urgency};
 use std::{fs, path::Path, sync::Arc, time::Duration};
 use targets::{
     Deployment,
-    local_cluster::{Addresses, ClusterFile, LocalCluster, ProcessEntry},
-    observed_cluster::ObservedCluster,
-    state::OwnRecord,
+    kinds::local_cluster::{Addresses, ClusterFile, LocalCluster, ProcessEntry},
+    observe::observed_cluster::ObservedCluster,
+    process::ProcessIdentity,
     under_test::UnderTest,
+    undo::state::OwnRecord,
 };
 use text::words::counted;
 
@@ -165,12 +165,12 @@ impl Supervisor<'_> {
         let logs = directory.logs();
         let with_logs =
             |why| Failure::target_or_disk(format!("{why}; its logs are in {}", logs.display()));
-        cluster.await_whole(WHOLE_WITHIN).await.map_err(with_logs)?;
+        cluster.await_healthy(WHOLE_WITHIN).await.map_err(with_logs)?;
         if self.is_new && self.shape.regions > 1 {
             let keys = workload::split_keys_of_table(self.shape.regions, self.shape.api_version);
             text::result(format!("Splitting the table's keys into {} regions", keys.len() + 1));
             cluster.split_at(&keys, WHOLE_WITHIN).await?;
-            cluster.await_whole(WHOLE_WITHIN).await.map_err(with_logs)?;
+            cluster.await_healthy(WHOLE_WITHIN).await.map_err(with_logs)?;
         }
         // The dashboard is served as long as this value lives.
         let live = self.dashboard(cluster).await?;

@@ -13,7 +13,7 @@ use run_directory::shown_path;
 use std::path::{Path, PathBuf};
 use targets::{
     UnderTestError,
-    kubernetes::{Launcher, Task, is_in_pod},
+    remote::kubernetes::{Launcher, Task, is_in_pod},
 };
 
 /// The path in the pod of the run that is replayed or shrunk. The argument may be a link.

@@ -7,7 +7,7 @@ use crate::{
 };
 use campaigns::{earlier_rounds::EarlierRounds, replay::after_rounds, shrink::Shrinking};
 use plan::kind::Reduction;
-use targets::survey::{Survey, survey, survey_plan};
+use targets::preflight::survey::{Survey, survey, survey_plan};
 
 /// The time limit for shrinking one episode, unless `--for` gives one.
 const SHRINK_MS: u64 = 600_000;

@@ -15,9 +15,7 @@ use run::{
 use run_directory::{RunDirectory, shown, write_whole};
 use std::{path::Path, time::Duration};
 use targets::{
-    heal,
-    redaction::OwnKeys,
-    survey::{refuse_place, reject_bad_settings},
+    preflight::survey::refuse_place, redaction::OwnKeys, servers::reject_bad_settings, undo::heal,
 };
 use text::{progress::Progress, shell::shell_command};
 
@@ -99,7 +97,7 @@ fn real(plan: &Plan, files: &RunDirectory, page: &mut EndedPage) -> Result<Vec<S
     }
     let options = plan.execution;
     let progress = if options.tui { Progress::on_screen() } else { Progress::new() };
-    let runtime = targets::core_share::client_runtime().map_err(Failure::software)?;
+    let runtime = targets::servers::core_share::client_runtime().map_err(Failure::software)?;
     let tui = options.tui.then(|| Tui::start(&plan.config.name, &progress)).transpose()?;
     let seen = tui.as_ref().map(Tui::seen);
     let addresses = (options.live, options.metrics);
@@ -136,7 +134,7 @@ pub fn recording_cost(mut plan: Plan, runs_dir: &Path) -> Result<Exit, Failure> 
     plan.execution = Execution { history_segment_mib: Some(0), ..Execution::default() };
     let run = RunDirectory::create(runs_dir, "recording-cost")?;
     let progress = Progress::new();
-    let runtime = targets::core_share::client_runtime().map_err(Failure::software)?;
+    let runtime = targets::servers::core_share::client_runtime().map_err(Failure::software)?;
     let interrupt = Interrupt::listen().map_err(RunError::System)?;
     let measured = Run {
         plan: &plan,

@@ -7,7 +7,7 @@ use plan::{
 };
 use serde_json::Value;
 use std::fs;
-use targets::survey::{reject_bad_settings, tikv_version};
+use targets::servers::{reject_bad_settings, tikv_version};
 
 fn test(place: &Place, flags: &str) -> (Option<i32>, String) {
     let (tikv, pd) = (binary("TIKV_SERVER"), binary("PD_SERVER"));

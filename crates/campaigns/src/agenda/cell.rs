@@ -3,7 +3,7 @@
 use crate::executor::Work;
 use plan::Plan;
 use std::collections::BTreeMap;
-use targets::survey::surveyed;
+use targets::preflight::survey::surveyed;
 
 /// One run of the matrix.
 #[derive(Debug, Clone, PartialEq)]

@@ -21,7 +21,7 @@ use std::{
     process::{Child, Stdio},
     time::Duration,
 };
-use targets::{own_program, programs};
+use targets::process::{own_program, programs};
 
 /// The prefix of the environment variables that stand for flags.
 pub const SETTINGS_PREFIX: &str = "JEPSEN_TIKV_";
@@ -103,7 +103,7 @@ impl Children {
         let said = File::create_new(output)?;
         let mut command = own_program::command();
         programs::pass_on(&mut command)?;
-        targets::core_share::pass_on(&mut command);
+        targets::servers::core_share::pass_on(&mut command);
         without_settings(&mut command)
             .arg("internal-exec")
             .arg(format!("--parent-pid={}", std::process::id()))
@@ -156,7 +156,7 @@ impl Children {
             // Signals in quick succession may arrive as one, so the second is repeated.
             if signalled < wanted || wanted == Urgency::Now {
                 signalled = wanted;
-                signal(child, nemesis::signals::request_to_end(child.id()));
+                signal(child, targets::process::signals::request_to_end(child.id()));
             }
             if overdue > CHECKS_WITHIN + END_WITHIN && !killed {
                 killed = true;

@@ -194,7 +194,7 @@ pub fn serve(
     clusters: &Path,
     exit_code: fn(Result<RunVerdict, CampaignError>, &RunDirectory) -> u8,
 ) -> Result<(), CampaignError> {
-    let runtime = targets::core_share::client_runtime().map_err(CampaignError::System)?;
+    let runtime = targets::servers::core_share::client_runtime().map_err(CampaignError::System)?;
     let interrupt =
         runtime.block_on(async { Interrupt::listen() }).map_err(CampaignError::System)?;
     let mut held = None;

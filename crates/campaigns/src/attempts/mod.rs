@@ -35,7 +35,7 @@ use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
-use targets::heal;
+use targets::undo::heal;
 
 /// The time that a run may take beyond its plan's: start, load, healing, counting, judging; on a
 /// busy machine.
@@ -132,7 +132,7 @@ impl Attempts {
         // The attempt before this one may have been killed.
         heal::on_cluster_of(target)?;
         heal::before_a_run()?;
-        targets::programs::hold(&plan.config)?;
+        targets::process::programs::hold(&plan.config)?;
         // The process that holds a cluster serves no pages.
         let held = held.filter(|_| target.is_ours() && !plan.execution.is_watched());
         let ended = if let Some(held) = held {

@@ -15,7 +15,7 @@ use crate::{
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::path::Path;
-use targets::local_cluster::ClusterFile;
+use targets::kinds::local_cluster::ClusterFile;
 
 impl Attempts {
     /// Runs a plan in the directory `run`, on the cluster of the last attempt if it may.

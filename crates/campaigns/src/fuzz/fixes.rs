@@ -7,7 +7,7 @@ use super::{Space, Sweep, sweep::ROUNDS};
 use crate::{CampaignError, known::Reproducer};
 use findings::known;
 use plan::{Plan, config::TargetConfig};
-use targets::survey::{has_failpoints, surveyed};
+use targets::{preflight::survey::surveyed, servers::has_failpoints};
 
 /// Some episodes show their bug only in one run of three, since it depends on timing.
 const REPEATS: usize = 10;

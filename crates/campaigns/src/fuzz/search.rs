@@ -23,7 +23,7 @@ use std::{
     path::Path,
     time::{Duration, Instant},
 };
-use targets::heal;
+use targets::undo::heal;
 
 /// The number of plans in a row that cannot be executed before a search gives up.
 const NOT_CARRIED_OUT_MAX: u64 = 10;

@@ -1,7 +1,7 @@
 //! Compares the builds that runs had. Only runs of the same builds add up to one result.
 
 use std::collections::{BTreeMap, BTreeSet};
-pub use targets::builds::{Build, Program};
+pub use targets::preflight::builds::{Build, Program};
 
 /// The builds of the runs so far, by the name of their program. The stores of an attached cluster
 /// can have several at once.

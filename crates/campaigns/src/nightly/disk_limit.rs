@@ -23,7 +23,7 @@ pub fn enforce(tonight: &Path, bugs: &[Life], bytes_max: u64) -> Option<String> 
         let before = bytes(&night);
         // A cluster's disks may still be mounted among the runs of a job that was killed.
         let is_healed =
-            targets::heal::left_in(&night).is_ok_and(|it| it.troubles().next().is_none());
+            targets::undo::heal::left_in(&night).is_ok_and(|it| it.troubles().next().is_none());
         if let Some(runs) = folders::inside(&night, "runs").filter(|_| is_healed) {
             let _ = fs::remove_dir_all(runs);
         }

@@ -18,7 +18,7 @@ use judge::{Judging, KeysListed, RunVerdict, Verdict};
 use plan::Plan;
 use run_directory::{RunDirectory, latest};
 use std::{fs, path::Path};
-use targets::heal;
+use targets::undo::heal;
 
 /// After a second signal, only a history that takes about a second is checked.
 const HURRIED_BYTES_MAX: u64 = 16 << 20;

@@ -75,7 +75,7 @@ use crate::{
     ledger::{Builds, Role},
     spare_jobs,
 };
-use ::targets::heal;
+use ::targets::undo::heal;
 use agenda::Sources;
 use earlier::{Earlier, PastNight};
 use evidence::Evidence;

@@ -105,7 +105,7 @@ impl Campaign for Night<'_> {
 /// Undoes what a killed run, of this step or an earlier try, has left on the step's attached cluster.
 fn heal_cluster_of(due: &Due) {
     if let Some(test) = due.test() {
-        text::complain(targets::heal::on_cluster_of(&test.cell.plan.config.target));
+        text::complain(targets::undo::heal::on_cluster_of(&test.cell.plan.config.target));
     }
 }
 

@@ -38,7 +38,7 @@ use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
-use targets::heal;
+use targets::undo::heal;
 
 /// The time that a run may take beyond that of clients and faults: start, load, heal, count, judge.
 const RUN_BEYOND_MAX: Duration = Duration::from_mins(10);

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{agenda::Test, ledger::Build};
 use plan::config::{Config, DefectSpec, TargetConfig, UserCommand, flag_values, hidden_line};
-use targets::survey::surveyed;
+use targets::preflight::survey::surveyed;
 
 /// The targets of the settings that can be read.
 #[derive(Debug)]

@@ -36,9 +36,9 @@ use std::{
 };
 use tally::{Part, Tally};
 use targets::{
-    heal,
     shared::{SharedCluster, key_mode},
     under_test::UnderTest,
+    undo::heal,
 };
 use text::progress::Progress;
 use workload::Workload;
@@ -107,7 +107,7 @@ pub fn test(plan: &Plan, part_ms: u64, runs_dir: &Path) -> Result<RunVerdict, Ca
         part_ms / 1000
     ));
     let progress = Progress::new();
-    let runtime = targets::core_share::client_runtime().map_err(CampaignError::System)?;
+    let runtime = targets::servers::core_share::client_runtime().map_err(CampaignError::System)?;
     let parts = Parts { plan, part_ms, run: &run, progress: &progress };
     let ended = runtime.block_on(parts.run());
     runtime.shutdown_timeout(Duration::from_secs(5));

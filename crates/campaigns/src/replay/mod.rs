@@ -30,7 +30,7 @@ use plan::Plan;
 use run::preflight::consent;
 use run_directory::{RunDirectory, shown};
 use std::path::Path;
-use targets::{heal, survey::Survey};
+use targets::{preflight::survey::Survey, undo::heal};
 use text::words::counted;
 
 const BRIEF: &str =

@@ -21,7 +21,10 @@ use report::RunContext;
 use run::preflight::consent;
 use run_directory::{RunDirectory, shown, shown_path};
 use std::path::Path;
-use targets::survey::{Survey, refuse_place, reject_bad_settings};
+use targets::{
+    preflight::survey::{Survey, refuse_place},
+    servers::reject_bad_settings,
+};
 
 struct Replay<'a> {
     plan: &'a Plan,

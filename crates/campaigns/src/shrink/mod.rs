@@ -41,7 +41,7 @@ use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
-use targets::{heal, survey::survey_plan};
+use targets::{preflight::survey::survey_plan, undo::heal};
 use text::words::counted;
 pub(crate) use trial::{Confirmed, Trial};
 

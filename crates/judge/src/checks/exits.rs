@@ -32,7 +32,7 @@ impl Check for ExitCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if event.observed(&FaultStep::NotWhole).is_some() {
+        if event.observed(&FaultStep::Unhealthy).is_some() {
             self.unhealthy_ns = event.time_ns;
         }
         Ok(())

@@ -23,7 +23,7 @@ use crate::{
     key_count::KeyCounts,
     leaders_under_faults::LeadersUnderFaults,
     lock_waits::LockWaits,
-    not_whole::NotWhole,
+    not_whole::Unhealthy,
     observers::ObserverReport,
     parts::PartsJudged,
     recovery::Recovery,
@@ -131,7 +131,7 @@ pub struct Verdict {
     pub ended_by_themselves: Vec<EndedByItself>,
     /// The state of a cluster that stayed unhealthy after the faults.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub not_whole: Option<NotWhole>,
+    pub not_whole: Option<Unhealthy>,
     /// The clients that were mostly idle. Their routes are old, and show what busy ones miss.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub idle_clients: BTreeSet<u64>,

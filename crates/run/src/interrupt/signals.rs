@@ -4,11 +4,11 @@
 //! end: a closed terminal sends SIGHUP twice, and systemd sends it after SIGTERM.
 
 use super::Urgency;
-use nemesis::signals::{is_ignored, request_to_end};
 use nix::sys::signal::Signal::{self, SIGCHLD, SIGHUP, SIGINT, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU};
 use parking_lot::{Mutex, MutexGuard};
 use signal_hook::iterator::{Handle, Signals};
 use std::{io, process, sync::Arc, thread};
+use targets::process::signals::{is_ignored, request_to_end};
 use tokio::sync::watch;
 
 const SUSPENDING: [Signal; 3] = [SIGTSTP, SIGTTIN, SIGTTOU];

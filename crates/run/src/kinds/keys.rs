@@ -8,10 +8,10 @@ use crate::{
     stage::{COUNT_WITHIN, session::Session},
 };
 use histories::jsonl::Text;
-use judge::not_whole::NotWhole;
+use judge::not_whole::Unhealthy;
 use nemesis::awake::Instant;
 use std::time::Duration;
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::sync::watch;
 
 /// The time for counting once a process of the cluster has ended by itself and stays down.
@@ -73,13 +73,13 @@ impl Session<'_> {
                     Err(behind) => {
                         let missing = target.missing().await.or(behind);
                         let not_whole =
-                            |missing: String| target.not_whole(began.elapsed(), &missing);
+                            |missing: String| target.describe_unhealthy(began.elapsed(), &missing);
                         target.lost().or(missing.map(not_whole))
                     }
                 }
             }
             None => {
-                target.await_whole(self.stage.whole_within()).await.err().map(|it| it.to_string())
+                target.await_healthy(self.stage.whole_within()).await.err().map(|it| it.to_string())
             }
         };
         if let Some(failure) = &failure {
@@ -110,6 +110,6 @@ impl Session<'_> {
     /// Records that the cluster is not whole, and which of its processes hang.
     async fn note_not_whole(&self, missing: String) {
         self.recording
-            .nemesis_all(NotWhole { missing, paused: self.stage.cluster.paused().await }.events());
+            .nemesis_all(Unhealthy { missing, paused: self.stage.cluster.paused().await }.events());
     }
 }

@@ -34,7 +34,7 @@ use std::{
     thread::JoinHandle,
     time::Duration,
 };
-use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{UnderTestError, observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use text::progress::Progress;
 use tokio::{
     sync::watch,

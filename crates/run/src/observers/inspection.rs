@@ -138,7 +138,7 @@ impl<'a> Inspection<'a> {
         let Some(activity) = self.activity else { return };
         let stress = match &stage.plan.config.target {
             TargetConfig::Binaries(programs) => {
-                targets::survey::stress_in_force(programs).map(|it| it.name.clone()).collect()
+                targets::servers::stress_in_force(programs).map(|it| it.name.clone()).collect()
             }
             _ => Vec::new(),
         };

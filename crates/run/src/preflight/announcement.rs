@@ -8,8 +8,10 @@ use plan::{Plan, PlanError, config::AttachConfig, scenario::ScenarioName};
 use std::collections::BTreeSet;
 use targets::{
     UnderTestError,
-    impact::{Impact, already_down, replica_change},
-    survey::Survey,
+    preflight::{
+        impact::{Impact, already_down, replica_change},
+        survey::Survey,
+    },
 };
 
 /// What a run will do to an attached cluster.

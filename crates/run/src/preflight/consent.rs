@@ -8,7 +8,7 @@ use crate::interrupt::protect_cluster_of;
 use nemesis::Limits;
 use plan::{Plan, PlanError, config::TargetConfig};
 use std::io::{BufRead, IsTerminal};
-use targets::{UnderTestError, survey::Survey};
+use targets::{UnderTestError, preflight::survey::Survey};
 
 /// Announces a plan's changes and risks, and asks for confirmation if needed. Returns the plan with
 /// the accepted risks and the announced limits, which its runs then enforce.

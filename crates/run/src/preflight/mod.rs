@@ -25,7 +25,7 @@ use crate::RunError;
 use nemesis::Verb;
 use plan::Plan;
 use risk::Risk;
-use targets::survey::{self, Survey};
+use targets::preflight::survey::{self, Survey};
 
 /// A plan as it will run.
 #[derive(Debug)]

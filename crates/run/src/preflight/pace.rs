@@ -12,7 +12,7 @@ use plan::{
     Execution, Plan,
     config::{Config, NemesisConfig},
 };
-use targets::{UnderTestError, survey::Survey};
+use targets::{UnderTestError, preflight::survey::Survey};
 use text::words::seconds;
 
 /// The interval leaves room for this many faults, however slow the cluster is.
@@ -94,7 +94,7 @@ pub(super) fn with_possible_stalls(
             }
             _ => continue,
         };
-        return Err(UnderTestError::NoMeans(format!(
+        return Err(UnderTestError::MissingPrerequisite(format!(
             "nemesis {} cannot be used here: {why}",
             spec.name
         ))

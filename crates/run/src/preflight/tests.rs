@@ -8,7 +8,7 @@ use nemesis::{
     gate::{Evidence, Outage},
 };
 use plan::config::{Access, AttachConfig, Config, ReplicaRead, TargetConfig};
-use targets::{UnderTestError, hosts::HostSurvey};
+use targets::{UnderTestError, kinds::hosts::HostSurvey};
 
 const FOLLOWER_PANIC: &str = "follower-read-index-panic";
 /// A release that does not have that bug, and one that does.

@@ -15,7 +15,7 @@ use plan::{
     Plan,
     kind::{RAFT_FAULTS, RAW_SEQUENCES},
 };
-use targets::{lacks::Subject, under_test::UnderTest};
+use targets::{servers::lacks::Subject, under_test::UnderTest};
 use text::progress::Progress;
 
 pub(crate) async fn announce(plan: &Plan, target: &UnderTest, progress: &Progress) {

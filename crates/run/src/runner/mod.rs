@@ -28,7 +28,9 @@ use std::{
     sync::{Arc, mpsc},
     time::Duration,
 };
-use targets::{observed_cluster::ObservedCluster, survey::Survey, under_test::UnderTest};
+use targets::{
+    observe::observed_cluster::ObservedCluster, preflight::survey::Survey, under_test::UnderTest,
+};
 use text::progress::Progress;
 use tokio::sync::watch;
 use workload::Workload;
@@ -162,7 +164,7 @@ impl<'a> Run<'a> {
         let mut survey = Survey { builds: target.builds(), ..Survey::default() };
         if self.purpose != Purpose::Part && pace::applies_to(self.plan) {
             self.progress.phase("reading the servers' timers", None);
-            target.await_whole(HEALTHY_WITHIN).await?;
+            target.await_healthy(HEALTHY_WITHIN).await?;
             survey.timing = Some(target.timing().await);
             // Finding the pools stops one of a store's threads for a moment.
             if pace::may_have_stalls(self.plan) {

@@ -4,7 +4,7 @@ use crate::{RunError, stage::Stage};
 use nemesis::{Fault, Server, Who};
 use plan::PlanError;
 use std::collections::BTreeMap;
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use text::progress::Progress;
 
 pub(super) async fn announce(
@@ -16,7 +16,7 @@ pub(super) async fn announce(
     if plan.config.cluster.zones == 0 && !plan.has_fault(Fault::has_aim) {
         return Ok(());
     }
-    target.await_whole(stage.whole_within()).await?;
+    target.await_healthy(stage.whole_within()).await?;
     let mut zones: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let is_named = |store| plan.has_fault(|it| it.ends().any(|it| it == Who::Store(store)));
     let servers = Box::pin(target.name_servers(plan)).await?;

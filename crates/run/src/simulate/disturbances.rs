@@ -51,9 +51,12 @@ impl Disturbances {
         scope: Option<&Scope>,
     ) {
         // A store whose writer is stalled completes no write, as if its disk hung.
-        let is_stall = |it: &&Scope| matches!(it.action, Some(nemesis::Verb::Stall(_)));
-        let stall = scope.filter(is_stall).map(|it| Disturbance::HungDisk { place: it.victims[0] });
-        let what = stall.as_ref().unwrap_or(what);
+        let what = match what {
+            Disturbance::Stall { store, .. } => {
+                &Disturbance::HungDisk { place: NetworkPlace::Store(*store) }
+            }
+            other => other,
+        };
         let moved = scope.iter().flat_map(|it| &it.victims).map(|it| what.at(*it));
         for (victim, what) in
             [what.clone()].into_iter().chain(moved.filter(|it| it != what)).enumerate()
@@ -260,14 +263,7 @@ fn met(simulation: &Simulation, what: &Disturbance, links: &[Link]) -> u64 {
         Disturbance::CpuPressure { store, .. } | Disturbance::MemoryPressure { store } => {
             simulation.starved_steps(*store)
         }
-        Disturbance::Clock { .. }
-        | Disturbance::WallClock { .. }
-        | Disturbance::Frozen { .. }
-        | Disturbance::PdPaused(_)
-        | Disturbance::PdKilled(_)
-        | Disturbance::Failpoint { .. }
-        | Disturbance::Operation { .. }
-        | Disturbance::AbandonTransactions => 0,
+        _ => 0,
     }
 }
 
@@ -380,9 +376,6 @@ impl InForce {
             Disturbance::FlippedBit { .. } => {
                 format!("{} returned a flipped bit", counted(met, "read"))
             }
-            Disturbance::AbandonTransactions
-            | Disturbance::Failpoint { .. }
-            | Disturbance::Operation { .. } => return None,
             Disturbance::PdPaused(place) | Disturbance::PdKilled(place) => {
                 let how = match simulation.pd_state(member(*place)) {
                     SimulatedProcessState::Running => return None,
@@ -391,6 +384,7 @@ impl InForce {
                 };
                 return Some(format!("{place} was {how}{}", leads(simulation)));
             }
+            _ => return None,
         };
         (met > 0).then_some(description)
     }

@@ -46,11 +46,11 @@ pub struct RecoveryObserver<'a> {
 }
 
 impl RecoveryObserver<'_> {
-    /// Waits until the cluster serves and then until it is whole, of which `await_whole` returns
+    /// Waits until the cluster serves and then until it is whole, of which `await_healthy` returns
     /// the missing part at the given time. Records both.
     pub async fn watch(
         &self,
-        await_whole: impl AsyncFnOnce(Instant) -> Result<Option<String>, UnderTestError>,
+        await_healthy: impl AsyncFnOnce(Instant) -> Result<Option<String>, UnderTestError>,
     ) {
         let began = Instant::now();
         let patience = FaultEvent::new(FaultStep::Recovery)
@@ -61,7 +61,7 @@ impl RecoveryObserver<'_> {
         let serves_ms = began.elapsed().as_millis() as u64;
         // A cluster that is stuck is looked at once.
         let until = if stuck.is_empty() { began + self.patience.whole } else { Instant::now() };
-        let missing = await_whole(until).await.unwrap_or_else(|it| Some(it.to_string()));
+        let missing = await_healthy(until).await.unwrap_or_else(|it| Some(it.to_string()));
         let ended = FaultEvent::new(FaultStep::Recovery)
             .with(field::SERVES_AFTER_MS, serves_ms)
             .with(field::WHOLE_AFTER_MS, began.elapsed().as_millis() as u64)

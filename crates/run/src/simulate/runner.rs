@@ -29,7 +29,7 @@ use nemesis::{NemesisReport, Observer};
 use plan::Branch;
 use run_directory::RunDirectory;
 use std::{sync::Arc, time::Duration};
-use targets::observed_cluster::ObservedCluster;
+use targets::observe::observed_cluster::ObservedCluster;
 use tokio::{
     sync::watch,
     task::JoinSet,
@@ -201,7 +201,7 @@ impl SimulatedRun<'_> {
             op_timeout,
             patience: RecoveryTimes { serves: SERVES_WITHIN * slower, whole },
         };
-        let look = async |until| cluster.await_whole_until(until).await;
+        let look = async |until| cluster.await_healthy_until(until).await;
         recovery.watch(look).await;
     }
 }

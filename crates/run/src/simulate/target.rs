@@ -29,7 +29,7 @@ use std::{
 };
 use targets::{
     UnderTestError,
-    observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
+    observe::observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
 };
 use tokio::time::{sleep, timeout};
 use workload::Workload;
@@ -378,7 +378,7 @@ impl ObservedCluster for SimulatedTarget {
         })
     }
 
-    fn not_whole(&self, waited: Duration, missing: &str) -> String {
+    fn describe_unhealthy(&self, waited: Duration, missing: &str) -> String {
         let seconds = waited.as_secs();
         format!("the simulated cluster is not healthy after {seconds} s of virtual time: {missing}")
     }

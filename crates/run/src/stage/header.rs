@@ -9,7 +9,7 @@ use plan::{
     config::{AtomicMode, ClientName, ReplicaRead},
     key_range::CountedRange,
 };
-use targets::lacks::{Lack, Subject};
+use targets::servers::lacks::{Lack, Subject};
 use text::words::counted;
 use transactions::TransactionOption;
 use workload::Workload;

@@ -30,7 +30,7 @@ use judge::{prefix::Prefix, promises};
 use plan::{Plan, config::Config, key_range::CountedRange};
 use std::{path::Path, sync::Arc, time::Duration};
 use table_rows::as_rows;
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::sync::watch;
 use workload::Workload;
 
@@ -80,7 +80,7 @@ pub trait ClusterUnderTest: ObservedCluster {
     }
 
     /// What those builds lack for this run.
-    fn build_lacks(&self) -> Vec<targets::lacks::Lack> {
+    fn build_lacks(&self) -> Vec<targets::servers::lacks::Lack> {
         Vec::new()
     }
 
@@ -117,7 +117,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             }
             _ => self.whole_within(),
         };
-        self.cluster.await_whole(within).await?;
+        self.cluster.await_healthy(within).await?;
         let idle = self.plan.idle_keys();
         let mut splits = if regions > 1 { self.workload.split_keys(regions) } else { Vec::new() };
         splits.extend(idle.iter().map(|key| self.workload.key_of_region(key)));
@@ -128,7 +128,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         }
         if !splits.is_empty() {
             self.cluster.split_at(&splits, within).await?;
-            self.cluster.await_whole(within).await?;
+            self.cluster.await_healthy(within).await?;
         }
         Ok(())
     }

@@ -31,7 +31,7 @@ impl ClusterUnderTest for UnderTest {
         self.builds()
     }
 
-    fn build_lacks(&self) -> Vec<targets::lacks::Lack> {
+    fn build_lacks(&self) -> Vec<targets::servers::lacks::Lack> {
         self.lacks()
     }
 

@@ -4,7 +4,7 @@ use crate::{RunError, interrupt::Urgency, stage::session::Session};
 use judge::{JudgeError, ended_early::Why};
 use nemesis::awake::Instant;
 use std::{collections::VecDeque, time::Duration};
-use targets::observed_cluster::ObservedCluster;
+use targets::observe::observed_cluster::ObservedCluster;
 use text::progress::Pace;
 
 /// The interval of showing the progress and of asking the recorder if it still records.

@@ -19,8 +19,8 @@ use plan::{Plan, episodes::admin::Fault, kind};
 use std::{sync::Arc, time::Duration};
 use targets::{
     UnderTestError,
-    local_cluster::{LocalCluster, ProcessEntry},
-    observed_cluster::ObservedCluster,
+    kinds::local_cluster::{LocalCluster, ProcessEntry},
+    observe::observed_cluster::ObservedCluster,
     under_test::UnderTest,
 };
 use tokio::{runtime::Handle, time::sleep};
@@ -186,7 +186,7 @@ impl Bed for AdminCluster<'_> {
             std::thread::sleep(STAGGER);
         }
         runtime.block_on(self.target.restart_crashed()).map_err(other)?;
-        runtime.block_on(self.target.await_whole(HEALTHY_WITHIN)).map_err(other)
+        runtime.block_on(self.target.await_healthy(HEALTHY_WITHIN)).map_err(other)
     }
 
     fn perform(

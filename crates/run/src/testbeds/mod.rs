@@ -33,7 +33,7 @@ use episodes::{Abilities, Goal, Observer, Totals};
 use plan::{Plan, config::ClientName, kind::Interleavings};
 use proto::read_paths::ReadPath;
 use std::{sync::Arc, time::Duration};
-use targets::{lacks::Subject, under_test::UnderTest};
+use targets::{servers::lacks::Subject, under_test::UnderTest};
 use tokio::runtime::Handle;
 use transactions::{Feature, Support, TransactionOption};
 

@@ -9,6 +9,9 @@
 mod activity;
 mod backoff;
 mod changes;
+pub(crate) mod exits;
+pub mod health;
+pub mod observed_cluster;
 #[cfg(test)]
 mod over_tls;
 mod prometheus;
@@ -16,6 +19,8 @@ mod range;
 mod rates;
 
 mod sampler;
+pub(crate) mod schedulers;
+pub(crate) mod status_pages;
 #[cfg(test)]
 mod traffic_tests;
 

@@ -1,9 +1,8 @@
 //! [`OwnKeys`]: tells the keys under our prefix from those of other applications.
 
-use crate::shared::KeyMode;
 use histories::Key;
 use plan::config::Config;
-use proto::keys::decode_first;
+use proto::keys::{KeyMode, decode_first};
 use workload::Workload;
 
 /// The byte that TiKV puts before each key in its engine.

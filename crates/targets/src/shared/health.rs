@@ -3,7 +3,7 @@
 //! Only what our operations depend on counts: the voters of our regions, and their stores. Other
 //! regions and stores, TiFlash and other learners may be in any state.
 
-use crate::wholeness::on_stores;
+use crate::observe::health::on_stores;
 use client::{
     PdHttp, PdHttpError,
     pd_http::{PdPeer, PdRegion, PeerRole},

@@ -4,6 +4,7 @@
 //! `boundaries` merges our splits back, `health` checks our regions only, and `pd_state` finds what
 //! else has changed. The number of requests does not depend on the size of the cluster.
 
+pub(crate) mod api_mismatch;
 mod api_use;
 pub(crate) mod boundaries;
 pub(crate) mod health;
@@ -12,6 +13,7 @@ mod keys;
 pub(crate) mod mock_pd;
 pub(crate) mod pd_state;
 
+pub use api_mismatch::refuse_other_api;
 pub use proto::keys::KeyMode;
 
 use crate::UnderTestError;
@@ -86,7 +88,7 @@ async fn retry<T, F: Future<Output = Result<T, ClientError>>>(
                 Ok(response) => return Ok(response),
                 Err(error) => last_error = error.message,
             }
-            crate::api_mismatch::refuse_other_api(&last_error)?;
+            crate::shared::api_mismatch::refuse_other_api(&last_error)?;
             sleep(RETRY_AFTER).await;
         }
     };

@@ -3,7 +3,7 @@
 //! It only reads. A difference may be PD's reaction to a fault or an operator's own work, so it is
 //! reported, with the command that clears it if there is one.
 
-use crate::schedulers::{self, Schedulers};
+use crate::observe::schedulers::{self, Schedulers};
 use client::{PdHttp, PdHttpError};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};

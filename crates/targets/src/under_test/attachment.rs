@@ -4,11 +4,10 @@
 use super::{UnderTest, faults::failed};
 use crate::{
     UnderTestError,
-    impact::Impact,
-    kubernetes::undo_copy,
+    preflight::impact::Impact,
     redaction::OwnKeys,
     shared::{KeyMode, pd_state::PdState},
-    undo::Undo,
+    undo::{changes::Undo, undo_copy},
 };
 use nemesis::{Limits, TargetError};
 use parking_lot::Mutex;

@@ -5,7 +5,7 @@
 //! to apply, but it persists its progress at each one, so its next start gets further.
 
 use super::UnderTest;
-use crate::{UnderTestError, deployment::EndedProcess, status_pages};
+use crate::{UnderTestError, kinds::deployment::EndedProcess, observe::status_pages};
 use histories::fault::ExitKind;
 use nemesis::{StoreId, TargetError};
 use std::collections::BTreeSet;

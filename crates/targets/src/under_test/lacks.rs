@@ -1,7 +1,7 @@
 //! Finds and remembers what the servers' build lacks for the current run.
 
 use super::UnderTest;
-use crate::{
+use crate::servers::{
     lacks::{Lack, Prober, Subject},
     server_configuration::{all_settings, lacking_settings},
 };

@@ -5,65 +5,58 @@
 //! nothing of workloads or verdicts. The kind of the cluster matters only for starting and ending
 //! its processes (`deployment`).
 
-mod aims;
 mod attachment;
-mod change_steps;
-mod churn;
-mod disturbances;
+pub(crate) mod client_programs;
 mod diverged;
-mod failpoints;
 mod faults;
-mod full_disks;
 #[cfg(test)]
 mod gate_tests;
-mod guard;
 mod lacks;
-mod late_exits;
-mod operations;
 pub(crate) mod own_processes;
 mod panics;
 mod progress;
 mod revival;
-mod stalls;
 
-use super::{
-    deployment::{EndedProcess, StorePlace},
-    local_cluster::LocalCluster,
-    parts::{Parts, Remote},
-    playground::Playground,
-    undo::Undo,
-    wholeness,
-};
 use crate::{
     UnderTestError,
-    attached::SshMachines,
-    churn::Churner,
-    client_programs,
-    clocks::{Clocks, refuse_without_library},
-    disks::Disks,
-    groups::{Groups, refuse_without_groups},
-    lies::Lies,
-    machines::Machines,
-    means::refuse_without_disks,
-    network::{Network, refuse_without_namespaces},
-    observe::{ProcessSeen, Processes},
-    observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
-    processor::ProcessorPressure,
+    faults::{
+        cgroups::{Groups, refuse_without_groups},
+        churn::Churner,
+        clocks::{Clocks, refuse_without_library},
+        cpu_pressure::ProcessorPressure,
+        disks::Disks,
+        lies::Lies,
+        network::{Network, refuse_without_namespaces},
+        pauses::PausedProcesses,
+        prerequisites::refuse_without_disks,
+        small_disks::SmallDisks,
+    },
+    kinds::{
+        attached::SshMachines,
+        deployment::{EndedProcess, StorePlace},
+        local_cluster::LocalCluster,
+        machines::Machines,
+        parts::{Parts, Remote},
+        playground::Playground,
+        running::RunningCluster,
+    },
+    observe::{
+        ProcessSeen, Processes, health,
+        observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
+    },
     redaction::OwnKeys,
-    running::RunningCluster,
-    shared::{SharedCluster, health, key_mode, pd_state::PdState},
-    small_disks::SmallDisks,
-    state::OwnRecord,
+    shared::{self, SharedCluster, key_mode, pd_state::PdState},
+    undo::{changes::Undo, state::OwnRecord},
 };
 use client::{
     Abandoning, Security, StartProgram,
     direct::{BatchCounts, Dial},
     pd_http::{PdHttp, PdHttpError, ServerBuild},
 };
-use disturbances::Disturbances;
+use faults::disturbances::Disturbances;
 use futures::{FutureExt, future::BoxFuture};
 use histories::Key;
-use nemesis::{Capabilities, Capability, NetworkPlace, PausedProcesses, ProcessState, StoreId};
+use nemesis::{Capabilities, Capability, NetworkPlace, ProcessState, StoreId};
 use own_processes::OwnProcesses;
 use parking_lot::Mutex;
 use plan::config::{AttachConfig, ClusterShape, Config, Lie, TargetConfig};
@@ -89,18 +82,18 @@ const ASK_AGAIN: Duration = Duration::from_secs(1);
 /// A cluster under test.
 #[derive(Debug)]
 pub struct UnderTest {
-    pub(crate) own: Arc<OwnProcesses>,
+    own: Arc<OwnProcesses>,
     capabilities: Capabilities,
     is_embedded: bool,
     pd: PdHttp,
     pd_endpoints: Vec<String>,
     places: Arc<Mutex<BTreeMap<StoreId, StorePlace>>>,
-    pub(crate) machines: Arc<dyn Machines>,
+    machines: Arc<dyn Machines>,
     /// The servers that aimed faults can name.
     servers: Mutex<Vec<nemesis::Server>>,
     disturbances: Disturbances,
-    failpoints: failpoints::Failpoints,
-    operations: operations::Operations,
+    failpoints: faults::failpoints::Failpoints,
+    operations: faults::operations::Operations,
     /// The network between the processes, where it can be disturbed, and that of the one client
     /// that can be cut off.
     network: Arc<Network>,
@@ -110,7 +103,7 @@ pub struct UnderTest {
     small_disks: SmallDisks,
     groups: Arc<Groups>,
     processor: Arc<ProcessorPressure>,
-    stalls: stalls::Stalls,
+    stalls: faults::stalls::Stalls,
     churner: Churner,
     abandoning: Arc<Abandoning>,
     keeps_operators: AtomicBool,
@@ -121,7 +114,7 @@ pub struct UnderTest {
     /// The number of regions to wait for until the cluster was first healthy.
     regions_min: Mutex<usize>,
     builds: Mutex<Vec<ServerBuild>>,
-    lacks: Mutex<Vec<crate::lacks::Lack>>,
+    lacks: Mutex<Vec<crate::servers::lacks::Lack>>,
     security: Option<Security>,
     /// The proxy that lies to the clients, if there is one.
     lies: OnceLock<Lies>,
@@ -144,7 +137,7 @@ struct Ended {
 
 impl UnderTest {
     /// Starts the target of a configuration, or finds it. Its processes serve when this returns;
-    /// [`ObservedCluster::await_whole`] waits for the rest. `range` holds the workload's keys.
+    /// [`ObservedCluster::await_healthy`] waits for the rest. `range` holds the workload's keys.
     pub fn start<'a>(
         config: &'a Config,
         run: &'a RunDirectory,
@@ -152,7 +145,7 @@ impl UnderTest {
     ) -> BoxFuture<'a, Result<Self, UnderTestError>> {
         async move {
             let (shape, run_path) = (config.cluster.clone(), run.path().to_owned());
-            crate::programs::hold(config)?;
+            crate::process::programs::hold(config)?;
             refuse_without_disks(config)?;
             refuse_without_library(config)?;
             refuse_without_namespaces(config)?;
@@ -168,7 +161,7 @@ impl UnderTest {
                 let own = Arc::clone(&record);
                 let start = move || LocalCluster::start_binaries(&programs, &shape, &run_path, own);
                 let target = Self::of_local(&config.target, record, range, start).await?;
-                crate::debug_information::await_loaded(&target.real_stores_here()).await;
+                crate::servers::debug_information::await_loaded(&target.real_stores_here()).await;
                 Ok(target)
             }
             TargetConfig::Playground(playground) => {
@@ -193,7 +186,7 @@ impl UnderTest {
         range: (Key, Key),
     ) -> Result<Self, UnderTestError> {
         let target = config.target.clone();
-        spawn_blocking(move || crate::heal::on_cluster_of(&target)).await??;
+        spawn_blocking(move || crate::undo::heal::on_cluster_of(&target)).await??;
         let security = super::security(&config.target)?;
         let cluster = RunningCluster::find(attach, security.as_ref()).await?;
         let endpoints = cluster.pd_endpoints();
@@ -416,15 +409,15 @@ impl UnderTest {
             own,
             servers: Mutex::default(),
             disturbances: Disturbances::default(),
-            failpoints: failpoints::Failpoints::default(),
-            operations: operations::Operations::default(),
+            failpoints: faults::failpoints::Failpoints::default(),
+            operations: faults::operations::Operations::default(),
             network,
             clocks,
             disks: Disks::of(disks),
             small_disks: SmallDisks::of(small_disks),
             groups: Arc::new(Groups::of(groups)),
             processor: Arc::default(),
-            stalls: stalls::Stalls::default(),
+            stalls: faults::stalls::Stalls::default(),
             abandoning: Arc::default(),
             keeps_operators: AtomicBool::new(false),
             batch_counts: Arc::default(),
@@ -500,7 +493,7 @@ impl UnderTest {
 
     async fn look(&self) -> Result<Option<String>, PdHttpError> {
         if let Some(range) = self.shared_range() {
-            let problem = health::problem(&self.pd, &range).await;
+            let problem = shared::health::problem(&self.pd, &range).await;
             if !matches!(problem, Ok(None)) {
                 tokio::time::sleep(SHARED_POLL).await;
             }
@@ -511,7 +504,7 @@ impl UnderTest {
         let replicas = self.pd.max_replicas().await?;
         let stores_wanted = self.places.lock().len();
         let mut regions_min = self.regions_min.lock();
-        let missing = wholeness::missing(&stores, &regions, stores_wanted, *regions_min, replicas);
+        let missing = health::missing(&stores, &regions, stores_wanted, *regions_min, replicas);
         if missing.is_none() {
             *regions_min = 0;
         }
@@ -578,7 +571,7 @@ impl ObservedCluster for UnderTest {
         self.lost_processes().first().map(EndedProcess::in_full)
     }
 
-    fn not_whole(&self, waited: Duration, missing: &str) -> String {
+    fn describe_unhealthy(&self, waited: Duration, missing: &str) -> String {
         format!("the cluster is not healthy after {} s: {missing}", waited.as_secs())
     }
 

@@ -1,11 +1,15 @@
 //! [`Machines`] for processes that the tester signals itself, with a journal of pauses.
 
 use crate::{
-    deployment::{Deployment, StorePlace},
-    machines::{Control, Machines, Observed},
-    parts::Parts,
+    faults::pauses::{PausedProcesses, Signalled},
+    kinds::{
+        deployment::{Deployment, StorePlace},
+        machines::{Control, Machines, Observed},
+        parts::Parts,
+    },
+    process::ProcessIdentity,
 };
-use nemesis::{NetworkPlace, PausedProcesses, ProcessIdentity, ProcessState, Signalled, StoreId};
+use nemesis::{NetworkPlace, ProcessState, StoreId};
 use parking_lot::Mutex;
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -4,8 +4,8 @@
 //! threads go on serving meanwhile. The only sign from outside is a thread that never sleeps.
 
 use super::UnderTest;
+use crate::process::ProcessIdentity;
 use futures::{FutureExt, future::BoxFuture};
-use nemesis::ProcessIdentity;
 use procfs::process::Process;
 use std::{collections::BTreeSet, time::Duration};
 use tokio::time::{sleep, timeout};

@@ -1,7 +1,7 @@
 //! What the liveness checks ask of the servers: their timers, and PD's list of what is unfinished.
 
 use super::{UnderTest, faults::failed};
-use crate::{schedulers, status_pages};
+use crate::observe::{schedulers, status_pages};
 use liveness::{Eviction, Timing};
 use nemesis::{StoreId, TargetError};
 use std::{collections::BTreeMap, sync::atomic::Ordering};

@@ -2,7 +2,7 @@
 //!
 //! In a race, a stage of one store stops just before or after regions begin to change. In most, the
 //! other side of the change stops at about the moment when the first goes on, so that it misses the
-//! outcome. `crate::round` makes these faults meet on the same stores.
+//! outcome. `crate::injection::round` makes these faults meet on the same stores.
 //!
 //! ```text
 //! one side     ├──────── stall ────────┤

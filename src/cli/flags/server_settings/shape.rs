@@ -213,7 +213,7 @@ mod tests {
             let config = match command(line) {
                 Command::Test(it) => it.config(),
                 Command::Scenario(it) => it
-                    .plan(|config| Ok((config, targets::survey::Survey::default())))
+                    .plan(|config| Ok((config, targets::preflight::survey::Survey::default())))
                     .map(|(plan, _)| plan)
                     .map(|plan| plan.config),
                 Command::TargetCheck(it) => it.config(),

@@ -20,7 +20,7 @@ use toml::{Spanned, Value};
 type Table = BTreeMap<Spanned<String>, Value>;
 
 pub(super) fn read(path: &Path) -> Result<String, Failure> {
-    let moved = targets::kubernetes::is_in_pod().then(|| kubernetes::in_pod(path));
+    let moved = targets::remote::kubernetes::is_in_pod().then(|| kubernetes::in_pod(path));
     let path = moved.as_deref().unwrap_or(path);
     read_text(path).map_err(|error| {
         let sentence = format!("cannot read --config {}: {error}", path.display());

@@ -4,14 +4,14 @@
 //! it and, where it is missing, the way to get it.
 
 use crate::commands::preflight::check_list::CheckResult::{self, Good, Limits};
-use targets::means::{self, Means};
+use targets::faults::prerequisites::{self, Prerequisite};
 
 /// Examines everything that some fault needs.
 pub fn look() -> Vec<(&'static str, CheckResult)> {
-    means::all().into_iter().map(|it| (it.name, finding(it))).collect()
+    prerequisites::all().into_iter().map(|it| (it.name, finding(it))).collect()
 }
 
-fn finding(Means { needed_by, missing, .. }: Means) -> CheckResult {
+fn finding(Prerequisite { needed_by, missing, .. }: Prerequisite) -> CheckResult {
     match missing {
         None => Good(format!("available, for {needed_by}")),
         Some(why) => Limits(format!("no {needed_by}: {why}")),
@@ -24,7 +24,7 @@ mod tests {
 
     #[test]
     fn a_missing_one_says_which_faults_it_takes_away_and_what_to_do() {
-        let of = |missing| Means { name: "FUSE", needed_by: "slow-disk".into(), missing };
+        let of = |missing| Prerequisite { name: "FUSE", needed_by: "slow-disk".into(), missing };
         let there = finding(of(None));
         assert_eq!(there, Good("available, for slow-disk".into()));
         let missing = finding(of(Some("/dev/fuse is missing; load it".into())));

@@ -12,8 +12,8 @@ use std::{
     time::Instant,
 };
 use targets::{
-    listening,
-    thread_limits::{self, ThreadsLeft},
+    process::listening,
+    servers::thread_limits::{self, ThreadsLeft},
 };
 
 /// The most open files that an embedded cluster of six stores uses in one process.
@@ -50,7 +50,7 @@ fn cores() -> CheckResult {
 }
 
 fn memory() -> CheckResult {
-    match targets::memory::available_mib() {
+    match targets::servers::memory::available_mib() {
         Some(mib) if mib >= MEMORY_MIN_MIB => {
             Good(format!("{mib} MiB available, enough for the embedded cluster"))
         }

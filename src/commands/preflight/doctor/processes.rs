@@ -5,12 +5,13 @@
 //! the examination.
 
 use crate::commands::preflight::check_list::CheckResult::{self, Bad, Good, Limits};
-use nemesis::{ProcessIdentity, ProcessState};
+use nemesis::ProcessState;
 use nix::sys::signal::Signal;
 use std::{
     process::{Child, Command, Stdio},
     time::Duration,
 };
+use targets::process::ProcessIdentity;
 
 /// The time until a signal's effect must be visible.
 const PATIENCE: Duration = Duration::from_secs(10);

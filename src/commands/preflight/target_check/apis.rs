@@ -5,8 +5,8 @@ use crate::{commands::block_on, failure::Failure};
 use plan::config::{Config, TargetConfig, WorkloadName};
 use targets::{
     UnderTestError,
+    preflight::survey::{self, Survey, surveyed},
     shared::{KeyMode, SharedCluster},
-    survey::{self, Survey, surveyed},
 };
 
 /// For each API, the reason for leaving it out; `None` if it is tried.

@@ -11,7 +11,7 @@ use plan::config::TargetConfig;
 /// a server cannot be killed.
 pub fn print(target: &TargetConfig) -> Result<bool, Failure> {
     let TargetConfig::Attach(attach) = target else { return Ok(true) };
-    let hosts = targets::hosts::check(attach)?;
+    let hosts = targets::kinds::hosts::check(attach)?;
     for host in &hosts {
         let row = |what: String, result| {
             Check { what, result }.print(32, ["works", "not supported", "FAILED"]);

@@ -37,7 +37,9 @@ use run::{
 };
 use run_directory::RunDirectory;
 use std::{error::Error, time::Duration};
-use targets::{heal, observed_cluster::ObservedCluster, shared::KeyMode, under_test::UnderTest};
+use targets::{
+    observe::observed_cluster::ObservedCluster, shared::KeyMode, under_test::UnderTest, undo::heal,
+};
 use tokio::time::Instant;
 use workload::Workload;
 
@@ -129,7 +131,7 @@ async fn check(
     target: &UnderTest,
     table: &mut Table,
 ) -> Result<(), Failure> {
-    target.await_whole(WHOLE_WITHIN).await?;
+    target.await_healthy(WHOLE_WITHIN).await?;
     let stores = target.stores().await.map_err(Failure::target_or_disk)?;
     let processes = stores.iter().filter(|store| store.pid.is_some()).count();
     table.add("stores", Ok(Good(format!("{} up, {processes} processes known", stores.len()))));
@@ -305,7 +307,7 @@ async fn split(config: &Config, target: &UnderTest) -> Tried {
     let key = format!("{}m", config.workload.prefix).into_bytes();
     let key = KeyMode::Raw.in_regions(config.cluster.api_version.into(), &key);
     target.split_at(&[key], PD_TIMEOUT).await?;
-    target.await_whole(WHOLE_WITHIN).await?;
+    target.await_healthy(WHOLE_WITHIN).await?;
     Ok(Good("one region became two".into()))
 }
 
@@ -376,7 +378,7 @@ async fn kill(target: &UnderTest, can_kill: bool) -> Tried {
     let killed = target.kill(vec![store]).await?;
     let started =
         target.gate().heal(0, &[NetworkPlace::Store(store)], target.start(vec![store])).await?;
-    target.await_whole(WHOLE_WITHIN).await?;
+    target.await_healthy(WHOLE_WITHIN).await?;
     match (killed.as_slice(), started.as_slice()) {
         ([gone], [runs])
             if gone.state == ProcessState::Gone && runs.state == ProcessState::Running =>

@@ -20,7 +20,7 @@ use std::{
     path::Path,
     time::{Duration, SystemTime},
 };
-use targets::state;
+use targets::undo::state;
 
 /// The longest header, bytes.
 const HEADER_MAX: u64 = 256 << 10;

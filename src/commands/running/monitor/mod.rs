@@ -30,8 +30,8 @@ use run_directory::{RunDirectory, shown, write_whole};
 use state::MonitorFolder;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use targets::{
-    heal,
-    survey::{self, surveyed},
+    preflight::survey::{self, surveyed},
+    undo::heal,
 };
 use text::{complain, progress::Progress, shell::shell_command};
 use tokio::runtime::Runtime;

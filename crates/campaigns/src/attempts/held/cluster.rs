@@ -17,7 +17,7 @@ use plan::{
 use run::Run;
 use run_directory::RunDirectory;
 use std::{collections::BTreeSet, path::Path, sync::Arc, time::Duration};
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 
 /// The number of ordinary runs on one cluster, because regions that were split stay.
 pub(super) const RUNS_MAX: usize = 10;
@@ -105,12 +105,12 @@ impl Held {
         let (target, replicas) = (&self.target, plan.config.cluster.replicas.into());
         if self.is_long_lived {
             let is_back = target.restart_crashed().await.is_ok();
-            if !is_back || target.await_whole(REPAIRED_WITHIN).await.is_err() {
+            if !is_back || target.await_healthy(REPAIRED_WITHIN).await.is_err() {
                 return false;
             }
         }
         target.pd().set_max_replicas(replicas).await.is_ok()
-            && target.await_whole(WHOLE_AGAIN_WITHIN).await.is_ok()
+            && target.await_healthy(WHOLE_AGAIN_WITHIN).await.is_ok()
     }
 
     /// Returns true if a run whose faults were healed has left nothing that could fail the next one.

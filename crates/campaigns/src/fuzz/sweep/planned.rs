@@ -12,7 +12,7 @@ use crate::{
 };
 use plan::{Execution, config::TargetConfig};
 use std::{collections::VecDeque, ops::Range, sync::Arc};
-use targets::survey::has_failpoints;
+use targets::servers::has_failpoints;
 
 const FIRST_LATER: u64 = FIRST_PASS.len() as u64;
 

@@ -28,7 +28,7 @@ use plan::{
 };
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use targets::survey::{surveyed, tikv_version};
+use targets::{preflight::survey::surveyed, servers::tikv_version};
 use transactions::{Support, TransactionOption};
 
 /// Each rotation risks `data-key-race`. That is recognised in a snapshot, but looks like any other

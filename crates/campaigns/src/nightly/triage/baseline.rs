@@ -14,7 +14,7 @@ use plan::{
     config::{Config, TargetConfig},
 };
 use std::{path::Path, time::Duration};
-use targets::survey::surveyed;
+use targets::preflight::survey::surveyed;
 
 /// The most runs of one reproducer.
 const RUNS_MAX: u32 = 40;

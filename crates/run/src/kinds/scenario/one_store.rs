@@ -47,7 +47,7 @@ pub async fn run(script: &Script) -> Result<(), ScriptEnd> {
 
     script.step(format_args!("resume it: kill -CONT {}", pid(&leader)));
     script.resume(0, probe).await?;
-    let took = script.await_whole().await?;
+    let took = script.await_healthy().await?;
     script.print(format_args!(
         "all stores are up and all replicas have caught up after {:.1} s",
         took.as_secs_f64()

@@ -57,7 +57,7 @@ pub async fn run(script: &Script) -> Result<(), ScriptEnd> {
     script.step(format_args!("resume both: kill -CONT {}", pids.join(" ")));
     let pause_time = pause_time.elapsed();
     script.resume(1, probe).await?;
-    let took = script.await_whole().await?.as_secs_f64();
+    let took = script.await_healthy().await?.as_secs_f64();
     script
         .print(format_args!("every region has {REPLICAS} voters, back in sync, after {took:.1} s"));
 

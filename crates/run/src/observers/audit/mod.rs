@@ -37,7 +37,9 @@ use polling::{Failure, Polled, poll};
 use rand::{SeedableRng, seq::SliceRandom};
 use scheduling::{Eviction, Exercise, Repair};
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
-use targets::{lacks::Subject, observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{
+    observe::observed_cluster::ObservedCluster, servers::lacks::Subject, under_test::UnderTest,
+};
 use tokio::{
     task::spawn_blocking,
     time::{sleep, timeout},

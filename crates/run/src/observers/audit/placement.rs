@@ -8,7 +8,7 @@ use client::{PdHttp, pd_http::PdRegion};
 use futures::{FutureExt, future::BoxFuture};
 use judge::audit::{Discrepancy, Flaw};
 use std::collections::BTreeSet;
-use targets::wholeness::{gap, missing_of};
+use targets::observe::health::{gap, missing_of};
 
 pub(super) struct Placement<'a>(pub &'a PdHttp);
 

@@ -8,7 +8,7 @@ use client::{
 use futures::{FutureExt, future::BoxFuture};
 use judge::audit::{Discrepancy, Flaw};
 use std::time::Duration;
-use targets::wholeness::missing_of;
+use targets::observe::health::missing_of;
 use tokio::time::sleep;
 
 const UNDO_TRIES: u32 = 10;

@@ -9,7 +9,7 @@ use histories::{
 };
 use nemesis::{Cluster, Deck, Observer, TargetError};
 use std::time::Duration;
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 
 /// Clients write for this long before the loss.
 const LOSE_AFTER: Duration = Duration::from_secs(2);

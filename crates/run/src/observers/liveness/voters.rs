@@ -154,7 +154,7 @@ mod tests {
         Plan,
         config::{ClientName, Config},
     };
-    use targets::observed_cluster::ObservedCluster;
+    use targets::observe::observed_cluster::ObservedCluster;
     use tokio::time::sleep;
 
     /// Returns the last of a few looks, or the first that finds nothing missing.

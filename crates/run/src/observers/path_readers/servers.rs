@@ -7,7 +7,7 @@ use futures::FutureExt;
 use proto::kvrpcpb::LockInfo;
 use proto::read_paths::{Error, Http, Query, Route, Scratch, Server, Servers};
 use std::{fmt::Display, sync::Arc, time::Duration};
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{
     runtime::Handle,
     sync::watch,

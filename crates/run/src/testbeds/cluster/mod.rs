@@ -30,7 +30,7 @@ use std::{
     },
     time::Duration,
 };
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{runtime::Handle, time::sleep};
 
 /// PD's clock starts this far ahead, so that the wall clock does not move it.
@@ -211,7 +211,7 @@ impl Cluster {
         let started = self.target.start(stores).await;
         self.checked(started).await?;
         self.stores.forget(true);
-        self.checked(self.target.await_whole(HEALTHY_WITHIN).await).await
+        self.checked(self.target.await_healthy(HEALTHY_WITHIN).await).await
     }
 
     /// Waits until the lanes serve, on their usual stores.

@@ -10,7 +10,7 @@ use nemesis::awake::Instant;
 use parking_lot::Mutex;
 use proto::read_paths::{Error, Scratch};
 use std::{sync::Arc, time::Duration};
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::runtime::Handle;
 use tonic::Code;
 

@@ -34,7 +34,7 @@ use std::{
     time::{Duration, Instant},
 };
 use targets::{
-    UnderTestError, local_cluster::LocalCluster, observed_cluster::ObservedCluster,
+    UnderTestError, kinds::local_cluster::LocalCluster, observe::observed_cluster::ObservedCluster,
     under_test::UnderTest,
 };
 use tokio::runtime::Handle;
@@ -155,7 +155,7 @@ impl RawCluster<'_> {
         let done =
             done.ok_or_else(|| other("the tester did not start these stores"))?.map_err(other)?;
         stores.forget(true);
-        runtime.block_on(target.await_whole(HEALTHY_WITHIN)).map_err(other)?;
+        runtime.block_on(target.await_healthy(HEALTHY_WITHIN)).map_err(other)?;
         Ok(done)
     }
 

@@ -9,11 +9,9 @@ mod world;
 
 use super::UnderTest;
 use crate::{
-    host_shell::simulated,
-    hosts::Hosts,
-    machines::Machines,
-    running::RunningCluster,
-    state::{OwnRecord, TesterRecord},
+    kinds::{hosts::Hosts, machines::Machines, running::RunningCluster},
+    remote::host_shell::simulated,
+    undo::state::{OwnRecord, TesterRecord},
 };
 use cluster::Simulated;
 use nemesis::{

@@ -1,6 +1,6 @@
 //! Simulated hosts and PD. They know what is really down, and note each fault that exceeds consent.
 
-use crate::{host_shell::simulated::SimulatedHosts, outages::PdView};
+use crate::{kinds::outages::PdView, remote::host_shell::simulated::SimulatedHosts};
 use client::pd_http::{MemberHealth, PdStore};
 use nemesis::{Limits, NetworkPlace, ProcessState};
 use parking_lot::Mutex;

@@ -14,7 +14,7 @@ use nemesis::{
     region_change,
 };
 use std::{sync::Arc, time::Duration};
-use targets::observed_cluster::ObservedCluster;
+use targets::observe::observed_cluster::ObservedCluster;
 use tokio::time::Instant;
 
 impl Script {
@@ -146,7 +146,7 @@ impl Script {
         let begun = nemesis::awake::Instant::now();
         let set = target.set_max_replicas(to).await;
         let settled = match (&set, wait) {
-            (Ok(()), true) => self.unless_over(target.await_whole(self.step_timeout())).await,
+            (Ok(()), true) => self.unless_over(target.await_healthy(self.step_timeout())).await,
             _ => Ok(Ok(())),
         };
         let took = begun.elapsed();

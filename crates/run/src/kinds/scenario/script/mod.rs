@@ -21,7 +21,7 @@ use nemesis::{Cluster, Observer, Region, SharedState, Store, TargetError, awake:
 use parking_lot::{Mutex, MutexGuard};
 use plan::{key_range::CountedRange, scenario::ScenarioConfig};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use text::progress::Progress;
 use tokio::sync::watch;
 
@@ -175,9 +175,9 @@ impl Script {
 
     /// Waits until every store is up and every region has its replicas, caught up. Returns the time
     /// it took.
-    pub async fn await_whole(&self) -> Result<Duration, ScriptEnd> {
+    pub async fn await_healthy(&self) -> Result<Duration, ScriptEnd> {
         let begun = Instant::now();
-        let whole = self.unless_over(self.parts.target.await_whole(self.step_timeout())).await?;
+        let whole = self.unless_over(self.parts.target.await_healthy(self.step_timeout())).await?;
         whole.map_err(|failure| ScriptEnd::Failed(failure.to_string()))?;
         Ok(begun.elapsed())
     }

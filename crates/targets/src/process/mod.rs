@@ -1,0 +1,16 @@
+//! Processes and programs on this machine: their identities, signals, ports and files.
+//!
+//! Nothing here knows clusters or faults.
+
+pub(crate) mod held_port;
+mod identity;
+pub mod listening;
+mod machine;
+pub mod own_program;
+pub mod programs;
+pub(crate) mod proxies;
+pub mod signals;
+pub(crate) mod user_commands;
+
+pub use identity::{ProcessIdentity, SignalError};
+pub use machine::{Machine, Whereabouts};
