@@ -43,7 +43,7 @@ pub use commands::{
     ycsb::YcsbArgs,
 };
 pub use flags::{ending::EndingArgs, pd::PdFlags, reading::ReadArgs, target::on_path};
-pub use plan::times::parse_ms;
+pub use plan::config::times::parse_ms;
 
 use crate::failure::Failure;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};

@@ -5,7 +5,7 @@
 
 use crate::{Verdict, traffic::OutcomeCounts};
 use checker::{HistoryVerdict, Validity};
-use plan::key_range::CountedRange;
+use plan::workload::key_range::CountedRange;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

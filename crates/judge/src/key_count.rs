@@ -5,7 +5,7 @@
 //! checker judges all its keys and values. This file only finds the counts.
 
 use histories::{Answer, AnswerRef, EventRef, Key, Operation, OperationRef, OutcomeRef, WhatRef};
-use plan::key_range::{CountedRange, next_start};
+use plan::workload::key_range::{CountedRange, next_start};
 use serde::{Deserialize, Serialize};
 
 /// The two counts of a run, as far as they were completed.
@@ -80,7 +80,7 @@ impl CountFinder {
 mod tests {
     use super::*;
     use histories::{Event, Outcome, Process, What};
-    use plan::key_range::PAGE_KEYS;
+    use plan::workload::key_range::PAGE_KEYS;
 
     fn range() -> CountedRange {
         CountedRange { start: "k".into(), end: "l".into(), one_more: "kz".into() }

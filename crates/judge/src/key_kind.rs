@@ -1,7 +1,7 @@
 //! The kinds of keys that workloads use.
 
 use histories::jsonl::Text;
-use plan::key_range::{ONE_MORE, RECORDS, REGISTERS};
+use plan::workload::key_range::{ONE_MORE, RECORDS, REGISTERS};
 
 /// A kind of key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -18,7 +18,7 @@ use histories::{
 };
 use plan::{
     config::WorkloadName,
-    numbered::{BALANCE, number_of},
+    workload::numbered::{BALANCE, number_of},
 };
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};

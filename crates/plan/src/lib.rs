@@ -8,7 +8,7 @@
 //! plan or go-ycsb's properties. A plan that needs something its target does not offer is rejected
 //! before anything starts.
 
-mod change_feed;
+mod cluster;
 pub mod config;
 pub mod episodes;
 mod error;
@@ -17,18 +17,12 @@ mod faults;
 mod file;
 #[cfg(test)]
 mod fixtures;
-pub mod key_range;
 pub mod kind;
-mod liveness;
+mod limits;
 pub mod migrate;
-pub mod numbered;
 pub mod options;
-pub mod raft;
-pub mod read_paths;
 mod request;
-pub mod scenario;
-pub mod times;
-mod txn_options;
+pub mod workload;
 
 pub use config::stress;
 pub use error::PlanError;
@@ -39,18 +33,11 @@ pub use faults::{
 };
 pub use file::hash;
 pub use kind::RunKind;
-pub use liveness::LivenessConfig;
 pub use nemesis::Pool;
 pub use nemesis::{Confirmation, Family, Fault, Verb, Who};
 pub use request::Request;
 
-use crate::{
-    config::{
-        ClusterShape, Config, OperationName, OperationWeights, TargetConfig, WorkloadConfig,
-        shell_word,
-    },
-    faults::clock_drift,
-};
+use crate::config::{Config, shell_word};
 use nemesis::Scheduled;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -103,24 +90,6 @@ pub struct Branch {
     pub at_us: u64,
     /// The other seed.
     pub seed: u64,
-}
-
-/// Even a lone PD waits for up to one election interval before it serves.
-const PROMPT_PD: [&str; 2] = ["pd:tick-interval=20ms", "pd:election-interval=200ms"];
-
-/// Settings with which TiKV removes old versions as soon as it has a new safe point. By default it
-/// waits for a compaction, which a short run never has. `--stress` draws its own.
-const PROMPT_GC: [&str; 2] = ["gc.enable-compaction-filter=false", "gc.ratio-threshold=0.9"];
-
-/// Returns true if replicas hold the same bytes at the same log index, as TiKV's consistency check
-/// assumes. Each replica drops expired values and old versions when it compacts, and deleting a
-/// range removes files from under the snapshot that is being hashed.
-fn replicas_stay_identical(workload: &WorkloadConfig) -> bool {
-    let mut weights = workload.operations.iter().flat_map(OperationWeights::weights);
-    !workload.has_ttl()
-        && !workload.transactions.gc
-        && !workload.txn_options.contains(&transactions::TransactionOption::RangeDeletes)
-        && !weights.any(|(name, weight)| name == OperationName::DeleteRange && weight > 0)
 }
 
 impl Plan {
@@ -220,58 +189,6 @@ impl Plan {
             || self.config.cluster.regions > 1
             || self.confines_change_feed()
     }
-
-    /// The configuration with which the cluster is started: with the plan's faults, `auto` becomes
-    /// a proxy or none, and a file system of the tester's or none.
-    pub fn started(&self) -> Config {
-        let mut config = self.config.clone();
-        if !config.target.is_started_here() {
-            return config;
-        }
-        self.equip(&mut config, self.traits().needs_proxy);
-        if let TargetConfig::Binaries(binaries) = &mut config.target {
-            // The settings of a long-lived cluster must suit all of its rounds.
-            let hastens_feed = self.config.workload.change_feed && !self.is_round();
-            binaries.consistency_check = self.traits().runs_workload()
-                && self.config.liveness.idle_regions == 0
-                && (self.is_round() || replicas_stay_identical(&config.workload));
-            // The bounds of liveness follow from PD's timers, and the user's may conflict with these.
-            let hastens_pd = !self.traits().allows_liveness
-                && config.cluster.pds == 1
-                && binaries.settings.iter().all(|it| it.servers() != config::Servers::Pd);
-            let own: Vec<&str> = (self.traits().settings)(&self.config)
-                .into_iter()
-                .chain(PROMPT_PD.into_iter().filter(|_| hastens_pd))
-                .chain(self.is_round().then_some(kind::admin::OWN_FILE))
-                .chain(self.read_path_settings())
-                .chain(self.liveness_settings())
-                .chain(hastens_feed.then_some(change_feed::SETTING))
-                .collect();
-            binaries.settings.splice(0..0, own.iter().filter_map(|it| it.parse().ok()));
-            binaries.settings.splice(0..0, self.standard_settings());
-            if self.skews_clocks() {
-                binaries.settings.splice(0..0, clock_drift::lease_setting(&self.config));
-            }
-            // Only compactions remove raw versions, and the run forces those.
-            let is_transactional = config.workload.name.is_transactional();
-            if config.workload.transactions.gc && is_transactional && binaries.stress.is_none() {
-                // They come first, so that the user's settings win.
-                binaries.settings.splice(0..0, PROMPT_GC.iter().filter_map(|it| it.parse().ok()));
-            }
-        }
-        config
-    }
-
-    /// The cluster that a run of the plan needs. Plans that need equal ones can share it.
-    pub fn cluster_needed(&self) -> (TargetConfig, ClusterShape) {
-        let Config { mut target, cluster, .. } = self.started();
-        // Each run sets and removes its own failpoints.
-        if let Some(failpoints) = target.failpoints_mut() {
-            failpoints.clear();
-        }
-        // Each run splits its own keys.
-        (target, ClusterShape { regions: 1, ..cluster })
-    }
 }
 
 #[cfg(test)]
@@ -290,7 +207,7 @@ mod tests {
             let mut plan = drawn(1);
             let (tikv_server, pd_server) = (text.into(), "pd".into());
             let binaries = config::BinariesConfig { tikv_server, pd_server, ..Default::default() };
-            plan.config.target = TargetConfig::Binaries(binaries);
+            plan.config.target = config::TargetConfig::Binaries(binaries);
             let script = format!("printf '%s\\0' {}", plan.named_again(Path::new(text)));
             let printed = std::process::Command::new("sh").args(["-c", &script]).output();
             let words = [text, "--tikv-server", text, "--pd-server", "pd", ""].join("\0");

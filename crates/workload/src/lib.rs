@@ -19,7 +19,7 @@ use plan::{
         ApiVersion, ClientName, Config, TargetConfig, WorkloadConfig, WorkloadName,
         WorkloadName::{Append, Bank, Counter, Set, Table, TxnRegister},
     },
-    key_range::{CountedRange, ONE_MORE},
+    workload::key_range::{CountedRange, ONE_MORE},
 };
 use proto::keys::KeyMode;
 use rand::RngExt;

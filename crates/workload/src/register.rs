@@ -10,7 +10,7 @@ use rand_chacha::ChaCha12Rng;
 use std::{cmp::Ordering, collections::BTreeMap};
 
 /// The prefix of every key.
-pub const PREFIX: &[u8] = plan::key_range::REGISTERS;
+pub const PREFIX: &[u8] = plan::workload::key_range::REGISTERS;
 
 /// A key in the cluster's last region, behind all others.
 const BEHIND_ALL_KEYS: &[u8] = b"~";

@@ -14,7 +14,7 @@ use plan::options::{Given, built_in};
 use plan::{
     Plan, Request,
     config::{ClientName, Config},
-    scenario::{ScenarioConfig, ScenarioName},
+    kind::scenario::{ScenarioConfig, ScenarioName},
 };
 use serde::Serialize;
 use std::path::PathBuf;

@@ -7,7 +7,7 @@ use clap::{
 };
 use plan::config::{TransactionFeature, TransactionMode};
 use plan::options::built_in;
-use plan::read_paths::ReadPath;
+use plan::workload::read_paths::ReadPath;
 use serde::Serialize;
 use transactions::TransactionOption;
 

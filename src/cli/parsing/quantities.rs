@@ -1,7 +1,7 @@
 //! The flags that take a duration, a size or a share: what a bare number means, and the unit in
 //! which the value is kept. [`units`] has the grammar.
 
-use plan::times::parse_ms;
+use plan::config::times::parse_ms;
 use text::units::{is_bare, or_unit};
 
 /// Parses a time or a range of times, such as `500ms..10s`.

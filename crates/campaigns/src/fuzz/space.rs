@@ -44,7 +44,7 @@ fn times<'de, D: serde::Deserializer<'de>>(field: D) -> Result<Range, D::Error> 
     for end in ends {
         // A bare number in quotes would mean seconds.
         if let Some(text) = end.as_str().filter(|it| it.parse::<f64>().is_err()) {
-            *end = plan::times::parse_ms(text).map_err(Error::custom)?.into();
+            *end = plan::config::times::parse_ms(text).map_err(Error::custom)?.into();
         }
     }
     range(value).map_err(Error::custom)

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{CampaignError, ledger::Role, spare_jobs::JOBS_MAX};
 use judge::coverage::Sometimes;
-use plan::{Plan, times::parse_ms};
+use plan::{Plan, config::times::parse_ms};
 use run_directory::plain_file::read_text;
 use serde::{Deserialize, Serialize};
 use std::path::Path;

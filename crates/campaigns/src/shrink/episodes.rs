@@ -124,7 +124,7 @@ fn search_like(like: &Plan) -> Option<Plan> {
     };
     config.nemesis.faults.clear();
     config.nemesis.clock_drift_percent = None;
-    config.liveness = plan::LivenessConfig::default();
+    config.liveness = plan::config::LivenessConfig::default();
     config.time_ms = SEARCH_MS;
     let mut given = Given::default();
     given.set("replicas", stores);

@@ -8,7 +8,7 @@ use crate::{
     key_count::{CountFinder, KeyCounts},
 };
 use histories::{EventRef, FaultStep, Header, WhatRef, cluster_sample::ProcessWord};
-use plan::key_range::CountedRange;
+use plan::workload::key_range::CountedRange;
 
 /// The name of the check, and the header field that holds its range of keys.
 pub const NAME: &str = "paused-count";

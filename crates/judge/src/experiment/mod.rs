@@ -19,8 +19,8 @@ use histories::{
     fault::field::{self, RegionChange, StoreRole, StoreSaid, ThroughputMeasured, WindowNs},
 };
 use plan::{
-    key_range::CountedRange,
-    scenario::{ScenarioConfig, ScenarioName},
+    kind::scenario::{ScenarioConfig, ScenarioName},
+    workload::key_range::CountedRange,
 };
 use serde::Serialize;
 

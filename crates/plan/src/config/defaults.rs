@@ -2,10 +2,9 @@
 
 use super::{
     ApiVersion, AtomicMode, ClientName, ClusterShape, Config, DiskMode, Distribution, GroupsNeeded,
-    NemesisConfig, NetworkMode, ReplicaRead, TargetConfig, TransactionConfig, WorkloadConfig,
-    WorkloadName,
+    LivenessConfig, NemesisConfig, NetworkMode, ReplicaRead, TargetConfig, TransactionConfig,
+    WorkloadConfig, WorkloadName,
 };
-use crate::{LivenessConfig, scenario::ScenarioName};
 use cluster_settings::{profile::Profile, read_mode::ReadMode};
 use std::collections::BTreeSet;
 
@@ -128,14 +127,5 @@ impl Default for Config {
             liveness: LivenessConfig::default(),
             time_ms: 60_000,
         }
-    }
-}
-
-impl Config {
-    /// The configuration of a scenario without any flags: no scheduled faults, and seed 0.
-    pub fn of_scenario(name: ScenarioName) -> Self {
-        let mut config = Self { name: format!("scenario-{}", name.name()), ..Self::default() };
-        config.nemesis.faults = Vec::new();
-        config
     }
 }

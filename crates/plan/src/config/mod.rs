@@ -10,12 +10,14 @@ mod capabilities;
 mod defaults;
 mod defects;
 mod failpoints;
+mod liveness;
 pub mod migrate;
 mod operations;
 mod private_words;
 mod settings;
 pub mod stress;
 mod target;
+pub mod times;
 mod transactions;
 mod transport;
 mod user_command;
@@ -26,6 +28,7 @@ pub use capabilities::TargetCapabilities;
 pub use defaults::{FaultTimes, default_name};
 pub use defects::{DefectSpec, defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
+pub use liveness::LivenessConfig;
 pub use operations::{OperationName, OperationWeights, parse_weight};
 pub use private_words::{
     flag_values, hidden_line, hidden_words, line_until_private, reject_credentials,
@@ -42,9 +45,10 @@ pub use transport::Transport;
 pub use user_command::{COMMAND_FLAGS, UserCommand, hide_arguments};
 pub use workloads::{WorkloadName, WorkloadSpec};
 
-use crate::{LivenessConfig, PlanError, read_paths::ReadPath};
+use crate::PlanError;
 pub use cluster_settings::api_version::ApiVersion;
 use cluster_settings::{profile::Profile, read_mode::ReadMode};
+use proto::read_paths::ReadPath;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -370,6 +374,17 @@ pub struct NemesisConfig {
 }
 
 impl WorkloadConfig {
+    /// Returns true if replicas hold the same bytes at the same log index, as TiKV's consistency check
+    /// assumes. Each replica drops expired values and old versions when it compacts, and deleting a
+    /// range removes files from under the snapshot that is being hashed.
+    pub(crate) fn replicas_stay_identical(&self) -> bool {
+        let mut weights = self.operations.iter().flat_map(OperationWeights::weights);
+        !self.has_ttl()
+            && !self.transactions.gc
+            && !self.txn_options.contains(&::transactions::TransactionOption::RangeDeletes)
+            && !weights.any(|(name, weight)| name == OperationName::DeleteRange && weight > 0)
+    }
+
     /// The lie of a proxy in words, for the end of a target's description.
     pub fn lie_shown(&self) -> String {
         let lie = self

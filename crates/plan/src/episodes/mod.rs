@@ -6,6 +6,7 @@ pub mod admin;
 pub mod episode;
 pub mod method;
 pub mod path_read;
+pub mod raft;
 pub mod raw;
 mod shrinker;
 

@@ -13,8 +13,8 @@
 
 use crate::{
     Plan, PlanError,
+    config::times::parse_ms,
     config::{Config, ServerSetting, Servers},
-    times::parse_ms,
 };
 use cluster_settings::read_mode::ReadMode;
 use nemesis::Verb;

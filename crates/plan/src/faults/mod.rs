@@ -11,7 +11,6 @@ use crate::{
         ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, OperationName,
         OperationWeights, TargetConfig, TransactionMode, WorkloadConfig,
     },
-    scenario::{ScenarioConfig, ScenarioName},
     stress,
 };
 use nemesis::{
@@ -121,18 +120,6 @@ impl Plan {
 
     fn draws_standard_faults(&self) -> bool {
         self.is_standard_test() && self.config.allows_standard_test()
-    }
-
-    /// Rejects a scenario that the target or its settings do not allow.
-    pub(crate) fn check_scenario(&self) -> Result<(), PlanError> {
-        let Some(scenario) = self.scenario() else { return Ok(()) };
-        if self.config.target.stress().is_some() {
-            return Err(PlanError::Config(
-                "--stress changes the timing and the regions that a scenario relies on: use it with test"
-                    .into(),
-            ));
-        }
-        fits(&self.config, scenario)
     }
 
     pub(crate) fn set_drawn_faults(&mut self, faults: Vec<Scheduled>) -> Result<(), PlanError> {
@@ -319,24 +306,6 @@ pub fn fits_cluster<S: AsRef<str>>(
     // Only a plan has zones of its own.
     parsed(names, target)?.specs.iter().try_for_each(|it| require_places(it, target, false))?;
     fit(names, target, &possible_in(target, shape, names)).map(|_| ())
-}
-
-/// Refuses a scenario that needs more than the target has.
-pub(crate) fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), PlanError> {
-    if config.workload.name.is_transactional() {
-        return Err(PlanError::Scenario(format!(
-            "scenario {} needs a raw workload to count keys: use --workload ycsb-a",
-            scenario.name.name()
-        )));
-    }
-    let like: &[&str] = match scenario.name {
-        ScenarioName::OneStore => &["pause-leader"],
-        ScenarioName::TwoStores => &["replicas", "pause-two"],
-    };
-    let faults = Deck::parse(like).and_then(|faults| faults.fit(&possible(config)));
-    faults
-        .map(|_| ())
-        .map_err(|error| PlanError::Scenario(format!("scenario {}: {error}", scenario.name.name())))
 }
 
 /// Rejects a fault that is never injected on hosts.

@@ -4,12 +4,11 @@
 //! and has a value of its type, and the values make sense together (`validation`). An error names
 //! the field's path and the reason. `docs/plan.schema.json` specifies the fields.
 
-pub(crate) mod limits;
 #[cfg(test)]
 mod tests;
 mod validation;
 
-use crate::{Plan, PlanError, migrate};
+use crate::{Plan, PlanError, limits, migrate};
 use histories::json_numbers::quoted_as_written;
 use run_directory::{
     RunDirectory,

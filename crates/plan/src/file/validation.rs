@@ -3,7 +3,8 @@
 use crate::{
     Plan, PlanError,
     config::bounds::WEEK_MS,
-    faults::{fit, fits, possible},
+    faults::{fit, possible},
+    kind::scenario::fits,
     options,
 };
 use nemesis::{FAULTS_MAX, FaultsError, Scheduled, Verb};

@@ -8,6 +8,7 @@ mod interleave;
 mod raft;
 mod raw;
 pub(crate) mod round;
+pub mod scenario;
 mod standard;
 #[cfg(test)]
 mod tests;
@@ -22,9 +23,9 @@ pub use standard::StandardTest;
 use crate::{
     Plan, PlanError,
     config::Config,
+    episodes::raft::RaftFaults,
     episodes::{Episode, raw::Sequence},
-    raft::RaftFaults,
-    scenario::ScenarioConfig,
+    kind::scenario::ScenarioConfig,
 };
 use run_directory::RunDirectory;
 use schemars::JsonSchema;

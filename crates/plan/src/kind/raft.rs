@@ -5,8 +5,8 @@ use crate::episodes::fewer_steps;
 use crate::{
     Plan, PlanError,
     config::{Config, NetworkMode, WorkloadName},
-    file::limits::AtMost,
-    raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep},
+    episodes::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep},
+    limits::AtMost,
     stress::{Need, is_set_by_user},
 };
 use run_directory::{

@@ -1,6 +1,6 @@
 //! Marks a plan as one round on a long-lived cluster.
 
-use crate::{Plan, PlanError, config::TargetConfig, replicas_stay_identical};
+use crate::{Plan, PlanError, config::TargetConfig};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +39,7 @@ impl Plan {
     pub fn ends_consistency_checks(&self) -> bool {
         self.is_round()
             && matches!(self.config.target, TargetConfig::Binaries(_))
-            && !replicas_stay_identical(&self.config.workload)
+            && !self.config.workload.replicas_stay_identical()
     }
 
     /// Adds an operator to a round.

@@ -1,5 +1,5 @@
 use super::*;
-use crate::{Request, config::WorkloadName, raft::RaftStep};
+use crate::{Request, config::WorkloadName, episodes::raft::RaftStep};
 
 fn requested(request: &Request) -> Result<Plan, PlanError> {
     let mut config = Config::default();

@@ -21,13 +21,13 @@ mod text;
 pub use text::OldText;
 
 use crate::{
-    Branch, LivenessConfig, Plan,
-    config::{ClientName, Config, WorkloadName, is_default},
+    Branch, Plan,
+    config::{ClientName, Config, LivenessConfig, WorkloadName, is_default},
+    episodes::raft::RaftFaults,
     episodes::{Episode, admin, raw::Sequence},
+    kind::scenario::ScenarioConfig,
     kind::{Admin, Interleavings, RawSequences, RunKind, StandardTest, round::Round},
-    raft::RaftFaults,
-    read_paths::ReadPath,
-    scenario::ScenarioConfig,
+    workload::read_paths::ReadPath,
 };
 use schedule::{Aim, Entry, NamedFault};
 use serde::{Deserialize, Serialize};

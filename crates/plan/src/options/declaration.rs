@@ -6,7 +6,7 @@ use super::{Evidence, Goal, goal};
 use crate::{
     Plan, PlanError, RunKind,
     config::{Config, shell_word},
-    scenario::{ScenarioConfig, ScenarioName},
+    kind::scenario::{ScenarioConfig, ScenarioName},
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};

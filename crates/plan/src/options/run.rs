@@ -8,7 +8,7 @@ use super::{
 use crate::{
     Plan,
     config::{Config, default_name},
-    scenario::{ScenarioConfig, ScenarioName},
+    kind::scenario::{ScenarioConfig, ScenarioName},
 };
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -10,7 +10,7 @@ use crate::{
     config::{
         ATTACHED_PREFIX, ClientName, Lie, OperationName, OperationWeights, ReplicaRead, Transport,
     },
-    read_paths::ATTACHED_TABLE,
+    workload::read_paths::ATTACHED_TABLE,
 };
 use findings::Topic;
 use nemesis::Verb;

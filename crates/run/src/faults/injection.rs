@@ -12,7 +12,7 @@ use futures::{
     future::{BoxFuture, OptionFuture},
 };
 use nemesis::{Cluster, Limits, NemesisReport, Observer, PauseHooks, Region, StoreId};
-use plan::{config::ClientName, key_range::CountedRange};
+use plan::{config::ClientName, workload::key_range::CountedRange};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
 use workload::Workload;

@@ -11,7 +11,7 @@ use crate::{
 };
 use futures::{FutureExt, future::BoxFuture};
 use nemesis::{NemesisReport, Observer};
-use plan::scenario::ScenarioConfig;
+use plan::kind::scenario::ScenarioConfig;
 use std::{collections::BTreeMap, sync::Arc};
 use targets::under_test::UnderTest;
 use text::progress::Progress;

@@ -4,7 +4,7 @@
 
 use super::{risk::Risk, risks};
 use nemesis::{Capability, Family, Fault, Limits, Server};
-use plan::{Plan, PlanError, config::AttachConfig, scenario::ScenarioName};
+use plan::{Plan, PlanError, config::AttachConfig, kind::scenario::ScenarioName};
 use std::collections::BTreeSet;
 use targets::{
     UnderTestError,

@@ -55,7 +55,7 @@ fn subjects(plan: &Plan, target: &UnderTest) -> Vec<Subject> {
     // A stored episode needs only the calls that it makes, and names one that is missing.
     let paths =
         plan.config.workload.read_paths.iter().copied().filter(|_| !plan.replays_episodes());
-    let paths = paths.filter(|it| plan::read_paths::lacking(*it, &stores).is_none());
+    let paths = paths.filter(|it| plan::workload::read_paths::lacking(*it, &stores).is_none());
     let pools = Pool::ALL.into_iter().filter(|it| plan.may_stall(*it));
     parts.chain(paths.map(Subject::ReadPath)).chain(pools.map(Subject::Stalls)).collect()
 }

@@ -7,7 +7,7 @@ use judge::{promises, requests};
 use plan::{
     Plan,
     config::{AtomicMode, ClientName, ReplicaRead},
-    key_range::CountedRange,
+    workload::key_range::CountedRange,
 };
 use targets::servers::lacks::{Lack, Subject};
 use text::words::counted;

@@ -27,7 +27,7 @@ use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_h
 use cluster_settings::profile::Profile;
 use histories::{Recorder, RecorderOptions, fault::ModeEffect};
 use judge::{prefix::Prefix, promises};
-use plan::{Plan, config::Config, key_range::CountedRange};
+use plan::{Plan, config::Config, workload::key_range::CountedRange};
 use std::{path::Path, sync::Arc, time::Duration};
 use table_rows::as_rows;
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};

@@ -58,12 +58,13 @@ pub fn run_transactions(
 ) -> Result<Totals, String> {
     let mut abilities = abilities(plan, target, runtime);
     let mut released: Vec<_> = plan.config.workload.read_paths.iter().copied().collect();
-    released.retain(|it| plan::read_paths::lacking(*it, &support(target)).is_none());
+    released.retain(|it| plan::workload::read_paths::lacking(*it, &support(target)).is_none());
     let lacking = |path: &ReadPath| {
         if target.lack_of_path(*path, &released).is_some() {
             return Some(path.name().to_owned());
         }
-        let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();
+        let versions =
+            plan::workload::read_paths::lacking(*path, &support(target))?.first_versions();
         Some(format!("{} (needs TiKV {})", path.name(), versions.join(" or ")))
     };
     let untested: Vec<String> =

@@ -8,7 +8,7 @@ use client::RawKv;
 use histories::{Answer, Operation, Outcome};
 use judge::key_count::KeyCounts;
 use nemesis::awake::Instant;
-use plan::key_range::{CountedRange, next_start};
+use plan::workload::key_range::{CountedRange, next_start};
 use std::time::Duration;
 
 /// Counts the keys, puts one more and counts again, as far as that succeeds in time.

@@ -1,7 +1,7 @@
 //! What plans will do to an attached cluster, summed up for the user's consent.
 
 use nemesis::{Deck, Fault, Limits, Scheduled, Server, Verb, Who, gate::Outage};
-use plan::{Plan, scenario::ScenarioName};
+use plan::{Plan, kind::scenario::ScenarioName};
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::seconds;
 

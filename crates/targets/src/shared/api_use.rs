@@ -108,7 +108,7 @@ impl SharedCluster {
         // `monitor` and `fuzz` append a part of their own to the user's prefix.
         let own = [
             ATTACHED_PREFIX,
-            plan::read_paths::ATTACHED_TABLE,
+            plan::workload::read_paths::ATTACHED_TABLE,
             prefix.split_inclusive('/').next().unwrap_or(ATTACHED_PREFIX),
         ];
         for region in regions {

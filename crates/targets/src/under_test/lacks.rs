@@ -9,7 +9,7 @@ use futures::{FutureExt, future::BoxFuture};
 use nemesis::Pool;
 use plan::{
     config::{Config, TargetConfig},
-    read_paths::ReadPath,
+    workload::read_paths::ReadPath,
 };
 
 impl UnderTest {

@@ -3,7 +3,7 @@
 //! Pure data.
 
 use histories::{Key, Mode, Seen, Step, Value};
-use plan::numbered::{number_of, numbered};
+use plan::workload::numbered::{number_of, numbered};
 
 /// A transaction that is not written to its end.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use super::{Values, keys::Chooser};
 use histories::{Answer, Key, Mode, Operation, Seen, Step};
 use plan::{
     config::{TransactionConfig, TransactionMode, WorkloadName},
-    numbered::{BALANCE, numbered},
+    workload::numbered::{BALANCE, numbered},
 };
 use rand::RngExt;
 use rand_chacha::ChaCha12Rng;

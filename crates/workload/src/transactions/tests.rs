@@ -3,7 +3,7 @@ use crate::{Request, Workload};
 use histories::{Committed, Transaction, Value};
 use plan::{
     config::{ApiVersion, WorkloadConfig},
-    numbered::number_of,
+    workload::numbered::number_of,
 };
 use std::collections::BTreeSet;
 

@@ -23,8 +23,8 @@ use plan::{
     },
     fits_clients, fits_cluster,
     options::Given,
-    read_paths::{self, ReadPath},
     stress::{DrawnGroup, GROUPS, Group},
+    workload::read_paths::{self, ReadPath},
 };
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;

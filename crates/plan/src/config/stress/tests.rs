@@ -81,10 +81,10 @@ fn a_run_with_gc_always_compacts_and_has_no_consistency_check() {
     assert!(is_checked(&bank));
     for operation in ["put-ttl", "delete-range"] {
         let mut workload = Config::default().workload;
-        assert!(crate::replicas_stay_identical(&workload));
+        assert!(workload.replicas_stay_identical());
         let weights = serde_json::json!({ "get": 1, "put": 1, operation: 1 });
         workload.operations = Some(serde_json::from_value(weights).expect("weights"));
-        assert!(!crate::replicas_stay_identical(&workload), "{operation}");
+        assert!(!workload.replicas_stay_identical(), "{operation}");
     }
     let mut idle = Plan::draw(bank.clone()).expect("a plan");
     idle.config.liveness.idle_regions = 10;

@@ -27,7 +27,7 @@ use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
 use nemesis::{Cluster, Observer, Pool, awake::Instant};
 use parking_lot::Mutex;
-use plan::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep};
+use plan::episodes::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep};
 use range::Range;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -308,7 +308,7 @@ fn why_vacuous(was_counted: impl Fn(&str) -> bool, is_search: bool) -> Option<&'
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::raft::Role;
+    use plan::episodes::raft::Role;
 
     #[test]
     fn a_step_needs_its_failpoint_or_its_pool() {

@@ -6,7 +6,7 @@ use crate::testbeds::raft::Cast;
 use client::pd_http::{PdHttpError, PdRegion};
 use histories::Key;
 use nemesis::Cluster;
-use plan::raft::RaftStep;
+use plan::episodes::raft::RaftStep;
 use std::time::Duration;
 use tokio::time::sleep;
 

@@ -11,7 +11,7 @@ use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
 use judge::{observers::ObserverFindingKind, raft_episodes::RaftEpisode};
 use nemesis::{Cluster, awake::Instant};
-use plan::{config::DiskMode, raft::RaftStep};
+use plan::{config::DiskMode, episodes::raft::RaftStep};
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::watch,

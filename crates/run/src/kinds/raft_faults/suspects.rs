@@ -2,7 +2,7 @@
 
 use crate::stage::session::save_finding;
 use judge::{observers::ObserverFinding, raft_episodes::described};
-use plan::{Plan, raft::RaftStep};
+use plan::{Plan, episodes::raft::RaftStep};
 use run_directory::RunDirectory;
 use std::collections::{BTreeMap, VecDeque};
 

@@ -13,7 +13,7 @@ mod two_stores;
 
 pub use script::{Script, ScriptParts};
 
-use plan::scenario::ScenarioName;
+use plan::kind::scenario::ScenarioName;
 
 /// Plays the script to its end, or until the run is to end, and heals the faults that are left.
 /// Returns the failures, in sentences.

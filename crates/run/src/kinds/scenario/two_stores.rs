@@ -4,7 +4,7 @@
 
 use super::script::{Script, ScriptEnd, described, pid};
 use nemesis::{Cluster, Region, Store, awake::Instant};
-use plan::scenario::ScenarioConfig;
+use plan::kind::scenario::ScenarioConfig;
 
 /// The number of replicas that survives two paused stores.
 const REPLICAS: u32 = 5;

@@ -28,7 +28,7 @@ use futures::{
 use histories::{Mode, Operation, Step, Transaction};
 use judge::observers::{PathEnd, PathReport, READ_PATHS};
 use nemesis::Verb;
-use plan::read_paths::lacking;
+use plan::workload::read_paths::lacking;
 use proto::read_paths::{Error, Query, ReadPath, Reader, Table, Via};
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;

@@ -6,7 +6,7 @@
 use crate::testbeds::raft::failpoints::Path;
 use plan::{
     Pool,
-    raft::{FilterAction, MessageFilter, MessageTag, RaftStep, Role},
+    episodes::raft::{FilterAction, MessageFilter, MessageTag, RaftStep, Role},
 };
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;

@@ -1,7 +1,7 @@
 //! Decodes as much of a Raft message as filters and checks need. The proxy forwards the original bytes.
 
 use bytes::Bytes;
-use plan::raft::MessageTag;
+use plan::episodes::raft::MessageTag;
 use prost::Message as _;
 use proto::raft_serverpb::RaftMessage;
 use std::fmt;

@@ -1,7 +1,7 @@
 //! Chooses the next episode: one of the plan's, a fresh one, or a mutation of one with new coverage.
 
 use crate::testbeds::raft::grammar::Grammar;
-use plan::raft::{RaftFaults, RaftStep};
+use plan::episodes::raft::{RaftFaults, RaftStep};
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 

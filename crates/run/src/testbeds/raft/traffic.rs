@@ -6,7 +6,7 @@ use crate::testbeds::raft::{
     message::{Message, Tags},
 };
 use parking_lot::Mutex;
-use plan::raft::{FilterAction, MessageFilter, MessageTag, Role};
+use plan::episodes::raft::{FilterAction, MessageFilter, MessageTag, Role};
 use std::{
     collections::{BTreeMap, HashMap, VecDeque},
     time::{Duration, Instant},

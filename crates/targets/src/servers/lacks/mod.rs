@@ -10,7 +10,7 @@ mod probes;
 mod tests;
 
 use nemesis::Pool;
-use plan::read_paths::ReadPath;
+use plan::workload::read_paths::ReadPath;
 pub(crate) use probes::Prober;
 
 /// A part of a run that the rest can do without.

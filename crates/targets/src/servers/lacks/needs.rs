@@ -3,7 +3,7 @@
 use super::Subject;
 use crate::faults::churn::scheduling::needed_settings;
 use nemesis::Pool;
-use plan::read_paths::ReadPath;
+use plan::workload::read_paths::ReadPath;
 
 /// One thing that a build may lack. Asking for it changes no data.
 #[derive(Debug, Clone, Copy)]

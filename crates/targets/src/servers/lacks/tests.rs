@@ -3,7 +3,7 @@
 use super::{Subject, probes::Prober};
 use crate::shared::mock_pd::MockPd;
 use nemesis::Pool;
-use plan::read_paths::ReadPath;
+use plan::workload::read_paths::ReadPath;
 use serde_json::json;
 
 async fn why(prober: &Prober<'_>, subject: Subject) -> String {

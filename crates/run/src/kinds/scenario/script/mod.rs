@@ -19,7 +19,7 @@ use histories::{
 use judge::key_count::KeyCounts;
 use nemesis::{Cluster, Observer, Region, SharedState, Store, TargetError, awake::Instant};
 use parking_lot::{Mutex, MutexGuard};
-use plan::{key_range::CountedRange, scenario::ScenarioConfig};
+use plan::{kind::scenario::ScenarioConfig, workload::key_range::CountedRange};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use text::progress::Progress;

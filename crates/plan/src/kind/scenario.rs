@@ -1,7 +1,9 @@
 //! The settings of a scenario: part of the plan, and of the history's header, by which it is
 //! judged.
 
+use crate::{Plan, PlanError, config::Config, faults::possible};
 use cluster_settings::profile::Profile;
+use nemesis::Deck;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -73,4 +75,45 @@ impl ScenarioConfig {
             Profile::Tikv => 300_000,
         }
     }
+}
+
+impl Config {
+    /// The configuration of a scenario without any flags: no scheduled faults, and seed 0.
+    pub fn of_scenario(name: ScenarioName) -> Self {
+        let mut config = Self { name: format!("scenario-{}", name.name()), ..Self::default() };
+        config.nemesis.faults = Vec::new();
+        config
+    }
+}
+
+impl Plan {
+    /// Rejects a scenario that the target or its settings do not allow.
+    pub(crate) fn check_scenario(&self) -> Result<(), PlanError> {
+        let Some(scenario) = self.scenario() else { return Ok(()) };
+        if self.config.target.stress().is_some() {
+            return Err(PlanError::Config(
+                "--stress changes the timing and the regions that a scenario relies on: use it with test"
+                    .into(),
+            ));
+        }
+        fits(&self.config, scenario)
+    }
+}
+
+/// Refuses a scenario that needs more than the target has.
+pub(crate) fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), PlanError> {
+    if config.workload.name.is_transactional() {
+        return Err(PlanError::Scenario(format!(
+            "scenario {} needs a raw workload to count keys: use --workload ycsb-a",
+            scenario.name.name()
+        )));
+    }
+    let like: &[&str] = match scenario.name {
+        ScenarioName::OneStore => &["pause-leader"],
+        ScenarioName::TwoStores => &["replicas", "pause-two"],
+    };
+    let faults = Deck::parse(like).and_then(|faults| faults.fit(&possible(config)));
+    faults
+        .map(|_| ())
+        .map_err(|error| PlanError::Scenario(format!("scenario {}: {error}", scenario.name.name())))
 }
