@@ -1,6 +1,6 @@
 //! Decides which checks a real run requires, and waits for a healthy cluster's background work.
 
-use super::{Monitor, unfinished, waits::from_pd};
+use super::{Monitor, look::from_pd, unfinished};
 use crate::stage::{Stage, transactional_options};
 use ::liveness::{Check, Eviction, Observation, Timing, Unchecked};
 use client::{

@@ -1,6 +1,6 @@
 //! The fault `lose-store`: a leader's store dies for good, and PD must replace its replicas unaided.
 
-use super::{Monitor, waits::from_pd};
+use super::{Monitor, look::from_pd};
 use ::liveness::{Check, Observation};
 use histories::{
     FaultEvent, FaultStep, What,

@@ -7,6 +7,7 @@
 //! writes, and `service` samples the clients.
 
 mod background;
+mod look;
 mod lost_store;
 mod machine;
 pub(super) mod observer;

@@ -3,7 +3,7 @@
 //! A probe goes to the believed leader. If that does not serve it promptly, every replica is asked
 //! again and again, so that neither a stale route nor a slow client can lengthen an outage.
 
-use super::{Activity, Monitor, waits::from_pd};
+use super::{Activity, Monitor, look::from_pd};
 use crate::{recording::previews::Source, stage::ClusterUnderTest};
 use ::liveness::{Check, Observation, Outage};
 use client::direct::{Probe, ProbeFailure, ProbedRegion};

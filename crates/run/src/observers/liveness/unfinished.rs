@@ -3,7 +3,7 @@
 //! Each function is one look of a wait, and gives `None` once nothing is left. A new description
 //! counts as progress, so the same state must always get the same words.
 
-use super::waits::{Look, from_pd};
+use super::look::{Look, from_pd};
 use client::PdHttp;
 use std::{collections::BTreeMap, time::Duration};
 use tokio::time::timeout;

@@ -6,7 +6,7 @@
 //! Each look takes the regions and their voters from PD again, so they may split, merge and move
 //! meanwhile. A region that PD lists for the first time gets a write of its own.
 
-use super::waits::{Look, from_pd};
+use super::look::{Look, from_pd};
 use client::{
     DirectClient,
     direct::{Probe, ProbedRegion},

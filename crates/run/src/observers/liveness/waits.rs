@@ -4,7 +4,7 @@
 //! before restarts its clock. So a bound need not know the number of regions. A look that fails is
 //! neither success nor progress, and a wait that ends with one has no result.
 
-use super::{Monitor, voters::Voters};
+use super::{Monitor, look::Look, voters::Voters};
 use crate::stage::ClusterUnderTest;
 use ::liveness::{Check, Observation, Unchecked, Wait};
 use futures::FutureExt;
@@ -12,7 +12,6 @@ use nemesis::awake::Instant;
 use parking_lot::Mutex;
 use std::{
     collections::BTreeSet,
-    fmt::Display,
     sync::atomic::{AtomicBool, Ordering},
     time::Duration,
 };
@@ -21,9 +20,6 @@ use tokio::time::sleep;
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 /// A wait that keeps making progress is given up after this many bounds.
 const BOUNDS_MAX: u32 = 4;
-
-/// What is still missing, or why that cannot be seen.
-pub(super) type Look = Result<Option<String>, String>;
 
 impl<C: ClusterUnderTest> Monitor<'_, C> {
     /// Waits until `look` finds nothing missing, and records that. Returns false if it gave up.
@@ -111,11 +107,6 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         }
         Err(last_behind.lock().take())
     }
-}
-
-/// The cause of a check without a result.
-pub(super) fn from_pd(error: impl Display) -> String {
-    format!("a request to PD failed: {error}")
 }
 
 /// Looks until nothing is missing or waiting is useless. Returns the last look, and the time since

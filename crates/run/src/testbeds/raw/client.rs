@@ -1,16 +1,13 @@
 //! Executes the steps of one sequence as a client does: one request for each region, repeated while
 //! the region does not serve it. It records each request, and checks nothing.
 
-use super::{
-    files::Backup,
-    link::{DONE_WITHIN, Link},
-};
+use super::link::{DONE_WITHIN, Link};
 use crate::testbeds::stores::Route;
 use episodes::raw::{Call, Keys, Response, Trace};
 use parking_lot::Mutex;
 use plan::episodes::raw::{Argument, Flag, Format, Sequence, Step, Verb};
 use proto::keys::{decode_first, decoded_bound, encoded};
-use proto::read_paths::Error;
+use proto::read_paths::{Error, wire};
 use std::{
     ops::Range,
     sync::atomic::{AtomicBool, AtomicU32, Ordering},
@@ -22,6 +19,15 @@ pub(super) const STALE: &str = "stale command";
 /// After an error with one of these words, a write may have taken effect or the machine is at fault.
 const UNDETERMINED: [&str; 6] =
     [STALE, "ndetermined", "eadline", "Timeout", "No space", "Too many open files"];
+
+/// The backup of one region.
+#[derive(Clone)]
+pub(super) struct Backup {
+    pub id: u32,
+    pub keys: Range<u32>,
+    pub storage: Option<wire::Storage>,
+    pub files: Vec<wire::File>,
+}
 
 pub(super) struct Client<'a> {
     pub link: &'a dyn Link,

@@ -2,26 +2,16 @@
 
 use super::{
     calls::{only, served},
-    client::{Client, Part, Task},
+    client::{Backup, Client, Part, Task},
 };
 use episodes::raw::{Checksum, Response, Value};
 use plan::episodes::raw::{Flag, Format, Step, Verb};
 use prost::Message;
 use proto::kvrpcpb::ApiVersion;
 use proto::read_paths::{Error, wire};
-use std::ops::Range;
 
 const CF: &str = "default";
 const PLAINTEXT: Option<wire::Cipher> = Some(wire::Cipher { method: 1 });
-
-/// The backup of one region.
-#[derive(Clone)]
-pub(super) struct Backup {
-    id: u32,
-    keys: Range<u32>,
-    storage: Option<wire::Storage>,
-    files: Vec<wire::File>,
-}
 
 impl Client<'_> {
     fn api_version(&self) -> i32 {
