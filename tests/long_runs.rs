@@ -6,7 +6,7 @@ use crate::{
     place::{Place, cluster::Cluster, judgement, tester},
 };
 use insta::assert_snapshot;
-use judge::ended_early::Why;
+use judge::measurements::ended_early::Why;
 use std::{path::Path, process::Output};
 
 fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {

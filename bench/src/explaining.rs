@@ -2,16 +2,20 @@
 //!
 //! Each history is assessed from its file, in this process, with and without explanations.
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 
 use histories::{Answer, Operation, Outcome, Value, What};
 use judge::Judging;
 
-use crate::AnyError;
-use crate::child::{median, time};
-use crate::engine::ticked_seconds;
-use crate::generate::{Shape, generate};
+use crate::{
+    AnyError,
+    child::{median, time},
+    engine::ticked_seconds,
+    generate::{Shape, generate},
+};
 
 /// The most that explaining may add.
 const SHARE_MAX: f64 = 0.5;

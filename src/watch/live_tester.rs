@@ -5,7 +5,7 @@
 
 use crate::watch::live::{FaultShown, OperationShown, Tester, TesterSeen};
 use histories::{Event, Process, What};
-use judge::faults_seen::{FaultFinder, FaultSeen};
+use judge::measurements::faults_seen::{FaultFinder, FaultSeen};
 use parking_lot::Mutex;
 use run::recording::Recording;
 use std::{

@@ -6,7 +6,7 @@ use super::front::{Call, Front};
 use crate::place::{Place, tested::is_tested};
 use client::direct::unary;
 use futures::{FutureExt, StreamExt};
-use judge::{Verdict, observers::ObserverReport};
+use judge::{Verdict, records::observers::ObserverReport};
 use prost::{Message, bytes::Bytes, encoding};
 use proto::kvrpcpb::{Context, KvPair, LockInfo, ScanRequest, ScanResponse};
 use std::sync::{
@@ -159,7 +159,7 @@ fn correct_rows_are_valid_also_behind_a_lock() {
     let holds = |it: &Verdict| is_tested(it) && mock.unlocked.load(Relaxed) > 0;
     let report = run((&place, &front), "coprocessor", holds, 0);
     assert!(report.counts["coprocessor"] >= mock.altered.load(Relaxed), "{report:?}");
-    assert_eq!(report.paths["coprocessor"].end, judge::observers::PathEnd::Served);
+    assert_eq!(report.paths["coprocessor"].end, judge::records::observers::PathEnd::Served);
 }
 
 #[test]

@@ -4,7 +4,7 @@
 
 use super::front::{Call, Front, Messages, once};
 use crate::{interleavings::replay_episodes, place::Place};
-use judge::interleavings::Interleavings;
+use judge::verdict::Interleavings;
 use prost::Message;
 use serde_json::{Value, json};
 use std::sync::Mutex;

@@ -1,7 +1,7 @@
 //! Real TiKV responds to all of the audit's requests, and comes to rest.
 
 use super::execution::{kept_on_failure, programs};
-use judge::audit::Part;
+use judge::records::audit::Part;
 use plan::Plan;
 use std::fs;
 

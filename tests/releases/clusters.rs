@@ -95,7 +95,7 @@ fn an_old_cluster_starts_with_its_data_fields_and_metrics() {
         assert_eq!(values.len(), LOADED, "{release}");
         assert!(values.iter().all(|value| value.len() >= 16), "{release}");
         for (file, old) in files {
-            assert_fields_kept(file, &old, &read(file));
+            assert_documented_kept(file, &old, &read(file), &[]);
         }
         let status = cluster.status();
         let spec = fixture.json(format!("{DIRECTORY}/spec.json"));

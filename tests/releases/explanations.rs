@@ -1,8 +1,10 @@
 //! The releases' stalls and races, suspensions, explanations, and records of many runs.
 
 use super::{
-    WITH_EXPLANATIONS, episodes::assert_same_verdict, fixture::Fixture,
-    json_fields::assert_fields_kept,
+    WITH_EXPLANATIONS,
+    episodes::assert_same_verdict,
+    fixture::Fixture,
+    json_fields::{assert_documented_kept, assert_fields_kept},
 };
 use serde_json::{Value, json};
 
@@ -71,7 +73,7 @@ fn old_records_of_failed_and_unknown_runs_merge_into_the_same_result() {
             let fixture = Fixture::of(release, folder);
             fixture.run("nightly merge 1 2 --out again", fixture.recorded_code("merge"));
             let [old, new] = ["merged", "again"].map(|it| fixture.json(format!("{it}/seeds.json")));
-            assert_fields_kept(folder, &old.to_string(), &new.to_string());
+            assert_documented_kept(folder, &old.to_string(), &new.to_string(), &[]);
             let fields = ["seed", "runs", "outcome", "gap"];
             assert_eq!(columns(&new["records"], &fields), columns(&old["records"], &fields));
         }

@@ -139,7 +139,9 @@ fn title(judged: &Verdict) -> String {
         return "Bug report".into();
     };
     let name = match first.kind {
-        findings::Kind::Crash if first.check != judge::client::NAME => "server crash".to_owned(),
+        findings::Kind::Crash if first.check != judge::checks::client::NAME => {
+            "server crash".to_owned()
+        }
         _ if first.check == judge::OPERATIONS => judged.failure_titles().swap_remove(0),
         _ => judge::failure_names(std::slice::from_ref(first)).into_iter().collect(),
     };

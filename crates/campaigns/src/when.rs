@@ -10,7 +10,7 @@ use crate::{CampaignError, attempts::Attempts};
 use findings::Failure;
 use judge::{
     RunVerdict, Verdict,
-    chances::{Chances, Moment, Way},
+    evidence::chances::{Chances, Moment, Way},
 };
 use parking_lot::Mutex;
 use plan::{Branch, Plan};

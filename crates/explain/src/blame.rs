@@ -4,11 +4,11 @@
 //! replica that is read. Each store on that path is a suspect until evidence clears it. Patterns
 //! play no part here: in a change of leaders, the innocent store's events correlate just as well.
 
-use crate::timeline::{Campaign, Event, Kind, Outcome, Role};
 use crate::{
     Explanation,
     circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side},
     scene::{Request, SECOND_NS, SLACK_NS, Scene, Sighting},
+    timeline::{Campaign, Event, Kind, Outcome, Role},
     words,
 };
 use std::collections::BTreeSet;

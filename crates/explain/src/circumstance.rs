@@ -1,8 +1,8 @@
 //! The circumstances of a read and of the write before it. Wrong and correct reads get them alike.
 
-use crate::timeline::{Event, Kind, Role};
 use crate::{
     scene::{Request, SECOND_NS, SLACK_NS, Scene, Sighting},
+    timeline::{Event, Kind, Role},
     words,
 };
 

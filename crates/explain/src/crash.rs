@@ -1,11 +1,11 @@
 //! Explains a crash by the events of the region that its message names.
 
-use crate::timeline::{Event, Kind, Timeline};
 use crate::{
     Exit, Explanation, evidence,
     other_checks::BEFORE_NS,
     scene::{SECOND_NS, Scene},
     spans,
+    timeline::{Event, Kind, Timeline},
     words::{length, stores},
 };
 use histories::fault::ExitKind;

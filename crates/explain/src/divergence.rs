@@ -1,7 +1,6 @@
 //! Explains replicas that hold different data. The history decides which copies are wrong
 //! ([`Copies`]). They are compared with the others as if they had been read at the end of the run.
 
-use crate::timeline::{Event, Responder, Role};
 use crate::{
     Evidence, Exit, Explanation, Happening, blame,
     circumstance::{Fact, REWRITES, Side},
@@ -10,6 +9,7 @@ use crate::{
     copies::{Copies, shown},
     crash, evidence,
     scene::{Request, Scene, Sighting, spread},
+    timeline::{Event, Responder, Role},
     words::stores,
 };
 use findings::Kind;

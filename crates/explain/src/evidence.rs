@@ -1,6 +1,5 @@
 //! Completes an explanation with its replicas' events, the pattern, and where the two point.
 
-use crate::timeline::{Event, Kind, Role};
 use crate::{
     Explanation, Happening,
     blame::{Blame, Ground, either},
@@ -8,6 +7,7 @@ use crate::{
     conclusion::Conclusion,
     contrast::{Difference, Tally},
     scene::{Request, SECOND_NS, Scene, Sighting},
+    timeline::{Event, Kind, Role},
     words::moment,
 };
 use std::{collections::BTreeSet, ops::RangeInclusive};

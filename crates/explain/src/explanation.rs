@@ -165,13 +165,16 @@ impl Explanation {
 pub struct Marked {
     /// The index of the event that invoked it.
     pub operation: u64,
+    /// The key of the request.
     pub key: Text,
 }
 
 /// A line of a check's own evidence.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Detail {
+    /// What it is about.
     pub kind: DetailKind,
+    /// The evidence in words.
     pub text: String,
 }
 
@@ -183,20 +186,25 @@ pub enum DetailKind {
     Bound,
     /// What PD or a store responded.
     Reported,
-    /// A crash's message, its places in the source and the log, its recurrence, and its repair.
+    /// A crash's message.
     Crash,
+    /// A crash's places in the source and the log.
     Source,
+    /// A crash's recurrence.
     Again,
+    /// The tester's repair of a crashed server.
     Repair,
     /// The end of a client program's output.
     Stderr,
     /// The voters that were running.
     Voters,
+    /// Any other evidence.
     #[serde(other)]
     Other,
 }
 
 impl DetailKind {
+    /// A detail of this kind.
     pub fn of(self, text: impl Into<String>) -> Detail {
         Detail { kind: self, text: text.into() }
     }

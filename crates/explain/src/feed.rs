@@ -1,10 +1,10 @@
 //! Explains a violation of the change feed: the write, and what its subscription sent.
 
-use crate::timeline::{Event, Kind};
 use crate::{
     Explanation, Server, Step, Timestamps, blame, evidence,
     scene::{SECOND_NS, Scene},
     spans,
+    timeline::{Event, Kind},
 };
 use histories::jsonl::Text;
 use std::collections::BTreeSet;

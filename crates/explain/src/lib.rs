@@ -5,6 +5,7 @@
 //! plan and no header, so nothing here can know which defect was switched on.
 
 mod blame;
+mod case;
 mod circumstance;
 mod conclusion;
 mod contrast;
@@ -31,40 +32,13 @@ mod transactions;
 mod trouble;
 pub mod words;
 
+pub use case::Case;
 pub use example::label;
 pub use explanation::{Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step};
 pub use feed::FeedEvidence;
 pub use protocol::{BrokenRule, Further, Protocol, Timestamp, Timestamps, WrongTransaction};
 pub use transactions::TransactionLog;
 pub use trouble::{Awaited, Evidence, Exit, Served, ServedRequest, Stall, Trouble};
-
-use crate::timeline::Timeline;
-use checker::{HistoryVerdict, trace::KeyTrace};
-use findings::Finding;
-use histories::fault::ReplicaComparison;
-
-/// Everything that an explanation may use.
-#[derive(Debug)]
-pub struct Case<'a> {
-    /// The findings about the clients' operations.
-    pub anomalies: Vec<&'a Finding>,
-    /// The findings of all other checks.
-    pub troubles: Vec<Trouble<'a>>,
-    /// The checker's results.
-    pub checked: &'a HistoryVerdict,
-    /// The invalid keys, and valid ones to compare them with. Empty without the history.
-    pub traces: &'a [KeyTrace<'a>],
-    /// The transactions. Empty without the history.
-    pub transactions: &'a TransactionLog,
-    /// What the cluster went through.
-    pub timeline: &'a Timeline,
-    /// False if the history's times are only the order of its lines.
-    pub has_clock: bool,
-    /// The comparison of replicas after healing.
-    pub comparison: Option<&'a ReplicaComparison>,
-    /// When the run ended, which is just after that comparison.
-    pub ended_ns: Option<u64>,
-}
 
 /// Returns one explanation for each failure, the gravest first.
 pub fn explain(case: &Case<'_>) -> Vec<Explanation> {

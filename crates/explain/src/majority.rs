@@ -1,9 +1,8 @@
 //! Explains a request that succeeded without a majority: the request, and the voters that ran.
 
-use crate::timeline::Kind;
 use crate::{
     DetailKind, Explanation, Marked, Part, Served, Server, Step, blame, evidence, scene::Scene,
-    words::stores,
+    timeline::Kind, words::stores,
 };
 use std::collections::BTreeSet;
 use text::words::counted;

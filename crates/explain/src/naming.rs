@@ -4,7 +4,7 @@
 //! or a stale read follows the others, and the explanation then says so.
 
 use crate::{
-    Case,
+    case::Case,
     symptom::{Incident, Symptom},
 };
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,8 +1,10 @@
 //! Evidence that a write left its leader. Raft replicates a log in order, so whatever shows that of
 //! one entry shows it of all earlier entries of the same leader.
 
-use crate::scene::{Request, Scene, Sighting, spread};
-use crate::timeline::{Kind, Role};
+use crate::{
+    scene::{Request, Scene, Sighting, spread},
+    timeline::{Kind, Role},
+};
 use checker::trace::{Access, State};
 use std::collections::BTreeMap;
 

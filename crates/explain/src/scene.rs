@@ -1,7 +1,11 @@
 //! Places operations on the timeline, and finds the events of their replicas.
 
-use crate::timeline::{Event, Kind, Operation, Responder, Role};
-use crate::{Case, key_events::KeyEvents, replication::Progress};
+use crate::{
+    case::Case,
+    key_events::KeyEvents,
+    replication::Progress,
+    timeline::{Event, Kind, Operation, Responder, Role},
+};
 use checker::{CallKind, trace::Access};
 use std::{cell::OnceCell, collections::BTreeMap, ops::RangeInclusive};
 

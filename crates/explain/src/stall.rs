@@ -3,12 +3,12 @@
 //! Progress often needs two servers, such as a leader and a follower. Both remain suspects unless
 //! the evidence clears one.
 
-use crate::timeline::{Event, Kind, Outcome, Repetition, Role};
 use crate::{
     Awaited, Explanation, Part, Server, Stall, Step, blame,
     conclusion::dated,
     evidence, other_checks,
     scene::{SECOND_NS, Scene},
+    timeline::{Event, Kind, Outcome, Repetition, Role},
     words::stores,
 };
 use std::{collections::BTreeSet, ops::RangeInclusive};

@@ -1,9 +1,11 @@
 //! Names a wrong response by what it returned, and by what the key's later reads returned.
 
-use crate::scene::{Request, SECOND_NS, Scene, Sighting};
-use crate::timeline::{
-    Kind::{Elected, SnapshotApplied},
-    Role,
+use crate::{
+    scene::{Request, SECOND_NS, Scene, Sighting},
+    timeline::{
+        Kind::{Elected, SnapshotApplied},
+        Role,
+    },
 };
 use checker::{
     FindingKind,
@@ -254,8 +256,10 @@ impl<'a> Incident<'a> {
 
 impl Symptom {
     pub fn named(name: &str) -> Option<Self> {
-        use Symptom::{Backwards, DoubleCas, FailedCas, FailedWrite, Future, Garbage, LostKey};
-        use Symptom::{LostWrite, ScanMiss, Stale, Undeleted, Unordered};
+        use Symptom::{
+            Backwards, DoubleCas, FailedCas, FailedWrite, Future, Garbage, LostKey, LostWrite,
+            ScanMiss, Stale, Undeleted, Unordered,
+        };
         let writes =
             [FailedWrite, FailedCas, DoubleCas, Self::LostUpdate, LostKey, Undeleted, LostWrite];
         let reads = [Garbage, Future, ScanMiss, Stale, Backwards, Unordered];

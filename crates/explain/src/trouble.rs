@@ -1,21 +1,23 @@
 //! A finding of any check but that of the operations, with the evidence that its check collected.
 
-use crate::timeline::Repetition;
-use crate::{Detail, FeedEvidence};
+use crate::{Detail, FeedEvidence, timeline::Repetition};
 use findings::Finding;
 use histories::{fault::ExitDiagnosis, jsonl::Text};
 
 /// A finding, and what is known about it.
 #[derive(Debug)]
 pub struct Trouble<'a> {
+    /// The finding.
     pub finding: &'a Finding,
     /// What a user would call it, such as `no failover`.
     pub plain_name: String,
     /// What happened, if that is more than the finding's sentence.
     pub sentence: Option<String>,
+    /// The region that it is about, if any.
     pub region: Option<u64>,
     /// What its check reports besides.
     pub details: Vec<Detail>,
+    /// The evidence from which its cause is deduced.
     pub evidence: Evidence<'a>,
 }
 
@@ -30,8 +32,13 @@ pub enum Evidence<'a> {
     Served(&'a Served),
     /// The change feed broke a guarantee.
     Feed(&'a FeedEvidence),
-    /// PD's last correct timestamp and its first wrong one had these times.
-    Timestamps { correct_ns: u64, wrong_ns: u64 },
+    /// PD's timestamps went back.
+    Timestamps {
+        /// The time of the last correct one.
+        correct_ns: u64,
+        /// The time of the first wrong one.
+        wrong_ns: u64,
+    },
     /// The client under test failed by itself.
     Client,
     /// The finding has nothing but its time, if that.
@@ -41,10 +48,13 @@ pub enum Evidence<'a> {
 /// A time without progress.
 #[derive(Debug)]
 pub struct Stall {
+    /// What had to make progress.
     pub awaited: Awaited,
     /// The stores that the check waited for, if it knows them.
     pub stores: Vec<u64>,
+    /// When progress stopped.
     pub since_ns: u64,
+    /// When it resumed, or the run gave up.
     pub until_ns: u64,
     /// What the servers kept logging meanwhile.
     pub repeated: Vec<Repetition>,
@@ -59,6 +69,7 @@ pub enum Awaited {
     Replica,
     /// A store had to do something by itself.
     Store,
+    /// PD had to respond.
     Pd,
     /// Any server may be the cause.
     Cluster,
@@ -84,12 +95,17 @@ pub struct Exit<'a> {
 pub struct Served {
     /// The identity of its finding.
     pub identity: String,
+    /// The client that sent it.
     pub client: i64,
+    /// Its key.
     pub key: Text,
+    /// When it was invoked.
     pub begin_ns: u64,
+    /// When it succeeded.
     pub end_ns: u64,
     /// When the region lost its majority.
     pub since_ns: u64,
+    /// The stores of the region's voters.
     pub voters: Vec<u64>,
     /// The voters that were paused or dead throughout the request.
     pub down: Vec<u64>,
@@ -100,7 +116,10 @@ pub struct Served {
 /// What finds a request in the history.
 #[derive(Debug, Clone)]
 pub struct ServedRequest {
+    /// The client that sent it.
     pub client: i64,
+    /// Its key.
     pub key: Text,
+    /// When it was invoked.
     pub begin_ns: u64,
 }

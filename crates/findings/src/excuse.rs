@@ -5,9 +5,12 @@
 use crate::{Finding, Kind, Severity};
 use serde::{Deserialize, Serialize};
 
+/// The reason why a finding counts for less.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Excuse {
+    /// The kind of its evidence.
     pub ground: Ground,
+    /// What becomes of the finding.
     pub effect: Effect,
     /// What the run shows in support of it.
     pub evidence: String,
@@ -46,6 +49,7 @@ pub enum Effect {
 }
 
 impl Ground {
+    /// Every ground.
     pub const ALL: [Self; 7] = [
         Self::KnownBug,
         Self::Exit,
@@ -56,14 +60,17 @@ impl Ground {
         Self::OtherFinding,
     ];
 
+    /// An excuse with which the finding still counts for its run.
     pub fn explains(self, evidence: impl Into<String>) -> Excuse {
         Excuse { ground: self, effect: Effect::Explained, evidence: evidence.into() }
     }
 
+    /// An excuse that leaves the finding undecided.
     pub fn doubts(self, evidence: impl Into<String>) -> Excuse {
         Excuse { effect: Effect::Doubted, ..self.explains(evidence) }
     }
 
+    /// An excuse with which the finding does not count.
     pub fn dismisses(self, evidence: impl Into<String>) -> Excuse {
         Excuse { effect: Effect::Dismissed, ..self.explains(evidence) }
     }

@@ -46,6 +46,7 @@ impl Gap {
         self != Self::Unexplained
     }
 
+    /// Its name in summaries.
     pub fn name(self) -> &'static str {
         match self {
             Self::TooShort => "too short",

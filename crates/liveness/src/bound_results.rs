@@ -5,11 +5,11 @@
 //! enough, if the run would have watched for that long.
 
 use crate::{
-    checker::NS_PER_MS,
     impairments::{Effect, Impairments},
     observation::{FAILOVER_MAX, Outage, Setup},
     result::{FaultTimes, Liveness, Violation},
     stretch::{Failover, Stretch},
+    times::NS_PER_MS,
     timing::Check,
 };
 use findings::{Requested, Status, Topic};

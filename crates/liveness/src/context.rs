@@ -4,10 +4,10 @@
 //! follower explains nothing while three of five voters are up.
 
 use crate::{
-    checker::NS_PER_MS,
     impairments::Impairments,
     observation::{Conditions, Outage, Setup},
     result::Violation,
+    times::NS_PER_MS,
     timing::Check,
 };
 use findings::excuse::{Excuse, Ground};

@@ -15,16 +15,20 @@ const ALIKE_MAX: usize = 3;
 /// A bound that was exceeded.
 #[derive(Debug, Clone)]
 pub struct Exceeded {
+    /// The bound, and how it was exceeded.
     pub violation: Violation,
+    /// The evidence against it, if there is any.
     pub excuse: Option<Excuse>,
 }
 
 /// All that the liveness checks found.
 #[derive(Debug)]
 pub struct Examined {
+    /// The measurements, as the verdict stores them.
     pub liveness: Liveness,
     /// The result of each bound.
     pub results: Vec<Requested>,
+    /// The bounds that were exceeded.
     pub exceeded: Vec<Exceeded>,
     /// True if the run gave up on a region.
     pub has_abandoned: bool,

@@ -1,11 +1,11 @@
 //! Measures each fault's time to failover and to recovery. These decide no verdict.
 
 use crate::{
-    checker::{AFTERMATH_NS, NS_PER_MS},
     context::Context,
     impairments::{Effect, Impairment, Impairments},
     observation::{Degraded, Outage, Wait},
     result::FaultTimes,
+    times::{AFTERMATH_NS, NS_PER_MS},
     timing::{Check, Timing},
 };
 use std::collections::BTreeMap;

@@ -4,8 +4,7 @@
 //! depends on has failed, because it does not apply, or because an earlier release was interrupted.
 
 use crate::{
-    checker::LOSE_STORE,
-    observation::{Setup, Unchecked, Wait},
+    observation::{LOSE_STORE, Setup, Unchecked, Wait},
     timing::Check,
 };
 use histories::{

@@ -29,6 +29,7 @@ mod starvation;
 mod stretch;
 #[cfg(test)]
 mod tests;
+mod times;
 mod timing;
 mod watched;
 

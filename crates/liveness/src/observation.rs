@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The fault that PD must repair.
+pub(crate) const LOSE_STORE: &str = nemesis::Deck::LOSE_STORE;
+
 /// The name of the events.
 const STEP: &str = "liveness";
 const CONTROL_MS_MAX: u64 = 1_000;
@@ -18,7 +21,7 @@ pub(crate) const FAILOVER_MAX: &str = "--failover-max";
 /// An observation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[expect(clippy::large_enum_variant, reason = "released variants cannot be boxed")]
+#[expect(clippy::large_enum_variant, reason = "observations are rare")]
 pub enum Observation {
     /// The checks begin.
     Setup(Setup),

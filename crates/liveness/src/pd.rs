@@ -4,11 +4,11 @@
 //! timestamps is an outage whichever member leads. It counts during a fault and after healing.
 
 use crate::{
-    checker::NS_PER_MS,
     impairments::{Effect, Impairment, Impairments},
     observation::Setup,
     result::Violation,
     stretch::{Failover, Stretch},
+    times::NS_PER_MS,
     timing::Check,
 };
 use histories::{FaultEvent, FaultStep, fault::field};

@@ -4,9 +4,9 @@
 //! stays silent for the whole bound, it has hung, and the cluster must cope with that.
 
 use crate::{
-    checker::{AFTERMATH_NS, NS_PER_MS},
     impairments::Impairments,
     observation::{Conditions, Outage},
+    times::{AFTERMATH_NS, NS_PER_MS},
 };
 use text::words::seconds;
 

@@ -1,8 +1,8 @@
 //! A time in which a region or PD had to serve and did not, with the bound that applied.
 
 use crate::{
-    checker::NS_PER_MS,
     impairments::Impairment,
+    times::NS_PER_MS,
     timing::{Bound, Check},
 };
 

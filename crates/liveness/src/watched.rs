@@ -1,10 +1,10 @@
 //! The parts of a time in which the tester ran without interruption.
 
 use crate::{
-    checker::{AFTERMATH_NS, NS_PER_MS},
     context::Context,
     observation::Conditions,
     starvation::STALL_MS_MAX,
+    times::{AFTERMATH_NS, NS_PER_MS},
 };
 use std::ops::Range;
 

@@ -22,12 +22,15 @@ use crate::{
     failure::{Exit, Failure},
 };
 use clap::Args;
-use plan::config::{
-    AtomicMode, ClientName, Config, Distribution, Lie, OperationName, OperationWeights,
-    ReplicaRead, Transport, WorkloadName, parse_weight,
+use plan::{
+    Execution, Plan, Request,
+    config::{
+        AtomicMode, ClientName, Config, Distribution, Lie, OperationName, OperationWeights,
+        ReplicaRead, Transport, WorkloadName, parse_weight,
+    },
+    kind,
+    options::{Given, Untested, built_in},
 };
-use plan::options::{Given, Untested, built_in};
-use plan::{Execution, Plan, Request, kind};
 use run::HISTORY_SEGMENT_MIB;
 use serde::Serialize;
 use std::path::PathBuf;

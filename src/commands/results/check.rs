@@ -14,7 +14,7 @@ use campaigns::{
     redacted_run::RedactedRun,
 };
 use histories::Source;
-use judge::{Judging, Verdict, counterexamples, parts::kept};
+use judge::{Judging, Verdict, evidence::counterexamples, merge::parts::kept};
 use plan::{Plan, config::shell_word};
 use report::{Output, RunContext, budget_flags};
 use run_directory::{OutputKind, RunDirectory};
@@ -129,7 +129,7 @@ fn next(args: &CheckArgs, path: &Path, judgement: &Verdict) -> Next {
 
 /// Puts the judgements of one history's shards together.
 fn merge(args: &CheckArgs) -> Result<Exit, Failure> {
-    let judgement = judge::shards::merge(&args.paths, &args.options())?;
+    let judgement = judge::merge::shards::merge(&args.paths, &args.options())?;
     if let Some(folder) = &args.counterexamples {
         counterexamples::write_with_faults(&judgement, folder, &args.paths, || None)?;
     }

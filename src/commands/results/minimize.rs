@@ -13,7 +13,7 @@ use crate::{
 };
 use campaigns::next::Next;
 use checker::Counterexample;
-use judge::{Verdict, counterexamples};
+use judge::{Verdict, evidence::counterexamples};
 use run_directory::RunDirectory;
 use text::{complain, words::counted};
 

@@ -50,14 +50,14 @@ pub fn run_of(file: &Path) -> Option<RunDirectory> {
         || (name.starts_with("history.") || name.starts_with("counterexample-"))
             && name.contains(".jsonl");
     let folder = file.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let run = RunDirectory::open(folder).or_else(|| judge::parts::kept::open(folder));
+    let run = RunDirectory::open(folder).or_else(|| judge::merge::parts::kept::open(folder));
     run.filter(|run| is_ours && file.is_file() && run.plan().is_file())
 }
 
 /// Returns the run that has this directory or this history.
 pub fn whole_run(path: &Path) -> Option<RunDirectory> {
     RunDirectory::open(path)
-        .or_else(|| judge::parts::kept::open(path))
+        .or_else(|| judge::merge::parts::kept::open(path))
         .or_else(|| run_of(path).filter(|_| path.ends_with("history.jsonl")))
 }
 

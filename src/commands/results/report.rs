@@ -9,7 +9,7 @@ use campaigns::redacted_run::RedactedRun;
 use judge::Verdict;
 use report::{
     Output, RunContext,
-    html::{Focus, assessed, key_name, link, of_history_focused, write_focused},
+    html::{Focus, assessed, key_name, link, of_history, write_focused},
 };
 use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
@@ -102,7 +102,7 @@ fn write_for_history(args: &ReportArgs, focus: &Focus) -> Result<(PathBuf, Verdi
     }
     let history = named_run::history(path).map_err(|_| no_run(path))?;
     let judged = judge::check_history(&history, &args.reading.judging(path))?;
-    let page = of_history_focused(&history, check::open(path, args.reading)?, &judged, focus)?;
+    let page = of_history(&history, check::open(path, args.reading)?, &judged, focus)?;
     let name = path.file_name().unwrap_or("history".as_ref()).display();
     let file = Path::new(".").join(format!("{name}.report.html"));
     OutputKind::Report.write(&file, page.as_bytes(), &[history])?;

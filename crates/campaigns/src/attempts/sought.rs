@@ -141,14 +141,15 @@ fn shows_while_clients_work(finding: &Finding, run: &Verdict) -> bool {
         Kind::Crash => failed_fast(run),
         _ => {
             finding.severity == Severity::WrongData
-                && ![judge::audit::NAME, judge::admin::NAME].contains(&&*finding.check)
+                && ![judge::records::audit::NAME, judge::checks::admin::NAME]
+                    .contains(&&*finding.check)
         }
     }
 }
 
 /// Returns true if `--fail-fast` ended a run.
 pub fn failed_fast(run: &Verdict) -> bool {
-    run.ended_early.is_some_and(judge::ended_early::EndedEarly::is_at_violation)
+    run.ended_early.is_some_and(judge::measurements::ended_early::EndedEarly::is_at_violation)
 }
 
 #[cfg(test)]

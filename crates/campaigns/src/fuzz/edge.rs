@@ -9,7 +9,7 @@
 //! shows there first.
 
 use histories::FaultStep;
-use judge::{coverage::LeaseSeen, faults_seen::FaultSeen};
+use judge::{coverage::LeaseSeen, measurements::faults_seen::FaultSeen};
 use nemesis::{Verb, Who};
 use plan::Plan;
 use rand::RngExt;
@@ -118,7 +118,7 @@ impl Edges {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use judge::faults_seen::{LeaderMove, StoreFaultStep};
+    use judge::measurements::faults_seen::{LeaderMove, StoreFaultStep};
     use plan::config::Config;
     use rand::SeedableRng;
     use rand_chacha::ChaCha8Rng;

@@ -63,24 +63,25 @@ impl Doubt {
     pub(super) fn all(judged: &Verdict) -> Vec<Self> {
         let mut warnings: Vec<Warning> = Vec::new();
         for text in judged.audit.iter().flat_map(|it| &it.warnings) {
-            let (name, sentence) = text.split_once(": ").unwrap_or((judge::audit::NAME, text));
+            let (name, sentence) =
+                text.split_once(": ").unwrap_or((judge::records::audit::NAME, text));
             if warnings.iter().all(|other| other.name != name) {
                 warnings.push(Warning::new(name, sentence));
             }
         }
         for text in judged.lock_waits.iter().flat_map(|it| &it.warnings) {
             let (name, rest) =
-                text.split_once([':', ',']).unwrap_or((judge::lock_waits::NAME, text));
+                text.split_once([':', ',']).unwrap_or((judge::checks::lock_waits::NAME, text));
             warnings.push(Warning::new(name, rest.trim_start()));
         }
         let loss = judged.findings.iter().find(|it| Warning::is_one(it));
         warnings.extend(loss.map(|it| Warning::new(&it.name, &it.sentence)));
-        let majority = judged.checks.iter().find(|it| it.check == judge::majority::NAME);
+        let majority = judged.checks.iter().find(|it| it.check == judge::checks::majority::NAME);
         if let Some(count @ 1..) = majority.and_then(|it| it.covered.get("undecided").copied()) {
             let requests = text::words::counted(count, "request");
             let sentence =
                 format!("{requests} succeeded while the voters or the faults were uncertain");
-            warnings.push(Warning::new(judge::majority::NAME, &sentence));
+            warnings.push(Warning::new(judge::checks::majority::NAME, &sentence));
         }
         let lacks = judged.lacks.iter();
         let lacks = lacks.map(|it| Warning::new(&it.name, &format!("not tested: {}", it.detail)));

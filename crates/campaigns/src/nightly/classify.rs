@@ -9,7 +9,7 @@ use crate::{
     attempts::children::{ChildEnd, last_line},
     self_test::{TaskOutcome, TaskRow},
 };
-use judge::{RunVerdict, Verdict, traffic::OutcomeCounts};
+use judge::{RunVerdict, Verdict, measurements::traffic::OutcomeCounts};
 use plan::Plan;
 
 /// The number of reasons kept of a run; the rest is in its verdict.json.

@@ -5,7 +5,7 @@
 
 use crate::CampaignError;
 use checker::Validity;
-use judge::{Judging, KeysListed, RunVerdict, Verdict, parts::Merged};
+use judge::{Judging, KeysListed, RunVerdict, Verdict, merge::parts::Merged};
 use plan::Plan;
 use report::{Output, ReportError, RunContext, conclude_with, html};
 use run_directory::{RunDirectory, shown, shown_path};

@@ -6,9 +6,10 @@
 //! unnoticed, so all logs then count as uncertain by that much.
 
 use crate::timeline::{
-    MS, Role,
+    Role,
     fact::{Fact, What},
     recording::StoreAttempt,
+    units::MS,
 };
 use std::{collections::BTreeMap, ops::Range};
 use text::words::seconds;

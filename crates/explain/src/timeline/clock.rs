@@ -1,6 +1,6 @@
 //! Converts the wall-clock times of logs to the run's clock.
 
-use crate::timeline::{MS, series::Series};
+use crate::timeline::{series::Series, units::MS};
 
 /// The beginning of a simulation's virtual time, in milliseconds since 1970.
 pub const SIMULATED_EPOCH_MS: u64 = 1_700_000_000_000;

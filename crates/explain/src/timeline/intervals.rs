@@ -4,9 +4,10 @@
 //! however late a replica logs them, and times only date them.
 
 use crate::timeline::{
-    Kind, LogRef, RegionBounds, SECOND,
+    Kind, LogRef, RegionBounds,
     fact::{Fact, What},
     series::Series,
+    units::SECOND,
 };
 use std::collections::BTreeSet;
 

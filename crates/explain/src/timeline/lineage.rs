@@ -1,8 +1,9 @@
 //! Follows one key through splits and merges: its regions, and the events that concern it.
 
 use crate::timeline::{
-    Event, Kind, LogRef, MS,
+    Event, Kind, LogRef,
     intervals::{Interval, Occasion, Report},
+    units::MS,
 };
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::RangeInclusive};

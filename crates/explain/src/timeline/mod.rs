@@ -25,6 +25,7 @@ mod series;
 mod state;
 #[cfg(test)]
 mod tests;
+mod units;
 
 pub use changes::RoleChange;
 pub use clock::SIMULATED_EPOCH_MS;
@@ -40,10 +41,6 @@ pub use samples::{RegionBounds, SampleLines};
 pub use state::Role;
 
 use std::ops::RangeInclusive;
-
-/// A millisecond in nanoseconds, which is also the resolution of the times in logs.
-const MS: u64 = 1_000_000;
-const SECOND: u64 = 1_000 * MS;
 
 /// The operations and events of a run, and the state of its cluster at any time.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -104,7 +101,7 @@ impl Timeline {
     }
 
     /// Returns whether a replica sought votes in a span of time, if its whole log was read.
-    pub fn has_campaigned(
+    pub(crate) fn has_campaigned(
         &self,
         store: u64,
         region: u64,
@@ -122,17 +119,17 @@ impl Timeline {
 
     /// The stores that logged two votes in a term. One that was killed in between may not have sent
     /// the first.
-    pub fn double_voters(&self, region: u64, term: u64) -> impl Iterator<Item = u64> {
+    pub(crate) fn double_voters(&self, region: u64, term: u64) -> impl Iterator<Item = u64> {
         self.state.double_votes.range([region, term, 0]..=[region, term, u64::MAX]).map(|it| it[2])
     }
 
     /// The stores that voted in a term for a candidate whose log was behind their own.
-    pub fn unsafe_voters(&self, region: u64, term: u64) -> impl Iterator<Item = u64> {
+    pub(crate) fn unsafe_voters(&self, region: u64, term: u64) -> impl Iterator<Item = u64> {
         self.state.unsafe_votes.range([region, term, 0]..=[region, term, u64::MAX]).map(|it| it[2])
     }
 
     /// How far the time of a logged event may be off, apart from rounding. It is 0 with one clock.
-    pub fn uncertainty_ns(&self) -> u64 {
+    pub(crate) fn uncertainty_ns(&self) -> u64 {
         self.uncertainty_ns
     }
 
@@ -140,13 +137,4 @@ impl Timeline {
     pub fn gaps(&self) -> &[String] {
         &self.gaps
     }
-}
-
-/// Returns the beginning of a text from outside, which may have any length.
-fn cut(text: &str) -> &str {
-    const CHARS_MAX: usize = 300;
-    if text.len() <= CHARS_MAX {
-        return text;
-    }
-    text.char_indices().nth(CHARS_MAX).map_or(text, |(at, _)| &text[..at])
 }

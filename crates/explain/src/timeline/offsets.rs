@@ -1,6 +1,6 @@
 //! The offsets of the servers' clocks from the tester's, as a run on hosts or pods measured them.
 
-use crate::timeline::MS;
+use crate::timeline::units::MS;
 use run_directory::{RunDirectory, plain_file};
 use serde::Deserialize;
 use std::{
@@ -50,7 +50,7 @@ impl Offsets {
 
     pub fn gap(&self) -> Option<String> {
         let (server, _) = self.0.iter().find(|it| it.1.is_none())?;
-        let server = crate::timeline::cut(server);
+        let server = crate::timeline::units::cut(server);
         Some(format!("the clock of {server} could not be read, so its error is an assumption"))
     }
 }

@@ -1,8 +1,16 @@
 //! Collects the operations of a history, and joins them with the run's other files.
 
 use crate::timeline::{
-    MS, Timeline, alignment, cut, faults::Faults, key_space::KeySpace, logs, offsets::Offsets,
-    replay, requests, routes::Routes, samples::Samples, series::Series,
+    Timeline, alignment,
+    faults::Faults,
+    key_space::KeySpace,
+    logs,
+    offsets::Offsets,
+    replay, requests,
+    routes::Routes,
+    samples::Samples,
+    series::Series,
+    units::{MS, cut},
 };
 use histories::{Attempt, EventRef, OperationRef, OutcomeRef, Process, WhatRef};
 use proto::keys::KeyMode;

@@ -1,6 +1,9 @@
 //! Attributes the events of replicas to the faults that asked PD for them.
 
-use crate::timeline::{Event, Kind, MS, SECOND};
+use crate::timeline::{
+    Event, Kind,
+    units::{MS, SECOND},
+};
 use histories::{FaultEvent, FaultStep, fault::field};
 use std::{collections::BTreeMap, ops::Range};
 

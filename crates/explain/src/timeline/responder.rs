@@ -1,10 +1,11 @@
 //! Finds the store that responded to an operation: from its attempts, or else from the leaders.
 
 use crate::timeline::{
-    MS, Operation, Outcome, Role, SECOND, Timeline,
+    Operation, Outcome, Role, Timeline,
     recording::StoreAttempt,
     routes::waited_for,
     state::{Belief, Process},
+    units::{MS, SECOND},
 };
 
 /// A line may be dated this much too late, because TiKV's logging thread takes the timestamp.

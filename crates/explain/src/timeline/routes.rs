@@ -3,7 +3,7 @@
 //! A client caches a region's leader until a request fails. So if a request waited for a paused
 //! store and then succeeded, the client's next requests go to that store too.
 
-use crate::timeline::{Event, Kind, MS, Operation, Outcome, series::Series};
+use crate::timeline::{Event, Kind, Operation, Outcome, series::Series, units::MS};
 use std::collections::BTreeMap;
 
 /// A request that was open for this long before a resume was waiting for the paused store.

@@ -5,7 +5,6 @@ use super::{
     rules::{Breach, Rule},
     versions::Versions,
 };
-use crate::timeline::{Event, Kind, Responder, Role};
 use crate::{
     Evidence, Explanation, Happening, Trouble, blame,
     conclusion::{NO_EVENT, dated},
@@ -13,6 +12,7 @@ use crate::{
     evidence, other_checks,
     scene::{Request, SECOND_NS, Scene, Sighting, spread},
     spans,
+    timeline::{Event, Kind, Responder, Role},
     words::length,
 };
 use std::collections::BTreeSet;

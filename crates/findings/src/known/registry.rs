@@ -4,7 +4,7 @@
 //! A first version is the first release whose source has the faulty code. A bug without a matcher
 //! cannot be told from others by its findings, so it excuses nothing. The causes of traced bugs are
 //! recognised in `episodes::known`, `episodes::raw`, `episodes::admin`, `change_feed::known` and
-//! `judge::known`.
+//! `judge::excuses::known`.
 
 use super::{Affected, KnownBug, Matcher};
 use crate::{

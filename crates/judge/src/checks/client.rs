@@ -4,7 +4,7 @@
 //! [`ClientReport`].
 
 use crate::{
-    check::{Check, Facts, Outcome, announced, missing, vacuous},
+    checks::check::{Check, Facts, Outcome, announced, missing, vacuous},
     excuses::{Claim, Premise},
 };
 use findings::{Finding, Kind, Requested, Severity, Status, Topic};
@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 /// The name of the check and of its result.
 pub const NAME: &str = "client";
 /// The header field that promises the report, and the name of its event.
-pub const FIELD: &str = crate::traffic::PROBE;
+pub const FIELD: &str = crate::measurements::traffic::PROBE;
 
 /// What a run saw of its client.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -232,7 +232,7 @@ fn can_stop_service(it: &Finding) -> bool {
 mod tests {
     use crate::{
         RunVerdict::{Stuck, Unknown, Valid},
-        checks::samples::{Run, nemesis, traffic},
+        checks::tests::samples::{Run, nemesis, traffic},
     };
     use findings::Status::{Failed, NotTested, Passed};
     use serde_json::json;

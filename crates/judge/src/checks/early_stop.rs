@@ -2,8 +2,8 @@
 
 use crate::{
     OPERATIONS, Verdict,
-    check::{Check, Facts, Outcome, missing},
-    ended_processes::quoted,
+    checks::check::{Check, Facts, Outcome, missing},
+    records::quoted,
 };
 use findings::Finding;
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};

@@ -2,9 +2,9 @@
 //! invalid, but never valid.
 
 use crate::{
-    check::{Check, Facts, Outcome, announced, missing},
-    ended_early::EndedEarly,
-    ended_processes::quoted,
+    checks::check::{Check, Facts, Outcome, announced, missing},
+    measurements::ended_early::EndedEarly,
+    records::quoted,
 };
 use findings::{Finding, Kind};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
@@ -12,7 +12,7 @@ use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 /// The header field by which a run promises to record its end.
 pub const FIELD: &str = "records-end";
 /// The name of the check.
-pub const NAME: &str = crate::ended_early::CHECK;
+pub const NAME: &str = crate::measurements::ended_early::CHECK;
 const EVENT: &str = "run-ended";
 const STOPPED: &str = "faults-stopped";
 /// The event of a run whose driver has panicked.

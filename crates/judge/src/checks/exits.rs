@@ -2,9 +2,9 @@
 
 use crate::{
     Verdict,
-    check::{Check, Facts, Outcome},
-    crashes::ServerCrash,
+    checks::check::{Check, Facts, Outcome},
     excuses::{Claim, Premise, absence},
+    measurements::crashes::ServerCrash,
 };
 use findings::{Finding, Kind, Subject};
 use histories::{EventRef, FaultStep, Header};

@@ -2,11 +2,12 @@
 
 use crate::{
     Verdict,
-    check::{OfFacts, Outcome, announced, missing, vacuous},
+    checks::check::{OfFacts, Outcome, announced, missing, stall, vacuous},
     excuses::{Claim, Premise},
-    experiment::{ExperimentResult, Weight},
-    progress::stall,
-    transactions::TransactionsSeen,
+    measurements::{
+        experiment::{ExperimentResult, Weight},
+        transactions::TransactionsSeen,
+    },
 };
 use findings::{Finding, Kind};
 
@@ -77,7 +78,8 @@ pub(crate) fn of_result(ExperimentResult { weight, said }: &ExperimentResult) ->
 }
 
 pub(crate) fn not_recovered(measured: &Verdict) -> impl Iterator<Item = Finding> {
-    let sentences = measured.recovery.iter().flat_map(crate::recovery::Recovery::reasons);
+    let sentences =
+        measured.recovery.iter().flat_map(crate::measurements::recovery::Recovery::reasons);
     sentences.map(|sentence| Finding::new(Kind::NotRecovered, "not recovered", sentence))
 }
 

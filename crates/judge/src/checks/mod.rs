@@ -1,31 +1,34 @@
-//! The list of all checks, and those that need no more than a run's measurements.
+//! Every check of a history. Each implements `Check` (`check.rs`), and is listed in `all`.
 
-#[cfg(test)]
-mod cases;
+pub mod admin;
+pub mod audit;
+pub mod change_feed;
+pub(crate) mod check;
 pub mod client;
 pub(crate) mod early_stop;
 pub(crate) mod end;
 pub(crate) mod exits;
 pub(crate) mod expiry;
-#[cfg(test)]
-mod explained;
-#[cfg(test)]
-mod figures;
 pub mod former_leaders;
 pub(crate) mod guarantees;
+pub mod interleavings;
+mod key_kind;
 pub mod lock_waits;
-pub(crate) mod operations;
+pub mod majority;
+pub(crate) mod observers;
+pub mod operations;
 pub(crate) mod paused_count;
+pub mod progress;
+pub mod promises;
 pub mod range_deletes;
+pub(crate) mod replicas;
+pub mod requests;
+pub mod suspensions;
 #[cfg(test)]
-pub(crate) mod samples;
-#[cfg(test)]
-mod tests;
+pub(crate) mod tests;
+pub(crate) mod vacuity;
 
-use crate::{
-    change_feed::FeedCheck, check::Check, interleavings::InterleavingFinder, internals, observers,
-    progress, vacuity,
-};
+use check::Check;
 use histories::Header;
 use std::path::Path;
 
@@ -34,7 +37,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
     vec![
         Box::new(operations::CHECK),
         Box::new(expiry::ExpiryCheck::of(header)),
-        Box::new(crate::majority::MajorityCheck::of(header, history)),
+        Box::new(majority::MajorityCheck::of(header, history)),
         Box::new(former_leaders::FormerLeaders::default()),
         Box::new(exits::ExitCheck::default()),
         Box::new(guarantees::SCENARIO),
@@ -47,22 +50,22 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(paused_count::PausedCount::of(header)),
         Box::new(guarantees::TRANSACTIONS),
         Box::new(vacuity::MODES),
-        Box::new(internals::CHECK),
-        Box::new(InterleavingFinder::of(header)),
-        Box::new(crate::admin::AdminCheck::of(header)),
+        Box::new(replicas::CHECK),
+        Box::new(interleavings::InterleavingFinder::of(header)),
+        Box::new(admin::AdminCheck::of(header)),
         Box::new(observers::ReportFinder::of_raft_faults(header)),
         Box::new(observers::ReportFinder::of_read_paths(header)),
         Box::new(range_deletes::RangeDeleteCheck::default()),
         Box::new(lock_waits::LockWaitCheck::default()),
         Box::new(progress::LivenessCheck::default()),
-        Box::new(crate::audit::AuditCheck::default()),
+        Box::new(audit::AuditCheck::default()),
         Box::new(client::ClientCheck::default()),
         Box::new(end::EndCheck::default()),
         // It needs to know whether the history is whole.
-        Box::new(FeedCheck::of(header, history)),
-        Box::new(crate::suspensions::SuspensionCheck),
+        Box::new(change_feed::FeedCheck::of(header, history)),
+        Box::new(suspensions::SuspensionCheck),
         Box::new(early_stop::StopCheck::default()),
         // It reads the results of all others.
-        Box::new(crate::requests::RequestCheck::default()),
+        Box::new(requests::RequestCheck::default()),
     ]
 }

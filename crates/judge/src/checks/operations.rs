@@ -4,8 +4,10 @@
 
 use crate::{
     OPERATIONS,
-    check::{OfFacts, Outcome},
-    key_kind::KeyKind,
+    checks::{
+        check::{OfFacts, Outcome},
+        key_kind::KeyKind,
+    },
 };
 use checker::{AnomalyKind, FindingKind, HistoryVerdict, KeyCount, Validity};
 use findings::{Finding, Kind, Subject};
@@ -88,7 +90,7 @@ fn of_scan(scan: &KeyCount) -> impl Iterator<Item = (Option<&Text>, Finding)> {
 }
 
 /// Returns the kind of finding that one of the checker's names belongs to.
-pub fn kind_of(name: FindingKind) -> Kind {
+pub(crate) fn kind_of(name: FindingKind) -> Kind {
     match name {
         FindingKind::Phantom => Kind::PhantomValue,
         FindingKind::Dirty => Kind::FailedWriteObserved,

@@ -4,8 +4,8 @@
 //! This check demands that it happened. A wrong count is found by the check of the operations.
 
 use crate::{
-    check::{Check, Facts, Outcome, announced, vacuous},
-    key_count::{CountFinder, KeyCounts},
+    checks::check::{Check, Facts, Outcome, announced, vacuous},
+    measurements::key_count::{CountFinder, KeyCounts},
 };
 use histories::{EventRef, FaultStep, Header, WhatRef, cluster_sample::ProcessWord};
 use plan::workload::key_range::CountedRange;

@@ -1,11 +1,11 @@
 //! A transactional range delete removes every version and lock inside its range, and nothing outside.
 
 use crate::{
-    check::{Check, Facts, Found as FoundSoFar, Outcome, announced},
-    observers::violation,
+    checks::check::{Check, Facts, Found as FoundSoFar, Outcome, announced, violation},
+    records,
 };
 use findings::Finding;
-use histories::{EventRef, FaultEvent, Header, What, WhatRef};
+use histories::{EventRef, Header, What, WhatRef};
 use serde::Deserialize;
 use transactions::evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined};
 
@@ -15,9 +15,7 @@ const FINDINGS_MAX: usize = 3;
 
 /// Returns the events that store one range delete.
 pub fn events(deleted: &DeletedRange) -> [What; 2] {
-    let event = |value| FaultEvent::read(NAME.to_owned(), value);
-    let value = serde_json::to_value(deleted).unwrap_or_default();
-    [What::FaultInvoke(event(serde_json::json!({}))), What::FaultComplete(event(value))]
+    records::events(NAME, deleted)
 }
 
 #[derive(Debug, Default)]
@@ -92,7 +90,7 @@ pub(crate) mod tests {
     use super::NAME;
     use crate::{
         RunVerdict::{Invalid, Valid},
-        checks::samples::{Run, Sample, nemesis, traffic},
+        checks::tests::samples::{Run, Sample, nemesis, traffic},
     };
     use serde_json::{Value, json};
 

@@ -7,7 +7,7 @@ use super::{
     CoverageCell, OperationFate, RegionState, RunCoverage, ServerEvent, Sometimes, VictimRole,
     lease::LeaseFinder, samples::ClusterSamples, server_events::ServerEventTimes,
 };
-use crate::FaultJudged;
+use crate::measurements::fault_effect::FaultJudged;
 use histories::{
     EventRef, FaultEvent, FaultStep, OperationRef, OutcomeRef, StepKind, WhatRef,
     fault::field::{self, Cut, KeyBounds, NetworkPlace, StoreRole},
@@ -42,7 +42,7 @@ struct StepSpan {
 
 /// Collects the coverage of a history.
 #[derive(Debug, Default)]
-pub struct CoverageFinder {
+pub(crate) struct CoverageFinder {
     samples: ClusterSamples,
     server_events: Option<ServerEventTimes>,
     lease: LeaseFinder,

@@ -33,7 +33,7 @@ struct Alone {
 
 /// Collects the bounds of a lease's end.
 #[derive(Debug, Default)]
-pub struct LeaseFinder {
+pub(crate) struct LeaseFinder {
     last: Option<Alone>,
     seen: LeaseSeen,
 }

@@ -4,7 +4,7 @@
 //! Every replica reports an event for itself, so a split of three replicas counts three times.
 
 use super::{ServerEvent, ServerEventCounts};
-use crate::faults_seen::FaultSeen;
+use crate::measurements::faults_seen::FaultSeen;
 use explain::timeline::Kind;
 use run_directory::RunDirectory;
 use std::collections::BTreeMap;

@@ -1,7 +1,8 @@
 //! Small runs with known coverage.
 
 use super::*;
-use crate::{Judging, check_history, logs::LogLine};
+use crate::{Judging, check_history};
+use explain::timeline::format_line;
 use serde_json::{Value, json};
 
 /// Judges a run of these lines: time in milliseconds, process, type, `f`, and the rest.
@@ -136,8 +137,8 @@ fn a_snapshot_counts_if_a_store_logged_it_under_load() {
     let samples = [sample(0, &json!({ "waits_for_snapshot": true }))];
     assert!(!coverage(&lines, &samples).sometimes[&Sometimes::SnapshotUnderLoad]);
     for (at_ms, is_reached) in [(2, false), (150, true), (9_000, false)] {
-        let log = LogLine::text(50, "became leader at term 7", Some(7))
-            + &LogLine::text(at_ms, "begin to apply snapshot", Some(7));
+        let log = format_line(50, "became leader at term 7", Some(7))
+            + &format_line(at_ms, "begin to apply snapshot", Some(7));
         let found = logged(&lines, &samples, &log);
         assert_eq!(found.sometimes[&Sometimes::SnapshotUnderLoad], is_reached, "{at_ms}");
         let events = &found.server_events["pause-leader"];

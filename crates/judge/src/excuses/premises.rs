@@ -1,7 +1,10 @@
 //! What a finding takes for granted, and the evidence that refutes each such premise.
 
 use super::Stage;
-use crate::{Verdict, ended_processes::EndedByItself, traffic::Window};
+use crate::{
+    Verdict,
+    measurements::{ended_processes::EndedByItself, traffic::Window},
+};
 use findings::{
     Finding,
     excuse::{Excuse, Ground},

@@ -14,7 +14,7 @@ mod signatures;
 mod tests;
 
 use crate::{
-    experiment::Weight,
+    measurements::experiment::Weight,
     verdict::{FormatVersion, KeysJudged, Verdict},
 };
 use findings::{Finding, Kind, Severity};

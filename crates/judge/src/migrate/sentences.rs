@@ -2,12 +2,12 @@
 
 use crate::{
     Verdict,
-    change_feed::UNREADABLE_FEED,
-    check::{missing, vacuous},
-    checks::{exits, guarantees, operations},
-    interleavings, internals,
-    observers::{self, CHANGE_FEED, RAFT_FAULTS, READ_PATHS},
-    progress,
+    checks::{
+        change_feed::UNREADABLE_FEED,
+        check::{missing, vacuous},
+        exits, guarantees, interleavings, operations, progress, replicas,
+    },
+    records::observers::{CHANGE_FEED, RAFT_FAULTS, READ_PATHS},
 };
 use checker::Validity;
 use findings::{
@@ -22,11 +22,11 @@ const LABELLED_CHECKS: [&str; 9] = [
     CHANGE_FEED,
     READ_PATHS,
     crate::checks::expiry::NAME,
-    crate::majority::NAME,
-    crate::audit::NAME,
-    crate::admin::NAME,
-    crate::lock_waits::NAME,
-    crate::range_deletes::NAME,
+    crate::checks::majority::NAME,
+    crate::records::audit::NAME,
+    crate::checks::admin::NAME,
+    crate::checks::lock_waits::NAME,
+    crate::checks::range_deletes::NAME,
 ];
 const FEED_NOT_CHECKED: &str = "change-feed.jsonl was not checked";
 const NO_REASON: &str = "no reason is recorded";
@@ -69,7 +69,7 @@ fn of_measurements(stored: &Verdict) -> Vec<Finding> {
     findings.extend(guarantees::endless_calls(stored));
     findings.extend(guarantees::timestamps(stored));
     findings.extend(guarantees::invariant(stored));
-    findings.extend(stored.replica_comparison.as_ref().and_then(internals::divergence));
+    findings.extend(stored.replica_comparison.as_ref().and_then(replicas::divergence));
     findings
 }
 
@@ -130,12 +130,12 @@ fn of_labelled(reason: &str) -> Option<Finding> {
     let (label, rest) = reason.split_once(": ")?;
     let (name, sentence) = rest.split_once(": ")?;
     if label == "stuck" {
-        return Some(progress::stall(Kind::Stall, name, sentence.into()));
+        return Some(crate::checks::check::stall(Kind::Stall, name, sentence.into()));
     }
     if LABELLED_CHECKS.contains(&label) {
         return Some(Finding {
             check: label.into(),
-            ..observers::violation(name, sentence.into())
+            ..crate::checks::check::violation(name, sentence.into())
         });
     }
     let severity =

@@ -1,6 +1,6 @@
 //! Gives the crashes of a stored verdict today's signatures, so that they compare with new runs.
 
-use crate::crashes::{ServerCrash, signature_of};
+use crate::measurements::crashes::{ServerCrash, signature_of};
 use explain::Explanation;
 use findings::{Finding, Kind, migrate::earlier_signature, signature};
 

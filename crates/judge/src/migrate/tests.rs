@@ -1,7 +1,7 @@
 //! Verdicts in the forms of earlier releases. `tests/releases` reads those that they wrote.
 
 use super::*;
-use crate::checks::samples;
+use crate::checks::tests::samples;
 use checker::Validity;
 use findings::{RunVerdict, Standing, standing};
 
@@ -15,12 +15,6 @@ fn without(verdict: &Verdict, absent: &[&str]) -> Verdict {
 fn of(validity: Validity, reasons: &[&str]) -> Verdict {
     let reasons = reasons.iter().map(|reason| (*reason).to_owned()).collect();
     without(&Verdict { validity, reasons, ..Verdict::default() }, &["findings"])
-}
-
-fn failing() -> impl Iterator<Item = Verdict> {
-    let failing = samples::all().iter().filter(|sample| !sample.violation.is_empty());
-    failing
-        .map(|sample| sample.complete.clone().with(&sample.others).with(&sample.violation).assess())
 }
 
 #[test]
@@ -56,7 +50,7 @@ fn a_known_bug_is_still_known_and_hides_no_gap() {
 
 #[test]
 fn the_failure_of_every_check_is_restored_from_its_sentences() {
-    for verdict in failing() {
+    for verdict in samples::failing().map(|run| run.assess()) {
         let restored = without(&verdict, &["findings", "checks", "explanations", "keys-judged"]);
         assert_eq!((restored.result(), restored.failure()), (verdict.result(), verdict.failure()));
         assert_eq!(restored.keys_judged, verdict.keys_judged);
@@ -65,12 +59,17 @@ fn the_failure_of_every_check_is_restored_from_its_sentences() {
 
 #[test]
 fn copies_of_violations_are_no_results_of_a_scenario() {
-    let violated: Vec<Verdict> = failing().filter(|verdict| verdict.has(Kind::Violation)).collect();
+    let violated: Vec<Verdict> = samples::failing()
+        .map(|run| run.assess())
+        .filter(|verdict| verdict.has(Kind::Violation))
+        .collect();
     assert!(violated.len() >= 2);
     for mut verdict in violated {
         let said = verdict.of_kind(Kind::Violation).next().expect("a violation").reason();
-        verdict.scenario =
-            vec![crate::experiment::ExperimentResult { weight: Weight::Invalid, said }];
+        verdict.scenario = vec![crate::measurements::experiment::ExperimentResult {
+            weight: Weight::Invalid,
+            said,
+        }];
         assert_eq!(without(&verdict, &[]).scenario, []);
         assert_eq!(without(&verdict, &["findings", "checks"]).scenario, []);
     }

@@ -13,19 +13,26 @@ use super::{
     finders::Finders,
 };
 use crate::{
-    JudgeError, Places, Verdict,
-    check::{self, Check},
-    checks,
-    clock_drift::DriftFinder,
+    JudgeError, Verdict,
+    checks::{
+        self,
+        check::{self, Check},
+        requests,
+    },
     coverage::CoverageFinder,
+    evidence::{
+        explaining::{self, Gathered},
+        failed_transactions,
+        raft_episodes::EpisodeFinder,
+        servers, stale_or_lost,
+    },
     excuses::Operations,
-    explaining::{self, Gathered},
-    failed_transactions,
-    foreign_faults::NemesisFinder,
     input::{Detail, Input, Judging, Rejection},
-    raft_episodes::EpisodeFinder,
-    region_service::OutageFinder,
-    requests, servers, stale_or_lost, transaction_evidence,
+    measurements::{
+        clock_drift::DriftFinder, foreign_faults::NemesisFinder, region_service::OutageFinder,
+        transaction_evidence,
+    },
+    verdict::Places,
 };
 use checker::{HistoryVerdict, Model, Validity};
 use histories::{
@@ -216,7 +223,7 @@ fn store_checked(verdict: &mut Verdict, mut checked: HistoryVerdict, input: Inpu
 /// The places in an imported file of the operations that counterexamples and explanations show.
 fn places_of(verdict: &Verdict, positions: &FilePositions) -> Places {
     let mut operations: BTreeSet<u64> = BTreeSet::new();
-    for (_, counterexample) in crate::counterexamples::of(&verdict.checked) {
+    for (_, counterexample) in crate::evidence::counterexamples::of(&verdict.checked) {
         operations.extend(&counterexample.operations);
     }
     for explanation in &verdict.explanations {

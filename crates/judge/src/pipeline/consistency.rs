@@ -5,7 +5,7 @@
 
 use crate::{
     JudgeError,
-    explaining::Gathered,
+    evidence::explaining::Gathered,
     input::{Input, Judging},
 };
 use checker::{Collector, Engine, History, HistoryVerdict, Options, ProofLine, ReadAgain};

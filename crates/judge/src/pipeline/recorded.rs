@@ -7,17 +7,17 @@
 use super::{check_history, finders::Finders};
 use crate::{
     Detail, JudgeError, Judging, Verdict,
-    check::{self, Check},
     checks::{
         self,
+        check::{self, Check},
         end::{self, FAILED, INTERNAL_ERROR},
         exits,
+        interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES},
+        progress::LIVENESS,
     },
     coverage::CoverageFinder,
     excuses::Operations,
-    interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES},
-    observers::{RAFT_FAULTS, READ_PATHS},
-    progress::LIVENESS,
+    records::observers::{RAFT_FAULTS, READ_PATHS},
 };
 use checker::Options;
 use findings::{Kind, Severity};
@@ -28,9 +28,9 @@ use std::{io::BufRead, path::Path};
 
 /// The checks for which one event proves a failure.
 const OF_ONE_EVENT: [&str; 5] =
-    [exits::NAME, INTERLEAVINGS, RAW_SEQUENCES, ADMIN_SEARCH, crate::admin::NAME];
+    [exits::NAME, INTERLEAVINGS, RAW_SEQUENCES, ADMIN_SEARCH, crate::checks::admin::NAME];
 /// The checks whose failures another event of the nemesis could excuse.
-const OF_ALL_EVENTS: [&str; 4] = [LIVENESS, crate::audit::NAME, RAFT_FAULTS, READ_PATHS];
+const OF_ALL_EVENTS: [&str; 4] = [LIVENESS, crate::records::audit::NAME, RAFT_FAULTS, READ_PATHS];
 
 /// Checks the history that this program has just recorded, and adds the servers' logs. If it is
 /// malformed, the verdict has an [internal error](Verdict::internal_error), and the failures that
@@ -117,7 +117,7 @@ mod tests {
     use super::*;
     use crate::{
         KeysListed, RunVerdict,
-        checks::samples::{self, Run, exit, nemesis, put},
+        checks::tests::samples::{self, Run, exit, nemesis, put},
     };
 
     /// Returns the verdict as a search reads it, and whether `check` accepts the history.

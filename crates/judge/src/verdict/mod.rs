@@ -4,36 +4,39 @@
 //! `served_percent` follow from the other fields: call [`Verdict::concluded`] after changing those.
 //! The fields are stored in the order of their declaration.
 
+mod extent;
 mod keys;
+mod reports;
+pub mod servers;
+pub mod service;
 
+pub use extent::AuxiliaryKeys;
 pub use keys::{KeysJudged, KeysListed};
+pub use reports::{Audit, Interleavings, LockWaits, PartsJudged};
 
 use crate::{
-    AuxiliaryKeys, FaultJudged,
-    audit::Audit,
-    clock_drift::ExcessiveDrift,
     coverage::RunCoverage,
-    crashes::ServerCrash,
-    ended_early::EndedEarly,
-    ended_processes::EndedByItself,
-    endless_calls::EndlessCalls,
-    experiment::ExperimentResult,
-    foreign_faults::NemesisOperation,
-    interleavings::Interleavings,
-    key_count::KeyCounts,
-    leaders_under_faults::LeadersUnderFaults,
-    lock_waits::LockWaits,
-    not_whole::Unhealthy,
-    observers::ObserverReport,
-    parts::PartsJudged,
-    recovery::Recovery,
-    region_service::RegionService,
-    servers::Servers,
-    timestamps::TimestampsJudged,
-    traffic::{OutcomeCounts, Served},
-    transaction_evidence::Evidence,
-    transactions::TransactionsSeen,
-    versions::TestedVersion,
+    measurements::{
+        clock_drift::ExcessiveDrift,
+        crashes::ServerCrash,
+        ended_early::EndedEarly,
+        ended_processes::EndedByItself,
+        endless_calls::EndlessCalls,
+        experiment::ExperimentResult,
+        fault_effect::FaultJudged,
+        foreign_faults::NemesisOperation,
+        key_count::KeyCounts,
+        leaders_under_faults::LeadersUnderFaults,
+        not_whole::Unhealthy,
+        recovery::Recovery,
+        region_service::RegionService,
+        timestamps::TimestampsJudged,
+        traffic::{OutcomeCounts, Served},
+        transaction_evidence::Evidence,
+        transactions::TransactionsSeen,
+        versions::TestedVersion,
+    },
+    records::observers::ObserverReport,
 };
 use checker::{HistoryVerdict, Validity};
 use findings::{Coverage, Failure, Finding, Kind, Requested, RunVerdict, Severity};
@@ -44,6 +47,7 @@ use histories::{
     jsonl::Text,
 };
 use serde::{Deserialize, Serialize};
+use servers::Servers;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the check of the clients' operations.
@@ -365,7 +369,7 @@ pub fn failure_names(findings: &[Finding]) -> BTreeSet<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ended_early::Why;
+    use crate::measurements::ended_early::Why;
 
     #[test]
     fn clients_worked_for_no_longer_than_the_history_shows() {

@@ -1,15 +1,9 @@
 //! A stored verdict is read whole, or the error says why not.
 
 use super::*;
-use crate::{RunVerdict, checks::samples};
+use crate::{RunVerdict, checks::tests::samples};
 use checker::Validity;
 use serde_json::json;
-
-fn failing() -> impl Iterator<Item = Verdict> {
-    let failing = samples::all().iter().filter(|sample| !sample.violation.is_empty());
-    failing
-        .map(|sample| sample.complete.clone().with(&sample.others).with(&sample.violation).assess())
-}
 
 fn read(stored: &Value) -> Result<Verdict, JudgeError> {
     parse(Path::new("verdict.json"), Cursor::new(stored.to_string()))
@@ -17,7 +11,7 @@ fn read(stored: &Value) -> Result<Verdict, JudgeError> {
 
 #[test]
 fn every_field_survives_the_file() {
-    for verdict in failing() {
+    for verdict in samples::failing().map(|run| run.assess()) {
         let stored = json!(verdict);
         assert_eq!((&stored["version"], stored.get("experiment")), (&json!(1), None));
         assert_eq!(json!(read(&stored).expect("a verdict")), stored);
@@ -26,7 +20,7 @@ fn every_field_survives_the_file() {
 
 #[test]
 fn the_findings_of_a_file_win_against_its_validity() {
-    for verdict in failing() {
+    for verdict in samples::failing().map(|run| run.assess()) {
         let mut stored = json!(verdict);
         stored["validity"] = json!("valid");
         stored["reasons"] = json!([]);

@@ -1,9 +1,9 @@
 //! Finds what speaks against a stall: an absent server, a suspension, or the machine's conditions.
 
-use super::{Checker, LOSE_STORE};
+use super::Checker;
 use crate::{
     context::{Context, Excuses, MAYBE_STOPPED},
-    observation::{Conditions, Outage, Wait},
+    observation::{Conditions, LOSE_STORE, Outage, Wait},
     result::Violation,
     starvation::{Stall, starved},
     stretch::Stretch,

@@ -1,15 +1,16 @@
 //! Turns the outages and waits that exceeded their bounds into violations.
 
-use super::{Checker, LOSE_STORE, NS_PER_MS, evidence::Evidence};
+use super::{Checker, evidence::Evidence};
 use crate::{
     bound_results::Trial,
     exceeded::Exceeded,
     impairments::Impairment,
-    observation::{Outage, Setup, Wait},
+    observation::{LOSE_STORE, Outage, Setup, Wait},
     outages::stretches,
     pd::Issued,
     result::Violation,
     stretch::Stretch,
+    times::NS_PER_MS,
     timing::Check,
 };
 use std::collections::BTreeSet;

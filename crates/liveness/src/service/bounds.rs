@@ -9,7 +9,7 @@ use super::{
     series::{Level, Series, start_ns},
 };
 use crate::{
-    checker::NS_PER_MS, observation::Conditions, result::Violation, starvation::starved,
+    observation::Conditions, result::Violation, starvation::starved, times::NS_PER_MS,
     timing::Bound,
 };
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use super::{
     Relapses, ServiceBounds,
     series::{Level, Series, start_ns},
 };
-use crate::{Check, FaultSpan, checker::NS_PER_MS};
+use crate::{Check, FaultSpan, times::NS_PER_MS};
 use histories::{FaultEvent, fault::field};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, ops::Range};

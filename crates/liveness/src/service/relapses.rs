@@ -4,7 +4,7 @@ use super::{
     faults::{Goal, Period},
     series::{Series, start_ns},
 };
-use crate::checker::NS_PER_MS;
+use crate::times::NS_PER_MS;
 use serde::{Deserialize, Serialize};
 use text::words::{counted, seconds};
 

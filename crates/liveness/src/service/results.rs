@@ -9,9 +9,9 @@ use super::{
 };
 use crate::{
     bound_results::{ABSENT, of_violations, result},
-    checker::{AFTERMATH_NS, NS_PER_MS},
     context::{Context, MAYBE_STOPPED},
     exceeded::Exceeded,
+    times::{AFTERMATH_NS, NS_PER_MS},
     timing::Check,
 };
 use findings::{Requested, Status, excuse::Ground};

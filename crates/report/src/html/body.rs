@@ -10,13 +10,19 @@ use super::{
     facts::{Facts, OperationEnd},
     failures, transactions,
 };
-use crate::pages::parts::{
-    self,
-    TableColumn::{Numbers, Prose},
+use crate::{
+    pages::parts::{
+        self,
+        TableColumn::{Numbers, Prose},
+    },
+    terminal::{context::RunContext, faults::effects},
 };
-use crate::{RunContext, faults::effects};
 use checker::Validity;
-use judge::{FaultJudged, Verdict, region_service::worst_gap, traffic::OutcomeCounts};
+use judge::{
+    Verdict,
+    measurements::{fault_effect::FaultJudged, traffic::OutcomeCounts},
+    verdict::service::worst_gap,
+};
 use maud::{Markup, PreEscaped, html};
 use text::words::count;
 
@@ -52,7 +58,7 @@ pub fn body(page: &PageContent<'_>) -> Markup {
         @if let Some(it) = &judged.interleavings { (super::episodes::html(it)) }
         (transactions::html(judged))
     };
-    let goals = html! { (crate::requests::html(judged)) (super::checks::html(judged)) };
+    let goals = html! { (crate::terminal::requests::html(judged)) (super::checks::html(judged)) };
     let mut tabs = vec![
         ("explorer", "Explorer", history(page)),
         ("findings", "Findings", findings),
@@ -121,7 +127,7 @@ fn faults_and_errors(page: &PageContent<'_>) -> Markup {
         }
         @if !experiment.is_empty() {
             h2 { "Scenario results" }
-            ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
+            ul { @for finding in experiment { li { (crate::terminal::details::experiment(finding)) } } }
         }
         (errors(&page.facts.errors.by_kind()))
     }
@@ -147,8 +153,8 @@ fn verdict(page: &PageContent<'_>) -> Markup {
             @if let Some(why) = page.refused {
                 strong { "REFUSED" } " this history cannot be checked. " (why)
             } @else {
-                @let (reason, ending) = crate::ending_html(judged, &around);
-                strong { (crate::ending::word(judged)) } " " (reason)
+                @let (reason, ending) = crate::terminal::ending::html(judged, &around);
+                strong { (crate::terminal::ending::word(judged)) } " " (reason)
                 (failures::first(judged))
                 @let is_folded = failures::replace_summary(judged);
                 div.folds {
@@ -162,7 +168,7 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                     }
                     (failures::others(judged))
                     @if is_folded { details { summary { "Summary of the run" } (ending) } }
-                    @let reasons = crate::listed_reasons(judged);
+                    @let reasons = crate::terminal::details::listed_reasons(judged);
                     @if !reasons.is_empty() {
                         details {
                             summary { "The checker's reasons" }
@@ -180,7 +186,7 @@ fn verdict(page: &PageContent<'_>) -> Markup {
 
 /// Returns true if the summary has reasons or warnings that must not give way to the explorer.
 fn needs_summary(judged: &Verdict) -> bool {
-    let mut warnings = judged.liveness.iter().flat_map(crate::progress::warnings);
+    let mut warnings = judged.liveness.iter().flat_map(crate::terminal::progress::warnings);
     match judged.validity {
         Validity::Valid => warnings.next().is_some(),
         Validity::Unknown => true,
@@ -248,7 +254,7 @@ fn tried(page: &PageContent<'_>) -> Markup {
         @if page.judged.served.is_some() {
             details {
                 summary { "All measurements" }
-                (crate::ending::measurements_html(page.judged))
+                (crate::terminal::ending::measurements_html(page.judged))
             }
         }
         @if let Some(repeat) = page.repeat { p { "Run it again: " code { (repeat) } } }

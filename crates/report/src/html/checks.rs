@@ -18,7 +18,7 @@ pub(super) fn html(judged: &Verdict) -> Markup {
             _ if it.check == "liveness" && has_untested_bound => "held where tested; see Goals",
             _ => "held",
         };
-        let covered = it.covered.iter().filter(|_| it.check != judge::promises::END_CHECK);
+        let covered = it.covered.iter().filter(|_| it.check != judge::checks::promises::END_CHECK);
         let covered = covered.map(|(name, number)| format!("{name}: {}", count(*number)));
         vec![
             it.check.clone(),

@@ -1,7 +1,7 @@
 //! The findings of interleavings, each with its smallest episode as links into the explorer.
 
-use crate::interleavings::regions;
-use judge::interleavings::Interleavings;
+use crate::terminal::interleavings::regions;
+use judge::verdict::Interleavings;
 use maud::{Markup, html};
 
 pub fn html(interleavings: &Interleavings) -> Markup {

@@ -3,7 +3,7 @@
 //! All that it says comes from [`Explanation`], and is readable without scripts.
 
 use super::link;
-use crate::{failures::mark, times::Times};
+use crate::terminal::{failures::mark, times::Times};
 use explain::{
     Explanation, Happening, Step,
     words::{moment, repetition},

@@ -20,17 +20,21 @@ mod protocol;
 mod thinned;
 mod transactions;
 
-use crate::ReportError;
-use crate::pages::{Page, visible_data};
+use crate::{
+    ReportError,
+    pages::{Page, visible_data},
+};
 use explorer::{Excerpt, Explored, Reading};
 use facts::Facts;
 use histories::{ReadError, ReadOptions, Source};
-use judge::{JudgeError, Verdict, chances::Chances, ended_early::EndedEarly};
+use judge::{
+    JudgeError, Verdict, evidence::chances::Chances, measurements::ended_early::EndedEarly,
+};
 use plan::Plan;
 use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
 
-pub use crate::failures::example;
+pub use crate::terminal::failures::example;
 pub use explorer::{Focus, key_name};
 
 /// A run's verdict, or the reason why it has none.
@@ -57,12 +61,7 @@ pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
 }
 
 /// Returns the page of a history that has no run directory.
-pub fn of_history(path: &Path, source: Source, judged: &Verdict) -> Result<String, ReportError> {
-    of_history_focused(path, source, judged, &Focus::default())
-}
-
-/// Like [`of_history`], with a key and a time that the page must hold.
-pub fn of_history_focused(
+pub fn of_history(
     path: &Path,
     source: Source,
     judged: &Verdict,
@@ -141,7 +140,8 @@ fn page(
         facts => facts.unwrap_or_default(),
     };
     let Shown { data, left_out } = Shown::of(run, judged, &facts);
-    let explored = Explored::of(reading, judged, judge::explaining::run_of(history).as_ref());
+    let explored =
+        Explored::of(reading, judged, judge::evidence::explaining::run_of(history).as_ref());
     let title = title(run);
     let repeat =
         Plan::read(&run.plan()).and_then(|plan| plan.repeated_by(Path::new("plan.json"))).ok();

@@ -38,7 +38,7 @@ fn service(faults: &[FaultService]) -> Markup {
     let row = |it: &FaultService| {
         [format!("{} {}", it.fault, it.name)]
             .into_iter()
-            .chain(crate::service::cells(it))
+            .chain(crate::terminal::service::cells(it))
             .collect::<Vec<_>>()
     };
     html! { @if !faults.is_empty() {

@@ -6,7 +6,7 @@ use crate::{
     workers::{RecoveryProbe, reading_again::read_again},
 };
 use client::{DirectTransactions, ProgramExit, RawKv};
-use judge::client::{ClientExit, ClientReport, Recovery};
+use judge::checks::client::{ClientExit, ClientReport, Recovery};
 use plan::config::value_name;
 use std::{os::unix::process::ExitStatusExt, sync::Arc, time::Duration};
 

@@ -26,7 +26,7 @@ use crate::{
 };
 use futures::{FutureExt, future::join_all};
 use histories::fault::ModeEffect;
-use judge::ended_early::{EndedEarly, Why};
+use judge::measurements::ended_early::{EndedEarly, Why};
 use nemesis::awake::Instant;
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -128,7 +128,7 @@ async fn work(
         recording.ended_early(EndedEarly::now(elapsed, planned_ms, why));
     }
     if let Some(why) = stage.cluster.gate().conclude().await {
-        recording.nemesis_all(judge::promises::stop_events(&why));
+        recording.nemesis_all(judge::checks::promises::stop_events(&why));
     }
     Ok(worked)
 }
@@ -156,7 +156,7 @@ async fn end(
             if session.is_hurried() {
                 observers.hurry();
             }
-            session.recording.nemesis_all(judge::prefix::stop_events(&failure));
+            session.recording.nemesis_all(judge::pipeline::prefix::stop_events(&failure));
             let failure = fail_fast::describe(&failure);
             session.announce(&format!("found {failure}: ending the run early"));
             session.lines(began);

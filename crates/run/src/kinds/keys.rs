@@ -8,7 +8,7 @@ use crate::{
     stage::{COUNT_WITHIN, session::Session},
 };
 use histories::jsonl::Text;
-use judge::not_whole::Unhealthy;
+use judge::measurements::not_whole::Unhealthy;
 use nemesis::awake::Instant;
 use std::time::Duration;
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};

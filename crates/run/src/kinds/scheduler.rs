@@ -17,9 +17,9 @@ use episodes::{
 };
 use histories::What;
 use judge::{
-    ended_early::{EndedEarly, Why},
-    interleavings::{finding_events, raw_finding_events, totals_events},
-    prefix::Prefix,
+    checks::interleavings::{finding_events, raw_finding_events, totals_events},
+    measurements::ended_early::{EndedEarly, Why},
+    pipeline::prefix::Prefix,
 };
 use plan::Plan;
 use run_directory::RunDirectory;
@@ -110,7 +110,7 @@ impl Session<'_> {
             Ok(totals) => totals,
             // The findings so far are in the history, and need a verdict to be seen.
             Err(panic) => {
-                recording.nemesis_all(judge::recorded::events(&panic.to_string()));
+                recording.nemesis_all(judge::pipeline::recorded::events(&panic.to_string()));
                 return Ok(Vec::new());
             }
         };
@@ -182,7 +182,7 @@ impl Observer for Findings {
     }
 
     fn found_admin(&mut self, finding: &AdminFinding, is_new: bool) {
-        self.record(judge::admin::finding_events(finding));
+        self.record(judge::checks::admin::finding_events(finding));
         let steps = finding.trace.steps();
         self.save(finding.number, &self.plan.with_admin_episodes(vec![steps.clone()]), steps.len());
         if is_new && let Ok(Some(report)) = finding.report() {
@@ -191,7 +191,7 @@ impl Observer for Findings {
     }
 
     fn administered(&mut self, trace: &Trace) {
-        self.recording.nemesis_all(judge::admin::trace_events(trace));
+        self.recording.nemesis_all(judge::checks::admin::trace_events(trace));
     }
 
     fn audit(&mut self, order: Order, given: Result<OrderedStores, NotGiven>) -> bool {

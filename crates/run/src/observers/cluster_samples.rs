@@ -9,8 +9,10 @@ use super::Observer;
 use crate::{recording::clock::Clock, stage::session::Session};
 use cluster::simulation::{SimulatedProcessState, Simulation, store_address};
 use explain::timeline::{RegionBounds, SIMULATED_EPOCH_MS, SampleLines};
-use histories::cluster_sample::{ProcessWord, RegionSeen, Sample, StoreSeen};
-use histories::jsonl::Text;
+use histories::{
+    cluster_sample::{ProcessWord, RegionSeen, Sample, StoreSeen},
+    jsonl::Text,
+};
 use run_directory::RunDirectory;
 use std::{collections::BTreeMap, fs::File, io::Write, sync::Arc, time::Duration};
 use targets::observe::{Processes, Sampler};

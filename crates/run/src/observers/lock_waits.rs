@@ -11,7 +11,7 @@ use futures::{
     future::{BoxFuture, Either, join, join_all, ok, select},
     stream::FuturesUnordered,
 };
-use judge::lock_waits::events;
+use judge::checks::lock_waits::events;
 use parking_lot::Mutex;
 use std::{collections::BTreeSet, convert::Infallible, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};

@@ -1,6 +1,6 @@
 //! Saves the MVCC records of a run's own keys while the cluster is still up.
 //!
-//! In: the keys that transactions wrote. Out: `mvcc.jsonl`, as [`judge::mvcc`] specifies it. The
+//! In: the keys that transactions wrote. Out: `mvcc.jsonl`, as [`judge::records::mvcc`] specifies it. The
 //! verdict is not known yet, so all keys are tried, within limits of time and size. A key that
 //! cannot be read is left out; nothing here fails a run.
 
@@ -11,7 +11,7 @@ use client::{
 };
 use futures::{StreamExt, stream};
 use histories::{Key, jsonl::Text};
-use judge::mvcc::{ColumnFamily, KeyRecords, Record, Ts, shortened};
+use judge::records::mvcc::{ColumnFamily, KeyRecords, Record, Ts, shortened};
 use std::{cmp::Reverse, collections::BTreeMap, path::Path, time::Duration};
 use tokio::time::{sleep, timeout};
 

@@ -7,7 +7,7 @@ use futures::{
     FutureExt,
     future::{BoxFuture, ok},
 };
-use judge::range_deletes::events;
+use judge::checks::range_deletes::events;
 use parking_lot::Mutex;
 use std::{sync::Arc, time::Duration};
 use tokio::{

@@ -9,7 +9,7 @@
 use super::risk::Risk;
 use client::pd_http::ServerBuild;
 use findings::known::{self, KnownBug};
-use judge::known::{DESTROY_RACE, removes_replicas};
+use judge::excuses::known::{DESTROY_RACE, removes_replicas};
 use nemesis::{Fault, Verb};
 use plan::{
     Plan,

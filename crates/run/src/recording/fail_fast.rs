@@ -1,7 +1,7 @@
 //! Ends a run soon after its first failure, instead of at the planned end.
 //!
 //! In: every event, from the recorder, in the order of its index, and the observers' previews. Out:
-//! the first failure that `judge::prefix` finds. The events recorded so far are a prefix of the
+//! the first failure that `judge::pipeline::prefix` finds. The events recorded so far are a prefix of the
 //! history. An invocation is recorded before anyone can see its effect, and an open operation counts
 //! as unknown. A violation in the prefix is therefore a violation in the whole history. The verdict
 //! is not decided here: the run ends early, and the judge reads the whole file as always.
@@ -15,7 +15,7 @@ use crate::recording::Recording;
 use checker::{Budget, Collector, HistoryVerdict, Options};
 use findings::{Finding, Subject};
 use histories::Event;
-use judge::prefix::Prefix;
+use judge::pipeline::prefix::Prefix;
 use nemesis::awake::Instant;
 use std::{
     sync::{

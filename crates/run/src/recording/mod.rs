@@ -18,7 +18,7 @@ use histories::{
     Attempt, ClientId, Key, Operation, Outcome, Process, RecordedEvent, RecorderHandle,
     Transaction, What,
 };
-use judge::{ended_early::EndedEarly, majority::Outages};
+use judge::measurements::{ended_early::EndedEarly, outages::Outages};
 use listener::{Listener, RunEvent};
 use measurement::Measurement;
 use parking_lot::{Mutex, MutexGuard};
@@ -133,7 +133,7 @@ impl Recording {
         let mut resumed = self.resumed.lock();
         for (begin, end) in nemesis::awake::suspensions_after(*resumed) {
             let end_ns = self.clock.at_ns(end);
-            for what in judge::suspensions::events(self.clock.at_ns(begin)) {
+            for what in judge::checks::suspensions::events(self.clock.at_ns(begin)) {
                 self.recorder.record(RecordedEvent::new(end_ns, Process::Nemesis, what));
             }
             *resumed = end;

@@ -8,7 +8,7 @@ use crate::recording::{Recording, fail_fast::SoFar};
 use checker::Validity;
 use findings::Finding;
 use histories::{Event, RecordedEvent};
-use judge::prefix::Prefix;
+use judge::pipeline::prefix::Prefix;
 use std::{future, sync::mpsc::Receiver, task::Poll};
 
 /// The shortest virtual time between two checks.

@@ -2,7 +2,7 @@
 //! and a read, and PD restores every region's replicas.
 //!
 //! In: the cluster, and clients' answers. Out: a pair of nemesis events in the history, `recovery`,
-//! for the judge (`judge::recovery`). Time is virtual, so a slow machine is no excuse: a cluster
+//! for the judge (`judge::measurements::recovery`). Time is virtual, so a slow machine is no excuse: a cluster
 //! that does not recover has a bug.
 
 use crate::recording::{Client, Recording};

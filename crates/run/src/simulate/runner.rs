@@ -24,7 +24,7 @@ use crate::{
 use ::liveness::{Check, Setup, Timing};
 use futures::future::join_all;
 use histories::{Key, Recorder, RecorderOptions, What};
-use judge::ended_early::{EndedEarly, Why};
+use judge::measurements::ended_early::{EndedEarly, Why};
 use nemesis::{NemesisReport, Observer};
 use plan::Branch;
 use run_directory::RunDirectory;
@@ -162,7 +162,7 @@ impl SimulatedRun<'_> {
                 }
                 () = sleep(Duration::from_millis(time_ms)) => {}
                 found = fail_fast::failure(&workers.recording, looking) => {
-                    workers.recording.nemesis_all(judge::prefix::stop_events(&found));
+                    workers.recording.nemesis_all(judge::pipeline::prefix::stop_events(&found));
                     let early = EndedEarly::now(began.elapsed(), Some(time_ms), Why::BrokenPromise);
                     workers.recording.ended_early(early);
                 }

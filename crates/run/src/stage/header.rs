@@ -3,7 +3,7 @@
 use super::{ClusterUnderTest, Stage};
 use client::TikvClient;
 use histories::{Header, jsonl::Text};
-use judge::{promises, requests};
+use judge::checks::{promises, requests};
 use plan::{
     Plan,
     config::{AtomicMode, ClientName, ReplicaRead},
@@ -59,16 +59,16 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
     let promised = [
         // An episode's subscriptions are checked with its trace.
         (plan.config.workload.change_feed && kind.runs_workload())
-            .then_some(judge::observers::CHANGE_FEED),
+            .then_some(judge::records::observers::CHANGE_FEED),
         kind.flag,
         kind.own_workload.filter(|_| !kind.records_operations),
-        plan.row_prefix().and(Some(judge::observers::READ_PATHS)),
+        plan.row_prefix().and(Some(judge::records::observers::READ_PATHS)),
         plan.checks_liveness().then_some("liveness"),
         compares_replicas(plan).then_some("replica-comparison"),
     ];
     fields.extend(promised.into_iter().flatten().map(|name| (name.replace(' ', "-"), true.into())));
     if let Some(tolerated_ppm) = plan.exceeded_drift_ppm() {
-        fields.insert(judge::clock_drift::HEADER_FIELD.into(), tolerated_ppm.into());
+        fields.insert(judge::measurements::clock_drift::HEADER_FIELD.into(), tolerated_ppm.into());
     }
     if !splits.is_empty() {
         let splits: Vec<Text> = splits.into_iter().map(Text).collect();
@@ -98,7 +98,7 @@ pub(crate) fn is_audited(plan: &Plan) -> bool {
 
 /// Returns true for a search of administration that gives orders, and so promises their audit.
 fn gives_orders(plan: &Plan) -> bool {
-    plan.traits().own_workload == Some(judge::admin::NAME)
+    plan.traits().own_workload == Some(judge::checks::admin::NAME)
         && !(plan.traits().lists_episodes)(plan)
         && plan.config.cluster.stores > 1
         && u128::from(plan.config.time_ms) >= episodes::admin::ORDERS_FROM.as_millis()
@@ -130,14 +130,17 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             crate::stage::transaction_features::options(self.plan, &self.cluster.server_builds());
         let has = |option| options.contains(&option) && self.plan.traits().runs_workload();
         for (field, is_promised) in [
-            (judge::lock_waits::NAME, has(TransactionOption::ShortWaits)),
-            (judge::range_deletes::NAME, has(TransactionOption::RangeDeletes)),
-            (judge::FOLLOWER_READS, asks_followers && config.target.capabilities().real_tikv),
-            (judge::audit::NAME, is_audited(self.plan) && self.plan.is_round()),
-            (judge::audit::NAME, gives_orders(self.plan)),
-            (judge::admin::NAME, self.plan.is_administered_round()),
+            (judge::checks::lock_waits::NAME, has(TransactionOption::ShortWaits)),
+            (judge::checks::range_deletes::NAME, has(TransactionOption::RangeDeletes)),
+            (
+                judge::excuses::known::FOLLOWER_READS,
+                asks_followers && config.target.capabilities().real_tikv,
+            ),
+            (judge::records::audit::NAME, is_audited(self.plan) && self.plan.is_round()),
+            (judge::records::audit::NAME, gives_orders(self.plan)),
+            (judge::checks::admin::NAME, self.plan.is_administered_round()),
             (promises::END_FIELD, true),
-            (judge::client::FIELD, self.tests_client()),
+            (judge::checks::client::FIELD, self.tests_client()),
             (
                 promises::TIMESTAMPS_FIELD,
                 self.plan.affects_pd() && self.plan.traits().runs_workload(),
@@ -166,7 +169,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             let names = serde_json::json!(TikvClient::direct_operations(atomic));
             header.fields.insert(requests::SENT_DIRECTLY.into(), names);
         }
-        header.fields.extend(judge::workarounds_field(config));
+        header.fields.extend(judge::excuses::known::workarounds_field(config));
         let builds = self.cluster.server_builds();
         if !builds.is_empty() {
             header.fields.insert("versions".into(), serde_json::json!(builds));
@@ -193,16 +196,19 @@ fn goals(plan: &Plan, lacks: Vec<Lack>) -> Vec<requests::Ask> {
 mod tests {
     #[test]
     fn a_kind_promises_the_evidence_that_its_check_looks_for() {
-        assert_eq!(plan::kind::INTERLEAVINGS.flag, Some(judge::interleavings::HEADER_FIELD));
+        assert_eq!(
+            plan::kind::INTERLEAVINGS.flag,
+            Some(judge::checks::interleavings::HEADER_FIELD)
+        );
         assert_eq!(
             plan::kind::RAW_SEQUENCES.own_workload,
-            Some(judge::interleavings::RAW_SEQUENCES)
+            Some(judge::checks::interleavings::RAW_SEQUENCES)
         );
-        assert_eq!(plan::kind::ADMIN.own_workload, Some(judge::admin::NAME));
+        assert_eq!(plan::kind::ADMIN.own_workload, Some(judge::checks::admin::NAME));
         assert_eq!(
             plan::kind::ADMIN.flag,
-            Some(&*judge::interleavings::ADMIN_SEARCH.replace('-', " "))
+            Some(&*judge::checks::interleavings::ADMIN_SEARCH.replace('-', " "))
         );
-        assert_eq!(plan::kind::RAFT_FAULTS.flag, Some(judge::observers::RAFT_FAULTS));
+        assert_eq!(plan::kind::RAFT_FAULTS.flag, Some(judge::records::observers::RAFT_FAULTS));
     }
 }

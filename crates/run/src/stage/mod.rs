@@ -26,7 +26,7 @@ use crate::{
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
 use cluster_settings::profile::Profile;
 use histories::{Recorder, RecorderOptions, fault::ModeEffect};
-use judge::{prefix::Prefix, promises};
+use judge::{checks::promises, pipeline::prefix::Prefix};
 use plan::{Plan, config::Config, workload::key_range::CountedRange};
 use std::{path::Path, sync::Arc, time::Duration};
 use table_rows::as_rows;

@@ -118,7 +118,7 @@ pub(crate) fn option_events(plan: &Plan, libraries: &Libraries) -> Vec<What> {
         return Vec::new();
     }
     let count = |option: TransactionOption| (option.name(), libraries.uses(option));
-    judge::requests::option_events(&options.into_iter().map(count).collect()).into()
+    judge::checks::requests::option_events(&options.into_iter().map(count).collect()).into()
 }
 
 pub(crate) fn support(builds: &[ServerBuild]) -> Support {

@@ -1,7 +1,7 @@
 //! Watches a run: shows the progress, and ends a phase that is over or no longer makes sense.
 
 use crate::{RunError, interrupt::Urgency, stage::session::Session};
-use judge::{JudgeError, ended_early::Why};
+use judge::{JudgeError, measurements::ended_early::Why};
 use nemesis::awake::Instant;
 use std::{collections::VecDeque, time::Duration};
 use targets::observe::observed_cluster::ObservedCluster;

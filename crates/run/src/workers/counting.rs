@@ -1,12 +1,12 @@
 //! Counts the keys of a cluster by scans, puts one more key, and counts again.
 //!
 //! In: a range and a client. Out: the two counts, before and after one more put. Each scan is an
-//! operation of the history, where [`judge::key_count`] finds the counts again.
+//! operation of the history, where [`judge::measurements::key_count`] finds the counts again.
 
 use crate::recording::{Client, WAIT_AFTER_FAILURE as TRY_AGAIN_AFTER};
 use client::RawKv;
 use histories::{Answer, Operation, Outcome};
-use judge::key_count::KeyCounts;
+use judge::measurements::key_count::KeyCounts;
 use nemesis::awake::Instant;
 use plan::workload::key_range::{CountedRange, next_start};
 use std::time::Duration;

@@ -3,7 +3,7 @@
 use super::{Workers, request};
 use crate::recording::WAIT_AFTER_FAILURE;
 use histories::{Operation, Outcome};
-use judge::promises::EXPIRY_GRACE;
+use judge::checks::promises::EXPIRY_GRACE;
 use plan::config::OperationName;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};

@@ -1,7 +1,7 @@
 //! Reads every key again that transactions wrote, after the faults.
 //!
 //! In: the keys, and a client. Out: transactions in the history, each a look at many keys at one
-//! moment. [`judge::transactions`] says if a key was left out, and the checker if something is
+//! moment. [`judge::measurements::transactions`] says if a key was left out, and the checker if something is
 //! lost.
 
 use crate::recording::{Client, WAIT_AFTER_FAILURE};

@@ -8,7 +8,7 @@ use super::{Workers, request};
 use client::{RawKv, Supervisor};
 use futures::future::join_all;
 use histories::{Key, Operation, Outcome};
-use judge::client::Recovery;
+use judge::checks::client::Recovery;
 use nemesis::awake::Instant;
 use parking_lot::Mutex;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};

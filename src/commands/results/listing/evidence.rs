@@ -13,7 +13,7 @@ use checker::{
 };
 use explain::timeline::{Recording, Timeline};
 use histories::{Format, Key, Process, ReadError, jsonl::Text};
-use judge::{Verdict, explaining::run_of};
+use judge::{Verdict, evidence::explaining::run_of};
 use std::collections::BTreeMap;
 use text::words::counted;
 

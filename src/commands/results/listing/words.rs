@@ -158,8 +158,13 @@ fn value(bytes: Option<&[u8]>) -> String {
 fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
     let (name, fields) = (step.step.name(), step.value());
     let observes = step.step.kind() == StepKind::Observes
-        || ["liveness", judge::admin::NAME, judge::audit::NAME, judge::majority::STEP]
-            .contains(&name);
+        || [
+            "liveness",
+            judge::checks::admin::NAME,
+            judge::records::audit::NAME,
+            judge::records::membership::STEP,
+        ]
+        .contains(&name);
     let unit = if matches!(name, "transfer-leader" | "move-replica") { "store-" } else { "" };
     let ends =
         ["from", "to"].map(|end| Some(format!("{end} {unit}{}", fields.get(end)?.as_u64()?)));

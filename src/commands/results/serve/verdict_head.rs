@@ -4,7 +4,7 @@
 //! key and may be megabytes long. Reading ends there, so that hundreds of runs are listed at once.
 
 use checker::Validity;
-use judge::traffic::OutcomeCounts;
+use judge::measurements::traffic::OutcomeCounts;
 use run_directory::plain_file;
 use serde::{
     Deserialize, Deserializer,

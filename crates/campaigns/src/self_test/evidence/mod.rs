@@ -15,7 +15,7 @@ use checker::{
 use cluster_settings::defects::Defect;
 use findings::{Kind, Severity};
 use histories::jsonl::Text;
-use judge::{FaultJudged, Verdict};
+use judge::{Verdict, measurements::fault_effect::FaultJudged};
 use plan::config::Lie;
 use text::words::counted;
 

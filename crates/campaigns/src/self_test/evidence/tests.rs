@@ -3,7 +3,7 @@
 use super::*;
 use checker::{DecidedBy, HistoryVerdict, KeyCount, KeyVerdict, Validity};
 use histories::fault::field::GivenTimestamp;
-use judge::{
+use judge::measurements::{
     faults_seen::FaultSeen,
     timestamps::{BrokenTimestamp, TimestampsJudged},
 };
@@ -83,7 +83,7 @@ fn judgement(faults: Vec<FaultJudged>, findings: Vec<Finding>) -> Verdict {
         HistoryVerdict { validity: Validity::Invalid, findings, ..HistoryVerdict::default() };
     Verdict {
         faults,
-        findings: judge::findings_of_operations(&checked),
+        findings: judge::checks::operations::findings(&checked),
         checked,
         ..Verdict::default()
     }

@@ -3,13 +3,13 @@
 mod wording;
 
 use crate::timeline::{
-    Kind, MS, RegionBounds,
+    Kind, RegionBounds,
     alignment::Silence,
     clock::Skew,
-    cut,
     fact::{Fact, What},
     requests::Request,
     state::Members,
+    units::{MS, cut},
 };
 use histories::{FaultEvent, FaultStep, StepKind, cluster_sample::ProcessWord, fault::field};
 use std::collections::BTreeMap;

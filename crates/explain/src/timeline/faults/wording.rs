@@ -1,6 +1,6 @@
 //! The kind and text of the event for each step of a fault.
 
-use crate::timeline::{Kind, cut};
+use crate::timeline::{Kind, units::cut};
 use histories::{FaultEvent, FaultStep as Step, StepKind, fault::field};
 
 /// Returns a predicate if the event has a store, and otherwise a whole clause.

@@ -6,10 +6,11 @@ use super::{
     messages,
 };
 use crate::timeline::{
-    Kind, LogRef, Role, SECOND,
+    Kind, LogRef, Role,
     clock::{Skew, WallClock, unskewed},
     fact::{Fact, What},
     samples::{self, Samples},
+    units::SECOND,
 };
 use run_directory::RunDirectory;
 use std::collections::BTreeSet;

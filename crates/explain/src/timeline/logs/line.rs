@@ -50,7 +50,7 @@ impl<'a> Line<'a> {
 
     /// The beginning of the message.
     pub fn message(&self) -> &str {
-        crate::timeline::cut(self.described_in_message().map_or(&self.message, |it| it.0))
+        crate::timeline::units::cut(self.described_in_message().map_or(&self.message, |it| it.0))
     }
 
     /// The region that the line is about.

@@ -5,8 +5,9 @@ use super::{
     region_text::{changes, description, number_after},
 };
 use crate::timeline::{
-    Campaign, Kind, Role, cut,
+    Campaign, Kind, Role,
     fact::{Change, Fact, What},
+    units::cut,
 };
 
 pub(super) const STARTED: &str = "start raft store thread";

@@ -8,7 +8,7 @@ use super::{
     files::{self, LogFile},
     line::{Head, Line, Times},
 };
-use crate::timeline::{LogRef, SECOND, clock::WallClock, samples};
+use crate::timeline::{LogRef, clock::WallClock, samples, units::SECOND};
 use memchr::{memchr2, memmem};
 use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};

@@ -2,9 +2,10 @@
 
 use super::{Replay, Replica};
 use crate::timeline::{
-    Campaign, Event, Kind, Role, SECOND,
+    Campaign, Event, Kind, Role,
     fact::{Fact, What},
     state::Process,
+    units::SECOND,
 };
 
 /// A report of PD may show a state that is this much older or newer than the report's time.

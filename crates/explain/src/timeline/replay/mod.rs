@@ -6,9 +6,10 @@ mod leaders;
 mod replicas;
 
 use crate::timeline::{
-    Campaign, Event, Kind, MS, RegionBounds, Role,
+    Campaign, Event, Kind, RegionBounds, Role,
     fact::{Fact, What},
     state::{Belief, ClusterState, Process, RegionState},
+    units::MS,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::seconds;

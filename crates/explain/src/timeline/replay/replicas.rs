@@ -2,9 +2,10 @@
 
 use super::{Replay, Replica};
 use crate::timeline::{
-    Event, Kind, Role, SECOND,
+    Event, Kind, Role,
     fact::{Change, Fact, What},
     state::Members,
+    units::SECOND,
 };
 
 /// Two records of one change are at most this far apart.

@@ -5,7 +5,7 @@ mod lineages;
 mod logs;
 mod responders;
 
-use crate::timeline::{MS, Recording, Timeline, format_line};
+use crate::timeline::{Recording, Timeline, format_line, units::MS};
 use histories::{EventRef, FaultEvent, Process, WhatRef};
 use run_directory::RunDirectory;
 use serde_json::{Value, json};

@@ -12,10 +12,9 @@ mod writes;
 pub use clocks::LOCAL_GRACE;
 
 use crate::{
-    check::{Check, Facts, Found, Outcome, announced, vacuous},
+    checks::check::{Check, Facts, Found, Outcome, announced, vacuous, violation},
     excuses::{Claim, Premise},
-    observers::violation,
-    traffic::Window,
+    measurements::traffic::Window,
 };
 use accesses::{for_each_write, returned};
 use clocks::Clocks;

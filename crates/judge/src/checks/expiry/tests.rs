@@ -2,7 +2,7 @@
 
 use crate::{
     RunVerdict,
-    checks::samples::{Run, nemesis, pair},
+    checks::tests::samples::{Run, nemesis, pair},
 };
 use findings::Status::{self, Failed, NotTested, Passed};
 use serde_json::{Value, json};

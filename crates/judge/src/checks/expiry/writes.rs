@@ -4,7 +4,7 @@
 //! any time, so its TTL starts with the first read that no other write explains.
 
 use super::clocks::Clocks;
-use crate::traffic::Window;
+use crate::measurements::traffic::Window;
 use histories::ClientId;
 use std::collections::BTreeMap;
 

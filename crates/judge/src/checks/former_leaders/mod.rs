@@ -10,8 +10,8 @@
 //! reports coverage: a wrong response is found by the check of the operations.
 
 use crate::{
-    check::{Check, Facts, Outcome},
-    outages::{Loss, Outages},
+    checks::check::{Check, Facts, Outcome},
+    measurements::outages::{Loss, Outages},
 };
 use histories::{Attempt, EventRef, Header, Operation, OperationRef, OutcomeRef, WhatRef};
 use nemesis::{RegionId, StoreId};

@@ -1,6 +1,6 @@
 //! Store 1 leads, and is paused from second 10 to second 20.
 
-use crate::checks::samples::{Run, pair, pause};
+use crate::checks::tests::samples::{Run, pair, pause};
 use serde_json::{Value, json};
 
 const SECOND: u64 = 1_000_000_000;

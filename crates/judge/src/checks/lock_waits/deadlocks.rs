@@ -5,7 +5,7 @@
 //! or that is no cycle, is wrong.
 
 use super::{Judged, MS, Suspect, at, recent::Recent};
-use crate::{observers::violation, traffic::Window};
+use crate::{checks::check::violation, measurements::traffic::Window};
 use transactions::evidence::{Edge, Sent, Wait};
 
 /// The end of a wait reaches the detector of a healthy store well within this time.

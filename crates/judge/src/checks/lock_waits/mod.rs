@@ -16,20 +16,21 @@ mod sleepers;
 pub(crate) mod tests;
 
 use crate::{
-    check::{Check, Facts, Found, Outcome, announced, missing},
-    ended_processes::quoted,
+    checks::check::{Check, Facts, Found, Outcome, announced, missing},
     excuses::{Claim, Premise},
-    traffic::Window,
+    measurements::traffic::Window,
+    records::{self, quoted},
+    verdict::LockWaits,
 };
 use findings::Finding;
-use histories::{EventRef, FaultEvent, Header, What, WhatRef};
+use histories::{EventRef, Header, What, WhatRef};
 use recent::Recent;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use std::collections::BTreeMap;
 use transactions::evidence::{Hang, KEPT_OPEN_MS, LockRecord, Release, Wait, WaitEnd};
 
 /// The name of the check, of its events, and of the header field that promises them.
-pub const NAME: &str = "lock-waits";
+pub const NAME: &str = LockWaits::CHECK;
 const MS: u64 = 1_000_000;
 /// Every request that was sent this long ago is in the history.
 const SETTLED_NS: u64 = (KEPT_OPEN_MS + 4_000) * MS;
@@ -41,22 +42,9 @@ const SUSPECTS_MAX: usize = 1_000;
 /// A fault can delay messages or move leaders for this long after it was healed.
 const AFTERMATH_NS: u64 = 3_000 * MS;
 
-/// What the check adds to a verdict besides its findings.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", default)]
-pub struct LockWaits {
-    /// What TiKV should not do, where the evidence does not rule a correct store out.
-    pub warnings: Vec<String>,
-    /// The hang that ended the run.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub hang: Option<Hang>,
-}
-
 /// Returns the events that store a record.
 pub fn events(record: &LockRecord) -> [What; 2] {
-    let event = |value| FaultEvent::read(NAME.to_owned(), value);
-    let value = serde_json::to_value(record).unwrap_or_default();
-    [What::FaultInvoke(event(serde_json::json!({}))), What::FaultComplete(event(value))]
+    records::events(NAME, record)
 }
 
 /// The result for one request.

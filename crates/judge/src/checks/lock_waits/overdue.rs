@@ -5,7 +5,7 @@
 //! connection. So a wait is overdue only if the store kept serving those.
 
 use super::{Judged, MS, at, recent::Recent};
-use crate::progress::stall;
+use crate::checks::check::stall;
 use findings::{Finding, Kind, Subject};
 use histories::jsonl::Text;
 use text::words::seconds;

@@ -7,7 +7,7 @@
 //! gives up, which is a warning. A release that woke no waiter at all is a finding.
 
 use super::{Judged, MS, Suspect, at, recent::Recent};
-use crate::{progress::stall, traffic::Window};
+use crate::{checks::check::stall, measurements::traffic::Window};
 use findings::Kind;
 use histories::jsonl::Text;
 use transactions::evidence::{Release, Sent, WAIT_MS_MAX, Wait, WaitEnd};

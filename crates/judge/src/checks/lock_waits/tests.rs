@@ -4,7 +4,7 @@ use super::NAME;
 use crate::{
     RunVerdict::{self, Invalid, Stuck, Unknown, Valid},
     Verdict,
-    checks::samples::{Run, Sample, liveness, nemesis, pause, stall, traffic},
+    checks::tests::samples::{Run, Sample, liveness, nemesis, pause, stall, traffic},
 };
 use serde_json::{Value, json};
 use std::ops::Range;

@@ -10,8 +10,8 @@ use crate::{
     KeysListed,
     RunVerdict::{Stuck, Unknown, Valid},
     Verdict,
-    checks::samples::{self, Run, exit, nemesis, stall},
-    prefix::tests::stop,
+    checks::tests::samples::{self, Run, exit, nemesis, stall},
+    pipeline::prefix::tests::stop,
 };
 use findings::Kind;
 use serde_json::{Value, json};
@@ -186,7 +186,7 @@ fn the_verdict_keeps_a_dismissed_finding_with_its_evidence() {
 
 #[test]
 fn a_store_that_was_paused_while_another_served_is_no_lagging_leader() {
-    let resumed = lagging_leader().with(&crate::checks::samples::pause(2, 9)).with(&call(
+    let resumed = lagging_leader().with(&crate::checks::tests::samples::pause(2, 9)).with(&call(
         "get k=a",
         9_500..9_510,
         1,

@@ -1,10 +1,12 @@
 //! A run for each excuse and known bug, and failures that have nothing to do with them.
 
 use crate::{
-    audit::known_snapshots,
-    checks::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic},
-    ended_early::Why,
-    known::{feed_tests, restores},
+    checks::{
+        audit::known_snapshots,
+        tests::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic},
+    },
+    excuses::known::{feed_tests, restores},
+    measurements::ended_early::Why,
 };
 use findings::known::{KnownBug, REGISTRY};
 use serde_json::{Value, json};
@@ -114,9 +116,11 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
     let has_common_symptom = bug.shown_by.is_some() && bug.matcher.client.is_none();
     let mut run = match bug.name {
         "leader-read-behind-follower" => lagging_leader(),
-        "merged-gets" => crate::known::tests::merged_gets(),
-        "lock-waiter-deadlock" => Run::default().with(&crate::lock_waits::tests::known_hang()),
-        "busy-store-after-merge" => crate::known::busy_store::tests::busy(6, "peer 9"),
+        "merged-gets" => crate::excuses::known::tests::merged_gets(),
+        "lock-waiter-deadlock" => {
+            Run::default().with(&crate::checks::lock_waits::tests::known_hang())
+        }
+        "busy-store-after-merge" => crate::excuses::known::busy_store::tests::busy(6, "peer 9"),
         "feed-stale-old-value" => feed_tests::stale_old_value(),
         "data-key-race" => known_snapshots::tests::key_race(),
         "failed-snapshot-keeps-peer" => known_snapshots::tests::kept_peer(),

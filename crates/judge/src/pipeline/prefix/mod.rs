@@ -7,11 +7,12 @@ pub use crate::checks::early_stop::stop_events;
 use super::finders::Finders;
 use crate::{
     OPERATIONS,
-    check::{self, Check},
-    checks,
+    checks::{
+        self,
+        check::{self, Check},
+    },
     coverage::CoverageFinder,
-    excuses::Operations,
-    known,
+    excuses::{Operations, known},
 };
 use checker::{Budget, HistoryVerdict, Options};
 use findings::{Finding, Kind};
@@ -47,7 +48,7 @@ impl Prefix {
         Self { header, finders, checks, includes_known, events, suspects: BTreeMap::new() }
     }
 
-    /// Like [`Self::observe`], with the event's attempts.
+    /// Takes the next event. A check that finds it malformed is left to the verdict.
     pub fn record(&mut self, event: &Event) {
         self.pass_on(event.borrowed());
         for check in &mut self.checks {
@@ -59,11 +60,6 @@ impl Prefix {
         {
             events.push(event.clone());
         }
-    }
-
-    /// Takes the next event. A check that finds it malformed is left to the verdict.
-    pub fn observe(&mut self, event: EventRef<'_>) {
-        self.record(&event.to_event());
     }
 
     fn pass_on(&mut self, event: EventRef<'_>) {

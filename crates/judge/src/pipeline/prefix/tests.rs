@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     RunVerdict,
-    checks::samples::{self, Run, liveness, nemesis, stall, traffic},
+    checks::tests::samples::{self, Run, liveness, nemesis, stall, traffic},
 };
 use checks::early_stop::EVENT;
 use serde_json::json;

@@ -2,8 +2,10 @@
 //!
 //! A list that is too long keeps the items nearest to the time that matters most.
 
-use explain::timeline::Timeline;
-use explain::words::{moment, role};
+use explain::{
+    timeline::Timeline,
+    words::{moment, role},
+};
 use histories::StepKind;
 use judge::Verdict;
 use run_directory::RunDirectory;

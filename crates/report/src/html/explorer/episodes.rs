@@ -12,7 +12,7 @@ pub fn pack(finding: &FindingReport) -> String {
     let (mut tables, mut clients) = (Tables::default(), Dictionary::default());
     for (operation, row) in finding.sequence.iter().enumerate() {
         let number = operation as u64 + 1;
-        let has_timed_out = crate::stored_text::has_timed_out(row);
+        let has_timed_out = crate::terminal::stored_text::has_timed_out(row);
         let outcome = if has_timed_out { Outcome::Info } else { Outcome::Ok };
         let is_remark = row.request.is_empty();
         let remark = (!is_remark && !row.remark.is_empty()).then(|| row.remark.as_str().into());

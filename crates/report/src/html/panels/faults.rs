@@ -1,8 +1,8 @@
 //! Faults: a panel with a lane for each kind, and bands across all panels.
 
 use super::units::{DRAWN_MAX, LANES_MAX, seconds};
-use crate::{figures::length, frame::JOINT};
-use judge::{Verdict, region_service::worst_gap};
+use crate::terminal::{figures::length, frame::JOINT};
+use judge::{Verdict, verdict::service::worst_gap};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,7 +45,7 @@ pub fn bands(judged: &Verdict) -> Vec<Value> {
         .collect()
 }
 
-fn label(judged: &Verdict, fault: &judge::FaultJudged) -> String {
+fn label(judged: &Verdict, fault: &judge::measurements::fault_effect::FaultJudged) -> String {
     let stores = fault.seen.store_names();
     let of = if stores.is_empty() { String::new() } else { format!(" of {}", stores.join(", ")) };
     format!(
@@ -56,13 +56,13 @@ fn label(judged: &Verdict, fault: &judge::FaultJudged) -> String {
 }
 
 /// Returns the gap, then the stores. The fault's name is left out, because its lane has it.
-fn gap_first(judged: &Verdict, fault: &judge::FaultJudged) -> String {
+fn gap_first(judged: &Verdict, fault: &judge::measurements::fault_effect::FaultJudged) -> String {
     let stores = fault.seen.store_names();
     let of = if stores.is_empty() { String::new() } else { format!(", {}", stores.join(" ")) };
     format!("{} gap{of}", gap(judged, fault))
 }
 
-fn gap(judged: &Verdict, fault: &judge::FaultJudged) -> String {
+fn gap(judged: &Verdict, fault: &judge::measurements::fault_effect::FaultJudged) -> String {
     length(worst_gap(judged, fault).length_ns).replace(JOINT, " ")
 }
 
@@ -75,9 +75,9 @@ mod tests {
         let mut judgement = judge::Verdict::of_nothing("");
         judgement.faults = (0..200_000_u64)
             .map(|fault| {
-                let mut seen = judge::faults_seen::FaultSeen::default();
+                let mut seen = judge::measurements::faults_seen::FaultSeen::default();
                 (seen.fault, seen.name) = (fault, format!("fault-{fault}"));
-                judge::FaultJudged {
+                judge::measurements::fault_effect::FaultJudged {
                     seen,
                     ok_during: 0,
                     longest_gap_ns: 0,

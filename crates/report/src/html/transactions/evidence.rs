@@ -2,9 +2,11 @@
 //!
 //! In: the evidence. Out: HTML, escaped.
 
-use crate::pages::parts::{self, TableColumn::Prose};
-use crate::{frame::JOINT, transactions::tables};
-use judge::transaction_evidence::{Evidence, Excerpt};
+use crate::{
+    pages::parts::{self, TableColumn::Prose},
+    terminal::{frame::JOINT, transactions::tables},
+};
+use judge::measurements::transaction_evidence::{Evidence, Excerpt};
 use maud::{Markup, html};
 
 /// The most transactions in the table.

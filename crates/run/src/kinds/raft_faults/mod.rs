@@ -24,7 +24,9 @@ use crate::{
 use abandoned::{Peers, REMOVED_WITHIN, Replica};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;
-use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
+use judge::records::observers::{
+    ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS,
+};
 use nemesis::{Cluster, Observer, Pool, awake::Instant};
 use parking_lot::Mutex;
 use plan::episodes::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep};

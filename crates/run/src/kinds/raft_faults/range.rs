@@ -9,7 +9,7 @@ use crate::{
 use client::DirectClient;
 use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
-use judge::{observers::ObserverFindingKind, raft_episodes::RaftEpisode};
+use judge::{evidence::raft_episodes::RaftEpisode, records::observers::ObserverFindingKind};
 use nemesis::{Cluster, awake::Instant};
 use plan::{config::DiskMode, episodes::raft::RaftStep};
 use std::{sync::Arc, time::Duration};

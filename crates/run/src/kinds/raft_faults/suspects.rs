@@ -1,7 +1,7 @@
 //! The recent episodes of each range, which are saved as a plan when something fails.
 
 use crate::stage::session::save_finding;
-use judge::{observers::ObserverFinding, raft_episodes::described};
+use judge::{evidence::raft_episodes::described, records::observers::ObserverFinding};
 use plan::{Plan, episodes::raft::RaftStep};
 use run_directory::RunDirectory;
 use std::collections::{BTreeMap, VecDeque};

@@ -13,7 +13,7 @@ use futures::{
     future::{BoxFuture, try_join_all},
     stream,
 };
-use judge::audit::{Discrepancy, Flaw};
+use judge::records::audit::{Discrepancy, Flaw};
 use reqwest::StatusCode;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,7 +4,7 @@
 //! TiKV's metric also counts the snapshots that a removed peer cancels.
 
 use super::snapshot_log::SnapshotLog;
-use judge::audit::FailedSnapshot;
+use judge::records::audit::FailedSnapshot;
 use std::{
     fs::File,
     io::{self, BufRead, BufReader, Seek, SeekFrom},

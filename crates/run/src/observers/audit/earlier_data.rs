@@ -12,7 +12,7 @@ use futures::future::try_join_all;
 use histories::{
     Answer, Isolation, Key, Mode, Operation, Scan, Step, Transaction, Value, jsonl::Text,
 };
-use judge::audit::{Change, Seen};
+use judge::records::audit::{Change, Seen};
 use nemesis::awake::Instant;
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,6 +1,6 @@
 //! Gathers the evidence of the audit (docs/audit.md) on real TiKV that the run started.
 //!
-//! In: a healed cluster. Out: the records of [`judge::audit`]. The parts that only read come first,
+//! In: a healed cluster. Out: the records of [`judge::checks::audit`]. The parts that only read come first,
 //! because moving a leader or a replica can cure a stall. Only a round has the others.
 
 mod census;
@@ -30,7 +30,7 @@ use futures::{
     FutureExt,
     future::{BoxFuture, join_all},
 };
-use judge::audit::{Part, Record, Report, Seen, Timers};
+use judge::records::audit::{Part, Record, Report, Seen, Timers};
 use parking_lot::Mutex;
 use placement::Placement;
 use polling::{Failure, Polled, poll};

@@ -7,7 +7,7 @@ use crate::{observers::liveness::with_starvation, recording::Recording};
 use client::{PdHttp, pd_http::PdRegion};
 use episodes::admin::{NotGiven, Order, OrderedStores};
 use futures::{FutureExt, future::BoxFuture};
-use judge::audit::{Discrepancy, Flaw, Part, Record, Report, Seen, Timers};
+use judge::records::audit::{Discrepancy, Flaw, Part, Record, Report, Seen, Timers};
 use plan::Plan;
 use std::{
     sync::{

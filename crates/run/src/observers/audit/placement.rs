@@ -6,7 +6,7 @@
 use super::polling::{Failure, Look, Polled};
 use client::{PdHttp, pd_http::PdRegion};
 use futures::{FutureExt, future::BoxFuture};
-use judge::audit::{Discrepancy, Flaw};
+use judge::records::audit::{Discrepancy, Flaw};
 use std::collections::BTreeSet;
 use targets::observe::health::{gap, missing_of};
 

@@ -4,7 +4,7 @@
 //! store is done as soon as one poll finds nothing wrong with it.
 
 use futures::future::BoxFuture;
-use judge::audit::{Discrepancy, Flaw, Lasting, Seen, Timers};
+use judge::records::audit::{Discrepancy, Flaw, Lasting, Seen, Timers};
 use nemesis::awake::Instant;
 use std::{cmp::Reverse, error::Error, time::Duration};
 use tokio::time::{sleep, timeout};

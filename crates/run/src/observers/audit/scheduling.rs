@@ -6,7 +6,7 @@ use client::{
     pd_http::{PdPeer, PdRegion},
 };
 use futures::{FutureExt, future::BoxFuture};
-use judge::audit::{Discrepancy, Flaw};
+use judge::records::audit::{Discrepancy, Flaw};
 use std::time::Duration;
 use targets::observe::health::missing_of;
 use tokio::time::sleep;

@@ -2,7 +2,7 @@
 //! new ones. It knows no files, and decides nothing.
 
 use explain::timeline::Line;
-use judge::audit::FailedSnapshot;
+use judge::records::audit::FailedSnapshot;
 use std::collections::BTreeMap;
 
 const ROTATION: &str = "encryption: rotate data key.";

@@ -18,7 +18,7 @@ use futures::{
     FutureExt,
     future::{BoxFuture, try_join_all},
 };
-use judge::audit::{Discrepancy, Flaw};
+use judge::records::audit::{Discrepancy, Flaw};
 use nemesis::awake::Instant;
 use plan::config::WorkloadConfig;
 use std::time::Duration;

@@ -17,7 +17,7 @@ use futures::{
     FutureExt,
     future::{BoxFuture, join, join_all, join3, pending},
 };
-use judge::majority::{Record, is_part};
+use judge::{checks::majority::is_part, records::membership::Record};
 use nemesis::{Family, Membership, RegionId, RegionReport, RegionWatch, StoreId, VotersLost};
 use parking_lot::{Mutex, MutexGuard};
 use proto::kvrpcpb::ApiVersion;

@@ -4,7 +4,7 @@ use super::{servers::Cluster, tally::Tally};
 use crate::recording::{Client, Recording};
 use client::{Cause, ClientError, Reply, RequestOutcome};
 use histories::{Answer, Committed, Operation, Seen, jsonl::Text};
-use judge::{known::restores::Restore, observers::PathEnd};
+use judge::{excuses::known::restores::Restore, records::observers::PathEnd};
 use nemesis::awake::Instant;
 use proto::read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
 use rand::{RngExt, seq::IndexedRandom};

@@ -26,7 +26,7 @@ use futures::{
     future::{BoxFuture, try_join_all},
 };
 use histories::{Mode, Operation, Step, Transaction};
-use judge::observers::{PathEnd, PathReport, READ_PATHS};
+use judge::records::observers::{PathEnd, PathReport, READ_PATHS};
 use nemesis::Verb;
 use plan::workload::read_paths::lacking;
 use proto::read_paths::{Error, Query, ReadPath, Reader, Table, Via};

@@ -2,7 +2,7 @@
 
 use super::*;
 use client::RequestOutcome;
-use judge::client::Recovery;
+use judge::checks::client::Recovery;
 
 const FOREVER_S: u64 = 1 << 20;
 

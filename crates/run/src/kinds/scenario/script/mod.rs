@@ -16,7 +16,7 @@ use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, WindowNs},
 };
-use judge::key_count::KeyCounts;
+use judge::measurements::key_count::KeyCounts;
 use nemesis::{Cluster, Observer, Region, SharedState, Store, TargetError, awake::Instant};
 use parking_lot::{Mutex, MutexGuard};
 use plan::{kind::scenario::ScenarioConfig, workload::key_range::CountedRange};

@@ -1,0 +1,30 @@
+//! [`Case`]: the input of an explanation.
+
+use crate::{TransactionLog, Trouble, timeline::Timeline};
+use checker::{HistoryVerdict, trace::KeyTrace};
+use findings::Finding;
+use histories::fault::ReplicaComparison;
+
+/// Everything that an explanation may use.
+#[derive(Debug)]
+pub struct Case<'a> {
+    /// The findings about the clients' operations.
+    pub anomalies: Vec<&'a Finding>,
+    /// The findings of all other checks.
+    pub troubles: Vec<Trouble<'a>>,
+    /// The checker's results.
+    pub checked: &'a HistoryVerdict,
+    /// The invalid keys, and valid ones to compare them with. Empty without the history.
+    pub traces: &'a [KeyTrace<'a>],
+    /// The transactions. Empty without the history.
+    pub transactions: &'a TransactionLog,
+    /// What the cluster went through.
+    pub timeline: &'a Timeline,
+    /// False if the history's times are only the order of its lines.
+    pub has_clock: bool,
+    /// The comparison of replicas after healing.
+    pub comparison: Option<&'a ReplicaComparison>,
+    /// When the run ended, which is just after that comparison.
+    pub ended_ns: Option<u64>,
+}
+

@@ -1,0 +1,184 @@
+//! Checks that a region without a majority acknowledges no write, and serves no linearizable read
+//! once every lease must have ended.
+//!
+//! ```text
+//! epoch     reported ── settled ══════════════════════════════════ confirmed
+//! outages                    completed ═══════════════ last seen ── healing
+//! request                                ├── ok ──┤                            a violation
+//! ```
+//!
+//! `trials` collects the requests that were sent while a region seemed to lack a majority. Most
+//! of the proof comes later in the history, so `results` decides at the end.
+
+mod access;
+mod earlier_runs;
+mod epochs;
+mod results;
+#[cfg(test)]
+pub(crate) mod tests;
+mod trials;
+
+pub use epochs::is_part;
+pub use results::summary;
+
+use crate::{
+    checks::check::{Check, Facts, Outcome},
+    measurements::{outages::Outages, traffic::awake},
+    records::membership::{Record, STEP},
+};
+use access::Access;
+use earlier_runs::EarlierRun;
+use epochs::Epochs;
+use histories::{Attempt, ClientId, EventRef, FaultEvent, FaultStep, Header, Process, WhatRef};
+use nemesis::StoreId;
+use proto::kvrpcpb::ApiVersion;
+use rustc_hash::FxHashMap;
+use serde::Deserialize;
+use std::path::Path;
+use trials::{Stake, Trial};
+
+/// The name of the check, and of its goal.
+pub const NAME: &str = "majority";
+
+/// With more regions than this, looking at all after each fault costs more than it saves.
+const SURVEYED_REGIONS_MAX: usize = 256;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct MajorityCheck {
+    api: ApiVersion,
+    lease_ms: Option<u64>,
+    outages: Outages,
+    epochs: Epochs,
+    /// Present until a record shows that the run has its own evidence.
+    earlier_run: Option<EarlierRun>,
+    /// The active faults on the rates of clocks, and when the last one ended.
+    skewed_clocks: u64,
+    clocks_restored_ns: u64,
+    trials: Vec<Trial>,
+    /// The trials under the active outages, by epoch and the store that was asked.
+    current_trials: FxHashMap<(usize, Option<StoreId>), Option<usize>>,
+    /// False while no operation can matter, which is most of the time.
+    is_alert: bool,
+    open: FxHashMap<ClientId, Vec<Stake>>,
+}
+
+impl MajorityCheck {
+    pub fn of(header: &Header, history: &Path) -> Self {
+        Self { earlier_run: Some(EarlierRun::of(header, history)), ..Self::default() }
+    }
+
+    fn observe_step(&mut self, step: &FaultEvent, is_completion: bool, at_ns: u64) {
+        let (active, epochs) = (self.outages.active.clone(), self.epochs.all.len());
+        if is_completion {
+            self.outages.completed(step, at_ns);
+        } else {
+            self.outages.invoked(step, at_ns);
+        }
+        match (&step.step, is_completion) {
+            (FaultStep::StartClockSkew, false) => self.skewed_clocks += 1,
+            (FaultStep::StopClockSkew, true) => {
+                self.skewed_clocks = self.skewed_clocks.saturating_sub(1);
+                self.clocks_restored_ns = at_ns;
+            }
+            // A host undoes the faults of a silent tester. Only a store's silence is checked later.
+            (other, _) if other.name() == awake::EVENT => {
+                let begin_ns = step.value()[awake::BEGIN].as_u64().unwrap_or_default();
+                self.outages.end(begin_ns, |it| it.store().is_none() || self.earlier_run.is_some());
+            }
+            _ => {}
+        }
+        self.observe_earlier_run(step, is_completion, at_ns);
+        if active != self.outages.active || epochs != self.epochs.all.len() {
+            self.survey();
+        }
+    }
+
+    fn observe_record(&mut self, record: Record, now_ns: u64) {
+        match record {
+            Record::Setup { api_v2, lease_ms } => {
+                self.api = if api_v2 { ApiVersion::V2 } else { ApiVersion::V1 };
+                (self.lease_ms, self.earlier_run) = (lease_ms, None);
+            }
+            Record::Reported(regions) => {
+                for members in regions {
+                    self.epochs.add(members, now_ns, None);
+                }
+                self.survey();
+            }
+            Record::Confirmed { region, version, conf_ver, at_ns } => {
+                if let Some(epoch) = self.epochs.last_of_region(region)
+                    && (epoch.members.version, epoch.members.conf_ver) == (version, conf_ver)
+                {
+                    epoch.confirmed_ns = epoch.confirmed_ns.max(at_ns);
+                }
+            }
+            Record::Silent { stores, at_ns } => {
+                for store in stores {
+                    self.outages.note_silent(store, at_ns);
+                }
+            }
+        }
+    }
+
+    /// Follows a change of the outages or the epochs.
+    fn survey(&mut self) {
+        self.current_trials.clear();
+        let mut epochs = self.epochs.current();
+        self.is_alert = epochs.len() > SURVEYED_REGIONS_MAX
+            || epochs.any(|it| it.settled_ns.is_none() || self.outages.endanger(&it.members));
+    }
+}
+
+impl Check for MajorityCheck {
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, _: &Header) -> Option<&'static str> {
+        None
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        match (event.process, event.what) {
+            (Process::Client(client), WhatRef::Invoke(operation)) if self.is_alert => {
+                self.invoked(client, operation, event.time_ns);
+            }
+            (Process::Client(client), WhatRef::Complete(operation, outcome))
+                if !self.open.is_empty() =>
+            {
+                self.completed(client, operation, outcome, event.time_ns);
+            }
+            // Another tool's nemesis may have a step of this name, whose value is kept as text.
+            (_, WhatRef::FaultComplete(step))
+                if step.step.name() == STEP && step.value().is_object() =>
+            {
+                let record = Record::deserialize(step.value())
+                    .map_err(|error| format!("event {}: {STEP}: {error}", event.index))?;
+                self.observe_record(record, event.time_ns);
+            }
+            (_, WhatRef::FaultInvoke(step)) => self.observe_step(step, false, event.time_ns),
+            (_, WhatRef::FaultComplete(step)) => self.observe_step(step, true, event.time_ns),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn observe_attempts(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
+        if self.is_alert
+            && let (Process::Client(client), WhatRef::Complete(operation, outcome)) =
+                (event.process, event.what)
+        {
+            self.attempted(client, operation, outcome, attempts);
+        }
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(crate::checks::check::Found(NAME, self.findings())))
+    }
+
+    fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+        self.confirm_earlier_run();
+        let examples = self.examples();
+        self.outcome(facts).reporting(|verdict| verdict.served_without_majority = examples)
+    }
+}

@@ -1,0 +1,157 @@
+//! The results of observers beside the clients, such as the proxy of Raft messages.
+//!
+//! An observer that the history's header announces ends with one nemesis event of its name, whose
+//! value is an [`ObserverReport`]. Without that event the run is unknown at best.
+
+mod read_paths;
+#[cfg(test)]
+mod tests;
+
+use crate::{
+    Verdict,
+    checks::check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation},
+    excuses::{Claim, Premise},
+    records::observers::{
+        CHANGE_FEED, ObserverFindingKind, ObserverReport, RAFT_FAULTS, READ_PATHS,
+    },
+};
+use findings::Kind;
+use histories::{EventRef, Header, WhatRef};
+use serde::Deserialize;
+
+impl ObserverReport {
+    /// Returns its findings and counts. `recorded_ns` is the time of the report, and `awake` says when
+    /// the tester had to run to see a stall with some time.
+    pub(crate) fn outcome(
+        &mut self,
+        recorded_ns: u64,
+        awake: impl Fn(Option<u64>) -> Premise,
+    ) -> Outcome {
+        let claims = self.findings.iter_mut().filter_map(|it| {
+            it.at_ns = it.at_ns.or_else(|| crate::records::migrate::time_in_sentence(&it.sentence));
+            let (name, sentence) = (&it.name, it.sentence.clone());
+            let no_exit = it.at_ns.map_or(Premise::NoExitBefore { recorded_ns }, |at_ns| {
+                Premise::ServersUp { at_ns }
+            });
+            let (mut finding, premises) = match it.kind {
+                ObserverFindingKind::Context => return None,
+                ObserverFindingKind::Stall => {
+                    (stall(Kind::Stall, name, sentence), vec![no_exit, awake(it.at_ns)])
+                }
+                ObserverFindingKind::Violation => (violation(name, sentence), Vec::new()),
+            };
+            finding.cause.clone_from(&it.cause);
+            Some(Claim::new(finding.at(it.at_ns).shown_by(it.evidence.clone()), premises))
+        });
+        Outcome { covered: self.counts.clone(), ..Outcome::claiming(claims) }
+    }
+}
+
+impl Verdict {
+    /// The name of the faults that an observer injected. They are in no schedule or list of faults.
+    pub fn unscheduled_faults(&self) -> Option<&'static str> {
+        self.raft_faults.as_ref().map(|_| "Raft faults")
+    }
+
+    /// The report of each observer, with its name.
+    pub fn observers(&self) -> impl Iterator<Item = (&'static str, &ObserverReport)> {
+        let all = [
+            (RAFT_FAULTS, &self.raft_faults),
+            (CHANGE_FEED, &self.change_feed),
+            (READ_PATHS, &self.read_paths),
+        ];
+        all.into_iter().filter_map(|(name, report)| Some((name, report.as_ref()?)))
+    }
+}
+
+/// Finds the report of an observer.
+#[derive(Debug)]
+pub(crate) struct ReportFinder {
+    name: &'static str,
+    /// The report as a noun phrase, and what its absence means.
+    words: [&'static str; 2],
+    place: fn(&mut Verdict) -> &mut Option<ObserverReport>,
+    is_expected: bool,
+    /// The report, with its time.
+    report: Option<(ObserverReport, u64)>,
+    reads: Option<read_paths::Reads>,
+}
+
+impl ReportFinder {
+    pub(crate) fn of_raft_faults(header: &Header) -> Self {
+        Self {
+            name: RAFT_FAULTS,
+            words: ["the report of the Raft proxy", "the episodes of Raft faults did not end"],
+            place: |verdict| &mut verdict.raft_faults,
+            is_expected: header.fields.contains_key(RAFT_FAULTS),
+            report: None,
+            reads: None,
+        }
+    }
+
+    pub(crate) fn of_read_paths(header: &Header) -> Self {
+        Self {
+            name: READ_PATHS,
+            words: ["the report of the read paths", "the clients of --read-paths did not end"],
+            place: |verdict| &mut verdict.read_paths,
+            is_expected: header.fields.contains_key(READ_PATHS),
+            report: None,
+            reads: Some(read_paths::Reads::default()),
+        }
+    }
+}
+
+impl Check for ReportFinder {
+    fn name(&self) -> &'static str {
+        self.name
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, self.name, self.words[0])
+    }
+
+    fn reads_operations(&self) -> bool {
+        self.reads.is_some()
+    }
+
+    fn restarts_stores(&self) -> bool {
+        self.is_expected && self.name == RAFT_FAULTS
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        self.reads.iter_mut().for_each(|it| it.observe(event));
+        if let WhatRef::FaultComplete(it) = event.what
+            && it.step.name() == self.name
+        {
+            let report = ObserverReport::deserialize(it.value())
+                .map_err(|error| format!("event {}: {}: {error}", event.index, self.name))?;
+            self.report = Some((report, event.time_ns));
+        }
+        Ok(())
+    }
+
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        Some(Box::new(Self { report: None, reads: None, ..*self }))
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+        if !self.is_expected && self.report.is_none() {
+            return Outcome::default();
+        }
+        let place = self.place;
+        let Some((mut report, recorded_ns)) = self.report else {
+            let why = self.words[1];
+            let report = ObserverReport { vacuous: Some(why.into()), ..ObserverReport::default() };
+            return Outcome::of([missing(why)])
+                .reporting(move |verdict| *place(verdict) = Some(report));
+        };
+        let mut outcome = report.outcome(recorded_ns, |at_ns| {
+            Premise::waited(Premise::WAIT_NS_MAX, at_ns.unwrap_or(recorded_ns))
+        });
+        match self.reads {
+            Some(reads) => reads.check((&report, recorded_ns), facts, &mut outcome),
+            None => outcome.findings.extend(report.vacuous.iter().map(vacuous)),
+        }
+        outcome.reporting(move |verdict| *place(verdict) = Some(report))
+    }
+}

@@ -1,0 +1,143 @@
+//! Gives each read path of a concurrent run its result. A path that served must serve after healing.
+
+use crate::{
+    checks::check::{Facts, Outcome, missing, stall, vacuous},
+    excuses::{Claim, Premise},
+    records::{
+        migrate::clients_of_paths,
+        observers::{ObserverReport, PathEnd, PathReport},
+    },
+};
+use findings::{Kind, Requested, Status, Topic, excuse::Ground};
+use histories::{
+    ClientId, EventRef, Operation, OperationRef, OutcomeRef, Process, StepKind, WhatRef,
+};
+use std::collections::BTreeMap;
+use text::words::{counted, seconds};
+
+/// Earlier releases made no read after healing. In their runs, a path may be silent for this long.
+const SILENT_MS_MAX: u64 = 30_000;
+const UNSEEN: &str = "was not seen to serve after healing";
+
+/// When each client's last transaction succeeded, and when faults were healed.
+#[derive(Debug, Default)]
+pub(super) struct Reads {
+    served_ns: BTreeMap<ClientId, u64>,
+    healed_ns: Vec<u64>,
+}
+
+impl Reads {
+    pub(super) fn observe(&mut self, event: EventRef<'_>) {
+        match (event.process, event.what) {
+            (
+                Process::Client(id),
+                WhatRef::Complete(
+                    OperationRef::Other(Operation::Transaction(_)),
+                    OutcomeRef::Ok(_),
+                ),
+            ) => {
+                self.served_ns.insert(id, event.time_ns);
+            }
+            (_, WhatRef::FaultComplete(it))
+                if matches!(it.step.kind(), StepKind::Heals | StepKind::Restores) =>
+            {
+                self.healed_ns.push(event.time_ns);
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds each path's result, and a finding for each that stopped serving.
+    pub(super) fn check(
+        &self,
+        (report, at_ns): (&ObserverReport, u64),
+        facts: &Facts<'_>,
+        outcome: &mut Outcome,
+    ) {
+        let mut own_reason = report.vacuous.clone();
+        let has_exit = facts.exits().any(|it| it.covers(at_ns) == Some(true));
+        for (path, PathReport { client, end, lacking }) in self.paths(report, at_ns) {
+            let reads = report.counts.get(&path).copied().unwrap_or(0);
+            let sentence = |detail: &str| format!("--read-paths {path} {detail}");
+            let (status, detail, claim) = match end {
+                PathEnd::Needs(versions) => {
+                    (Status::NotTested, format!("needs TiKV {versions}"), None)
+                }
+                _ if reads == 0 => {
+                    let detail = "served no read";
+                    let why = own_reason.take().unwrap_or_else(|| sentence(detail));
+                    (Status::NotTested, detail.into(), Some(Claim::from(vacuous(why))))
+                }
+                PathEnd::Served => (Status::Passed, counted(reads, "read"), None),
+                PathEnd::Failed { tried_ms, error, doubt } => {
+                    let failed =
+                        format!("served no read for {} after healing ({error})", seconds(tried_ms));
+                    let finding = stall(Kind::Stall, &path, sentence(&failed)).at(Some(at_ns));
+                    let (status, detail) = match &doubt {
+                        _ if has_exit => (Status::NotTested, UNSEEN.into()),
+                        None => (Status::Failed, failed),
+                        Some(it) => (Status::NotTested, format!("{failed}, but {it}")),
+                    };
+                    let waited_ns = tried_ms.saturating_mul(1_000_000).max(Premise::WAIT_NS_MAX);
+                    let premises =
+                        [Premise::ServersUp { at_ns }, Premise::waited(waited_ns, at_ns)];
+                    let doubt = doubt.map(|it| Premise::Refuted(Ground::Conditions.doubts(it)));
+                    (status, detail, Some(Claim::new(finding, premises.into_iter().chain(doubt))))
+                }
+                PathEnd::NotRead => {
+                    let premises = [Premise::ServersUp { at_ns }, Premise::Healthy];
+                    (
+                        Status::NotTested,
+                        UNSEEN.into(),
+                        Some(Claim::new(missing(sentence(UNSEEN)), premises)),
+                    )
+                }
+            };
+            outcome.claims.extend(
+                claim.map(|it| Claim::new(it.finding.distinguished_by(&path), it.premises)),
+            );
+            let wrong = wrong_read(report, &path, client, facts).map(|it| (Status::Failed, it));
+            let (status, detail) = wrong.unwrap_or((status, detail));
+            outcome.results.push(Requested::new(Topic::ReadPath, path, status, detail));
+            outcome.results.extend(lacking.into_iter().map(|call| {
+                Requested::new(Topic::ReadPath, call, Status::NotTested, "missing from this build")
+            }));
+        }
+        outcome.findings.extend(own_reason.map(vacuous));
+    }
+
+    /// The paths of a report. If an earlier release wrote it, the history shows how they ended.
+    fn paths(&self, report: &ObserverReport, at_ns: u64) -> BTreeMap<String, PathReport> {
+        let clients: BTreeMap<_, _> =
+            report.findings.iter().flat_map(|it| clients_of_paths(&it.sentence)).collect();
+        let has_stopped = |served_ns: &u64| {
+            let since_ns = self.healed_ns.iter().find(|it| *it > served_ns).unwrap_or(served_ns);
+            at_ns.saturating_sub(*since_ns) / 1_000_000 > SILENT_MS_MAX
+        };
+        let mut paths = report.paths.clone();
+        for path in report.counts.keys() {
+            let client = clients.get(&**path).copied();
+            let is_silent = client.and_then(|it| self.served_ns.get(&it)).is_some_and(has_stopped);
+            let end = if is_silent || !report.paths.is_empty() {
+                PathEnd::NotRead
+            } else {
+                PathEnd::Served
+            };
+            paths.entry(path.clone()).or_insert(PathReport::new(client, end));
+        }
+        paths
+    }
+}
+
+fn wrong_read(
+    report: &ObserverReport,
+    path: &str,
+    client: Option<ClientId>,
+    facts: &Facts<'_>,
+) -> Option<String> {
+    let own = report.findings.iter().find(|it| it.name == PathReport::wrong_rows(path));
+    let mut involved = facts.verdict.transaction_evidence.iter().flat_map(|it| &it.transactions);
+    let anomalous = involved.find(|it| Some(i128::from(it.client)) == client.map(i128::from));
+    own.map(|it| it.sentence.clone())
+        .or_else(|| Some(format!("its read at event {} is part of an anomaly", anomalous?.event)))
+}

@@ -1,0 +1,236 @@
+//! Gives each request its result.
+
+use super::{
+    ask::{Ask, Evidence, OPTIONS_USED, REQUESTS},
+    operations::{Count, Operations},
+    substitutes,
+};
+use crate::{
+    Verdict,
+    checks::{
+        check::{Check, Facts, Outcome, announced, missing, vacuous},
+        end::NAME as END_CHECK,
+    },
+    excuses::{Claim, Premise},
+    measurements::faults_seen::FaultSeen,
+    records::quoted,
+};
+use findings::{Finding, Kind, Requested, Severity, Status};
+use histories::{EventRef, Header, WhatRef};
+use serde::Deserialize;
+use std::collections::BTreeMap;
+use transactions::{Feature, Support, TransactionOption};
+
+/// The figure of a request that took effect, or the reason why it did not.
+type Effect = Result<String, String>;
+
+const UNRECORDED: &str = "the history has no evidence of it";
+
+/// The last check, since it reads the results of the others.
+#[derive(Debug, Default)]
+pub(crate) struct RequestCheck {
+    operations: Operations,
+    options: BTreeMap<String, u64>,
+}
+
+impl Check for RequestCheck {
+    fn name(&self) -> &'static str {
+        REQUESTS
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, REQUESTS, "the effect of what was requested")
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        self.operations.observe(event);
+        if let WhatRef::FaultComplete(it) = event.what
+            && it.step.name() == OPTIONS_USED
+        {
+            self.options = BTreeMap::deserialize(it.value())
+                .map_err(|error| format!("event {}: {OPTIONS_USED}: {error}", event.index))?;
+        }
+        Ok(())
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+        let mut asks = match Ask::of_header(facts.header) {
+            Ok(asks) => asks,
+            Err(why) => {
+                let why = quoted(&why);
+                return Outcome::of([missing(format!("the header's requests are invalid: {why}"))]);
+            }
+        };
+        // Only the tester's own histories have a workload that was asked for.
+        if facts.header.fields.contains_key("concurrency") {
+            asks.extend(self.operations.asks());
+        }
+        substitutes::note_untested(&mut asks, facts.header, &self.operations);
+        let run = facts.verdict;
+        let mut results = run.requests.clone();
+        let mut lacks = Vec::new();
+        // A setting applies to the whole run. Faults and operations are marked once it is explained.
+        let has_failed = run.findings.iter().any(|it| it.severity.is_failure());
+        let fails = |it: &Ask| {
+            has_failed && !matches!(it.topic, findings::Topic::Fault | findings::Topic::Operation)
+        };
+        for ask in &mut asks {
+            ask.name = quoted(&ask.name);
+            if let Some(at) = results.iter().position(|it| ask.is_answered_by(it)) {
+                // A bound that cannot be exceeded has not passed, whatever was measured.
+                let is_moot = matches!(ask.shown_by, Evidence::Nothing(_));
+                if !is_moot || results[at].result == Status::Failed {
+                    continue;
+                }
+                results.remove(at);
+            }
+            let (status, detail) = match self.effect(ask, run) {
+                Ok(figure) if fails(ask) => (Status::Failed, figure),
+                Ok(figure) => (Status::Passed, figure),
+                Err(why) => (Status::NotTested, why),
+            };
+            let result = Requested::new(ask.topic, &ask.name, status, quoted(&detail));
+            lacks.extend(ask.lacking.then(|| result.clone()));
+            results.push(result);
+        }
+        results.sort_by_key(|it| it.topic);
+        let tested = results.iter().filter(|it| it.result != Status::NotTested).count();
+
+        // A run that was cut short or broke down cannot pass, and has a better reason.
+        let explains = |it: &Finding| it.check == END_CHECK || it.kind == Kind::Crash;
+        let claim = |it| {
+            Claim::new(it, [Premise::FullLength, Premise::Healthy, Premise::NoFinding(explains)])
+        };
+        let mut unmet = unmet(&asks, &results);
+        unmet.retain(|it| run.findings.iter().all(|own| own.detail() != it.detail()));
+        Outcome::claiming(unmet.into_iter().map(claim)).covering(REQUESTS, tested as u64).reporting(
+            |verdict| {
+                verdict.requests = results;
+                verdict.lacks = lacks;
+            },
+        )
+    }
+}
+
+/// Returns a finding for each required request that was not tested.
+pub(crate) fn unmet(asks: &[Ask], results: &[Requested]) -> Vec<Finding> {
+    let untested = results.iter().filter(|it| it.result == Status::NotTested);
+    let unmet = untested.filter(|it| asks.iter().any(|ask| ask.required && ask.is_answered_by(it)));
+    let finding = |it: &Requested| {
+        let sentence = format!("{} was not tested: {}", it.name, it.detail);
+        let mut finding = vacuous(sentence).distinguished_by(&it.name);
+        finding.check = REQUESTS.into();
+        finding
+    };
+    unmet.map(finding).collect()
+}
+
+impl RequestCheck {
+    fn effect(&self, ask: &Ask, run: &Verdict) -> Effect {
+        let episodes = run.interleavings.as_ref().map(|it| &it.totals);
+        let of = |counts: Option<&BTreeMap<String, u64>>, name: &str| {
+            let count = counts.ok_or(UNRECORDED)?.get(name).copied().unwrap_or(0);
+            seen(count, format!("{name}: {count}"), format!("there were no {name}"))
+        };
+        match (&ask.shown_by, episodes) {
+            (Evidence::Fault(_) | Evidence::Faults(_), _) => of_faults(ask, run),
+            (Evidence::Operation, _) => match self.operations.of(&ask.name) {
+                Count { all: 0, .. } => Err("none took effect".into()),
+                Count { ok, all } => {
+                    seen(ok, format!("{ok} of {all} succeeded"), format!("none of {all} succeeded"))
+                }
+            },
+            (Evidence::Mode(name), _) => {
+                let (name, modes) = (quoted(name), run.modes.iter());
+                let own =
+                    modes.filter(|it| it.name == name || it.name.split(' ').next() == Some(&name));
+                took_effect(own.map(|it| it.times).min().ok_or(UNRECORDED)?)
+            }
+            (Evidence::Option(name), Some(totals)) if totals.untested.contains(name) => {
+                Err(needed_release(name, run)
+                    .unwrap_or_else(|| "the stores or the client lack it".into()))
+            }
+            (Evidence::Option(_) | Evidence::Traffic, Some(totals)) => {
+                let count = totals.episodes;
+                seen(count, format!("enabled; episodes: {count}"), "no episode was checked")
+            }
+            (Evidence::Option(name), None) => {
+                took_effect(self.options.get(name).copied().ok_or(UNRECORDED)?)
+                    .map_err(|why| needed_release(name, run).unwrap_or(why))
+            }
+            (Evidence::Traffic, None) => {
+                let ok = self.operations.successes();
+                seen(ok, format!("enabled; successful operations: {ok}"), "no operation succeeded")
+            }
+            (Evidence::Activity(name), _) => {
+                of(run.server_activity.as_ref().map(|it| &it.counts), name)
+            }
+            (Evidence::Episodes(name), _) => of(episodes.map(|it| &it.events), name),
+            (Evidence::Check(name), _) => of_check(name, run),
+            (Evidence::Answer, _) => Err(UNRECORDED.into()),
+            (Evidence::Nothing(why), _) => Err(why.clone()),
+        }
+    }
+}
+
+impl Verdict {
+    /// Returns true if the run is vacuous because its stores are too old for a protocol option.
+    pub fn needs_newer_release(&self) -> bool {
+        let unmet = self.of_kind(Kind::Vacuous).filter_map(|it| it.detail());
+        let mut options = unmet.filter_map(|it| it.strip_prefix("--txn-options "));
+        options.any(|it| needed_release(it, self).is_some())
+    }
+}
+
+/// Names the releases that have a protocol option, if a store of the run is older.
+fn needed_release(option: &str, run: &Verdict) -> Option<String> {
+    let feature = Feature::from(*TransactionOption::ALL.iter().find(|it| it.name() == option)?);
+    let stores = Support::of(run.versions.iter().map(|it| (&*it.component, &*it.version)));
+    stores
+        .lacks(feature)
+        .then(|| format!("it needs TiKV {}", feature.first_versions().join(" or ")))
+}
+
+fn seen(count: u64, figure: String, otherwise: impl Into<String>) -> Effect {
+    if count > 0 { Ok(figure) } else { Err(otherwise.into()) }
+}
+
+fn took_effect(times: u64) -> Effect {
+    let figure = if times == 1 { "once".to_owned() } else { format!("{times} times") };
+    seen(times, format!("took effect {figure}"), "it never took effect")
+}
+
+fn of_faults(ask: &Ask, run: &Verdict) -> Effect {
+    let own: Vec<&FaultSeen> =
+        run.faults.iter().map(|it| &it.seen).filter(|it| ask.is_of(it)).collect();
+    let first = own.first().ok_or("it was never injected")?;
+    let lacks_election = run.liveness.as_ref().is_some_and(|it| it.is_vacuous);
+    // Each of these faults ends with a failover or a stall, unless the end of the run cuts it short.
+    let lacks_failover = first.requested().is_some_and(|it| it.awaits_service())
+        && own.iter().all(|it| !it.has_replaced_leader())
+        && run.findings.iter().all(|it| !it.severity.is_failure());
+    match (own.iter().filter(|it| it.confirmed).count(), own.len()) {
+        (0, all) => {
+            let error = own.iter().find_map(|it| it.errors.first());
+            let error = error.map(|it| format!(" ({it:.150})")).unwrap_or_default();
+            Err(format!("0 of {all} took effect{error}"))
+        }
+        _ if lacks_election && first.requested().is_some_and(|it| it.deposes_leader()) => {
+            Err("it caused no election".into())
+        }
+        _ if lacks_failover => {
+            Err("the run ended before its failover or the bound for that".into())
+        }
+        (confirmed, all) => Ok(format!("{confirmed} of {all} took effect")),
+    }
+}
+
+fn of_check(name: &str, run: &Verdict) -> Effect {
+    let worst = run.findings.iter().filter(|it| it.check == name).min_by_key(|it| it.severity);
+    if let Some(gap) = worst.filter(|it| it.severity == Severity::Undecided) {
+        return Err(gap.sentence.clone());
+    }
+    let covered = run.checks.iter().filter(|it| it.check == name).flat_map(|it| &it.covered);
+    let (what, count) = covered.max_by_key(|it| it.1).ok_or(UNRECORDED)?;
+    seen(*count, format!("{what}: {count}"), UNRECORDED)
+}

@@ -1,0 +1,112 @@
+//! Checks that a run tested enough for its verdict to mean anything.
+//!
+//! Each demands only what the history's header announces.
+
+use crate::{
+    checks::{
+        check::{Facts, OfFacts, Outcome, announced, missing, vacuous},
+        interleavings::lacks_operations,
+    },
+    excuses::{Claim, Premise},
+    measurements::traffic::OutcomeCounts,
+};
+use histories::Header;
+
+/// A run with fewer successes per client than this tested nothing.
+const OK_PER_CLIENT_MIN: u64 = 10;
+
+/// The name of transactions among the operations.
+pub(crate) const TRANSACTION: &str = "txn";
+/// The header field that counts the modes whose effect a run promises to record.
+pub const MODES_FIELD: &str = "modes";
+
+pub(crate) const TRAFFIC: OfFacts = OfFacts {
+    name: "traffic",
+    obliged: |header| (!lacks_operations(header)).then_some("successful operations"),
+    outcome: traffic,
+};
+
+pub(crate) const FAULTS: OfFacts = OfFacts {
+    name: "faults",
+    obliged: |header| has_faults(header).then_some("a confirmed fault"),
+    outcome: faults,
+};
+
+pub(crate) const KEY_COUNT: OfFacts = OfFacts {
+    name: "key-count",
+    obliged: |header| announced(header, "key-count", "both counts of the keys"),
+    outcome: key_count,
+};
+
+pub(crate) const MODES: OfFacts = OfFacts {
+    name: "modes",
+    obliged: |header| announced(header, MODES_FIELD, "the effect of each requested mode"),
+    outcome: modes,
+};
+
+fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
+    if lacks_operations(header) {
+        return Outcome::default();
+    }
+    let (mut reasons, ok) = (Vec::new(), traffic.ok_before_probe());
+    if let Some(clients) = header.fields.get("concurrency").and_then(serde_json::Value::as_u64) {
+        let least = clients.saturating_mul(OK_PER_CLIENT_MIN);
+        if ok < least {
+            let noun = if ok == 1 { "operation" } else { "operations" };
+            reasons.push(format!("only {ok} {noun} succeeded, fewer than {least}"));
+        } else if traffic.has_fruitless_workload() {
+            reasons.push("no operation succeeded apart from loading and counting the keys".into());
+        }
+        if traffic.ok_of(&["get", "scan", "batch-get", TRANSACTION]) == 0 {
+            reasons.push("nothing was read".into());
+        }
+        if traffic.ok_of(&["put", "cas", "batch-put", TRANSACTION]) == 0 {
+            reasons.push("nothing was written".into());
+        }
+    } else if let (0, Some(skipped)) = (ok, crate::input::left_out(header)) {
+        reasons.push(format!("no successful operation is left after skipping {skipped}"));
+    } else if traffic.total() == OutcomeCounts::default() {
+        reasons.push("the history has no operations".into());
+    } else if ok == 0 {
+        reasons.push("no operation succeeded".into());
+    } else if !traffic.has_observations() {
+        reasons.push("nothing was read that could be checked".into());
+    }
+    Outcome::of(reasons.into_iter().map(vacuous)).covering("successes", ok)
+}
+
+fn has_faults(header: &Header) -> bool {
+    header.fields.get("nemesis").and_then(|it| it.as_array()).is_some_and(|it| !it.is_empty())
+}
+
+fn faults(Facts { header, verdict, traffic, .. }: &Facts<'_>) -> Outcome {
+    let confirmed = verdict.confirmed_faults().count() as u64;
+    let reason = if confirmed == 0 {
+        Some("no fault was confirmed")
+    } else {
+        // A fault that leaves no majority allows no success until it is healed.
+        let is_idle = !verdict.confirmed_faults().any(|it| traffic.exercises(it.seen.window()));
+        is_idle.then_some("no fault had both a request during it and a success during or after it")
+    };
+    Outcome::of(reason.filter(|_| has_faults(header)).map(vacuous)).covering("faults", confirmed)
+}
+
+fn key_count(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
+    let counts = [verdict.key_counts.before, verdict.key_counts.after];
+    let is_unfinished = header.fields.contains_key("key-count") && counts.contains(&None);
+    let unfinished = "the key count did not finish, so lost keys could go undetected";
+    Outcome::claiming(
+        is_unfinished.then(|| Claim::new(missing(unfinished), [Premise::FINAL_READS])),
+    )
+    .covering("counts", counts.iter().flatten().count() as u64)
+}
+
+fn modes(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
+    let seen = &verdict.modes;
+    let unused = seen.iter().filter(|mode| mode.times == 0);
+    let unused = unused.map(|mode| vacuous(format!("{} never took effect", mode.name)));
+    let promised = header.fields.get(MODES_FIELD).and_then(serde_json::Value::as_u64);
+    let unrecorded = (promised > Some(seen.len() as u64))
+        .then(|| missing("the history does not say whether each requested mode took effect"));
+    Outcome::of(unused.chain(unrecorded)).covering("modes", seen.len() as u64)
+}

@@ -1,0 +1,154 @@
+//! Tells the known bugs of restores from other wrong reads of a concurrent run.
+//!
+//! - `restored-gc-fence`: the copy has a row, but hides it behind a fence that points at the
+//!   source's next version.
+//! - `early-log-checkpoint`: the copy lacks the write of a pipelined transaction that still locked
+//!   the row.
+//!
+//! The reader records both signs. A bug is the cause only if the history is valid without the rows
+//! that it explains.
+
+use super::gets::{self, Version, calls, missed, versions};
+use crate::{measurements::transactions::PromiseFinder, records};
+use checker::{Options, Validity};
+use histories::{ClientId, Event, Header, Key, Process, Value, What, jsonl::Text};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The name of the events.
+const NAME: &str = "restore";
+const GC_FENCE: &str = "restored-gc-fence";
+const EARLY_CHECKPOINT: &str = "early-log-checkpoint";
+const EVIDENCE_MAX: usize = 5;
+
+/// What one restore met of the mechanisms of known bugs.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Restore {
+    /// The client whose read it is.
+    pub client: ClientId,
+    /// The timestamp of that read.
+    pub ts: u64,
+    /// The keys that the copy has, but hides, each with the fence of its commit record.
+    pub gc_fences: Vec<(Text, u64)>,
+    /// The keys that pipelined transactions still locked, each with its start timestamp.
+    pub flushed_locks: Vec<(Text, u64)>,
+}
+
+/// A bug that explains some rows, and the validity of the history without them.
+pub(crate) struct Explained {
+    pub bug: &'static str,
+    pub evidence: Vec<String>,
+    pub rest: Validity,
+}
+
+impl Restore {
+    /// Its pair of events.
+    pub fn events(&self) -> [What; 2] {
+        records::events(NAME, self)
+    }
+
+    fn of(event: &Event) -> Option<Self> {
+        match &event.what {
+            What::FaultComplete(step) if is_restore(event) => Self::deserialize(step.value()).ok(),
+            _ => None,
+        }
+    }
+
+    /// Returns the bug that explains a row with this value, and its evidence.
+    fn explain(
+        &self,
+        key: &Key,
+        value: Option<&Value>,
+        versions: &[Version<'_>],
+    ) -> Option<(&'static str, String)> {
+        let of_key = |signs: &[(Text, u64)]| {
+            signs.iter().find(|(signed, _)| signed.0 == *key).map(|(_, ts)| *ts)
+        };
+        let sentence = |sign: String| {
+            format!("client {} restored {} at {}, {sign}", self.client, Text(key.clone()), self.ts)
+        };
+        if let Some(fence) = of_key(&self.gc_fences)
+            && value.is_none()
+            && is_next_version(versions, self.ts, fence)
+        {
+            return Some((
+                GC_FENCE,
+                sentence(format!("with a GC fence at its next version, {fence}")),
+            ));
+        }
+        let start_ts = of_key(&self.flushed_locks).filter(|start_ts| *start_ts < self.ts)?;
+        let is_of_lock = match missed(versions, self.ts, value)? {
+            [only] => only.committed.is_none_or(|committed| committed.start_ts == Some(start_ts)),
+            // Only the transaction's other rows may show that it has committed.
+            [] => has_unknown_write(versions),
+            _ => false,
+        };
+        let sign = format!("while the pipelined transaction {start_ts} still locked it");
+        is_of_lock.then(|| (EARLY_CHECKPOINT, sentence(sign)))
+    }
+}
+
+/// Returns true for the events of a [`Restore`].
+pub(crate) fn is_restore(event: &Event) -> bool {
+    matches!(&event.what, What::FaultInvoke(it) | What::FaultComplete(it) if it.step.name() == NAME)
+}
+
+/// Checks a history without the rows that the bugs explain. `None` if they explain none.
+pub(crate) fn check_rest(
+    mut events: Vec<Event>,
+    header: &Header,
+    options: &Options,
+) -> Option<Explained> {
+    let restores = events.iter().filter_map(Restore::of);
+    let restores: BTreeMap<_, _> =
+        restores.map(|restore| ((Process::Client(restore.client), restore.ts), restore)).collect();
+    let calls = calls(&events);
+    let versions = versions(&calls);
+    let mut rows = Vec::new();
+    let mut signs = Vec::new();
+    for call in &calls {
+        let client = events[call.events[0]].process;
+        for (step, key, ts, value) in call.gets() {
+            let Some(restore) = restores.get(&(client, ts)) else { break };
+            let of_key = versions.get(key).map_or(&[][..], Vec::as_slice);
+            if let Some(sign) = restore.explain(key, value, of_key) {
+                rows.extend(call.events.map(|event| (event, step)));
+                signs.push(sign);
+            }
+        }
+    }
+    // A row behind a fence is always wrong, while a locked one may be right.
+    signs.sort_by_key(|(bug, _)| *bug != GC_FENCE);
+    let (bug, _) = *signs.first()?;
+    let evidence = signs.into_iter().take(EVIDENCE_MAX).map(|(_, sentence)| sentence).collect();
+    gets::remove(&mut events, rows);
+    let rest = if violates_invariant(&events, header) {
+        Validity::Invalid
+    } else {
+        gets::check(&events, options)?.validity
+    };
+    Some(Explained { bug, evidence, rest })
+}
+
+/// Returns true if a key's first version after `ts` can have been committed at `commit_ts`.
+fn is_next_version(versions: &[Version<'_>], ts: u64, commit_ts: u64) -> bool {
+    let acknowledged = versions.iter().filter_map(|version| version.committed?.commit_ts);
+    let next = acknowledged.filter(|later| *later > ts).min().unwrap_or(u64::MAX);
+    next == commit_ts || ts < commit_ts && commit_ts < next && has_unknown_write(versions)
+}
+
+fn has_unknown_write(versions: &[Version<'_>]) -> bool {
+    versions.iter().any(|version| version.committed.and_then(|known| known.commit_ts).is_none())
+}
+
+fn violates_invariant(events: &[Event], header: &Header) -> bool {
+    let Some(mut finder) = PromiseFinder::of(header) else { return false };
+    for event in events {
+        finder.observe(event.borrowed());
+    }
+    finder.finish().broken().is_some()
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

@@ -1,0 +1,130 @@
+//! The reports of observers that run alongside the clients, such as the proxy of Raft messages.
+
+use super::events;
+use histories::{ClientId, What};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The name of the Raft proxy in a history, and the start of its reasons.
+pub const RAFT_FAULTS: &str = "raft-faults";
+
+/// The same for the subscribers of the change feed.
+pub const CHANGE_FEED: &str = "change-feed";
+
+/// The header field and the check of the clients that read through other paths, such as restores.
+pub const READ_PATHS: &str = "read-paths";
+
+/// What an observer did and found.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct ObserverReport {
+    /// The work that it saw, by kind.
+    pub counts: BTreeMap<String, u64>,
+    /// Its findings, in the order of time.
+    pub findings: Vec<ObserverFinding>,
+    /// The reason why it tested too little, if it did.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub vacuous: Option<String>,
+    /// How each read path ended, by its name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub paths: BTreeMap<String, PathReport>,
+}
+
+/// One finding of an observer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct ObserverFinding {
+    /// Its effect on the verdict.
+    pub kind: ObserverFindingKind,
+    /// The violated guarantee, in a few words.
+    pub name: String,
+    /// What was seen.
+    pub sentence: String,
+    /// The steps, messages or events that led to it.
+    #[serde(default)]
+    pub evidence: Vec<String>,
+    /// When it was seen, in nanoseconds since the run's start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_ns: Option<u64>,
+    /// The registered bug whose mechanism its evidence shows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<String>,
+}
+
+/// The effect of a finding on the verdict.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ObserverFindingKind {
+    /// The run is invalid.
+    Violation,
+    /// The run is stuck, unless an earlier exit of a server explains it.
+    Stall,
+    /// None: it is the context of something that another check judges.
+    Context,
+}
+
+impl ObserverFinding {
+    /// A finding with its evidence.
+    pub fn new(
+        kind: ObserverFindingKind,
+        name: &str,
+        sentence: String,
+        evidence: Vec<String>,
+    ) -> Self {
+        Self { kind, name: name.to_owned(), sentence, evidence, at_ns: None, cause: None }
+    }
+}
+
+impl ObserverReport {
+    /// The events that record it under an observer's name.
+    pub fn events(&self, observer: &str) -> [What; 2] {
+        events(observer, self)
+    }
+}
+
+/// How one read path ended.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct PathReport {
+    /// The client that used it.
+    pub client: Option<ClientId>,
+    /// The result of its reads after healing.
+    pub end: PathEnd,
+    /// The calls that were left out, because the build lacks them.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub lacking: BTreeSet<String>,
+}
+
+/// The result of a path's reads after healing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case")]
+pub enum PathEnd {
+    /// None was made, because the path had never served or the cluster was unhealthy.
+    #[default]
+    NotRead,
+    /// The build lacks the path, which these versions introduced.
+    Needs(String),
+    /// It served.
+    Served,
+    /// It kept failing on a healthy cluster.
+    Failed {
+        /// For how long it was tried.
+        tried_ms: u64,
+        /// The last error.
+        error: String,
+        /// Why that may not be the cluster's fault.
+        doubt: Option<String>,
+    },
+}
+
+impl PathReport {
+    /// The report of a path.
+    pub fn new(client: Option<ClientId>, end: PathEnd) -> Self {
+        Self { client, end, lacking: BTreeSet::new() }
+    }
+
+    /// The name of the finding that a path returned wrong rows.
+    pub fn wrong_rows(path: &str) -> String {
+        format!("wrong rows from {path}")
+    }
+}

@@ -1,0 +1,32 @@
+//! The rows that only the failures of transactions and feeds have.
+
+use crate::terminal::frame::{EndingRow, MARK, labelled};
+use explain::Protocol;
+use judge::Verdict;
+
+/// The feed's steps, the meaning of the timestamps' names, and the broken rule.
+pub(crate) fn rows(it: &Protocol) -> Vec<EndingRow> {
+    let mut steps = it.feed.clone();
+    if let Some(last) = steps.last_mut() {
+        *last = format!("{MARK} {last}");
+    }
+    let mut rows: Vec<_> = labelled("feed", steps).collect();
+    let legend = "ts1 is the lowest timestamp, and so on; `check --details` prints their values";
+    rows.extend(it.timestamps.named().next().map(|_| EndingRow::prose("", legend)));
+    let rule = it.rule.iter().map(|it| format!("{}: {}", it.statement, it.evidence));
+    rows.extend(labelled("rule", rule.collect()));
+    rows
+}
+
+/// The values of the timestamps that the summary shows by their order.
+pub(crate) fn timestamp_lines(judged: &Verdict) -> Vec<String> {
+    let mut lines = Vec::new();
+    for failure in judged.explained().iter() {
+        let mut all = failure.protocol.timestamps.named().peekable();
+        if all.peek().is_some() {
+            lines.extend([String::new(), format!("timestamps of \"{}\":", failure.headline)]);
+        }
+        lines.extend(all.map(|it| format!("  {:4} {}  {}", it.name, it.value, it.of.join(", "))));
+    }
+    lines
+}

@@ -1,0 +1,113 @@
+//! The part of the ending about transactions.
+//!
+//! In: an assessment. Out: the reason for a verdict on them, and rows with the gravest anomaly.
+
+mod evidence;
+pub mod tables;
+
+use super::{
+    figures::counted,
+    frame::{EndingRow, JOINT, MARK, cut},
+};
+use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
+use explain::Protocol;
+use judge::{Verdict, evidence::counterexamples::cycle_line};
+use text::words::listed;
+
+/// The maximal number of characters shown of a sentence.
+const SENTENCE_MAX: usize = 400;
+
+/// Returns the reason for a valid verdict.
+pub fn valid(judged: &Verdict, transactions: &TransactionsVerdict) -> String {
+    let number = transactions.committed.saturating_sub(judged.load_total().ok);
+    let keep = if number == 1 { "satisfies" } else { "satisfy" };
+    let seen = if transactions.real_time { " and real-time order" } else { "" };
+    let keys = counted(transactions.keys, "key");
+    let of =
+        format!("{} on {keys} {keep} snapshot isolation{seen}", counted(number, "transaction"));
+    match judged.keys_judged.total {
+        0 => of,
+        others => {
+            format!(
+                "{of}; non-transactional operations on {} are linearizable",
+                counted(others, "key")
+            )
+        }
+    }
+}
+
+/// Returns the row on the promise of the workload, if it has one and keeps it.
+pub fn promise(judged: &Verdict) -> Option<EndingRow> {
+    let promise = judged.transactions.as_ref()?.promise.as_ref()?;
+    let label = match &*promise.workload {
+        "bank" => "bank",
+        "counter" => "counter",
+        "set" => "set",
+        _ => return None,
+    };
+    (promise.broken == 0 && promise.looks > 0).then(|| EndingRow::prose(label, &promise.said))
+}
+
+/// The anomaly that is a failure's example.
+pub fn example<'a>(judged: &'a Verdict, of: &Protocol) -> Option<&'a Anomalous> {
+    judged.checked.transactions.as_ref()?.ranked().get(of.anomaly.unwrap_or(0)).copied()
+}
+
+/// Draws the transactions of the example, and their cycle.
+pub fn drawing(judged: &Verdict, of: &Protocol, room: usize) -> Vec<EndingRow> {
+    let Some(anomaly) = example(judged, of) else { return Vec::new() };
+    let lines = anomaly.counterexample.drawing.iter().map(|it| with_names(it, of));
+    let mut rows: Vec<_> = lines.map(|line| EndingRow::drawn(narrowed(&line, room))).collect();
+    if !anomaly.cycle.is_empty() {
+        // Lines break only between edges.
+        let involved = judged.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
+        let line = cycle_line(&anomaly.cycle, involved).replace(' ', &JOINT.to_string());
+        let line = line.replace(&format!("{JOINT}─["), " ─[");
+        rows.push(EndingRow::prose("cycle", cut(&line, SENTENCE_MAX)));
+    }
+    rows
+}
+
+/// Returns a line of a drawing with the names of its timestamps. The lanes keep their lengths.
+fn with_names(line: &str, of: &Protocol) -> String {
+    let lanes = line.split_inclusive('┤').map(|lane| {
+        let short = of.timestamps.shorten(lane);
+        short.replace('┤', &format!("{}┤", "─".repeat(lane.len().saturating_sub(short.len()))))
+    });
+    lanes.collect()
+}
+
+/// Returns the MVCC records of the example.
+pub fn records(judged: &Verdict, of: &Protocol) -> Vec<EndingRow> {
+    let known = example(judged, of).and_then(|it| judged.evidence_for(it));
+    known.map(|it| evidence::tables(it, &of.timestamps)).unwrap_or_default()
+}
+
+/// Returns the row on the kinds of anomaly that occurred, and break no promise.
+pub fn allowed_note(kinds: Vec<AnomalyKind>) -> Option<EndingRow> {
+    let why =
+        match kinds.iter().find(|it| matches!(it, AnomalyKind::ReadSkew | AnomalyKind::LostUpdate))
+        {
+            Some(_) => " because a pessimistic lock sees the latest value instead of the snapshot",
+            None => "",
+        };
+    let names: Vec<String> = kinds.into_iter().map(|it| it.to_string()).collect();
+    let text = format!("{} occurred, which is allowed{why}; --details shows it", listed(&names));
+    (!names.is_empty()).then(|| EndingRow::prose("note", text))
+}
+
+/// Returns the note on an anomaly that breaks no promise.
+pub fn allowed(anomaly: &Anomalous) -> String {
+    let sentence = cut(&anomaly.counterexample.sentence, SENTENCE_MAX);
+    format!("allowed {}: {sentence}", anomaly.kind)
+}
+
+/// Returns a line of a drawing that fits the room; its mark stays.
+fn narrowed(line: &str, room: usize) -> String {
+    match line.strip_suffix(MARK) {
+        Some(rest) if line.chars().count() > room => {
+            format!("{}{MARK}", cut(rest, room.saturating_sub(1)))
+        }
+        _ => cut(line, room),
+    }
+}
