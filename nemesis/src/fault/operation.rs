@@ -67,8 +67,11 @@ impl Operation {
 /// A state that a replica change passes through.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChangeState {
+    /// A learner was added.
     Learner,
+    /// The region has an even number of voters.
     EvenVoters,
+    /// The configuration is joint.
     Joint,
     /// A voter has become a learner, as it does before joint consensus removes it.
     Demoted,

@@ -46,10 +46,12 @@ impl Pool {
         "grpc",
     ];
 
+    /// Returns the name that users write.
     pub fn name(self) -> &'static str {
         Self::NAMES[self as usize]
     }
 
+    /// Returns the pool of this name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.name() == name)
     }

@@ -34,7 +34,9 @@ impl Options {
 /// PD's view of a region.
 #[derive(Debug, Clone)]
 pub struct RegionReport {
+    /// Its replicas.
     pub members: Membership,
+    /// True if a replica has not caught up.
     pub has_lagging_replica: bool,
 }
 

@@ -107,15 +107,6 @@ impl FaultRecord {
             && (!self.hurt.is_empty() || !self.effects.is_empty())
     }
 
-    /// The observed changes in words, or the statement that nothing changed.
-    pub fn describe_effect(&self) -> String {
-        match (self.begun_ns, self.effects.as_slice()) {
-            (None, _) => "not injected".into(),
-            (_, []) => "no effect on the cluster".into(),
-            (_, effects) => effects.join(", "),
-        }
-    }
-
     /// Returns true if a leader was seen to move.
     pub(crate) fn leader_moved(&self) -> bool {
         self.regions.iter().any(|region| region.leader_before != region.leader_after)

@@ -10,16 +10,22 @@ use std::collections::BTreeSet;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Membership {
+    /// The region's id.
     pub region: RegionId,
+    /// It grows with every change of the bounds.
     pub version: u64,
+    /// It grows with every change of the members.
     pub conf_ver: u64,
-    /// The bounds as PD has them. An empty end is no bound.
+    /// The first key, as PD has it.
     pub start: Text,
+    /// The end, which is empty for no bound.
     pub end: Text,
+    /// The stores of its voters.
     pub voters: BTreeSet<StoreId>,
     /// The former voters, while the configuration is joint.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub outgoing: BTreeSet<StoreId>,
+    /// The stores of its learners.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub learners: BTreeSet<StoreId>,
 }

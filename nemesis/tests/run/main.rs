@@ -79,8 +79,8 @@ async fn a_long_stop_moves_the_leader_and_a_short_one_does_not() {
         run(&fake, &notes, &[pause(1_000, Who::Leader, 300), pause(5_000, Who::Leader, 3_000)])
             .await;
     let [short, long] = report.records.try_into().expect("two records");
-    assert_eq!(short.describe_effect(), "no effect on the cluster");
-    assert_eq!(long.describe_effect(), "leader of region 2 moved from store-1 to store-2");
+    assert!(short.begun_ns.is_some() && short.effects.is_empty(), "{short:?}");
+    assert_eq!(long.effects.join(", "), "leader of region 2 moved from store-1 to store-2");
     assert!(short.confirmed() && long.confirmed() && long.majority_left);
     assert_eq!(short.begun_ns, Some(1_000_000_000));
     assert_eq!(long.ended_ns, Some(8_000_000_000));
@@ -103,7 +103,7 @@ async fn a_long_stop_moves_the_leader_and_a_short_one_does_not() {
 async fn an_election_that_ends_just_after_the_fault_is_its_effect() {
     let fake = Arc::new(Fake::of_six());
     let record = run_one(&fake, pause(0, Who::Leader, 1_400)).await;
-    assert_eq!(record.describe_effect(), "leader of region 2 moved from store-1 to store-2");
+    assert_eq!(record.effects.join(", "), "leader of region 2 moved from store-1 to store-2");
     assert_eq!(record.regions[0].leader_after, Some(2));
     assert_eq!(record.ended_ns, Some(1_400_000_000), "in force until it was resumed");
 }
@@ -162,7 +162,7 @@ async fn two_followers_of_three_leave_no_majority() {
     let fake = Arc::new(Fake::of_six());
     let record = run_one(&fake, pause(0, Who::TwoFollowers, 1_000)).await;
     assert!(!record.majority_left);
-    assert_eq!(record.describe_effect(), "a region had no majority");
+    assert_eq!(record.effects.join(", "), "a region had no majority");
     assert_eq!(record.hurt.len(), 2);
     assert_eq!(fake.calls().len(), 2, "both in one call: {:?}", fake.calls());
 }
@@ -177,7 +177,7 @@ async fn replicas_are_raised_before_two_followers_stop() {
         assert!(record.confirmed() && record.majority_left, "{record:?}");
         assert_eq!((record.hurt.len(), record.regions[0].voters_before), (2, Some(5)));
     }
-    assert_eq!(report.records[0].describe_effect(), "region 2 went from 3 to 5 voters");
+    assert_eq!(report.records[0].effects.join(", "), "region 2 went from 3 to 5 voters");
     assert_eq!(fake.now().voters.len(), 3);
     assert_eq!(fake.calls().first().map(String::as_str), Some("max-replicas 5"));
     assert_eq!(fake.calls().last().map(String::as_str), Some("max-replicas 3"));
@@ -192,7 +192,7 @@ async fn what_depends_on_replicas_is_not_injected_without_them() {
     let report =
         run(&fake, &Arc::new(Notes::new()), &[required, pause(1, Who::TwoFollowers, 5)]).await;
     assert_eq!(report.records[0].error.as_deref(), Some("max-replicas is broken"));
-    assert_eq!(report.records[1].describe_effect(), "not injected");
+    assert_eq!(report.records[1].begun_ns, None);
     assert_eq!(report.records[1].error.as_deref(), Some("the preceding replicas failed"));
     assert!(fake.calls().is_empty());
     assert!(report.unhealed[0].contains("max-replicas is 9 and could not be restored"));
@@ -284,7 +284,7 @@ async fn a_leader_is_moved_on_request() {
     let fake = Arc::new(Fake::of_six());
     let record = run_one(&fake, planned(0, "transfer-leader", 0)).await;
     assert_ne!(fake.now().leader, 1);
-    assert!(record.confirmed() && record.describe_effect().contains("moved from store-1"));
+    assert!(record.confirmed() && record.effects.join(", ").contains("moved from store-1"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -336,7 +336,7 @@ async fn the_switch_ends_a_fault_early_and_heals() {
     };
     let (report, ()) = tokio::join!(ended, throw);
     assert!(report.records[1].cut_short && report.records[1].ended_ns.is_some());
-    assert_eq!(report.records[2].describe_effect(), "not injected");
+    assert_eq!(report.records[2].begun_ns, None);
     assert!(report.unhealed.is_empty() && fake.now().down.is_empty());
     assert_eq!(fake.now().max_replicas, 3);
     assert_eq!(fake.calls().iter().filter(|call| call.starts_with("start")).count(), 1);
@@ -401,13 +401,13 @@ async fn a_region_is_split_on_request_and_one_that_cannot_be_is_said_so() {
     let fake = Arc::new(Fake::of_six());
     let record = run_one(&fake, planned(0, "split", 0)).await;
     assert_eq!(fake.calls(), ["split 2"]);
-    assert_eq!(record.describe_effect(), "region 2 was split: 1 regions became 2");
+    assert_eq!(record.effects.join(", "), "region 2 was split: 1 regions became 2");
     assert!(record.confirmed());
 
     let fake = Arc::new(Fake::of_six());
     fake.now().indivisible = true;
     let record = run_one(&fake, planned(0, "split", 0)).await;
-    assert_eq!(record.describe_effect(), "no effect on the cluster");
+    assert!(record.begun_ns.is_some() && record.effects.is_empty(), "{record:?}");
     assert!(record.error.is_none() && !record.confirmed());
 }
 
@@ -419,7 +419,7 @@ async fn a_sole_region_is_split_so_that_two_can_merge() {
     assert_eq!(calls[0], "split 2");
     assert!(matches!(&calls[1..], [merge] if merge.starts_with("merge ")), "{calls:?}");
     assert!(record.confirmed(), "{record:?}");
-    assert!(record.describe_effect().contains(" was merged into region "), "{record:?}");
+    assert!(record.effects.join(", ").contains(" was merged into region "), "{record:?}");
 
     let fake = Arc::new(Fake::of_six());
     fake.now().indivisible = true;
@@ -465,7 +465,7 @@ async fn a_merge_is_rolled_back_when_its_target_is_split() {
     let names: Vec<&str> = calls.iter().filter_map(|call| call.split(' ').next()).collect();
     assert_eq!(names, ["transfer-leader", "pause", "merge", "cancel", "split", "resume"]);
     assert!(record.confirmed(), "{record:?}");
-    assert!(record.describe_effect().contains(" was rolled back"), "{record:?}");
+    assert!(record.effects.join(", ").contains(" was rolled back"), "{record:?}");
 }
 
 fn partition(length_ms: u64) -> Scheduled {
@@ -480,7 +480,7 @@ async fn a_partition_is_mended_and_says_what_met_it() {
     assert!(fake.now().disturbed.is_empty());
     let [record] = report.records.try_into().expect("one record");
     assert!(record.confirmed() && record.majority_left, "{record:?}");
-    assert_eq!(record.describe_effect(), "it was met");
+    assert_eq!(record.effects.join(", "), "it was met");
     assert_eq!(record.ended_ns, Some(4_000_000_000));
     let events = notes.events.lock();
     let What::FaultInvoke(fault) = &events[0] else { panic!("{events:?}") };

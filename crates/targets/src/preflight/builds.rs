@@ -51,7 +51,9 @@ static TESTER: LazyLock<Build> = LazyLock::new(|| Build {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Program {
+    /// A `tikv-server`.
     Tikv,
+    /// A `pd-server`.
     Pd,
     /// The `tikv-server` of `--upgrade-to`.
     Upgrade,
@@ -59,6 +61,7 @@ pub enum Program {
     Client,
     /// A program that a wrapper script names or has started.
     Wrapped,
+    /// `jepsen-tikv` itself.
     #[default]
     Tester,
 }
@@ -70,16 +73,21 @@ pub struct Build {
     /// A server's target, a client's command and the place of a file in it, or a wrapped program's path.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub of: String,
+    /// Its role in the run.
     pub program: Program,
+    /// The version that it reports.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub version: String,
+    /// The commit that it reports.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub commit: String,
+    /// The hash of its file.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub sha256: String,
 }
 
 impl Build {
+    /// Returns the build of this program.
     pub fn of_tester() -> Self {
         TESTER.clone()
     }

@@ -25,9 +25,11 @@ use rand::RngExt;
 /// The stalls that a target has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stalls {
+    /// No thread can be stopped.
     None,
     /// The embedded store has one thread besides its main one.
     OfWriter,
+    /// Each of TiKV's pools can be stopped.
     OfAllPools,
 }
 

@@ -20,26 +20,38 @@ pub enum Subject {
     Gc,
     /// GC between interleavings.
     EpisodeGc,
+    /// Reading a replica's safe timestamp.
     SafeTs,
+    /// The backups, GC and compactions of raw sequences.
     RawSteps,
     /// The whole audit. Only embedded stores that stand in for TiKV are asked for it.
     Audit,
+    /// The audit's list of each store's replicas.
     AuditedCensus,
+    /// The audit of each store's safe timestamp.
     AuditedWatermark,
+    /// The audit's removal and addition of a replica.
     AuditedRepair,
+    /// The audit's eviction of leaders.
     AuditedEviction,
+    /// The fault `churn`.
     Churn,
+    /// PD's operators that faults use to change regions.
     RegionChanges,
+    /// Reads through this path.
     ReadPath(ReadPath),
+    /// Stalls of this thread pool.
     Stalls(Pool),
     /// A key that the tester writes into the stores' configuration.
     Setting(String),
+    /// A group of stress settings.
     StressGroup(String),
 }
 
 /// A subject that goes untested.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Lack {
+    /// What goes untested.
     pub subject: Subject,
     /// Such as `TiKV lacks the call /debugpb.Debug/Compact`.
     pub why: String,

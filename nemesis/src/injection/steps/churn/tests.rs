@@ -133,7 +133,7 @@ async fn it_goes_on_during_a_pause_and_rests_for_a_change_of_a_region() {
 #[tokio::test(start_paused = true)]
 async fn only_a_move_or_a_merge_confirms_it() {
     assert!(!run(0, 0..0, &[]).await.1.records[0].confirmed());
-    let effect = run(1, 3..9, &[]).await.1.records[0].describe_effect();
+    let effect = run(1, 3..9, &[]).await.1.records[0].effects.join(", ");
     assert_eq!(effect, "0 replica moves, 1 merge, 5 splits, 9 leader transfers");
 }
 
