@@ -52,6 +52,12 @@ impl EarlierRounds {
         numbers(&folder)?.into_iter().map(read).collect::<Result<_, _>>().map(Self)
     }
 
+    /// Takes the rounds before `last`, each with its number, or says why one cannot precede it.
+    pub(crate) fn of(rounds: Vec<(u16, Plan)>, last: &Plan) -> Result<Self, String> {
+        let round = |(number, plan)| Ok(EarlierRound { number, plan: on_cluster_of(last, &plan)? });
+        rounds.into_iter().map(round).collect::<Result<_, _>>().map(Self)
+    }
+
     /// Returns true if there is none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

@@ -1,8 +1,8 @@
 //! Decides from a few runs whether a build has a failure that shows only now and then.
 //!
 //! One run with the failure makes a build bad, because a correct cluster is never called invalid.
-//! A build is good after so many valid runs that half the rate of a bad one would hardly have given
-//! them all. `bisect` and the baseline of `nightly` both use this.
+//! A build is good after so many valid runs that a cautious estimate of a bad one's rate would hardly
+//! have given them all.
 
 use checker::Validity;
 use serde::{Deserialize, Serialize};
@@ -14,8 +14,12 @@ pub const FAILURES: u32 = 3;
 /// A build is given up once so many of its runs have no verdict, unless any has one.
 const UNDECIDED_MAX: u32 = 5;
 
-/// The number of builds among which a fix shares the chance of a wrong answer.
-const LATER_BUILDS: u32 = 20;
+/// A bug that stays has a chance to be called fixed on every build, so that chance must be smaller.
+const WRONG_FIX_PROBABILITY_MAX: f64 = 0.0025;
+/// A reproducer that would need more passes cannot prove a fix.
+const PASSES_MAX: u32 = 300;
+/// A rate changes with the code, so older runs count less once there are so many.
+const RECENT_RUNS_MAX: u32 = 60;
 
 /// The runs on one build.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,19 +64,63 @@ impl Runs {
         ((ERROR_PROBABILITY_MAX / f64::from(decisions)).ln() / (1.0 - rate).ln()).ceil() as u32
     }
 
-    /// Compares the runs on a later build with these. A bug that stays has a chance to be called
-    /// fixed on every build, so that takes more runs. `None` if it needs more.
-    pub fn is_fixed(self, later: Self, runs_max: u32) -> Option<bool> {
-        let is_proven = self.failed >= FAILURES && later.valid >= self.valid_needed(LATER_BUILDS);
-        let is_over = later.all() >= runs_max || later.cannot_be_judged(runs_max);
-        (later.failed > 0 || is_proven || is_over).then_some(is_proven && later.failed == 0)
+    /// Returns these runs and later ones, of which those with a verdict count.
+    #[must_use]
+    pub fn followed_by(self, later: Self) -> Self {
+        let is_old = self.all() > RECENT_RUNS_MAX && self.failed >= 2 * FAILURES;
+        let weight = if is_old { 2 } else { 1 };
+        Self {
+            valid: self.valid.div_ceil(weight).saturating_add(later.valid),
+            failed: (self.failed / weight).saturating_add(later.failed),
+            unknown: 0,
+        }
+    }
+
+    /// Returns the number of passes that prove a fix, unless that is too large.
+    pub fn passes_for_fix(self) -> Option<u32> {
+        Some(self.passes_against(WRONG_FIX_PROBABILITY_MAX)).filter(|passes| *passes <= PASSES_MAX)
+    }
+
+    /// Returns the number of passes in a row that the failure gives with this probability at most.
+    fn passes_against(self, probability: f64) -> u32 {
+        // A partial repair, or other timing, can make a failure several times rarer.
+        let third =
+            f64::from(self.failed) / f64::from(self.valid.saturating_add(self.failed)) / 3.0;
+        let rate = self.lowest_rate().min(third);
+        if rate > 0.0 { (probability.ln() / (1.0 - rate).ln()).ceil() as u32 } else { u32::MAX }
+    }
+
+    /// Returns the one-sided Clopper-Pearson bound of the rate, at 95 % confidence.
+    fn lowest_rate(self) -> f64 {
+        let runs = f64::from(self.valid.saturating_add(self.failed));
+        let chance_of_fewer = |rate: f64| {
+            let mut exactly = (1.0 - rate).powf(runs);
+            let mut sum = 0.0;
+            for failed in (0..self.failed.min(PASSES_MAX)).map(f64::from) {
+                sum += exactly;
+                exactly *= (runs - failed) / (failed + 1.0) * rate / (1.0 - rate);
+            }
+            sum
+        };
+        let mut bounds = 0.0..1.0;
+        for _ in 0..20 {
+            let middle = f64::midpoint(bounds.start, bounds.end);
+            if chance_of_fewer(middle) > 1.0 - ERROR_PROBABILITY_MAX {
+                bounds.start = middle;
+            } else {
+                bounds.end = middle;
+            }
+        }
+        bounds.start
     }
 
     /// Compares a baseline's runs with these of a bad build. `None` if it needs more runs.
     pub fn compare(self, baseline: Self, runs_max: u32) -> Option<Comparison> {
         match baseline {
             it if it.failed > 0 => Some(Comparison::AlsoInBaseline),
-            it if self.failed >= FAILURES && it.valid >= self.valid_needed(1) => {
+            it if self.failed >= FAILURES
+                && it.valid >= self.passes_against(ERROR_PROBABILITY_MAX) =>
+            {
                 Some(Comparison::Regression)
             }
             it if it.all() >= runs_max || it.cannot_be_judged(runs_max) => {
@@ -109,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn under_five_percent_of_the_decided_answers_are_wrong() {
+    fn a_bug_of_the_baseline_is_called_a_regression_in_under_five_percent() {
         for rate in [0.15, 0.3, 0.5, 0.8, 1.0] {
             let count = |baseline, answer| {
                 (0..1_000).filter(|seed| compared(rate, baseline, *seed) == answer).count()
@@ -117,46 +165,29 @@ mod tests {
             assert_eq!(count(0.0, Comparison::AlsoInBaseline), 0);
             assert!(rate < 0.5 || count(0.0, Comparison::Regression) > 850, "{rate}");
             for baseline in [rate, 0.7 * rate] {
-                let [wrong, right] = [Comparison::Regression, Comparison::AlsoInBaseline]
-                    .map(|it| count(baseline, it));
-                assert!(20 * wrong < wrong + right, "{rate}, {baseline}: {wrong} and {right}");
+                let wrong = count(baseline, Comparison::Regression);
+                let measured = count(0.0, Comparison::Regression);
+                assert!(20 * wrong < measured, "{rate}, {baseline}: {wrong} of {measured}");
             }
         }
     }
 
-    /// Each bug lives for up to twenty builds, and a fifth of all builds do not start.
     #[test]
-    fn under_five_percent_of_the_fixes_are_wrong() {
-        let mut random = StdRng::seed_from_u64(1);
-        let (mut right, mut wrong) = (0, 0);
-        for _ in 0..2_000 {
-            let (rate, builds) = (random.random_range(0.15..1.0), random.random_range(1..20));
-            let mut own = Runs::default();
-            while own.failed < FAILURES && own.all() < 10 {
-                own.add(if random.random_bool(rate) { Validity::Invalid } else { Validity::Valid });
-            }
-            let fixed_on = (0..builds + 5).find(|build| {
-                let (starts, mut later) = (random.random_bool(0.8), Runs::default());
-                while own.is_fixed(later, 60).is_none() {
-                    later.add(match *build < builds && random.random_bool(rate) {
-                        _ if !starts || random.random_bool(0.1) => Validity::Unknown,
-                        true => Validity::Invalid,
-                        false => Validity::Valid,
-                    });
-                }
-                own.is_fixed(later, 60) == Some(true)
-            });
-            *if fixed_on >= Some(builds) { &mut right } else { &mut wrong } +=
-                u32::from(fixed_on.is_some());
-        }
-        assert!(right > 1_400 && 20 * wrong < right + wrong, "{wrong} and {right}");
+    fn the_fewer_failures_were_seen_the_more_passes_prove_a_fix() {
+        let runs = |(failed, valid)| Runs { valid, failed, unknown: 9 };
+        assert!((runs((3, 7)).lowest_rate() - 0.0873).abs() < 1e-4, "as in the tables");
+        let passes = [(3, 0), (2, 0), (3, 3), (3, 7), (1, 0), (1, 9), (0, 0)].map(runs);
+        assert_eq!(
+            passes.map(Runs::passes_for_fix),
+            [Some(15), Some(24), Some(37), Some(66), Some(117), None, None]
+        );
     }
 
     #[test]
     fn runs_without_a_verdict_and_an_unmeasured_rate_decide_nothing() {
         let runs = |valid, failed, unknown| Runs { valid, failed, unknown };
-        assert_eq!(runs(0, 3, 0).compare(runs(4, 0, 9), 40), None);
-        assert_eq!(runs(0, 3, 0).compare(runs(5, 0, 0), 40), Some(Comparison::Regression));
+        assert_eq!(runs(0, 3, 0).compare(runs(7, 0, 6), 40), None);
+        assert_eq!(runs(0, 3, 0).compare(runs(8, 0, 0), 40), Some(Comparison::Regression));
         assert_eq!(runs(0, 3, 0).compare(runs(0, 0, 5), 40), Some(Comparison::Undecided));
         assert_eq!(runs(0, 2, 0).compare(runs(40, 0, 0), 40), Some(Comparison::Undecided));
     }

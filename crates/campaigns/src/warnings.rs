@@ -23,7 +23,7 @@ impl Warnings {
     /// Adds the warnings of a run. Returns true if it is among the first examples of one.
     pub fn add<'a>(&mut self, doubts: impl IntoIterator<Item = &'a Doubt>, place: &str) -> bool {
         let mut is_example = false;
-        for warning in doubts.into_iter().filter_map(Doubt::warning) {
+        for warning in doubts.into_iter().map(Doubt::warning) {
             if let Some(same) = self.0.iter_mut().find(|it| it.first.name == warning.name) {
                 same.runs += 1;
                 is_example |= same.runs <= EXAMPLES_MAX;

@@ -73,6 +73,8 @@ pub struct Tests {
     pub listed: Vec<Test>,
     /// The labels of the earlier failures that have not passed since.
     pub unresolved: Vec<String>,
+    /// The labels of the reproducers of open bugs, which come before the standard tests.
+    pub reproducers: Vec<String>,
     /// How often earlier searches ran each cell of a matrix.
     pub tried: Tried,
     pub rounds: Vec<Series>,
@@ -84,11 +86,12 @@ pub struct Agenda {
     jobs: usize,
     /// The end of the limit that probes and rounds leave to other work.
     reserved_ms: u64,
-    /// Declared fixes, standard tests, earlier failures and known issues, in this order.
+    /// Declared fixes, reproducers, standard tests, earlier failures and known issues, in this order.
     first: VecDeque<Test>,
     /// The second tries of the standard tests, by the label of the first.
     second_tries: BTreeMap<String, Test>,
     unresolved: Vec<String>,
+    reproducers: Vec<String>,
     choice: Choice,
     /// The steps of the cells in `choice`, by label.
     steps: BTreeMap<String, Step>,
@@ -106,7 +109,9 @@ impl Agenda {
         let (mut first, chosen): (Vec<_>, Vec<_>) =
             tests.listed.into_iter().partition(|it| Share::of(&it.step) != Share::Probes);
         // No number of saved plans can then displace a standard test.
-        first.sort_by_key(|it| Share::of(&it.step) == Share::Repeats);
+        first.sort_by_key(|it| {
+            Share::of(&it.step) == Share::Repeats && !tests.reproducers.contains(&it.cell.label)
+        });
         let standard = first.iter().filter(|it| it.step.role == Role::StandardTest);
         let steps = chosen.iter().map(|it| (it.cell.label.clone(), it.step.clone())).collect();
         let gains = ended.iter().map(|it| (&*it.label, it.gain));
@@ -117,6 +122,7 @@ impl Agenda {
             second_tries: standard.map(|it| (it.cell.label.clone(), it.second_try())).collect(),
             first: first.into(),
             unresolved: tests.unresolved,
+            reproducers: tests.reproducers,
             choice: Choice::after(
                 chosen.into_iter().map(|it| it.cell).collect(),
                 &tests.tried,
@@ -316,6 +322,13 @@ impl Agenda {
                 left_ms + share.assumed_overhead_ms()
             }
             _ if step.is_new_test() => left_ms,
+            // Every open bug gets an answer, as long as the standard tests still fit.
+            _ if self.reproducers.iter().any(|it| it == label) => {
+                let standard = self.first.iter().filter(|it| it.step.role == Role::StandardTest);
+                left_ms.saturating_sub(
+                    standard.map(|it| it.cell.time_ms + share.assumed_overhead_ms()).sum(),
+                )
+            }
             // Otherwise a failed job would pass the next time only because other probes ran.
             _ if !has_failed && self.unresolved.iter().any(|it| it == label) => left_ms,
             _ => (self.limit.ms / REPEATS_DIVISOR - self.self_test_ms())

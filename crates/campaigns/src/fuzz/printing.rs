@@ -67,21 +67,21 @@ pub fn line(candidate: &Candidate, attempt: &Attempt, record: &Record) -> String
         Ok(judgement) => confirmed_faults(judgement),
         Err(_) => "no fault".to_owned(),
     };
-    let known = match &record.bugs[..] {
+    let known = match &record.findings[..] {
         [only] => only.title.clone(),
         all => counted(all.len(), "bug"),
     };
     let result = match record.outcome {
         RunOutcome::Known => format!("known: {known}"),
         RunOutcome::Unknown if attempt.validity() == Validity::Invalid => {
-            format!("known: {known}; unknown: {}", record.reason)
+            format!("known: {known}; unknown: {}", record.reason())
         }
         _ => attempt.describe(),
     };
     match label {
         Label::Scheduled { .. } | Label::Fix(_) => format!(
             "{:>4} s  {:<18} {operations:>6} operations, {faults}: {result}",
-            record.ended_after.as_secs(),
+            record.ended_after().as_secs(),
             label.name()
         ),
         Label::Random { .. } | Label::Guided { .. } => format!(
@@ -145,7 +145,7 @@ pub fn totals(ledger: &Ledger, tally: &Tally, elapsed: Duration) {
     let runs = tally.describe();
     text::result(format_args!("{runs}; {worked:.0} s of cluster time in {elapsed:.1} s"));
     let failed = ledger.records().iter().filter(|it| it.outcome == RunOutcome::Invalid);
-    let failed: Vec<String> = failed.map(|it| it.seed.to_string()).collect();
+    let failed: Vec<String> = failed.filter_map(|it| Some(it.seed?.to_string())).collect();
     if !failed.is_empty() {
         text::result(format_args!("seeds that failed: {}", failed.join(", ")));
     }

@@ -197,10 +197,11 @@ impl<S: Source> Campaign for Search<'_, S> {
             printing::note(&printing::line(&candidate, &attempt, &record));
         }
         // The executor has printed the lacks of the build.
-        let warnings = record.doubts.iter().filter(|it| it.needs_files());
+        let doubts = record.doubts();
+        let warnings = doubts.iter().filter(|it| it.needs_files());
         let is_example = self.warnings.add(warnings, &shown(&attempt.run));
         // A leak leaves a run valid, but the summary has the command that replays it.
-        if has_failed || !record.bugs.is_empty() {
+        if has_failed || !record.findings.is_empty() {
             attempt.keep(&self.fuzzing.runs_dir);
             text::complain(bug_report::write(&attempt.run));
             if has_failed {
@@ -240,7 +241,9 @@ impl Candidate {
             Label::Scheduled { step, .. } => step.clone(),
             Label::Random { .. } | Label::Guided { .. } => Role::Random.into(),
         };
-        (record.label, record.seed, record.ended_after) = (label, self.seed, ended_after);
+        record.label = label;
+        record.seed = Some(self.seed);
+        record.ended_after_s = Some(ended_after.as_secs_f64());
         if record.outcome.is_verdict() {
             record.tested.extend(goals::tested_by(&self.plan).chain([goal]));
         }

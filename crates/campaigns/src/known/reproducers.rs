@@ -86,6 +86,11 @@ const STALE_OLD_VALUE: &str = "--nemesis split,merge --nemesis-interval 500ms --
     --txn-mode pessimistic --txn-options statement-retries,short-waits --change-feed --time 120";
 
 impl Reproducer {
+    /// Returns true if a stored plan shows the registered bug of this name.
+    pub fn is_plan(bug: &str) -> bool {
+        matches!(Self::of(bug), Some(Self::Plan(_)))
+    }
+
     /// Returns the reproducer of a registered bug. Every bug that can excuse a finding has one, except
     /// `failed-snapshot-keeps-peer`: it needs a round in which a snapshot fails.
     pub fn of(bug: &str) -> Option<Self> {

@@ -1,27 +1,20 @@
-//! [`Doubt`]: every way in which a step leaves something undecided. [`super::Tally::of`] judges them.
+//! [`Doubt`]: what a run leaves open besides its verdict, and the reasons why a step has no run.
 
-use super::{Gap, Step};
+use super::Step;
 use findings::Finding;
 use judge::Verdict;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// Something that a step did not decide.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
+/// Something that a run did not decide.
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Doubt {
-    /// The run has no verdict. Its record has the reason in words.
-    NoVerdict(Gap),
     /// The audit after a round decided nothing, for this reason.
     UndecidedAudit(String),
     /// Something suspicious that TiKV does not rule out.
     Warning(Warning),
     /// A goal that the build rules out.
     Lack(Warning),
-    /// The step did not run.
-    Skipped(Skip),
-    /// The search lacks something that it cannot pass without, such as a shard.
-    Missing(String),
 }
 
 /// Why a step did not run.
@@ -59,7 +52,32 @@ pub struct Warning {
 }
 
 impl Doubt {
-    /// Returns what a run's checks left open, whatever its verdict. It has one warning of each name.
+    /// Returns what a summary lists about it among the warnings.
+    pub fn warning(&self) -> Warning {
+        match self {
+            Self::Warning(it) | Self::Lack(it) => it.clone(),
+            Self::UndecidedAudit(why) => Warning::new("undecided audit", why),
+        }
+    }
+
+    /// Returns true if the files of its run are worth keeping, although the run is valid.
+    pub fn needs_files(&self) -> bool {
+        matches!(self, Self::Warning(_) | Self::UndecidedAudit(_))
+    }
+}
+
+impl Skip {
+    pub fn is_impossible(&self) -> bool {
+        matches!(self, Self::Impossible(_))
+    }
+}
+
+impl Warning {
+    pub fn new(name: &str, sentence: &str) -> Self {
+        Self { name: name.into(), sentence: sentence.into() }
+    }
+
+    /// Returns the warnings of a run, one of each name.
     pub(super) fn all(judged: &Verdict) -> Vec<Self> {
         let mut warnings: Vec<Warning> = Vec::new();
         for text in judged.audit.iter().flat_map(|it| &it.warnings) {
@@ -83,36 +101,13 @@ impl Doubt {
                 format!("{requests} succeeded while the voters or the faults were uncertain");
             warnings.push(Warning::new(judge::checks::majority::NAME, &sentence));
         }
+        warnings
+    }
+
+    /// Returns the goals that a run's build ruled out.
+    pub(super) fn lacks(judged: &Verdict) -> Vec<Self> {
         let lacks = judged.lacks.iter();
-        let lacks = lacks.map(|it| Warning::new(&it.name, &format!("not tested: {}", it.detail)));
-        let audit = judged.undecided_audit().map(Self::UndecidedAudit);
-        warnings.into_iter().map(Self::Warning).chain(lacks.map(Self::Lack)).chain(audit).collect()
-    }
-
-    /// Returns what a summary lists about it among the warnings.
-    pub fn warning(&self) -> Option<Warning> {
-        match self {
-            Self::Warning(it) | Self::Lack(it) => Some(it.clone()),
-            Self::UndecidedAudit(why) => Some(Warning::new("undecided audit", why)),
-            Self::NoVerdict(_) | Self::Skipped(_) | Self::Missing(_) => None,
-        }
-    }
-
-    /// Returns true if the files of its run are worth keeping, although the run is valid.
-    pub fn needs_files(&self) -> bool {
-        matches!(self, Self::Warning(_) | Self::UndecidedAudit(_))
-    }
-}
-
-impl Skip {
-    pub fn is_impossible(&self) -> bool {
-        matches!(self, Self::Impossible(_))
-    }
-}
-
-impl Warning {
-    pub fn new(name: &str, sentence: &str) -> Self {
-        Self { name: name.into(), sentence: sentence.into() }
+        lacks.map(|it| Self::new(&it.name, &format!("not tested: {}", it.detail))).collect()
     }
 
     /// Returns true for a finding that a search lists as a warning, and not as a bug.
@@ -148,14 +143,13 @@ mod tests {
     use super::*;
 
     fn warnings(judged: &Verdict) -> Vec<String> {
-        let all = Doubt::all(judged).into_iter().filter(|it| matches!(it, Doubt::Warning(_)));
-        all.filter_map(|it| Some(it.warning()?.to_string())).collect()
+        Warning::all(judged).iter().map(ToString::to_string).collect()
     }
 
     #[test]
     fn a_run_has_one_warning_for_each_part_of_its_audit() {
         let mut judged = Verdict::of_nothing("");
-        assert_eq!(Doubt::all(&judged), []);
+        assert_eq!(Warning::all(&judged), []);
         judged.audit.get_or_insert_default().warnings =
             ["a: region 1: late", "a: region 2: late", "b: slow"].map(String::from).into();
         assert_eq!(warnings(&judged), ["a: region 1: late", "b: slow"]);
@@ -165,7 +159,7 @@ mod tests {
     fn a_run_has_one_warning_for_each_kind_of_doubtful_lock_wait() {
         let mut judged = Verdict::of_nothing("");
         judged.lock_waits.get_or_insert_default();
-        assert_eq!(Doubt::all(&judged), []);
+        assert_eq!(Warning::all(&judged), []);
         judged.lock_waits.get_or_insert_default().warnings =
             ["past: key a:1", "slept, 2 times; first, key a:1"].map(String::from).into();
         assert_eq!(warnings(&judged), ["past: key a:1", "slept: 2 times; first, key a:1"]);
@@ -179,6 +173,6 @@ mod tests {
         loss.severity = findings::Severity::Leak;
         judged.findings = vec![loss.clone()];
         assert_eq!(warnings(&judged), ["lost concurrent change: why"]);
-        assert_eq!(crate::ledger::tests::record(vec![loss]).bugs, []);
+        assert_eq!(crate::ledger::tests::record(vec![loss]).findings, []);
     }
 }

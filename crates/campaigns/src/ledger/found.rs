@@ -22,6 +22,12 @@ pub struct Found {
     pub why: Option<String>,
     /// True if it is excused.
     pub known: bool,
+    /// The identity of the failure that a user's known issue excuses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub covers: Option<String>,
+    /// True for a crash whose identity an earlier release has made, from less of its path.
+    #[serde(default, rename = "vague", skip_serializing_if = "std::ops::Not::not")]
+    pub is_vague: bool,
     /// Earlier releases did not store it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub severity: Option<Severity>,
@@ -48,6 +54,31 @@ impl Found {
         self.identity == other.identity && self.known == other.known
     }
 
+    /// Returns true if a later failure has its identity.
+    pub fn has_identity_of(&self, later: &Self) -> bool {
+        self.identity == later.identity
+            || self.is_vague && findings::migrate::is_same_crash(&self.identity, &later.identity)
+    }
+
+    /// Returns true if a later failure of the same bug is only another symptom of it.
+    pub fn is_other_name(&self, later: &Self) -> bool {
+        !self.has_identity_of(later) && later.covers.is_none()
+    }
+
+    /// Returns true if its identity is a crash's signature or a bug's name, and not only a kind.
+    pub fn names_cause(&self) -> bool {
+        self.known || self.has_kind(Kind::Crash) || findings::known::named(&self.identity).is_some()
+    }
+
+    /// Returns true for an anomaly of transactions. One bug gives several of those.
+    pub fn is_anomaly(&self) -> bool {
+        self.has_kind(Kind::Isolation)
+    }
+
+    pub fn has_kind(&self, kind: Kind) -> bool {
+        self.identity.split('/').next() == Some(&kind.id())
+    }
+
     /// Returns the bugs among a run's findings, the worst first.
     pub(super) fn all(
         findings: &[Finding],
@@ -72,6 +103,8 @@ impl Found {
             it.title().is_some() || it.findings.len() == 1 && finding.check != judge::OPERATIONS
         });
         let title = name.cloned().or_else(|| Some(named?.plain_name.clone()));
+        let is_declared =
+            finding.known.as_ref().is_some_and(|name| findings::known::named(name).is_none());
         let end_ns = judged.ended_ns.unwrap_or_default();
         Self {
             identity: name.unwrap_or(&finding.identity).clone(),
@@ -82,6 +115,9 @@ impl Found {
                 .filter(|it| it.key.is_some())
                 .map_or_else(|| finding.sentence.clone(), |it| it.in_one_line()),
             known: finding.known.is_some(),
+            covers: is_declared
+                .then(|| finding.cause.as_ref().unwrap_or(&finding.identity).clone()),
+            is_vague: false,
             severity: Some(finding.severity),
             command: String::new(),
             before_end: Duration::from_nanos(
@@ -95,7 +131,8 @@ fn registered_name(finding: &Finding) -> Option<&String> {
     finding.known.as_ref().or(finding.cause.as_ref())
 }
 
-/// The anomalies of one history usually have one cause, so the worst stands for them all. Episodes,
+/// The anomalies of one history usually have one cause, so the worst stands for them all.
+/// Diverged replicas come first, because they explain wrong reads. Episodes,
 /// crashes and registered bugs stand for themselves. If anything else fails the run, such as a dead
 /// cluster, it counts too.
 fn independent(findings: &[Finding]) -> Vec<&Finding> {
@@ -103,7 +140,9 @@ fn independent(findings: &[Finding]) -> Vec<&Finding> {
     if standing(findings) == Standing::Failed && !all.iter().any(|it| it.is_new_failure()) {
         all.extend(findings.iter().find(|it| it.is_new_failure() || it.kind == Kind::Unhealthy));
     }
-    all.sort_by_key(|it| (it.severity, it.kind != Kind::Episode, it.kind));
+    all.sort_by_key(|it| {
+        (it.severity, it.kind != Kind::Episode, it.kind != Kind::ReplicaDivergence, it.kind)
+    });
     let mut is_first = true;
     all.retain(|it| {
         registered_name(it).is_some()

@@ -7,9 +7,12 @@
 
 pub(crate) mod builds;
 mod doubt;
+mod effort;
 mod found;
 mod objections;
+mod outcome;
 mod record;
+mod self_tested;
 mod step;
 mod tally;
 #[cfg(test)]
@@ -18,11 +21,14 @@ mod text;
 
 pub use builds::{Build, Builds, Program};
 pub use doubt::{Doubt, Skip, Skipped, Warning};
+pub use effort::{Effort, Measurements};
 pub use findings::Gap;
 pub use found::Found;
 pub use objections::Objection;
-pub use record::{Effort, Policy, Record, RunOutcome, Tolerated, request_name};
-pub use step::{Role, Step};
+pub use outcome::{Policy, RunOutcome, Tolerated};
+pub use record::{Record, actions_of, request_name};
+pub use self_tested::{SelfTestExtent, SelfTested};
+pub use step::{Role, Step, StepReason};
 pub use tally::{Bug, Scope, Tally};
 
 use std::collections::BTreeSet;
@@ -36,11 +42,11 @@ pub struct Ledger {
 impl Ledger {
     /// Appends a record. Valid runs with the same label and doubts share one, so a long search stays small.
     pub fn append(&mut self, record: Record) {
-        let is_plain = |it: &Record| it.outcome == RunOutcome::Valid && it.bugs.is_empty();
+        let is_plain = |it: &Record| it.outcome == RunOutcome::Valid && it.findings.is_empty();
         let is_alike = |it: &&mut Record| {
             is_plain(it)
                 && it.label == record.label
-                && it.doubts == record.doubts
+                && it.doubts() == record.doubts()
                 && it.builds == record.builds
         };
         match is_plain(&record).then(|| self.records.iter_mut().find(is_alike)).flatten() {
@@ -63,7 +69,7 @@ impl Ledger {
 
     /// The names of the known bugs that have appeared.
     pub fn known_bugs(&self) -> BTreeSet<String> {
-        let all = self.records.iter().flat_map(|it| &it.bugs);
+        let all = self.records.iter().flat_map(|it| &it.findings);
         all.filter(|it| it.known).map(|it| it.identity.clone()).collect()
     }
 

@@ -5,7 +5,7 @@
 //! must have a verdict, and on each target so must the standard test, half of the rounds, and half
 //! of their audits.
 
-use super::{Builds, Doubt, Record, Role, RunOutcome, Scope};
+use super::{Builds, Record, Role, RunOutcome, Scope};
 use std::{collections::BTreeSet, fmt};
 use text::words::counted;
 
@@ -55,11 +55,8 @@ pub(super) fn all(
     let mut all = Vec::new();
     let runs = count(records.iter().filter(|it| it.may_hide_failure()));
     all.extend((runs > 0).then_some(Objection::MayHideFailure { runs }));
-    for doubt in records.iter().flat_map(|it| &it.doubts) {
-        if let Doubt::Missing(sentence) = doubt {
-            all.push(Objection::Missing(sentence.clone()));
-        }
-    }
+    let missing = records.iter().filter(|record| record.step.role == Role::Missing);
+    all.extend(missing.map(|record| Objection::Missing(record.reason().into())));
     all.extend(change_of_build(records).map(Objection::MixedBuilds));
     for target in records.iter().map(|it| &it.step.target).collect::<BTreeSet<_>>() {
         let parts = standard_test(records, target).into_iter().chain(rounds(records, target));
@@ -94,12 +91,12 @@ fn standard_test(records: &[Record], target: &str) -> Option<Undecided> {
     let is_due = |it: &&Record| {
         it.step.role == Role::StandardTest
             && it.step.target == target
-            && !it.skip().is_some_and(super::Skip::is_impossible)
+            && !it.skip.as_ref().is_some_and(super::Skip::is_impossible)
     };
     let tries: Vec<&Record> = records.iter().filter(is_due).collect();
     let last = tries.iter().max_by_key(|it| it.runs > 0)?;
     let all = count(tries.iter().copied());
-    let why = last.skip().map_or_else(|| last.why_undecided(), ToString::to_string);
+    let why = last.skip.as_ref().map_or_else(|| last.why_undecided(), ToString::to_string);
     let it = Undecided { part: Part::StandardTest, target: target.into(), steps: all, all, why };
     tries.iter().all(|it| !it.outcome.is_verdict()).then_some(it)
 }
@@ -114,7 +111,7 @@ fn rounds(records: &[Record], target: &str) -> Option<Undecided> {
     };
     most(Part::Rounds, |it| (!it.outcome.is_verdict()).then(|| it.why_undecided())).or_else(|| {
         most(Part::Audits, |it| {
-            it.undecided_audit().filter(|_| it.outcome != RunOutcome::Invalid).map(Into::into)
+            it.undecided_audit.clone().filter(|_| it.outcome != RunOutcome::Invalid)
         })
     })
 }
@@ -178,7 +175,7 @@ mod tests {
             };
             let short = letter.is_uppercase().then(|| Finding::new(Kind::Vacuous, "", "why"));
             let mut it = Record { step: Step::new(role, "a"), ..record(Vec::from_iter(short)) };
-            it.doubts.extend((letter == 'u').then(|| Doubt::UndecidedAudit("no route".into())));
+            it.undecided_audit = (letter == 'u').then(|| "no route".into());
             it
         };
         runs.chars().chain(['p'; 20]).map(of_letter).collect()

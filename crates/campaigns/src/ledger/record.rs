@@ -1,96 +1,111 @@
-//! [`Record`]: what one run means to its campaign.
+//! [`Record`]: one run, and what it means to its campaign.
+//!
+//! It is a line of a nightly journal, an entry of `rows` in `summary.json` (docs/formats.md), and an
+//! entry of `records` in the file of a shard.
 
-use super::{Build, Doubt, Found, Gap, Role, Skip, Skipped, Step};
+use super::{
+    Build, Doubt, Effort, Found, Gap, Measurements, Policy, Role, RunOutcome, SelfTested, Skip,
+    Skipped, Step, StepReason, Warning,
+};
 use crate::attempts::Attempt;
-use findings::{Finding, RunVerdict, Standing, Status, Topic, known, standing};
-use judge::{Verdict, coverage::add_counts};
+use findings::{Finding, Requested, RunVerdict, Status, Topic, known};
+use judge::coverage::Sometimes;
 use plan::Plan;
 use serde::{Deserialize, Serialize};
 use std::{
-    collections::{BTreeMap, BTreeSet},
-    fmt,
-    path::PathBuf,
+    collections::BTreeSet,
+    path::{Path, PathBuf},
     time::Duration,
 };
 
-/// What fails a run of a campaign.
-#[derive(Debug, Clone, Default)]
-pub struct Policy {
-    pub tolerated: Tolerated,
-    /// The known bugs that were declared fixed. Each fails a run, even if it is only a leak.
-    pub fixed: Vec<String>,
-}
-
-/// The failures that do not fail a campaign.
-#[derive(Debug, Clone, Copy, Default)]
-pub enum Tolerated {
-    #[default]
-    Nothing,
-    KnownBugs,
-}
-
-/// The outcome of a run, in order of weight.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum RunOutcome {
-    Valid,
-    /// Every check finished, and the policy tolerates all that is wrong.
-    Known,
-    /// The run could not be decided.
-    #[default]
-    Unknown,
-    /// The system under test failed: a wrong response, a server crash, or no recovery.
-    Invalid,
-    /// The run has no verdict: the target, a disk or the tester failed.
-    Crash,
-}
-
-/// One run, several valid ones, or a step without a run.
+/// One run, several valid ones, or a step without a run. By default it is unknown.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Record {
-    /// The name of its probe or cell.
+    /// The name of its probe or cell. In a nightly run, its folder's is derived from that.
     pub label: String,
+    pub kind: StepReason,
     #[serde(default)]
     pub step: Step,
     /// The number of runs that it stands for.
+    #[serde(default = "one")]
     pub runs: u64,
-    pub seed: u64,
-    /// Its directory.
-    pub run: PathBuf,
+    /// The programs of its run, if the campaign can outlast a change of them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub builds: Vec<Build>,
+    /// The defects of an embedded cluster, as they follow its name.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub defects: String,
+    /// The command that repeats it; empty if it is no run.
+    pub command: String,
+    /// The flags with which `replay` repeats its archive, if its command needs a file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replay_flags: Option<Vec<String>>,
+    /// What a user should know if it fails.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advice: Option<String>,
+    pub seed: Option<u64>,
     pub outcome: RunOutcome,
     /// True if it failed although no response was wrong.
-    #[serde(rename = "stuck")]
+    #[serde(default, rename = "stuck", skip_serializing_if = "std::ops::Not::not")]
     pub is_stuck: bool,
-    /// What it left undecided. The first releases stored no gaps for shards, and tolerated any.
+    /// The exit code of its process; `None` after a signal.
+    pub exit_code: Option<i32>,
+    /// The reasons why it is worse than valid, in sentences.
+    pub reasons: Vec<String>,
+    pub seconds: f64,
+    /// How long the campaign had lasted when it ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ended_after_s: Option<f64>,
+    pub measured: Option<Measurements>,
+    /// The situations that the run reached.
+    #[serde(default)]
+    pub reached: BTreeSet<Sometimes>,
+    /// The number of combinations and situations that no earlier run had reached.
+    #[serde(default)]
+    pub new: u64,
+    /// The run directory and its archive. In a nightly run they are relative to its directory.
+    pub run: Option<PathBuf>,
+    pub archive: Option<String>,
+    /// The name of the saved plan that repeats it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub saved: Option<String>,
+    /// Why it has no verdict.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gap: Option<Gap>,
+    /// True for an error before the first operation, which says nothing about the plan.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub never_started: bool,
+    /// Why the audit of a round decided nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub undecided_audit: Option<String>,
+    /// The distinct bugs that it showed, and then the actions of its faults.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub doubts: Vec<Doubt>,
-    /// Why it failed or has no verdict, in words.
-    pub reason: String,
-    pub bugs: Vec<Found>,
+    pub findings: Vec<Found>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub actions: BTreeSet<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Warning>,
+    /// The goals that its build ruled out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lacks: Vec<Warning>,
+    /// What it was asked to test, with the results. Only a nightly run keeps them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requests: Vec<Requested>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub self_tested: Option<SelfTested>,
+    /// Why it has no run.
+    #[serde(skip)]
+    pub skip: Option<Skip>,
     /// The names of the goals that it tested.
     #[serde(skip)]
     pub tested: BTreeSet<String>,
-    /// The programs of its run, if the campaign can outlast a change of them.
-    #[serde(skip)]
-    pub builds: Vec<Build>,
-    /// The time from the start of the campaign to its end.
-    #[serde(skip)]
-    pub ended_after: Duration,
     #[serde(skip)]
     pub effort: Effort,
 }
 
-/// What runs have done to which builds. It decides nothing.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub struct Effort {
-    /// The time in which clients worked, by the cluster's clock.
-    pub worked: Duration,
-    pub workloads: BTreeSet<&'static str>,
-    /// Confirmed faults by name, and the stores' internal work by kind.
-    pub faults: BTreeMap<String, u64>,
-    pub activity: BTreeMap<String, u64>,
-    pub versions: BTreeSet<String>,
+fn one() -> u64 {
+    1
 }
 
 /// Names a goal in a sentence, as in `the fault kill-one`.
@@ -98,7 +113,23 @@ pub fn request_name(topic: Topic, name: &str) -> String {
     format!("the {} {name}", topic.name())
 }
 
+/// Returns the actions of a plan's faults.
+pub fn actions_of(plan: &Plan) -> BTreeSet<String> {
+    let name = |text: String| text.chars().take_while(char::is_ascii_alphabetic).collect();
+    plan.faults.iter().map(|scheduled| name(format!("{:?}", scheduled.fault.action))).collect()
+}
+
 impl Record {
+    /// Returns the record of a step before its run.
+    pub fn new(label: String, step: Step) -> Self {
+        Self { label, kind: StepReason::of(&step.role), step, runs: 1, ..Self::default() }
+    }
+
+    /// Returns the record of something that a search cannot pass without.
+    pub fn missing(label: String, kind: StepReason, reason: String) -> Self {
+        Self { kind, runs: 0, reasons: vec![reason], ..Self::new(label, Role::Missing.into()) }
+    }
+
     /// Returns the record of a run. `findings` are the run's own, or those with the user's issues marked.
     pub fn of(
         attempt: &Attempt,
@@ -106,171 +137,92 @@ impl Record {
         mut findings: Vec<Finding>,
         policy: &Policy,
     ) -> Self {
-        let (seed, run) = (plan.map_or(0, |it| it.config.seed), attempt.run.path().to_owned());
-        let mut it = Self { runs: 1, seed, run, ..Self::default() };
+        let mut record = Self {
+            runs: 1,
+            seed: plan.map(|plan| plan.config.seed),
+            run: Some(attempt.run.path().to_owned()),
+            ..Self::default()
+        };
         let Ok(judged) = &attempt.judged else {
             let (gap, reason) = attempt.gap();
-            return Self {
-                outcome: RunOutcome::Crash,
-                doubts: vec![Doubt::NoVerdict(gap)],
-                reason,
-                ..it
-            };
+            let outcome = RunOutcome::Crash;
+            return Self { outcome, gap: Some(gap), reasons: vec![reason], ..record };
         };
         known::withdraw(&mut findings, &policy.fixed);
-        it.outcome = policy.outcome(&findings);
-        it.is_stuck = findings::verdict(&findings) == RunVerdict::Stuck;
-        it.bugs = Found::all(&findings, judged, (&attempt.run, plan));
-        it.doubts = Doubt::all(judged);
-        if it.outcome == RunOutcome::Unknown {
+        record.outcome = policy.outcome(&findings);
+        record.is_stuck = findings::verdict(&findings) == RunVerdict::Stuck;
+        record.findings = Found::all(&findings, judged, (&attempt.run, plan));
+        record.warnings = Warning::all(judged);
+        record.lacks = Warning::lacks(judged);
+        record.undecided_audit = judged.undecided_audit();
+        if record.outcome == RunOutcome::Unknown {
             let (gap, reason) = Gap::of(&findings);
-            it.doubts.push(Doubt::NoVerdict(gap));
-            it.reason = reason;
-        } else if it.outcome == RunOutcome::Invalid {
-            it.reason = policy.unfixed(&findings).unwrap_or_else(|| attempt.failures_in_short());
+            record.gap = Some(gap);
+            record.reasons.push(reason);
+        } else if record.outcome == RunOutcome::Invalid {
+            let reason = policy.unfixed(&findings).unwrap_or_else(|| attempt.failures_in_short());
+            record.reasons.push(reason);
         }
         let tested = judged.requests.iter().filter(|it| it.result != Status::NotTested);
-        it.tested = tested.map(|it| request_name(it.topic, &it.name)).collect();
-        it.effort = plan.map(|plan| Effort::of(plan, judged)).unwrap_or_default();
-        it
+        record.tested = tested.map(|it| request_name(it.topic, &it.name)).collect();
+        record.effort = plan.map(|plan| Effort::of(plan, judged)).unwrap_or_default();
+        record
     }
 
     /// Gives a failed run a bug, if its file is from a release that stored none.
     pub fn with_some_bug(mut self, title: &str) -> Self {
-        if self.outcome == RunOutcome::Invalid && self.bugs.iter().all(|it| it.known) {
-            self.bugs.push(Found::unnamed(&self.label, title, &self.reason));
+        if self.outcome == RunOutcome::Invalid && self.findings.iter().all(|it| it.known) {
+            self.findings.push(Found::unnamed(&self.label, title, self.reason()));
         }
         self
     }
 
+    /// Returns the first reason, for a line.
+    pub fn reason(&self) -> &str {
+        self.reasons.first().map_or("", String::as_str)
+    }
+
+    /// Returns its run directory; empty if it has none.
+    pub fn directory(&self) -> &Path {
+        self.run.as_deref().unwrap_or(Path::new(""))
+    }
+
+    /// Returns the time from the start of the campaign to its end.
+    pub fn ended_after(&self) -> Duration {
+        Duration::try_from_secs_f64(self.ended_after_s.unwrap_or_default()).unwrap_or_default()
+    }
+
+    /// Returns true if it is unknown for a reason that alone does not prevent a pass.
+    pub fn is_tolerated(&self) -> bool {
+        self.outcome == RunOutcome::Unknown && self.gap.is_some_and(Gap::is_tolerated)
+    }
+
     /// Returns true if it has no verdict, and nothing harmless explains that.
     pub fn may_hide_failure(&self) -> bool {
-        self.gap().is_some_and(|it| !it.is_tolerated())
+        self.gap.is_some_and(|gap| !gap.is_tolerated())
     }
 
-    /// Returns why its run has no verdict.
-    pub fn gap(&self) -> Option<Gap> {
-        self.doubts
-            .iter()
-            .find_map(|it| if let Doubt::NoVerdict(gap) = it { Some(*gap) } else { None })
-    }
-
-    /// Returns why it has no run.
-    pub fn skip(&self) -> Option<&Skip> {
-        self.doubts
-            .iter()
-            .find_map(|it| if let Doubt::Skipped(why) = it { Some(why) } else { None })
-    }
-
-    /// Returns why its audit decided nothing.
-    pub fn undecided_audit(&self) -> Option<&str> {
-        self.doubts
-            .iter()
-            .find_map(|it| if let Doubt::UndecidedAudit(why) = it { Some(&**why) } else { None })
+    /// Returns what its checks left open, whatever its verdict.
+    pub fn doubts(&self) -> Vec<Doubt> {
+        let warnings = self.warnings.iter().cloned().map(Doubt::Warning);
+        let lacks = self.lacks.iter().cloned().map(Doubt::Lack);
+        warnings
+            .chain(lacks)
+            .chain(self.undecided_audit.clone().map(Doubt::UndecidedAudit))
+            .collect()
     }
 
     /// Returns the kind of its gap and the reason, in words.
     pub(super) fn why_undecided(&self) -> String {
-        match self.gap().filter(|it| it.is_tolerated()) {
-            Some(gap) => format!("{}: {}", gap.name(), self.reason),
-            None => self.reason.clone(),
-        }
-    }
-
-    /// Returns the record of something that the search cannot pass without.
-    pub fn of_missing(sentence: &str) -> Self {
-        Self {
-            step: Role::Missing.into(),
-            doubts: vec![Doubt::Missing(sentence.into())],
-            ..Self::default()
+        match self.gap.filter(|gap| gap.is_tolerated()) {
+            Some(gap) => format!("{}: {}", gap.name(), self.reason()),
+            None => self.reason().into(),
         }
     }
 }
 
 impl From<Skipped> for Record {
     fn from(Skipped { label, step, reason }: Skipped) -> Self {
-        Self { label, step, doubts: vec![Doubt::Skipped(reason)], ..Self::default() }
-    }
-}
-
-impl Policy {
-    /// Returns a sentence if these findings have a bug that was declared fixed.
-    pub fn unfixed(&self, findings: &[Finding]) -> Option<String> {
-        let mut names = findings.iter().flat_map(|it| [&it.known, &it.cause]).flatten();
-        let bug = names.find(|it| self.fixed.contains(it))?;
-        Some(format!("{bug} was declared fixed, but appeared"))
-    }
-
-    fn outcome(&self, findings: &[Finding]) -> RunOutcome {
-        let is_excused = match self.tolerated {
-            Tolerated::Nothing => false,
-            Tolerated::KnownBugs => standing(findings) != Standing::Failed,
-        };
-        let has_failed = !is_excused && findings.iter().any(|it| it.severity.is_failure());
-        match standing(findings) {
-            _ if has_failed || self.unfixed(findings).is_some() => RunOutcome::Invalid,
-            Standing::Valid => RunOutcome::Valid,
-            Standing::Undecided => RunOutcome::Unknown,
-            _ => RunOutcome::Known,
-        }
-    }
-}
-
-impl Effort {
-    fn of(plan: &Plan, judged: &Verdict) -> Self {
-        let mut faults = BTreeMap::new();
-        for fault in judged.confirmed_faults() {
-            *faults.entry(fault.seen.name.clone()).or_default() += 1;
-        }
-        let worked_ms = judged.worked_ms(plan.config.time_ms);
-        let workload = plan.traits().own_workload.unwrap_or(plan.config.workload.name.name());
-        let is_decided = judged.result() != RunVerdict::Unknown;
-        let stores = judged.versions.iter().filter(|it| it.component == "tikv");
-        Self {
-            worked: Duration::from_millis(worked_ms),
-            workloads: is_decided.then_some(workload).into_iter().collect(),
-            faults,
-            activity: judged
-                .server_activity
-                .as_ref()
-                .map(|it| it.counts.clone())
-                .unwrap_or_default(),
-            versions: stores.map(ToString::to_string).collect(),
-        }
-    }
-
-    pub(super) fn add(&mut self, other: &Self) {
-        self.worked += other.worked;
-        self.workloads.extend(&other.workloads);
-        add_counts(&mut self.faults, &other.faults);
-        add_counts(&mut self.activity, &other.activity);
-        self.versions.extend(other.versions.iter().cloned());
-    }
-}
-
-impl RunOutcome {
-    pub const ALL: [Self; 5] =
-        [Self::Valid, Self::Known, Self::Unknown, Self::Invalid, Self::Crash];
-
-    /// Its name in every summary.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Valid => "valid",
-            Self::Known => "known",
-            Self::Unknown => "unknown",
-            Self::Invalid => "failed",
-            Self::Crash => "error",
-        }
-    }
-
-    /// Returns true if the run says whether the system under test is correct.
-    pub fn is_verdict(self) -> bool {
-        !matches!(self, Self::Unknown | Self::Crash)
-    }
-}
-
-impl fmt::Display for RunOutcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.word())
+        Self { runs: 0, skip: Some(reason), ..Self::new(label, step) }
     }
 }

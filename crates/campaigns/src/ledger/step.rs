@@ -1,6 +1,7 @@
 //! [`Step`]: what a run is to its search. Labels only name runs; all decisions read this.
 
 use serde::{Deserialize, Serialize};
+use std::fmt;
 
 /// The purpose of a run, and its target.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,5 +83,87 @@ impl Step {
 impl From<Role> for Step {
     fn from(role: Role) -> Self {
         Self { role, target: String::new() }
+    }
+}
+
+/// The group of a step's [`Role`], which also names its JUnit suite.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum StepReason {
+    /// The self-test, which shows that the tester catches its defects tonight.
+    SelfTest,
+    /// The plan of a bug that was declared fixed.
+    DeclaredFix,
+    /// A plan that failed in an earlier night.
+    EarlierFailure,
+    /// A plan that shows a known issue.
+    KnownIssue,
+    /// A cell of the matrix.
+    #[default]
+    Matrix,
+    /// None of its own: a shard of the night is missing, or did not end.
+    Shard,
+    /// None of its own: no run reached a situation that the night must reach.
+    Situation,
+    /// None of its own: something that the user asked for was not tested.
+    NotTested,
+}
+
+impl StepReason {
+    /// All kinds, in the order of a night.
+    pub const ALL: [Self; 8] = [
+        Self::SelfTest,
+        Self::DeclaredFix,
+        Self::EarlierFailure,
+        Self::KnownIssue,
+        Self::Matrix,
+        Self::Shard,
+        Self::Situation,
+        Self::NotTested,
+    ];
+
+    pub(super) fn of(role: &Role) -> Self {
+        match role {
+            Role::SelfTest => Self::SelfTest,
+            Role::Fix { .. } => Self::DeclaredFix,
+            Role::EarlierFailure { .. } | Role::Triage { .. } => Self::EarlierFailure,
+            Role::KnownIssue { .. } => Self::KnownIssue,
+            Role::Missing => Self::NotTested,
+            Role::StandardTest
+            | Role::Probe { .. }
+            | Role::Cell { .. }
+            | Role::Round { .. }
+            | Role::Random => Self::Matrix,
+        }
+    }
+
+    /// Returns true if such a row is a run on the system under test, and so is in the ledger.
+    pub fn is_run(self) -> bool {
+        matches!(self, Self::DeclaredFix | Self::EarlierFailure | Self::KnownIssue | Self::Matrix)
+    }
+
+    /// Its name for people. `Display` gives that of its JUnit suite.
+    pub fn word(self) -> String {
+        if self == Self::Matrix { "new plan".into() } else { self.to_string() }
+    }
+
+    /// Returns true if such a step looks for something that is not known yet.
+    pub fn is_new_test(self) -> bool {
+        matches!(self, Self::Matrix | Self::DeclaredFix)
+    }
+}
+
+impl fmt::Display for StepReason {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(match self {
+            Self::SelfTest => "self-test",
+            Self::EarlierFailure => "earlier failure",
+            Self::KnownIssue => "known issue",
+            Self::Matrix => "matrix",
+            Self::Shard => "shard",
+            Self::Situation => "situation",
+            Self::DeclaredFix => "declared fix",
+            Self::NotTested => "not tested",
+        })
     }
 }

@@ -65,7 +65,7 @@ impl Tally {
         Self {
             verdict,
             outcomes: counts(records, |it| Some(it.outcome)),
-            gaps: counts(records, |it| it.gap().filter(|_| it.outcome == RunOutcome::Unknown)),
+            gaps: counts(records, |it| it.gap.filter(|_| it.outcome == RunOutcome::Unknown)),
             bugs: bugs(records),
             not_tested,
             objections,
@@ -101,8 +101,8 @@ fn counts<K: Ord>(records: &[Record], key: impl Fn(&Record) -> Option<K>) -> BTr
 fn bugs(records: &[Record]) -> Vec<Bug> {
     let mut all = BTreeMap::new();
     for record in records {
-        for found in &record.bugs {
-            let after = record.ended_after.saturating_sub(found.before_end);
+        for found in &record.findings {
+            let after = record.ended_after().saturating_sub(found.before_end);
             let first = || Bug { found: found.clone(), runs: Vec::new(), after };
             let bug = all.entry((&found.identity, found.known)).or_insert_with(first);
             bug.after = bug.after.min(after);

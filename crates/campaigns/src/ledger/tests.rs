@@ -33,7 +33,8 @@ fn tally(runs: &[&[Kind]]) -> Tally {
 
 #[test]
 fn the_worst_failure_decides_and_nothing_passes_without_evidence() {
-    use {Kind::*, RunVerdict::*};
+    use Kind::*;
+    use RunVerdict::*;
     for (runs, verdict) in [
         (&[][..], Unknown),
         (&[&[][..]], Valid),
@@ -58,13 +59,20 @@ fn the_anomalies_of_one_history_are_one_bug_and_a_crash_is_another() {
 }
 
 #[test]
+fn diverged_replicas_stand_for_the_wrong_reads_of_their_run() {
+    let bugs = tally(&[&[Kind::OldValue, Kind::Isolation, Kind::ReplicaDivergence]]).bugs;
+    let identities: Vec<_> = bugs.iter().map(|bug| &*bug.found.identity).collect();
+    assert_eq!(identities, ["replica-divergence"]);
+}
+
+#[test]
 fn the_policy_decides_whether_a_known_bug_fails_its_run() {
     let mut known = Finding::new(Kind::OldValue, "", "");
     known.known = Some("bug".into());
     let (strict, tolerant) =
         (record_under(vec![known.clone()], &Policy::default()), record(vec![known]));
     assert_eq!((strict.outcome, tolerant.outcome), (RunOutcome::Invalid, RunOutcome::Known));
-    assert_eq!(strict.bugs, tolerant.bugs);
+    assert_eq!(strict.findings, tolerant.findings);
 }
 
 #[test]

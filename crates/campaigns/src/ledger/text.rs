@@ -87,8 +87,8 @@ impl Tally {
             text::prepared(&line);
         }
         for it in ledger.records().iter().filter(|it| it.may_hide_failure()).take(LISTED_MAX) {
-            let run = run_directory::shown_path(&it.run);
-            text::result(format_args!("    {run}: {}", it.reason));
+            let run = run_directory::shown_path(it.directory());
+            text::result(format_args!("    {run}: {}", it.reason()));
         }
     }
 
@@ -137,7 +137,6 @@ mod tests {
     use super::*;
     use crate::ledger::{Record, Scope, tests::record};
     use findings::{Finding, Kind, Subject, known, known_names};
-    use std::time::Duration;
 
     fn episode(bug: &known::KnownBug<'_>, number: u32) -> Finding {
         let mut finding =
@@ -148,7 +147,7 @@ mod tests {
 
     fn lines(runs: Vec<Vec<Finding>>) -> Vec<String> {
         let ended =
-            |(seconds, it)| Record { ended_after: Duration::from_secs(seconds), ..record(it) };
+            |(seconds, it)| Record { ended_after_s: Some(f64::from(seconds)), ..record(it) };
         let ledger: Ledger = (1..).zip(runs).map(ended).collect();
         ledger.tally(&Scope::default()).bug_lines(Form { width: 100, colour: false })
     }

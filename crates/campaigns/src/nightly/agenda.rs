@@ -2,13 +2,12 @@
 //! issues, and the matrix with its rounds.
 
 use super::{
-    bugs,
+    bugs::{Bug, Bugs},
     earlier::{Earlier, PastNight},
     failing_plans::{FailingPlan, FailingPlans},
     journal::NightHeader,
+    known_bugs,
     matrix::{self, Matrix, ReadPlan},
-    open_bugs,
-    outcome::NightRow,
     swept,
     targets::{Origin, Targets},
 };
@@ -16,7 +15,7 @@ use crate::{
     CampaignError,
     agenda::{Agenda, Cut, Limit, Test, Tests},
     attempts::on_build,
-    ledger::{Role, Skip, Skipped, Step},
+    ledger::{Record, Role, Skip, Skipped, Step},
 };
 use plan::{Plan, config::TargetConfig};
 
@@ -28,10 +27,11 @@ pub struct Sources<'a> {
     /// Its settings have the user's whole commands.
     pub header: &'a NightHeader,
     /// The rows before an interruption.
-    pub rows: &'a [NightRow],
+    pub rows: &'a [Record],
     pub matrix: &'a Matrix,
     pub targets: &'a Targets,
     pub past: &'a [PastNight],
+    pub bugs: &'a Bugs,
     pub failing: &'a FailingPlans,
     pub read: ReadPlan<'a>,
 }
@@ -48,23 +48,24 @@ impl Sources<'_> {
         };
         let (mut all, mut skipped) =
             (swept::fixes(settings, &header.fixed, header.seed, read)?, Vec::new());
-        let (mut saved, bugs) = (self.failing.all(), bugs::of(self.past));
+        let mut saved = self.failing.all();
         saved.sort_by_cached_key(|it| earlier.last_pass(&it.label()));
         for plan in saved.iter().filter(|it| self.is_due(it)) {
-            if open_bugs::is_fixed(plan, self.past, &bugs) {
-                all.push(self.retry(plan, true));
-                continue;
+            let label = plan.label();
+            let is_fixed = self.bugs.are_fixed(&plan.name);
+            if !is_fixed && self.bugs.0.get(&plan.name).is_some_and(Bug::is_open) {
+                tests.reproducers.push(label);
+            } else if !is_fixed && earlier.last_pass(&label).is_none() {
+                tests.unresolved.push(label);
             }
-            tests
-                .unresolved
-                .extend(earlier.last_pass(&plan.label()).is_none().then(|| plan.label()));
-            all.push(self.retry(plan, false));
+            all.push(self.retry(plan, is_fixed));
         }
         let mut known = matrix::known_tests(settings, header.seed, read)?;
         let is_declared = |step: &Step| {
             settings.known_issues.iter().any(|it| Some(&*it.name) == step.reproduces())
         };
         known.retain(|it| is_declared(&it.step) || settings.budget.ms >= REGISTRY_FROM_MS);
+        known.extend(known_bugs::tests(self.bugs, header, self.targets, read));
         known.sort_by_key(|it| earlier.last_run(&it.cell.label));
         for it in all {
             match it {
@@ -74,7 +75,7 @@ impl Sources<'_> {
         }
         tests.listed.extend(known.into_iter().chain(matrix.tests()));
         let limit = Limit { ms: settings.budget.ms, shard: header.shard, cut: Cut::None };
-        Ok((Agenda::new(limit, tests, rows.iter().map(NightRow::ended).collect()), skipped))
+        Ok((Agenda::new(limit, tests, rows.iter().map(Record::ended).collect()), skipped))
     }
 
     fn is_due(&self, saved: &FailingPlan) -> bool {
@@ -84,21 +85,38 @@ impl Sources<'_> {
             return false;
         }
         // A plan that failed first in this very night is not an earlier failure.
-        !self.rows.iter().any(|row| row.plan_name() == saved.first_run() || row.label == label)
+        !self.rows.iter().any(|row| {
+            row.saved.as_ref() == Some(&saved.name)
+                || row.plan_name() == saved.first_run()
+                || row.label == label
+        })
+    }
+
+    /// Returns the target that showed a saved plan's failure, and the known issue that it was to show.
+    fn origin_of(&self, saved: &FailingPlan) -> (Option<Origin>, Option<String>) {
+        if let Some(bug) = self.bugs.of_plan(&saved.name).min_by_key(|bug| bug.key != saved.name) {
+            let is_gone = |origin| self.targets.successor(origin).is_none();
+            let target =
+                bug.targets.iter().min_by_key(|it| (it.fixed.is_some(), is_gone(&it.origin)));
+            return (target.map(|it| it.origin.clone()), bug.issue.clone());
+        }
+        // The plan of an error has no record.
+        let is_own =
+            |row: &&Record| row.plan_name() == saved.first_run() || row.label == saved.label();
+        let last = self.past.iter().rev().find_map(|night| {
+            let step = &night.rows.iter().find(is_own)?.step;
+            let origin =
+                (!step.target.is_empty()).then(|| Origin::named(&night.settings, &step.target));
+            Some((origin, step.reproduces().map(Into::into)))
+        });
+        last.unwrap_or_default()
     }
 
     /// Returns the replay of a saved plan on the target that showed its failure. That of a fixed bug
     /// takes its turn among the probes.
     fn retry(&self, saved: &FailingPlan, is_fixed: bool) -> Result<Test, Skipped> {
-        let first = self.past.iter().find_map(|night| {
-            Some((night, night.rows.iter().find(|row| row.plan_name() == saved.first_run())?))
-        });
-        let origin = first.and_then(|(PastNight { settings, .. }, row)| {
-            let number = (0..settings.targets.len())
-                .find(|it| settings.target_name(*it) == row.step.target)?;
-            Some(Origin { targets: &settings.targets, number })
-        });
-        let issue = first.and_then(|(_, row)| row.step.reproduces()).map(Into::into);
+        let (origin, issue) = self.origin_of(saved);
+        let origin = origin.as_ref();
         let step = Step::from(Role::EarlierFailure { issue });
         let unusable = |why| {
             let skipped =
@@ -108,8 +126,11 @@ impl Sources<'_> {
         };
         let mut plan = Plan::read(&saved.path).map_err(|it| unusable(it.to_string()))?;
         let retry = self.targets.retry(&plan.config, origin).map_err(unusable)?;
-        let target = retry.target.map_or("", |it| &it.name);
-        let defects = origin.and_then(|it| self.targets.defects_after(it));
+        let successor = origin.and_then(|it| self.targets.successor(it));
+        let name =
+            successor.map(|it| self.header.settings.target_name(it.number)).unwrap_or_default();
+        let target = retry.target.map_or(&name, |it| &it.name);
+        let defects = origin.and_then(|it| self.targets.defects_after(it, &plan.config));
         if is_fixed || defects.is_some() {
             let build = self.targets.build_for(&plan.config, origin).map_err(unusable)?;
             let mut plan = on_build(&plan, &build).map_err(unusable)?;

@@ -3,13 +3,14 @@
 use super::{
     NightSettings, Span,
     agenda::Sources,
+    bugs::BugStore,
     dry_run::Forecast,
     earlier::{Earlier, PastNight},
     failing_plans::FailingPlans,
     journal::NightHeader,
     junit, markdown,
     matrix::{Matrix, ReadPlan},
-    outcome::{NightRow, RunOutcome, StepReason, clock_ms},
+    rows::clock_ms,
     summary::tests::{HOSTILE, assert_shows_everything, row, summary},
     swept, table,
     targets::Targets,
@@ -17,7 +18,7 @@ use super::{
 use crate::{
     agenda::{Agenda, ROUND_MS_MIN, Share},
     fuzz::fixtures,
-    ledger::{Gap, Role, Skip, Warning},
+    ledger::{Gap, Record, Role, RunOutcome, Skip, StepReason, Warning},
 };
 use plan::{
     Plan,
@@ -33,32 +34,36 @@ fn read(_: &[String]) -> Result<Plan, String> {
     .map_err(|it| it.to_string())
 }
 
-pub fn past(nights: &[Vec<NightRow>]) -> Vec<PastNight> {
+pub fn past(nights: &[Vec<Record>]) -> Vec<PastNight> {
     nights.iter().map(|rows| PastNight { rows: rows.clone(), ..PastNight::default() }).collect()
 }
 
 pub fn agenda(
-    (header, rows): (&NightHeader, &[NightRow]),
+    (header, rows): (&NightHeader, &[Record]),
     matrix: &Matrix,
     (past, out): (&[PastNight], &Path),
     read: ReadPlan<'_>,
 ) -> Agenda {
     let (targets, failing) = (&Targets::of(&header.settings, read), &FailingPlans::of(out));
-    Sources { header, rows, matrix, targets, past, failing, read }.agenda().expect("an agenda").0
+    let bugs = &BugStore::read(out, &[]).expect("readable").bugs;
+    Sources { header, rows, matrix, targets, past, bugs, failing, read }
+        .agenda()
+        .expect("an agenda")
+        .0
 }
 
-fn of_share(rows: &[NightRow], share: Share) -> impl Iterator<Item = &NightRow> {
+fn of_share(rows: &[Record], share: Share) -> impl Iterator<Item = &Record> {
     rows.iter().filter(move |row| Share::of(&row.step) == share)
 }
 
-fn sum_ms<'a>(rows: impl Iterator<Item = &'a NightRow>) -> u64 {
+fn sum_ms<'a>(rows: impl Iterator<Item = &'a Record>) -> u64 {
     rows.map(|it| it.ended().took_ms).sum()
 }
 
 struct Nightly {
     header: NightHeader,
     matrix: Matrix,
-    before: Vec<Vec<NightRow>>,
+    before: Vec<Vec<Record>>,
 }
 
 impl Nightly {
@@ -70,7 +75,7 @@ impl Nightly {
         Self { header: NightHeader::now(1, settings), matrix, before: Vec::new() }
     }
 
-    fn run(&mut self, jobs: usize, rows: &[NightRow]) -> Forecast {
+    fn run(&mut self, jobs: usize, rows: &[Record]) -> Forecast {
         let past = past(&self.before);
         let earlier = Earlier::of(&past);
         self.matrix.longest_waiting_first(|label| earlier.last_run(label));
@@ -86,7 +91,7 @@ impl Nightly {
         self.matrix.rounds[0].plan_more(histories::Shard::default()).expect("planned");
     }
 
-    fn assert_fills_the_limit(&self, rows: &[NightRow]) {
+    fn assert_fills_the_limit(&self, rows: &[Record]) {
         let unused_ms = self.header.settings.budget.ms.checked_sub(clock_ms(rows));
         assert!(
             unused_ms.is_some_and(|it| it < ROUND_MS_MIN + Share::Rounds.assumed_overhead_ms()),
@@ -95,11 +100,11 @@ impl Nightly {
     }
 }
 
-fn labels<'a>(rows: impl IntoIterator<Item = &'a NightRow>) -> BTreeSet<String> {
+fn labels<'a>(rows: impl IntoIterator<Item = &'a Record>) -> BTreeSet<String> {
     rows.into_iter().map(|row| row.label.clone()).collect()
 }
 
-fn share_of_rounds(rows: &[NightRow]) -> f64 {
+fn share_of_rounds(rows: &[Record]) -> f64 {
     let [probes, rounds] = [Share::Probes, Share::Rounds].map(|it| sum_ms(of_share(rows, it)));
     rounds as f64 / (probes + rounds) as f64
 }
@@ -169,7 +174,7 @@ fn ten_errors_in_a_row_end_the_runs_of_their_target_only() {
 #[test]
 fn a_standard_test_that_was_only_unlucky_gets_one_more_try() {
     let mut nightly = Nightly::new(15, 1);
-    let unknown = |label, gap| NightRow {
+    let unknown = |label, gap| Record {
         gap: Some(gap),
         ..row(label, StepReason::Matrix, RunOutcome::Unknown, Some(2))
     };
@@ -191,11 +196,11 @@ fn a_standard_test_that_was_only_unlucky_gets_one_more_try() {
 #[test]
 fn unlucky_rounds_are_made_up_for_after_the_limit_but_only_twice() {
     let mut nightly = Nightly::new(2, 1);
-    let standard = NightRow {
+    let standard = Record {
         seconds: 120.0,
         ..row("standard-test.binaries", StepReason::Matrix, RunOutcome::Valid, Some(0))
     };
-    let short = |number| NightRow {
+    let short = |number| Record {
         gap: Some(Gap::TooShort),
         ..row(&format!("round-{number}.binaries"), StepReason::Matrix, RunOutcome::Unknown, Some(2))
     };
@@ -291,7 +296,7 @@ fn an_attached_cluster_has_one_job() {
 fn summaries_count_rounds_apart_and_show_warnings() {
     let valid = |label| row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));
     let warnings = vec![Warning { name: "stray replica".into(), sentence: HOSTILE.into() }];
-    let warned = NightRow { warnings, archive: Some("a.zip".into()), ..valid("round-2.binaries") };
+    let warned = Record { warnings, archive: Some("a.zip".into()), ..valid("round-2.binaries") };
     let night = summary(vec![valid("gc.binaries"), valid("round-1.binaries"), warned]);
     assert_eq!(night.exit_code, 0);
     assert_eq!(night.answer(), "no new bug, 1 warning");

@@ -4,11 +4,8 @@
 //! In: a [`Summary`]. Out: lines `::error title=…::…`. GitHub shows ten of each kind for a step, so
 //! the worst come first.
 
-use super::{
-    bugs::Card,
-    outcome::{NightRow, RunOutcome, StepReason},
-    summary::Summary,
-};
+use super::{bugs::Card, summary::Summary};
+use crate::ledger::{Record, RunOutcome, StepReason};
 use std::path::Path;
 use text::escaped;
 
@@ -17,22 +14,25 @@ pub fn lines(summary: &Summary) -> Vec<String> {
     let mut rows: Vec<_> = summary.undecided().collect();
     rows.sort_by_key(|row| std::cmp::Reverse(row.outcome));
     let counts = line("notice", &summary.answer(), &summary.counts());
-    let bugs = summary.cards(Path::new("")).map(|it| of_bug(&it));
+    let bugs = summary
+        .cards(Path::new(""))
+        .filter(|it| it.bug.is_news_of(&summary.name))
+        .map(|it| of_bug(&it));
     bugs.chain(rows.into_iter().map(of_row)).chain([counts]).collect()
 }
 
-fn of_bug(Card { life, lines, command, row, .. }: &Card<'_>) -> String {
+fn of_bug(Card { bug, lines, command, row, .. }: &Card<'_>) -> String {
     let level = match row {
         Some(_) => "error",
-        None if life.state.has_shown() => "warning",
+        None if bug.state.has_shown() => "warning",
         None => "notice",
     };
     let lines = lines.iter().map(|it| format!("{}: {}", it.label, it.text));
     let text: Vec<_> = lines.chain(command.clone()).collect();
-    line(level, &format!("{} ({})", life.found.title, life.state.word()), &text.join("\n"))
+    line(level, &format!("{} ({})", bug.found.title, bug.state.word()), &text.join("\n"))
 }
 
-fn of_row(row: &NightRow) -> String {
+fn of_row(row: &Record) -> String {
     let (level, title) = match (row.kind, row.outcome) {
         (StepReason::NotTested, _) => ("warning", "too little was tested".into()),
         (_, RunOutcome::Crash) => ("error", format!("{} ended with an error", row.label)),

@@ -3,10 +3,10 @@
 //! In: how a process ended, its output, and its verdict. Out: a [`RunOutcome`] with reasons;
 //! numbers. Starts nothing.
 
-use super::outcome::{Measurements, RunOutcome};
 use crate::{
     CommandEnd, ExitCodes,
     attempts::children::{ChildEnd, last_line},
+    ledger::{Measurements, RunOutcome},
     self_test::{TaskOutcome, TaskRow},
 };
 use judge::{RunVerdict, Verdict, measurements::traffic::OutcomeCounts};

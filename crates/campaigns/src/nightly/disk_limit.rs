@@ -1,60 +1,104 @@
 //! Keeps the folder of nights within the settings' `disk-limit`.
 //!
-//! Old nights lose their runs and archives, the oldest first. Their journals and summaries stay,
-//! because the lives of the bugs are made from them, and so does the evidence of each open bug.
+//! Old nights lose the files of their runs and their archives, the oldest first. Only what a night's
+//! journal names is touched. Its summaries stay, and so do the evidence of each open bug and the
+//! files that a user has added or edited.
 
-use super::{bugs::Life, folders, nights::all_in};
+use super::{
+    bugs::Bugs,
+    earlier::name_of,
+    folders,
+    journal::NightJournal,
+    nights::{JOURNAL, all_in},
+};
 use crate::attempts::held::trees::bytes;
+use run_directory::{file_name, latest};
 use std::{
     collections::BTreeSet,
     fs,
     path::{Path, PathBuf},
+    time::SystemTime,
 };
 
-/// Removes files of the nights before `tonight`. Returns a sentence if that is not enough.
-pub fn enforce(tonight: &Path, bugs: &[Life], bytes_max: u64) -> Option<String> {
-    let root = tonight.parent()?;
+/// Nobody edits these files of a run, or any log or archive. So they go even if a copy of the folder
+/// has given them a new time.
+const NEVER_EDITED: [&str; 2] = ["history.jsonl", "report.html"];
+
+/// Removes files of all nights but `tonight`. Returns a sentence if that is not enough.
+pub fn enforce(root: &Path, tonight: Option<&Path>, bugs: &Bugs, bytes_max: u64) -> Option<String> {
     let mut used = bytes(root);
     let kept = evidence(root, bugs);
-    for night in all_in(root).into_iter().filter(|it| it.file_name() < tonight.file_name()) {
+    for night in all_in(root).into_iter().filter(|night| Some(&**night) != tonight) {
         if used <= bytes_max {
-            break;
+            return None;
         }
-        let before = bytes(&night);
-        // A cluster's disks may still be mounted among the runs of a job that was killed.
-        let is_healed =
-            targets::undo::heal::left_in(&night).is_ok_and(|it| it.troubles().next().is_none());
-        if let Some(runs) = folders::inside(&night, "runs").filter(|_| is_healed) {
-            let _ = fs::remove_dir_all(runs);
-        }
-        let failing = folders::inside(&night, "failing").and_then(|it| fs::read_dir(it).ok());
-        for entry in failing.into_iter().flatten().flatten() {
-            let path = entry.path();
-            if !kept.contains(&path.with_extension("")) {
-                // `replay` and `check` unpack an archive next to itself.
-                let _ = fs::remove_file(&path).or_else(|_| fs::remove_dir_all(&path));
-            }
-        }
-        used = used.saturating_sub(before.saturating_sub(bytes(&night)));
+        used = used.saturating_sub(reduce(&night, &kept).unwrap_or_default());
     }
+    let entries = fs::read_dir(root).into_iter().flatten().flatten().map(|entry| entry.path());
+    let copies =
+        entries.filter(|path| latest::is_copy(path) && path.is_dir() && !path.is_symlink());
+    let copies: String =
+        copies.map(|copy| format!("; the copy {} is never reduced", name_of(&copy))).collect();
     (used > bytes_max).then(|| {
         format!(
-            "the nights take {} MiB, which is over disk-limit: only tonight's files, the summaries and the evidence of open bugs are left",
+            "the nights take {} MiB, which is over disk-limit: tonight's files, the summaries, the \
+             evidence of open bugs and your own files are left{copies}",
             used.div_ceil(1 << 20)
         )
     })
 }
 
-/// Returns the files of the open bugs, without their extensions.
-fn evidence(root: &Path, bugs: &[Life]) -> BTreeSet<PathBuf> {
+/// Removes the files of one night, and returns the bytes that this has freed.
+fn reduce(night: &Path, kept: &BTreeSet<PathBuf>) -> Option<u64> {
+    let before = bytes(&night.join("runs")) + bytes(&night.join("failing"));
+    let journal = (before > 0).then(|| NightJournal::open_quietly(&night.join(JOURNAL)))??;
+    let ended = fs::metadata(night.join(JOURNAL)).ok()?.modified().ok()?;
+    // A cluster's disks may still be mounted among the runs of a job that was killed.
+    if targets::undo::heal::left_in(night).is_ok_and(|left| left.troubles().next().is_none()) {
+        let triage = journal.triaged.iter().map(|result| &result.label);
+        for label in journal.rows.iter().map(|row| &row.label).chain(triage) {
+            let folder = folders::inside(night, format!("runs/{}", file_name::of(label)));
+            folder.inspect(|folder| remove_unchanged(folder, ended));
+        }
+    }
+    let reproducers =
+        journal.triaged.iter().filter_map(|it| Some(&it.reproducer.as_ref()?.archive));
+    let archives = journal.rows.iter().filter_map(|row| row.archive.as_ref()).chain(reproducers);
+    let is_ours = |archive: &PathBuf| archive.parent() == Some(&night.join("failing"));
+    for archive in archives.filter_map(|file| folders::inside(night, file)).filter(is_ours) {
+        if !kept.contains(&archive) {
+            let _ = fs::remove_file(archive.with_extension("html"));
+            let _ = fs::remove_file(archive.with_extension("zip"));
+            remove_unchanged(&archive.with_extension("md"), ended);
+        }
+    }
+    Some(before.saturating_sub(bytes(&night.join("runs")) + bytes(&night.join("failing"))))
+}
+
+/// Removes a file, or those of a folder, unless they have changed since the night ended.
+fn remove_unchanged(path: &Path, ended: SystemTime) {
+    let Ok(metadata) = path.symlink_metadata() else { return };
+    if metadata.is_dir() {
+        for entry in fs::read_dir(path).into_iter().flatten().flatten() {
+            remove_unchanged(&entry.path(), ended);
+        }
+        let _ = fs::remove_dir(path);
+    } else if metadata.modified().is_ok_and(|modified| modified <= ended)
+        || path.extension().is_some_and(|extension| extension == "log")
+        || NEVER_EDITED.iter().any(|name| path.ends_with(name))
+    {
+        let _ = fs::remove_file(path);
+    }
+}
+
+/// Returns the archives of the open bugs.
+fn evidence(root: &Path, bugs: &Bugs) -> BTreeSet<PathBuf> {
     let mut all = BTreeSet::new();
-    for life in bugs.iter().filter(|it| it.is_open()) {
-        let mut keep =
-            |night: &str, file: &str| all.insert(root.join(night).join(file).with_extension(""));
-        life.evidence.iter().for_each(|it| _ = keep(&it.night, &it.archive));
-        if let Some(it) = &life.triage {
-            let archive = it.result.reproducer.iter().map(|it| &it.archive);
-            archive.chain(&it.result.episode).for_each(|file| _ = keep(&it.night, file));
+    for bug in bugs.0.values().filter(|bug| bug.is_open()) {
+        all.extend(bug.shown.evidence.iter().map(|it| root.join(&it.night).join(&it.archive)));
+        for triage in bug.reproducer.iter().flat_map(|reproducer| &reproducer.triage) {
+            let archive = triage.result.reproducer.iter().map(|report| &report.archive);
+            all.extend(archive.map(|archive| root.join(&triage.night).join(archive)));
         }
     }
     all
@@ -63,33 +107,37 @@ fn evidence(root: &Path, bugs: &[Life]) -> BTreeSet<PathBuf> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::bugs::{self, State, tests::night};
+    use crate::nightly::bugs::tests::{Folder, failed};
+    use std::time::Duration;
 
     #[test]
-    fn the_oldest_files_go_first_and_an_open_bug_keeps_its_own() {
-        let root = tempfile::tempdir().expect("a directory");
-        let nights =
-            [night(1, &["open", "fixed"], vec![]), night(2, &[], vec![]), night(3, &[], vec![])];
-        let files = ["journal.jsonl", "runs/a/history", "failing/open.zip", "failing/fixed.zip"];
-        let path = |night: usize, file: &str| root.path().join(&nights[night].name).join(file);
-        for (night, file) in (0..3).flat_map(|night| files.map(|it| (night, it))) {
-            fs::create_dir_all(path(night, file).parent().expect("a folder")).expect("made");
-            fs::write(path(night, file), rand::random::<[u8; 32]>().repeat(2_000))
-                .expect("written");
+    fn the_oldest_files_go_first_and_an_open_bug_and_the_user_keep_theirs() {
+        let mut folder = Folder::new();
+        let runs =
+            [vec![failed("open"), failed("again")], vec![failed("again")], vec![failed("again")]];
+        let nights = runs.map(|rows| folder.night(rows).folder);
+        let ours = ["runs/again/1/plan.json", "failing/open.zip", "failing/again.zip"];
+        let theirs = ["runs/again/1/notes.md", "failing/again.md", "failing/again/plan.json"];
+        for (night, file) in nights
+            .iter()
+            .flat_map(|night| [ours, theirs].concat().into_iter().map(move |file| (night, file)))
+        {
+            let path = night.join(file);
+            fs::create_dir_all(path.parent().expect("a folder")).expect("made");
+            fs::write(&path, rand::random::<[u8; 32]>().repeat(2_000)).expect("written");
+            let later = SystemTime::now() + Duration::from_secs(5);
+            let time = if ours.contains(&file) { SystemTime::UNIX_EPOCH } else { later };
+            fs::File::open(path).and_then(|file| file.set_modified(time)).expect("dated");
         }
-        let mut bugs = bugs::of(&nights);
-        bugs.iter_mut()
-            .filter(|it| it.found.identity == "fixed")
-            .for_each(|it| it.state = State::Fixed);
-        let left = || [0, 1, 2].map(|night| files.map(|it| u8::from(path(night, it).exists())));
-        let enforced = |bytes_max| enforce(&root.path().join(&nights[2].name), &bugs, bytes_max);
+        let (root, bugs) = (folder.path(), folder.bugs());
+        let left = |files: [&str; 3]| {
+            nights.each_ref().map(|it| files.map(|file| u8::from(it.join(file).exists())))
+        };
+        let enforced = |bytes_max| enforce(root, Some(&nights[2]), &bugs, bytes_max);
 
-        assert_eq!((enforced(u64::MAX), left()), (None, [[1; 4]; 3]));
-        assert_eq!(
-            (enforced(bytes(root.path()) - 1), left()),
-            (None, [[1, 0, 1, 0], [1; 4], [1; 4]])
-        );
+        assert_eq!((enforced(u64::MAX), left(ours)), (None, [[1; 3]; 3]));
+        assert_eq!((enforced(bytes(root) - 1), left(ours)), (None, [[0, 1, 0], [1; 3], [1; 3]]));
         assert!(enforced(1).is_some());
-        assert_eq!(left(), [[1, 0, 1, 0], [1, 0, 0, 0], [1; 4]]);
+        assert_eq!((left(ours), left(theirs)), ([[0, 1, 0], [0, 1, 0], [1; 3]], [[1; 3]; 3]));
     }
 }

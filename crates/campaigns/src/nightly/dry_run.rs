@@ -1,18 +1,13 @@
 //! `nightly --dry-run`: the steps that a nightly run would take if all of them passed.
 
 use super::{
-    goals,
-    journal::NightHeader,
-    markdown,
-    matrix::Matrix,
-    outcome::{NightRow, RunOutcome, clock_ms},
-    self_tests::SelfTest,
+    goals, journal::NightHeader, markdown, matrix::Matrix, rows::clock_ms, self_tests::SelfTest,
     settings::NightSettings,
 };
 use crate::{
     CampaignError,
     agenda::{Agenda, Share, Test},
-    ledger::{Role, Skip, Skipped},
+    ledger::{Record, Role, RunOutcome, Skip, Skipped},
 };
 use plan::{Plan, config::value_name};
 use std::collections::BTreeMap;
@@ -23,7 +18,7 @@ const FAULTS_SHOWN: usize = 4;
 /// The expected course of a nightly run.
 pub struct Forecast {
     /// A row for each step, with its estimated time, in the order of their ends.
-    pub rows: Vec<NightRow>,
+    pub rows: Vec<Record>,
     /// The tests that were left, in the order of their starts.
     pub turns: Vec<Turn>,
     pub skipped: Vec<Skipped>,
@@ -41,7 +36,7 @@ impl Forecast {
     pub fn of(
         agenda: &mut Agenda,
         header: &NightHeader,
-        mut rows: Vec<NightRow>,
+        mut rows: Vec<Record>,
     ) -> Result<Self, CampaignError> {
         if let Some(it) = SelfTest::next(header, &rows) {
             let row = passed(it.row(), it.extent.usual_ms());
@@ -54,9 +49,9 @@ impl Forecast {
             (0..agenda.jobs()).map(|job| ((clock_ms(&rows), job), None)).collect();
         while let Some(((now_ms, job), last)) = jobs.pop_first() {
             if let Some(Turn { test, .. }) = last.map(|at| &turns[at]) {
-                let row = passed(NightRow::of_test(test), estimate_ms(test));
+                let row = passed(Record::of_test(test), estimate_ms(test));
                 agenda.learn(row.ended(), Some(&test.cell));
-                rows.push(NightRow { ended_after_s: Some(now_ms as f64 / 1e3), ..row });
+                rows.push(Record { ended_after_s: Some(now_ms as f64 / 1e3), ..row });
             }
             if let Some(test) = agenda.next(job, now_ms)? {
                 jobs.insert((now_ms + estimate_ms(&test), job), Some(turns.len()));
@@ -87,7 +82,7 @@ impl Forecast {
             print(
                 &time,
                 &(job + 1).to_string(),
-                &settings.short_label(&NightRow::of_test(test)),
+                &settings.short_label(&Record::of_test(test)),
                 &contents,
             );
         }
@@ -128,8 +123,8 @@ fn estimate_ms(test: &Test) -> u64 {
     test.cell.time_ms + Share::of(&test.step).assumed_overhead_ms()
 }
 
-fn passed(row: NightRow, took_ms: u64) -> NightRow {
-    NightRow { outcome: RunOutcome::Valid, seconds: took_ms as f64 / 1e3, ..row }
+fn passed(row: Record, took_ms: u64) -> Record {
+    Record { outcome: RunOutcome::Valid, seconds: took_ms as f64 / 1e3, ..row }
 }
 
 /// A probe's workload and faults.
@@ -151,15 +146,16 @@ fn contents(plan: &Plan) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::{
-        Span,
-        agenda_tests::{agenda, past},
-        earlier::Earlier,
-        failing_plans::FailingPlans,
-        known::KnownIssue,
-        matrix::combine,
-        outcome::StepReason,
-        settings::SelfTestExtent,
+    use crate::{
+        ledger::{SelfTestExtent, StepReason},
+        nightly::{
+            Span,
+            agenda_tests::{agenda, past},
+            earlier::Earlier,
+            failing_plans::FailingPlans,
+            known::KnownIssue,
+            matrix::combine,
+        },
     };
     use plan::config::Config;
     use std::{collections::BTreeSet, path::Path};
@@ -173,7 +169,7 @@ mod tests {
         NightSettings { budget, targets, sweep: Some(true), ..NightSettings::default() }
     }
 
-    fn night(settings: NightSettings, before: &[Vec<NightRow>], out: &Path) -> Vec<NightRow> {
+    fn night(settings: NightSettings, before: &[Vec<Record>], out: &Path) -> Vec<Record> {
         let (past, mut matrix) = (past(before), combine(&settings, 1, &read).expect("a sweep"));
         let (earlier, header) = (Earlier::of(&past), NightHeader::now(1, settings));
         matrix.longest_waiting_first(|label| earlier.last_run(label));

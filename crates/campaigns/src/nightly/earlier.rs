@@ -1,23 +1,27 @@
-//! What earlier nightly runs did, from their journals: their rows, when each step last ran, and
-//! whether this binary has passed its self-test.
+//! What earlier nightly runs did: the rows of the recent ones, when each step last ran, and whether
+//! this binary has passed its self-test.
+//!
+//! Each summary has the [`TestHistory`] of the nights before it, so a nightly run reads only the
+//! last few, however many there are.
 
 use super::{
-    journal::NightJournal,
+    bugs::{BugView, OnTarget},
+    journal::{NightHeader, NightJournal},
     matrix::Tried,
-    nights::JOURNAL,
-    outcome::{NightRow, RunOutcome, SelfTested, StepReason},
+    nights::{JOURNAL, newest_first},
     settings::NightSettings,
     summary::{self, Summary},
-    triage::Triaged,
+    targets::Origin,
 };
-use crate::ledger::Build;
-use std::{
-    collections::BTreeMap,
-    path::{Path, PathBuf},
-};
+use crate::ledger::{Build, Record, Role, RunOutcome, SelfTested, StepReason};
+use histories::Shard;
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, path::Path};
 
-/// The number of earlier nightly runs that are read.
-const NIGHTS_MAX: usize = 400;
+/// The number of earlier nightly runs that are read and shown.
+pub const RECENT_NIGHTS: usize = 30;
+/// A test is forgotten once so many nights have not run it.
+const REMEMBERED_NIGHTS: usize = 400;
 
 /// An earlier nightly run, whether or not it came to its end.
 #[derive(Debug, Clone, Default)]
@@ -25,60 +29,96 @@ pub struct PastNight {
     /// The name of its directory.
     pub name: String,
     pub began: String,
+    pub seed: u64,
+    pub shard: Shard,
+    pub is_over: bool,
     pub outcome: RunOutcome,
     pub settings: NightSettings,
-    pub rows: Vec<NightRow>,
-    pub triage: Vec<Triaged>,
+    pub rows: Vec<Record>,
+    pub bugs: Vec<BugView>,
+    /// That of the nights before it, if its summary has one.
+    pub history: Option<TestHistory>,
+}
+
+/// The tests of some nights, by label.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct TestHistory {
+    nights: usize,
+    tests: BTreeMap<String, TestRuns>,
+}
+
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+struct TestRuns {
+    /// The number of its runs as a new test.
+    runs: u64,
+    /// The number of the last night that ran it, and its outcome unless it is due again at once.
+    night: usize,
+    outcome: Option<RunOutcome>,
 }
 
 impl PastNight {
-    /// Reads the folders of nightly runs, which are sorted oldest first.
-    pub fn all(nights: &[PathBuf]) -> Vec<Self> {
-        Self::all_or_damaged(nights).0
-    }
-
-    /// The same, with a sentence about each that has a file which cannot be read.
-    pub fn all_or_damaged(nights: &[PathBuf]) -> (Vec<Self>, Vec<String>) {
-        let (mut all, mut damaged) = (Vec::new(), Vec::new());
-        for folder in &nights[nights.len().saturating_sub(NIGHTS_MAX)..] {
-            let (summary, name) = (Summary::read(folder), name_of(folder));
+    /// Reads the recent nights of a folder, oldest first, and names the files that it had to skip.
+    /// With `before`, the night of that name and later ones are left out.
+    pub fn recent(nights: &Path, before: Option<&str>) -> (Vec<Self>, Vec<String>) {
+        let (mut all, mut damaged) = (Vec::<Self>::new(), Vec::new());
+        let is_earlier = |night: &Path| before.is_none_or(|before| *name_of(night) < *before);
+        for folder in newest_first(nights).filter(|night| is_earlier(night)).take(REMEMBERED_NIGHTS)
+        {
+            if all.len() >= RECENT_NIGHTS && all.iter().any(|night| night.history.is_some()) {
+                break;
+            }
+            let (summary, name) = (Summary::read(&folder), name_of(&folder));
             let is_damaged =
                 summary.is_none() && folder.join(summary::FILE).symlink_metadata().is_ok();
-            let night = Self::of(folder, summary);
-            match &night {
-                None => damaged
-                    .push(format!("skipped the night {name}: its files are damaged or foreign")),
-                Some(_) if is_damaged => {
-                    damaged.push(format!(
-                        "skipped {name}/{}, which is damaged or foreign",
-                        summary::FILE
-                    ));
-                }
-                Some(_) => {}
+            let night = Self::of(&folder, summary);
+            if night.is_none() {
+                damaged.push(format!("skipped the night {name}: its files are damaged or foreign"));
+            } else if is_damaged {
+                damaged
+                    .push(format!("skipped {name}/{}, which is damaged or foreign", summary::FILE));
             }
             all.extend(night);
         }
+        all.reverse();
+        damaged.reverse();
         (all, damaged)
     }
 
     /// A killed job's summary can be behind its journal, and earlier releases then wrote none.
-    fn of(night: &Path, summary: Option<Summary>) -> Option<Self> {
-        let name = name_of(night);
-        let journal = || NightJournal::open_quietly(&night.join(JOURNAL));
-        let Some(journal) =
-            summary.as_ref().is_none_or(|it| it.over.is_none()).then(journal).flatten()
-        else {
-            let Summary { began, outcome, settings, mut rows, triage, .. } = summary?;
-            // They are most of a row's memory, and only their own night reports them.
-            for row in &mut rows {
-                row.requests = Vec::new();
-            }
-            return Some(Self { name, began, outcome, settings, rows, triage });
+    fn of(folder: &Path, summary: Option<Summary>) -> Option<Self> {
+        let stored = summary.map(|summary| summary.into_past(folder));
+        if stored.as_ref().is_some_and(|night| night.is_over) {
+            return stored;
+        }
+        let Some(journal) = NightJournal::open_quietly(&folder.join(JOURNAL)) else {
+            return stored;
         };
         let rows = journal.rows_so_far();
         let outcome = rows.iter().map(|it| it.outcome).fold(RunOutcome::Unknown, Ord::max);
-        let NightJournal { header, triaged: triage, .. } = journal;
-        Some(Self { name, began: header.began, outcome, settings: header.settings, rows, triage })
+        let NightHeader { began, seed, shard, settings, .. } = journal.header;
+        let name = name_of(folder);
+        Some(Self {
+            name,
+            began,
+            seed,
+            shard,
+            outcome,
+            settings,
+            rows,
+            ..stored.unwrap_or_default()
+        })
+    }
+
+    /// Returns its header, as far as its summary has it.
+    pub fn header(&self) -> NightHeader {
+        let mut header = NightHeader::now(self.seed, self.settings.clone());
+        header.began.clone_from(&self.began);
+        header.shard = self.shard;
+        header
+    }
+
+    pub fn first_target(&self) -> OnTarget {
+        OnTarget { origin: Origin::named(&self.settings, ""), ..OnTarget::default() }
     }
 }
 
@@ -92,47 +132,57 @@ pub fn name_of(night: &Path) -> String {
 pub struct Earlier {
     /// The number of runs of each cell.
     pub tried: Tried,
-    /// By label: the number of the last nightly run with that step, and its outcome there.
-    last: BTreeMap<String, (usize, RunOutcome)>,
-    self_tests: Vec<NightRow>,
+    pub history: TestHistory,
+    self_tests: Vec<Record>,
+}
+
+impl TestHistory {
+    fn add(&mut self, night: &PastNight) {
+        self.nights = self.nights.saturating_add(1);
+        let is_test =
+            |row: &&Record| row.kind.is_run() && !matches!(row.step.role, Role::Triage { .. });
+        for row in night.rows.iter().filter(is_test) {
+            let test = self.tests.entry(row.label.clone()).or_default();
+            test.runs = test.runs.saturating_add((row.kind == StepReason::Matrix).into());
+            // A run that never started says nothing about its plan.
+            if !row.never_started {
+                let may_hide_failure = row.outcome == RunOutcome::Unknown && !row.is_tolerated();
+                test.night = self.nights;
+                test.outcome = (!may_hide_failure).then_some(row.outcome);
+            }
+        }
+        self.tests.retain(|_, test| self.nights.saturating_sub(test.night) < REMEMBERED_NIGHTS);
+    }
 }
 
 impl Earlier {
     pub fn of(nights: &[PastNight]) -> Self {
-        let mut earlier = Self::default();
-        for (number, night) in nights.iter().enumerate() {
-            for row in night.rows.iter().cloned() {
-                if row.never_started {
-                    // It says nothing about its plan.
-                } else if row.outcome == RunOutcome::Unknown && !row.is_tolerated() {
-                    // A step that may hide a failure is due again at once.
-                    earlier.last.remove(&row.label);
-                } else {
-                    earlier.last.insert(row.label.clone(), (number, row.outcome));
-                }
-                match row.kind {
-                    StepReason::Matrix => *earlier.tried.entry(row.label).or_default() += 1,
-                    StepReason::SelfTest => earlier.self_tests.push(row),
-                    _ => {}
-                }
-            }
+        let last = nights.iter().rposition(|night| night.history.is_some());
+        let mut history = last.and_then(|place| nights[place].history.clone()).unwrap_or_default();
+        for night in &nights[last.unwrap_or_default()..] {
+            history.add(night);
         }
-        earlier
+        let tried = history.tests.iter().filter(|(_, test)| test.runs > 0);
+        let tried = tried.map(|(label, test)| (label.clone(), test.runs)).collect();
+        let rows = nights.iter().flat_map(|night| &night.rows);
+        let self_tests = rows.filter(|row| row.kind == StepReason::SelfTest).cloned().collect();
+        Self { tried, history, self_tests }
     }
 
     /// Returns the number of the last nightly run that had this step.
     pub fn last_run(&self, label: &str) -> Option<usize> {
-        self.last.get(label).map(|it| it.0)
+        self.history.tests.get(label).filter(|test| test.outcome.is_some()).map(|test| test.night)
     }
 
     /// Returns the same, if the step passed there.
     pub fn last_pass(&self, label: &str) -> Option<usize> {
-        self.last.get(label).filter(|it| it.1 <= RunOutcome::Known).map(|it| it.0)
+        let test = self.history.tests.get(label)?;
+        (test.outcome? <= RunOutcome::Known).then_some(test.night)
     }
 
     /// Returns a row that stands for the wanted self-test, if the same binary has passed one that is
     /// at least as thorough, and none has failed since.
-    pub fn reusable(&self, wanted: &SelfTested) -> Option<NightRow> {
+    pub fn reusable(&self, wanted: &SelfTested) -> Option<Record> {
         let all = self.self_tests.iter().rev();
         let (row, _) = all
             .filter_map(|row| Some((row, row.self_tested.as_ref()?)))
@@ -140,7 +190,7 @@ impl Earlier {
             .take_while(|(row, _)| row.outcome == RunOutcome::Valid)
             .find(|(_, tested)| tested.extent >= wanted.extent)?;
         let reasons = vec!["this binary passed it in an earlier nightly run".into()];
-        Some(NightRow {
+        Some(Record {
             label: "self-test-1".into(),
             seconds: 0.0,
             ended_after_s: None,
@@ -154,9 +204,9 @@ impl Earlier {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::{
-        settings::SelfTestExtent::{Quick, Short, Whole},
-        summary::tests::row,
+    use crate::{
+        ledger::SelfTestExtent::{Quick, Short, Whole},
+        nightly::summary::tests::row,
     };
 
     #[test]
@@ -164,7 +214,7 @@ mod tests {
         let tested = |binary: &str, extent| SelfTested { binary: binary.into(), extent };
         let night = |outcome| {
             let row = row("self-test-1", StepReason::SelfTest, outcome, None);
-            let rows = vec![NightRow { self_tested: Some(tested("a", Quick)), ..row }];
+            let rows = vec![Record { self_tested: Some(tested("a", Quick)), ..row }];
             PastNight { rows, ..PastNight::default() }
         };
         let passed = Earlier::of(&[night(RunOutcome::Valid)]);

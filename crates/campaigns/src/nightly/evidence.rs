@@ -1,14 +1,13 @@
 //! Keeps what [`Retention`] allows of a run: its plan for the next nights, its files and their archive.
 
 use super::{
-    failing_plans::FailingPlans,
-    folders,
-    journal::NightJournal,
-    outcome::{NightRow, RunOutcome},
-    retention::Retention,
+    failing_plans::FailingPlans, folders, journal::NightJournal, retention::Retention,
     settings::Keep,
 };
-use crate::{CampaignError, bug_report};
+use crate::{
+    CampaignError, bug_report,
+    ledger::{Record, RunOutcome},
+};
 use parking_lot::Mutex;
 use run_directory::{RunDirectory, run_archive};
 use std::{
@@ -44,19 +43,17 @@ impl Evidence {
     pub fn keep(
         &self,
         run: &RunDirectory,
-        row: &mut NightRow,
-        record: impl Fn(&NightRow) -> Result<(), CampaignError>,
+        row: &mut Record,
+        record: impl Fn(&Record) -> Result<(), CampaignError>,
     ) -> Result<(), CampaignError> {
         let Ok(run) = std::fs::canonicalize(run.path()).map(RunDirectory::at) else {
             return record(row);
         };
-        row.run = Some(self.below(run.path()));
+        row.run = Some(self.below(run.path()).into());
         let mut retention = self.retention.lock();
         let kept = retention.add(row);
         // Under the lock, two jobs cannot keep plans that differ only in their seeds.
-        if kept.is_repeated && run.plan().is_file() && !self.failing.are_repeated_by(&row.label) {
-            self.failing.keep(&run.plan(), &row.plan_name(), row.outcome)?;
-        }
+        row.saved = self.failing.of_run(row, &run.plan(), kept)?;
         drop(retention);
         record(row)?;
         if !kept.files {
@@ -81,7 +78,7 @@ impl Evidence {
 
     /// Removes all but plan and verdict of a run without an archive. It can be repeated from its
     /// plan, and the rest would fill the disk.
-    pub fn prune(&self, run: &RunDirectory, row: &NightRow) {
+    pub fn prune(&self, run: &RunDirectory, row: &Record) {
         if self.keep_all || row.archive.is_some() || row.run.is_none() {
             return;
         }

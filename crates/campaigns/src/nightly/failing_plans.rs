@@ -1,13 +1,16 @@
 //! The plans that failed in some night, which the next nights try first.
 //!
 //! A folder with a plan.json for each failure, named after the run and its seed. A plan stays until
-//! its file is deleted by hand, because one success says little about a bug that needs luck. A
+//! its bug's reproducer replaces it, because one success says little about a bug that needs luck. A
 //! plan that differs from a kept one only in its seed, and in what is drawn from that, is not kept.
 //! Otherwise a failure of every night would fill the nights. Crashes have names of their own, so
 //! that a crash of the tester, or a full disk, is no reason to leave out a broken promise.
 
-use super::outcome::RunOutcome;
-use crate::CampaignError;
+use super::retention::Kept;
+use crate::{
+    CampaignError,
+    ledger::{Record, RunOutcome},
+};
 use run_directory::{
     file_name,
     plain_file::{self, PLAN_BYTES_MAX},
@@ -85,29 +88,64 @@ impl FailingPlans {
         plans.into_iter().map(|(_, plan)| plan).collect()
     }
 
-    /// Returns true if the step with this label repeats one of them, whose file stands for its run.
-    pub fn are_repeated_by(&self, label: &str) -> bool {
-        self.all().iter().any(|it| it.label() == label)
+    /// Returns the name of the saved plan that repeats a failed run, and saves its plan if it must.
+    pub fn of_run(
+        &self,
+        row: &Record,
+        plan: &Path,
+        kept: Kept,
+    ) -> Result<Option<String>, CampaignError> {
+        if row.outcome < RunOutcome::Invalid {
+            return Ok(None);
+        }
+        match self.all().into_iter().find(|saved| saved.label() == row.label) {
+            None if kept.is_repeated && plan.is_file() => {
+                self.keep(plan, &row.plan_name(), row.outcome).map(Some)
+            }
+            saved => Ok(saved.map(|saved| saved.name)),
+        }
     }
 
-    /// Keeps a plan under a name. An existing plan stays unchanged, and stands for others like it.
-    pub fn keep(&self, plan: &Path, name: &str, outcome: RunOutcome) -> Result<(), CampaignError> {
+    /// Keeps a plan under a name, and returns the name of the plan that stands for it. An existing
+    /// plan stays unchanged, and stands for others like it.
+    pub fn keep(
+        &self,
+        plan: &Path,
+        name: &str,
+        outcome: RunOutcome,
+    ) -> Result<String, CampaignError> {
         let name = file_name::of(name);
-        let is_there = |name: &str| self.path.join(format!("{name}.plan.json")).exists();
         let crashed = outcome == RunOutcome::Crash;
-        let same_kind = |kept: &FailingPlan| kept.is_of_error() == crashed;
         let apart = apart_from_its_seed(plan);
-        let like = |kept: &FailingPlan| apart.is_some() && apart_from_its_seed(&kept.path) == apart;
-        if is_there(&name) || self.all().iter().any(|kept| same_kind(kept) && like(kept)) {
-            return Ok(());
+        let is_like = |kept: &FailingPlan| {
+            kept.is_of_error() == crashed
+                && apart.is_some()
+                && apart_from_its_seed(&kept.path) == apart
+        };
+        if let Some(kept) = self.all().into_iter().find(|kept| kept.name == name || is_like(kept)) {
+            return Ok(kept.name);
         }
         let name = format!("{}{name}", if crashed { CRASH } else { "" });
-        let kept = self.path.join(format!("{name}.plan.json"));
-        let copy = || {
-            std::fs::create_dir_all(&self.path)?;
-            plain_file::write(&kept, &plain_file::read(plan, PLAN_BYTES_MAX)?)
-        };
-        copy().map_err(|error| CampaignError::File("save a plan as", kept.clone(), error))
+        let unreadable = |error| CampaignError::Unreadable(plan.into(), error);
+        self.write(&name, &plain_file::read(plan, PLAN_BYTES_MAX).map_err(unreadable)?)?;
+        Ok(name)
+    }
+
+    /// Saves a plan in place of any with this name.
+    pub fn write(&self, name: &str, plan: &[u8]) -> Result<(), CampaignError> {
+        let file = self.file(name);
+        let written =
+            std::fs::create_dir_all(&self.path).and_then(|()| plain_file::write(&file, plan));
+        written.map_err(|error| CampaignError::File("save a plan as", file, error))
+    }
+
+    /// A plan that cannot be removed only runs again.
+    pub fn remove(&self, name: &str) {
+        let _ = std::fs::remove_file(self.file(name));
+    }
+
+    pub fn file(&self, name: &str) -> PathBuf {
+        self.path.join(format!("{}.plan.json", name.replace('/', "-")))
     }
 }
 

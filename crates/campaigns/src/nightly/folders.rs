@@ -7,7 +7,8 @@
 use crate::CampaignError;
 use run_directory::{
     file_name,
-    plain_file::{self, Fresh},
+    plain_file::{self, Fresh, VERDICT_BYTES_MAX},
+    write_whole,
 };
 use std::{
     fs, io,
@@ -22,8 +23,10 @@ pub const PAGES: [(&str, &str); 2] = [("html", "report.html"), ("md", "bug-repor
 /// Puts those beside a run's archive, as far as the run has them.
 pub fn copy_pages(run: &Path, archive: &Path) {
     for (extension, name) in PAGES {
-        let _ = plain_file::open(&run.join(name))
-            .and_then(|it| copy(it, &archive.with_extension(extension)));
+        if let Ok(text) = plain_file::read_to_string(&run.join(name), VERDICT_BYTES_MAX) {
+            let text = report::html::without_links_to_files(&text);
+            let _ = write_whole(&archive.with_extension(extension), text.as_bytes());
+        }
     }
 }
 
@@ -32,6 +35,25 @@ pub fn copy(mut source: fs::File, to: &Path) -> io::Result<()> {
     let mut copied = Fresh::next_to(to)?;
     io::copy(&mut source, &mut copied)?;
     copied.keep(to)
+}
+
+/// Replaces a folder by a copy of another, without its links and its stores' data.
+pub fn copy_tree(from: &Path, to: &Path) -> Result<(), CampaignError> {
+    fn copy_below(from: &Path, to: &Path) -> io::Result<()> {
+        fs::create_dir(to)?;
+        for entry in fs::read_dir(from)? {
+            let entry = entry?;
+            let kind = entry.file_type()?;
+            if kind.is_file() {
+                fs::copy(entry.path(), to.join(entry.file_name()))?;
+            } else if kind.is_dir() && entry.file_name() != "data" {
+                copy_below(&entry.path(), &to.join(entry.file_name()))?;
+            }
+        }
+        Ok(())
+    }
+    let _ = fs::remove_dir_all(to);
+    copy_below(from, to).map_err(|error| CampaignError::File("create", to.into(), error))
 }
 
 /// Returns the folder for the run of a step, and creates its parent.
@@ -60,14 +82,15 @@ pub fn failing(night: &Path) -> Result<PathBuf, CampaignError> {
 }
 
 /// Resolves a relative path from a journal, unless it leaves the directory or passes a link.
-pub fn inside(night: &Path, path: &str) -> Option<PathBuf> {
-    Path::new(path).components().try_fold(night.to_owned(), |above, part| {
+pub fn inside(night: &Path, path: impl AsRef<Path>) -> Option<PathBuf> {
+    path.as_ref().components().try_fold(night.to_owned(), |above, part| {
         let Component::Normal(name) = part else { return None };
         Some(above.join(name)).filter(|path| !path.is_symlink())
     })
 }
 
-fn subfolder(night: &Path, name: &str) -> Result<PathBuf, CampaignError> {
+/// Returns a folder in another, and creates it.
+pub fn subfolder(night: &Path, name: &str) -> Result<PathBuf, CampaignError> {
     let folder = night.join(name);
     let created = if folder.is_symlink() {
         Err(io::Error::other("it is a link, which is not followed here"))

@@ -1,7 +1,8 @@
 //! What the fuzz target of journals does with one that `nightly` accepts.
 
 use super::{
-    annotations, journal::NightJournal, junit, markdown, results::Results, summary::Summary, table,
+    annotations, journal::NightJournal, junit, markdown, nights::Stored, results::Results,
+    summary::Summary, table,
 };
 use crate::ExitCodes;
 
@@ -10,7 +11,8 @@ pub fn summarize_and_resume(bytes: &[u8]) {
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(file.path(), bytes).expect("written");
     let open = || NightJournal::open(file.path()).expect("accepted").expect("begun");
-    let results = Results::new(file.path().into(), open(), ExitCodes(|_| 0));
+    let mut results = Results::new(file.path().into(), open(), Stored::default(), ExitCodes(|_| 0));
+    results.count_bugs().expect("nothing is saved");
     let (summary, mut journal) = (Summary::of(&results), results.journal);
     summary.to_json().expect("JSON");
     junit::xml(&summary).expect("XML");

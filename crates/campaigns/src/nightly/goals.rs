@@ -5,15 +5,16 @@
 use super::{
     journal::NightHeader,
     matrix::{flag_names, label},
-    outcome::{NightRow, RunOutcome, StepReason},
     self_tests,
     settings::NightSettings,
     swept,
 };
 use crate::{
-    ExitCodes,
     fuzz::{Fix, UPGRADE},
-    ledger::{Ledger, Objection, Record, Role, Skip, Skipped, Step, Tally, request_name},
+    ledger::{
+        Gap, Ledger, Objection, Record, Role, RunOutcome, Skip, Skipped, Step, StepReason, Tally,
+        request_name,
+    },
 };
 use findings::{Requested, Status, Topic};
 use std::collections::BTreeSet;
@@ -21,9 +22,8 @@ use std::collections::BTreeSet;
 /// Returns the ledger of a nightly run's steps, and the goals that its runs must test.
 pub fn ledger(
     header: &NightHeader,
-    all: &[NightRow],
+    all: &[Record],
     skipped: &[Skipped],
-    codes: ExitCodes,
 ) -> (Ledger, BTreeSet<String>) {
     let rows = all.iter().filter(|it| it.kind.is_run());
     let mut named = fixes(&header.fixed, &header.settings);
@@ -36,14 +36,17 @@ pub fn ledger(
         required.extend(unknown.flat_map(|row| of_cell(row, |_| true)));
     }
     required.extend(named.iter().map(|it| it.name.clone()));
-    let record = |row: &NightRow| {
+    let record = |row: &Record| {
         let named = named.iter().filter(|it| it.is_tested_by(row)).map(|it| it.name.clone());
         let tested = named.chain(of_cell(row, |it| it.result != Status::NotTested)).collect();
-        Record { tested, ..row.record(codes) }
+        let gap = row.gap.filter(|_| row.is_tolerated()).unwrap_or(Gap::Unexplained);
+        Record { tested, gap: (!row.outcome.is_verdict()).then_some(gap), ..row.clone() }
     };
-    let missing = all.iter().filter(|it| it.step.role == Role::Missing).map(NightRow::reason);
+    let missing = all.iter().filter(|it| it.step.role == Role::Missing).map(Record::reason);
     let missing = missing.chain(self_tests::last(all).and(self_tests::distrust(all)));
-    let others = missing.map(Record::of_missing).chain(skipped.iter().cloned().map(Record::from));
+    let others = missing
+        .map(|why| Record::missing(String::new(), StepReason::NotTested, why.into()))
+        .chain(skipped.iter().cloned().map(Record::from));
     (rows.map(record).chain(others).collect(), required)
 }
 
@@ -51,7 +54,7 @@ pub fn ledger(
 pub fn untested_rows<'a>(
     tally: &'a Tally,
     skipped: &[Skipped],
-) -> impl Iterator<Item = NightRow> + 'a {
+) -> impl Iterator<Item = Record> + 'a {
     // These have their own rows, which also explain a lack of verdicts.
     let has_row =
         |it: &Objection| matches!(it, Objection::MayHideFailure { .. } | Objection::Missing(_));
@@ -73,7 +76,7 @@ pub fn untested_rows<'a>(
             }
             Objection::TooFewVerdicts { .. } => ("too few verdicts".into(), objection.to_string()),
         };
-        Some(NightRow::missing(label, StepReason::NotTested, reason))
+        Some(Record::missing(label, StepReason::NotTested, reason))
     })
 }
 
@@ -98,7 +101,7 @@ enum TestedBy {
 }
 
 impl Named {
-    pub fn is_tested_by(&self, row: &NightRow) -> bool {
+    pub fn is_tested_by(&self, row: &Record) -> bool {
         let is_meant = match (&self.tested_by, &row.step.role) {
             (TestedBy::Step(step), _) => row.step == *step,
             (TestedBy::Target(name), _) => row.step.is_new_test() && row.step.target == *name,
@@ -162,7 +165,7 @@ pub fn values(settings: &NightSettings) -> Vec<Named> {
 }
 
 /// Returns some of a cell's own goals, each for its target and client.
-fn of_cell(row: &NightRow, is_meant: fn(&&Requested) -> bool) -> impl Iterator<Item = String> {
+fn of_cell(row: &Record, is_meant: fn(&&Requested) -> bool) -> impl Iterator<Item = String> {
     let values: &[String] = if let Role::Cell { values } = &row.step.role { values } else { &[] };
     let [target, client] = [2, 4].map(|axis| values.get(axis).map_or("", String::as_str));
     let all = row.requests.iter().filter(|it| !values.is_empty() && it.topic != Topic::Bound);
@@ -180,12 +183,12 @@ mod tests {
         nightly::summary::tests::{row, summary_of},
     };
 
-    fn cell(label: &str, gap: Option<Gap>) -> NightRow {
+    fn cell(label: &str, gap: Option<Gap>) -> Record {
         let outcome = gap.map_or(RunOutcome::Valid, |_| RunOutcome::Unknown);
-        NightRow { gap, ..row(label, StepReason::Matrix, outcome, None) }
+        Record { gap, ..row(label, StepReason::Matrix, outcome, None) }
     }
 
-    fn exit_code(settings: &str, fixed: &[&str], rows: &[&NightRow]) -> u8 {
+    fn exit_code(settings: &str, fixed: &[&str], rows: &[&Record]) -> u8 {
         let mut header = NightHeader::now(1, NightSettings::parse(settings).expect("settings"));
         header.fixed = fixed.iter().map(|it| (*it).to_owned()).collect();
         summary_of(header, rows.iter().copied().cloned().collect()).exit_code
@@ -206,7 +209,7 @@ mod tests {
     fn an_operation_must_work_with_each_client() {
         let with = |label, gap, result| {
             let requests = vec![Requested::new(Topic::Operation, "batch-put", result, "")];
-            NightRow { requests, ..cell(label, gap) }
+            Record { requests, ..cell(label, gap) }
         };
         let short = with("w.a.t.p.own", Some(Gap::TooShort), Status::NotTested);
         for (other, code) in [("w.b.t.p.own", 0), ("w.a.t.p.direct", 2)] {
@@ -221,7 +224,7 @@ mod tests {
         assert_eq!(exit_code(settings, &[], &[&valid]), 2);
         for (result, code) in [(Status::Passed, 0), (Status::NotTested, 2)] {
             let requests = vec![Requested::new(Topic::Fault, UPGRADE, result, "")];
-            assert_eq!(exit_code(settings, &[], &[&NightRow { requests, ..valid.clone() }]), code);
+            assert_eq!(exit_code(settings, &[], &[&Record { requests, ..valid.clone() }]), code);
         }
     }
 
@@ -231,7 +234,7 @@ mod tests {
         assert_eq!(exit_code(settings, &["x"], &[&valid]), 2);
         for (gap, code) in [(None, 0), (Some(Gap::TooShort), 2)] {
             let step = Step::new(Role::Fix { bug: "x".into() }, "binaries");
-            let own = NightRow { kind: StepReason::DeclaredFix, step, ..cell("fixed.x", gap) };
+            let own = Record { kind: StepReason::DeclaredFix, step, ..cell("fixed.x", gap) };
             assert_eq!(exit_code(settings, &["x"], &[&own, &valid]), code);
         }
     }

@@ -7,7 +7,7 @@
 use super::{failing_plans::FailingPlans, settings::NightSettings, summary};
 use crate::{CampaignError, old_secrets::OldSecrets};
 use plan::config::hidden_line;
-use run_directory::plain_file::{self, PLAN_BYTES_MAX, SMALL_BYTES_MAX};
+use run_directory::plain_file::{self, PLAN_BYTES_MAX, VERDICT_BYTES_MAX};
 use serde_json::{Value, json};
 use std::{fs, path::Path};
 
@@ -39,7 +39,7 @@ impl NightSettings {
 /// Returns true if the files of a stored nightly run have credentials or arguments of commands.
 pub fn has_old_secrets(night: &Path) -> bool {
     let summary: Value =
-        plain_file::json(&night.join(summary::FILE), SMALL_BYTES_MAX).unwrap_or_default();
+        plain_file::json(&night.join(summary::FILE), VERDICT_BYTES_MAX).unwrap_or_default();
     !OldSecrets::of_settings(&summary["settings"]).is_empty()
 }
 

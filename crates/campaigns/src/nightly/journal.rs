@@ -5,25 +5,22 @@
 //! `{"format":"jepsen-tikv night","version":1,"tool-version":…,"seed":…,"began":…,"settings":{…}}`
 //! (with `"shard":"I/N"` if it is one of several, and the checksums of named `"files"`), then
 //! a line for each step: `{"begun":LABEL}`,
-//! `{"ended":ROW}` ([`super::outcome::NightRow`]), at last `{"over":TIME}`. Until a run has ended,
+//! `{"ended":ROW}` ([`Record`]), at last `{"over":TIME}`. Until a run has ended,
 //! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. The triage
 //! of a bug ends with `{"triaged":RESULT}` ([`super::triage::Triaged`]). The header
 //! of a merge has `"merged":true`. [`crate::journal`] reads and writes the lines.
 
 use super::{
-    named_files::NamedFiles,
-    outcome::{NightRow, RunOutcome, clock_ms},
-    released,
-    settings::NightSettings,
+    bugs::Observation, migrate, named_files::NamedFiles, rows::clock_ms, settings::NightSettings,
     triage::Triaged,
 };
 use crate::{
     CampaignError,
     journal::{Contents, Format, Journal},
-    ledger::{Builds, Policy, Tolerated},
+    ledger::{Builds, Policy, Record, RunOutcome, Tolerated},
 };
 use histories::Shard;
-use run_directory::plain_file::{self, SMALL_BYTES_MAX};
+use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -36,7 +33,7 @@ pub const FORMAT: Format<NightHeader, Line> = Format {
     name: "jepsen-tikv night",
     version: 1,
     oldest_version: 1,
-    bytes_max: SMALL_BYTES_MAX,
+    bytes_max: VERDICT_BYTES_MAX,
     noun: "nightly journal",
     advice: "pass --fresh to start a new nightly run",
     types: PhantomData,
@@ -69,6 +66,12 @@ pub struct NightHeader {
     /// The known bugs that were declared fixed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fixed: Vec<String>,
+    /// The known bugs that their records prove fixed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub proven: Vec<String>,
+    /// The bytes above which old nights lose their runs and archives, here and in a merge.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disk_limit: Option<u64>,
     /// True if `nightly merge` made it of shards.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub merged: bool,
@@ -91,13 +94,20 @@ impl NightHeader {
             files: NamedFiles::default(),
             shard,
             fixed: Vec::new(),
+            proven: Vec::new(),
+            disk_limit: None,
             merged: false,
         }
     }
 
+    /// Returns a text that only this nightly run or shard has.
+    pub fn identity(&self) -> String {
+        format!("{} {} {}", self.began, self.seed, self.shard)
+    }
+
     /// Returns what fails a run.
     pub fn policy(&self) -> Policy {
-        Policy { tolerated: Tolerated::KnownBugs, fixed: self.fixed.clone() }
+        Policy { tolerated: Tolerated::KnownBugs, fixed: [&self.fixed[..], &self.proven].concat() }
     }
 }
 
@@ -105,8 +115,8 @@ impl NightHeader {
 #[serde(rename_all = "kebab-case")]
 pub enum Line {
     Begun(String),
-    SoFar(Box<NightRow>),
-    Ended(Box<NightRow>),
+    SoFar(Box<Record>),
+    Ended(Box<Record>),
     Triaged(Box<Triaged>),
     Over(String),
 }
@@ -118,13 +128,15 @@ pub struct NightJournal {
     /// The first line.
     pub header: NightHeader,
     /// The rows of the steps that have ended, in order.
-    pub rows: Vec<NightRow>,
+    pub rows: Vec<Record>,
     /// The labels of steps that were begun and interrupted.
     pub interrupted: BTreeSet<String>,
     /// What is known of the runs that have not ended, by label.
-    pub open: BTreeMap<String, NightRow>,
+    pub open: BTreeMap<String, Record>,
     /// The results of the bugs that have been triaged.
     pub triaged: Vec<Triaged>,
+    /// The number of all such results, also of those that a later one has replaced.
+    triages: u64,
     /// The time of the end, once the night is over.
     pub over: Option<String>,
 }
@@ -172,6 +184,7 @@ impl NightJournal {
             interrupted,
             open,
             triaged,
+            triages: 0,
             over,
         })
     }
@@ -192,16 +205,18 @@ impl NightJournal {
             Line::Triaged(mut it) => {
                 self.interrupted.remove(&it.label);
                 (it.seconds, it.ended_after_s) = (clamped(it.seconds), clamped(it.ended_after_s));
-                self.triaged.retain(|own| own.identity != it.identity);
+                self.triages += 1;
+                it.number = self.triages;
+                self.triaged.retain(|own| own.label != it.label);
                 self.triaged.push(*it);
             }
             Line::Over(at) => self.over = Some(at),
         }
     }
 
-    fn completed(&self, mut row: NightRow) -> NightRow {
+    fn completed(&self, mut row: Record) -> Record {
         (row.seconds, row.ended_after_s) = (clamped(row.seconds), row.ended_after_s.map(clamped));
-        released::complete(&mut row, &self.header.settings);
+        migrate::complete_row(&mut row, &self.header.settings);
         row
     }
 
@@ -211,12 +226,12 @@ impl NightJournal {
     }
 
     /// Records what is known of a run that has not ended.
-    pub fn so_far(&mut self, row: NightRow) -> Result<(), CampaignError> {
+    pub fn so_far(&mut self, row: Record) -> Result<(), CampaignError> {
         self.note(Line::SoFar(Box::new(row)))
     }
 
     /// Returns the rows, and those of the runs that have failed but not ended.
-    pub fn rows_so_far(&self) -> Vec<NightRow> {
+    pub fn rows_so_far(&self) -> Vec<Record> {
         let failed = self.open.values().filter(|it| it.outcome == RunOutcome::Invalid);
         self.rows.iter().chain(failed).cloned().collect()
     }
@@ -232,13 +247,21 @@ impl NightJournal {
     }
 
     /// Records the row of a step that ended.
-    pub fn ended(&mut self, row: NightRow) -> Result<(), CampaignError> {
+    pub fn ended(&mut self, row: Record) -> Result<(), CampaignError> {
         self.note(Line::Ended(Box::new(row)))
     }
 
     /// Records the result of a bug's triage.
     pub fn note_triaged(&mut self, result: Triaged) -> Result<(), CampaignError> {
         self.note(Line::Triaged(Box::new(result)))
+    }
+
+    /// Returns what these of its runs, and its triage, have shown about bugs. They count for the
+    /// night of this name.
+    pub fn observations(&self, rows: &[Record], night: &str) -> Vec<Observation> {
+        let of_triage =
+            self.triaged.iter().map(|it| Observation::of_triage(&self.header, it, night));
+        Observation::of_runs(&self.header, rows, night).into_iter().chain(of_triage).collect()
     }
 
     /// Returns how long the night had lasted at its last result. A resumed one continues from there.
@@ -281,11 +304,8 @@ fn cannot_write(path: &Path, error: std::io::Error) -> CampaignError {
 
 #[cfg(test)]
 pub mod tests {
-    use super::{
-        super::{outcome::RunOutcome, summary},
-        *,
-    };
-    use crate::nightly::outcome::StepReason;
+    use super::{super::summary, *};
+    use crate::ledger::{RunOutcome, StepReason};
 
     thread_local! {
         pub(super) static AHEAD: std::cell::Cell<jiff::SignedDuration> = const { std::cell::Cell::new(jiff::SignedDuration::ZERO) };
@@ -297,9 +317,9 @@ pub mod tests {
         std::thread::sleep(std::time::Duration::from_millis(2));
     }
 
-    fn row(label: &str) -> NightRow {
+    fn row(label: &str) -> Record {
         let row = summary::tests::row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));
-        NightRow { seconds: 1.5, ..row }
+        Record { seconds: 1.5, ..row }
     }
 
     #[test]

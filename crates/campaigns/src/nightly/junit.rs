@@ -11,14 +11,10 @@
 //!
 //! All text goes through [`escaped`], which leaves only characters that XML allows.
 
-use super::{
-    outcome::{NightRow, RunOutcome, StepReason},
-    self_tests,
-    summary::Summary,
-};
+use super::{self_tests, summary::Summary};
 use crate::{
     CampaignError,
-    ledger::{Role, Skipped, request_name},
+    ledger::{Record, Role, RunOutcome, Skipped, StepReason, request_name},
 };
 use findings::Status;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
@@ -63,7 +59,7 @@ pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
 }
 
 /// A failed request is skipped, because its run's own case reports the failure.
-fn requests(row: &NightRow) -> TestSuite {
+fn requests(row: &Record) -> TestSuite {
     let mut suite = TestSuite::new(format!("requests of {}", escaped(&row.label)));
     for it in &row.requests {
         let (mut status, word) = match it.result {
@@ -94,7 +90,7 @@ fn not_repeated(Skipped { label, reason, .. }: &Skipped) -> TestCase {
     case
 }
 
-fn case(row: &NightRow, summary: &Summary) -> TestCase {
+fn case(row: &Record, summary: &Summary) -> TestCase {
     let was_retried = self_tests::was_retried(row, &summary.rows);
     let command = escaped(summary.reproducer(row, Path::new("")));
     let status = match row.outcome {
@@ -139,8 +135,10 @@ mod tests {
         super::summary::tests::{assert_shows_everything, row, summary, with_text},
         *,
     };
-    use crate::ledger::Skip;
-    use crate::markdown_text::tests::{any_text, seeded};
+    use crate::{
+        ledger::Skip,
+        markdown_text::tests::{any_text, seeded},
+    };
     use proptest::prelude::*;
 
     proptest! {

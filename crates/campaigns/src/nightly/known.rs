@@ -1,13 +1,10 @@
 //! Known issues in a night: which findings they excuse, and how often each was shown.
 
-use super::{
-    outcome::{NightRow, RunOutcome, StepReason},
-    settings::NightSettings,
-};
+use super::settings::NightSettings;
 pub(super) use crate::known::{KnownIssue, track_record};
 use crate::{
     known::{mark_own, marked},
-    ledger::Step,
+    ledger::{Record, RunOutcome, Step, StepReason},
 };
 use findings::Finding;
 use judge::Verdict;
@@ -82,13 +79,13 @@ pub struct TimesShown {
 
 /// Counts how often each issue was shown. `nights` are the beginnings of all nights with their
 /// rows, oldest first.
-pub fn counted(settings: &NightSettings, nights: &[(&str, &[NightRow])]) -> Vec<TimesShown> {
+pub fn counted(settings: &NightSettings, nights: &[(&str, &[Record])]) -> Vec<TimesShown> {
     let of_issue = |issue: KnownIssue| {
         let label = issue.label();
-        let own = |row: &&NightRow| row.kind == StepReason::KnownIssue && row.label == label;
+        let own = |row: &&Record| row.kind == StepReason::KnownIssue && row.label == label;
         let rows = nights.iter().flat_map(|(began, rows)| rows.iter().map(move |row| (began, row)));
         let rows: Vec<_> = rows.filter(|(_, row)| own(row)).collect();
-        let shows = |row: &NightRow| row.outcome == RunOutcome::Known;
+        let shows = |row: &Record| row.outcome == RunOutcome::Known;
         Some(TimesShown {
             name: issue.name,
             command: rows.last()?.1.command.clone(),
@@ -123,7 +120,7 @@ mod tests {
             judged.findings = kinds.iter().map(|it| Finding::new(*it, "", "")).collect();
             let mut row = row(label, StepReason::KnownIssue, RunOutcome::Invalid, Some(1));
             let issues = Issues::of(&settings, nights.path());
-            row.store(record(issues.marked(&row.step, &plan, &judged)));
+            row.add_verdict(record(issues.marked(&row.step, &plan, &judged)), &plan);
             row.outcome
         };
         for (label, kinds, expected) in [
@@ -155,7 +152,7 @@ mod tests {
                 let mut row = row("a", StepReason::Matrix, own, None);
                 let issues = Issues::of(&NightSettings::default(), Path::new(""));
                 let findings = issues.marked(&row.step, &plan, &judged);
-                row.store(record_with_fixes(findings, &[fixed]));
+                row.add_verdict(record_with_fixes(findings, &[fixed]), &plan);
                 row.outcome
             };
             assert_eq!(outcome(bug.name), RunOutcome::Invalid, "{}", bug.name);
@@ -173,7 +170,7 @@ mod tests {
             vec![own(RunOutcome::Valid), row("b", StepReason::Matrix, RunOutcome::Valid, Some(0))],
             vec![own(RunOutcome::Unknown)],
         ];
-        let nights: Vec<(&str, &[NightRow])> =
+        let nights: Vec<(&str, &[Record])> =
             ["1", "2", "3"].into_iter().zip(nights.iter().map(Vec::as_slice)).collect();
         let counted = counted(&settings, &nights);
         assert_eq!((counted[0].runs, counted[0].shown), (2, 1));

@@ -6,12 +6,11 @@ use super::{
     journal::{NightHeader, NightJournal},
     matrix::Matrix,
     merge::rows,
-    outcome::{NightRow, RunOutcome, StepReason},
     summary::tests::{row, summary},
 };
 use crate::{
     CommandEnd, ExitCodes,
-    ledger::{Ledger, Record, Scope, Tally, tests::record},
+    ledger::{Ledger, Record, RunOutcome, Scope, StepReason, Tally, tests::record},
     markdown_text::tests::seeded,
     seed_shards::{SeedRecord, merge::joined},
 };
@@ -60,11 +59,13 @@ fn ledger(runs: &[Run], shard: Shard) -> Ledger {
     ledger
 }
 
-fn night_row(label: &str, run: &Run) -> NightRow {
+fn night_row(label: &str, run: &Run) -> Record {
     let codes = ExitCodes::EXAMPLE;
     let code = Some(codes.of(CommandEnd::Judged(findings::verdict(&run.findings))).into());
     let mut row = row(label, StepReason::Matrix, RunOutcome::of_code(code, codes), code);
-    row.store(record(run.findings.clone()));
+    row.findings.clear();
+    let plan = plan::Plan::draw(plan::config::Config::default()).expect("a plan");
+    row.add_verdict(record(run.findings.clone()), &plan);
     row
 }
 

@@ -1,18 +1,11 @@
 //! What an interrupted or killed nightly run has left: failures without a final row, and the data of
 //! dead clusters. The next nightly run records the former and removes the latter.
 
-use super::{
-    evidence::Evidence,
-    folders,
-    journal::NightHeader,
-    known::Issues,
-    outcome::{NightRow, RunOutcome},
-    results::Results,
-};
+use super::{evidence::Evidence, folders, journal::NightHeader, known::Issues, results::Results};
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     attempts::{Attempt, held::folder},
-    ledger::Record,
+    ledger::{Record, RunOutcome},
 };
 use judge::{Judging, KeysListed, RunVerdict, Verdict};
 use plan::Plan;
@@ -35,7 +28,7 @@ pub struct Salvage<'a> {
 
 impl Salvage<'_> {
     /// Returns the row of a run that was cut short, if it had failed by then.
-    pub fn failure(&self, begun: &NightRow, run: &RunDirectory) -> Option<NightRow> {
+    pub fn failure(&self, begun: &Record, run: &RunDirectory) -> Option<Record> {
         let plan = Plan::read(&run.plan()).ok()?;
         let judged = text::complain(Verdict::read(run)).flatten().or_else(|| self.assess(run))?;
         let (findings, verdict) = (self.known.marked(&begun.step, &plan, &judged), judged.result());
@@ -43,7 +36,7 @@ impl Salvage<'_> {
         row.exit_code = Some(self.codes.of(CommandEnd::Judged(verdict)).into());
         (row.outcome, row.reasons) = (RunOutcome::of_code(row.exit_code, self.codes), Vec::new());
         let attempt = Attempt { run: run.clone(), judged: Ok(judged), troubles: Vec::new() };
-        row.store(Record::of(&attempt, Some(&plan), findings, &self.header.policy()));
+        row.add_verdict(Record::of(&attempt, Some(&plan), findings, &self.header.policy()), &plan);
         row.reasons.push("a signal cut the run short".into());
         (row.outcome == RunOutcome::Invalid).then_some(row)
     }

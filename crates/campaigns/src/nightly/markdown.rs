@@ -3,15 +3,14 @@
 //! In: a [`Summary`]. Out: Markdown. Decides nothing.
 
 use super::{
-    bugs::{Card, Life, State},
+    bugs::{BugView, Card, State},
     known::TimesShown,
-    outcome::NightRow,
     self_tests,
     summary::{Summary, Trend},
     triage::Line,
 };
 use crate::{
-    ledger::Skip,
+    ledger::{Record, Skip},
     markdown_text::{Place, literal},
     warnings::Warned,
 };
@@ -89,7 +88,7 @@ pub fn time_spent(summary: &Summary) -> String {
     let triage = if triage < 1.0 { String::new() } else { format!(" Triage took {triage:.0} s.") };
     let share = 100.0 * new / all.max(1.0);
     let is_unmeasured =
-        |it: &NightRow| it.kind.is_new_test() && it.measured.is_none() && !it.never_started;
+        |it: &Record| it.kind.is_new_test() && it.measured.is_none() && !it.never_started;
     let at_least = if summary.rows.iter().any(is_unmeasured) { "at least " } else { "" };
     let jobs = if summary.has_overlaps() { " Times are summed over all jobs." } else { "" };
     format!(
@@ -108,7 +107,7 @@ pub fn rounds_ran(summary: &Summary) -> Option<String> {
 }
 
 /// Says how many of the steps are rounds, and their share of the time of all steps.
-pub fn rounds(rows: &[NightRow], verb: &str) -> Option<String> {
+pub fn rounds(rows: &[Record], verb: &str) -> Option<String> {
     let own = || rows.iter().filter(|it| it.step.is_round());
     let (count, seconds) = (own().count(), own().map(|it| it.seconds).sum::<f64>());
     let share = 100.0 * seconds / rows.iter().map(|it| it.seconds).sum::<f64>().max(1e-3);
@@ -142,7 +141,7 @@ fn warnings(summary: &Summary, text: &mut String) {
 fn failures(summary: &Summary, text: &mut String) {
     for card in summary.cards(Path::new("")) {
         let _ =
-            writeln!(text, "## {} ({})\n", inline(&card.life.found.title), card.life.state.word());
+            writeln!(text, "## {} ({})\n", inline(&card.bug.found.title), card.bug.state.word());
         bug(&card, text);
     }
     for row in summary.undecided().filter(|it| !it.is_tolerated()) {
@@ -152,29 +151,28 @@ fn failures(summary: &Summary, text: &mut String) {
         }
         next_steps(&row.reproducer(Path::new("")), Some(row), text);
     }
-    let known = |it: &Life| {
-        let seen = if it.state == State::New { "first seen" } else { "seen before" };
-        format!("{} ({seen})", inline(&it.found.title))
-    };
-    let lists = [
-        ("Known bugs", summary.known().map(known).collect::<Vec<_>>()),
-        (
-            "Not seen tonight, which proves nothing",
-            summary.not_seen().map(|it| inline(&it.found.title)).collect(),
-        ),
-    ];
-    for (title, entries) in lists.into_iter().filter(|it| !it.1.is_empty()) {
-        let _ = writeln!(text, "- {}\n", listed(title, &entries, ", "));
+    let known: Vec<_> = summary
+        .known()
+        .map(|it| format!("{} ({})", inline(&it.found.title), known_state(it)))
+        .collect();
+    if !known.is_empty() {
+        let _ = writeln!(text, "- {}\n", listed("Known bugs", &known, ", "));
+    }
+}
+
+/// Says what a night has shown about a known bug.
+pub fn known_state(bug: &BugView) -> &'static str {
+    match bug.state {
+        State::New => "first seen",
+        State::Fixed => "fixed, so it fails the job if it comes back",
+        _ => "seen before",
     }
 }
 
 /// Returns the text of a bug's issue, within the size that GitHub accepts.
 pub fn issue(card: &Card<'_>, summary: &Summary) -> String {
-    let mut text = format!(
-        "As of {}, this bug is **{}**.\n\n",
-        inline(&summary.began),
-        card.life.state.word()
-    );
+    let mut text =
+        format!("As of {}, this bug is **{}**.\n\n", inline(&summary.began), card.bug.state.word());
     bug(card, &mut text);
     builds(summary, &mut text);
     if text.len() > ISSUE_BYTES_MAX {
@@ -195,10 +193,14 @@ fn bug(Card { lines, command, related, row, .. }: &Card<'_>, text: &mut String) 
     }
 }
 
-fn next_steps(command: &str, row: Option<&NightRow>, text: &mut String) {
+fn next_steps(command: &str, row: Option<&Record>, text: &mut String) {
     text.push('\n');
     if !command.is_empty() {
-        let _ = writeln!(text, "To reproduce:\n\n{}\n", literal(command, Place::Block));
+        let _ = writeln!(
+            text,
+            "To reproduce, in the folder of this nightly run:\n\n{}\n",
+            literal(command, Place::Block)
+        );
     }
     let Some(row) = row else { return };
     text.extend(row.advice.iter().map(|it| inline(it) + "\n\n"));
@@ -216,7 +218,7 @@ fn known_issues(issues: &[TimesShown], text: &mut String) {
         return;
     }
     text.push_str(
-        "## Known issues, across all nightly runs\n\n| issue | reproduced | last | command |\n",
+        "## Known issues, in the recent nightly runs\n\n| issue | reproduced | last | command |\n",
     );
     text.push_str("|---|---|---|---|\n");
     for TimesShown { name, command, runs, shown, last } in issues {
@@ -231,7 +233,7 @@ fn runs(summary: &Summary, text: &mut String) {
         "## Runs\n\n| verdict | run | kind | s | ok/s | cluster-wide gap, ms | check, ms | seed | |\n",
     );
     text.push_str("|---|---|---|---:|---:|---:|---:|---:|---|\n");
-    for row @ NightRow { outcome, kind, seconds, measured, .. } in &summary.rows {
+    for row @ Record { outcome, kind, seconds, measured, .. } in &summary.rows {
         let measured = measured.map(|it| [it.ok_per_second, it.longest_gap_ms, it.check_ms]);
         let measured = figures(measured.map_or([None; 3], |it| it.map(Some)));
         let seed = row.seed.map_or_else(String::new, |seed| seed.to_string());
@@ -342,8 +344,10 @@ mod tests {
         super::summary::tests::{assert_shows_everything, row, skipped, summary, with_text},
         *,
     };
-    use crate::markdown_text::tests::{any_text, code_and_rest, seeded};
-    use crate::{ledger::RunOutcome, nightly::outcome::StepReason};
+    use crate::{
+        ledger::{RunOutcome, StepReason},
+        markdown_text::tests::{any_text, code_and_rest, seeded},
+    };
     use proptest::prelude::*;
 
     proptest! {

@@ -8,12 +8,7 @@
 //! still fail or reach something new. Pure: the same input gives the same order and the same seeds
 //! of runs.
 
-use super::{
-    settings::NightSettings,
-    swept,
-    targets::{Origin, Targets},
-    unused_flags,
-};
+use super::{settings::NightSettings, swept, targets::Targets, unused_flags};
 use crate::{
     CampaignError,
     agenda::{Group, Series, Test},
@@ -364,8 +359,7 @@ pub fn replay_flags(
     config: &Config,
     read: ReadPlan<'_>,
 ) -> Option<Vec<String>> {
-    let first = Origin { targets: &[], number: 0 };
-    Some(Targets::of(settings, read).retry(config, Some(first)).ok()?.flags)
+    Some(Targets::of(settings, read).retry(config, None).ok()?.flags)
 }
 
 /// Runs are told apart by their labels, so only one of two values with the same label would run.

@@ -8,30 +8,30 @@
 //! the shard's folder.
 
 use super::{
-    earlier::Earlier,
+    bugs::{Bugs, Observation},
+    disk_limit,
+    earlier::{Earlier, name_of},
     failing_plans::FailingPlans,
     folders,
     journal::{self, NightHeader, NightJournal},
     left_out, leftovers,
     matrix::{self, Matrix, ReadPlan},
-    nights::{JOURNAL, Nights},
-    outcome::{NightRow, StepReason},
+    nights::{JOURNAL, Nights, Stored},
     results::Results,
     retention::Retention,
     shards::{Excluded, ShardNight, Shards},
-    triage::{Reproducer, Triaged},
+    triage::adopt_search,
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     coverage::CoverageMap,
-    ledger::Role,
+    ledger::{Record, Role, StepReason},
     merged_shards,
     seed_shards::{self, SeedRecord},
 };
 use histories::Shard;
 use jiff::Timestamp;
-use run_directory::latest::follow;
-use run_directory::plain_file;
+use run_directory::{latest::follow, plain_file};
 use std::path::{Path, PathBuf};
 use text::complain;
 
@@ -106,7 +106,8 @@ fn with_last_failures(folder: &Path, journal: NightJournal, codes: ExitCodes) ->
         return journal;
     };
     let folder = std::fs::canonicalize(folder).unwrap_or_else(|_| folder.into());
-    let mut results = Results::new(folder, journal, codes);
+    let stored = folder.parent().and_then(|nights| complain(Stored::read(nights)));
+    let mut results = Results::new(folder, journal, stored.unwrap_or_default(), codes);
     complain(leftovers::record_failures(&mut results));
     results.journal
 }
@@ -127,13 +128,20 @@ pub(super) fn merged(
     header.began = began.unwrap_or_else(|| journal::date(now));
     let mut matrix = combine(&header)?;
     let nights = Nights::open(&args.out)?;
+    let mut stored = Stored::read(nights.path())?;
+    if let Some(bytes_max) = header.disk_limit {
+        disk_limit::enforce(nights.path(), None, &stored.store.bugs, bytes_max);
+    }
     let (night, mut journal) = nights.begin(header)?;
     let lacking = lacking(parts, &counted, &excluded);
     adopt_all(&mut counted, &nights, &night)?;
     keep_plans(&excluded, &nights);
     let skipped = left_out::all(&counted, &mut matrix);
-    let (past, mut notes) = nights.past_or_damaged(&night);
-    matrix.least_tried_first(journal.header.seed, &Earlier::of(&past).tried);
+    // An earlier merge of these shards may have been set aside.
+    stored.past.retain(|past| nights.path().join(&past.name).join(JOURNAL).is_file());
+    matrix.least_tried_first(journal.header.seed, &Earlier::of(&stored.past).tried);
+    adopt_triage(&mut counted, &night);
+    count_bugs(&mut stored.store.bugs, &counted, &name_of(&night));
     let journals: Vec<&NightJournal> = counted.iter().map(|shard| &shard.journal).collect();
     for label in journals.iter().flat_map(|journal| &journal.interrupted) {
         journal.begun(label)?;
@@ -141,19 +149,39 @@ pub(super) fn merged(
     for row in rows(&journals, &matrix).into_iter().chain(lacking) {
         journal.ended(row)?;
     }
-    for result in adopt_triage(&counted, &night) {
-        journal.note_triaged(result)?;
+    for result in journals.iter().flat_map(|journal| &journal.triaged) {
+        journal.note_triaged(result.clone())?;
     }
     journal.is_over()?;
     let unnamed = excluded.iter().filter(|it| !stands_for_missing(it, parts, &counted));
-    notes.extend(unnamed.map(|it| format!("left out: {}", it.sentence())));
+    stored.notes.extend(unnamed.map(|it| format!("left out: {}", it.sentence())));
     if !counted.is_empty() && counted.iter().all(|it| it.is_old_at(now)) {
-        notes.push(format!(
+        stored.notes.push(format!(
             "these shards are over 12 hours old: they began at {}",
             journal.header.began
         ));
     }
-    Ok(Results { matrix, skipped, past, notes, ..Results::new(night, journal, args.exit_codes) })
+    let bytes_max = journal.header.disk_limit;
+    let mut results =
+        Results { matrix, skipped, ..Results::new(night, journal, stored, args.exit_codes) };
+    results.count_bugs()?;
+    results.clean_up(bytes_max);
+    Ok(results)
+}
+
+/// Counts every run before any triage, so that no shard proves a fix on a build on which another
+/// has shown the bug. Of two new reproducers the first stays, so finished searches come first.
+fn count_bugs(bugs: &mut Bugs, shards: &[ShardNight], night: &str) {
+    let mut journals = Vec::new();
+    for ShardNight { journal, merged_into, .. } in shards {
+        merged_into.iter().for_each(|earlier| bugs.rename_night(earlier, night));
+        bugs.count(Observation::of_runs(&journal.header, &journal.rows, night));
+        journals.push(journal);
+    }
+    journals.sort_by_key(|journal| journal.triaged.iter().filter(|it| !it.finished).count());
+    for journal in journals {
+        bugs.count(journal.observations(&[], night));
+    }
 }
 
 /// Takes the shards' coverage, plans and archives. An earlier merge is replaced only if all its
@@ -181,7 +209,7 @@ fn adopt_all(
         shard.journal.rows = shard.journal.rows_so_far();
         shard.journal.open.clear();
         for row in &mut shard.journal.rows {
-            keep_plan(row, &shard.folder, &mut retention, &failing);
+            row.saved = keep_plan(row, &shard.folder, &mut retention, &failing);
             adopt(row, &shard.folder, night);
         }
     }
@@ -198,42 +226,51 @@ fn keep_plans(excluded: &[Excluded], nights: &Nights) {
     }
 }
 
-fn keep_plan(row: &NightRow, from: &Path, retention: &mut Retention, failing: &FailingPlans) {
+/// Returns the name of the saved plan that repeats a shard's run.
+fn keep_plan(
+    row: &Record,
+    from: &Path,
+    retention: &mut Retention,
+    failing: &FailingPlans,
+) -> Option<String> {
     let run = row.run.as_ref().and_then(|run| folders::inside(from, run));
-    if retention.add(row).is_repeated
-        && !failing.are_repeated_by(&row.label)
-        && let Some(plan) = run.map(|run| run.join("plan.json")).filter(|plan| plan.is_file())
-    {
-        complain(failing.keep(&plan, &row.plan_name(), row.outcome));
-    }
+    let plan = run.map(|run| run.join("plan.json")).unwrap_or_default();
+    complain(failing.of_run(row, &plan, retention.add(row))).flatten()
 }
 
 /// Copies the archive of a shard's run, and changes the row so that it names only that copy.
-fn adopt(row: &mut NightRow, from: &Path, night: &Path) {
+fn adopt(row: &mut Record, from: &Path, night: &Path) {
     row.run = None;
     let Some(archive) = row.archive.take() else { return };
     let to = complain(folders::archive(night, &row.label));
     row.archive = to.and_then(|to| copied(&archive, from, &to, night));
 }
 
-/// Returns the best triage of each bug, and copies its files.
-fn adopt_triage(shards: &[ShardNight], night: &Path) -> Vec<Triaged> {
-    let mut all: Vec<_> =
-        shards.iter().flat_map(|own| own.journal.triaged.iter().map(move |it| (it, own))).collect();
-    all.sort_by_key(|(it, _)| (&it.identity, it.reproducer.is_none(), !it.finished));
-    all.dedup_by_key(|(it, _)| &it.identity);
-    let adopted = |(result, shard): (&Triaged, &ShardNight)| {
+/// Copies the searches and the files of the shards' triage, and lets its results name the copies.
+fn adopt_triage(shards: &mut [ShardNight], night: &Path) {
+    for ShardNight { folder, journal, .. } in shards {
+        let shard = journal.header.shard;
         let copy = |file: &str| {
-            let to = complain(folders::failing(night))?.join(Path::new(file).file_name()?);
-            copied(file, &shard.folder, &to, night)
+            let name = Path::new(file).file_name()?;
+            let mut to = complain(folders::failing(night))?.join(name);
+            if to.exists() {
+                to.set_file_name(format!("shard-{}.{}", shard.number, name.display()));
+            }
+            copied(file, folder, &to, night)
         };
-        let mut result = result.clone();
-        result.episode = result.episode.as_deref().and_then(copy);
-        result.reproducer =
-            result.reproducer.and_then(|it| Some(Reproducer { archive: copy(&it.archive)?, ..it }));
-        result
-    };
-    all.into_iter().map(adopted).collect()
+        for result in &mut journal.triaged {
+            if !shard.is_whole() {
+                result.label = format!("shard-{}.{}", shard.number, result.label);
+            }
+            result.episode = result.episode.as_deref().and_then(copy);
+            if let Some(reproducer) = &mut result.reproducer {
+                reproducer.archive = copy(&reproducer.archive).unwrap_or_default();
+            }
+            if let Some(search) = &result.search {
+                complain(adopt_search(search, folder, night));
+            }
+        }
+    }
 }
 
 /// Copies a file that a shard's journal names, and returns the path of the copy in the night.
@@ -254,23 +291,21 @@ fn copied(file: &str, from: &Path, to: &Path, night: &Path) -> Option<String> {
 /// Returns the rows of the whole night, in the order in which one machine would have them. Of
 /// several tries of a self-test the last one counts, so the worst of the shards' last tries is put
 /// there.
-pub(super) fn rows(shards: &[&NightJournal], matrix: &Matrix) -> Vec<NightRow> {
+pub(super) fn rows(shards: &[&NightJournal], matrix: &Matrix) -> Vec<Record> {
     let (mut earlier_tries, mut last_tries, mut runs) = (Vec::new(), Vec::new(), Vec::new());
     for journal in shards {
         let shard = journal.header.shard;
-        let (tries, others): (Vec<NightRow>, Vec<NightRow>) =
+        let (tries, others): (Vec<Record>, Vec<Record>) =
             journal.rows_so_far().into_iter().partition(|row| row.kind == StepReason::SelfTest);
         runs.extend(others);
-        let named = |row: NightRow| NightRow {
-            label: format!("shard-{}.{}", shard.number, row.label),
-            ..row
-        };
+        let named =
+            |row: Record| Record { label: format!("shard-{}.{}", shard.number, row.label), ..row };
         let mut tries = tries.into_iter().map(named);
         last_tries.extend(tries.next_back());
         earlier_tries.extend(tries);
     }
     last_tries.sort_by_key(|row| row.outcome);
-    let place = |row: &NightRow| matrix.cells.iter().position(|cell| cell.label == row.label);
+    let place = |row: &Record| matrix.cells.iter().position(|cell| cell.label == row.label);
     runs.sort_by_cached_key(|row| {
         let round = if let Role::Round { number } = row.step.role { Some(number) } else { None };
         (row.kind == StepReason::Matrix, round, place(row))
@@ -284,7 +319,7 @@ fn stands_for_missing(excluded: &Excluded, parts: Shard, counted: &[ShardNight])
 }
 
 /// Returns a row for each of the parts that is missing or did not end.
-fn lacking(parts: Shard, counted: &[ShardNight], excluded: &[Excluded]) -> Vec<NightRow> {
+fn lacking(parts: Shard, counted: &[ShardNight], excluded: &[Excluded]) -> Vec<Record> {
     let row = |shard: Shard| {
         let instead = excluded.iter().filter(|it| it.shard.journal.header.shard == shard);
         let instead: Vec<String> = instead.map(Excluded::sentence).collect();
@@ -300,7 +335,7 @@ fn lacking(parts: Shard, counted: &[ShardNight], excluded: &[Excluded]) -> Vec<N
             ),
             Some(_) => return None,
         };
-        Some(NightRow::missing(
+        Some(Record::missing(
             format!("shard-{}-of-{}", shard.number, shard.of),
             StepReason::Shard,
             reason,

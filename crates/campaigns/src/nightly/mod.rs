@@ -28,6 +28,7 @@ mod hidden;
 pub(crate) mod journal;
 mod junit;
 mod known;
+mod known_bugs;
 #[cfg(test)]
 mod ledger_tests;
 mod left_out;
@@ -35,15 +36,15 @@ mod leftovers;
 mod markdown;
 pub mod matrix;
 mod merge;
+mod migrate;
 mod named_files;
 mod night;
 mod nights;
 mod open_bugs;
-mod outcome;
 mod page;
-mod released;
 mod results;
 mod retention;
+mod rows;
 mod second_check;
 mod self_tests;
 #[cfg(test)]
@@ -63,7 +64,7 @@ mod unused_flags;
 pub use given_target::GivenTarget;
 pub use hidden::has_old_secrets;
 pub use merge::{MergeOptions, merge_shards};
-pub use page::{night_at, page_of, write_page};
+pub use page::{is_artifact, night_at, page_of, write_page};
 pub use settings::{ChosenSettings, NightSettings, Span};
 
 use crate::{
@@ -72,20 +73,19 @@ use crate::{
     attempts::Attempts,
     executor::Executor,
     fuzz::Fix,
-    ledger::{Builds, Role},
+    ledger::{Builds, Role, SelfTested},
     spare_jobs,
 };
 use ::targets::undo::heal;
 use agenda::Sources;
-use earlier::{Earlier, PastNight};
+use earlier::Earlier;
 use evidence::Evidence;
 use failing_plans::FailingPlans;
 use histories::Shard;
 use journal::NightHeader;
 use matrix::{Matrix, ReadPlan};
 use night::Night;
-use nights::Nights;
-use outcome::SelfTested;
+use nights::{Nights, Stored};
 use parking_lot::Mutex;
 use results::Results;
 use std::{
@@ -161,7 +161,9 @@ impl NightlyOptions {
 
     fn header(&self, seed: u64) -> NightHeader {
         let mut header = NightHeader::now(seed, self.settings.clone());
-        (header.shard, header.fixed) = (self.shard, self.fixed.clone());
+        header.shard = self.shard;
+        header.fixed.clone_from(&self.fixed);
+        header.disk_limit = self.disk_limit;
         header
     }
 }
@@ -183,7 +185,15 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     heal::before_a_run()?;
     let nights = Nights::open(&args.out)?;
     hidden::hide_in_saved_plans(&FailingPlans::of(nights.path()))?;
-    let mut results = start::begin(args, &nights, seed, || builds(args, &matrix, &targets, read))?;
+    let stored = Stored::read(nights.path())?;
+    if let Some(bytes_max) = args.disk_limit {
+        // The end of the night reports what is still over the limit.
+        disk_limit::enforce(nights.path(), None, &stored.store.bugs, bytes_max);
+    }
+    let mut header = args.header(seed);
+    header.proven = known_bugs::proven(&stored.store.bugs, &targets);
+    let tonight = || builds(args, &matrix, &targets, read);
+    let mut results = start::begin(args, &nights, header, stored, tonight)?;
     let header = results.journal.header.clone();
     let mut whole = header.clone();
     whole.settings = header.settings.with_commands_of(&args.settings);
@@ -194,8 +204,17 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     arrange(&mut matrix, &header, &earlier);
     let (rows, past, failing) =
         (&results.journal.rows, &results.past, &FailingPlans::of(nights.path()));
-    let sources =
-        Sources { header: &whole, rows, matrix: &matrix, targets: &targets, past, failing, read };
+    let bugs = &results.store.bugs;
+    let sources = Sources {
+        header: &whole,
+        rows,
+        matrix: &matrix,
+        targets: &targets,
+        past,
+        bugs,
+        failing,
+        read,
+    };
     let (mut agenda, skipped) = sources.agenda()?;
     let crowding = set_jobs(&mut agenda, &matrix, args);
     let self_tested = SelfTested::of_this_binary(header.settings.self_test_extent());
@@ -240,8 +259,8 @@ fn triage(
     if !args.triage {
         return None;
     }
-    let mut triage = Triage::new(&results.folder, targets);
-    results.notes.extend(triage.damaged());
+    let mut triage =
+        Triage::new(&results.folder, &results.journal.header, &results.store.bugs, targets);
     if let Some(text) = &args.baseline
         && let Err(sentence) = triage.set_baseline(text, read)
     {
@@ -298,16 +317,24 @@ fn list(
     (mut matrix, targets): (Matrix, &Targets),
     read: ReadPlan<'_>,
 ) -> Result<CommandEnd, CampaignError> {
-    let (past, failing) =
-        (&PastNight::all(&nights::all_in(&args.out)), &FailingPlans::of(&args.out));
+    let Stored { past, store, .. } = &Stored::read(&args.out)?;
+    let (bugs, failing) = (&store.bugs, &FailingPlans::of(&args.out));
     let earlier = Earlier::of(past);
     arrange(&mut matrix, header, &earlier);
     let self_tested = SelfTested::of_this_binary(args.settings.self_test_extent());
     let rows = Vec::from_iter(self_tested.and_then(|it| earlier.reusable(&it)));
     let mut whole = header.clone();
     whole.settings = args.settings.clone();
-    let sources =
-        Sources { header: &whole, rows: &rows, matrix: &matrix, targets, past, failing, read };
+    let sources = Sources {
+        header: &whole,
+        rows: &rows,
+        matrix: &matrix,
+        targets,
+        past,
+        bugs,
+        failing,
+        read,
+    };
     let (mut agenda, _) = sources.agenda()?;
     set_jobs(&mut agenda, &matrix, args);
     let forecast = dry_run::Forecast::of(&mut agenda, header, rows)?;

@@ -5,7 +5,6 @@
 
 use super::{
     open_bugs,
-    outcome::NightRow,
     results::Results,
     self_tests::SelfTest,
     steps::{Due, Steps},
@@ -46,9 +45,9 @@ pub struct Night<'a> {
 pub struct Begun {
     due: Due,
     at: Instant,
-    first_row: NightRow,
+    first_row: Record,
     /// Its row, once its run has been checked again.
-    row: Option<NightRow>,
+    row: Option<Record>,
 }
 
 impl Campaign for Night<'_> {
@@ -98,7 +97,7 @@ impl Campaign for Night<'_> {
         let Some(mut row) = row else { return Ok(None) };
         row.ended_after_s = Some(self.now_ms() as f64 / 1e3);
         let row = self.ended(row, Some(&due))?;
-        Ok(row.kind.is_run().then(|| row.record(self.steps.exit_codes)))
+        Ok(row.kind.is_run().then_some(row))
     }
 }
 
@@ -136,18 +135,17 @@ impl<'a> Night<'a> {
         let (steps, results) = (self.steps, self.results);
         let inspect = |begun: &mut Begun, result: &RunResult, record: &Record| {
             let ran = begun.at.elapsed();
-            let on_failure = |row: &NightRow| {
-                results.lock().found(&NightRow { seconds: ran.as_secs_f64(), ..row.clone() })
+            let on_failure = |row: &Record| {
+                results.lock().found(&Record { seconds: ran.as_secs_f64(), ..row.clone() })
             };
             let row =
                 steps.row((&begun.due, &begun.first_row), result, record.clone(), &on_failure)?;
             // Checking again counts for as long as it occupies the job.
             let took = if Self::overlaps_next(begun) { ran } else { begun.at.elapsed() };
-            begun.row = row.map(|row| NightRow { seconds: took.as_secs_f64(), ..row });
+            begun.row = row.map(|row| Record { seconds: took.as_secs_f64(), ..row });
             Ok(())
         };
-        let ledger =
-            &mut results.lock().journal.rows.iter().map(|it| it.record(steps.exit_codes)).collect();
+        let ledger = &mut results.lock().journal.rows.iter().cloned().collect();
         let alone = Executor { jobs: 1, ..executor };
         alone.run_inspecting(self, ledger, inspect)?;
         self.is_self_testing = false;
@@ -167,19 +165,23 @@ impl<'a> Night<'a> {
         while let Some(triage) = self.triage.as_ref().filter(|_| !children.are_interrupted()) {
             let used = Duration::from_millis(self.agenda.used_ms(self.now_ms()));
             let left_ms = limit.saturating_sub(used).as_millis() as u64;
-            let Some(due) = triage.next(&self.results.lock().journal, targets, left_ms) else {
+            let Some(due) = triage.next(&self.results.lock(), targets, left_ms) else {
                 return Ok(has_any);
             };
             if !due.time.is_zero() {
-                self.progress.step(&format!("triage of {}", due.first.title), used, limit);
+                self.progress.step(
+                    &format!("triage of {}", due.bug.shown.found.title),
+                    used,
+                    limit,
+                );
             }
-            self.results.lock().journal.begun(&due.first.label)?;
+            self.results.lock().journal.begun(&due.first_result().label)?;
             let Some(result) = self.steps.apart(|| triage.run(&due, targets, self.results)) else {
                 break;
             };
             let result = Triaged { ended_after_s: self.now_ms() as f64 / 1e3, ..result };
+            let result = self.results.lock().triaged(result)?;
             self.progress.line(&table::triaged(&result));
-            self.results.lock().triaged(result)?;
             has_any = true;
         }
         Ok(false)
@@ -191,8 +193,7 @@ impl<'a> Night<'a> {
                 .map(Due::SelfTest));
         }
         if let Some(triage) = &self.triage {
-            self.agenda
-                .reserve(triage.reserved_ms(&self.results.lock().journal, &self.steps.targets));
+            self.agenda.reserve(triage.reserved_ms(&self.results.lock(), &self.steps.targets));
         }
         let test = self.agenda.next(job, self.now_ms())?;
         self.results.lock().skipped.extend(self.agenda.take_skipped());
@@ -204,7 +205,7 @@ impl<'a> Night<'a> {
     }
 
     /// Records and shows the result of a step.
-    pub fn ended(&mut self, row: NightRow, due: Option<&Due>) -> Result<NightRow, CampaignError> {
+    pub fn ended(&mut self, row: Record, due: Option<&Due>) -> Result<Record, CampaignError> {
         let row = self.results.lock().ended(row)?;
         self.agenda.learn(row.ended(), due.and_then(Due::test).map(|it| &it.cell));
         self.progress.line(&table::ended(&row, &self.steps.header.settings.short_label(&row)));
@@ -223,9 +224,7 @@ impl<'a> Night<'a> {
                 results.journal.ended(row)?;
             }
             results.journal.is_over()?;
-            if let Some(bytes_max) = bytes_max {
-                results.limit_disk(bytes_max);
-            }
+            results.clean_up(bytes_max);
         }
         let summary = results.publish(annotate)?;
         if summary.over.is_none() {

@@ -5,7 +5,8 @@
 //! `DIR/lock`.
 
 use super::{
-    earlier::{PastNight, name_of},
+    bugs::BugStore,
+    earlier::{PastNight, RECENT_NIGHTS, name_of},
     journal::{NightHeader, NightJournal},
     summary::{self, Summary},
 };
@@ -36,17 +37,48 @@ impl Drop for Nights {
 
 /// Lists the nights in a folder, oldest first.
 pub fn all_in(folder: &Path) -> Vec<PathBuf> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let own = |entry: &std::fs::DirEntry| entry.file_type().is_ok_and(|kind| kind.is_dir());
-    let nights = entries.filter(own).map(|entry| entry.path()).filter(|it| !latest::is_copy(it));
-    let mut nights: Vec<PathBuf> = nights.filter(|night| night.join(JOURNAL).is_file()).collect();
-    nights.sort();
+    let mut nights: Vec<PathBuf> = newest_first(folder).collect();
+    nights.reverse();
     nights
+}
+
+/// Lists them in the other order, and looks only into those that are taken.
+pub fn newest_first(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    directories(folder).filter(|night| night.join(JOURNAL).is_file())
+}
+
+fn directories(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let own = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
+    let mut names: Vec<_> = own.map(|entry| entry.file_name()).collect();
+    names.sort_unstable();
+    let folder = folder.to_owned();
+    names.into_iter().rev().map(move |name| folder.join(name)).filter(|path| !latest::is_copy(path))
+}
+
+/// What a folder has from before a nightly run.
+#[derive(Debug, Default)]
+pub struct Stored {
+    /// The recent nights, oldest first.
+    pub past: Vec<PastNight>,
+    pub store: BugStore,
+    /// A sentence about each file that had to be skipped.
+    pub notes: Vec<String>,
+}
+
+impl Stored {
+    /// Reads a folder, and changes no file.
+    pub fn read(folder: &Path) -> Result<Self, CampaignError> {
+        let (past, damaged) = PastNight::recent(folder, None);
+        let store = BugStore::read(folder, &past)?;
+        let notes = [damaged, foreign_in(folder), store.damaged.clone()].concat();
+        Ok(Self { past, store, notes })
+    }
 }
 
 /// Returns a sentence about each directory that has no journal, and a summary that cannot be read.
 fn foreign_in(folder: &Path) -> Vec<String> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|it| it.path());
+    let entries = directories(folder).take(RECENT_NIGHTS);
     let is_foreign = |it: &PathBuf| {
         !it.join(JOURNAL).exists() && it.join(summary::FILE).exists() && Summary::read(it).is_none()
     };
@@ -105,23 +137,9 @@ impl Nights {
         Ok(())
     }
 
-    /// Reads the nights before this one, oldest first.
-    #[cfg(test)]
-    pub fn past(&self, night: &Path) -> Vec<PastNight> {
-        self.past_or_damaged(night).0
-    }
-
-    /// Reads the nights before this one, oldest first, and names the files that it had to skip.
-    pub fn past_or_damaged(&self, night: &Path) -> (Vec<PastNight>, Vec<String>) {
-        let before: Vec<_> =
-            self.all().into_iter().filter(|it| it.file_name() < night.file_name()).collect();
-        let (all, damaged) = PastNight::all_or_damaged(&before);
-        (all, [damaged, foreign_in(&self.path)].concat())
-    }
-
     /// Returns the last night, if it was interrupted.
     pub fn interrupted(&self) -> Result<Option<(PathBuf, NightJournal)>, CampaignError> {
-        let Some(last) = self.all().pop() else { return Ok(None) };
+        let Some(last) = newest_first(&self.path).next() else { return Ok(None) };
         let journal = NightJournal::open(&last.join(JOURNAL))?;
         Ok(journal.filter(|it| it.over.is_none()).map(|it| (last, it)))
     }
@@ -148,8 +166,10 @@ impl Nights {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::NightSettings;
-    use crate::nightly::{earlier::Earlier, matrix::Tried};
+    use crate::{
+        ledger::{RunOutcome, StepReason},
+        nightly::{NightSettings, earlier::Earlier, matrix::Tried},
+    };
 
     #[test]
     fn a_copy_of_the_lock_that_a_child_holds_does_not_keep_the_folder_locked() {
@@ -197,10 +217,7 @@ mod tests {
 
     #[test]
     fn cells_of_earlier_nights_are_counted_and_those_of_this_one_are_not() {
-        use crate::nightly::{
-            outcome::{RunOutcome, StepReason},
-            summary::tests::row,
-        };
+        use crate::nightly::summary::tests::row;
         let directory = tempfile::tempdir().expect("a directory");
         let nights = Nights::open(directory.path()).expect("opened");
         let names = ["20000101T000000.000Z", "20000102T000000.000Z", "20000103T000000.000Z"];
@@ -214,10 +231,10 @@ mod tests {
                 journal.ended(row(label, kind, RunOutcome::Valid, Some(0))).expect("noted");
             }
         }
-        let tried = Earlier::of(&nights.past(&directory.path().join(names[2]))).tried;
-        assert_eq!(tried, Tried::from([("a".to_owned(), 2)]));
-        assert!(Earlier::of(&nights.past(&directory.path().join(names[0]))).tried.is_empty());
+        let tried = |name| Earlier::of(&PastNight::recent(nights.path(), Some(name)).0).tried;
+        assert_eq!(tried(names[2]), Tried::from([("a".to_owned(), 2)]));
+        assert!(tried(names[0]).is_empty());
         nights.set_aside(&[names[0].to_owned()]).expect("renamed");
-        assert_eq!(Earlier::of(&nights.past(&directory.path().join(names[2]))).tried["a"], 1);
+        assert_eq!(tried(names[2])["a"], 1);
     }
 }

@@ -1,30 +1,22 @@
 //! What a nightly run owes to the bugs of earlier ones: it does not pass while the saved plan of an
 //! open bug cannot run, or has had no verdict since it failed. Plans that have passed since take turns.
 
-use super::{
-    bugs::{self, Life, State},
-    earlier::{Earlier, PastNight},
-    failing_plans::{FailingPlan, FailingPlans},
-    outcome::{NightRow, RunOutcome, StepReason},
-    results::Results,
-    shown,
-};
-use crate::ledger::Skip;
+use super::{earlier::Earlier, failing_plans::FailingPlans, results::Results, shown};
+use crate::ledger::{Record, RunOutcome, Skip, StepReason};
 
 /// Returns a row for each such plan. A nightly run that has failed needs none.
-pub fn untested(results: &Results) -> Vec<NightRow> {
+pub fn untested(results: &Results) -> Vec<Record> {
     let Results { folder, journal, skipped, past, .. } = results;
     let rows = journal.rows_so_far();
     if rows.iter().any(|row| row.outcome == RunOutcome::Invalid) {
         return Vec::new();
     }
     let earlier = Earlier::of(past);
-    let bugs = bugs::of(past);
+    let bugs = &results.store.bugs;
     let mut all = Vec::new();
     for saved in FailingPlans::of(folder.parent().unwrap_or(folder)).all() {
-        let is_bug = last_failure(&saved, past)
-            .map_or(!saved.is_of_error(), |row| row.outcome == RunOutcome::Invalid);
-        if !is_bug || is_fixed(&saved, past, &bugs) {
+        let is_bug = !saved.is_of_error() || bugs.of_plan(&saved.name).next().is_some();
+        if !is_bug || bugs.are_fixed(&saved.name) {
             continue;
         }
         let label = saved.label();
@@ -41,30 +33,13 @@ pub fn untested(results: &Results) -> Vec<NightRow> {
             "the plan of an open bug {why}; to give up on it, delete {}",
             shown(&saved.path)
         );
-        all.push(NightRow::missing(
+        all.push(Record::missing(
             format!("open bug {}", saved.name),
             StepReason::NotTested,
             sentence,
         ));
     }
     all
-}
-
-/// Returns true if all bugs of a saved plan's last failure are fixed.
-pub fn is_fixed(saved: &FailingPlan, past: &[PastNight], bugs: &[Life]) -> bool {
-    let last = last_failure(saved, past);
-    let new: Vec<_> = last.iter().flat_map(|it| &it.findings).filter(|it| !it.known).collect();
-    let is_fixed = |bug| bugs.iter().filter(|it| it.has(bug)).all(|it| it.state == State::Fixed);
-    !new.is_empty() && new.into_iter().all(is_fixed)
-}
-
-/// Returns the last run in which a saved plan showed a bug, or else ended with an error.
-fn last_failure<'a>(saved: &FailingPlan, past: &'a [PastNight]) -> Option<&'a NightRow> {
-    let label = saved.label();
-    let rows = past.iter().flat_map(|night| &night.rows);
-    let own = rows.filter(|row| row.label == label || row.plan_name() == saved.first_run());
-    own.filter(|row| row.outcome >= RunOutcome::Invalid && !row.never_started)
-        .max_by_key(|row| row.outcome == RunOutcome::Invalid)
 }
 
 #[cfg(test)]
@@ -76,7 +51,9 @@ mod tests {
         nightly::{
             NightSettings,
             agenda_tests::past,
+            bugs::Observation,
             journal::{NightHeader, NightJournal},
+            nights::Stored,
             summary::{Summary, tests::row},
         },
     };
@@ -87,7 +64,7 @@ mod tests {
         name: &str,
         before: Option<RunOutcome>,
         skip: Option<Skip>,
-        tonight: Option<NightRow>,
+        tonight: Option<Record>,
     ) -> u8 {
         let nights = tempfile::tempdir().expect("a directory");
         let saved = nights.path().join("failing-plans");
@@ -95,9 +72,14 @@ mod tests {
         std::fs::write(saved.join(format!("{name}.plan.json")), "").expect("written");
         let header = NightHeader::now(7, NightSettings::default());
         let journal = NightJournal::create(&nights.path().join("j"), header).expect("begun");
-        let mut results = Results::new(nights.path().join("1"), journal, ExitCodes::EXAMPLE);
+        let stored = Stored::default();
+        let mut results =
+            Results::new(nights.path().join("1"), journal, stored, ExitCodes::EXAMPLE);
         let label = format!("again.{name}");
         let earlier = before.map(|outcome| row(&label, StepReason::EarlierFailure, outcome, None));
+        let earlier = earlier.map(|row| Record { saved: Some(name.into()), ..row });
+        let header = NightHeader::now(6, NightSettings::default());
+        results.store.bugs.count(Observation::of_runs(&header, earlier.as_slice(), "0"));
         results.past = past(&[Vec::from_iter(earlier)]);
         let step = Role::EarlierFailure { issue: None }.into();
         results.skipped.extend(skip.map(|reason| Skipped { label, step, reason }));
@@ -132,7 +114,7 @@ mod tests {
     #[test]
     fn that_plan_needs_a_verdict() {
         let again = |outcome| row("again.a", StepReason::EarlierFailure, outcome, Some(0));
-        let short = NightRow { gap: Some(Gap::TooShort), ..again(RunOutcome::Unknown) };
+        let short = Record { gap: Some(Gap::TooShort), ..again(RunOutcome::Unknown) };
         assert_eq!(exit_code("a", None, None, Some(again(RunOutcome::Valid))), 0);
         assert_eq!(exit_code("a", None, None, Some(short)), 2);
     }

@@ -4,21 +4,26 @@
 //! interrupted until it is over. So whenever the process is killed, they have all that it had found.
 
 use super::{
-    annotations, disk_limit,
-    earlier::PastNight,
+    annotations,
+    bugs::{BugStore, Card, Observation, State},
+    disk_limit,
+    earlier::{PastNight, name_of},
     folders,
     journal::NightJournal,
     junit, markdown,
     matrix::Matrix,
-    outcome::NightRow,
+    nights::Stored,
     page,
     self_tests::{believed, trusted},
     shown,
     summary::{self, Summary},
     table,
-    triage::Triaged,
+    triage::{Triaged, remove_unused_searches},
 };
-use crate::{CampaignError, ExitCodes, ledger::Skipped};
+use crate::{
+    CampaignError, ExitCodes,
+    ledger::{Record, Skipped},
+};
 use run_directory::write_whole;
 use std::path::{Path, PathBuf};
 
@@ -32,6 +37,8 @@ pub struct Results {
     pub skipped: Vec<Skipped>,
     /// The earlier nightly runs, oldest first.
     pub past: Vec<PastNight>,
+    /// The records, which have counted every step that has ended.
+    pub store: BugStore,
     /// Sentences for the summary that no row has.
     pub notes: Vec<String>,
     /// The sentence about too many jobs for this machine, for a result that is unknown.
@@ -40,13 +47,15 @@ pub struct Results {
 }
 
 impl Results {
-    pub fn new(folder: PathBuf, journal: NightJournal, codes: ExitCodes) -> Self {
-        let (matrix, skipped, past, notes, crowding) = Default::default();
-        Self { folder, journal, matrix, skipped, past, notes, crowding, codes }
+    pub fn new(folder: PathBuf, journal: NightJournal, stored: Stored, codes: ExitCodes) -> Self {
+        let Stored { mut past, store, notes } = stored;
+        past.retain(|night| night.name < name_of(&folder));
+        let (matrix, skipped, crowding) = Default::default();
+        Self { folder, journal, matrix, skipped, past, store, notes, crowding, codes }
     }
 
     /// Records that a step begins.
-    pub fn begun(&mut self, row: &NightRow) -> Result<(), CampaignError> {
+    pub fn begun(&mut self, row: &Record) -> Result<(), CampaignError> {
         if row.kind.is_run() {
             self.journal.so_far(row.clone())?;
         }
@@ -55,22 +64,41 @@ impl Results {
     }
 
     /// Records the failure of a run whose row is not final yet.
-    pub fn found(&mut self, row: &NightRow) -> Result<(), CampaignError> {
+    pub fn found(&mut self, row: &Record) -> Result<(), CampaignError> {
         self.journal.so_far(row.clone())?;
         self.write().map(drop)
     }
 
     /// Records the result of a step, and returns it as it counts.
-    pub fn ended(&mut self, row: NightRow) -> Result<NightRow, CampaignError> {
+    pub fn ended(&mut self, row: Record) -> Result<Record, CampaignError> {
         let row = believed(row, trusted(&self.journal.rows));
         self.journal.ended(row.clone())?;
+        self.count_bugs()?;
         self.write().map(|_| row)
     }
 
-    /// Records the result of a bug's triage.
-    pub fn triaged(&mut self, result: Triaged) -> Result<(), CampaignError> {
-        self.journal.note_triaged(result)?;
-        self.write().map(drop)
+    /// Records the result of a bug's triage, and returns it with what follows for the bug.
+    pub fn triaged(&mut self, mut result: Triaged) -> Result<Triaged, CampaignError> {
+        let observation =
+            Observation::of_triage(&self.journal.header, &result, &name_of(&self.folder));
+        if let Some(bug) = self.store.bugs.0.get(&result.key) {
+            let next = bug.clone().next(&observation);
+            result.is_another_bug = next.is_mistaken_for(&result, &observation.origin);
+            result.fixed = next.fixed().is_some();
+        }
+        self.journal.note_triaged(result.clone())?;
+        self.count_bugs()?;
+        self.write().map(|_| result)
+    }
+
+    /// Brings the records up to date with the journal. A merge has counted its shards instead.
+    pub fn count_bugs(&mut self) -> Result<(), CampaignError> {
+        if !self.journal.header.merged {
+            self.store
+                .bugs
+                .count(self.journal.observations(&self.journal.rows, &name_of(&self.folder)));
+        }
+        self.store.save()
     }
 
     /// Writes the files.
@@ -79,24 +107,30 @@ impl Results {
         write_whole(&self.folder.join(summary::FILE), &summary.to_json()?)?;
         write_whole(&self.folder.join("summary.md"), markdown::text(&summary).as_bytes())?;
         write_whole(&self.folder.join("junit.xml"), junit::xml(&summary)?.as_bytes())?;
-        let tonight = summary.as_past(&self.folder);
-        let past = self.past.iter().filter(|it| it.began < tonight.began);
-        let html = page::html(&summary, &past.chain([&tonight]).collect::<Vec<_>>(), &self.folder);
+        let html = page::html(&summary, &self.past, &self.folder, page::Reader::OfArtifact);
         write_whole(&self.folder.join(page::FILE), html.as_bytes())?;
         Ok(summary)
     }
 
-    /// Removes the files of old nights that exceed a limit.
-    pub fn limit_disk(&mut self, bytes_max: u64) {
-        self.notes.extend(disk_limit::enforce(&self.folder, &Summary::of(self).bugs, bytes_max));
+    /// Removes what the folder no longer needs, and the files of old nights that exceed a limit.
+    pub fn clean_up(&mut self, bytes_max: Option<u64>) {
+        let Some(nights) = self.folder.parent() else { return };
+        let bugs = &self.store.bugs;
+        remove_unused_searches(bugs, nights);
+        self.notes.extend(
+            bytes_max.and_then(|max| disk_limit::enforce(nights, Some(&self.folder), bugs, max)),
+        );
     }
 
-    /// Writes a file for each bug that has news, from which a workflow keeps its issue up to date.
+    /// Writes a file for each bug that showed or is fixed, from which a workflow keeps its issue up to date.
     fn write_issues(&self, summary: &Summary) -> Result<(), CampaignError> {
         // Those of an interrupted try may no longer be true.
         folders::remove_issues(&self.folder);
-        for card in summary.cards(Path::new("")) {
-            let file = folders::issue(&self.folder, &card.life.key)?;
+        // A fix is written again, in case the workflow has missed the night that proved it.
+        for bug in summary.bugs.iter().filter(|bug| !bug.found.known && bug.state != State::NotSeen)
+        {
+            let card = Card::of(bug, summary, Path::new(""));
+            let file = folders::issue(&self.folder, &bug.key)?;
             write_whole(&file, markdown::issue(&card, summary).as_bytes())?;
         }
         Ok(())

@@ -3,9 +3,8 @@
 //! There can be any number of rounds, and one bug can fail them all. So only the first rounds that
 //! show something are kept: disk use grows with the distinct findings, and not with the time limit.
 
-use super::outcome::{NightRow, RunOutcome};
 use crate::{
-    ledger::{Doubt, Role},
+    ledger::{Doubt, Record, Role, RunOutcome},
     warnings::EXAMPLES_MAX,
 };
 use std::collections::BTreeMap;
@@ -27,7 +26,7 @@ pub struct Kept {
 }
 
 impl Retention {
-    pub fn after(rows: &[NightRow]) -> Self {
+    pub fn after(rows: &[Record]) -> Self {
         let mut it = Self::default();
         for row in rows {
             it.add(row);
@@ -36,7 +35,7 @@ impl Retention {
     }
 
     /// Counts a run, and returns what stays of it.
-    pub fn add(&mut self, row: &NightRow) -> Kept {
+    pub fn add(&mut self, row: &Record) -> Kept {
         let has_failed = row.outcome >= RunOutcome::Invalid && !row.never_started;
         let doubts: Vec<_> = row.doubts().into_iter().filter(Doubt::needs_files).collect();
         if !row.step.is_round() {
@@ -57,7 +56,7 @@ impl Retention {
         for bug in &row.findings {
             count(format!("{} {:?}", bug.identity, bug.severity), has_failed && !bug.known);
         }
-        for warning in doubts.iter().filter_map(Doubt::warning) {
+        for warning in doubts.iter().map(Doubt::warning) {
             count(warning.name, false);
         }
         if row.outcome > RunOutcome::Known {
@@ -74,31 +73,31 @@ impl Retention {
 mod tests {
     use super::*;
     use crate::{
-        ledger::{Found, Warning},
-        nightly::{outcome::StepReason, summary::tests::row},
+        ledger::{Found, StepReason, Warning},
+        nightly::summary::tests::row,
     };
 
-    fn round(outcome: RunOutcome, bug: Option<&str>) -> NightRow {
+    fn round(outcome: RunOutcome, bug: Option<&str>) -> Record {
         let known = outcome == RunOutcome::Known;
         let found = bug.map(|it| Found { identity: it.into(), known, ..Found::default() });
         let row = row("round-1.binaries", StepReason::Matrix, outcome, None);
-        NightRow { findings: Vec::from_iter(found), ..row }
+        Record { findings: Vec::from_iter(found), ..row }
     }
 
     #[test]
     fn only_the_first_rounds_with_a_finding_are_kept() {
         let warnings = vec![Warning { name: "w".into(), sentence: String::new() }];
-        let warned = NightRow { warnings, ..round(RunOutcome::Valid, None) };
+        let warned = Record { warnings, ..round(RunOutcome::Valid, None) };
         let mut retention = Retention::default();
         for (row, files, plans) in [
             (round(RunOutcome::Valid, None), 0, 0),
             (warned.clone(), 3, 0),
-            (NightRow { step: Role::StandardTest.into(), ..warned }, 50, 0),
+            (Record { step: Role::StandardTest.into(), ..warned }, 50, 0),
             (round(RunOutcome::Known, Some("a")), 3, 0),
             (round(RunOutcome::Invalid, Some("a")), 10, 1),
             (round(RunOutcome::Invalid, Some("b")), 10, 1),
             (round(RunOutcome::Unknown, None), 10, 0),
-            (NightRow { never_started: true, ..round(RunOutcome::Crash, None) }, 10, 0),
+            (Record { never_started: true, ..round(RunOutcome::Crash, None) }, 10, 0),
             (round(RunOutcome::Crash, None), 10, 1),
         ] {
             let kept: Vec<Kept> = (0..50).map(|_| retention.add(&row)).collect();

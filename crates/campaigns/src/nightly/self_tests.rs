@@ -1,11 +1,7 @@
 //! The tries of a nightly run's self-test, and what they mean for its other rows.
 
-use super::{
-    journal::NightHeader,
-    outcome::{NightRow, RunOutcome},
-    settings::SelfTestExtent,
-};
-use crate::ledger::Role;
+use super::journal::NightHeader;
+use crate::ledger::{Record, Role, RunOutcome, SelfTestExtent};
 use text::shell::shell_command;
 
 /// The self-test needs some luck to catch a defect, so it has a second try.
@@ -22,7 +18,7 @@ pub struct SelfTest {
 
 impl SelfTest {
     /// Returns the try that is due after these rows.
-    pub fn next(header: &NightHeader, rows: &[NightRow]) -> Option<Self> {
+    pub fn next(header: &NightHeader, rows: &[Record]) -> Option<Self> {
         let tries: Vec<_> = rows.iter().filter(|it| is_try(it)).collect();
         let number = tries.len() as u64 + 1;
         // Only an escape is tried again: a false positive or an error is not a matter of luck.
@@ -38,34 +34,34 @@ impl SelfTest {
     }
 
     /// Returns its row before it has run.
-    pub fn row(self) -> NightRow {
-        let row = NightRow::new(format!("self-test-{}", self.number), Role::SelfTest.into());
+    pub fn row(self) -> Record {
+        let row = Record::new(format!("self-test-{}", self.number), Role::SelfTest.into());
         let command = format!("jepsen-tikv {}", shell_command(self.arguments()));
-        NightRow { command, seed: Some(self.seed), ..row }
+        Record { command, seed: Some(self.seed), ..row }
     }
 }
 
-fn is_try(row: &NightRow) -> bool {
+fn is_try(row: &Record) -> bool {
     row.step.role == Role::SelfTest
 }
 
 /// Returns the try that counts.
-pub fn last(rows: &[NightRow]) -> Option<&NightRow> {
+pub fn last(rows: &[Record]) -> Option<&Record> {
     rows.iter().rfind(|it| is_try(it))
 }
 
 /// Returns true if the tester showed tonight that it catches defects.
-pub fn trusted(rows: &[NightRow]) -> bool {
+pub fn trusted(rows: &[Record]) -> bool {
     last(rows).is_some_and(|row| row.outcome == RunOutcome::Valid)
 }
 
 /// Returns true for a try that a later one has made up for.
-pub fn was_retried(row: &NightRow, rows: &[NightRow]) -> bool {
+pub fn was_retried(row: &Record, rows: &[Record]) -> bool {
     is_try(row) && row.outcome != RunOutcome::Valid && trusted(rows)
 }
 
 /// Returns the sentence about a tester that is not trusted; `None` if it is trusted.
-pub fn distrust(rows: &[NightRow]) -> Option<&'static str> {
+pub fn distrust(rows: &[Record]) -> Option<&'static str> {
     match last(rows) {
         _ if trusted(rows) => None,
         Some(_) => Some("the self-test did not pass, so no run is reported as valid"),
@@ -74,7 +70,7 @@ pub fn distrust(rows: &[NightRow]) -> Option<&'static str> {
 }
 
 /// Returns a row with its outcome lowered from valid to unknown if the tester is not trusted.
-pub fn believed(mut row: NightRow, is_trusted: bool) -> NightRow {
+pub fn believed(mut row: Record, is_trusted: bool) -> Record {
     if !is_trusted && !is_try(&row) && row.outcome == RunOutcome::Valid {
         row.outcome = RunOutcome::Unknown;
         row.reasons.push(
@@ -87,7 +83,7 @@ pub fn believed(mut row: NightRow, is_trusted: bool) -> NightRow {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::{outcome::StepReason, summary};
+    use crate::{ledger::StepReason, nightly::summary};
 
     #[test]
     fn without_trust_nothing_is_valid_and_nothing_else_changes() {

@@ -9,8 +9,7 @@ use super::{
     journal::{self, NightJournal},
     matrix::Matrix,
     merge::merged,
-    nights::{JOURNAL, Nights, all_in},
-    outcome::{NightRow, RunOutcome},
+    nights::{JOURNAL, Nights, Stored, all_in},
     results::Results,
     self_tests::SelfTest,
     shards::ShardNight,
@@ -20,7 +19,7 @@ use super::{
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     agenda::{Group, Series, Test},
-    ledger::{Builds, Doubt, Role, Step, builds::tests::tikv, tests::record},
+    ledger::{Builds, Record, Role, RunOutcome, Step, builds::tests::tikv, tests::record},
     markdown_text::tests::seeded,
 };
 use findings::{Finding, Kind};
@@ -90,7 +89,8 @@ struct World {
 }
 
 fn any_night() -> impl Strategy<Value = Night> {
-    use {Moment::*, Run::*};
+    use Moment::*;
+    use Run::*;
     let run = prop_oneof![6 => Just(Valid), 3 => Just(TooShort), 2 => Just(UndecidedAudit), 1 => Just(Failed)];
     let kill = (0..7_usize, select(vec![Running, HasVerdict, Archiving, CheckingAgain, Ended]));
     let job = (
@@ -182,12 +182,14 @@ impl World {
         args.shard = shard;
         let (nights, builds) =
             (Nights::open(&args.out).expect("opened"), vec![tikv(TARGET, build)]);
+        let stored = Stored::read(&args.out).expect("readable");
         let mut results =
-            start::begin(&args, &nights, 7, || Ok(Builds::of(&builds))).expect("begun");
+            start::begin(&args, &nights, args.header(7), stored, || Ok(Builds::of(&builds)))
+                .expect("begun");
         results.matrix = matrix();
         results.matrix.keep(shard);
         if let Some(it) = SelfTest::next(&results.journal.header, &results.journal.rows) {
-            let row = NightRow { outcome: RunOutcome::Valid, builds: builds.clone(), ..it.row() };
+            let row = Record { outcome: RunOutcome::Valid, builds: builds.clone(), ..it.row() };
             results.ended(row).expect("recorded");
         }
         let Results { journal, matrix, past, folder, .. } = &results;
@@ -197,7 +199,7 @@ impl World {
             let Some(test) = agenda.next(0, 0).expect("planned") else { break };
             let run = job.runs.get(number).copied().unwrap_or(Run::Valid);
             let kill = job.kill.filter(|(at, _)| *at == number).map(|(_, moment)| moment);
-            let first = NightRow { builds: builds.clone(), ..NightRow::of_test(&test) };
+            let first = Record { builds: builds.clone(), ..Record::of_test(&test) };
             let row = self.step((&results, &evidence), first, (run, build), kill)?;
             agenda.learn(row.ended(), Some(&test.cell));
         }
@@ -210,10 +212,10 @@ impl World {
     fn step(
         &mut self,
         (results, evidence): (&RefCell<Results>, &Evidence),
-        mut row: NightRow,
+        mut row: Record,
         (run, build): (Run, &str),
         kill: Option<Moment>,
-    ) -> Option<NightRow> {
+    ) -> Option<Record> {
         let survives = |moment| (kill != Some(moment)).then_some(());
         let folder = folders::run(&evidence.night, &row.label).expect("a folder");
         let _ = fs::remove_dir_all(&folder);
@@ -242,8 +244,8 @@ impl World {
         row.outcome = RunOutcome::of_code(row.exit_code, CODES);
         let mut record = record(judged.findings.clone());
         let is_undecided = run == Run::UndecidedAudit && row.step.is_round();
-        record.doubts.extend(is_undecided.then(|| Doubt::UndecidedAudit("why".into())));
-        row.store(record);
+        record.undecided_audit = is_undecided.then(|| "why".into());
+        row.add_verdict(record, &read(&[]).expect("a plan"));
         let kept = evidence.keep(&files, &mut row, |row| {
             if run == Run::Failed {
                 results.borrow_mut().found(row)?;

@@ -8,10 +8,13 @@
 use super::{
     given_target::GivenTarget,
     known::{KnownIssue, track_record},
-    outcome::NightRow,
     swept::STANDARD_TEST,
 };
-use crate::{CampaignError, ledger::Role, spare_jobs::JOBS_MAX};
+use crate::{
+    CampaignError,
+    ledger::{Record, Role, SelfTestExtent},
+    spare_jobs::JOBS_MAX,
+};
 use judge::coverage::Sometimes;
 use plan::{Plan, config::times::parse_ms};
 use run_directory::plain_file::read_text;
@@ -74,40 +77,6 @@ impl From<Span> for String {
             (span.ms / 1000).to_string()
         } else {
             format!("{}ms", span.ms)
-        }
-    }
-}
-
-/// The part of the self-test that is run first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum SelfTestExtent {
-    /// The longest that suits the time limit.
-    Auto,
-    /// One defect and a correct cluster.
-    Short,
-    /// The quick half.
-    Quick,
-    /// The whole self-test.
-    Whole,
-}
-
-impl SelfTestExtent {
-    /// Returns its flag of `self-test`.
-    pub(super) fn flag(self) -> Option<&'static str> {
-        match self {
-            Self::Auto | Self::Short => Some("--short"),
-            Self::Quick => Some("--quick"),
-            Self::Whole => None,
-        }
-    }
-
-    /// Returns an estimate of its time on two cores.
-    pub(super) fn usual_ms(self) -> u64 {
-        match self {
-            Self::Auto | Self::Short => 10_000,
-            Self::Quick => 300_000,
-            Self::Whole => 1_500_000,
         }
     }
 }
@@ -399,7 +368,7 @@ impl NightSettings {
     }
 
     /// Returns a run's label for people: without the axes that have only one value.
-    pub(super) fn short_label(&self, NightRow { label, step, .. }: &NightRow) -> String {
+    pub(super) fn short_label(&self, Record { label, step, .. }: &Record) -> String {
         let name = match &step.role {
             Role::Cell { values } if values.len() == self.axes().len() => {
                 let varying = values.iter().zip(self.axes()).filter(|(_, axis)| axis.1.len() > 1);

@@ -4,14 +4,14 @@
 //! have had other builds. Such a shard does not count, so it is missing.
 
 use super::{
-    earlier::PastNight,
-    journal::NightJournal,
-    outcome::{RunOutcome, clock_ms},
-    released,
-    settings::NightSettings,
+    earlier::PastNight, journal::NightJournal, migrate, rows::clock_ms, settings::NightSettings,
     summary::Summary,
 };
-use crate::{CampaignError, ledger::Builds, merged_shards};
+use crate::{
+    CampaignError,
+    ledger::{Builds, RunOutcome},
+    merged_shards,
+};
 use jiff::{SignedDuration, Timestamp};
 use std::path::{Path, PathBuf};
 
@@ -50,8 +50,7 @@ impl ShardNight {
 
     /// Returns a text that only this shard has.
     pub fn identity(&self) -> String {
-        let header = &self.journal.header;
-        format!("{} {} {}", header.began, header.seed, header.shard)
+        self.journal.header.identity()
     }
 
     /// Returns the summary if the shard finished. That of an interrupted one lists no runs as left.
@@ -61,7 +60,7 @@ impl ShardNight {
     }
 
     pub fn is_merge(&self) -> bool {
-        self.journal.header.merged || released::is_merge(&self.journal.rows)
+        self.journal.header.merged || migrate::is_merge(&self.journal.rows)
     }
 
     fn began(&self) -> Option<Timestamp> {
@@ -149,7 +148,7 @@ impl Excluded {
     pub fn sentence(&self) -> String {
         let rows = self.shard.journal.rows_so_far();
         let failed = rows.iter().filter(|it| it.outcome == RunOutcome::Invalid);
-        let mut bugs: Vec<String> = failed.map(super::outcome::NightRow::in_short).collect();
+        let mut bugs: Vec<String> = failed.map(crate::ledger::Record::in_short).collect();
         bugs.sort();
         bugs.dedup();
         let bugs = if bugs.is_empty() {
@@ -170,8 +169,7 @@ fn already_counted(
 ) -> Option<String> {
     let began = &shard.journal.header.began;
     if shard.is_merge() {
-        let is_there =
-            || PastNight::all(&super::nights::all_in(out)).iter().any(|it| it.began == *began);
+        let is_there = || PastNight::recent(out, None).0.iter().any(|it| it.began == *began);
         let is_earlier = all.len() > 1 || shard.is_old_at(now) || is_there();
         return is_earlier
             .then(|| format!("is the merged result of an earlier nightly run, of {began}"));

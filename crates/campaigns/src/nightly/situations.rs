@@ -4,18 +4,15 @@
 //! no run reached. The settings name them; otherwise they follow from the faults of valid cells.
 //! Only a whole night that is over owes any: another shard or a later run may still reach them.
 
-use super::{
-    journal::NightJournal,
-    matrix::Matrix,
-    outcome::{NightRow, RunOutcome, StepReason},
-};
+use super::{journal::NightJournal, matrix::Matrix};
+use crate::ledger::{Record, RunOutcome, StepReason};
 use judge::coverage::Sometimes;
 use nemesis::{Capability, Fault, Scheduled, Verb, Who};
 use plan::{Plan, config::ClientName};
 use std::collections::BTreeSet;
 
 /// Returns a row for each situation that the night owes.
-pub fn missed(journal: &NightJournal, matrix: &Matrix) -> Vec<NightRow> {
+pub fn missed(journal: &NightJournal, matrix: &Matrix) -> Vec<Record> {
     let header = &journal.header;
     if journal.over.is_none() || !header.shard.is_whole() {
         return Vec::new();
@@ -34,20 +31,20 @@ pub fn missed(journal: &NightJournal, matrix: &Matrix) -> Vec<NightRow> {
             "no run reached this situation ({}): test more, or set must-reach",
             situation.description()
         );
-        NightRow::missing(situation.name().into(), StepReason::Situation, reason)
+        Record::missing(situation.name().into(), StepReason::Situation, reason)
     };
     due.into_iter().map(row).collect()
 }
 
 /// Returns the situations that no run reached; none if nothing was run.
-pub fn never_reached(rows: &[NightRow]) -> Vec<Sometimes> {
+pub fn never_reached(rows: &[Record]) -> Vec<Sometimes> {
     let runs = || rows.iter().filter(|row| row.kind != StepReason::SelfTest);
     let is_missing = |it: &Sometimes| runs().all(|row| !row.reached.contains(it));
     Sometimes::looked_for().filter(|it| runs().next().is_some() && is_missing(it)).collect()
 }
 
 /// Returns those of them that the faults of the night's cells can reach.
-pub fn missed_within_reach(rows: &[NightRow], matrix: &Matrix) -> Vec<Sometimes> {
+pub fn missed_within_reach(rows: &[Record], matrix: &Matrix) -> Vec<Sometimes> {
     let cells =
         matrix.cells_and_rounds().filter(|cell| rows.iter().any(|it| it.label == cell.label));
     let reachable: BTreeSet<Sometimes> = cells.flat_map(|it| within_reach(&it.plan)).collect();
@@ -139,7 +136,7 @@ mod tests {
         let mut journal = NightJournal::create(&folder.path().join("j"), header).expect("begun");
         for (label, kind) in [("self-test-1", StepReason::SelfTest), ("a", StepReason::Matrix)] {
             let row = row(label, kind, RunOutcome::Valid, Some(0));
-            journal.ended(NightRow { reached: [reached].into(), ..row }).expect("noted");
+            journal.ended(Record { reached: [reached].into(), ..row }).expect("noted");
         }
         journal.is_over().expect("noted");
         let mut config = Config::default();
@@ -150,7 +147,12 @@ mod tests {
             vec![Cell { label, arguments: vec![], seed: 1, plan, time_ms: 1, place: vec![] }];
         Summary::of(&Results {
             matrix,
-            ..Results::new(folder.path().into(), journal, ExitCodes::EXAMPLE)
+            ..Results::new(
+                folder.path().into(),
+                journal,
+                crate::nightly::nights::Stored::default(),
+                ExitCodes::EXAMPLE,
+            )
         })
     }
 

@@ -7,23 +7,23 @@ use super::{
     journal::{NightHeader, NightJournal},
     leftovers,
     named_files::NamedFiles,
-    nights::Nights,
-    outcome::RunOutcome,
+    nights::{Nights, Stored},
     results::Results,
     shown,
     triage::Triaged,
 };
 use crate::{
     CampaignError,
-    ledger::{Builds, Program},
+    ledger::{Builds, Program, RunOutcome},
 };
 use text::words::counted;
 
-/// Returns the results so far. `tonight` returns the builds that its tests would have.
+/// Returns the results so far. A new nightly run gets `header`. `tonight` returns the builds that its tests would have.
 pub fn begin(
     args: &NightlyOptions,
     nights: &Nights,
-    seed: u64,
+    mut header: NightHeader,
+    mut stored: Stored,
     tonight: impl FnOnce() -> Result<Builds, CampaignError>,
 ) -> Result<Results, CampaignError> {
     let stopped = match nights.interrupted() {
@@ -36,8 +36,8 @@ pub fn begin(
         if !args.fresh {
             reject_other_settings(args, &journal.header, &shown(&folder))?;
         }
-        let mut results = Results::new(folder, journal, args.exit_codes);
-        (results.past, results.notes) = nights.past_or_damaged(&results.folder);
+        let mut results = Results::new(folder, journal, stored, args.exit_codes);
+        results.count_bugs()?;
         let cut_short = results.journal.interrupted.clone();
         let recorded = leftovers::record_failures(&mut results);
         text::complain(leftovers::remove_data(&results.folder, cut_short.iter()));
@@ -55,17 +55,18 @@ pub fn begin(
             return nights.make_latest(&results.folder).map(|()| resumed(results));
         };
         note = Some(abandoned(&results, &why_not));
+        stored = Stored::read(nights.path())?;
     }
-    let mut header = args.header(seed);
+    let seed = header.seed;
     header.files = files;
     let (folder, journal) = nights.begin(header)?;
     let shard =
         if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
     note.iter().for_each(text::note);
     text::result(format_args!("seed {seed}{shard}, nightly run {}", shown(&folder)));
-    let (past, mut notes) = nights.past_or_damaged(&folder);
-    notes.extend(note);
-    let results = Results { past, notes, ..Results::new(folder, journal, args.exit_codes) };
+    stored.notes.extend(note);
+    let mut results = Results::new(folder, journal, stored, args.exit_codes);
+    results.count_bugs()?;
     results.write().map(|_| results)
 }
 
@@ -111,12 +112,13 @@ fn change_of_build(
 
 fn resumed(mut results: Results) -> Results {
     // A CI cache restores the journal and the saved plans, but no archive.
-    let saved = FailingPlans::of(results.folder.parent().unwrap_or(&results.folder)).all();
+    let failing = FailingPlans::of(results.folder.parent().unwrap_or(&results.folder));
     for row in results.journal.rows.iter_mut().filter(|it| !it.builds.is_empty()) {
         if row.archive.take_if(|it| !results.folder.join(it).is_file()).is_some()
-            && let Some(plan) = saved.iter().find(|it| it.first_run() == row.plan_name())
+            && let Some(plan) =
+                row.saved.as_ref().map(|name| failing.file(name)).filter(|it| it.is_file())
         {
-            row.repeat_from(&plan.path);
+            row.repeat_from(&plan);
         }
     }
     // A triage whose archive is gone runs again.

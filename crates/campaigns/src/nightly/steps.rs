@@ -1,4 +1,4 @@
-//! The steps of a night: the task that each one is, and the [`NightRow`] that its result gives.
+//! The steps of a night: the task that each one is, and the [`Record`] that its result gives.
 //!
 //! A run's exit code counts only with a verdict.json, and only if `check` gives the same verdict
 //! for the same history, and `verify` confirms its proof. Otherwise the tester itself is at fault,
@@ -11,7 +11,6 @@ use super::{
     journal::NightHeader,
     known::Issues,
     leftovers::Salvage,
-    outcome::{NightRow, RunOutcome, SelfTested},
     second_check::SecondCheck,
     self_tests::SelfTest,
     targets::Targets,
@@ -25,7 +24,7 @@ use crate::{
     },
     coverage,
     executor::{Task, Work},
-    ledger::{Build, Program, Record, Role},
+    ledger::{Build, Program, Record, Role, RunOutcome, SelfTested},
     self_test,
 };
 use judge::{Verdict, coverage::Sometimes};
@@ -48,7 +47,7 @@ const SELF_TEST_MAX: Duration = Duration::from_hours(2);
 const CHECK_MAX: Duration = Duration::from_mins(10);
 
 /// Takes the row of a failure before it is final.
-pub type OnFailure<'a> = &'a dyn Fn(&NightRow) -> Result<(), CampaignError>;
+pub type OnFailure<'a> = &'a dyn Fn(&Record) -> Result<(), CampaignError>;
 
 /// The common parts of a night's steps.
 #[derive(Debug)]
@@ -90,15 +89,15 @@ fn is_held(Test { step, cell }: &Test) -> bool {
 
 impl Steps<'_> {
     /// Returns what is known of a step before it runs.
-    pub fn first_row(&self, due: &Due) -> NightRow {
+    pub fn first_row(&self, due: &Due) -> Record {
         match due {
-            Due::SelfTest(it) => NightRow {
+            Due::SelfTest(it) => Record {
                 builds: vec![Build::of_tester()],
                 self_tested: self.self_tested.clone(),
                 ..it.row()
             },
             Due::Test(test) => {
-                NightRow { builds: self.targets.builds(test), ..NightRow::of_test(test) }
+                Record { builds: self.targets.builds(test), ..Record::of_test(test) }
             }
         }
     }
@@ -127,11 +126,11 @@ impl Steps<'_> {
     /// interrupted, unless the run had failed by then.
     pub fn row(
         &self,
-        (due, first): (&Due, &NightRow),
+        (due, first): (&Due, &Record),
         result: &RunResult,
         record: Record,
         on_failure: OnFailure<'_>,
-    ) -> Result<Option<NightRow>, CampaignError> {
+    ) -> Result<Option<Record>, CampaignError> {
         let (folder, run) =
             (folders::run(&self.evidence.night, &first.label)?, &result.attempt.run);
         let said = output_text(&result.output);
@@ -139,7 +138,7 @@ impl Steps<'_> {
             (Some(test), Some(ended)) => (test, ended),
             (Some(test), None) => {
                 let builds = [first.builds.clone(), self.seen_builds(test, first, None)].concat();
-                return self.cut_short(&NightRow { builds, ..first.clone() }, run, on_failure);
+                return self.cut_short(&Record { builds, ..first.clone() }, run, on_failure);
             }
             (None, ended) => {
                 return Ok(ended.map(|it| self.of_self_test(first, &it, &folder, &said)));
@@ -153,7 +152,7 @@ impl Steps<'_> {
         row.builds.extend(self.seen_builds(test, first, judged));
         let mut covered = coverage::take(&folder);
         if let Some(judged) = judged {
-            row.store(record);
+            row.add_verdict(record, &test.cell.plan);
             row.gap.take_if(|_| ended.took_too_long);
             row.requests.clone_from(&judged.requests);
             row.reached = reached(judged).collect();
@@ -181,27 +180,21 @@ impl Steps<'_> {
         Ok(Some(row))
     }
 
-    fn of_self_test(
-        &self,
-        first: &NightRow,
-        ended: &ChildEnd,
-        folder: &Path,
-        said: &str,
-    ) -> NightRow {
+    fn of_self_test(&self, first: &Record, ended: &ChildEnd, folder: &Path, said: &str) -> Record {
         let (outcome, reasons) =
             self_test_outcome(ended, self.exit_codes, &self_test::results(folder), said);
         if outcome == RunOutcome::Valid && !self.evidence.keep_all {
             let _ = std::fs::remove_dir_all(folder.join("self-test"));
         }
-        NightRow { outcome, reasons, exit_code: ended.code, ..first.clone() }
+        Record { outcome, reasons, exit_code: ended.code, ..first.clone() }
     }
 
     fn cut_short(
         &self,
-        first: &NightRow,
+        first: &Record,
         run: &RunDirectory,
         on_failure: OnFailure<'_>,
-    ) -> Result<Option<NightRow>, CampaignError> {
+    ) -> Result<Option<Record>, CampaignError> {
         let Self { header, known, exit_codes, .. } = self;
         let salvage =
             Salvage { header, known, codes: *exit_codes, is_hurried: self.children.must_quit() };
@@ -219,7 +212,7 @@ impl Steps<'_> {
     }
 
     /// Returns the builds that only a run reveals: those behind wrappers, and a playground's.
-    fn seen_builds(&self, test: &Test, first: &NightRow, judged: Option<&Verdict>) -> Vec<Build> {
+    fn seen_builds(&self, test: &Test, first: &Record, judged: Option<&Verdict>) -> Vec<Build> {
         let has =
             |is_meant: fn(Program) -> bool| first.builds.iter().any(|it| is_meant(it.program));
         let mut all =
@@ -247,7 +240,7 @@ impl Steps<'_> {
     /// the row an error. Returns false if the night was interrupted.
     fn check_again(
         &self,
-        row: &mut NightRow,
+        row: &mut Record,
         run: &RunDirectory,
         judged: &Verdict,
         folder: &Path,

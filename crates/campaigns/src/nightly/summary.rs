@@ -1,36 +1,16 @@
 //! Writes `summary.json`: a night for machines, format version 1.
 //!
-//! | field | meaning |
-//! |---|---|
-//! | `format`, `version` | `jepsen-tikv night summary`, 1 |
-//! | `tool-version`, `seed`, `began`, `settings`, `shard`, `fixed` | as in the journal's header |
-//! | `over` | when the night was over; null = it was interrupted, and the same command goes on with it |
-//! | `outcome`, `exit-code` | the worst outcome of all rows, and the exit code of the program |
-//! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
-//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`, `declared-fix`, `not-tested`), `step` (`role`, `target`), `builds`, `command`, `replay-flags`, `advice`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `ended-after-s`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive`, `gap`, `never-started`, `undecided-audit`, `findings`, `warnings`, `lacks`, `requests`, `self-tested` |
-//! | `findings` | the distinct bugs: `identity`, `title`, `reason`, `known`, `severity`, `runs`, `last-seen` |
-//! | `bugs` | the life of each bug over the stored nights ([`Life`]), and `name`, the night's directory |
-//! | `triage` | what was learnt about each new bug ([`Triaged`]) |
-//! | `builds` | the programs of all runs: `program`, `of`, `version`, `commit`, `sha256` |
-//! | `notes` | sentences about the night as a whole |
-//! | `skipped` | the steps that did not run: `label`, `step`, `why`, `detail`; the next two rows are views |
-//! | `not-run` | the labels of those that were possible |
-//! | `impossible` | combinations that no run can have: `label`, `reason` |
-//! | `never-reached` | situations that no run of the night reached, though runs should now and then (`crates/judge/src/coverage`) |
-//! | `interrupted` | runs that an interruption cut short; they were begun anew |
-//! | `trend` | the last nights, oldest first, this one last: `began`, `outcome`, `runs`, `ok-per-second` and `check-ms` (medians), `longest-gap-ms` (largest), `failover-ms` and `recovery-ms` (median and worst), over the runs of the matrix |
-//! | `known-issues` | how often known issues were shown, over all nights: `name`, `command`, `runs`, `shown`, `last` |
+//! docs/formats.md has its fields. Its `test-history` is only for the next nightly run.
 //!
 //! In: the [`Results`]. Out: the file, and the data for the other outputs.
 
 use super::{
-    bugs::{self, Card, Life, State},
-    earlier::{PastNight, name_of},
+    bugs::{BugView, Card, State, Tonight},
+    earlier::{Earlier, PastNight, RECENT_NIGHTS, TestHistory, name_of},
     found::{self, Group},
     goals,
     known::{self, TimesShown},
-    outcome::{NightRow, RunOutcome, StepReason},
-    released,
+    migrate,
     results::Results,
     self_tests,
     settings::NightSettings,
@@ -39,15 +19,19 @@ use super::{
 };
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
-    ledger::{Build, Doubt, Role, Scope, Skip, Skipped, Tally},
+    ledger::{Build, Doubt, Record, Role, RunOutcome, Scope, Skip, Skipped, StepReason, Tally},
     warnings::Warnings,
 };
 use histories::Shard;
 use judge::{RunVerdict, coverage::Sometimes};
 use liveness::Spread;
-use run_directory::plain_file::{self, SMALL_BYTES_MAX};
+use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, path::Path};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 use text::words::counted;
 
 /// The file's name.
@@ -82,16 +66,16 @@ pub struct Summary {
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
     /// Every run in order.
-    pub rows: Vec<NightRow>,
+    pub rows: Vec<Record>,
     /// The distinct bugs of all rows.
     #[serde(default)]
     pub findings: Vec<Group>,
     /// The name of its directory, by which the bugs refer to it.
     #[serde(default)]
     pub name: String,
-    /// The bugs of all stored nights.
+    /// The bugs that are open, or had news in a recent night.
     #[serde(default)]
-    pub bugs: Vec<Life>,
+    pub bugs: Vec<BugView>,
     /// The bugs that were triaged, among them those that only earlier nights showed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub triage: Vec<Triaged>,
@@ -107,9 +91,9 @@ pub struct Summary {
     #[serde(default)]
     pub skipped: Vec<Skipped>,
     /// The labels of those that were possible.
-    not_run: Vec<String>,
+    pub not_run: Vec<String>,
     /// Combinations that no run can have.
-    impossible: Vec<Impossible>,
+    pub impossible: Vec<Impossible>,
     /// Situations that no run of the night reached.
     #[serde(default)]
     pub never_reached: Vec<Sometimes>,
@@ -120,9 +104,15 @@ pub struct Summary {
     pub interrupted: Vec<String>,
     /// The last nights, oldest first, this one last.
     pub trend: Vec<Trend>,
-    /// The number of times that each known issue was shown, over all nights.
+    /// The number of times that each known issue was shown in the recent nights.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub known_issues: Vec<TimesShown>,
+    /// The tests that have not ended, while the night has not.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pending: Vec<String>,
+    /// What the nights before this one have run. Earlier releases did not store it.
+    #[serde(default)]
+    pub test_history: Option<TestHistory>,
     /// True if a target has rounds, even if none ran.
     #[serde(skip)]
     pub has_rounds: bool,
@@ -133,7 +123,7 @@ pub struct Summary {
 
 /// A combination that no run can have.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-struct Impossible {
+pub struct Impossible {
     /// The run's name.
     pub label: String,
     /// The reason why no run can have it.
@@ -173,7 +163,7 @@ impl Summary {
         // A resumed run divides its time anew.
         skipped.retain(|it| is_over || !matches!(it.reason, Skip::NoTime | Skip::NoShare));
         let mut rows = [journal.rows_so_far(), situations::missed(journal, matrix)].concat();
-        let (ledger, required) = goals::ledger(header, &rows, &skipped, *codes);
+        let (ledger, required) = goals::ledger(header, &rows, &skipped);
         let scope =
             Scope { required, is_incomplete: !is_over, needs_new_tests: true, is_shard: false };
         let tally = ledger.tally(&scope);
@@ -204,7 +194,7 @@ impl Summary {
             findings: Vec::new(),
             name: name_of(&results.folder),
             bugs: Vec::new(),
-            triage: journal.triaged.clone(),
+            triage: journal.triaged.iter().map(Triaged::without_plan).collect(),
             fixed: header.fixed.clone(),
             builds: journal.builds().listed(),
             notes: results.notes.iter().cloned().chain(crowding).collect(),
@@ -216,47 +206,69 @@ impl Summary {
             interrupted: journal.interrupted.iter().cloned().collect(),
             trend: Vec::new(),
             known_issues: Vec::new(),
+            pending: if is_over { Vec::new() } else { pending(results) },
+            test_history: Some(Earlier::of(&results.past).history),
             has_rounds: !matrix.rounds.is_empty(),
             tally,
         };
-        let tonight = summary.as_past(&results.folder);
-        let earlier = results.past.iter().filter(|night| night.began < tonight.began);
-        let nights: Vec<&PastNight> = earlier.chain([&tonight]).collect();
-        let rows: Vec<_> =
-            nights.iter().map(|it| (it.began.as_str(), it.rows.as_slice())).collect();
-        summary.known_issues = known::counted(&summary.settings, &rows);
-        summary.findings = found::dated(&summary.tally.bugs, &rows[..rows.len() - 1], *codes);
-        summary.bugs = bugs::of(nights.iter().copied());
-        let recent = &nights[nights.len().saturating_sub(TREND_NIGHTS)..];
-        summary.trend = recent.iter().map(|it| Trend::of(it)).collect();
+        summary.add_bugs(results);
+        summary.add_earlier_nights(&results.past);
         summary
     }
 
+    /// The records lack the failures of the runs that have not ended.
+    fn add_bugs(&mut self, Results { journal, store, past, .. }: &Results) {
+        let mut bugs = Cow::Borrowed(&store.bugs);
+        if journal.open.values().any(|row| !row.findings.is_empty()) {
+            bugs.to_mut().count(journal.observations(&journal.rows_so_far(), &self.name));
+        }
+        self.findings = found::dated(&self.tally.bugs, &bugs, &self.name);
+        let left_out;
+        (self.bugs, left_out) = bugs.views(&self.tonight(past));
+        if left_out > 0 {
+            self.notes.push(format!(
+                "{left_out} more open bugs did not show; failing-plans/bugs has them"
+            ));
+        }
+    }
+
+    /// Returns what the views of its bugs need to know of it.
+    pub fn tonight<'a>(&'a self, past: &'a [PastNight]) -> Tonight<'a> {
+        let recent = past.iter().rev().take(RECENT_NIGHTS).map(|night| &*night.name).collect();
+        let Self { name, settings, rows, triage, .. } = self;
+        Tonight { name, recent, settings, rows, triage }
+    }
+
+    fn add_earlier_nights(&mut self, past: &[PastNight]) {
+        let earlier = past.iter().filter(|night| night.began < self.began);
+        let earlier = earlier.map(|night| (&*night.began, night.outcome, &night.rows[..]));
+        let nights: Vec<_> =
+            earlier.chain([(&*self.began, self.outcome, &self.rows[..])]).collect();
+        let rows: Vec<_> = nights.iter().map(|(began, _, rows)| (*began, *rows)).collect();
+        self.known_issues = known::counted(&self.settings, &rows);
+        let recent = &nights[nights.len().saturating_sub(TREND_NIGHTS)..];
+        self.trend =
+            recent.iter().map(|(began, outcome, rows)| Trend::of(began, *outcome, rows)).collect();
+    }
+
     /// Returns it as later nights see it.
-    pub fn as_past(&self, folder: &Path) -> PastNight {
-        let name = if self.name.is_empty() { name_of(folder) } else { self.name.clone() };
-        let (began, settings) = (self.began.clone(), self.settings.clone());
-        let (rows, triage) = (self.rows.clone(), self.triage.clone());
-        PastNight { name, began, outcome: self.outcome, settings, rows, triage }
+    pub fn into_past(self, folder: &Path) -> PastNight {
+        let Self { began, seed, shard, outcome, settings, mut rows, bugs, .. } = self;
+        // They are most of a row's memory, and only their own night reports them.
+        for row in &mut rows {
+            row.requests = Vec::new();
+        }
+        let (name, is_over, history) = (name_of(folder), self.over.is_some(), self.test_history);
+        PastNight { name, began, seed, shard, is_over, outcome, settings, rows, bugs, history }
     }
 
     /// Reads the summary of a night, if it has one of this version.
     pub fn read(night: &Path) -> Option<Self> {
-        // A slice is parsed several times as fast as a reader, and there are hundreds of nights.
-        let text = plain_file::read(&night.join(FILE), SMALL_BYTES_MAX).ok()?;
+        // A slice is parsed several times as fast as a reader.
+        let text = plain_file::read(&night.join(FILE), VERDICT_BYTES_MAX).ok()?;
         let mut it: Self = serde_json::from_slice(&text).ok()?;
         it.settings.take_secrets().hide_in_record(&mut it);
-        for row in &mut it.rows {
-            released::complete(row, &it.settings);
-        }
-        if it.skipped.is_empty() {
-            let late = it.not_run.iter().map(|label| (label, Skip::NoTime));
-            let impossible =
-                it.impossible.iter().map(|it| (&it.label, Skip::Impossible(it.reason.clone())));
-            let read =
-                |(label, reason): (&String, _)| released::skipped(label, reason, &it.settings);
-            it.skipped = late.chain(impossible).filter_map(read).collect();
-        }
+        migrate::complete_summary(&mut it);
         (it.format == FORMAT && it.version == VERSION).then_some(it)
     }
 
@@ -274,7 +286,7 @@ impl Summary {
 
     /// Returns what was found, in one line.
     pub fn answer(&self) -> String {
-        let (known, others): (Vec<&Life>, Vec<_>) =
+        let (known, others): (Vec<&BugView>, Vec<_>) =
             self.bugs.iter().filter(|it| it.is_news_of(&self.name)).partition(|it| it.found.known);
         let count = |state| others.iter().filter(|it| it.state == state).count();
         let mut parts = Vec::new();
@@ -293,7 +305,8 @@ impl Summary {
             parts.push("no new bug".into());
         }
         parts.extend((count(State::Fixed) > 0).then(|| format!("{} fixed", count(State::Fixed))));
-        parts.extend((!known.is_empty()).then(|| counted(known.len(), "known bug")));
+        let known = known.iter().filter(|bug| bug.state.has_shown()).count();
+        parts.extend((known > 0).then(|| counted(known, "known bug")));
         let warnings = self.warnings(Path::new("")).0.len();
         parts.extend((warnings > 0).then(|| counted(warnings, "warning")));
         parts.join(", ")
@@ -319,32 +332,26 @@ impl Summary {
             .concat()
     }
 
-    /// Returns the known bugs that showed tonight.
-    pub fn known(&self) -> impl Iterator<Item = &Life> {
-        self.bugs.iter().filter(|it| it.found.known && it.state.has_shown())
+    /// Returns the known bugs that showed tonight, or were proved fixed.
+    pub fn known(&self) -> impl Iterator<Item = &BugView> {
+        self.bugs.iter().filter(|it| it.found.known && it.is_news_of(&self.name))
     }
 
-    /// Returns the open bugs that did not.
-    pub fn not_seen(&self) -> impl Iterator<Item = &Life> {
-        self.bugs.iter().filter(|it| it.is_open() && !it.state.has_shown())
+    /// Names the embedded cluster with the defects that its runs had.
+    pub fn embedded_cluster(&self) -> String {
+        let defects: BTreeSet<&str> = self.rows.iter().map(|row| &*row.defects).collect();
+        format!("the embedded cluster, which is not TiKV{}", String::from_iter(defects))
     }
 
     pub fn is_embedded(&self) -> bool {
         self.settings.targets.iter().all(|it| it.starts_with("embedded"))
     }
 
-    /// Returns the bugs that are not excused and that this night has something to say about.
+    /// Returns the bugs that are open, or that this night has proved fixed.
     pub fn cards<'a>(&'a self, night: &'a Path) -> impl Iterator<Item = Card<'a>> {
-        let is_triaged = |life: &Life| {
-            self.triage.iter().any(|it| !it.is_another_bug && it.identity == life.found.identity)
-        };
-        let has_news =
-            move |it: &&Life| it.is_news_of(&self.name) || it.is_open() && is_triaged(it);
-        self.bugs
-            .iter()
-            .filter(|it| !it.found.known)
-            .filter(has_news)
-            .map(|it| Card::of(it, self, night))
+        let has_card =
+            |bug: &&BugView| !bug.found.known && (bug.is_open() || bug.is_news_of(&self.name));
+        self.bugs.iter().filter(has_card).map(|bug| Card::of(bug, self, night))
     }
 
     /// Returns the distinct warnings, each with an archive in the folder `night`.
@@ -396,21 +403,24 @@ impl Summary {
     }
 
     /// Returns the rows that keep the night from passing or need explaining, apart from its bugs.
-    pub fn undecided(&self) -> impl Iterator<Item = &NightRow> {
+    pub fn undecided(&self) -> impl Iterator<Item = &Record> {
         self.rows
             .iter()
             .filter(|it| !it.outcome.is_verdict() && !self_tests::was_retried(it, &self.rows))
     }
 
     /// Returns the best command that repeats a row's failure, where `night` is the folder of the files.
-    pub fn reproducer(&self, row: &NightRow, night: &Path) -> String {
-        let first = row.findings.iter().find(|it| !it.known);
-        let own = |it: &&Triaged| first.is_some_and(|bug| it.shows(&bug.identity));
-        let best = self.triage.iter().filter(own).find_map(|it| it.command(night));
+    pub fn reproducer(&self, row: &Record, night: &Path) -> String {
+        let own = |bug: &&BugView| {
+            bug.is_open() && bug.state.has_shown() && bug.last_labels.contains(&row.label)
+        };
+        let best = self.bugs.iter().find(own).and_then(|bug| {
+            bug.triage.as_ref().filter(|triage| triage.night == self.name)?.result.command(night)
+        });
         best.filter(|_| row.outcome == RunOutcome::Invalid).unwrap_or_else(|| row.reproducer(night))
     }
 
-    pub fn row(&self, label: &str) -> Option<&NightRow> {
+    pub fn row(&self, label: &str) -> Option<&Record> {
         self.rows.iter().find(|row| row.label == label)
     }
 
@@ -421,9 +431,10 @@ impl Summary {
 }
 
 impl Trend {
-    pub fn of(night: &PastNight) -> Self {
-        let rows = night.rows.iter().filter(|row| row.kind == StepReason::Matrix);
+    pub fn of(began: &str, outcome: RunOutcome, all: &[Record]) -> Self {
+        let rows = all.iter().filter(|row| row.kind == StepReason::Matrix);
         let measured: Vec<_> = rows.clone().filter_map(|row| row.measured).collect();
+        let of_all_runs = || all.iter().filter_map(|row| row.measured);
         let median = |mut values: Vec<f64>| {
             values.sort_by(f64::total_cmp);
             values.get(values.len() / 2).copied()
@@ -437,10 +448,10 @@ impl Trend {
         // Some episodes record no operations.
         let with_operations = measured.iter().filter(|it| it.operations > 0);
         Self {
-            failover_ms: over_runs(measured.iter().filter_map(|it| it.failover).collect()),
-            recovery_ms: over_runs(measured.iter().filter_map(|it| it.recovery).collect()),
-            began: night.began.clone(),
-            outcome: night.outcome,
+            failover_ms: over_runs(of_all_runs().filter_map(|it| it.failover).collect()),
+            recovery_ms: over_runs(of_all_runs().filter_map(|it| it.recovery).collect()),
+            began: began.into(),
+            outcome,
             runs: rows.count(),
             ok_per_second: median(with_operations.map(|it| it.ok_per_second).collect()),
             longest_gap_ms: measured.iter().map(|it| it.longest_gap_ms).max_by(f64::total_cmp),
@@ -449,12 +460,19 @@ impl Trend {
     }
 }
 
+/// Returns the labels of the tests without a row. Random plans only fill the time.
+fn pending(Results { journal, matrix, .. }: &Results) -> Vec<String> {
+    let ended: BTreeSet<&String> = journal.rows.iter().map(|row| &row.label).collect();
+    let labels = matrix.cells.iter().map(|cell| &cell.label).filter(|label| !ended.contains(label));
+    labels.filter(|label| matrix.step_of(label).role != Role::Random).cloned().collect()
+}
+
 /// Returns the night's outcome and its end. An error of the settings, the target or the tester has
 /// an exit code of its own, which comes before the verdict.
-fn ending(rows: &[NightRow], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
+fn ending(rows: &[Record], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
     let runs = rows.iter().filter(|it| it.step.role != Role::SelfTest);
     let errors = runs.chain(self_tests::last(rows)).filter(|row| row.outcome == RunOutcome::Crash);
-    let end_of = |row: &NightRow| {
+    let end_of = |row: &Record| {
         let mut of_others = [CommandEnd::Refused, CommandEnd::TargetFailed].into_iter();
         of_others.find(|end| codes.means(row.exit_code, *end)).unwrap_or(CommandEnd::TesterFailed)
     };

@@ -147,7 +147,7 @@ pub fn fix_targets(settings: &NightSettings) -> Vec<usize> {
 }
 
 /// Returns what the probes on a target have in common.
-fn space(target: &str, read: ReadPlan<'_>) -> Result<(Space, Execution), CampaignError> {
+pub fn space(target: &str, read: ReadPlan<'_>) -> Result<(Space, Execution), CampaignError> {
     let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
     flags.extend(words(target)?);
     let Plan { mut config, mut execution, .. } = read(&flags).map_err(|reason| {

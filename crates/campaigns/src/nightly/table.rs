@@ -1,14 +1,12 @@
 //! The result of a nightly run on stdout, grouped by finding. In: a [`Summary`]. Out: lines.
 
 use super::{
-    bugs::{Card, Life, State},
-    markdown,
-    outcome::{NightRow, RunOutcome, StepReason},
-    page, self_tests,
+    bugs::{BugView, Card, State},
+    markdown, page, self_tests,
     summary::Summary,
     triage::{Line, Triaged},
 };
-use crate::ledger::Skip;
+use crate::ledger::{Record, RunOutcome, Skip, StepReason};
 use report::{Form, command_lines};
 use std::path::Path;
 use text::words::{counted, wrapped};
@@ -34,26 +32,26 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
         page.text("note", sentence);
     }
     let is_first = summary.trend.len() < 2;
-    let name = |it: &Life| match it.state {
-        State::New if !is_first => format!("{} (first seen)", it.found.title),
+    let name = |it: &BugView| match it.state {
+        State::New if is_first => it.found.title.clone(),
+        State::New | State::Fixed => format!("{} ({})", it.found.title, markdown::known_state(it)),
         _ => it.found.title.clone(),
     };
     page.text("known", &summary.known().map(name).collect::<Vec<_>>().join(", "));
-    page.text("not seen", &summary.not_seen().map(name).collect::<Vec<_>>().join(", "));
     page.text("time", &markdown::time_spent(summary));
     page.text("rounds", &markdown::rounds_ran(summary).unwrap_or_default());
     for (number, build) in summary.builds.iter().enumerate() {
         page.text(if number == 0 { "builds" } else { "" }, &build.to_string());
     }
     if summary.is_embedded() {
-        page.text("target", "the embedded cluster, which is not TiKV; use --target binaries");
+        page.text("target", &format!("{}; use --target binaries", summary.embedded_cluster()));
     }
     page.text("page", &night.join(page::FILE).display().to_string());
     page.lines
 }
 
 /// Returns the line about a step that has ended.
-pub fn ended(row: &NightRow, label: &str) -> String {
+pub fn ended(row: &Record, label: &str) -> String {
     let detail = match (row.outcome, row.gap) {
         (RunOutcome::Known, _) => counted(row.findings.len(), "bug"),
         (RunOutcome::Unknown, Some(gap)) if gap.is_tolerated() => gap.name().into(),
@@ -83,10 +81,10 @@ impl Page {
         self.lines.extend(lines.map(|(label, line)| format!("{label:<9}{line}")));
     }
 
-    fn bug(&mut self, Card { life, lines, command, related, row }: &Card<'_>, night: &Path) {
-        let word = life.state.word();
-        let is_urgent = matches!(life.state, State::New | State::Back);
-        self.text(&if is_urgent { word.to_uppercase() } else { word.into() }, &life.found.title);
+    fn bug(&mut self, Card { bug, lines, command, related, row }: &Card<'_>, night: &Path) {
+        let word = bug.state.word();
+        let is_urgent = matches!(bug.state, State::New | State::Back);
+        self.text(&if is_urgent { word.to_uppercase() } else { word.into() }, &bug.found.title);
         for Line { label, text } in lines {
             self.text(label, text);
         }
@@ -102,7 +100,7 @@ impl Page {
         self.lines.push(String::new());
     }
 
-    fn next_steps(&mut self, row: &NightRow, night: &Path) {
+    fn next_steps(&mut self, row: &Record, night: &Path) {
         let command = row.reproducer(night);
         if !command.is_empty() {
             self.lines.extend(command_lines("", &command, self.form));
@@ -110,7 +108,7 @@ impl Page {
         self.text("", row.advice.as_deref().unwrap_or_default());
     }
 
-    fn undecided(&mut self, row: &NightRow, summary: &Summary, night: &Path) {
+    fn undecided(&mut self, row: &Record, summary: &Summary, night: &Path) {
         if row.kind == StepReason::NotTested {
             return self.text("untested", row.reason());
         }

@@ -2,11 +2,13 @@
 //! failure is retried.
 
 use super::{
+    bugs::TestedBuild,
     matrix::{ReadPlan, words},
     settings::NightSettings,
 };
 use crate::{agenda::Test, ledger::Build};
 use plan::config::{Config, DefectSpec, TargetConfig, UserCommand, flag_values, hidden_line};
+use serde::{Deserialize, Serialize};
 use targets::preflight::survey::surveyed;
 
 /// The targets of the settings that can be read.
@@ -29,10 +31,10 @@ pub struct Target {
     defects: Vec<DefectSpec>,
 }
 
-/// The target on which a plan first failed, among those of that nightly run.
-#[derive(Debug, Clone, Copy)]
-pub struct Origin<'a> {
-    pub targets: &'a [String],
+/// A target of some nightly run, among the others of its settings.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Origin {
+    pub targets: Vec<String>,
     pub number: usize,
 }
 
@@ -45,6 +47,40 @@ pub struct Retry<'a> {
     /// The flags for what a plan may not choose: programs and hosts. They have the arguments of
     /// commands, so they are only for a subprocess.
     pub flags: Vec<String>,
+}
+
+impl Origin {
+    /// Returns the target of this name, or else the first.
+    pub fn named(settings: &NightSettings, name: &str) -> Self {
+        let number = (0..settings.targets.len()).find(|it| settings.target_name(*it) == name);
+        Self { targets: settings.targets.clone(), number: number.unwrap_or_default() }
+    }
+
+    pub fn text(&self) -> &str {
+        self.targets.get(self.number).map_or("", String::as_str)
+    }
+
+    pub fn kind(&self) -> &str {
+        kind_of(self.text())
+    }
+
+    /// Returns its place among later targets. Its paths may change from night to night. So a target
+    /// that the earlier settings did not have can succeed it, but none of their other targets can.
+    pub fn successor(&self, later: &[String]) -> Option<usize> {
+        let is_new = |text: &String| kind_of(text) == self.kind() && !self.targets.contains(text);
+        let new: Vec<usize> = (0..later.len()).filter(|place| is_new(&later[*place])).collect();
+        let replacement = new.iter().find(|place| new.len() == 1 || **place == self.number);
+        later.iter().position(|text| text == self.text()).or(replacement.copied())
+    }
+
+    /// Returns true if a later target is this one, or has replaced it.
+    pub fn is_now(&self, later: &Self) -> bool {
+        self.text() == later.text() || self.successor(&later.targets) == Some(later.number)
+    }
+}
+
+fn kind_of(target: &str) -> &str {
+    target.split_whitespace().next().unwrap_or_default()
 }
 
 impl Targets {
@@ -83,49 +119,44 @@ impl Targets {
         }
     }
 
-    /// Returns the name of the target that has this build; empty if none has.
-    pub fn name_of(&self, build: &Config) -> &str {
-        let has_it = |target: &&Target| {
-            target.config.name() == build.target.name()
-                && programs(&target.config) == programs(&build.target)
-                && target.defects == build.cluster.defects
-        };
-        self.all.iter().chain(&self.embedded).find(has_it).map_or("", |target| &target.name)
-    }
-
     /// Returns true if the target of this name is a cluster that the tester does not start.
     pub fn is_shared(&self, name: &str) -> bool {
         self.all.iter().any(|it| it.name == name && !it.config.is_ours())
     }
 
-    /// Returns the place of tonight's target with this name.
-    pub fn origin(&self, name: &str) -> Option<Origin<'_>> {
-        let named = self.all.iter().chain(&self.embedded).find(|it| it.name == name);
-        let number = named.map(|it| it.number).or((self.texts.len() == 1).then_some(0))?;
-        Some(Origin { targets: &self.texts, number })
+    /// Returns tonight's target that is an earlier one, or has replaced it.
+    pub fn successor(&self, earlier: &Origin) -> Option<Origin> {
+        Some(Origin { targets: self.texts.clone(), number: earlier.successor(&self.texts)? })
     }
 
-    /// The defects of an embedded target are its build. Returns those of its successor, if it had any
-    /// and is gone.
-    pub fn defects_after(&self, origin: Origin<'_>) -> Option<Vec<DefectSpec>> {
-        let was = origin.targets.get(origin.number)?;
-        if !was.starts_with("embedded") || !was.contains("--defect") || self.texts.contains(was) {
-            return None;
-        }
-        let new: Vec<_> =
-            self.embedded.iter().filter(|it| !origin.targets.contains(&it.text)).collect();
-        let successor = new.iter().find(|it| new.len() == 1 || it.number == origin.number)?;
-        Some(successor.defects.clone())
+    /// Returns the servers of tonight's targets that are TiKV.
+    pub fn real_builds(&self) -> Vec<(Origin, TestedBuild)> {
+        let of_target = |target: &Target| {
+            let config = Config { target: target.config.clone(), ..Config::default() };
+            let origin = Origin { targets: self.texts.clone(), number: target.number };
+            (origin, TestedBuild::of(&Build::all_of(&config, ""), ""))
+        };
+        self.all.iter().map(of_target).collect()
+    }
+
+    /// The defects of an embedded target are its build. If it had any, returns those of its
+    /// successor, unless a plan has them already.
+    pub fn defects_after(&self, origin: &Origin, config: &Config) -> Option<Vec<DefectSpec>> {
+        let number = origin.successor(&self.texts)?;
+        let successor = self.embedded.iter().find(|target| target.number == number)?;
+        let had_any = origin.text().contains("--defect");
+        let has_changed = successor.defects != config.cluster.defects;
+        (had_any && has_changed).then(|| successor.defects.clone())
     }
 
     /// Returns tonight's build for a stored plan: that of the target on which it would be retried.
-    pub fn build_for(&self, config: &Config, origin: Option<Origin<'_>>) -> Result<Config, String> {
+    pub fn build_for(&self, config: &Config, origin: Option<&Origin>) -> Result<Config, String> {
         let mut build = config.clone();
         let retry = self.retry(config, origin)?;
         build.workload.client_command = retry.client;
         if let Some(target) = retry.target {
             build.target = target.config.clone();
-        } else if let Some(defects) = origin.and_then(|it| self.defects_after(it)) {
+        } else if let Some(defects) = origin.and_then(|it| self.defects_after(it, config)) {
             build.cluster.defects = defects;
         }
         if !build.target.is_ours() {
@@ -135,7 +166,7 @@ impl Targets {
     }
 
     /// Returns where a saved plan runs, or why it cannot.
-    pub fn retry(&self, config: &Config, origin: Option<Origin<'_>>) -> Result<Retry<'_>, String> {
+    pub fn retry(&self, config: &Config, origin: Option<&Origin>) -> Result<Retry<'_>, String> {
         let is_real = config.target.capabilities().real_tikv;
         let target = is_real.then(|| self.that_showed(&config.target, origin)).transpose()?;
         let mut flags = Vec::new();
@@ -160,26 +191,20 @@ impl Targets {
         found.ok_or_else(|| "its client program is not in the settings".into())
     }
 
-    /// A target's paths may change from night to night. So one that the earlier settings did not
-    /// have can succeed the origin, but none of their other targets can.
+    /// A plan whose origin is unknown runs on the target with its programs, or on the only one.
     fn that_showed(
         &self,
         failed: &TargetConfig,
-        origin: Option<Origin<'_>>,
+        origin: Option<&Origin>,
     ) -> Result<&Target, String> {
         let suits =
             |it: &&Target| it.config.name() == failed.name() && it.config.has_access_of(failed);
         let alike = || self.all.iter().filter(suits);
-        let was =
-            |it: &&Target| origin.is_some_and(|of| of.targets.get(of.number) == Some(&it.text));
-        let is_new = |it: &&Target| origin.is_none_or(|of| !of.targets.contains(&it.text));
-        let new: Vec<&Target> = alike().filter(is_new).collect();
-        let successor = match new[..] {
-            [only] => Some(only),
-            _ => new.into_iter().find(|it| origin.is_some_and(|of| of.number == it.number)),
-        };
+        let number = origin.and_then(|origin| origin.successor(&self.texts));
+        let successor = alike().find(|target| Some(target.number) == number);
         let has_programs = |it: &&Target| programs(&it.config) == programs(failed);
-        let own = alike().find(was).or_else(|| alike().find(has_programs)).or(successor);
+        let only = alike().next().filter(|_| origin.is_none() && alike().count() == 1);
+        let own = successor.or_else(|| alike().find(has_programs)).or(only);
         own.ok_or_else(|| format!("its target, the {}, is not in the settings", failed.described()))
     }
 }
@@ -211,9 +236,9 @@ mod tests {
         let read = |words: &[String]| Plan::draw(config(&words[5])).map_err(|it| it.to_string());
         let earlier = then.map(texts).unwrap_or_default();
         let number = earlier.iter().position(|it| it.ends_with(failed));
-        let origin = number.map(|number| Origin { targets: &earlier, number });
+        let origin = number.map(|number| Origin { targets: earlier.clone(), number });
         let targets = Targets::of(&settings, &read);
-        let target = targets.retry(&config(failed), origin).ok()?.target?;
+        let target = targets.retry(&config(failed), origin.as_ref()).ok()?.target?;
         Some(target.text.replace("binaries ", ""))
     }
 

@@ -174,7 +174,7 @@ impl Campaign for Replays<'_> {
 
 fn print_next(ledger: &Ledger, tally: &Tally) {
     match ledger.first_failure() {
-        Some(failed) => Next::default().check(&failed.run).print(),
+        Some(failed) => Next::default().check(failed.directory()).print(),
         None => tally.print_objections(ledger),
     }
 }

@@ -81,7 +81,7 @@ impl Campaign for Seeds<'_> {
             attempt.discard();
             return Ok(None);
         }
-        text::result(format_args!("seed {}: {}", record.seed, attempt.describe()));
+        text::result(format_args!("seed {}: {}", plan.config.seed, attempt.describe()));
         if let Ok(judged) = &attempt.judged {
             self.coverage.count(&plan, &judged.coverage);
             self.file.coverage.count(&plan, &judged.coverage);

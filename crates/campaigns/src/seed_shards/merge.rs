@@ -69,7 +69,7 @@ pub(crate) fn joined(shards: &[SeedRecord]) -> (Ledger, Scope) {
     let is_incomplete = shards.iter().any(|it| !it.over || it.shard.of as usize > shards.len());
     let mut records: Vec<_> = shards.iter().flat_map(|it| it.ledger().records().to_vec()).collect();
     // Earlier releases stored only the names of failures, and neither identity nor severity.
-    let bugs = records.iter_mut().flat_map(|it| &mut it.bugs);
+    let bugs = records.iter_mut().flat_map(|it| &mut it.findings);
     let (named, whole): (Vec<_>, Vec<_>) = bugs.partition(|it| it.severity.is_none());
     for bug in named {
         if let Some(same) = whole.iter().find(|it| it.title == bug.title) {

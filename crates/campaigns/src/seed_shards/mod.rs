@@ -15,13 +15,14 @@
 //! | `coverage` | as in [`crate::coverage`], of these runs alone |
 
 pub(crate) mod merge;
+mod migrate;
 
 pub use merge::merge;
 
 use crate::{
     CampaignError,
     coverage::CoverageMap,
-    ledger::{Build, Doubt, Gap, Ledger, Record, RunOutcome, Scope},
+    ledger::{Build, Gap, Ledger, Record, RunOutcome, Scope},
 };
 use histories::Shard;
 use judge::RunVerdict;
@@ -60,21 +61,13 @@ pub struct SeedRecord {
     pub failed: Vec<FailedSeed>,
     #[serde(default)]
     gaps: Gaps,
-    #[serde(default)]
-    records: Vec<StoredRecord>,
+    #[serde(default, deserialize_with = "migrate::records")]
+    records: Vec<Record>,
     #[serde(default)]
     builds: Vec<Build>,
     pub(crate) coverage: CoverageMap,
     #[serde(skip)]
     runs_dir: PathBuf,
-}
-
-/// A record with the released view of its doubts.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-struct StoredRecord {
-    #[serde(flatten)]
-    record: Record,
-    gap: Option<Gap>,
 }
 
 /// A run that failed.
@@ -143,17 +136,24 @@ impl SeedRecord {
 
     /// Replaces the results by those of a ledger.
     pub(crate) fn store(&mut self, ledger: &Ledger, scope: &Scope) {
-        let stored = |it: &Record| StoredRecord {
-            record: Record { run: self.relative(&it.run), ..it.clone() },
-            gap: it.gap(),
+        let stored = |record: &Record| Record {
+            run: record.run.as_ref().map(|run| self.relative(run)),
+            ..record.clone()
         };
         self.records = ledger.records().iter().filter(|it| it.runs > 0).map(stored).collect();
         (self.failed, self.gaps) = Default::default();
-        for StoredRecord { record, gap } in self.records.clone() {
-            let Record { seed, run, outcome, is_stuck, reason, .. } = record;
-            if outcome == RunOutcome::Invalid {
-                self.failed.push(FailedSeed { seed, what: reason, is_invalid: !is_stuck, run });
-            } else if let Some(gap) = gap {
+        for record in &self.records {
+            let reason = record.reason().to_owned();
+            let run = record.run.clone().unwrap_or_default();
+            if record.outcome == RunOutcome::Invalid {
+                let seed = record.seed.unwrap_or_default();
+                self.failed.push(FailedSeed {
+                    seed,
+                    what: reason,
+                    is_invalid: !record.is_stuck,
+                    run,
+                });
+            } else if let Some(gap) = record.gap {
                 self.gaps.unknown_runs.push(UnknownRun { gap, reason, run });
             }
         }
@@ -173,49 +173,16 @@ impl SeedRecord {
 
     /// Returns the stored ledger, or else one with the numbers of an earlier release.
     pub(crate) fn ledger(&self) -> Ledger {
-        let whole = |StoredRecord { mut record, gap }| {
-            if record.gap().is_none() {
-                record.doubts.extend(gap.map(Doubt::NoVerdict));
+        let recorded = self.records.iter().map(|it| it.runs).fold(0, u64::saturating_add);
+        let all = if recorded == self.runs() { self.records.clone() } else { self.of_numbers() };
+        let placed = |mut record: Record| {
+            let run = self.runs_dir.join(record.run.unwrap_or_default());
+            for bug in &mut record.findings {
+                bug.command = format!("jepsen-tikv check {}", shell_word(&run.to_string_lossy()));
             }
-            record
-        };
-        let records: Vec<Record> = self.records.iter().cloned().map(whole).collect();
-        let recorded = records.iter().map(|it| it.runs).fold(0, u64::saturating_add);
-        let all = if recorded == self.runs() { records } else { self.of_numbers() };
-        let placed = |mut it: Record| {
-            it.run = self.runs_dir.join(it.run);
-            for bug in &mut it.bugs {
-                bug.command =
-                    format!("jepsen-tikv check {}", shell_word(&it.run.to_string_lossy()));
-            }
-            it
+            Record { run: Some(run), ..record }
         };
         all.into_iter().map(placed).collect()
-    }
-
-    fn of_numbers(&self) -> Vec<Record> {
-        let many = |runs, outcome| Record { runs, outcome, ..Record::default() };
-        let failed =
-            self.failed.iter().cloned().map(|FailedSeed { seed, what, is_invalid, run }| {
-                let (label, reason, is_stuck) = (what.clone(), what.clone(), !is_invalid);
-                Record { label, seed, run, is_stuck, reason, ..many(1, RunOutcome::Invalid) }
-                    .with_some_bug(&what)
-            });
-        let listed =
-            self.gaps.unknown_runs.iter().cloned().map(|UnknownRun { gap, reason, run }| Record {
-                doubts: vec![Doubt::NoVerdict(gap)],
-                reason,
-                run,
-                ..many(1, RunOutcome::Unknown)
-            });
-        let unlisted = self.unknown.saturating_sub(self.known).saturating_sub(listed.len() as u64);
-        let counted = [
-            many(self.valid, RunOutcome::Valid),
-            many(self.known, RunOutcome::Known),
-            many(unlisted, RunOutcome::Unknown),
-        ];
-        let counted = counted.into_iter().filter(|it| it.runs > 0);
-        counted.chain(listed).chain(failed).collect()
     }
 
     pub(crate) fn scope(&self) -> Scope {

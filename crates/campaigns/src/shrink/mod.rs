@@ -43,7 +43,7 @@ use std::{
 };
 use targets::{preflight::survey::survey_plan, undo::heal};
 use text::words::counted;
-pub(crate) use trial::{Confirmed, Trial};
+pub(crate) use trial::Trial;
 
 /// The name of the journal, beside the smallest plan.
 pub(crate) const JOURNAL: &str = "journal.jsonl";

@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn no_bug_of_tikv_is_expected_after_its_latest_version() {
+    fn a_bug_without_a_fix_stays_known_on_later_versions() {
         let unfixed = REGISTRY.iter().filter(|it| it.affected.fixed.is_empty());
         for bug in unfixed.filter(|it| it.affected.component == "tikv" && it.matcher.traced) {
             let is_released = bug.affected.since != Some("9.0.0");
@@ -145,18 +145,18 @@ mod tests {
                 ("8.5.7", is_released),
                 ("8.5.9", is_released),
                 ("9.0.0", true),
-                ("9.0.1", false),
-                ("12.0.0", false),
+                ("9.0.1", true),
+                ("12.0.0", true),
             ] {
                 let versions = vec![("tikv".into(), version.into())];
                 let run = Circumstances { versions, merges_gets: true, ..Default::default() };
                 let mut findings = [traced(bug.name)];
                 mark(&mut findings, REGISTRY, &run);
                 mark(&mut findings, REGISTRY, &run);
-                let notes = findings[0].sentence.matches("is known only up to version").count();
+                let notes = findings[0].sentence.matches("which affects").count();
                 assert_eq!(
                     (findings[0].known.is_some(), notes),
-                    (is_known, usize::from(!is_known && !version.starts_with('8')))
+                    (is_known, usize::from(!is_known))
                 );
             }
         }
@@ -232,7 +232,7 @@ mod tests {
             assert!((10..=91).contains(&bug.meaning.len()), "{}", bug.name);
             assert!(bug.workaround.is_none_or(|it| it.len() <= 79), "{}", bug.name);
             let firsts = bug.affected.first_versions();
-            let others = bug.affected.except.as_flattened().iter().chain(&bug.affected.latest);
+            let others = bug.affected.except.as_flattened().iter();
             for version in bug.affected.fixed.iter().chain(&firsts).chain(others) {
                 assert!(semver::Version::parse(version).is_ok(), "{}", bug.name);
             }

@@ -23,12 +23,10 @@ const BLANK: KnownBug<'_> = KnownBug::declared("", NOTHING);
 const OF_MEMORY_LOCKS: Matcher<'_> =
     Matcher { settings: &["pessimistic-txn.in-memory", "pessimistic-txn.pipelined"], ..TRACED };
 
-/// The version of upstream's master branches when they were last searched for fixes.
-const LATEST: Option<&str> = Some("9.0.0-beta.2");
 /// A fix that only master has. Older builds of master have the same version, and report it as new.
 const ON_MASTER: &[&str] = &["9.0.0-beta.2"];
-const TIKV: Affected<'_> = Affected { latest: LATEST, ..all_of("tikv") };
-const PD: Affected<'_> = Affected { latest: LATEST, ..all_of("pd") };
+const TIKV: Affected<'_> = all_of("tikv");
+const PD: Affected<'_> = all_of("pd");
 
 const fn all_of(component: &str) -> Affected<'_> {
     Affected { component, ..Affected::ALL }

@@ -17,14 +17,12 @@ pub struct Affected<'a> {
     pub(super) except: &'a [[&'a str; 2]],
     /// The first version with the fix on each release branch. Branches after the last have it too.
     pub fixed: &'a [&'a str],
-    /// The latest version that is known to have it; `None` if the version does not matter.
-    pub latest: Option<&'a str>,
 }
 
 impl Affected<'_> {
     /// Every version of everything.
     pub const ALL: Self =
-        Self { component: "", since: None, also_since: &[], except: &[], fixed: &[], latest: None };
+        Self { component: "", since: None, also_since: &[], except: &[], fixed: &[] };
 
     /// Returns true if one of a run's builds, each a component and a version, can have the bug. So
     /// can a component whose version is not recorded or not understood.
@@ -32,16 +30,9 @@ impl Affected<'_> {
         self.any(builds, |it| self.includes(it))
     }
 
-    /// Says why the bug is not expected in a run's builds. A version after the latest that is known
-    /// to have it may have a fix, and then its symptom is a regression.
+    /// Says why the bug is not expected in a run's builds.
     pub(super) fn excludes(&self, builds: &[(String, String)]) -> Option<String> {
-        if !self.includes_any(builds) {
-            return Some(format!("affects {self}"));
-        }
-        let latest = parsed(self.latest?)?;
-        let is_expected =
-            self.any(builds, |it| self.includes(it) && release(it) <= release(&latest));
-        (!is_expected).then(|| format!("is known only up to version {latest}"))
+        (!self.includes_any(builds)).then(|| format!("affects {self}"))
     }
 
     fn any(&self, builds: &[(String, String)], is_it: impl Fn(&Version) -> bool) -> bool {

@@ -134,14 +134,21 @@ fn faults_and_errors(page: &PageContent<'_>) -> Markup {
 }
 
 fn files(names: &[String]) -> Markup {
-    html! { @if !names.is_empty() {
+    html! { @if !names.is_empty() { section #run-files {
         h2 { "Files of this run" }
         ul.edges { @for file in names { li { a href=(file) { (file) } } } }
         p.dim {
             "On this directory, " code { "jepsen-tikv check" } " checks the history again, and "
             code { "jepsen-tikv export --out run.zip" } " packs all files for sharing."
         }
-    } }
+    } } }
+}
+
+/// Returns a report for a place outside its run, where the links to the run's files would be dead.
+pub fn without_links_to_files(report: &str) -> String {
+    let parts = report.split_once("<section id=\"run-files\">");
+    let kept = parts.and_then(|(before, rest)| Some([before, rest.split_once("</section>")?.1]));
+    kept.map_or_else(|| report.to_owned(), |kept| kept.concat())
 }
 
 fn verdict(page: &PageContent<'_>) -> Markup {

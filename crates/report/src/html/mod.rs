@@ -24,6 +24,7 @@ use crate::{
     ReportError,
     pages::{Page, visible_data},
 };
+pub use body::without_links_to_files;
 use explorer::{Excerpt, Explored, Reading};
 use facts::Facts;
 use histories::{ReadError, ReadOptions, Source};

@@ -31,6 +31,12 @@ fn aimed(findings: &[Finding]) -> plan::Execution {
     plan.execution
 }
 
+/// A failure for tests in which it does not matter.
+pub fn any() -> Sought {
+    let failure = Failure::of(&[Finding::new(Kind::OldValue, "", "")]).expect("a failure");
+    Sought { failure, focus: Focus::default() }
+}
+
 #[test]
 fn a_known_bug_neither_stands_in_for_a_new_one_nor_clears_it() {
     let stale = found(Kind::OldValue, judge::OPERATIONS, "a");

@@ -131,7 +131,7 @@ impl Source for Scheduled {
         let Label::Scheduled { label, step } = candidate.label.clone() else { return };
         let worked_ms = Some(record.effort.worked.as_millis() as u64).filter(|it| *it > 0);
         let (outcome, took_ms) = (record.outcome, took.as_millis() as u64);
-        let is_tolerated = record.gap().is_some_and(Gap::is_tolerated);
+        let is_tolerated = record.gap.is_some_and(Gap::is_tolerated);
         let ended = Ended { label, step, outcome, is_tolerated, took_ms, worked_ms, gain: 0.0 };
         self.agenda.learn(ended, None);
     }

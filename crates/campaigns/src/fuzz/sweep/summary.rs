@@ -115,7 +115,7 @@ impl<'a> Summary<'a> {
         // The time limit is the usual reason why a probe did not run.
         let mut skipped: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
         for record in self.ledger.records() {
-            let reason = match record.skip() {
+            let reason = match &record.skip {
                 None | Some(Skip::NoTime) => continue,
                 Some(Skip::Impossible(why)) => why.clone(),
                 Some(other) => other.to_string(),

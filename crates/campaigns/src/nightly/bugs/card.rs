@@ -1,11 +1,13 @@
 //! [`Card`]: the few lines about one bug that the terminal, `summary.md`, the annotations, its issue
-//! and the page all show.
+//! and the page all show. What an earlier night has found is marked with its date.
 
-use super::{Life, Moment, State};
-use crate::nightly::{
-    outcome::NightRow,
-    summary::Summary,
-    triage::{Line, Triaged},
+use super::{BugView, Moment, State};
+use crate::{
+    ledger::Record,
+    nightly::{
+        summary::Summary,
+        triage::{Line, Triaged},
+    },
 };
 use std::path::Path;
 use text::words::counted;
@@ -18,51 +20,36 @@ const SENTENCE_MAX: usize = 270;
 /// A bug as one nightly run reports it.
 #[derive(Debug)]
 pub struct Card<'a> {
-    pub life: &'a Life,
+    pub bug: &'a BugView,
     pub lines: Vec<Line>,
     /// The best command that shows it from tonight's files, and that of a related episode.
     pub command: Option<String>,
     pub related: Option<String>,
     /// The first run that showed it tonight.
-    pub row: Option<&'a NightRow>,
+    pub row: Option<&'a Record>,
 }
 
 impl<'a> Card<'a> {
     /// `night` is the folder of the nightly run, as commands should name it.
-    pub fn of(life: &'a Life, summary: &'a Summary, night: &Path) -> Self {
-        let groups =
-            summary.findings.iter().filter(|it| life.state.has_shown() && life.has(&it.found));
-        let mut runs: Vec<&String> = Vec::new();
-        for run in groups.flat_map(|it| &it.runs) {
-            runs.extend((!runs.contains(&run)).then_some(run));
-        }
-        let row = runs.first().and_then(|it| summary.row(it));
-        let is_own = |it: &String| *it == life.found.identity || life.symptoms.contains_key(it);
-        let own = summary.triage.iter().filter(|it| is_own(&it.identity) && !life.found.known);
-        // An older bug of the same kind has no part in tonight's triage.
-        let own = own.filter(|it| !it.is_another_bug || life.state.has_shown());
-        let triaged = own.min_by_key(|it| it.reproducer.is_none());
-        let mut card = Self { life, lines: Vec::new(), command: None, related: None, row };
-        let found = &life.found;
-        card.add("what", shortened(found.what.as_ref().unwrap_or(&found.reason)));
-        card.add("why?", found.why.as_deref().map(shortened).unwrap_or_default());
-        card.add("also as", life.symptoms.values().cloned().collect::<Vec<_>>().join(", "));
-        if life.state.has_shown() {
-            let named = runs.iter().take(NAMED_MAX).map(|it| summary.short_label(it));
-            let named: Vec<_> = named.chain((runs.len() > NAMED_MAX).then(|| "…".into())).collect();
-            card.add(
-                "tonight",
-                match runs.len() {
-                    0 => "no test showed it, but its reproducer still fails".into(),
-                    count => format!("in {}: {}", counted(count, "run"), named.join(", ")),
-                },
-            );
+    pub fn of(bug: &'a BugView, summary: &'a Summary, night: &Path) -> Self {
+        let labels = if bug.state.has_shown() { &bug.last_labels[..] } else { &[] };
+        let row = labels.first().and_then(|label| summary.row(label));
+        let reproduced = bug.triage.as_ref().filter(|triage| triage.night == summary.name);
+        let reproduced = reproduced.map(|triage| &triage.result);
+        let of_row = row.map(|row| row.reproducer(night)).filter(|command| !command.is_empty());
+        let mut card = Self {
+            bug,
+            lines: Vec::new(),
+            command: reproduced.and_then(|result| result.command(night)).or(of_row),
+            related: reproduced.and_then(|result| result.episode_command(night)),
+            row,
+        };
+        card.add_failure();
+        if bug.state.has_shown() {
+            card.add_runs(summary);
         }
         card.add_history();
-        card.lines.extend(triaged.filter(|it| !it.fixed).into_iter().flat_map(Triaged::lines));
-        let of_row = || row.map(|it| it.reproducer(night)).filter(|it| !it.is_empty());
-        card.command = triaged.and_then(|it| it.command(night)).or_else(of_row);
-        card.related = triaged.and_then(|it| it.episode_command(night));
+        card.add_reproducer(summary);
         card
     }
 
@@ -70,18 +57,78 @@ impl<'a> Card<'a> {
         self.lines.extend((!text.is_empty()).then_some(Line { label, text }));
     }
 
+    fn add_failure(&mut self) {
+        let BugView { found, symptoms, beside, .. } = self.bug;
+        let age = if self.row.is_some() { "" } else { "(from an earlier night) " };
+        self.add(
+            "what",
+            format!("{age}{}", shortened(found.what.as_ref().unwrap_or(&found.reason))),
+        );
+        if self.row.is_some() {
+            self.add("why?", found.why.as_deref().map(shortened).unwrap_or_default());
+        }
+        self.add("also as", symptoms.values().cloned().collect::<Vec<_>>().join(", "));
+        let beside: Vec<_> = beside.values().cloned().collect();
+        if !beside.is_empty() {
+            self.add("see also", format!("a run showed it together with {}", beside.join(", ")));
+        }
+    }
+
+    fn add_runs(&mut self, summary: &Summary) {
+        let BugView { last_runs, last_labels, .. } = self.bug;
+        if *last_runs == 0 {
+            return self.add("tonight", "no test showed it, but its reproducer still fails".into());
+        }
+        let named = if *last_runs as usize > NAMED_MAX + 1 { NAMED_MAX } else { NAMED_MAX + 1 };
+        let names: Vec<_> =
+            last_labels.iter().take(named).map(|it| summary.short_label(it)).collect();
+        let more = match (*last_runs as usize).saturating_sub(names.len()) {
+            0 => String::new(),
+            count => format!(" and {count} more"),
+        };
+        self.add(
+            "tonight",
+            format!("in {}: {}{more}", counted(*last_runs, "run"), names.join(", ")),
+        );
+    }
+
     fn add_history(&mut self) {
-        let Life { state, first, last, nights, runs, fixed, .. } = self.life;
+        let BugView { state, first, last, nights, runs, .. } = self.bug;
         if *state != State::New {
-            let times = format!("{} of {}", counted(runs, "run"), counted(nights, "night"));
+            let times = format!("{} of {}", counted(*runs, "run"), counted(*nights, "night"));
             self.add("first", format!("{}; in all, {times}", first.words()));
         }
         if !state.has_shown() && last != first {
             self.add("last", last.words());
         }
-        if let Some(it) = fixed {
-            let runs = counted(it.runs.valid, "run");
-            self.add("proof", format!("its reproducer passed {runs} on {}", it.on.words()));
+    }
+
+    fn add_reproducer(&mut self, summary: &Summary) {
+        let BugView { key, triage, rate, fixed, unproven, .. } = self.bug;
+        let is_reproduced = triage.as_ref().is_some_and(|triage| triage.night == summary.name);
+        if let Some(triage) = triage.as_ref().filter(|_| is_reproduced) {
+            self.lines.extend(triage.result.lines());
+        } else if let Some(triage) = triage {
+            let plan = triage.result.reproducer.as_ref().map(|report| report.plan.clone());
+            self.add("plan", plan.unwrap_or_default());
+            let runs = rate.unwrap_or_default();
+            let all = counted(runs.all(), "run");
+            self.add("rate", format!("failed in {} of {all} in earlier nights", runs.failed));
+            let baseline = triage.result.baseline.as_ref();
+            let answer = baseline.map(|it| format!("(from an earlier night) {}", it.sentence()));
+            self.add("baseline", answer.unwrap_or_default());
+        }
+        if let Some(proof) = fixed {
+            let runs = counted(proof.runs.valid, "run");
+            let text = format!("its reproducer passed {runs}, the last on {}", proof.on.words());
+            return self.add("proof", text);
+        }
+        for sentence in unproven {
+            self.add("no proof", sentence.clone());
+        }
+        if !is_reproduced && (unproven.is_empty() || triage.is_none()) {
+            let tonight = summary.triage.iter().rfind(|result| result.key == *key);
+            self.lines.extend(tonight.into_iter().flat_map(Triaged::lines));
         }
     }
 }

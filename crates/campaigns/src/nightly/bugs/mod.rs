@@ -1,291 +1,163 @@
-//! The life of each bug: one record that follows it from night to night.
+//! The bugs of a folder of nightly runs: one stored record for each.
 //!
-//! In: the stored nights, oldest first. Out: a [`Life`] for each bug. Nothing else is stored, so
-//! the nights of earlier releases count like any other. Pure.
+//! The journal of a nightly run gives `observation`s. This module finds the bug to which each belongs,
+//! `record` returns the next state of that bug, and `store` keeps it. All reports are made from a
+//! `view` of the records. Only `store` touches files.
 //!
-//! A finding's identity is only its kind. Triage corrects that in both directions: failures that
-//! one reproducer shows together are one bug, and a failure that the old reproducer no longer shows
-//! is another.
+//! A crash is known by its signature. Wrong data is known only by its kind, so a failure counts as
+//! the bug of that kind until its reproducer has stopped failing and another plan fails instead.
 
+mod build;
 mod card;
 #[cfg(test)]
+mod model_tests;
+mod observation;
+mod record;
+mod store;
+#[cfg(test)]
 pub mod tests;
+mod view;
 
+pub use build::TestedBuild;
 pub use card::Card;
+pub use observation::Observation;
+pub use record::{Bug, Moment, OnTarget, Reproduced, Reproducer, Shown};
+pub use store::BugStore;
+pub use view::{BugView, State, Tonight};
 
-use super::{
-    earlier::PastNight,
-    outcome::{Found, NightRow, RunOutcome},
-    triage::{self, Triaged},
-};
-use crate::{ledger::Program, statistics::Runs};
-use serde::{Deserialize, Serialize};
+use super::{targets::Origin, triage::Triaged};
+use observation::{Event, Sighting};
+use run_directory::file_name;
 use std::collections::BTreeMap;
 
-/// What the last night says about a bug, the most urgent first.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum State {
-    #[default]
-    New,
-    /// It showed after it was fixed.
-    Back,
-    Ongoing,
-    /// It did not show, which proves nothing.
-    NotSeen,
-    /// Its reproducer passed so often on a later build that its rate would have shown.
-    Fixed,
+/// All records, by key.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Bugs(pub BTreeMap<String, Bug>);
+
+/// Returns the key of the first bug with an identity. So a folder that has lost its records gives
+/// a bug the same key again.
+pub fn stem(identity: &str) -> String {
+    let is_plain = |letter: &char| letter.is_ascii_alphanumeric() || *letter == '-';
+    let kind: String = identity.chars().take_while(is_plain).take(40).collect();
+    file_name::of(&format!("{kind}-{}", plan::hash(identity.as_bytes())))
 }
 
-/// A night and a build.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Moment {
-    /// The name of the night's directory.
-    pub night: String,
-    pub began: String,
-    pub build: String,
-}
-
-/// One bug over all nights.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", default)]
-pub struct Life {
-    /// A name that is safe in file names and titles, and stays the same.
-    pub key: String,
-    /// As it last showed.
-    #[serde(flatten)]
-    pub found: Found,
-    /// The titles of other failures that its reproducer shows, by their identities.
-    pub symptoms: BTreeMap<String, String>,
-    pub state: State,
-    pub first: Moment,
-    pub last: Moment,
-    /// The number of nights and of runs that showed it.
-    pub nights: u32,
-    pub runs: u32,
-    /// The last run that kept files of it.
-    pub evidence: Option<Evidence>,
-    /// Its last triage that had a reproducer.
-    pub triage: Option<Reproduced>,
-    pub fixed: Option<Fixed>,
-}
-
-/// A run that showed a bug.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", default)]
-pub struct Evidence {
-    pub night: String,
-    /// Its archive, relative to that night's directory.
-    pub archive: String,
-}
-
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Reproduced {
-    pub night: String,
-    #[serde(flatten)]
-    pub result: Triaged,
-}
-
-/// The proof of a fix.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Fixed {
-    #[serde(flatten)]
-    pub on: Moment,
-    /// The runs of the reproducer there.
-    pub runs: Runs,
-}
-
-impl State {
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::New => "new",
-            Self::Back => "back",
-            Self::Ongoing => "ongoing",
-            Self::NotSeen => "not seen",
-            Self::Fixed => "fixed",
-        }
-    }
-
-    /// Returns true if the bug showed in the last night.
-    pub fn has_shown(self) -> bool {
-        self < Self::NotSeen
-    }
-}
-
-impl Life {
-    /// Returns true if a failure is this bug, or one of its symptoms.
-    pub fn has(&self, bug: &Found) -> bool {
-        self.found.is_same_bug(bug) || !bug.known && self.symptoms.contains_key(&bug.identity)
-    }
-
-    /// Returns true if it is not known to be fixed, and not excused.
-    pub fn is_open(&self) -> bool {
-        !self.found.known && self.state != State::Fixed
-    }
-
-    /// Returns true if this night has something to say about it.
-    pub fn is_news_of(&self, night: &str) -> bool {
-        self.state.has_shown() || self.fixed.as_ref().is_some_and(|it| it.on.night == night)
-    }
-
-    fn showed(&mut self, at: &Moment, is_first_tonight: bool) {
-        if is_first_tonight {
-            self.nights += 1;
-            self.state = match self.fixed.take() {
-                _ if self.nights == 1 => State::New,
-                Some(_) => State::Back,
-                None => State::Ongoing,
-            };
-            self.last = at.clone();
-        }
-    }
-}
-
-/// Returns the bugs of these nights, the most urgent first.
-pub fn of<'a>(nights: impl IntoIterator<Item = &'a PastNight>) -> Vec<Life> {
-    let mut lives = Lives::default();
-    for night in nights {
-        lives.add(night);
-    }
-    let mut all = lives.all;
-    all.retain(|it| it.nights > 0);
-    let rank = |it: &Life| (it.found.known, it.state, it.found.severity);
-    all.sort_by(|a, b| rank(a).cmp(&rank(b)).then_with(|| b.last.began.cmp(&a.last.began)));
-    all
-}
-
-#[derive(Default)]
-struct Lives {
-    all: Vec<Life>,
-    /// The life to which a failure would now belong, by its identity and whether it is excused.
-    places: BTreeMap<(String, bool), usize>,
-    /// The lives that showed in the last night.
-    shown: Vec<usize>,
-}
-
-impl Lives {
-    fn add(&mut self, night: &PastNight) {
-        for at in std::mem::take(&mut self.shown) {
-            self.all[at].state = State::NotSeen;
-        }
-        for result in night.triage.iter().filter(|it| it.is_another_bug) {
-            self.places.remove(&(result.identity.clone(), false));
-        }
-        night.triage.iter().for_each(|it| self.join_symptoms(it, night));
-        for row in &night.rows {
-            let mut counted = Vec::new();
-            for bug in row.bugs() {
-                let at = self.place(&bug, night);
-                if !counted.contains(&at) {
-                    self.count(at, bug, row, night);
-                    counted.push(at);
-                }
-            }
-        }
-        night.triage.iter().for_each(|it| self.add_triage(it, night));
-    }
-
-    fn place(&mut self, bug: &Found, night: &PastNight) -> usize {
-        *self.places.entry((bug.identity.clone(), bug.known)).or_insert_with(|| {
-            let key =
-                format!("{}-{}", triage::key(&bug.identity), plan::hash(night.began.as_bytes()));
-            self.all.push(Life { key, found: bug.clone(), ..Life::default() });
-            self.all.len() - 1
-        })
-    }
-
-    fn mark_shown(&mut self, at: usize, moment: &Moment) -> bool {
-        let is_first = !self.shown.contains(&at);
-        self.shown.extend(is_first.then_some(at));
-        let life = &mut self.all[at];
-        if life.nights == 0 {
-            life.first = moment.clone();
-        }
-        life.showed(moment, is_first);
-        is_first
-    }
-
-    fn count(&mut self, at: usize, bug: Found, row: &NightRow, night: &PastNight) {
-        let is_first = self.mark_shown(at, &moment(night, build_of(row, night)));
-        let life = &mut self.all[at];
-        life.runs += 1;
-        if let Some(archive) = row.archive.clone()
-            && life.evidence.as_ref().is_none_or(|it| it.night != night.name)
-        {
-            life.evidence = Some(Evidence { night: night.name.clone(), archive });
-        }
-        if bug.identity != life.found.identity {
-            life.symptoms.insert(bug.identity, bug.title);
-        } else if is_first {
-            life.found = bug;
-        }
-    }
-
-    /// Makes one life of the failures that a reproducer has shown together.
-    fn join_symptoms(&mut self, result: &Triaged, night: &PastNight) {
-        let others = result.symptoms.iter().filter(|it| **it != result.identity);
-        for symptom in others.map(|it| (it.clone(), false)) {
-            let (identity, title) = (result.identity.clone(), result.title.clone());
-            let own = self.place(&Found { identity, title, ..Found::default() }, night);
-            let Some(other) = self.places.insert(symptom, own).filter(|it| *it != own) else {
-                continue;
-            };
-            // The older of two lives goes on, so that its name stays.
-            let (older, younger) = (own.min(other), own.max(other));
-            self.places.values_mut().filter(|it| **it == younger).for_each(|it| *it = older);
-            let Life { found, symptoms, nights, runs, last, .. } =
-                std::mem::take(&mut self.all[younger]);
-            let life = &mut self.all[older];
-            life.symptoms.extend(symptoms.into_iter().chain([(found.identity, found.title)]));
-            (life.nights, life.runs) = (life.nights.max(nights), life.runs + runs);
-            if last.began > life.last.began {
-                life.last = last;
+impl Bugs {
+    /// Counts those observations that no record has counted yet.
+    pub fn count(&mut self, observations: impl IntoIterator<Item = Observation>) {
+        let mut last_counted = BTreeMap::new();
+        for observation in observations {
+            let last = last_counted.entry(observation.source.clone()).or_insert_with(|| {
+                let all = self.0.values().flat_map(|bug| &bug.counted);
+                all.filter(|(source, _)| *source == observation.source).map(|(_, last)| *last).max()
+            });
+            if Some(observation.number) > *last {
+                self.observe(&observation);
             }
         }
     }
 
-    fn add_triage(&mut self, result: &Triaged, night: &PastNight) {
-        let Some(&at) = self.places.get(&(result.identity.clone(), false)) else { return };
-        let on = moment(night, result.build.clone());
-        if result.reproducer.is_some() {
-            self.mark_shown(at, &on);
-            let (night, result) = (night.name.clone(), result.clone());
-            self.all[at].triage = Some(Reproduced { night, result });
-        } else if let Some(runs) =
-            result.passed.filter(|_| result.fixed && !self.shown.contains(&at))
-        {
-            (self.all[at].state, self.all[at].fixed) = (State::Fixed, Some(Fixed { on, runs }));
+    /// Returns the bugs that a saved plan has shown.
+    pub fn of_plan<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a Bug> {
+        self.0.values().filter(move |bug| bug.plans.contains(name))
+    }
+
+    /// Returns true if a saved plan has shown bugs, and all of them are fixed.
+    pub fn are_fixed(&self, name: &str) -> bool {
+        self.of_plan(name).map(|bug| bug.fixed().is_some()).min().unwrap_or(false)
+    }
+
+    /// Lets the facts of one night count for another, which has replaced it.
+    pub fn rename_night(&mut self, old: &str, new: &str) {
+        for bug in self.0.values_mut() {
+            let mut names = vec![&mut bug.first.night, &mut bug.shown.last.night];
+            names.extend(&mut bug.returned);
+            names.extend(bug.shown.evidence.as_mut().map(|evidence| &mut evidence.night));
+            let triage = bug.reproducer.as_mut().and_then(|reproducer| reproducer.triage.as_mut());
+            names.extend(triage.map(|triage| &mut triage.night));
+            let proofs = bug.targets.iter_mut().filter_map(|target| target.fixed.as_mut());
+            names.extend(proofs.map(|proof| &mut proof.on.night));
+            for name in names.into_iter().filter(|name| *name == old) {
+                new.clone_into(name);
+            }
         }
     }
-}
 
-fn moment(night: &PastNight, build: String) -> Moment {
-    Moment { night: night.name.clone(), began: night.began.clone(), build }
-}
-
-/// Names the build of a run. Earlier releases stored only its target.
-fn build_of(row: &NightRow, night: &PastNight) -> String {
-    let settings = &night.settings;
-    let tikv = row.builds.iter().find(|it| it.program == Program::Tikv);
-    let is_own =
-        |it: &usize| settings.targets.len() == 1 || settings.target_name(*it) == row.step.target;
-    let target = || Some(settings.targets[(0..settings.targets.len()).find(is_own)?].clone());
-    tikv.map(|it| format!("TiKV {}", it.identity())).or_else(target).unwrap_or_default()
-}
-
-impl NightRow {
-    /// Returns its bugs. A failed run of a release that stored none has one of its own.
-    fn bugs(&self) -> Vec<Found> {
-        let mut all = self.findings.clone();
-        if self.kind.is_run()
-            && self.outcome == RunOutcome::Invalid
-            && all.iter().all(|it| it.known)
-        {
-            all.push(Found::unnamed(&self.label, "failed run", self.reason()));
+    fn observe(&mut self, observation: &Observation) {
+        let origin = &observation.origin;
+        let key = match &observation.event {
+            Event::Shown(sighting) => {
+                let owner = self.owner(sighting, observation).map(|bug| bug.key.clone());
+                Some(owner.unwrap_or_else(|| self.new_key(&sighting.found.identity)))
+            }
+            Event::RegisteredPlanPassed { identity } => self.key_of(identity, origin),
+            // A shard that began without the records may have given another key.
+            Event::Triaged(result) if self.0.contains_key(&result.key) => Some(result.key.clone()),
+            Event::Triaged(result) => self.key_of(&result.identity, origin),
+        };
+        let Some(key) = key else { return };
+        let bug = self.0.remove(&key).unwrap_or_else(|| Bug { key: key.clone(), ..Bug::default() });
+        self.0.insert(key.clone(), bug.next(observation));
+        if let Event::Triaged(result) = &observation.event {
+            self.learn_from_triage(&key, result, observation);
         }
-        all
+    }
+
+    /// Gives a second bug of one kind its own record, and notes the other names of a failure.
+    fn learn_from_triage(&mut self, key: &str, result: &Triaged, observation: &Observation) {
+        let new_key = self.new_key(&result.identity);
+        let mut names = result.other_names.clone();
+        // Two records are never merged because one run showed both.
+        names.retain(|identity, _| self.key_of(identity, &observation.origin).is_none());
+        let Some(bug) = self.0.get_mut(key) else { return };
+        if bug.is_mistaken_for(result, &observation.origin) {
+            let other = bug.split_off(new_key.clone(), observation).next(observation);
+            self.0.insert(new_key, Bug { symptoms: names, ..other });
+        } else if !bug.is_stale_on(&observation.origin) {
+            bug.symptoms.extend(names);
+        }
+    }
+
+    /// Returns the record that a failure fits best.
+    fn owner(&self, sighting: &Sighting, observation: &Observation) -> Option<&Bug> {
+        let found = &sighting.found;
+        let fit = |bug: &Bug| {
+            let own = &bug.shown.found;
+            let is_exact = own.has_identity_of(found);
+            let is_declared_now = !own.known
+                && found.covers.as_ref() == Some(&own.identity)
+                && bug.shown.last.night != observation.at.night;
+            let has_trigger = bug.plan().is_none_or(|plan| plan.fits(&sighting.actions));
+            let is_symptom = bug.symptoms.contains_key(&found.identity)
+                || bug.is_open() && own.is_anomaly() && found.is_anomaly();
+            let is_candidate =
+                is_exact || is_declared_now || is_symptom && has_trigger && !found.known;
+            let is_stale = bug.is_stale_on(&observation.origin);
+            is_candidate.then_some((is_exact, bug.fixed().is_none(), !is_stale, has_trigger))
+        };
+        let fitting = self.on_kind(&observation.origin).filter_map(|bug| Some((fit(bug)?, bug)));
+        fitting.max_by_key(|(fit, bug)| (*fit, &bug.shown.last.began)).map(|(_, bug)| bug)
+    }
+
+    /// Returns the key of the bug that last showed with an identity.
+    fn key_of(&self, identity: &str, origin: &Origin) -> Option<String> {
+        let alike = self.on_kind(origin).filter(|bug| bug.shown.found.identity == identity);
+        alike.max_by_key(|bug| &bug.shown.last.began).map(|bug| bug.key.clone())
+    }
+
+    /// A plan runs on one kind of target only, so each kind has its own records.
+    fn on_kind<'a>(&'a self, origin: &Origin) -> impl Iterator<Item = &'a Bug> + use<'a> {
+        let kind = origin.kind().to_owned();
+        let is_alike = move |target: &OnTarget| target.origin.kind() == kind;
+        self.0
+            .values()
+            .filter(move |bug| bug.targets.is_empty() || bug.targets.iter().any(&is_alike))
+    }
+
+    fn new_key(&self, identity: &str) -> String {
+        let stem = stem(identity);
+        let numbered = (2..=self.0.len() + 1).map(|number| format!("{stem}-{number}"));
+        let mut keys = std::iter::once(stem.clone()).chain(numbered);
+        keys.find(|key| !self.0.contains_key(key)).unwrap_or_default()
     }
 }

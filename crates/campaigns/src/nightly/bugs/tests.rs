@@ -1,89 +1,258 @@
 use super::*;
-use crate::nightly::{outcome::StepReason, summary::tests::row, triage::Reproducer};
+use crate::{
+    ExitCodes,
+    attempts::sought,
+    ledger::{Build, Found, Record, Role, RunOutcome, Step, StepReason},
+    nightly::{
+        NightSettings,
+        journal::{self, NightHeader},
+        nights::{Nights, Stored},
+        results::Results,
+        summary::{Summary, tests::row},
+        triage::{self, StoredPlan},
+    },
+    statistics::Runs,
+};
+use findings::Severity;
+use std::{collections::BTreeSet, fs, path::Path};
 
-/// A night with a run for each of these failures, and one that passed.
-pub fn night(number: u32, failures: &[&str], triage: Vec<Triaged>) -> PastNight {
-    let failed = |it: &&str| {
-        let bug = Found { identity: (*it).into(), title: (*it).into(), ..Found::default() };
-        NightRow {
-            findings: vec![bug],
-            ..row(it, StepReason::Matrix, RunOutcome::Invalid, Some(1))
-        }
+/// A folder of nights on one target.
+pub struct Folder {
+    root: tempfile::TempDir,
+    /// The version and the commit of the next night's TiKV.
+    build: Build,
+}
+
+/// A run that showed a failure.
+pub fn failed(identity: &str) -> Record {
+    let severity = Some(Severity::WrongData);
+    let found =
+        Found { identity: identity.into(), title: identity.into(), severity, ..Found::default() };
+    Record {
+        findings: vec![found],
+        ..row(identity, StepReason::Matrix, RunOutcome::Invalid, Some(1))
+    }
+}
+
+fn passed() -> Record {
+    row("good", StepReason::Matrix, RunOutcome::Valid, Some(0))
+}
+
+/// Gives a result a new reproducer with these runs.
+pub fn with_plan(result: Triaged, id: &str, runs: Runs) -> Triaged {
+    let plan = StoredPlan {
+        id: id.into(),
+        plan: id.into(),
+        rounds: BTreeMap::new(),
+        sought: sought::tests::any(),
+        trigger: BTreeSet::new(),
+        search: String::new(),
     };
-    let passed = row("good", StepReason::Matrix, RunOutcome::Valid, Some(0));
-    let rows = failures.iter().map(failed).chain([passed]).collect();
-    let name = format!("night-{number:04}");
-    PastNight { began: name.clone(), name, rows, triage, ..PastNight::default() }
+    let reproducer = Some(triage::Reproducer { runs, ..triage::Reproducer::default() });
+    Triaged { plan: Some(plan), reproducer, recurred: true, finished: true, ..result }
 }
 
-fn reproduced(identity: &str, symptoms: &[&str]) -> Triaged {
-    let symptoms = symptoms.iter().map(|it| (*it).into()).collect();
-    let (identity, title) = (identity.into(), identity.into());
-    Triaged {
-        identity,
-        title,
-        symptoms,
-        reproducer: Some(Reproducer::default()),
-        ..Triaged::default()
+const ALWAYS: Runs = Runs { valid: 0, failed: 3, unknown: 0 };
+
+impl Folder {
+    pub fn new() -> Self {
+        Self {
+            root: tempfile::tempdir().expect("a directory"),
+            build: Build::reported("tikv", "8.5.7", "a"),
+        }
+    }
+
+    pub fn path(&self) -> &Path {
+        self.root.path()
+    }
+
+    pub fn bugs(&self) -> Bugs {
+        Stored::read(self.path()).expect("readable").store.bugs
+    }
+
+    fn on(&mut self, version: &str, commit: &str) -> &mut Self {
+        self.build = Build::reported("tikv", version, commit);
+        self
+    }
+
+    /// Runs a night to its end.
+    pub fn night(&mut self, rows: Vec<Record>) -> Results {
+        journal::tests::pass_a_day();
+        let nights = Nights::open(self.path()).expect("opened");
+        let stored = Stored::read(self.path()).expect("readable");
+        let (folder, journal) =
+            nights.begin(NightHeader::now(7, NightSettings::default())).expect("begun");
+        let mut results = Results::new(folder, journal, stored, ExitCodes::EXAMPLE);
+        results
+            .ended(row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0)))
+            .expect("noted");
+        for mut row in rows.into_iter().chain([passed()]) {
+            row.step.target = "embedded".into();
+            row.builds = vec![self.build.clone()];
+            results.ended(row).expect("noted");
+        }
+        results.journal.is_over().expect("noted");
+        results.write().expect("written");
+        results
+    }
+
+    /// Runs a night with failures of these identities and a triage of the first bug, if any.
+    /// Returns each bug's key and state, and the reasons why it is not fixed.
+    fn states(&mut self, failures: &[&str], triage: Option<&dyn Fn(Triaged) -> Triaged>) -> String {
+        let mut results = self.night(failures.iter().map(|it| failed(it)).collect());
+        if let Some((triage, bug)) = triage.zip(results.store.bugs.0.values().next()) {
+            let result = triage(Triaged {
+                key: bug.key.clone(),
+                identity: bug.shown.found.identity.clone(),
+                target: "embedded".into(),
+                tested: TestedBuild::of(std::slice::from_ref(&self.build), ""),
+                rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
+                ..Triaged::default()
+            });
+            results.triaged(result).expect("noted");
+        }
+        let state = |bug: &BugView| {
+            let key = bug.key.replace(&stem(&bug.found.identity), &bug.found.identity);
+            [format!("{key} {}", bug.state.word())]
+                .iter()
+                .chain(&bug.unproven)
+                .cloned()
+                .collect::<Vec<_>>()
+                .join(": ")
+        };
+        Summary::of(&results).bugs.iter().map(state).collect::<Vec<_>>().join(" | ")
+    }
+
+    /// Returns a folder with a bug whose reproducer always fails.
+    fn with_bug(identity: &str) -> Self {
+        let mut folder = Self::new();
+        let state = folder.states(&[identity], Some(&|it| with_plan(it, "first", ALWAYS)));
+        assert_eq!(state, format!("{identity} new"));
+        folder
     }
 }
 
-fn passed(identity: &str, fixed: bool) -> Triaged {
-    Triaged {
-        identity: identity.into(),
-        passed: Some(Runs::default()),
-        fixed,
-        ..Triaged::default()
+fn passes(valid: u32) -> impl Fn(Triaged) -> Triaged {
+    move |result| Triaged { rechecked: Runs { valid, failed: 0, unknown: 9 }, ..result }
+}
+
+#[test]
+fn passes_add_up_over_nights_and_a_fixed_bug_can_come_back() {
+    let mut folder = Folder::with_bug("a");
+    assert_eq!(folder.states(&["a"], None), "a ongoing");
+    let state = folder.on("8.5.7", "b").states(&[], Some(&passes(9)));
+    assert!(state.starts_with("a not seen: its reproducer has 9 of the 15 passes"), "{state}");
+    assert_eq!(folder.on("8.5.8", "c").states(&[], Some(&passes(6))), "a fixed");
+    assert_eq!(folder.states(&[], None), "a fixed");
+    assert_eq!(folder.states(&["a"], None), "a back");
+    assert_eq!(folder.states(&["a"], None), "a ongoing");
+}
+
+#[test]
+fn no_build_that_showed_a_bug_and_no_older_one_proves_a_fix() {
+    let mut folder = Folder::with_bug("a");
+    folder.on("8.5.8", "b").states(&["a"], None);
+    for (version, commit, why) in [
+        ("8.5.8", "b", "this very build"),
+        ("8.5.7", "a", "this very build"),
+        ("8.1.2", "c", "a later version"),
+    ] {
+        let state = folder.on(version, commit).states(&[], Some(&passes(14)));
+        assert!(state.starts_with(&format!("a not seen: {why}")), "{state}");
     }
 }
 
-fn states(nights: &[PastNight]) -> Vec<String> {
-    of(nights).iter().map(|it| format!("{} {}", it.found.identity, it.state.word())).collect()
+#[test]
+fn a_kind_that_needs_another_plan_is_another_bug_but_a_crash_is_not() {
+    let another = |result| with_plan(passes(15)(result), "second", ALWAYS);
+    for (identity, expected) in [("a", "a-2 new | a fixed"), ("crash/a", "crash/a ongoing")] {
+        let mut folder = Folder::with_bug(identity);
+        assert_eq!(
+            folder.on("8.5.8", "b").states(&[identity], Some(&passes(15))),
+            format!("{identity} ongoing")
+        );
+        assert_eq!(folder.states(&[identity], Some(&another)), expected);
+        let open: Vec<_> = folder.bugs().0.into_values().filter(Bug::is_open).collect();
+        assert_eq!(
+            open.iter().map(|bug| &*bug.plan().expect("a plan").id).collect::<Vec<_>>(),
+            ["second"]
+        );
+    }
 }
 
 #[test]
-fn a_bug_is_fixed_only_by_its_reproducer_and_can_come_back() {
-    let nights = [
-        night(0, &[], vec![]),
-        night(1, &["a"], vec![reproduced("a", &[])]),
-        night(2, &["a"], vec![]),
-        night(3, &[], vec![]),
-        night(4, &[], vec![passed("a", false)]),
-        night(5, &[], vec![reproduced("a", &[])]),
-        night(6, &[], vec![passed("a", true)]),
-        night(7, &[], vec![]),
-        night(8, &["a"], vec![]),
-        night(9, &["a"], vec![passed("a", true)]),
-    ];
-    let seen: Vec<_> = (1..=nights.len()).map(|count| states(&nights[..count]).concat()).collect();
-    let expected =
-        "|a new|a ongoing|a not seen|a not seen|a ongoing|a fixed|a fixed|a back|a ongoing";
-    assert_eq!(seen.join("|"), expected);
-    let life = &of(&nights)[0];
-    assert_eq!((&*life.first.night, life.nights, life.runs), ("night-0001", 5, 4));
-    assert_eq!(life.key, of(&nights[..2])[0].key);
+fn the_bugs_of_one_run_only_link_to_each_other() {
+    let mut folder = Folder::new();
+    let findings = [failed("a").findings, failed("crash/b").findings].concat();
+    folder.night(vec![Record { findings, ..failed("both") }]);
+    let state = folder.states(&["crash/b"], None);
+    assert!(state.starts_with("crash/b ongoing | a not seen"), "{state}");
+    assert!(folder.bugs().0.values().all(|bug| bug.beside.len() == 1 && bug.symptoms.is_empty()));
 }
 
 #[test]
-fn failures_that_one_reproducer_shows_are_one_bug() {
-    let apart = [night(1, &["a"], vec![]), night(2, &["b", "c"], vec![])];
-    assert_eq!(states(&apart), ["b new", "c new", "a not seen"]);
-    let mut joined = apart.to_vec();
-    joined[1].triage = vec![reproduced("b", &["b", "a"])];
-    assert_eq!(states(&joined), ["c new", "a ongoing"]);
-    joined.push(night(3, &[], vec![passed("b", true)]));
-    assert_eq!(states(&joined), ["c not seen", "a fixed"]);
-    assert_eq!(of(&joined)[1].symptoms.keys().collect::<Vec<_>>(), ["b"]);
+fn another_anomaly_is_the_same_bug_only_in_a_run_with_its_trigger() {
+    let mut folder = Folder::new();
+    let needs_kill = |result| {
+        let mut result = with_plan(result, "first", ALWAYS);
+        result.plan.as_mut().expect("a plan").trigger.insert("kill".into());
+        result
+    };
+    folder.states(&["isolation/a"], Some(&needs_kill));
+    folder.night(vec![Record { actions: ["kill".into()].into(), ..failed("isolation/b") }]);
+    assert_eq!(folder.bugs().0.len(), 1);
+    assert!(
+        folder.states(&["isolation/c"], None).starts_with("isolation/c new | isolation/a not seen")
+    );
 }
 
 #[test]
-fn a_failure_that_the_old_reproducer_does_not_show_is_another_bug() {
-    let another = Triaged { is_another_bug: true, ..reproduced("a", &[]) };
-    let nights = [
-        night(1, &["a"], vec![reproduced("a", &[])]),
-        night(2, &[], vec![passed("a", true)]),
-        night(3, &["a"], vec![another]),
-    ];
-    assert_eq!(states(&nights), ["a new", "a fixed"]);
-    assert_ne!(of(&nights)[0].key, of(&nights)[1].key);
+fn a_bug_that_is_declared_as_an_issue_keeps_its_record() {
+    let mut folder = Folder::with_bug("a");
+    let found =
+        Found { known: true, covers: Some("a".into()), ..failed("ours").findings.remove(0) };
+    folder.night(vec![Record {
+        findings: vec![found],
+        outcome: RunOutcome::Known,
+        ..failed("ours")
+    }]);
+    let bugs = folder.bugs().0;
+    assert!(bugs.len() == 1 && bugs[&stem("a")].shown.found.known, "{bugs:?}");
+}
+
+#[test]
+fn a_known_bug_is_fixed_only_if_its_plan_always_failed() {
+    let step = Step::from(Role::KnownIssue { name: "cached-weak-read".into() });
+    let mut shown =
+        Record { step: step.clone(), outcome: RunOutcome::Known, ..failed("cached-weak-read") };
+    shown.findings[0].known = true;
+    let missed = Record { step, ..passed() };
+    for (first, is_fixed) in [(vec![shown.clone()], true), (vec![shown, missed.clone()], false)] {
+        let mut folder = Folder::new();
+        folder.night(first);
+        folder.on("9.0.1", "b").night(vec![missed.clone(); 5]);
+        assert!(folder.bugs().0.values().map(|bug| bug.fixed().is_some()).eq([is_fixed]));
+    }
+}
+
+#[test]
+fn a_reproducer_replaces_the_saved_plans_and_a_lost_record_keeps_its_key() {
+    let mut folder = Folder::new();
+    let plans = folder.path().join("failing-plans");
+    fs::create_dir(&plans).expect("created");
+    fs::write(plans.join("long.plan.json"), "").expect("written");
+    folder.night(vec![Record { saved: Some("long".into()), ..failed("a") }]);
+    folder.states(&["a"], Some(&|it| with_plan(it, "first", ALWAYS)));
+    let saved =
+        ["long".into(), stem("a")].map(|name| plans.join(format!("{name}.plan.json")).exists());
+    assert_eq!(saved, [false, true]);
+
+    let record = plans.join(format!("bugs/{}.json", stem("a")));
+    fs::write(&record, "{").expect("damaged");
+    assert_eq!(folder.states(&["a"], None), "a ongoing");
+    assert_eq!(folder.bugs().0[&stem("a")].shown.nights, 3);
+    fs::write(&record, r#"{"format": "jepsen-tikv bug", "version": 2}"#).expect("written");
+    assert!(
+        Stored::read(folder.path()).expect_err("refused").to_string().contains("a later release")
+    );
 }

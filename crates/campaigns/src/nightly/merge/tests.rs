@@ -1,12 +1,11 @@
 use super::{
     super::{
         NightSettings,
-        outcome::RunOutcome,
         summary::{Summary, tests::row},
     },
     *,
 };
-use crate::ledger::builds::tests::tikv;
+use crate::ledger::{RunOutcome, builds::tests::tikv};
 use tempfile::TempDir;
 
 const NOW: &str = "2027-01-09T04:00:00Z";
@@ -20,10 +19,10 @@ struct Given {
     began: &'static str,
     over: Option<&'static str>,
     build: &'static str,
-    rows: Vec<NightRow>,
+    rows: Vec<Record>,
 }
 
-fn self_test(outcome: RunOutcome) -> NightRow {
+fn self_test(outcome: RunOutcome) -> Record {
     row("self-test-1", StepReason::SelfTest, outcome, None)
 }
 
@@ -57,7 +56,7 @@ impl Folders {
         (header.shard, header.began) = (given.shard.parse().expect("a shard"), date(given.began));
         let mut journal = NightJournal::create(&folder.join(JOURNAL), header).expect("begun");
         for row in given.rows {
-            journal.ended(NightRow { builds: vec![tikv("a", given.build)], ..row }).expect("noted");
+            journal.ended(Record { builds: vec![tikv("a", given.build)], ..row }).expect("noted");
         }
         let mut shard = self.open(folder);
         shard.journal.over = given.over.map(date);
@@ -80,7 +79,7 @@ impl Folders {
 #[track_caller]
 fn assert_lacks(summary: &Summary, code: u8, words: &str) {
     let lacking = summary.rows.iter().filter(|it| it.kind == StepReason::Shard);
-    let reasons = lacking.map(NightRow::reason).collect::<Vec<_>>().join("\n");
+    let reasons = lacking.map(Record::reason).collect::<Vec<_>>().join("\n");
     assert!(
         summary.exit_code == code && reasons.contains(words),
         "{}: {reasons}",

@@ -1,19 +1,15 @@
 //! The grid of tests by nights, and the tests that have waited longest.
 
+use super::Places;
 use crate::{
-    ledger::Role,
-    nightly::{
-        earlier::PastNight,
-        outcome::{NightRow, RunOutcome},
-        summary::Summary,
-    },
+    ledger::{Record, Role, RunOutcome},
+    nightly::{earlier::PastNight, summary::Summary},
 };
 use maud::{Markup, html};
 use report::pages::parts::{self, TableColumn};
 use std::{cmp::Reverse, collections::BTreeMap};
 use text::words::counted;
 
-const NIGHTS_MAX: usize = 30;
 const TESTS_MAX: usize = 200;
 const UNTESTED_MAX: usize = 15;
 
@@ -24,15 +20,31 @@ struct Cell {
     runs: u32,
 }
 
-/// Returns the line of a run in the grid. Rounds differ from night to night, so they share one.
-fn test_name(row: &NightRow, night: &PastNight) -> Option<String> {
-    match row.step.role {
-        Role::Missing => None,
-        Role::SelfTest => Some("self-test".into()),
-        Role::Round { .. } => Some(format!("rounds on {}", row.step.target)),
-        Role::Random => Some("random combinations".into()),
-        _ => Some(night.settings.short_label(row)),
-    }
+/// The place of the target among the values of a cell.
+const TARGET_AXIS: usize = 2;
+
+/// Returns the line of a run in the grid, which is the same whatever the night's targets were.
+/// `varies` tells the axes of a matrix whose values differ. Rounds differ from night to night, so
+/// they share one line.
+fn test_name(row: &Record, varies: impl Fn(usize) -> bool) -> Option<String> {
+    Some(match &row.step.role {
+        Role::Missing => return None,
+        Role::SelfTest => "self-test".into(),
+        Role::StandardTest => "standard-test".into(),
+        Role::Round { .. } => "rounds".into(),
+        Role::Random => "random combinations".into(),
+        Role::Probe { name } => name.clone(),
+        Role::KnownIssue { name } => format!("known.{name}"),
+        Role::Triage { .. } => "triage".into(),
+        Role::Cell { values } => {
+            let is_named = |(axis, _): &(usize, _)| {
+                *axis < TARGET_AXIS || *axis > TARGET_AXIS && varies(*axis)
+            };
+            let named = values.iter().enumerate().filter(is_named).map(|(_, value)| &**value);
+            named.collect::<Vec<_>>().join(".")
+        }
+        Role::Fix { .. } | Role::EarlierFailure { .. } => row.label.clone(),
+    })
 }
 
 fn mark(outcome: RunOutcome) -> (&'static str, &'static str) {
@@ -45,11 +57,16 @@ fn mark(outcome: RunOutcome) -> (&'static str, &'static str) {
     }
 }
 
-pub fn tests_by_nights(nights: &[&PastNight]) -> Markup {
-    let shown: Vec<_> = nights.iter().rev().take(NIGHTS_MAX).collect();
+pub fn tests_by_nights(shown: &[&PastNight], places: &Places<'_>) -> Markup {
+    let axes = shown.last().map(|night| night.settings.axes()).into_iter().flatten().enumerate();
+    let is_constant = |(axis, (_, values)): (usize, (_, &[String]))| {
+        values.len() == 1 && shown.iter().all(|night| night.settings.axes()[axis].1 == values)
+    };
+    let constant: Vec<bool> = axes.map(is_constant).collect();
+    let varies = |axis: usize| constant.get(axis) != Some(&true);
     let mut all = BTreeMap::<String, Vec<Option<Cell>>>::new();
     for (column, night) in shown.iter().enumerate() {
-        for (name, row) in night.rows.iter().filter_map(|it| Some((test_name(it, night)?, it))) {
+        for (name, row) in night.rows.iter().filter_map(|it| Some((test_name(it, varies)?, it))) {
             let cell = &mut all.entry(name).or_insert_with(|| vec![None; shown.len()])[column];
             let cell = cell.get_or_insert(Cell { worst: row.outcome, runs: 0 });
             *cell = Cell { worst: cell.worst.max(row.outcome), runs: cell.runs + 1 };
@@ -57,7 +74,7 @@ pub fn tests_by_nights(nights: &[&PastNight]) -> Markup {
     }
     let mut tests = Vec::from_iter(all);
     let first = |cells: &[Option<Cell>], is_meant: fn(&Cell) -> bool| {
-        cells.iter().position(|it| it.as_ref().is_some_and(is_meant)).unwrap_or(usize::MAX)
+        cells.iter().rev().position(|it| it.as_ref().is_some_and(is_meant)).unwrap_or(usize::MAX)
     };
     tests.sort_by_key(|(_, it)| {
         (first(it, |it| it.worst >= RunOutcome::Invalid), first(it, |_| true))
@@ -73,10 +90,15 @@ pub fn tests_by_nights(nights: &[&PastNight]) -> Markup {
         table.grid {
             thead { tr {
                 th scope="col" { "test" }
-                @for it in &shown { th scope="col" title=(it.began) { (day(it)) @if has_times { br; (it.began.get(11..16).unwrap_or("?")) } } }
+                @for it in shown { th scope="col" title=(it.began) {
+                    @match places.link(&it.name, super::FILE).filter(|_| it.name != places.name) {
+                        Some(href) => a href=(href) { (day(it)) },
+                        None => (day(it)),
+                    }
+                    @if has_times { br; (it.began.get(11..16).unwrap_or("?")) } } }
             } }
             tbody {
-                tr { th scope="row" { "whole night" } @for it in &shown { (cell(it.outcome, "")) } }
+                tr { th scope="row" { "whole night" } @for it in shown { (cell(it.outcome, "")) } }
                 @for (name, cells) in tests.iter().take(TESTS_MAX) { tr {
                     th scope="row" { (name) }
                     @for it in cells { @match it {
@@ -90,7 +112,7 @@ pub fn tests_by_nights(nights: &[&PastNight]) -> Markup {
     html! {
         h2 { "Tests by night" }
         p.dim {
-            "The newest night is on the left. ✓ valid, k only known bugs, ? unknown, ✗ failed, ! error; an empty cell did not run."
+            "The newest night is on the right. ✓ valid, k only known bugs, ? unknown, ✗ failed, ! error; an empty cell did not run."
             @if hidden > 0 { " " (counted(hidden, "further test")) " are not shown." }
         }
         (parts::scrolling("Tests by night", &table))
@@ -101,8 +123,11 @@ pub fn untested(summary: &Summary, nights: &[&PastNight]) -> Markup {
     let is_due = |it: &&crate::ledger::Skipped| it.step.is_new_test() && !it.reason.is_impossible();
     let skipped = summary.skipped.iter().filter(is_due).map(|it| &*it.label);
     let undecided = summary.undecided().filter(|it| it.step.is_new_test() && !it.step.is_round());
-    let mut last: BTreeMap<&str, Option<usize>> =
-        skipped.chain(undecided.map(|it| &*it.label)).map(|it| (it, None)).collect();
+    let mut last: BTreeMap<&str, Option<usize>> = skipped
+        .chain(undecided.map(|it| &*it.label))
+        .chain(summary.pending.iter().map(String::as_str))
+        .map(|it| (it, None))
+        .collect();
     for (number, night) in nights.iter().enumerate() {
         for row in night.rows.iter().filter(|it| it.outcome.is_verdict()) {
             last.entry(&row.label).and_modify(|it| *it = Some(number));
@@ -114,16 +139,20 @@ pub fn untested(summary: &Summary, nights: &[&PastNight]) -> Markup {
         td { (label) }
         td { @match at {
             Some(at) => { (nights[*at].began) ", " (counted(nights.len() - 1 - at, "night")) " ago" },
-            None => "none in the stored nights",
+            None => "none in the recent nights",
         } }
     } } };
     let columns = [TableColumn::Prose("test"), TableColumn::Prose("last verdict")];
     html! {
         h2 { "Untested for longest" }
-        @if waiting.is_empty() {
+        @if waiting.is_empty() && summary.over.is_some() {
             p { "No test was left without a verdict tonight." }
         } @else {
-            p.dim { (counted(waiting.len(), "test")) " had no verdict tonight. A longer time limit gives each its turn sooner." }
+            p.dim {
+                (counted(waiting.len(), "test")) " had no verdict tonight. "
+                @if summary.over.is_some() { "A longer time limit gives each its turn sooner." }
+                @else { "The nightly run is still running, or was interrupted." }
+            }
             (parts::table("Untested for longest", &columns, &rows))
         }
     }

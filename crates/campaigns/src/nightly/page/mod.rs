@@ -1,42 +1,49 @@
-//! Writes `index.html`: a nightly run, and the lives of its bugs, for a person with a browser.
+//! Writes `index.html`: a nightly run, and its bugs, for a person with a browser.
 //!
 //! In: a [`Summary`], the nights before it, and which of their files still exist. Out: one page
 //! without scripts of its own. Its links are relative, so they work in a downloaded artifact.
 
 mod bugs;
 mod grid;
+mod places;
 #[cfg(test)]
 mod tests;
 mod trends;
 
 use super::{
-    earlier::PastNight,
-    nights::{JOURNAL, all_in},
-    outcome::RunOutcome,
+    bugs::Bugs,
+    earlier::{PastNight, RECENT_NIGHTS, name_of},
+    migrate,
+    nights::{JOURNAL, newest_first},
     self_tests,
     summary::{self, Summary},
 };
-use crate::CampaignError;
+use crate::{CampaignError, ledger::RunOutcome};
 use maud::{Markup, html};
+use places::Places;
+pub use places::Reader;
 use report::pages::{Page, THEME_ONLY, parts};
 use run_directory::{latest, write_whole};
 use std::path::{Path, PathBuf};
-use text::words::counted;
 
 /// The file's name.
 pub const FILE: &str = "index.html";
 
-/// Returns the page. `nights` ends with the summary's own, whose files are in `folder`.
-pub fn html(summary: &Summary, nights: &[&PastNight], folder: &Path) -> String {
+/// Returns the page of the night in `folder`. `past` has the nights before it.
+pub fn html(summary: &Summary, past: &[PastNight], folder: &Path, reader: Reader<'_>) -> String {
+    let own = summary.clone().into_past(folder);
+    let earlier = past.iter().filter(|night| night.began < own.began);
+    let nights: Vec<&PastNight> = earlier.chain([&own]).collect();
+    let nights = &nights[nights.len().saturating_sub(RECENT_NIGHTS)..];
+    let places = &Places { name: &summary.name, folder, reader };
     let title = format!("Nightly run of {}", summary.began);
-    let earlier = nights.len().saturating_sub(1);
-    let below = html! { "Seed " (summary.seed) @if earlier > 0 { ", after " (counted(earlier, "earlier night")) } };
+    let below = html! { "Seed " (summary.seed) };
     let body = html! {
         main {
             (parts::header(&title, &below))
             (verdict(summary))
-            (bugs::all(summary, folder))
-            (grid::tests_by_nights(nights))
+            (bugs::all(summary, places))
+            (grid::tests_by_nights(nights, places))
             (trends::all(nights))
             (grid::untested(summary, nights))
         }
@@ -51,7 +58,8 @@ fn verdict(summary: &Summary) -> Markup {
         RunOutcome::Crash => ("invalid", "Error"),
         RunOutcome::Unknown => ("unknown", "Unknown"),
     };
-    let so_far = if summary.over.is_none() { " so far (it has not ended)" } else { "" };
+    let so_far =
+        if summary.over.is_none() { " so far (it is running, or was interrupted)" } else { "" };
     let undecided = summary.undecided().filter(|it| !it.is_tolerated());
     html! {
         section.verdict.(class) aria-label="Verdict" {
@@ -59,7 +67,7 @@ fn verdict(summary: &Summary) -> Markup {
             p { (summary.counts()) "." }
             ul {
                 @for build in &summary.builds { li { (build) } }
-                @if summary.is_embedded() { li { "The target is the embedded cluster, which is not TiKV." } }
+                @if summary.is_embedded() { li { "The target is " (summary.embedded_cluster()) "." } }
                 @for row in undecided.take(5) { li { (summary.settings.short_label(row)) ": " (row.reason()) } }
                 @if let Some(sentence) = self_tests::distrust(&summary.rows) { li { (sentence) } }
                 @for note in &summary.notes { li { (note) } }
@@ -68,50 +76,60 @@ fn verdict(summary: &Summary) -> Markup {
     }
 }
 
-/// Returns the nightly run that a path names: itself, or the last one in it that has a summary.
+/// Returns the nightly run that a path names: itself, or the latest one in it that has a summary.
 pub fn night_at(path: &Path) -> Option<PathBuf> {
     let is_night = |it: &PathBuf| it.join(summary::FILE).is_file() && it.join(JOURNAL).is_file();
-    Some(latest::follow(path)).filter(is_night).or_else(|| all_in(path).into_iter().rfind(is_night))
+    let latest = || {
+        let target = std::fs::canonicalize(latest::follow(&path.join("latest"))).ok()?;
+        Some(path.join(target.file_name()?)).filter(is_night)
+    };
+    let own = Some(latest::follow(path)).filter(is_night);
+    own.or_else(latest).or_else(|| newest_first(path).find(is_night))
 }
 
-/// Returns the page of a stored nightly run, with the nights beside it as they are now. A
-/// downloaded artifact has none, and keeps the page that was written with them.
+/// Returns true for a night that was downloaded without the others. Only its stored page has them.
+pub fn is_artifact(night: &Path) -> bool {
+    let is_alone = std::fs::canonicalize(night).is_ok_and(|it| !it.with_file_name("lock").exists());
+    is_alone && night.join(FILE).is_file()
+}
+
+/// Returns the page of a stored nightly run, with the nights beside it as they are now. Its commands
+/// work where this path does.
 pub fn page_of(night: &Path) -> Result<String, CampaignError> {
+    redrawn(night, Reader::At(night))
+}
+
+fn redrawn(night: &Path, reader: Reader<'_>) -> Result<String, CampaignError> {
     let unreadable = |error| CampaignError::Unreadable(night.into(), error);
     let folder = std::fs::canonicalize(night).map_err(unreadable)?;
     let mut summary = Summary::read(&folder).ok_or_else(|| {
         CampaignError::Malformed(format!("{} is damaged", night.join(summary::FILE).display()))
     })?;
-    let mut before = folder.parent().map(all_in).unwrap_or_default();
-    before.retain(|it| *it != folder);
-    let (mut past, damaged) = PastNight::all_or_damaged(&before);
-    past.retain(|it| it.began < summary.began);
-    let own = summary.as_past(&folder);
-    let nights: Vec<_> = past.iter().chain([&own]).collect();
-    if summary.bugs.is_empty() {
-        summary.bugs = super::bugs::of(nights.iter().copied());
+    let nights = folder.parent().unwrap_or(&folder);
+    let (past, damaged) = PastNight::recent(nights, Some(&name_of(&folder)));
+    if summary.name.is_empty() {
+        let mut bugs = Bugs::default();
+        let all = [&past[..], &[summary.clone().into_past(&folder)]].concat();
+        migrate::restore_bugs(&mut bugs, nights, &all);
+        summary.name = name_of(&folder);
+        summary.bugs = bugs.views(&summary.tonight(&past)).0;
     }
-    summary.name.clone_from(&own.name);
     let new: Vec<_> = damaged.into_iter().filter(|it| !summary.notes.contains(it)).collect();
     summary.notes.extend(new);
-    Ok(html(&summary, &nights, &folder))
+    Ok(html(&summary, &past, &folder, reader))
 }
 
 /// Writes that page, unless it would lose the earlier nights, and returns its path.
 pub fn write_page(night: &Path) -> Result<PathBuf, CampaignError> {
-    let file = night.join(FILE);
     // The stored page has them too, and the night's files stay as they are.
     if super::has_old_secrets(night) {
-        let file = Path::new(".").join(format!("{}.html", super::earlier::name_of(night)));
+        let file = Path::new(".").join(format!("{}.html", name_of(night)));
         run_directory::OutputKind::Report.write(&file, page_of(night)?.as_bytes(), &[])?;
         return Ok(file);
     }
-    let is_alone = || {
-        let folder = std::fs::canonicalize(night).ok();
-        folder.is_some_and(|it| !it.with_file_name("lock").exists())
-    };
-    if !(file.is_file() && is_alone()) {
-        write_whole(&file, page_of(night)?.as_bytes())?;
+    let file = night.join(FILE);
+    if !is_artifact(night) {
+        write_whole(&file, redrawn(night, Reader::OfFolder)?.as_bytes())?;
     }
     Ok(file)
 }

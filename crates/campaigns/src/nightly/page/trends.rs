@@ -9,8 +9,6 @@ const HEIGHT: f64 = 120.0;
 const LEFT: f64 = 52.0;
 const BELOW: f64 = 20.0;
 const MARGIN: f64 = 8.0;
-/// With more nights, dots would hide the lines.
-const DOTS_MAX: usize = 60;
 
 /// The times of one night.
 struct Point<'a> {
@@ -21,7 +19,8 @@ struct Point<'a> {
 }
 
 pub fn all(nights: &[&PastNight]) -> Markup {
-    let trends: Vec<_> = nights.iter().map(|it| Trend::of(it)).collect();
+    let trends: Vec<_> =
+        nights.iter().map(|it| Trend::of(&it.began, it.outcome, &it.rows)).collect();
     let points = |of: fn(&Trend) -> Option<(u64, u64)>| -> Vec<Point<'_>> {
         let numbered = trends.iter().enumerate();
         numbered
@@ -40,7 +39,7 @@ pub fn all(nights: &[&PastNight]) -> Markup {
 
 fn chart(title: &str, points: &[Point<'_>]) -> Markup {
     let (Some(first), Some(last)) = (points.first(), points.last()) else {
-        return html! { section { h3 { (title) } p.dim { "No stored night has measured it." } } };
+        return html! { section { h3 { (title) } p.dim { "No recent night has measured it." } } };
     };
     let top_ms = points.iter().flat_map(|it| it.ms).max().unwrap_or_default().max(1);
     let x = |it: &Point<'_>| {
@@ -62,7 +61,7 @@ fn chart(title: &str, points: &[Point<'_>]) -> Markup {
             text x=(WIDTH) y=(HEIGHT + BELOW - 3.0) text-anchor="end" { (day(last)) }
             @for (series, class) in ["median", "worst"].into_iter().enumerate() { g.(class) {
                 polyline points={ @for it in points { (x(it)) "," (y(it.ms[series])) " " } } {}
-                @for it in points.iter().filter(|_| points.len() <= DOTS_MAX) {
+                @for it in points {
                     circle cx=(x(it)) cy=(y(it.ms[series])) r="3" {
                         title { (it.began) ": " (text::words::seconds(it.ms[series])) }
                     }

@@ -1,15 +1,20 @@
 use super::*;
-use crate::nightly::{
-    journal::{NightHeader, NightJournal},
-    outcome::{Found, Measurements},
-    self_tests::trusted,
-    triage::Reproducer,
+use crate::{
+    ledger::{Found, Measurements},
+    nightly::{
+        bugs::{self, Reproduced},
+        journal::{NightHeader, NightJournal},
+        nights::Stored,
+        self_tests::trusted,
+        triage::Reproducer,
+    },
 };
 use std::path::PathBuf;
+use tempfile::TempDir;
 
 /// A row, for tests.
-pub fn row(label: &str, kind: StepReason, outcome: RunOutcome, exit_code: Option<i32>) -> NightRow {
-    let mut row = NightRow {
+pub fn row(label: &str, kind: StepReason, outcome: RunOutcome, exit_code: Option<i32>) -> Record {
+    let mut row = Record {
         kind,
         command: format!("jepsen-tikv test --name {label}"),
         seed: Some(7),
@@ -31,14 +36,14 @@ pub fn row(label: &str, kind: StepReason, outcome: RunOutcome, exit_code: Option
             failover: Spread::of([1_500, 2_100]),
             recovery: None,
         }),
-        run: Some(format!("runs/{label}")),
+        run: Some(format!("runs/{label}").into()),
         reached: [Sometimes::OldRoute].into(),
         new: 1,
         archive: (outcome != RunOutcome::Valid).then(|| format!("failing/{label}.zip")),
-        ..NightRow::new(label.into(), crate::ledger::Step::default())
+        ..Record::new(label.into(), crate::ledger::Step::default())
     };
-    released::complete(&mut row, &NightSettings::default());
-    NightRow { never_started: false, ..row }
+    migrate::complete_row(&mut row, &NightSettings::default());
+    Record { never_started: false, ..row }
 }
 
 /// A probe that did not run.
@@ -47,7 +52,7 @@ pub fn skipped(label: &str, reason: Skip) -> Skipped {
 }
 
 fn results(journal: NightJournal) -> Results {
-    Results::new(PathBuf::new(), journal, ExitCodes::EXAMPLE)
+    Results::new("tonight".into(), journal, Stored::default(), ExitCodes::EXAMPLE)
 }
 
 /// A hostile text, which somebody may put where a key, a target or an error is shown.
@@ -73,11 +78,13 @@ pub fn with_text(text: &str) -> Summary {
         Reproducer { archive: "a.zip".into(), plan: text.into(), ..Reproducer::default() };
     let (identity, title, error) = (text.into(), text.into(), Some(text.into()));
     let triaged = Triaged { identity, title, error, ..Triaged::default() };
-    let earlier = Triaged { identity: format!("{text} before"), ..triaged.clone() };
-    summary.triage = vec![triaged, Triaged { reproducer: Some(reproducer), ..earlier }];
-    let life = &mut summary.bugs[0];
-    (life.state, life.first.began, life.first.build) = (State::Ongoing, text.into(), text.into());
-    life.symptoms.insert(format!("{text} before"), text.into());
+    let result = Triaged { reproducer: Some(reproducer), ..triaged };
+    let bug = &mut summary.bugs[0];
+    (bug.state, bug.first.began, bug.first.build) = (State::Ongoing, text.into(), text.into());
+    bug.symptoms.insert(format!("{text} before"), text.into());
+    bug.beside.clone_from(&bug.symptoms);
+    bug.triage = Some(Reproduced { night: "earlier".into(), result });
+    bug.unproven = vec![text.into()];
     summary.began = text.into();
     let reasons = [Skip::NoTime, Skip::Unusable(text.into()), Skip::Impossible(text.into())];
     summary.skipped = reasons.map(|it| skipped(text, it)).into();
@@ -98,30 +105,37 @@ pub fn assert_shows_everything(text: &str) {
 }
 
 /// A night of these rows, for tests.
-pub fn summary(rows: Vec<NightRow>) -> Summary {
+pub fn summary(rows: Vec<Record>) -> Summary {
     summary_of(NightHeader::now(7, NightSettings::default()), rows)
 }
 
-pub fn summary_of(header: NightHeader, rows: Vec<NightRow>) -> Summary {
-    let directory = tempfile::tempdir().expect("a directory");
-    let path = directory.path().join("journal.jsonl");
-    let mut journal = NightJournal::create(&path, header).expect("begun");
+pub fn summary_of(header: NightHeader, rows: Vec<Record>) -> Summary {
+    let (_folder, mut results) = results_with(header, rows);
+    results.journal.is_over().expect("noted");
+    Summary::of(&Results { skipped: vec![skipped("later", Skip::NoTime)], ..results })
+}
+
+/// A night of these rows that is not over, and the folder of its journal.
+pub fn results_of(rows: Vec<Record>) -> (TempDir, Results) {
+    results_with(NightHeader::now(7, NightSettings::default()), rows)
+}
+
+fn results_with(header: NightHeader, rows: Vec<Record>) -> (TempDir, Results) {
+    let folder = tempfile::tempdir().expect("a directory");
+    let mut journal = NightJournal::create(&folder.path().join("j"), header).expect("begun");
     for row in rows {
         journal.ended(row).expect("noted");
     }
-    journal.is_over().expect("noted");
-    Summary::of(&Results { skipped: vec![skipped("later", Skip::NoTime)], ..results(journal) })
+    let mut results = results(journal);
+    results.count_bugs().expect("counted");
+    (folder, results)
 }
 
 #[test]
 fn an_interrupted_nightly_run_can_fail_but_not_pass() {
     use RunOutcome::{Invalid, Known, Unknown, Valid};
     for (outcome, expected) in [(Valid, Unknown), (Known, Unknown), (Invalid, Invalid)] {
-        let folder = tempfile::tempdir().expect("a directory");
-        let header = NightHeader::now(7, NightSettings::default());
-        let mut journal = NightJournal::create(&folder.path().join("j"), header).expect("begun");
-        journal.ended(row("a", StepReason::Matrix, outcome, None)).expect("noted");
-        let summary = Summary::of(&results(journal));
+        let summary = Summary::of(&results_of(vec![row("a", StepReason::Matrix, outcome, None)]).1);
         assert_eq!((summary.outcome, summary.exit_code == 0), (expected, false));
     }
 }
@@ -135,8 +149,8 @@ fn the_worst_decides_and_a_repeated_self_test_counts_once() {
     let invalid = row(StepReason::EarlierFailure, RunOutcome::Invalid, 1);
     let disk = row(StepReason::Matrix, RunOutcome::Crash, 74);
     let panicked = row(StepReason::Matrix, RunOutcome::Crash, 101);
-    let exit = |rows: &[&NightRow]| {
-        let rows: Vec<NightRow> = rows.iter().map(|row| (*row).clone()).collect();
+    let exit = |rows: &[&Record]| {
+        let rows: Vec<Record> = rows.iter().map(|row| (*row).clone()).collect();
         summary(rows).end(ExitCodes::EXAMPLE)
     };
     assert_eq!(exit(&[&escaped, &passed, &valid]), CommandEnd::Judged(RunVerdict::Valid));
@@ -182,6 +196,7 @@ fn nights_are_compared_and_other_versions_left_out() {
     let paths: Vec<PathBuf> = ["1", "2"].iter().map(|name| nights.path().join(name)).collect();
     for path in &paths {
         std::fs::create_dir(path).expect("made");
+        std::fs::write(path.join("journal.jsonl"), "").expect("written");
     }
     let mut first = summary(vec![row("a", StepReason::Matrix, RunOutcome::Invalid, Some(1))]);
     first.began = "2000-01-01T00:00:00Z".into();
@@ -190,8 +205,25 @@ fn nights_are_compared_and_other_versions_left_out() {
     let path = nights.path().join("journal.jsonl");
     let journal =
         NightJournal::create(&path, NightHeader::now(1, NightSettings::default())).expect("begun");
-    let trend = Summary::of(&Results { past: PastNight::all(&paths), ..results(journal) }).trend;
+    let trend = Summary::of(&Results {
+        past: PastNight::recent(nights.path(), None).0,
+        ..results(journal)
+    })
+    .trend;
     assert_eq!(trend.len(), 2);
     assert_eq!((trend[0].outcome, trend[0].ok_per_second), (RunOutcome::Invalid, Some(50.0)));
     assert_eq!((trend[1].runs, trend[1].ok_per_second), (0, None));
+}
+
+#[test]
+fn a_bug_is_dated_and_its_test_is_remembered_beyond_the_recent_nights() {
+    let mut folder = bugs::tests::Folder::new();
+    let first = Summary::of(&folder.night(vec![bugs::tests::failed("a")]));
+    assert_eq!(first.findings[0].last_seen, None);
+    for _ in 0..=RECENT_NIGHTS {
+        folder.night(Vec::new());
+    }
+    let last = folder.night(vec![bugs::tests::failed("a")]);
+    assert_eq!((last.past.len(), Earlier::of(&last.past).last_run("a")), (RECENT_NIGHTS, Some(1)));
+    assert_eq!(Summary::of(&last).findings[0].last_seen, Some(first.began));
 }

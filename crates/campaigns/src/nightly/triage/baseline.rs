@@ -16,7 +16,7 @@ use plan::{
 use std::{path::Path, time::Duration};
 use targets::preflight::survey::surveyed;
 
-/// The most runs of one reproducer.
+/// The most runs of one reproducer in one night.
 const RUNS_MAX: u32 = 40;
 
 /// Returns the programs of a baseline, or says why it cannot be used. It is a target as in the
@@ -55,22 +55,24 @@ pub fn servers(baseline: &Config) -> impl Iterator<Item = Build> {
     all.filter(|it| matches!(it.program, Program::Tikv | Program::Pd))
 }
 
-/// Runs a reproducer on the runner's build until the answer is clear. `own` are its runs on the
-/// build that has the bug. Only an interrupt is an error.
+/// Runs a reproducer on the runner's build until the answer is clear. `own` are its runs on builds
+/// that have the bug, and `so_far` has those of earlier nights here. Only an interrupt is an error.
 pub fn compare(
     runner: &mut Runner,
     plan: &Plan,
     sought: &Sought,
     own: Runs,
+    so_far: OnBaseline,
 ) -> Result<OnBaseline, Stop> {
-    let (mut runs, mut reason) = (Runs::default(), None);
+    let (mut runs, mut reason) = (so_far.runs, None);
     // Without a rate, only a failure there can decide.
     let runs_max = if own.failed < FAILURES { own.all().max(FAILURES) } else { RUNS_MAX };
+    let runs_max = runs_max.saturating_add(runs.all());
     let answer = loop {
         if let Some(answer) = own.compare(runs, runs_max) {
             break answer;
         }
-        match runner.run(plan, Reuse::AfterPass, Duration::ZERO).map(|it| it.attempt) {
+        match runner.run(plan, Reuse::Never, Duration::ZERO).map(|it| it.attempt) {
             Ok(attempt) => {
                 let answer = sought.answer(&attempt);
                 runs.add(answer);
@@ -92,5 +94,5 @@ pub fn compare(
     };
     let reason = reason.unwrap_or_else(|| "the reproducer fails too rarely to tell".into());
     let reason = (answer == Comparison::Undecided).then_some(reason);
-    Ok(OnBaseline { answer, runs, reason, builds: runner.build.iter().flat_map(servers).collect() })
+    Ok(OnBaseline { answer, runs, reason, ..so_far })
 }

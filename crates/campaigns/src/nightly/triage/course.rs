@@ -1,77 +1,75 @@
-//! One night's work on one case: shrink its plan, confirm the result, and run that on the baseline.
+//! One night's work on one bug: repeat its reproducer, search for a smaller one, measure the best,
+//! and run that on the baseline.
 //!
-//! Every figure that it reports was measured on tonight's builds. So a reproducer of an earlier
-//! night must first fail again.
+//! It changes no record. Every figure in its result was measured on tonight's builds, apart from the
+//! earlier runs on the same baseline.
 
 use super::{
-    baseline,
-    cases::Case,
+    Due, baseline,
+    plans::{Search, StoredPlan},
     result::{OnBaseline, Reproducer, Triaged},
 };
 use crate::{
     CampaignError,
-    attempts::{Attempt, held::Reuse},
-    earlier_rounds::{EarlierRounds, SMALLEST_PLAN},
-    shrink::{Confirmed, Depth, JOURNAL, Runner, Search, ShrinkJournal, Stop, Trial},
+    attempts::{Attempt, Sought, held::Reuse},
+    earlier_rounds::EarlierRounds,
+    shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial},
     statistics::{Comparison, FAILURES, Runs},
 };
+use checker::Validity;
 use plan::{Plan, config::Config, kind::Reduction};
-use std::{collections::BTreeSet, path::Path, time::Duration};
+use std::{path::Path, time::Duration};
 
 const ATTEMPTS_PER_STEP: u32 = 3;
 /// The runs on fresh clusters that confirm a step, and the most that measure the last one's rate.
 const CONFIRMING_RUNS: u32 = 3;
 const RATE_RUNS_MAX: u32 = 10;
-/// The fewest and the most runs that pass before an earlier night's reproducer is given up.
-const RECHECKS: [u32; 2] = [5, 20];
-/// The most runs in one night that are to prove a fix.
-const FIX_RUNS_MAX: u32 = 60;
-/// The baseline gets time for so many runs, which clear it of a reproducer that nearly always fails.
-const BASELINE_RUNS: u32 = 6;
+/// The most runs of a stored reproducer in one night.
+const RECHECKS_MAX: u32 = 60;
+/// The baseline gets time for so many runs, which clear it of a reproducer that always fails.
+const BASELINE_RUNS: u32 = 8;
 
-/// The work on a case.
+/// Lets a runner have tonight's build for a plan with this configuration.
+pub type UseBuild<'a> = &'a dyn Fn(&Config, &mut Runner, &mut Triaged) -> Result<(), CampaignError>;
+
+/// The work on a bug.
 pub struct Course<'a> {
-    pub case: &'a mut Case,
-    /// It has tonight's build.
+    pub due: &'a Due,
+    pub night: &'a Path,
     pub runner: &'a mut Runner,
+    pub use_build: UseBuild<'a>,
     pub baseline: Option<&'a Config>,
     /// Takes a line about each step.
     pub say: &'a mut dyn FnMut(&str),
     pub result: &'a mut Triaged,
+    /// The smallest plan that has failed on a fresh cluster tonight.
+    pub best: Option<Best>,
 }
 
-/// The best plan so far, and its runs on fresh clusters of tonight's build.
+/// A plan, and its runs on fresh clusters of tonight's build.
 #[derive(Debug)]
 pub struct Best {
     pub plan: Plan,
     pub earlier: EarlierRounds,
-    confirmed: Confirmed,
-    /// The last of them that failed.
+    sought: Sought,
+    /// True for the record's reproducer.
+    is_stored: bool,
+    runs: Runs,
+    /// The time of those that failed, and the last of them.
+    failed_after: Duration,
     pub evidence: Option<Attempt>,
 }
 
 impl Best {
-    fn read(file: &Path, case: &Case) -> Result<Self, CampaignError> {
-        let (mut plan, first) = (Plan::read(file)?, Plan::read(&case.plan())?);
-        // The settings have allowed only the first plan's client program.
-        let own = &plan.config.workload.client_command;
-        if own.is_some() && *own != first.config.workload.client_command {
-            return Err(CampaignError::Malformed(format!("{} has another client", file.display())));
-        }
-        case.wanted.sought.aim(&mut plan);
-        let earlier = EarlierRounds::read(file, &plan)?;
-        Ok(Self { plan, earlier, confirmed: Confirmed::default(), evidence: None })
+    fn new(mut plan: Plan, earlier: EarlierRounds, sought: Sought) -> Self {
+        sought.aim(&mut plan);
+        let (runs, failed_after) = Default::default();
+        Self { plan, earlier, sought, is_stored: false, runs, failed_after, evidence: None }
     }
 
-    /// A run that did not fail counts as valid, which can only lower the rate.
-    fn runs(&self) -> Runs {
-        let counts = self.confirmed.counts;
-        Runs { valid: counts.passed(), failed: counts.failed, unknown: 0 }
-    }
-
-    /// Returns what a user is told of it, once it has failed.
+    /// Returns what a user is told of it.
     pub fn reproducer(&self, archive: String) -> Reproducer {
-        let (runs, plan) = (self.runs(), &self.plan);
+        let Self { plan, runs, .. } = self;
         let rounds = Some(&self.earlier).filter(|it| !it.is_empty());
         let rounds = rounds.map(|it| format!(", {}", it.describe())).unwrap_or_default();
         Reproducer {
@@ -84,8 +82,8 @@ impl Best {
             } else {
                 1
             },
-            runs,
-            seconds: self.confirmed.failed_after.as_secs_f64() / f64::from(runs.failed.max(1)),
+            runs: *runs,
+            seconds: self.failed_after.as_secs_f64() / f64::from(runs.failed.max(1)),
         }
     }
 
@@ -97,119 +95,184 @@ impl Best {
 }
 
 impl Course<'_> {
-    /// Returns the case's reproducer, or its first plan, after it has failed tonight or has had its
-    /// chances.
-    pub fn resume(&mut self) -> Result<Best, Stop> {
-        if !self.case.has_reproducer {
-            return Ok(Best::read(&self.case.plan(), self.case)?);
-        }
-        let mut best = Best::read(&self.case.folder.join(SMALLEST_PLAN), self.case)?;
-        let own = self.case.runs;
-        let most = if own.failed > 0 { own.valid_needed(1) } else { 0 };
-        self.measure(&mut best, 1, most.clamp(RECHECKS[0], RECHECKS[1]))?;
-        Ok(best)
-    }
-
-    /// Runs the reproducer until it fails, or has passed often enough to prove a fix. Returns true
-    /// if it failed.
-    pub fn look_for_fix(&mut self) -> Result<bool, Stop> {
-        let best = Best::read(&self.case.folder.join(SMALLEST_PLAN), self.case)?;
-        self.runner.earlier = best.earlier;
-        let mut runs = Runs::default();
-        while self.case.runs.is_fixed(runs, FIX_RUNS_MAX).is_none() {
-            let attempt = self.runner.run(&best.plan, Reuse::AfterPass, Duration::ZERO)?.attempt;
-            (self.say)(&format!("the reproducer: {}", attempt.describe()));
-            runs.add(self.case.wanted.sought.answer(&attempt));
-            attempt.discard();
-            self.result.passed = Some(runs).filter(|it| it.failed == 0);
-        }
-        self.case.is_fixed = self.case.runs.is_fixed(runs, FIX_RUNS_MAX) == Some(true);
-        (self.result.fixed, self.result.recurred) = (self.case.is_fixed, runs.failed > 0);
-        Ok(runs.failed > 0)
-    }
-
     /// Goes as far as the time allows.
-    pub fn run(&mut self, best: &mut Best) -> Result<(), Stop> {
-        let reduction = best.plan.traits().reduction;
-        let can_shrink = matches!(reduction, Reduction::OfSchedule | Reduction::OfEpisodes(_));
-        if can_shrink && !self.case.is_searched {
-            self.case.is_searched = in_time(self.shrink(best))?;
+    pub fn run(&mut self) -> Result<(), Stop> {
+        let bug = &self.due.bug;
+        let mut search = None;
+        let mut candidate = None;
+        if let Some(stored) = bug.plan() {
+            let (plan, earlier) = stored.parsed()?;
+            (self.use_build)(&plan.config, self.runner, self.result)?;
+            let mut own =
+                Best { is_stored: true, ..Best::new(plan, earlier, stored.sought.clone()) };
+            self.recheck(&mut own)?;
+            if own.evidence.is_some() {
+                search = bug.search.clone().filter(|search| search.folder == stored.search);
+                candidate = Some(own);
+            } else if self.due.row.is_some() && bug.needs_new_plan(&self.due.origin, self.result) {
+                self.result.begun_anew = Some("its reproducer no longer shows it".into());
+            } else {
+                self.result.finished = true;
+                return Ok(());
+            }
         }
-        let mut is_finished = self.case.is_searched || !can_shrink;
-        if self.result.recurred || !can_shrink {
-            is_finished &= in_time(self.measure(best, FAILURES, RATE_RUNS_MAX))?;
+        if candidate.is_none() {
+            search = self.due.search(self.night)?;
         }
-        self.case.has_reproducer = best.evidence.is_some();
-        if let Some(evidence) = &best.evidence {
-            let new = findings::bugs(evidence.findings()).filter(|it| it.is_new_failure());
-            let identities = new.map(|it| it.cause.as_ref().unwrap_or(&it.identity).clone());
-            self.result.symptoms = identities.collect::<BTreeSet<_>>().into_iter().collect();
-            (self.case.runs, self.case.is_fixed) = (best.runs(), false);
-            best.earlier.write_smallest(&self.case.folder, &best.plan)?;
+        let ended = self.improve(&mut candidate, search.as_ref());
+        if let Some(search) = &mut search {
+            search.is_over |= matches!(ended, Ok(true));
         }
+        self.result.search.clone_from(&search);
         self.result.tries = self.runner.effort.attempts;
-        if let Some(baseline) = self.baseline.filter(|_| self.result.tries > 0) {
-            self.result.baseline = Some(self.compare(best, baseline)?);
+        self.best = candidate.filter(|best| best.evidence.is_some());
+        if let Some((best, search)) =
+            self.best.as_ref().zip(search).filter(|(best, _)| !best.is_stored)
+        {
+            self.result.plan = Some(StoredPlan::of(&best.plan, &best.earlier, &search)?);
         }
-        self.case.is_finished = is_finished;
+        self.result.finished = ended?;
+        if let Some(baseline) = self.baseline.filter(|_| self.result.tries > 0) {
+            self.result.baseline = Some(self.compare(baseline)?);
+        }
         Ok(())
     }
 
-    /// Continues the search from its journal, which first repeats the earlier nights' decisions.
-    fn shrink(&mut self, best: &mut Best) -> Result<(), Stop> {
-        let Case { wanted, folder, .. } = &*self.case;
-        let first = Best::read(&self.case.plan(), self.case)?;
+    /// Runs the record's reproducer until it fails, or has passed as often as can help.
+    fn recheck(&mut self, own: &mut Best) -> Result<(), Stop> {
+        let wanted = self.due.bug.passes_wanted(&self.due.origin, &self.result.tested);
+        while own.runs.failed == 0
+            && own.runs.valid < wanted
+            && own.runs.all() < RECHECKS_MAX
+            && !own.runs.cannot_be_judged(RECHECKS_MAX)
+        {
+            self.run_once(own)?;
+        }
+        Ok(())
+    }
+
+    /// Shrinks and measures. Returns true if nothing is left for later nights.
+    fn improve(
+        &mut self,
+        candidate: &mut Option<Best>,
+        search: Option<&Search>,
+    ) -> Result<bool, Stop> {
+        let mut is_finished = true;
+        if let Some(search) = search.filter(|search| !search.is_over)
+            && let Some(folder) = search.path(self.night)
+        {
+            is_finished = in_time(self.shrink(candidate, search, &folder))?;
+        }
+        let Some(best) = candidate else { return Ok(is_finished) };
+        let mut measure = || {
+            while best.runs.failed < FAILURES && best.runs.all() < RATE_RUNS_MAX {
+                self.run_once(best)?;
+            }
+            Ok(())
+        };
+        Ok(in_time(measure())? && is_finished)
+    }
+
+    /// Continues a search from its journal, which first repeats the earlier nights' decisions.
+    fn shrink(
+        &mut self,
+        candidate: &mut Option<Best>,
+        Search { wanted, .. }: &Search,
+        folder: &Path,
+    ) -> Result<(), Stop> {
+        let file = folder.join("plan.json");
+        let plan = Plan::read(&file)?;
+        let earlier = EarlierRounds::read(&file, &plan)?;
+        let first = Best::new(plan, earlier, wanted.sought.clone());
+        (self.use_build)(&first.plan.config, self.runner, self.result)?;
+        if !matches!(
+            first.plan.traits().reduction,
+            Reduction::OfSchedule | Reduction::OfEpisodes(_)
+        ) {
+            candidate.get_or_insert(first);
+            return Ok(());
+        }
         let begin = || Ok(wanted.clone());
         let journal = ShrinkJournal::of_plan(
             &folder.join(JOURNAL),
             &first.plan,
-            &self.case.plan(),
+            &file,
             ATTEMPTS_PER_STEP,
             begin,
         )?;
         self.runner.earlier = first.earlier;
         let mut trial = Trial::new(self.runner, journal, wanted.sought.clone(), self.say);
         trial.later_runs = if self.baseline.is_some() { BASELINE_RUNS } else { 0 };
-        let mut search = Search { trial, best: first.plan, folder, depth: Depth::Small };
+        let mut search = shrink::Search { trial, best: first.plan, folder, depth: Depth::Small };
         let ended = search.run(CONFIRMING_RUNS);
-        let Search { mut trial, best: plan, .. } = search;
-        self.result.recurred |= trial.has_recurred;
+        let shrink::Search { mut trial, best: plan, .. } = search;
         let confirmed = trial.confirmed_now(&plan)?;
-        let evidence = trial.evidence(&plan).filter(|_| confirmed.counts.failed > 0);
-        let earlier = trial.earlier().clone();
-        if plan == best.plan && earlier.len() == best.earlier.len() {
-            best.confirmed.add(confirmed);
-            best.keep(evidence);
-        } else if evidence.is_some() || best.evidence.is_none() {
-            best.evidence.take().into_iter().for_each(Attempt::discard);
-            *best = Best { plan, earlier, confirmed, evidence };
+        let runs =
+            Runs { valid: confirmed.counts.passed(), failed: confirmed.counts.failed, unknown: 0 };
+        let evidence = trial.evidence(&plan).filter(|_| runs.failed > 0);
+        // The journal also has the failures of earlier nights.
+        self.result.recurred |= runs.failed > 0 || trial.has_recurred && self.due.row.is_some();
+        let smallest = Best::new(plan, trial.earlier().clone(), wanted.sought.clone());
+        let is_same = |best: &Best| {
+            best.plan == smallest.plan && best.earlier.len() == smallest.earlier.len()
+        };
+        let is_better = match candidate {
+            Some(best) => evidence.is_some() && !is_same(best),
+            None => trial.has_recurred,
+        };
+        if is_better {
+            candidate.take().and_then(|best| best.evidence).into_iter().for_each(Attempt::discard);
+            *candidate =
+                Some(Best { runs, failed_after: confirmed.failed_after, evidence, ..smallest });
+        } else {
+            evidence.into_iter().for_each(Attempt::discard);
         }
         ended
     }
 
-    /// Runs a plan on fresh clusters until it has failed so often, or has had `most` runs.
-    fn measure(&mut self, best: &mut Best, failures: u32, most: u32) -> Result<(), Stop> {
+    /// Runs a plan on a fresh cluster.
+    fn run_once(&mut self, best: &mut Best) -> Result<(), Stop> {
         self.runner.earlier = best.earlier.clone();
-        while best.runs().failed < failures && best.runs().all() < most {
-            let tried = self.runner.run(&best.plan, Reuse::Never, Duration::ZERO)?;
-            (self.say)(&format!("on a fresh cluster: {}", tried.attempt.describe()));
-            let counts = tried.counts(&self.case.wanted.sought);
-            best.confirmed.add(Confirmed::of(counts, tried.took));
-            self.result.recurred |= counts.failed > 0;
-            if counts.failed > 0 {
-                best.keep(Some(tried.attempt));
-            } else {
-                tried.attempt.discard();
-            }
+        let tried = self.runner.run(&best.plan, Reuse::Never, Duration::ZERO)?;
+        (self.say)(&format!("on a fresh cluster: {}", tried.attempt.describe()));
+        let answer = best.sought.answer(&tried.attempt);
+        best.runs.add(answer);
+        if best.is_stored {
+            self.result.rechecked = best.runs;
+        }
+        if answer == Validity::Unknown {
+            self.result.undecided = Some(tried.attempt.describe());
+        }
+        if answer == Validity::Invalid {
+            self.result.recurred = true;
+            best.failed_after += tried.took;
+            best.keep(Some(tried.attempt));
+        } else {
+            tried.attempt.discard();
         }
         Ok(())
     }
 
-    fn compare(&mut self, best: &Best, baseline: &Config) -> Result<OnBaseline, Stop> {
-        if best.evidence.is_none() {
-            let (reason, (runs, builds)) =
-                (Some("there is no reproducer".into()), Default::default());
-            return Ok(OnBaseline { answer: Comparison::Undecided, runs, reason, builds });
+    fn compare(&mut self, baseline: &Config) -> Result<OnBaseline, Stop> {
+        let builds: Vec<_> = baseline::servers(baseline).collect();
+        let defects = baseline.cluster.defects_shown();
+        let mut so_far = OnBaseline {
+            answer: Comparison::Undecided,
+            runs: Runs::default(),
+            reason: None,
+            builds,
+            defects,
+        };
+        let Some(best) = &self.best else {
+            return Ok(OnBaseline { reason: Some("there is no reproducer".into()), ..so_far });
+        };
+        let mut rate = best.runs;
+        if let Some(stored) = self.due.bug.reproducer.as_ref().filter(|_| best.is_stored) {
+            rate = stored.runs.followed_by(rate);
+            let earlier = stored.triage.as_ref().and_then(|it| it.result.baseline.as_ref());
+            let same =
+                earlier.filter(|it| it.builds == so_far.builds && it.defects == so_far.defects);
+            so_far.runs = same.map(|it| Runs { unknown: 0, ..it.runs }).unwrap_or_default();
         }
         let mut baseline = baseline.clone();
         // A baseline has only servers.
@@ -219,8 +282,7 @@ impl Course<'_> {
         // A failure there says nothing about tonight's build.
         let observer = self.runner.observer.take();
         self.runner.earlier = best.earlier.clone();
-        let result =
-            baseline::compare(self.runner, &best.plan, &self.case.wanted.sought, best.runs());
+        let result = baseline::compare(self.runner, &best.plan, &best.sought, rate, so_far);
         self.runner.build = own;
         self.runner.observer = observer;
         result

@@ -5,21 +5,21 @@ use crate::{
     CampaignError, CommandEnd,
     attempts::Attempt,
     ledger::{Found, Record, Role, RunOutcome},
-    nightly::{evidence::Evidence, folders, known::Issues, outcome::NightRow, results::Results},
+    nightly::{evidence::Evidence, folders, known::Issues, results::Results},
     shrink::AttemptObserver,
 };
 use findings::{RunVerdict, Severity};
 use parking_lot::Mutex;
 use plan::Plan;
 use run_directory::RunDirectory;
-use std::{fs, io, path::Path, sync::Arc};
+use std::sync::Arc;
 
 /// The failures of one bug's triage.
 #[derive(Debug)]
 pub struct Failures {
     results: Arc<Mutex<Results>>,
     /// What their rows have in common.
-    first: NightRow,
+    first: Record,
     /// True once this bug has shown tonight as wrong data. A smaller plan can show that under
     /// another name, which is no reason to report another bug.
     has_wrong_data: bool,
@@ -27,19 +27,19 @@ pub struct Failures {
 
 impl Failures {
     /// `shown_by` is the test that has shown the bug tonight.
-    pub fn new(results: Arc<Mutex<Results>>, first: NightRow, shown_by: Option<&NightRow>) -> Self {
+    pub fn new(results: Arc<Mutex<Results>>, first: Record, shown_by: Option<&Record>) -> Self {
         let has_wrong_data = shown_by.is_some_and(|row| row.findings.iter().any(is_wrong_data));
         Self { results, first, has_wrong_data }
     }
 
     /// Returns true if these rows lack a failure of the record.
-    fn is_news(&self, record: &Record, rows: &[NightRow]) -> bool {
+    fn is_news(&self, record: &Record, rows: &[Record]) -> bool {
         let failed = || rows.iter().filter(|row| row.outcome == RunOutcome::Invalid);
         let is_reported = |bug: &Found| {
             self.has_wrong_data && is_wrong_data(bug)
                 || failed().flat_map(|row| &row.findings).any(|other| other.is_same_bug(bug))
         };
-        let mut bugs = record.bugs.iter().filter(|bug| !bug.known);
+        let mut bugs = record.findings.iter().filter(|bug| !bug.known);
         record.outcome == RunOutcome::Invalid
             && (failed().next().is_none() || bugs.any(|bug| !is_reported(bug)))
     }
@@ -58,13 +58,13 @@ impl AttemptObserver for Failures {
         if !self.is_news(&record, &rows) {
             return Ok(());
         }
-        self.has_wrong_data |= record.bugs.iter().any(is_wrong_data);
+        self.has_wrong_data |= record.findings.iter().any(is_wrong_data);
 
         let earlier = rows.iter().filter(|row| matches!(row.step.role, Role::Triage { .. }));
         let label = format!("{}.{}", self.first.label, earlier.count() + 1);
         let run = RunDirectory::at(night.join("runs").join(run_directory::file_name::of(&label)));
         let verdict = if record.is_stuck { RunVerdict::Stuck } else { RunVerdict::Invalid };
-        let row = NightRow {
+        let row = Record {
             label,
             outcome: RunOutcome::Invalid,
             exit_code: Some(results.codes.of(CommandEnd::Judged(verdict)).into()),
@@ -72,12 +72,11 @@ impl AttemptObserver for Failures {
             ..self.first.clone()
         };
         let mut row = row.of_run(plan, &run);
-        row.store(record);
+        row.add_verdict(record, plan);
         // It counts even if its files cannot be kept.
         results.found(&row)?;
         let folder = folders::run(&night, &row.label)?;
-        copy_run(attempt.run.path(), &folder)
-            .map_err(|error| CampaignError::File("create", folder.clone(), error))?;
+        folders::copy_tree(attempt.run.path(), &folder)?;
         Evidence::of(&night, &results.journal).keep(&run, &mut row, |_| Ok(()))?;
         results.ended(row).map(drop)
     }
@@ -87,35 +86,22 @@ fn is_wrong_data(bug: &Found) -> bool {
     !bug.known && bug.severity == Some(Severity::WrongData)
 }
 
-/// Copies a run without its stores' data, because the triage removes its attempts.
-fn copy_run(from: &Path, to: &Path) -> io::Result<()> {
-    fs::create_dir(to)?;
-    for entry in fs::read_dir(from)? {
-        let entry = entry?;
-        let kind = entry.file_type()?;
-        if kind.is_file() {
-            fs::copy(entry.path(), to.join(entry.file_name()))?;
-        } else if kind.is_dir() && entry.file_name() != "data" {
-            copy_run(&entry.path(), &to.join(entry.file_name()))?;
-        }
-    }
-    Ok(())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{
         ExitCodes,
+        ledger::StepReason,
         nightly::{
             NightSettings,
             journal::{NightHeader, NightJournal},
-            outcome::StepReason,
+            nights::Stored,
             summary::{Summary, tests::row},
         },
     };
     use findings::{Finding, Kind};
     use judge::{KeysListed, Verdict};
+    use std::fs;
 
     /// Returns the summary and the JUnit file of a night whose tests pass, and whose triage has an
     /// attempt with each of these findings.
@@ -128,9 +114,10 @@ mod tests {
         for kind in [StepReason::SelfTest, StepReason::Matrix] {
             journal.ended(row("a", kind, RunOutcome::Valid, Some(0))).expect("noted");
         }
-        let results = Results::new(folder.clone(), journal, ExitCodes::EXAMPLE);
+        let stored = Stored::read(nights.path()).expect("readable");
+        let results = Results::new(folder.clone(), journal, stored, ExitCodes::EXAMPLE);
         let results = Arc::new(Mutex::new(results));
-        let first = NightRow::new("triage.a".into(), Role::Triage { issue: None }.into());
+        let first = Record::new("triage.a".into(), Role::Triage { issue: None }.into());
         let mut failures = Failures::new(Arc::clone(&results), first, None);
         let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
         for kind in attempts {

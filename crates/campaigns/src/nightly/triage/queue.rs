@@ -1,27 +1,187 @@
-//! The bugs that a nightly run has yet to triage, in their order, and the time that each gets. Pure.
+//! The bugs that a nightly run has yet to triage, in their order, and the time that each gets.
 
-use super::result::Triaged;
+use super::{Search, Triaged};
 use crate::{
-    ledger::{Found, Role, RunOutcome},
-    nightly::outcome::NightRow,
+    CampaignError,
+    ledger::{Build, Record, Role, RunOutcome},
+    nightly::{
+        bugs::{Bug, OnTarget, TestedBuild},
+        earlier::name_of,
+        folders,
+        journal::NightJournal,
+        results::Results,
+        targets::{Origin, Targets},
+    },
 };
 use findings::{Kind, Severity};
+use run_directory::RunDirectory;
+use std::{path::Path, time::Duration};
 
 /// Triage takes a third of the time limit at most.
 const LIMIT_DIVISOR: u64 = 3;
 /// No attempt fits into less.
-pub const TIME_MS_MIN: u64 = 20_000;
+const TIME_MS_MIN: u64 = 20_000;
 /// With a shorter time limit, nothing is triaged.
 pub const LIMIT_MS_MIN: u64 = LIMIT_DIVISOR * TIME_MS_MIN;
-/// A bug gets this much before the next gets any, because one reproducer helps more than several
-/// beginnings.
-const CASE_MS: u64 = 600_000;
+/// A search gets this much before the next gets any, because one reproducer helps more than several
+/// beginnings. Passes add up, so a proof needs only the time of a few.
+const SEARCH_MS: u64 = 600_000;
+const PROOF_MS: u64 = 120_000;
 
-/// A bug that showed tonight, and the run that is the best to start from.
-#[derive(Debug, Clone, Copy)]
-pub struct Shown<'a> {
-    pub bug: &'a Found,
-    pub row: &'a NightRow,
+/// A bug of an earlier night that has work on one of tonight's targets, even if no test shows it.
+#[derive(Debug)]
+pub struct Waiting {
+    key: String,
+    origin: Origin,
+}
+
+/// A bug whose turn it is on one target.
+#[derive(Debug)]
+pub struct Due {
+    pub bug: Bug,
+    /// Tonight's target, and its name.
+    pub origin: Origin,
+    pub target: String,
+    /// The run that showed it there tonight, and is the best to start from.
+    pub row: Option<Record>,
+    pub time: Duration,
+}
+
+impl Waiting {
+    /// Returns the targets on which a fix can be proved, or on which a search can go on.
+    pub fn of(bug: &Bug, night: &Path, targets: &Targets) -> Vec<Self> {
+        let is_searching =
+            bug.search.as_ref().is_some_and(|it| !it.is_over && it.path(night).is_some());
+        let config =
+            bug.plan().and_then(|stored| stored.parsed().ok()).map(|(plan, _)| plan.config);
+        let on = |target: &OnTarget| {
+            let origin = targets.successor(&target.origin)?;
+            let is_later = || {
+                let build = targets.build_for(config.as_ref()?, Some(&target.origin)).ok()?;
+                let builds = Build::all_of(&build, "");
+                let tested = TestedBuild::of(&builds, &build.cluster.defects_shown());
+                Some(tested.is_later_than(&target.shown_on))
+            };
+            let has_work =
+                is_searching || bug.passes_needed(target).is_some() && is_later() == Some(true);
+            has_work.then(|| Self { key: bug.key.clone(), origin })
+        };
+        bug.targets.iter().filter(|target| target.fixed.is_none()).filter_map(on).collect()
+    }
+}
+
+impl Due {
+    fn new(bug: &Bug, origin: Origin, row: Option<&Record>, journal: &NightJournal) -> Self {
+        let target = journal.header.settings.target_name(origin.number);
+        Self { bug: bug.clone(), origin, target, row: row.cloned(), time: Duration::ZERO }
+    }
+
+    /// Returns its result before the first attempt.
+    pub fn first_result(&self) -> Triaged {
+        let Self { bug, target, .. } = self;
+        let suffix = if bug.targets.len() > 1 { format!(".{target}") } else { String::new() };
+        Triaged {
+            label: format!("triage.{}{suffix}", bug.key),
+            key: bug.key.clone(),
+            target: target.clone(),
+            identity: bug.shown.found.identity.clone(),
+            title: bug.shown.found.title.clone(),
+            rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
+            ..Triaged::default()
+        }
+    }
+
+    /// Returns the search that can go on without the reproducer, or else one from tonight's run.
+    pub(super) fn search(&self, night: &Path) -> Result<Option<Search>, CampaignError> {
+        let found_by = self.bug.plan().map(|plan| &plan.search);
+        let can_go_on = |search: &Search| {
+            !search.is_over && Some(&search.folder) != found_by && search.path(night).is_some()
+        };
+        let earlier = self.bug.search.clone().filter(can_go_on);
+        let Some(row) = self.row.as_ref().filter(|_| earlier.is_none()) else { return Ok(earlier) };
+        let run = row.run.as_ref().and_then(|run| folders::inside(night, run));
+        let found = row.findings.iter().find(|found| self.bug.goes_by(found));
+        let (run, found) =
+            run.zip(found).ok_or_else(|| CampaignError::Unsuited("its run is gone".into()))?;
+        Search::begin(&found.identity, &RunDirectory::at(run), night).map(Some)
+    }
+
+    fn is_proof(&self) -> bool {
+        self.row.is_none() && self.bug.plan().is_some()
+    }
+
+    /// Proofs come first, and then episodes, which are small already.
+    fn rank(&self) -> impl Ord + use<> {
+        let found = &self.bug.shown.found;
+        let is_fix = self.row.as_ref().is_some_and(|row| matches!(row.step.role, Role::Fix { .. }));
+        let is_small = is_fix || found.has_kind(Kind::Episode);
+        let worked_ms = self.row.as_ref().map(worked_ms);
+        (!self.is_proof(), self.row.is_none(), !is_small, found.severity, worked_ms)
+    }
+
+    fn is_done(&self, done: &[Triaged]) -> bool {
+        let is_own = |result: &&Triaged| {
+            result.key == self.bug.key
+                || result.is_another_bug && result.identity == self.bug.shown.found.identity
+        };
+        // A bug has one search, whatever the number of its targets.
+        let mut own = done.iter().filter(is_own);
+        own.any(|result| result.target == self.target || self.bug.plan().is_none())
+    }
+}
+
+fn worked_ms(row: &Record) -> u64 {
+    (row.measured.map_or(row.seconds, |measured| measured.under_test_s) * 1e3) as u64
+}
+
+/// Returns all that is due, in its order.
+pub fn all(waiting: &[Waiting], results: &Results, targets: &Targets) -> Vec<Due> {
+    let (journal, bugs) = (&results.journal, &results.store.bugs.0);
+    let night = name_of(&results.folder);
+    let fails =
+        |bug: &&Bug| bug.is_open() && bug.shown.found.severity.is_some_and(Severity::is_failure);
+    // Repeating a failure dozens of times is nothing that the owner of a cluster has agreed to.
+    // Earlier releases recorded no builds, so their runs may have had others.
+    let can_be_repeated = |row: &&Record| {
+        row.outcome == RunOutcome::Invalid
+            && row.archive.is_some()
+            && !row.builds.is_empty()
+            && !targets.is_shared(&row.step.target)
+    };
+    let mut all: Vec<Due> = Vec::new();
+    for bug in bugs.values().filter(fails).filter(|bug| bug.shown.last.night == night) {
+        let rows = journal.rows.iter().filter(|row| bug.shown.last_labels.contains(&row.label));
+        let mut rows: Vec<_> = rows.filter(can_be_repeated).collect();
+        rows.sort_by_key(|row| (&row.step.target, worked_ms(row)));
+        rows.dedup_by_key(|row| &row.step.target);
+        for row in rows {
+            let origin = Origin::named(&journal.header.settings, &row.step.target);
+            all.push(Due::new(bug, origin, Some(row), journal));
+        }
+    }
+    for Waiting { key, origin } in waiting {
+        let is_listed = all.iter().any(|due| due.bug.key == *key && due.origin == *origin);
+        if let Some(bug) = bugs.get(key).filter(|bug| bug.is_open() && !is_listed) {
+            all.push(Due::new(bug, origin.clone(), None, journal));
+        }
+    }
+    all.retain(|due| !due.is_done(&journal.triaged));
+    all.sort_by_cached_key(Due::rank);
+    all
+}
+
+/// Returns the first of these with its time. What it does not use goes to the others.
+pub fn first(mut all: Vec<Due>, journal: &NightJournal, night_left_ms: u64) -> Option<Due> {
+    let limit_ms = journal.header.settings.budget.ms;
+    let left_ms = night_left_ms.min(left_ms(limit_ms, &journal.triaged));
+    if left_ms < TIME_MS_MIN {
+        all.retain(|due| due.row.is_some() && limit_ms >= LIMIT_MS_MIN);
+        return all.into_iter().next();
+    }
+    let count = all.len();
+    let due = all.into_iter().next()?;
+    let least_ms = if due.is_proof() { PROOF_MS } else { SEARCH_MS };
+    Some(Due { time: Duration::from_millis(share_ms(left_ms, count, least_ms)), ..due })
 }
 
 /// Returns the time that is left for triage.
@@ -31,44 +191,16 @@ pub fn left_ms(limit_ms: u64, done: &[Triaged]) -> u64 {
     if left_ms < TIME_MS_MIN { 0 } else { left_ms }
 }
 
-/// Returns the time of the first of some bugs. What it does not use goes to the others.
-pub fn first_ms(left_ms: u64, bugs: usize) -> u64 {
-    (left_ms / bugs.max(1) as u64).max(left_ms.min(CASE_MS))
-}
-
-/// Returns the bugs that failed these runs. Episodes come first, because they are small already.
-pub fn shown<'a>(rows: impl Iterator<Item = &'a NightRow>) -> Vec<Shown<'a>> {
-    // Earlier releases recorded no builds, so their runs may have had others.
-    let rows = rows.filter(|it| {
-        it.outcome == RunOutcome::Invalid && it.archive.is_some() && !it.builds.is_empty()
-    });
-    let fails = |it: &&Found| !it.known && it.severity.is_some_and(Severity::is_failure);
-    let mut all: Vec<_> = rows
-        .flat_map(|row| row.findings.iter().filter(fails).map(move |bug| Shown { bug, row }))
-        .collect();
-    let is_small = |Shown { bug, row }: &Shown<'_>| {
-        bug.identity.starts_with(&Kind::Episode.id()) || matches!(row.step.role, Role::Fix { .. })
-    };
-    let worked_s = |it: &Shown<'_>| it.row.measured.map_or(it.row.seconds, |it| it.under_test_s);
-    all.sort_by(|one, other| {
-        let rank = |it: &Shown<'_>| (!is_small(it), it.bug.severity);
-        rank(one).cmp(&rank(other)).then(worked_s(one).total_cmp(&worked_s(other)))
-    });
-    let mut distinct: Vec<Shown<'_>> = Vec::new();
-    for it in all {
-        if distinct.iter().all(|own| own.bug.identity != it.bug.identity) {
-            distinct.push(it);
-        }
-    }
-    distinct
+fn share_ms(left_ms: u64, bugs: usize, least_ms: u64) -> u64 {
+    (left_ms / bugs as u64).max(left_ms.min(least_ms))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{
-        ledger::Build,
-        nightly::{outcome::StepReason, summary::tests::row},
+        ledger::{Found, StepReason},
+        nightly::summary::tests::{results_of, row},
     };
 
     #[test]
@@ -77,27 +209,29 @@ mod tests {
             let bug = Found { identity: identity.into(), severity, known, ..Found::default() };
             let row = row(label, StepReason::Matrix, RunOutcome::Invalid, Some(1));
             let builds = vec![Build::default()];
-            NightRow { seconds, measured: None, findings: vec![bug], builds, ..row }
+            Record { seconds, measured: None, findings: vec![bug], builds, ..row }
         };
         let [wrong, crash, leak] = [Severity::WrongData, Severity::Crash, Severity::Leak].map(Some);
-        let rows = [
+        let (_folder, results) = results_of(vec![
             failed("crash", 1.0, "crash/a", crash, false),
             failed("slow", 60.0, "old-value", wrong, false),
             failed("fast", 5.0, "old-value", wrong, false),
             failed("episode", 90.0, "episode/a", wrong, false),
             failed("known", 1.0, "bug", wrong, true),
             failed("leak", 1.0, "leak", leak, false),
-            NightRow { builds: Vec::new(), ..failed("released", 1.0, "no-order", wrong, false) },
-        ];
-        let labels: Vec<_> = shown(rows.iter()).iter().map(|it| &*it.row.label).collect();
-        assert_eq!(labels, ["episode", "fast", "crash"]);
+            Record { builds: Vec::new(), ..failed("released", 1.0, "no-order", wrong, false) },
+        ]);
+        let targets = Targets::of(&results.journal.header.settings, &|_| Err(String::new()));
+        let rows = all(&[], &results, &targets).into_iter().filter_map(|due| due.row);
+        assert_eq!(rows.map(|row| row.label).collect::<Vec<_>>(), ["episode", "fast", "crash"]);
     }
 
     #[test]
     fn all_bugs_share_a_third_of_the_limit() {
         let spent = |seconds| [Triaged { seconds, ..Triaged::default() }];
         assert_eq!([400.0, 590.0, 700.0].map(|it| left_ms(1_800_000, &spent(it))), [200_000, 0, 0]);
-        assert_eq!([1, 2, 9].map(|bugs| first_ms(1_800_000, bugs)), [1_800_000, 900_000, 600_000]);
-        assert_eq!(first_ms(60_000, 3), 60_000);
+        let shares = [1, 2, 9].map(|bugs| share_ms(1_800_000, bugs, SEARCH_MS));
+        assert_eq!(shares, [1_800_000, 900_000, 600_000]);
+        assert_eq!(share_ms(60_000, 3, SEARCH_MS), 60_000);
     }
 }

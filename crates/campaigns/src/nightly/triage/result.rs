@@ -1,12 +1,16 @@
 //! [`Triaged`]: what a nightly run has learnt about one bug, as its journal and summary have it.
 
+use super::{Search, StoredPlan};
 use crate::{
     ledger::{Build, Program},
-    nightly::outcome::replay,
+    nightly::{bugs::TestedBuild, rows::replay},
     statistics::{Comparison, Runs},
 };
 use serde::{Deserialize, Serialize};
-use std::path::Path;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 use text::words::counted;
 
 /// The triage of one bug in one nightly run.
@@ -16,6 +20,11 @@ use text::words::counted;
 pub struct Triaged {
     /// The name of its step.
     pub label: String,
+    /// Its number among the results of its journal.
+    pub number: u64,
+    /// The key of its bug, and the name of the target.
+    pub key: String,
+    pub target: String,
     /// The bug, as among the findings.
     pub identity: String,
     pub title: String,
@@ -24,16 +33,31 @@ pub struct Triaged {
     /// The attempts on tonight's build, and whether any showed the bug.
     pub tries: u32,
     pub recurred: bool,
-    /// That build in words.
+    /// That build in words, and in short.
     pub build: String,
+    pub tested: TestedBuild,
     pub reproducer: Option<Reproducer>,
     /// The identities of the failures that the reproducer's run showed together.
-    pub symptoms: Vec<String>,
-    /// The runs of an earlier night's reproducer, if none of them failed, and whether they prove a fix.
+    pub symptoms: BTreeSet<String>,
+    /// The titles of those that are other names of the bug.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub other_names: BTreeMap<String, String>,
+    /// The id of the reproducer that the record had, and its runs tonight.
+    pub rechecked_plan: Option<String>,
+    pub rechecked: Runs,
+    /// Why the last run without a verdict had none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub undecided: Option<String>,
+    /// A better reproducer, and the search as it now stands. Only journals have them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub plan: Option<StoredPlan>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub search: Option<Search>,
+    /// The same runs as `rechecked` if none of them failed, and whether the bug is fixed after them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passed: Option<Runs>,
     pub fixed: bool,
-    /// True if a test showed a failure of this kind although that reproducer passed.
+    /// True if that reproducer no longer fails, and another plan shows a failure of this kind.
     pub is_another_bug: bool,
     /// The plan of an episode that also fails with its options, relative to the night's directory.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -83,6 +107,9 @@ pub struct OnBaseline {
     /// The servers on which it ran.
     #[serde(default)]
     pub builds: Vec<Build>,
+    /// The defects of an embedded one.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub defects: String,
 }
 
 /// A line about a bug's triage.
@@ -95,7 +122,8 @@ pub struct Line {
 impl Triaged {
     /// Returns the command of its reproducer, where `night` is the folder of the nightly run.
     pub fn command(&self, night: &Path) -> Option<String> {
-        let Reproducer { archive, runs, .. } = self.reproducer.as_ref()?;
+        let Reproducer { archive, runs, .. } =
+            self.reproducer.as_ref().filter(|it| !it.archive.is_empty())?;
         let mut flags = self.replay_flags.clone();
         if runs.failed < runs.all() {
             // So many runs show it with a probability of 95 %.
@@ -109,15 +137,15 @@ impl Triaged {
         Some(replay(&night.join(self.episode.as_ref()?), &self.replay_flags))
     }
 
-    /// Returns true if it is about the failure with this identity.
-    pub fn shows(&self, identity: &str) -> bool {
-        self.identity == identity || self.symptoms.iter().any(|it| it == identity)
+    /// Returns it as summaries have it.
+    pub fn without_plan(&self) -> Self {
+        Self { plan: None, search: None, ..self.clone() }
     }
 
-    /// Returns its results in words.
-    pub fn measured(&self) -> Vec<Line> {
-        let line = |label, text| Line { label, text };
+    /// Returns its results in words, and what is left to do.
+    pub fn lines(&self) -> Vec<Line> {
         let mut lines = Vec::new();
+        let mut add = |label, text| lines.push(Line { label, text });
         if let Some(it) = &self.reproducer {
             let is_renamed = !it.shows.is_empty() && !it.shows.contains(&self.title);
             let name = if is_renamed {
@@ -125,37 +153,34 @@ impl Triaged {
             } else {
                 String::new()
             };
-            lines.extend([line("plan", it.plan.clone()), line("rate", it.rate() + &name)]);
+            add("plan", it.plan.clone());
+            add("rate", it.rate() + &name);
         } else if let Some(runs) = self.passed {
-            let proof = if self.fixed { "so it is fixed" } else { "too few to call it fixed" };
+            let proof = if self.fixed { ", so it is fixed" } else { "" };
             let all = counted(runs.all(), "run");
-            lines.push(line(
-                "rate",
-                format!("its reproducer passed {} of {all}, {proof}", runs.valid),
-            ));
+            add("repeated", format!("its reproducer passed {} of {all}{proof}", runs.valid));
         } else if self.recurred {
-            let tries = tries(self.tries);
-            lines
-                .push(line("rate", format!("recurred in {tries}, but not yet on a fresh cluster")));
+            add(
+                "rate",
+                format!("recurred in {}, but not yet on a fresh cluster", tries(self.tries)),
+            );
         } else if self.tries > 0 {
-            lines.push(line("rate", format!("did not recur in {}", tries(self.tries))));
+            add("rate", format!("did not recur in {}", tries(self.tries)));
         }
-        lines.extend(self.baseline.iter().map(|it| line("baseline", it.sentence())));
-        lines
-    }
-
-    /// The same, and what is left to do.
-    pub fn lines(&self) -> Vec<Line> {
-        let mut lines = self.measured();
-        let anew = |why| Line { label: "triage", text: format!("begun anew: {why}") };
-        lines.extend(self.begun_anew.as_ref().map(anew));
-        let state = match &self.error {
-            Some(error) => format!("stopped: {error}"),
-            None if self.finished => return lines,
-            None if self.tries == 0 => "no time was left; the next nightly run begins it".into(),
-            None => "the next nightly run continues it".into(),
-        };
-        lines.push(Line { label: "triage", text: state });
+        if let Some(baseline) = &self.baseline {
+            add("baseline", baseline.sentence());
+        }
+        if let Some(why) = self.begun_anew.as_ref().filter(|_| !self.is_another_bug) {
+            add("triage", format!("begun anew: {why}"));
+        }
+        match &self.error {
+            Some(error) => add("triage", format!("stopped: {error}")),
+            None if self.finished => {}
+            None if self.tries == 0 => {
+                add("triage", "no time was left; the next nightly run begins it".into())
+            }
+            None => add("triage", "the next nightly run continues it".into()),
+        }
         lines
     }
 }

@@ -1,16 +1,24 @@
-//! Reads the rows and summaries of releases that stored no typed step. Only this file parses labels.
+//! Converts what earlier releases stored of their nightly runs. Only this module parses labels.
 
-use super::{
-    matrix::label,
-    outcome::{NightRow, RunOutcome, StepReason},
-    settings::NightSettings,
-};
-use crate::ledger::{Role, Skip, Skipped, Step};
+mod bugs;
+
+pub use bugs::restore_bugs;
+
+use super::{matrix::label, settings::NightSettings, summary::Summary};
+use crate::ledger::{Record, Role, RunOutcome, Skip, Skipped, Step, StepReason};
+
+use findings::Kind;
 
 const AGAIN: &str = "again.";
+/// Only the exit code told that no response was wrong.
+const STUCK: i32 = 3;
 
 /// Gives a row what its release did not store.
-pub fn complete(row: &mut NightRow, settings: &NightSettings) {
+pub fn complete_row(row: &mut Record, settings: &NightSettings) {
+    row.is_stuck |= row.outcome == RunOutcome::Invalid && row.exit_code == Some(STUCK);
+    if row.kind.is_run() {
+        *row = std::mem::take(row).with_some_bug("failed run");
+    }
     if row.step != Step::default() {
         return;
     }
@@ -21,8 +29,36 @@ pub fn complete(row: &mut NightRow, settings: &NightSettings) {
         row.outcome == RunOutcome::Crash && row.measured.is_none() && row.exit_code.is_some();
 }
 
+/// Gives a summary what its release did not store.
+pub fn complete_summary(summary: &mut Summary) {
+    let settings = &summary.settings;
+    for row in &mut summary.rows {
+        complete_row(row, settings);
+    }
+    if summary.test_history.is_some() {
+        return;
+    }
+    if summary.skipped.is_empty() {
+        let late = summary.not_run.iter().map(|label| (label, Skip::NoTime));
+        let impossible =
+            summary.impossible.iter().map(|it| (&it.label, Skip::Impossible(it.reason.clone())));
+        let all = late.chain(impossible);
+        summary.skipped = all.filter_map(|(label, why)| skipped(label, why, settings)).collect();
+    }
+    for bug in &mut summary.bugs {
+        bug.found.is_vague = bug.found.has_kind(Kind::Crash) || bug.found.has_kind(Kind::Episode);
+        let groups = summary.findings.iter().filter(|group| group.found.is_same_bug(&bug.found));
+        bug.last_labels = groups.flat_map(|group| group.runs.clone()).collect();
+        bug.last_runs = bug.last_labels.len() as u32;
+        bug.rate = bug.triage.as_ref().and_then(|it| Some(it.result.reproducer.as_ref()?.runs));
+        for result in summary.triage.iter_mut().filter(|it| it.identity == bug.found.identity) {
+            result.key.clone_from(&bug.key);
+        }
+    }
+}
+
 /// Returns a step that a summary lists only by its label.
-pub fn skipped(label: &str, reason: Skip, settings: &NightSettings) -> Option<Skipped> {
+fn skipped(label: &str, reason: Skip, settings: &NightSettings) -> Option<Skipped> {
     let kind = match label {
         _ if label.starts_with(AGAIN) => StepReason::EarlierFailure,
         _ if label.starts_with(crate::known::LABEL) => StepReason::KnownIssue,
@@ -33,9 +69,9 @@ pub fn skipped(label: &str, reason: Skip, settings: &NightSettings) -> Option<Sk
 }
 
 /// Returns true for the rows of a merge, whose header did not say so.
-pub fn is_merge(rows: &[NightRow]) -> bool {
+pub fn is_merge(rows: &[Record]) -> bool {
     let is_of_shard =
-        |it: &NightRow| it.kind == StepReason::SelfTest && it.label.starts_with("shard-");
+        |it: &Record| it.kind == StepReason::SelfTest && it.label.starts_with("shard-");
     rows.iter().any(|it| it.kind == StepReason::Shard || is_of_shard(it))
 }
 

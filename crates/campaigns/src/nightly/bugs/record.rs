@@ -1,0 +1,419 @@
+//! [`Bug`]: the record of one bug, and the function from a record and an observation to the next one.
+//!
+//! It is pure, and keeps these invariants:
+//!
+//! - The key never changes, and a reproducer is replaced only by a plan that has failed since.
+//! - Any sign of the bug on a target ends the proof of a fix there.
+//! - Only passes on builds that are later than all which showed the bug count towards a fix.
+//! - A run without a verdict changes nothing.
+
+use super::{
+    TestedBuild,
+    observation::{Event, Observation, Sighting},
+};
+use crate::{
+    ledger::Found,
+    nightly::{
+        targets::Origin,
+        triage::{Search, StoredPlan, Triaged},
+    },
+    statistics::{FAILURES, Runs},
+};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+/// The plans of the track record hardly ever miss their bugs, so few passes prove a fix.
+const REGISTERED_PLAN_PASSES: u32 = 5;
+/// The chances that a reproducer gets to fail again, where its passes prove nothing.
+const USUAL_RECHECKS: u32 = 10;
+/// The most builds, journals and runs that a record remembers.
+const REMEMBERED_MAX: usize = 64;
+
+/// One bug over all nightly runs.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Bug {
+    /// A name that is safe in file names and titles.
+    pub key: String,
+    pub first: Moment,
+    pub shown: Shown,
+    /// The last night in which it showed after it was fixed.
+    pub returned: Option<String>,
+    /// The other names of its failure, and the other bugs of its runs: titles by identity.
+    pub symptoms: BTreeMap<String, String>,
+    pub beside: BTreeMap<String, String>,
+    /// The known issue that its first run was started to show.
+    pub issue: Option<String>,
+    /// The names of the saved plans that repeat it. Without one, it is no longer looked for.
+    pub plans: BTreeSet<String>,
+    pub search: Option<Search>,
+    pub reproducer: Option<Reproducer>,
+    /// The targets that have shown it.
+    pub targets: Vec<OnTarget>,
+    /// The number of the last observation from each recent source.
+    pub counted: VecDeque<(String, u64)>,
+}
+
+/// A night and a build.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Moment {
+    /// The name of the night's directory.
+    pub night: String,
+    pub began: String,
+    pub build: String,
+}
+
+/// How a bug has shown so far.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Shown {
+    pub found: Found,
+    pub last: Moment,
+    /// The start of the night that showed it before that one.
+    pub previous: Option<String>,
+    pub nights: u32,
+    pub runs: u32,
+    /// The number of runs that showed it in the last night, and the labels of the first.
+    pub last_runs: u32,
+    pub last_labels: Vec<String>,
+    pub evidence: Option<Evidence>,
+}
+
+/// The archive of a run that showed a bug.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Evidence {
+    pub night: String,
+    /// Its path in that night's directory.
+    pub archive: String,
+}
+
+/// A plan that has failed on a fresh cluster.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Reproducer {
+    /// `None` for the plan that the track record has for a known bug.
+    pub plan: Option<StoredPlan>,
+    /// Its recent runs on builds on which it has failed.
+    pub runs: Runs,
+    /// The last triage in which it failed.
+    pub triage: Option<Reproduced>,
+    /// How the bug had shown until then. Later failures of its kind may be another bug's.
+    pub shown: Shown,
+}
+
+/// A triage, and the name of its night.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Reproduced {
+    pub night: String,
+    #[serde(flatten)]
+    pub result: Triaged,
+}
+
+/// What one target has shown.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct OnTarget {
+    pub origin: Origin,
+    /// The builds that showed the bug, and those of them on which its reproducer failed.
+    pub shown_on: VecDeque<TestedBuild>,
+    pub reproduced_on: VecDeque<TestedBuild>,
+    /// The passes of the reproducer on later builds than those on which it failed.
+    pub streak: u32,
+    /// The part of them that came after the bug last showed.
+    pub passes: u32,
+    pub fixed: Option<Fixed>,
+}
+
+/// The proof of a fix.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Fixed {
+    #[serde(flatten)]
+    pub on: Moment,
+    /// The runs of the reproducer since the bug last showed.
+    pub runs: Runs,
+}
+
+impl Bug {
+    /// Returns the record after an observation.
+    #[must_use]
+    pub fn next(mut self, observation: &Observation) -> Self {
+        match &observation.event {
+            Event::Shown(sighting) => self.add_sighting(sighting, observation),
+            Event::RegisteredPlanPassed { .. } => {
+                self.add_runs(Runs { valid: 1, ..Runs::default() }, observation);
+            }
+            Event::Triaged(result) => self.add_triage(result, observation),
+        }
+        self.counted.retain(|(source, _)| *source != observation.source);
+        remember(&mut self.counted, (observation.source.clone(), observation.number));
+        self
+    }
+
+    /// Returns the last proof of a fix, if every target has one.
+    pub fn fixed(&self) -> Option<&Fixed> {
+        let proofs: Option<Vec<_>> = self.targets.iter().map(|it| it.fixed.as_ref()).collect();
+        proofs?.into_iter().max_by_key(|proof| &proof.on.began)
+    }
+
+    /// Returns true if it is neither fixed nor excused.
+    pub fn is_open(&self) -> bool {
+        !self.shown.found.known && self.fixed().is_none()
+    }
+
+    /// Returns true if a failure has its identity, or is one of its symptoms.
+    pub fn goes_by(&self, found: &Found) -> bool {
+        self.shown.found.has_identity_of(found) || self.symptoms.contains_key(&found.identity)
+    }
+
+    pub fn plan(&self) -> Option<&StoredPlan> {
+        self.reproducer.as_ref()?.plan.as_ref()
+    }
+
+    /// Returns what a target, or the one that it has replaced, has shown.
+    pub fn on(&self, target: &Origin) -> Option<&OnTarget> {
+        Some(&self.targets[self.place_of(target)?])
+    }
+
+    /// Returns the number of passes that prove a fix on a target, if any number does.
+    pub fn passes_needed(&self, target: &OnTarget) -> Option<u32> {
+        let Reproducer { plan, runs, .. } = self.reproducer.as_ref()?;
+        // After a partial repair, passes on builds that still had the bug show its new rate.
+        let missed = target.streak.saturating_sub(target.passes);
+        let runs = Runs { valid: runs.valid.saturating_add(missed), ..*runs };
+        match plan {
+            Some(_) => runs.passes_for_fix(),
+            None => (runs.valid == 0).then_some(REGISTERED_PLAN_PASSES),
+        }
+    }
+
+    /// Returns how many more passes show that the reproducer no longer fails on a target.
+    fn passes_until_stale(&self, target: &OnTarget) -> Option<u32> {
+        Some(self.reproducer.as_ref()?.runs.passes_for_fix()?.saturating_sub(target.streak))
+    }
+
+    /// Returns how many passes of the reproducer can help on a build: on a later one they prove a
+    /// fix, and on one that has the bug they show that another plan is needed.
+    pub fn passes_wanted(&self, origin: &Origin, build: &TestedBuild) -> u32 {
+        let wanted = self.on(origin).and_then(|target| {
+            if build.is_later_than(&target.shown_on) {
+                Some(self.passes_needed(target)?.saturating_sub(target.passes))
+            } else if build.is_later_than(&target.reproduced_on) {
+                self.passes_until_stale(target)
+            } else {
+                None
+            }
+        });
+        wanted.unwrap_or(USUAL_RECHECKS).max(1)
+    }
+
+    /// Returns true if the reproducer is of no more use after the passes of a triage.
+    pub fn needs_new_plan(&self, origin: &Origin, result: &Triaged) -> bool {
+        self.on(origin).is_some_and(|target| match self.passes_until_stale(target) {
+            Some(passes) => {
+                result.rechecked.valid >= passes
+                    && result.tested.is_later_than(&target.reproduced_on)
+            }
+            None => result.rechecked.valid > 0,
+        })
+    }
+
+    /// Returns true if tests show the bug on a target, and its reproducer no longer does.
+    pub fn is_stale_on(&self, target: &Origin) -> bool {
+        let own = self.on(target).filter(|own| own.fixed.is_none());
+        own.is_some_and(|own| self.passes_until_stale(own) == Some(0))
+    }
+
+    /// Returns true if a triage has found a reproducer of another bug with the same symptom.
+    /// `self` has counted that triage. An identity that names a cause is always one bug.
+    pub fn is_mistaken_for(&self, result: &Triaged, target: &Origin) -> bool {
+        self.is_stale_on(target) && !self.shown.found.names_cause() && result.has_reliable_plan()
+    }
+
+    /// Takes out the failures on a target since the reproducer last failed, as a bug with this key.
+    pub fn split_off(&mut self, key: String, observation: &Observation) -> Self {
+        let at = &observation.at;
+        let own = self.reproducer.as_ref().map(|it| it.shown.clone()).unwrap_or_default();
+        let shown = std::mem::replace(&mut self.shown, own);
+        let runs = shown.runs.saturating_sub(self.shown.runs);
+        let mut plans = std::mem::take(&mut self.plans);
+        self.plans.extend(plans.take(&self.key));
+        self.search = None;
+        if let Some(place) = self.place_of(&observation.origin) {
+            let target = &mut self.targets[place];
+            target.shown_on.clone_from(&target.reproduced_on);
+            target.passes = target.streak;
+            let runs = Runs { valid: target.streak, ..Runs::default() };
+            target.fixed = Some(Fixed { on: at.clone(), runs });
+        }
+        let shown = Shown { previous: None, nights: 1, runs, ..shown };
+        Self { key, first: at.clone(), shown, plans, issue: self.issue.clone(), ..Self::default() }
+    }
+
+    fn place_of(&self, target: &Origin) -> Option<usize> {
+        self.targets.iter().position(|own| own.origin.is_now(target))
+    }
+
+    /// Notes that the bug has shown, and returns its target's part of the record.
+    fn showed(&mut self, observation: &Observation) -> &mut OnTarget {
+        let Observation { at, origin, build, .. } = observation;
+        if self.fixed().is_some_and(|proof| proof.on.night != at.night) {
+            self.returned = Some(at.night.clone());
+        }
+        let shown = &mut self.shown;
+        if shown.nights == 0 {
+            self.first = at.clone();
+        }
+        if shown.nights == 0 || shown.last.night != at.night {
+            shown.previous = (shown.nights > 0).then(|| shown.last.began.clone());
+            shown.nights = shown.nights.saturating_add(1);
+            shown.last = at.clone();
+            shown.last_runs = 0;
+            shown.last_labels.clear();
+        }
+        let place = self.place_of(origin).unwrap_or_else(|| {
+            self.targets.push(OnTarget::default());
+            self.targets.len() - 1
+        });
+        let target = &mut self.targets[place];
+        target.origin = origin.clone();
+        remember(&mut target.shown_on, build.clone());
+        target.passes = 0;
+        target.fixed = None;
+        target
+    }
+
+    fn add_sighting(&mut self, sighting: &Sighting, observation: &Observation) {
+        let Sighting { found, label, .. } = sighting;
+        self.showed(observation);
+        let shown = &mut self.shown;
+        let is_other_name = shown.runs > 0 && shown.found.is_other_name(found);
+        if is_other_name {
+            self.symptoms.insert(found.identity.clone(), found.title.clone());
+        }
+        if shown.last_runs == 0 || shown.found.known && !found.known {
+            let name = if is_other_name { &shown.found } else { found };
+            shown.found = Found {
+                identity: name.identity.clone(),
+                title: name.title.clone(),
+                ..found.clone()
+            };
+        }
+        if shown.runs == 0 {
+            self.issue.clone_from(&sighting.issue);
+        }
+        shown.runs = shown.runs.saturating_add(1);
+        shown.last_runs = shown.last_runs.saturating_add(1);
+        if shown.last_labels.len() < REMEMBERED_MAX {
+            shown.last_labels.push(label.clone());
+        }
+        let night = &observation.at.night;
+        if let Some(archive) = sighting.archive.clone()
+            && shown.evidence.as_ref().is_none_or(|evidence| evidence.night != *night)
+        {
+            shown.evidence = Some(Evidence { night: night.clone(), archive });
+        }
+        self.beside.extend(sighting.beside.clone());
+        self.plans.extend(sighting.plan.clone());
+        if sighting.is_registered_plan && self.plan().is_none() {
+            self.reproducer.get_or_insert_default();
+            self.add_runs(Runs { failed: 1, ..Runs::default() }, observation);
+        }
+    }
+
+    /// Counts runs of the reproducer on fresh clusters.
+    fn add_runs(&mut self, runs: Runs, observation: &Observation) {
+        let Observation { at, origin, build, .. } = observation;
+        let place = self.place_of(origin);
+        let mut measured = Runs { unknown: 0, ..runs };
+        if runs.failed > 0 {
+            let target = self.showed(observation);
+            remember(&mut target.reproduced_on, build.clone());
+            measured.valid = runs.valid.saturating_add(std::mem::take(&mut target.streak));
+        } else {
+            let Some(place) = place else { return };
+            let target = &mut self.targets[place];
+            if !target.reproduced_on.iter().any(|failed| build.is_same(failed)) {
+                return self.add_passes(place, runs.valid, at, build);
+            }
+        }
+        if let Some(reproducer) = &mut self.reproducer {
+            reproducer.runs = reproducer.runs.followed_by(measured);
+        }
+    }
+
+    fn add_passes(&mut self, place: usize, passes: u32, at: &Moment, build: &TestedBuild) {
+        let target = &mut self.targets[place];
+        if passes == 0 || !build.is_later_than(&target.reproduced_on) {
+            return;
+        }
+        target.streak = target.streak.saturating_add(passes);
+        if !build.is_later_than(&target.shown_on) {
+            return;
+        }
+        target.passes = target.passes.saturating_add(passes);
+        let needed = self.passes_needed(&self.targets[place]);
+        let target = &mut self.targets[place];
+        if needed.is_some_and(|needed| target.passes >= needed) {
+            let runs = Runs { valid: target.passes, ..Runs::default() };
+            target.fixed.get_or_insert(Fixed { on: at.clone(), runs });
+        }
+    }
+
+    fn add_triage(&mut self, result: &Triaged, observation: &Observation) {
+        // Shards work side by side, so the record may have got another reproducer meanwhile.
+        let own_id = self.plan().map(|plan| &plan.id);
+        let is_current = own_id.is_none() || own_id == result.rechecked_plan.as_ref();
+        if is_current && own_id.is_some() {
+            self.add_runs(result.rechecked, observation);
+        }
+        let is_stale = self.is_stale_on(&observation.origin);
+        if result.recurred && !is_stale {
+            self.showed(observation);
+        }
+        if !is_current {
+            return;
+        }
+        self.search = result.search.clone().or(self.search.take());
+        let Some(report) = &result.reproducer else { return };
+        if let Some(plan) = &result.plan {
+            let is_successor = self.shown.found.names_cause() && result.has_reliable_plan();
+            if is_stale && !is_successor {
+                return;
+            }
+            self.reproducer =
+                Some(Reproducer { plan: Some(plan.clone()), ..Reproducer::default() });
+            for target in &mut self.targets {
+                target.reproduced_on.clear();
+                target.streak = 0;
+                target.passes = 0;
+            }
+            self.add_runs(report.runs, observation);
+        }
+        if let Some(reproducer) = &mut self.reproducer {
+            let night = observation.at.night.clone();
+            reproducer.triage = Some(Reproduced { night, result: result.without_plan() });
+            reproducer.shown = self.shown.clone();
+            self.plans = BTreeSet::from([self.key.clone()]);
+        }
+    }
+}
+
+impl Triaged {
+    /// Returns true if it has found a new plan, and measured its rate.
+    fn has_reliable_plan(&self) -> bool {
+        let runs = self.reproducer.as_ref().map(|report| report.runs).unwrap_or_default();
+        self.plan.is_some() && runs.failed >= FAILURES
+    }
+}
+
+fn remember<T: PartialEq>(recent: &mut VecDeque<T>, item: T) {
+    recent.retain(|earlier| *earlier != item);
+    recent.push_back(item);
+    if recent.len() > REMEMBERED_MAX {
+        recent.pop_front();
+    }
+}
