@@ -23,7 +23,7 @@ fn a_history_with_several_anomalies_is_the_same_bug_in_all_four_commands() {
         findings.as_array().is_some_and(|all| all.iter().any(|it| it["kind"] != all[0]["kind"]))
     );
     let record = &read(&place, "runs/seeds-1-of-2.json")["records"][0];
-    let title = record["bugs"][0]["title"].as_str().expect("a bug");
+    let title = record["findings"][0]["title"].as_str().expect("a bug");
     assert!(
         fuzz.contains("found    1 new bug\n") && fuzz.contains("1 run: 0 valid, 1 failed"),
         "{fuzz}"
@@ -39,14 +39,14 @@ fn a_history_with_several_anomalies_is_the_same_bug_in_all_four_commands() {
         let said = place.expect(&command, 1);
         assert!(said.contains(&format!("failed in 1 of 1 run: {title}\n")), "{said}");
     }
-    assert_eq!(read(&place, "runs/seeds-1-of-2.json")["records"][0]["bugs"], record["bugs"]);
+    assert_eq!(read(&place, "runs/seeds-1-of-2.json")["records"][0]["findings"], record["findings"]);
 
     let cell = "time-limit = 300\ntime = 3\nworkloads = ['register']\nnemeses = ['none']\n\
         targets = ['embedded --stores 3']\nprofiles = ['fast']\nclients = ['direct']";
     fs::write(place.at("nightly.toml"), cell).expect("written");
     let night = place.expect("nightly --config nightly.toml", 1);
     assert!(night.contains("1 new bug") && night.contains("2 runs: 1 valid, 1 failed"), "{night}");
-    let mut expected = record["bugs"].clone();
+    let mut expected = record["findings"].clone();
     (expected[0]["runs"], expected[0]["last-seen"]) = (json!(["again.same-1"]), Value::Null);
     assert_eq!(read(&place, "nights/latest/summary.json")["findings"], expected);
 }

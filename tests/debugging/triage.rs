@@ -93,7 +93,10 @@ fn a_bug_is_new_then_ongoing_then_fixed_and_can_come_back() {
     let faulty = "embedded --defect failed-cas-writes";
     assert_eq!(on("embedded", 0).0, "no new bug");
     assert_eq!(on(faulty, 1).0, "1 new bug");
-    assert_eq!(on(faulty, 1).0, "1 ongoing bug");
+    let (answer, summary) = on(faulty, 1);
+    assert_eq!(answer, "1 ongoing bug");
+    let key = summary["bugs"][0]["key"].as_str().expect("a key");
+    assert_eq!(summary["rows"][1]["label"], format!("again.{key}"), "its reproducer runs first");
 
     fs::create_dir(place.at("nights/2000")).expect("made");
     fs::write(place.at("nights/2000/journal.jsonl"), "somebody else's\n").expect("written");
@@ -146,6 +149,7 @@ fn a_failure_that_does_not_recur_still_fails_the_job() {
     for plan in fs::read_dir(place.at("nights/failing-plans")).expect("a folder").flatten() {
         let _ = fs::remove_file(plan.path());
     }
-    let (_, summary) = night(&place, "30m", more, 0);
+    let (said, summary) = night(&place, "30m", more, 0);
     assert!(summary.get("triage").is_none() && !case.exists(), "{summary}");
+    assert!(said.contains("no saved plan repeats it"), "{said}");
 }

@@ -64,7 +64,8 @@ fn assert_has_the_failure(night: &Path) {
     assert!(summary["over"].is_null() && summary["outcome"] == "invalid", "{summary}");
     assert!(night.join(summary["rows"][1]["archive"].as_str().expect("an archive")).is_file());
     assert!(read("junit.xml").contains("<failure") && read("summary.md").contains("(interrupted;"));
-    assert_eq!(below(&night.with_file_name("failing-plans")).len(), 1);
+    let saved = below(&night.with_file_name("failing-plans"));
+    assert_eq!(saved.iter().filter(|it| it.to_string_lossy().ends_with(".plan.json")).count(), 1);
 }
 
 #[test]

@@ -31,13 +31,16 @@ fn the_next_nightly_run_keeps_the_keys_states_and_triage_of_old_bugs() {
 
         let new = fixture.json(SUMMARY);
         let tonight = |bug: &Value| bugs(&new).find(|it| it["key"] == bug["key"]).expect("its key");
-        // Its defect can also show as another anomaly.
-        let state = &tonight(open)["state"];
-        assert!(state == "ongoing" || state == "not-seen", "{release}: {state}");
+        assert_eq!(tonight(open)["state"], "ongoing", "{release}");
         assert_eq!(tonight(open)["first"], open["first"]);
         assert_eq!(tonight(fixed)["state"], "fixed", "{release}");
         assert_eq!(tonight(fixed)["fixed"], fixed["fixed"]);
         assert_eq!(tonight(fixed)["triage"]["reproducer"], fixed["triage"]["reproducer"]);
+        for bug in [open, fixed] {
+            let key = bug["key"].as_str().expect("a key");
+            let record = fixture.json(format!("nights/failing-plans/bugs/{key}.json"));
+            assert!(bug == open || record["bug"]["reproducer"]["plan"].is_object(), "{key}");
+        }
         for (path, old) in journals.iter().zip(&old_journals) {
             assert!(fixture.text(path).starts_with(old), "{}", path.display());
         }
