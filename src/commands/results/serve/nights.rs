@@ -13,11 +13,8 @@ const ROOT: &str = "this";
 /// Leads to the page of the last night, if the folder has nights.
 pub fn last(root: &Path) -> Option<Response> {
     let night = night_at(root)?;
-    let name = if night.parent() == Some(root) {
-        encoded(night.file_name()?.to_str()?)
-    } else {
-        ROOT.into()
-    };
+    let name = if night.parent() == Some(root) { night.file_name()?.to_str()? } else { ROOT };
+    let name = encoded(name);
     Some(Redirect::temporary(&format!("nights/{name}/{PAGE}")).into_response())
 }
 
