@@ -27,11 +27,6 @@ pub fn profile(text: &str) {
     let _ = fuzz::FuzzProfile::parse(text);
 }
 
-/// Parses a topology.
-pub fn topology(text: &str) {
-    targets::kinds::hosts::is_topology(text.as_bytes());
-}
-
 /// Parses a jepsen-tikv.toml.
 pub fn defaults(text: &str) {
     let typed = ["jepsen-tikv", "test", "--config", "file"].map(Into::into).into();

@@ -124,7 +124,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
             ending(match (args.compare_guided, args.is_sweep(&fuzzing)?) {
                 (Some(seeds), _) => campaigns::fuzz::compare(&fuzzing, seeds),
                 (None, true) => campaigns::fuzz::run_sweep(&fuzzing, jobs, &args.probe, &fixes),
-                (None, false) => campaigns::fuzz::command_with_fixes(&fuzzing, &fixes),
+                (None, false) => campaigns::fuzz::command(&fuzzing, &fixes),
             })
         }
         cli::Command::Simulate(args) => running::repeat::simulate(&args),

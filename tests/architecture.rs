@@ -89,8 +89,7 @@ fn modules(source: &Path) -> BTreeMap<String, BTreeSet<String>> {
         let below = Path::new(&file).strip_prefix(source).expect("below").to_owned();
         let top = below.components().next().expect("a part").as_os_str().to_string_lossy();
         let top = top.trim_end_matches(".rs").to_owned();
-        // The modules that `compat` adapts re-export it.
-        if matches!(&*top, "lib" | "main" | "compat") {
+        if matches!(&*top, "lib" | "main") {
             continue;
         }
         let code: String = code

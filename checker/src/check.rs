@@ -239,7 +239,7 @@ impl Contradiction {
 
 impl KeyCount {
     /// Returns true if a key is missing or unexpected.
-    pub fn is_violated(&self) -> bool {
+    pub(crate) fn is_violated(&self) -> bool {
         !self.missing.is_empty() || !self.unexpected.is_empty()
     }
 

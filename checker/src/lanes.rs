@@ -10,6 +10,7 @@ use crate::call::NEVER;
 
 /// An operation to be drawn.
 #[derive(Debug, Clone)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Drawn {
     pub caller: String,
     pub label: String,

@@ -56,7 +56,7 @@ pub use check::{ReadAgain, check};
 pub use collect::Collector;
 pub use history::History;
 pub use options::{Budget, Engine, Model, Options};
-pub use padding::{split_tag, with_tag_apart};
+pub use padding::split_tag;
 pub use proof::{KeyProof, Proof, ProofLine, prove};
 pub use range_calls::RangeDetail;
 pub use transactions::TransactionsProof;

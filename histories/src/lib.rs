@@ -13,7 +13,7 @@
 //! - [`Shard`] is a part of a history's keys, or of other work, for one of several machines.
 
 mod beginning;
-pub mod borrowed;
+mod borrowed;
 pub mod cluster_sample;
 mod compressed;
 mod edn;
@@ -28,12 +28,12 @@ mod json_values;
 pub mod jsonl;
 mod limits;
 pub mod log_fields;
-pub mod open_operation;
+mod open_operation;
 pub mod operation;
 pub mod order;
 mod peeked;
 pub mod plain_file;
-pub mod recorder;
+mod recorder;
 mod shard;
 pub mod source;
 mod torn_end;

@@ -53,11 +53,6 @@ impl OpenOperation {
         }
     }
 
-    /// Removes the held operation.
-    pub fn clear(&mut self) {
-        self.shape = Shape::Nothing;
-    }
-
     /// The held operation.
     pub fn get(&self) -> Option<OperationRef<'_>> {
         let (key, rest) = self.bytes.split_at(self.key_bytes);
@@ -94,6 +89,7 @@ mod tests {
             OperationRef::Delete { key },
         ];
         let mut open = OpenOperation::default();
+        assert_eq!(open.get(), None);
         for first in operations {
             for second in operations {
                 open.set(first);
@@ -103,7 +99,5 @@ mod tests {
                 assert_eq!(second.to_operation().borrowed(), second);
             }
         }
-        open.clear();
-        assert_eq!(open.get(), None);
     }
 }

@@ -88,12 +88,6 @@ impl EventOrder {
         operation.ok_or(MalformedReason::ReturnWithoutInvoke(client))
     }
 
-    /// The open operation of a client.
-    pub fn open(&self, client: ClientId) -> Option<OperationRef<'_>> {
-        let entry = self.clients.get(&client)?;
-        entry.operation.get().filter(|_| entry.is_open)
-    }
-
     /// Checks a whole event, as a producer of histories has it.
     pub fn event(&mut self, event: &Event) -> Result<(), MalformedReason> {
         self.index(event.index)?;

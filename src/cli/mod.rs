@@ -11,7 +11,7 @@ pub mod parsing;
 #[cfg(test)]
 mod tests;
 
-pub use commands::{
+pub(crate) use commands::{
     bisect::BisectArgs,
     check::{CheckArgs, EngineName},
     cluster::{

@@ -39,7 +39,7 @@ pub enum Exit {
 
 impl Exit {
     /// The exit for an input file that was not read. One that exceeds its limit is malformed.
-    pub fn of_unread(error: &std::io::Error) -> Self {
+    pub(crate) fn of_unread(error: &std::io::Error) -> Self {
         if error.kind() == std::io::ErrorKind::FileTooLarge {
             Self::Malformed
         } else {
@@ -48,7 +48,7 @@ impl Exit {
     }
 
     /// Every ending, in the order of the table.
-    pub const ALL: [Self; 10] = [
+    pub(crate) const ALL: [Self; 10] = [
         Self::Valid,
         Self::Invalid,
         Self::Unknown,
@@ -95,7 +95,7 @@ impl Exit {
     }
 
     /// The table of codes for `--help`.
-    pub fn table() -> String {
+    pub(crate) fn table() -> String {
         let rows =
             Self::ALL.iter().map(|exit| format!("{:5}  {}", exit.code(), exit.description()));
         format!("Exit codes:\n{}", rows.collect::<Vec<_>>().join("\n"))
@@ -121,22 +121,22 @@ impl Failure {
     }
 
     /// A failure because the command line is wrong.
-    pub fn usage(sentence: impl fmt::Display) -> Self {
+    pub(crate) fn usage(sentence: impl fmt::Display) -> Self {
         Self::new(Exit::Usage, sentence)
     }
 
     /// A failure of the target or a disk.
-    pub fn target_or_disk(sentence: impl fmt::Display) -> Self {
+    pub(crate) fn target_or_disk(sentence: impl fmt::Display) -> Self {
         Self::new(Exit::TargetOrDisk, sentence)
     }
 
     /// A failure of the tester itself.
-    pub fn software(sentence: impl fmt::Display) -> Self {
+    pub(crate) fn software(sentence: impl fmt::Display) -> Self {
         Self::new(Exit::Software, sentence)
     }
 
     /// Returns the failure of a run, or its cause: a removed run directory or a full disk.
-    pub fn explained(self, run: &RunDirectory) -> Self {
+    pub(crate) fn explained(self, run: &RunDirectory) -> Self {
         let may_be_of_a_file = matches!(self.exit, Exit::TargetOrDisk | Exit::NoInput);
         if may_be_of_a_file && !run.path().is_dir() {
             return JudgeError::HistoryLost(run.history()).into();

@@ -129,7 +129,6 @@ impl From<UnderTestError> for Failure {
             | E::MissingPrerequisite(_)
             | E::Unsuited(_)
             | E::OtherApi(_)
-            | E::ForeignDisk
             | E::NoStateDirectory => Exit::Usage,
             E::Certificates(_) => Exit::NoInput,
             E::Unexpected(_) | E::System(_) | E::Task(_) | E::Json(_) => Exit::Software,

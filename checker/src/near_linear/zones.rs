@@ -6,13 +6,13 @@ use super::{Blocks, Clash, Linearizability, OperationSource, Place};
 #[derive(Debug, Clone, Copy)]
 pub struct Zone {
     /// m. The initial absence has 0, and no operation for it.
-    pub smallest_return: u64,
+    pub(crate) smallest_return: u64,
     /// M.
-    pub largest_invocation: u64,
+    pub(crate) largest_invocation: u64,
     /// The operations that m and M belong to.
     witnesses: [Place; 2],
     /// True if the block begins with a CAS from absence.
-    pub from_absence: bool,
+    pub(crate) from_absence: bool,
     /// True if the block is the initial absence, which holds from before every operation.
     pub initial: bool,
 }
@@ -24,7 +24,7 @@ impl Zone {
     }
 
     /// The operations that return first and are invoked last.
-    pub fn witnesses(&self) -> [usize; 2] {
+    pub(crate) fn witnesses(&self) -> [usize; 2] {
         self.witnesses.map(|place| place as usize)
     }
 }

@@ -66,7 +66,7 @@ impl TransactionsVerdict {
     }
 
     /// One sentence for each fact that makes the verdict worse than valid.
-    pub fn reasons(&self) -> Vec<String> {
+    pub(crate) fn reasons(&self) -> Vec<String> {
         let said =
             |it: &Anomalous| format!("{}: {}", self.title(it.kind), it.counterexample.sentence);
         let more = (self.more > 0).then(|| format!("and {} more transaction anomalies", self.more));

@@ -52,7 +52,7 @@ const OF_OPERATIONS: [Kind; 4] =
 
 impl KnownIssue {
     /// Returns the label of its own runs.
-    pub fn label(&self) -> String {
+    pub(crate) fn label(&self) -> String {
         format!("{LABEL}{}", self.name)
     }
 

@@ -22,7 +22,7 @@ pub struct Next(Vec<(&'static str, String)>);
 
 impl Next {
     /// Returns the steps after a run whose verdict is written. There are none unless it failed.
-    pub fn after(run: &RunDirectory) -> Self {
+    pub(crate) fn after(run: &RunDirectory) -> Self {
         text::complain(Verdict::read(run))
             .flatten()
             .map_or_else(Self::default, |it| Self::after_check(run, &it))

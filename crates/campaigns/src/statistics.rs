@@ -43,7 +43,7 @@ impl Runs {
         self.valid.saturating_add(self.failed).saturating_add(self.unknown)
     }
 
-    pub fn add(&mut self, run: Validity) {
+    pub(crate) fn add(&mut self, run: Validity) {
         match run {
             Validity::Valid => self.valid += 1,
             Validity::Invalid => self.failed += 1,
@@ -52,21 +52,21 @@ impl Runs {
     }
 
     /// Returns true if more runs would hardly tell whether the build is bad.
-    pub fn cannot_be_judged(self, runs_max: u32) -> bool {
+    pub(crate) fn cannot_be_judged(self, runs_max: u32) -> bool {
         let needed = if self.valid == 0 { UNDECIDED_MAX.min(runs_max) } else { runs_max };
         self.failed == 0 && self.all() >= needed && self.unknown > self.valid
     }
 
     /// Returns the number of valid runs that clear another build of this one's failure. Each of
     /// the `decisions` may be wrong, and all of them together as often as is allowed.
-    pub fn valid_needed(self, decisions: u32) -> u32 {
+    pub(crate) fn valid_needed(self, decisions: u32) -> u32 {
         let rate = f64::from(self.failed) / f64::from(self.valid + self.failed) / 2.0;
         ((ERROR_PROBABILITY_MAX / f64::from(decisions)).ln() / (1.0 - rate).ln()).ceil() as u32
     }
 
     /// Returns these runs and later ones, of which those with a verdict count.
     #[must_use]
-    pub fn followed_by(self, later: Self) -> Self {
+    pub(crate) fn followed_by(self, later: Self) -> Self {
         let is_old = self.all() > RECENT_RUNS_MAX && self.failed >= 2 * FAILURES;
         let weight = if is_old { 2 } else { 1 };
         Self {
@@ -77,7 +77,7 @@ impl Runs {
     }
 
     /// Returns the number of passes that prove a fix, unless that is too large.
-    pub fn passes_for_fix(self) -> Option<u32> {
+    pub(crate) fn passes_for_fix(self) -> Option<u32> {
         Some(self.passes_against(WRONG_FIX_PROBABILITY_MAX)).filter(|passes| *passes <= PASSES_MAX)
     }
 

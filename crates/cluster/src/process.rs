@@ -41,7 +41,7 @@ pub enum Ready {
 
 impl Ready {
     /// Prints the line that the parent waits for.
-    pub fn announce(&self) -> std::io::Result<()> {
+    pub(crate) fn announce(&self) -> std::io::Result<()> {
         let mut out = std::io::stdout().lock();
         writeln!(out, "{}", serde_json::to_string(self)?)?;
         out.flush()

@@ -80,14 +80,14 @@ impl ProcessClock {
     }
 
     /// Bends the clock from now on, in place of how it was bent before.
-    pub fn bend(&self, bend: Bend) {
+    pub(crate) fn bend(&self, bend: Bend) {
         let mut state = self.state();
         let now = Instant::now();
         *state = State { since: now, reading: state.monotonic(now), bend };
     }
 
     /// The time since the process began, as it believes.
-    pub fn monotonic(&self) -> Duration {
+    pub(crate) fn monotonic(&self) -> Duration {
         let state = self.state();
         state.monotonic(Instant::now())
     }
@@ -107,7 +107,7 @@ impl ProcessClock {
     }
 
     /// The real time in which the monotonic clock will advance by this.
-    pub fn until_advanced_by(&self, bent: Duration) -> Duration {
+    pub(crate) fn until_advanced_by(&self, bent: Duration) -> Duration {
         let bent = bent.as_nanos() * u128::from(MILLION.unsigned_abs());
         // Rounded up, so that the clock does show it then.
         let real = bent.div_ceil(u128::from(rate(self.state().bend)));

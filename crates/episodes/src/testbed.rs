@@ -86,6 +86,7 @@ pub enum ClusterEvent {
 
 /// The delete of a range within one lane.
 #[derive(Debug, Clone)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct RangeRequest {
     pub range: std::ops::Range<Key>,
     /// True for `UnsafeDestroyRange`.

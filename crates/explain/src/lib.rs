@@ -33,7 +33,7 @@ mod trouble;
 pub mod words;
 
 pub use case::Case;
-pub use example::label;
+pub(crate) use example::label;
 pub use explanation::{Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step};
 pub use feed::FeedEvidence;
 pub use protocol::{BrokenRule, Further, Protocol, Timestamp, Timestamps, WrongTransaction};

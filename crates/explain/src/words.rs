@@ -19,7 +19,7 @@ pub fn length(ns: u64) -> String {
 }
 
 /// "store-1, store-2 and store-3".
-pub fn stores(all: impl IntoIterator<Item = u64>) -> String {
+pub(crate) fn stores(all: impl IntoIterator<Item = u64>) -> String {
     listed(&all.into_iter().map(|it| format!("store-{it}")).collect::<Vec<_>>())
 }
 

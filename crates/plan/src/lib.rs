@@ -120,7 +120,7 @@ impl Plan {
     }
 
     /// Rejects options that do not fit the rest of the plan, whether flags or a file gave them.
-    pub fn check_options(&self) -> Result<(), PlanError> {
+    pub(crate) fn check_options(&self) -> Result<(), PlanError> {
         self.check_round()?;
         self.check_change_feed_fits()?;
         self.check_read_paths()?;

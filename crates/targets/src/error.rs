@@ -20,9 +20,6 @@ pub enum UnderTestError {
     /// The cluster uses another version of TiKV's API.
     #[error("the cluster uses version {0}")]
     OtherApi(&'static str),
-    /// A fault needs the disk of a store that is not ours.
-    #[error("cannot inject disk faults into a store that jepsen-tikv did not start")]
-    ForeignDisk,
     /// The certificates cannot be read.
     #[error(transparent)]
     Certificates(#[from] client::SecurityError),

@@ -36,7 +36,7 @@ pub fn results_to_stderr() {
 }
 
 /// Returns true if only the ending should be printed.
-pub fn is_quiet() -> bool {
+pub(crate) fn is_quiet() -> bool {
     NOTES_ARE_SILENCED.load(Ordering::Relaxed)
 }
 

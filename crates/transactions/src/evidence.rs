@@ -13,6 +13,7 @@ pub const KEPT_OPEN_MS: u64 = WAIT_MS_MAX + WAIT_MARGIN_MS + 1_000;
 /// The requests that have ended since the last record.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct LockRecord {
     pub waits: Vec<Wait>,
     pub releases: Vec<Release>,
@@ -29,6 +30,7 @@ pub struct LockRecord {
 /// A request about some keys of a transaction.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Sent {
     /// The requests of one library to one store share a connection.
     pub library: u32,
@@ -42,6 +44,7 @@ pub struct Sent {
 /// A request for pessimistic locks.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Wait {
     pub request: Sent,
     pub timeout_ms: u64,
@@ -50,8 +53,10 @@ pub struct Wait {
     pub end: WaitEnd,
 }
 
+/// How a wait for a lock ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the variants and their fields explain them")]
 pub enum WaitEnd {
     Granted,
     /// The store refused for another reason than a lock, such as a newer version.
@@ -72,6 +77,7 @@ pub enum WaitEnd {
 
 /// One transaction waits for another's lock on a key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Edge {
     pub waiter: u64,
     pub holder: u64,
@@ -81,6 +87,7 @@ pub struct Edge {
 /// An acknowledged commit or rollback of some keys.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Release {
     pub request: Sent,
     /// Set if it removes only pessimistic locks, up to this timestamp.
@@ -91,6 +98,7 @@ pub struct Release {
 /// A store's lock manager did not list its waiters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Hang {
     pub store: u64,
     /// When it was asked, and when the tester stopped waiting.
@@ -102,6 +110,7 @@ pub struct Hang {
 
 /// A range delete over a few keys that nobody else uses.
 #[derive(Debug, Clone, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct DeletedRange {
     pub start: Text,
     pub end: Text,
@@ -114,6 +123,7 @@ pub struct DeletedRange {
 /// A key in or next to a deleted range.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct KeyAfterwards {
     pub key: Text,
     /// Its committed value before the delete.
@@ -126,6 +136,7 @@ pub struct KeyAfterwards {
 /// The response to a read.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Found {
     Nothing,
     Value(Text),

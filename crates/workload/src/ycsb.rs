@@ -6,7 +6,7 @@ use rand::RngExt;
 use rand_chacha::ChaCha12Rng;
 
 /// The prefix of every key: go-ycsb's table and its key prefix.
-pub const PREFIX: &[u8] = plan::workload::key_range::RECORDS;
+pub(crate) const PREFIX: &[u8] = plan::workload::key_range::RECORDS;
 
 /// Draws half reads, half updates.
 #[derive(Debug)]

@@ -49,9 +49,9 @@ pub struct KeyCall {
     /// The client.
     pub client: ClientId,
     /// The time of invocation, nanoseconds since the run's start.
-    pub invoke_ns: u64,
+    pub(crate) invoke_ns: u64,
     /// The time of completion; `u64::MAX` if that is unknown.
-    pub finish_ns: u64,
+    pub(crate) finish_ns: u64,
     /// The operation.
     pub operation: KeyOperation,
     /// The outcome.

@@ -86,7 +86,7 @@ pub struct Imported {
     /// The events; an error is the last.
     pub events: Vec<Result<Event, ReadError>>,
     /// The place in the file of the event of each index.
-    pub places: Vec<FilePosition>,
+    pub(crate) places: Vec<FilePosition>,
     /// The parts left out, in words; empty = nothing.
     pub left_out: Vec<String>,
 }

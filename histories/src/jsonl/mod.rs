@@ -91,6 +91,6 @@ pub(crate) use values::ValueReader;
 pub use write::{Writer, event_line};
 
 /// The value of the header's `format`.
-pub const FORMAT: &str = "jepsen-tikv history";
+pub(crate) const FORMAT: &str = "jepsen-tikv history";
 /// The version that is written. It is read, and so are all earlier ones.
-pub const VERSION: u64 = 2;
+pub(crate) const VERSION: u64 = 2;

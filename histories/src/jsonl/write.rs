@@ -79,7 +79,7 @@ impl<W: Write> Writer<W> {
     }
 
     /// Passes buffered bytes on to the sink.
-    pub fn flush(&mut self) -> io::Result<()> {
+    pub(crate) fn flush(&mut self) -> io::Result<()> {
         self.sink.flush()
     }
 

@@ -18,7 +18,7 @@
 //! - A listener gets the events in the order of their indexes while they are recorded.
 //! - The queue is bounded: when [`PENDING_MAX`] events wait, the disk is too slow to record on. The
 //!   recorder then fails, as it does on a write error, and says so through
-//!   [`RecorderHandle::failure`]; it never blocks.
+//!   [`Recorder::failure`]; it never blocks.
 
 mod segmented;
 
@@ -207,11 +207,6 @@ impl RecorderHandle {
             let _ = self.sender.send(Message::Record(record));
         }
     }
-
-    /// The failure so far, if any; workers poll it, and end the run.
-    pub fn failure(&self) -> Option<RecordError> {
-        self.shared.failure.get().cloned()
-    }
 }
 
 impl Shared {
@@ -296,6 +291,5 @@ mod tests {
         let get = What::Invoke(Operation::Get { key: b"k".to_vec() });
         handle.record(RecordedEvent::new(0, Process::Client(0), get));
         assert!(matches!(recorder.finish(), Err(RecordError::Write { .. })));
-        assert!(matches!(handle.failure(), Some(RecordError::Write { .. })));
     }
 }

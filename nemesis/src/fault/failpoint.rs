@@ -71,7 +71,7 @@ const fn delay_or_crash(name: &'static str, trigger: Trigger) -> Failpoint {
 
 impl Failpoint {
     /// Every point. The order is part of what a seed means.
-    pub const ALL: &[Self] = &[
+    pub(crate) const ALL: &[Self] = &[
         // Before the Raft log is written, between the two engines' writes, and before the
         // acknowledgement.
         delay_or_crash("raft_before_save", VOTER),

@@ -23,7 +23,7 @@ pub enum Pool {
 }
 
 impl Pool {
-    /// In the order of [`Self::NAMES`].
+    /// In the order of `NAMES`.
     pub const ALL: [Self; 8] = [
         Self::Apply,
         Self::Raftstore,
@@ -35,7 +35,7 @@ impl Pool {
         Self::Grpc,
     ];
     /// The names that users write.
-    pub const NAMES: [&str; 8] = [
+    pub(crate) const NAMES: [&str; 8] = [
         "apply",
         "raftstore",
         "store-writer",

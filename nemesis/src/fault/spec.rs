@@ -149,7 +149,7 @@ pub struct Topology {
     /// The number of replicas of a region.
     pub replicas: u32,
     /// The number of stores that hold no replica of a given region.
-    pub spare_stores: u32,
+    pub(crate) spare_stores: u32,
     /// The number of PD members.
     pub pds: u32,
 }

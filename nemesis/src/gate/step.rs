@@ -55,7 +55,7 @@ impl Outage {
     }
 
     /// Returns true for a store, and false for PD.
-    pub fn is_of_store(&self) -> bool {
+    pub(crate) fn is_of_store(&self) -> bool {
         is_store(self.server)
     }
 }

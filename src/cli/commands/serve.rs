@@ -13,7 +13,7 @@ const PORT: u16 = 8484;
 /// The flags of `serve`.
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
-pub struct ServeArgs {
+pub(crate) struct ServeArgs {
     /// The directory that contains the runs, or that of nightly runs
     #[arg(value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,

@@ -342,7 +342,7 @@ impl TestArgs {
         Ok(())
     }
 
-    /// Returns the checked plan of a configuration from [`Self::config`].
+    /// Returns the checked plan of a configuration from `config`.
     pub fn plan(&self, config: Config) -> Result<Plan, Failure> {
         Ok(self.request()?.plan(config)?)
     }

@@ -75,7 +75,7 @@ impl ClusterDirectory {
     }
 
     /// Creates the directory, readable for its owner only, if it does not exist.
-    pub fn make(&self) -> Result<(), Failure> {
+    pub(crate) fn make(&self) -> Result<(), Failure> {
         self.check_no_link()?;
         let made = fs::create_dir_all(self.path.parent().unwrap_or(&self.path))
             .and_then(|()| DirBuilder::new().mode(0o700).recursive(true).create(self.logs()));
@@ -88,7 +88,7 @@ impl ClusterDirectory {
     }
 
     /// Refuses a directory that is a link or lies behind one: its contents are not ours.
-    pub fn check_no_link(&self) -> Result<(), Failure> {
+    pub(crate) fn check_no_link(&self) -> Result<(), Failure> {
         let folders = [self.path.parent().unwrap_or(&self.path), &self.path];
         match folders.into_iter().find(|folder| folder.is_symlink()) {
             None => Ok(()),
@@ -101,7 +101,7 @@ impl ClusterDirectory {
     }
 
     /// Takes the lock; `None` if another process holds it.
-    pub fn lock(&self) -> Result<Option<Lock>, Failure> {
+    pub(crate) fn lock(&self) -> Result<Option<Lock>, Failure> {
         let path = self.path.join("lock");
         let failed = |error: io::Error| {
             Failure::target_or_disk(format!("cannot lock {}: {error}", path.display()))
@@ -126,7 +126,7 @@ impl ClusterDirectory {
     }
 
     /// Returns true if a process holds the lock. Unlike [`Self::lock`], it creates no file.
-    pub fn is_locked(&self) -> bool {
+    pub(crate) fn is_locked(&self) -> bool {
         let file = plain_file::open_with(&self.path.join("lock"), File::options().read(true));
         file.is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
     }
@@ -138,7 +138,7 @@ impl ClusterDirectory {
 
     /// Removes the directory and its contents, `spec.json` last, so that the remains of a failed
     /// removal are still recognised as a cluster's. Links are removed, never followed.
-    pub fn remove(&self, _held: &Lock) -> Result<(), Failure> {
+    pub(crate) fn remove(&self, _held: &Lock) -> Result<(), Failure> {
         let remove = || {
             let mut entries = fs::read_dir(&self.path)?.collect::<io::Result<Vec<_>>>()?;
             entries.sort_by_key(|it| (it.file_name() == "lock", it.path() == self.spec()));
@@ -166,12 +166,12 @@ impl ClusterDirectory {
     }
 
     /// The runs directory, as an absolute path.
-    pub fn runs_dir(&self) -> Option<&Path> {
+    pub(crate) fn runs_dir(&self) -> Option<&Path> {
         self.path.parent()?.parent()
     }
 
     /// The file of the options.
-    pub fn spec(&self) -> PathBuf {
+    pub(crate) fn spec(&self) -> PathBuf {
         self.path.join("spec.json")
     }
 
@@ -186,7 +186,7 @@ impl ClusterDirectory {
     }
 
     /// The folder of the processes' logs.
-    pub fn logs(&self) -> PathBuf {
+    pub(crate) fn logs(&self) -> PathBuf {
         self.path.join("logs")
     }
 }

@@ -34,11 +34,11 @@ use tokio::task::JoinHandle;
 /// The subject of a live page.
 pub struct PageSubject {
     /// The title of the page.
-    pub title: String,
+    pub(crate) title: String,
     /// PD's members, `host:port` each; the first that answers is used.
-    pub pd_endpoints: Vec<String>,
+    pub(crate) pd_endpoints: Vec<String>,
     /// The certificates of a cluster with TLS.
-    pub security: Option<client::Security>,
+    pub(crate) security: Option<client::Security>,
     /// The observer of the stores' processes; without it, all that shows is whether a store
     /// answers.
     pub processes: Option<Arc<dyn Processes>>,
@@ -108,7 +108,7 @@ impl Live {
     }
 
     /// Returns the observations that it shows.
-    pub fn past(&self) -> &Past {
+    pub(crate) fn past(&self) -> &Past {
         &self.past
     }
 }

@@ -35,7 +35,7 @@ pub struct TesterSeen {
     /// The run's present phase.
     pub phase: String,
     /// The time since the phase began, seconds.
-    pub elapsed_s: f64,
+    pub(crate) elapsed_s: f64,
     /// The length of the phase, if known, seconds.
     pub length_s: Option<f64>,
     /// The clients' operations since the last observation, by kind.
@@ -50,9 +50,9 @@ pub struct TesterSeen {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize)]
 pub struct OperationShown {
     /// Successes a second.
-    pub ok_per_s: f64,
+    pub(crate) ok_per_s: f64,
     /// Failed and unknown operations a second.
-    pub error_per_s: f64,
+    pub(crate) error_per_s: f64,
     /// The median latency of the successes, milliseconds.
     pub p50_ms: f64,
     /// The 99th percentile of the successes' latency, milliseconds.

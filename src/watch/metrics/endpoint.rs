@@ -24,7 +24,7 @@ pub struct Endpoint {
 
 impl Endpoint {
     /// Returns a warning that others can read the metrics; `None` where only this machine can.
-    pub fn warning(&self) -> Option<String> {
+    pub(crate) fn warning(&self) -> Option<String> {
         let addr = self.addr;
         (!addr.ip().is_loopback()).then(|| {
             format!(

@@ -119,7 +119,7 @@ impl TesterMetrics {
     }
 
     /// Records an operation that completed.
-    pub fn completed(&self, operation: &str, outcome: &str, latency: Duration) {
+    pub(crate) fn completed(&self, operation: &str, outcome: &str, latency: Duration) {
         let labels = [operation, outcome];
         self.operations.with_label_values(&labels).inc();
         self.durations.with_label_values(&labels).observe(latency.as_secs_f64());
@@ -139,14 +139,14 @@ impl TesterMetrics {
 
     /// Starts (`true`) or ends (`false`) the phase in which a time without a success counts as a
     /// gap.
-    pub fn work(&self, goes_on: bool) {
+    pub(crate) fn work(&self, goes_on: bool) {
         let mut gap = self.gap();
         gap.longest = gap.longest.max(gap.now());
         gap.since = goes_on.then(Instant::now);
     }
 
     /// Sets the faults in force now; `before` names those in force until now.
-    pub fn in_force(&self, before: &[String], now: &[String]) {
+    pub(crate) fn in_force(&self, before: &[String], now: &[String]) {
         let (before, now): (BTreeSet<_>, BTreeSet<_>) =
             (before.iter().collect(), now.iter().collect());
         for ended in before.difference(&now) {

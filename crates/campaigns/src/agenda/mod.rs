@@ -341,7 +341,7 @@ impl Agenda {
 
 impl Test {
     /// Returns a test that only its plan describes, and no command line.
-    pub fn of_plan(label: String, step: Step, plan: Plan) -> Self {
+    pub(crate) fn of_plan(label: String, step: Step, plan: Plan) -> Self {
         let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
         let (arguments, place) = (Vec::new(), Vec::new());
         Self { step, cell: Cell { label, arguments, seed, plan, time_ms, place } }

@@ -37,7 +37,7 @@ const END_WITHIN: Duration = Duration::from_mins(1);
 
 /// The end of a process.
 #[derive(Debug, Clone, Copy)]
-pub struct ChildEnd {
+pub(crate) struct ChildEnd {
     /// The exit code; `None` = ended by a signal.
     pub code: Option<i32>,
     /// The duration of the process.
@@ -48,7 +48,7 @@ pub struct ChildEnd {
 
 /// Starts this program again, and waits for it.
 #[derive(Debug)]
-pub struct Children {
+pub(crate) struct Children {
     /// The name of a child in process listings.
     name: String,
     interrupt: Interrupt,
@@ -188,22 +188,22 @@ fn note_signal(output: &Path, number: i32, is_ours: bool) {
 }
 
 /// Returns the last line of a run's output file.
-pub fn last_output_line(output: &Path) -> String {
+pub(crate) fn last_output_line(output: &Path) -> String {
     last_line(&output_text(output)).to_owned()
 }
 
 /// Returns a run's whole output.
-pub fn output_text(output: &Path) -> String {
+pub(crate) fn output_text(output: &Path) -> String {
     String::from_utf8_lossy(&std::fs::read(output).unwrap_or_default()).into_owned()
 }
 
 /// Returns the last line that is not empty.
-pub fn last_line(said: &str) -> &str {
+pub(crate) fn last_line(said: &str) -> &str {
     said.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default()
 }
 
 /// Removes this process' settings from the environment of a command.
-pub fn without_settings(command: &mut std::process::Command) -> &mut std::process::Command {
+pub(crate) fn without_settings(command: &mut std::process::Command) -> &mut std::process::Command {
     let ours = std::env::vars_os().map(|(name, _)| name);
     let ours = ours.filter(|name| name.to_str().is_some_and(|it| it.starts_with(SETTINGS_PREFIX)));
     ours.filter(|name| name != LOG).fold(command, |command, name| command.env_remove(name))

@@ -78,7 +78,7 @@ struct Runner {
 
 /// Carries out runs in a process that keeps its cluster from run to run.
 #[derive(Debug, Default)]
-pub struct HeldCluster {
+pub(crate) struct HeldCluster {
     runner: Option<Runner>,
     /// The number of runs so far, which makes their keys different.
     runs: u64,

@@ -43,7 +43,7 @@ const OVERHEAD_MAX: Duration = Duration::from_mins(5);
 
 /// Executes plans.
 #[derive(Debug)]
-pub struct Attempts {
+pub(crate) struct Attempts {
     children: Children,
     interrupt: Interrupt,
     _listener: SignalListener,

@@ -88,7 +88,7 @@ impl TargetCoverage {
     }
 
     /// Adds other runs.
-    pub fn add(&mut self, other: &Self) {
+    pub(crate) fn add(&mut self, other: &Self) {
         self.runs = self.runs.saturating_add(other.runs);
         add_counts(&mut self.cells, &other.cells);
         add_counts(&mut self.sometimes, &other.sometimes);
@@ -108,7 +108,7 @@ impl CoverageMap {
     }
 
     /// Adds other runs.
-    pub fn add(&mut self, other: &Self) {
+    pub(crate) fn add(&mut self, other: &Self) {
         for (target, runs) in &other.targets {
             self.targets.entry(target.clone()).or_default().add(runs);
         }
@@ -156,7 +156,7 @@ impl CoverageMap {
 
     /// Adds these runs to the coverage of their night, and to that of a runs directory. Returns the
     /// number of combinations and situations that are new in the latter. A failure is only said.
-    pub fn save_in_both(mut self, night: &Path, runs_dir: &Path) -> u64 {
+    pub(crate) fn save_in_both(mut self, night: &Path, runs_dir: &Path) -> u64 {
         text::complain(self.clone().save(night));
         text::complain(self.save(runs_dir)).unwrap_or_default()
     }
@@ -182,7 +182,7 @@ pub fn count(runs_dir: &Path, plan: &Plan, run: &RunCoverage) {
 }
 
 /// Takes the coverage out of a folder, to count it elsewhere.
-pub fn take(from: &Path) -> CoverageMap {
+pub(crate) fn take(from: &Path) -> CoverageMap {
     let Some(Some(map)) = text::complain(CoverageMap::read(from)) else {
         return CoverageMap::default();
     };
@@ -194,7 +194,7 @@ pub fn take(from: &Path) -> CoverageMap {
 /// The runs of a campaign that are not yet in the coverage of its runs directory. They get there
 /// now and then, and at the end.
 #[derive(Debug)]
-pub struct RunsCounted {
+pub(crate) struct RunsCounted {
     runs_dir: PathBuf,
     map: CoverageMap,
     saved: Instant,

@@ -63,13 +63,8 @@ pub struct Fuzzing {
     pub runs_dir: PathBuf,
 }
 
-/// Runs random or guided plans.
-pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
-    command_with_fixes(fuzzing, &[])
-}
-
 /// Tests these fixes, and then runs random or guided plans.
-pub fn command_with_fixes(fuzzing: &Fuzzing, fixes: &[Fix]) -> Result<RunVerdict, CampaignError> {
+pub fn command(fuzzing: &Fuzzing, fixes: &[Fix]) -> Result<RunVerdict, CampaignError> {
     let is_real = fuzzing.space.target.capabilities().controls_tikv();
     let tolerated = if is_real { Tolerated::KnownBugs } else { Tolerated::Nothing };
     search::run(fuzzing, 1, tolerated, fixes, &[], |earlier| {

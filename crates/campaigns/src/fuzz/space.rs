@@ -73,7 +73,7 @@ impl Space {
     /// Returns the space with the read mode and the workloads that its defects need. Searches do not
     /// use it, because they must not know the defect; older regressions were drawn from it.
     #[must_use]
-    pub fn fitted_to_defects(mut self) -> Self {
+    pub(crate) fn fitted_to_defects(mut self) -> Self {
         self.read = self.read.or(Self::read_needed_by(&self.defects));
         let need_transactions = !self.defects.is_empty()
             && self.defects.iter().all(|spec| spec.defect.is_transactional());
@@ -260,7 +260,7 @@ impl FuzzProfile {
     }
 
     /// Returns the numbers of replicas that may be drawn.
-    pub fn odd_replicas(&self) -> Vec<u32> {
+    pub(crate) fn odd_replicas(&self) -> Vec<u32> {
         let (least, most) = (self.replicas.0, self.replicas.1.min(self.stores.1));
         (least..=most).filter(|replicas| replicas % 2 == 1).map(|it| it as u32).collect()
     }

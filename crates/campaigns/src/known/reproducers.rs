@@ -87,7 +87,7 @@ const STALE_OLD_VALUE: &str = "--nemesis split,merge --nemesis-interval 500ms --
 
 impl Reproducer {
     /// Returns true if a stored plan shows the registered bug of this name.
-    pub fn is_plan(bug: &str) -> bool {
+    pub(crate) fn is_plan(bug: &str) -> bool {
         matches!(Self::of(bug), Some(Self::Plan(_)))
     }
 

@@ -67,7 +67,7 @@ impl Doubt {
 }
 
 impl Skip {
-    pub fn is_impossible(&self) -> bool {
+    pub(crate) fn is_impossible(&self) -> bool {
         matches!(self, Self::Impossible(_))
     }
 }

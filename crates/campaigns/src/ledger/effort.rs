@@ -21,14 +21,14 @@ pub struct Measurements {
     /// The time in which clients worked and faults were possible, seconds. The rest of a run's time
     /// starts a cluster, loads, counts and judges.
     #[serde(default)]
-    pub under_test_s: f64,
+    pub(crate) under_test_s: f64,
     /// Successful operations a second in that time.
-    pub ok_per_second: f64,
+    pub(crate) ok_per_second: f64,
     /// The longest time without a success that overlaps a fault, milliseconds.
     pub longest_gap_ms: f64,
     /// The time that `check --proof` takes to judge the history again, as a process of its own,
     /// milliseconds.
-    pub check_ms: f64,
+    pub(crate) check_ms: f64,
     /// The times to failover and to full recovery, if the run checked liveness.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failover: Option<liveness::Spread>,

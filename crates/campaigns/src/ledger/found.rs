@@ -41,7 +41,7 @@ pub struct Found {
 
 impl Found {
     /// Returns the bug of a failed run from a release that stored none.
-    pub fn unnamed(label: &str, title: &str, reason: &str) -> Self {
+    pub(crate) fn unnamed(label: &str, title: &str, reason: &str) -> Self {
         Self {
             identity: label.into(),
             title: title.into(),
@@ -50,32 +50,32 @@ impl Found {
         }
     }
 
-    pub fn is_same_bug(&self, other: &Self) -> bool {
+    pub(crate) fn is_same_bug(&self, other: &Self) -> bool {
         self.identity == other.identity && self.known == other.known
     }
 
     /// Returns true if a later failure has its identity.
-    pub fn has_identity_of(&self, later: &Self) -> bool {
+    pub(crate) fn has_identity_of(&self, later: &Self) -> bool {
         self.identity == later.identity
             || self.is_vague && findings::migrate::is_same_crash(&self.identity, &later.identity)
     }
 
     /// Returns true if a later failure of the same bug is only another symptom of it.
-    pub fn is_other_name(&self, later: &Self) -> bool {
+    pub(crate) fn is_other_name(&self, later: &Self) -> bool {
         !self.has_identity_of(later) && later.covers.is_none()
     }
 
     /// Returns true if its identity is a crash's signature or a bug's name, and not only a kind.
-    pub fn names_cause(&self) -> bool {
+    pub(crate) fn names_cause(&self) -> bool {
         self.known || self.has_kind(Kind::Crash) || findings::known::named(&self.identity).is_some()
     }
 
     /// Returns true for an anomaly of transactions. One bug gives several of those.
-    pub fn is_anomaly(&self) -> bool {
+    pub(crate) fn is_anomaly(&self) -> bool {
         self.has_kind(Kind::Isolation)
     }
 
-    pub fn has_kind(&self, kind: Kind) -> bool {
+    pub(crate) fn has_kind(&self, kind: Kind) -> bool {
         self.identity.split('/').next() == Some(&kind.id())
     }
 

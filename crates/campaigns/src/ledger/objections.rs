@@ -29,7 +29,7 @@ pub enum Objection {
 /// A part of a search that decided too little on one target.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Undecided {
-    pub part: Part,
+    pub(crate) part: Part,
     pub target: String,
     /// The number of undecided steps, and that of all.
     pub steps: u64,

@@ -8,9 +8,9 @@ use std::fmt;
 /// What fails a run of a campaign.
 #[derive(Debug, Clone, Default)]
 pub struct Policy {
-    pub tolerated: Tolerated,
+    pub(crate) tolerated: Tolerated,
     /// The known bugs that were declared fixed. Each fails a run, even if it is only a leak.
-    pub fixed: Vec<String>,
+    pub(crate) fixed: Vec<String>,
 }
 
 /// The failures that do not fail a campaign.
@@ -39,7 +39,7 @@ pub enum RunOutcome {
 
 impl Policy {
     /// Returns a sentence if these findings have a bug that was declared fixed.
-    pub fn unfixed(&self, findings: &[Finding]) -> Option<String> {
+    pub(crate) fn unfixed(&self, findings: &[Finding]) -> Option<String> {
         let mut names = findings.iter().flat_map(|it| [&it.known, &it.cause]).flatten();
         let bug = names.find(|it| self.fixed.contains(it))?;
         Some(format!("{bug} was declared fixed, but appeared"))
@@ -61,11 +61,11 @@ impl Policy {
 }
 
 impl RunOutcome {
-    pub const ALL: [Self; 5] =
+    pub(crate) const ALL: [Self; 5] =
         [Self::Valid, Self::Known, Self::Unknown, Self::Invalid, Self::Crash];
 
     /// Returns the outcome of an exit code; `None` = the run ended by a signal.
-    pub fn of_code(code: Option<i32>, codes: ExitCodes) -> Self {
+    pub(crate) fn of_code(code: Option<i32>, codes: ExitCodes) -> Self {
         let is = |verdict| codes.means(code, CommandEnd::Judged(verdict));
         if is(RunVerdict::Valid) {
             Self::Valid
@@ -90,7 +90,7 @@ impl RunOutcome {
     }
 
     /// Returns true if the run says whether the system under test is correct.
-    pub fn is_verdict(self) -> bool {
+    pub(crate) fn is_verdict(self) -> bool {
         !matches!(self, Self::Unknown | Self::Crash)
     }
 }

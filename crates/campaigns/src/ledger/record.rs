@@ -126,7 +126,7 @@ impl Record {
     }
 
     /// Returns the record of something that a search cannot pass without.
-    pub fn missing(label: String, kind: StepReason, reason: String) -> Self {
+    pub(crate) fn missing(label: String, kind: StepReason, reason: String) -> Self {
         Self { kind, runs: 0, reasons: vec![reason], ..Self::new(label, Role::Missing.into()) }
     }
 
@@ -170,7 +170,7 @@ impl Record {
     }
 
     /// Gives a failed run a bug, if its file is from a release that stored none.
-    pub fn with_some_bug(mut self, title: &str) -> Self {
+    pub(crate) fn with_some_bug(mut self, title: &str) -> Self {
         if self.outcome == RunOutcome::Invalid && self.findings.iter().all(|it| it.known) {
             self.findings.push(Found::unnamed(&self.label, title, self.reason()));
         }
@@ -188,22 +188,22 @@ impl Record {
     }
 
     /// Returns the time from the start of the campaign to its end.
-    pub fn ended_after(&self) -> Duration {
+    pub(crate) fn ended_after(&self) -> Duration {
         Duration::try_from_secs_f64(self.ended_after_s.unwrap_or_default()).unwrap_or_default()
     }
 
     /// Returns true if it is unknown for a reason that alone does not prevent a pass.
-    pub fn is_tolerated(&self) -> bool {
+    pub(crate) fn is_tolerated(&self) -> bool {
         self.outcome == RunOutcome::Unknown && self.gap.is_some_and(Gap::is_tolerated)
     }
 
     /// Returns true if it has no verdict, and nothing harmless explains that.
-    pub fn may_hide_failure(&self) -> bool {
+    pub(crate) fn may_hide_failure(&self) -> bool {
         self.gap.is_some_and(|gap| !gap.is_tolerated())
     }
 
     /// Returns what its checks left open, whatever its verdict.
-    pub fn doubts(&self) -> Vec<Doubt> {
+    pub(crate) fn doubts(&self) -> Vec<Doubt> {
         let warnings = self.warnings.iter().cloned().map(Doubt::Warning);
         let lacks = self.lacks.iter().cloned().map(Doubt::Lack);
         warnings

@@ -12,7 +12,7 @@ pub struct SelfTested {
 
 impl SelfTested {
     /// Returns `None` if the executable cannot be read.
-    pub fn of_this_binary(extent: SelfTestExtent) -> Option<Self> {
+    pub(crate) fn of_this_binary(extent: SelfTestExtent) -> Option<Self> {
         let bytes = std::fs::read(targets::process::own_program::PATH).ok()?;
         Some(Self { binary: format!("{}-{:08x}", bytes.len(), crc32fast::hash(&bytes)), extent })
     }

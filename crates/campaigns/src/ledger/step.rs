@@ -60,18 +60,18 @@ impl Step {
         Self { role, target: target.into() }
     }
 
-    pub fn is_round(&self) -> bool {
+    pub(crate) fn is_round(&self) -> bool {
         matches!(self.role, Role::Round { .. })
     }
 
     /// Returns true if it looks for any bug, and not for one that is known already.
-    pub fn is_new_test(&self) -> bool {
+    pub(crate) fn is_new_test(&self) -> bool {
         use Role::{Cell, Probe, Random, Round, StandardTest};
         matches!(self.role, StandardTest | Probe { .. } | Cell { .. } | Round { .. } | Random)
     }
 
     /// Returns the known bug or issue that it was started to show.
-    pub fn reproduces(&self) -> Option<&str> {
+    pub(crate) fn reproduces(&self) -> Option<&str> {
         match &self.role {
             Role::Fix { bug: name } | Role::KnownIssue { name } => Some(name),
             Role::EarlierFailure { issue } | Role::Triage { issue } => issue.as_deref(),
@@ -111,7 +111,7 @@ pub enum StepReason {
 
 impl StepReason {
     /// All kinds, in the order of a night.
-    pub const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::SelfTest,
         Self::DeclaredFix,
         Self::EarlierFailure,
@@ -138,7 +138,7 @@ impl StepReason {
     }
 
     /// Returns true if such a row is a run on the system under test, and so is in the ledger.
-    pub fn is_run(self) -> bool {
+    pub(crate) fn is_run(self) -> bool {
         matches!(self, Self::DeclaredFix | Self::EarlierFailure | Self::KnownIssue | Self::Matrix)
     }
 
@@ -148,7 +148,7 @@ impl StepReason {
     }
 
     /// Returns true if such a step looks for something that is not known yet.
-    pub fn is_new_test(self) -> bool {
+    pub(crate) fn is_new_test(self) -> bool {
         matches!(self, Self::Matrix | Self::DeclaredFix)
     }
 }

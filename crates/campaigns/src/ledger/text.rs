@@ -13,7 +13,7 @@ const REASON_MAX: usize = 400;
 
 impl Tally {
     /// Returns text such as `5 runs: 3 valid, 1 unknown (1 starved), 1 failed`.
-    pub fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let is_shown = |it: &RunOutcome| *it == RunOutcome::Valid || self.count(*it) > 0;
         let parts: Vec<_> =
             RunOutcome::ALL.into_iter().filter(is_shown).map(|it| self.part(it)).collect();
@@ -50,7 +50,7 @@ impl Tally {
     }
 
     /// Returns the number of bugs in one row, and then the rows of each bug.
-    pub fn bug_lines(&self, form: Form) -> Vec<String> {
+    pub(crate) fn bug_lines(&self, form: Form) -> Vec<String> {
         let known = self.bugs.iter().filter(|it| it.found.known).count();
         let new = match (self.bugs.len() - known, known) {
             (0, 0) if self.count(RunOutcome::Valid) == 0 => {
@@ -70,14 +70,14 @@ impl Tally {
     }
 
     /// Prints those rows if there is a bug.
-    pub fn print_any_bugs(&self) {
+    pub(crate) fn print_any_bugs(&self) {
         if !self.bugs.is_empty() {
             self.bug_lines(Form::of_stdout()).iter().for_each(|it| text::prepared(it));
         }
     }
 
     /// Prints why the verdict is unknown, and the runs that may hide a failure.
-    pub fn print_objections(&self, ledger: &Ledger) {
+    pub(crate) fn print_objections(&self, ledger: &Ledger) {
         if self.verdict != RunVerdict::Unknown || self.objections.is_empty() {
             return;
         }
@@ -93,7 +93,7 @@ impl Tally {
     }
 
     /// Says how far an interrupted campaign came.
-    pub fn progress(&self, planned: Option<u64>, what: &str) -> String {
+    pub(crate) fn progress(&self, planned: Option<u64>, what: &str) -> String {
         let outcomes = RunOutcome::ALL.map(|it| (self.count(it), it.word()));
         run::interrupt::progress_summary(self.runs(), planned, what, &outcomes)
     }

@@ -78,7 +78,7 @@ impl Evidence {
 
     /// Removes all but plan and verdict of a run without an archive. It can be repeated from its
     /// plan, and the rest would fill the disk.
-    pub fn prune(&self, run: &RunDirectory, row: &Record) {
+    pub(crate) fn prune(&self, run: &RunDirectory, row: &Record) {
         if self.keep_all || row.archive.is_some() || row.run.is_none() {
             return;
         }

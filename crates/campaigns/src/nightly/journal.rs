@@ -80,7 +80,7 @@ pub struct NightHeader {
 impl NightHeader {
     /// The header of a whole night that begins now.
     #[expect(clippy::needless_pass_by_value, reason = "the header owns their hidden form")]
-    pub fn now(seed: u64, settings: NightSettings) -> Self {
+    pub(crate) fn now(seed: u64, settings: NightSettings) -> Self {
         let began = date(now());
         let (format, tool_version) = (FORMAT.name.into(), env!("CARGO_PKG_VERSION").into());
         let shard = Shard::default();
@@ -101,12 +101,12 @@ impl NightHeader {
     }
 
     /// Returns a text that only this nightly run or shard has.
-    pub fn identity(&self) -> String {
+    pub(crate) fn identity(&self) -> String {
         format!("{} {} {}", self.began, self.seed, self.shard)
     }
 
     /// Returns what fails a run.
-    pub fn policy(&self) -> Policy {
+    pub(crate) fn policy(&self) -> Policy {
         Policy { tolerated: Tolerated::KnownBugs, fixed: [&self.fixed[..], &self.proven].concat() }
     }
 }
@@ -134,7 +134,7 @@ pub struct NightJournal {
     /// What is known of the runs that have not ended, by label.
     pub open: BTreeMap<String, Record>,
     /// The results of the bugs that have been triaged.
-    pub triaged: Vec<Triaged>,
+    pub(crate) triaged: Vec<Triaged>,
     /// The number of all such results, also of those that a later one has replaced.
     triages: u64,
     /// The time of the end, once the night is over.
@@ -158,7 +158,7 @@ impl NightJournal {
 
     /// Opens the journal of an earlier night. That only spares work and affects its order, so an
     /// unreadable one is silently left out.
-    pub fn open_quietly(path: &Path) -> Option<Self> {
+    pub(crate) fn open_quietly(path: &Path) -> Option<Self> {
         let bytes = plain_file::read(path, FORMAT.bytes_max).ok()?;
         Self::of(path, FORMAT.parse(&bytes).ok()??).ok()
     }
@@ -221,28 +221,28 @@ impl NightJournal {
     }
 
     /// Records that a step begins.
-    pub fn begun(&mut self, label: &str) -> Result<(), CampaignError> {
+    pub(crate) fn begun(&mut self, label: &str) -> Result<(), CampaignError> {
         self.note(Line::Begun(label.to_owned()))
     }
 
     /// Records what is known of a run that has not ended.
-    pub fn so_far(&mut self, row: Record) -> Result<(), CampaignError> {
+    pub(crate) fn so_far(&mut self, row: Record) -> Result<(), CampaignError> {
         self.note(Line::SoFar(Box::new(row)))
     }
 
     /// Returns the rows, and those of the runs that have failed but not ended.
-    pub fn rows_so_far(&self) -> Vec<Record> {
+    pub(crate) fn rows_so_far(&self) -> Vec<Record> {
         let failed = self.open.values().filter(|it| it.outcome == RunOutcome::Invalid);
         self.rows.iter().chain(failed).cloned().collect()
     }
 
     /// Returns the builds of those.
-    pub fn builds(&self) -> Builds {
+    pub(crate) fn builds(&self) -> Builds {
         Builds::of(self.rows_so_far().iter().flat_map(|it| &it.builds))
     }
 
     /// Returns true if it has runs of a release that recorded no builds.
-    pub fn has_unidentified_runs(&self) -> bool {
+    pub(crate) fn has_unidentified_runs(&self) -> bool {
         self.rows.iter().any(|it| it.kind.is_run() && it.builds.is_empty())
     }
 
@@ -252,26 +252,26 @@ impl NightJournal {
     }
 
     /// Records the result of a bug's triage.
-    pub fn note_triaged(&mut self, result: Triaged) -> Result<(), CampaignError> {
+    pub(crate) fn note_triaged(&mut self, result: Triaged) -> Result<(), CampaignError> {
         self.note(Line::Triaged(Box::new(result)))
     }
 
     /// Returns what these of its runs, and its triage, have shown about bugs. They count for the
     /// night of this name.
-    pub fn observations(&self, rows: &[Record], night: &str) -> Vec<Observation> {
+    pub(crate) fn observations(&self, rows: &[Record], night: &str) -> Vec<Observation> {
         let of_triage =
             self.triaged.iter().map(|it| Observation::of_triage(&self.header, it, night));
         Observation::of_runs(&self.header, rows, night).into_iter().chain(of_triage).collect()
     }
 
     /// Returns how long the night had lasted at its last result. A resumed one continues from there.
-    pub fn clock_ms(&self) -> u64 {
+    pub(crate) fn clock_ms(&self) -> u64 {
         let of_triage = self.triaged.iter().map(|it| (it.ended_after_s * 1e3) as u64);
         of_triage.fold(clock_ms(&self.rows), u64::max)
     }
 
     /// Records that the night is over.
-    pub fn is_over(&mut self) -> Result<(), CampaignError> {
+    pub(crate) fn is_over(&mut self) -> Result<(), CampaignError> {
         self.note(Line::Over(date(now())))
     }
 

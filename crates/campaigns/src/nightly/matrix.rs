@@ -276,14 +276,6 @@ pub(super) fn test_arguments(values: &[(&str, &str)]) -> Result<Vec<String>, Cam
 }
 
 /// Returns the runs that show known issues. They take real TiKV, where the settings name it.
-pub fn known_cells(
-    settings: &NightSettings,
-    seed: u64,
-    read: ReadPlan<'_>,
-) -> Result<Vec<Cell>, CampaignError> {
-    Ok(known_tests(settings, seed, read)?.into_iter().map(|it| it.cell).collect())
-}
-
 pub(super) fn known_tests(
     settings: &NightSettings,
     seed: u64,

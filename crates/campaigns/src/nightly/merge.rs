@@ -39,13 +39,13 @@ use text::complain;
 #[derive(Debug)]
 pub struct MergeOptions {
     /// The folders of the shards: a night's, or one of nights, whose latest is meant.
-    pub shards: Vec<PathBuf>,
+    pub(crate) shards: Vec<PathBuf>,
     /// The folder of nights that gets the whole one.
     pub out: PathBuf,
     /// True to report failures in GitHub's form, too.
     pub github_annotations: bool,
     /// The program's exit codes.
-    pub exit_codes: ExitCodes,
+    pub(crate) exit_codes: ExitCodes,
 }
 
 impl MergeOptions {

@@ -109,7 +109,7 @@ pub struct NightlyOptions {
     /// The folder of all nights.
     pub out: PathBuf,
     /// The folder whose `coverage.json` counts the night's runs.
-    pub runs_dir: PathBuf,
+    pub(crate) runs_dir: PathBuf,
     /// True to begin a new night even if the last one was interrupted.
     pub fresh: bool,
     /// The part of the night that this machine has.
@@ -117,7 +117,7 @@ pub struct NightlyOptions {
     /// True to report failures in GitHub's form, too.
     pub github_annotations: bool,
     /// The program's exit codes.
-    pub exit_codes: ExitCodes,
+    pub(crate) exit_codes: ExitCodes,
     /// The known bugs that were declared fixed.
     pub fixed: Vec<String>,
     /// True to list the runs instead of running them.

@@ -63,13 +63,13 @@ impl NamedFiles {
     }
 
     /// Returns a flag whose files differ in the other.
-    pub fn change_in(&self, other: &Self) -> Option<&'static str> {
+    pub(crate) fn change_in(&self, other: &Self) -> Option<&'static str> {
         let mut flags = OF_SERVERS.into_iter().chain(OF_ACCESS).chain(COMMANDS);
         flags.find(|flag| self.0.get(*flag) != other.0.get(*flag))
     }
 
     /// Returns true if the servers have the same settings. Each machine may reach them in its own way.
-    pub fn configure_servers_like(&self, other: &Self) -> bool {
+    pub(crate) fn configure_servers_like(&self, other: &Self) -> bool {
         OF_SERVERS.iter().all(|flag| self.0.get(*flag) == other.0.get(*flag))
     }
 }

@@ -14,7 +14,7 @@ const HALF_GAIN: f64 = 10.0;
 
 impl Record {
     /// Returns what is known of a test before it runs, apart from its builds.
-    pub fn of_test(Test { step, cell }: &Test) -> Self {
+    pub(crate) fn of_test(Test { step, cell }: &Test) -> Self {
         let mut row = Self { seed: Some(cell.seed), ..Self::new(cell.label.clone(), step.clone()) };
         if cell.is_probe() {
             row.replay_flags = Some(cell.plan.config.named_words());
@@ -30,7 +30,7 @@ impl Record {
     }
 
     /// Returns the row with the command of its run, if only the run's plan repeats it.
-    pub fn of_run(&self, plan: &Plan, run: &RunDirectory) -> Self {
+    pub(crate) fn of_run(&self, plan: &Plan, run: &RunDirectory) -> Self {
         let command = match &self.replay_flags {
             Some(flags) if self.command.is_empty() => replay(&run.plan(), flags),
             _ => self.command.clone(),
@@ -40,14 +40,14 @@ impl Record {
     }
 
     /// Lets its command replay this file, if it needs one.
-    pub fn repeat_from(&mut self, file: &Path) {
+    pub(crate) fn repeat_from(&mut self, file: &Path) {
         if let Some(flags) = &self.replay_flags {
             self.command = replay(file, flags);
         }
     }
 
     /// Returns the command that repeats it from the files that CI keeps, where `night` is their folder.
-    pub fn reproducer(&self, night: &Path) -> String {
+    pub(crate) fn reproducer(&self, night: &Path) -> String {
         match (&self.archive, &self.replay_flags) {
             (Some(archive), Some(flags)) => replay(&night.join(archive), flags),
             _ => self.command.clone(),
@@ -56,7 +56,7 @@ impl Record {
 
     /// Adds what the verdict of its run says to how its process ended. Only a failure can be excused:
     /// an error stays one, as does a process that did not end as its verdict says.
-    pub fn add_verdict(&mut self, checked: Self, plan: &Plan) {
+    pub(crate) fn add_verdict(&mut self, checked: Self, plan: &Plan) {
         let known: Vec<&str> =
             checked.findings.iter().filter(|it| it.known).map(|it| &*it.title).collect();
         let is_excused = self.outcome == RunOutcome::Invalid
@@ -96,12 +96,12 @@ impl Record {
     }
 
     /// Returns the name under which the run's plan is kept if it fails.
-    pub fn plan_name(&self) -> String {
+    pub(crate) fn plan_name(&self) -> String {
         run_directory::file_name::of(&format!("{}-{}", self.label, self.seed.unwrap_or_default()))
     }
 
     /// Returns the names of its new bugs, or else the first reason, or else its warnings.
-    pub fn in_short(&self) -> String {
+    pub(crate) fn in_short(&self) -> String {
         let new =
             self.findings.iter().filter(|it| self.outcome == RunOutcome::Invalid && !it.known);
         let titles: Vec<&str> = new.map(|it| &*it.title).collect();
@@ -114,7 +114,7 @@ impl Record {
 
     /// Returns what the run gained, from 0 to 1: a failure is worth everything, and each new
     /// combination adds less than the one before.
-    pub fn gain(&self) -> f64 {
+    pub(crate) fn gain(&self) -> f64 {
         let new = self.new as f64;
         if self.outcome >= RunOutcome::Invalid { 1.0 } else { new / (new + HALF_GAIN) }
     }

@@ -28,7 +28,7 @@ impl SelfTest {
         (is_due && number <= TRIES).then_some(Self { number, seed, extent })
     }
 
-    pub fn arguments(self) -> Vec<String> {
+    pub(crate) fn arguments(self) -> Vec<String> {
         let words = ["self-test"].into_iter().chain(self.extent.flag());
         words.map(str::to_owned).chain(["--seed".into(), self.seed.to_string()]).collect()
     }

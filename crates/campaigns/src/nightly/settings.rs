@@ -311,13 +311,13 @@ impl NightSettings {
 
     /// Returns the known issues: those of the settings and, for a night on real TiKV, those that
     /// were found on it before.
-    pub fn issues(&self) -> Vec<KnownIssue> {
+    pub(crate) fn issues(&self) -> Vec<KnownIssue> {
         let found = if self.real_target().is_some() { track_record() } else { Vec::new() };
         self.known_issues.iter().cloned().chain(found).collect()
     }
 
     /// Returns the first target that starts real TiKV.
-    pub fn real_target(&self) -> Option<&String> {
+    pub(crate) fn real_target(&self) -> Option<&String> {
         self.targets.iter().find(|it| it.starts_with("binaries") || it.starts_with("playground"))
     }
 
@@ -336,11 +336,6 @@ impl NightSettings {
             ("profile", &self.profiles),
             ("client", &self.clients),
         ]
-    }
-
-    /// Returns true if less than the whole self-test is run.
-    pub fn quick_self_test(&self) -> bool {
-        self.self_test_extent() != SelfTestExtent::Whole
     }
 
     pub(super) fn self_test_extent(&self) -> SelfTestExtent {

@@ -66,7 +66,7 @@ impl Origin {
 
     /// Returns its place among later targets. Its paths may change from night to night. So a target
     /// that the earlier settings did not have can succeed it, but none of their other targets can.
-    pub fn successor(&self, later: &[String]) -> Option<usize> {
+    pub(crate) fn successor(&self, later: &[String]) -> Option<usize> {
         let is_new = |text: &String| kind_of(text) == self.kind() && !self.targets.contains(text);
         let new: Vec<usize> = (0..later.len()).filter(|place| is_new(&later[*place])).collect();
         let replacement = new.iter().find(|place| new.len() == 1 || **place == self.number);
@@ -74,7 +74,7 @@ impl Origin {
     }
 
     /// Returns true if a later target is this one, or has replaced it.
-    pub fn is_now(&self, later: &Self) -> bool {
+    pub(crate) fn is_now(&self, later: &Self) -> bool {
         self.text() == later.text() || self.successor(&later.targets) == Some(later.number)
     }
 }

@@ -267,7 +267,7 @@ impl Parts<'_> {
 
 /// Deletes the keys of a run that is over. A failure is only reported, since no other run uses
 /// these keys.
-pub async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progress) {
+pub(crate) async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progress) {
     let workload = &config.workload;
     // Our own clusters run no GC, so transactional deletes would only add versions.
     if workload.name.is_transactional() && config.target.is_ours() {

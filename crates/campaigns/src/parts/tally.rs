@@ -104,7 +104,7 @@ fn memory_mib(kib: fn(&procfs::process::Status) -> Option<u64>) -> Option<u64> {
 
 impl Tally {
     /// Writes and prints the result of all parts, and returns the verdict.
-    pub fn conclude(mut self, run: &RunDirectory) -> Result<RunVerdict, CampaignError> {
+    pub(crate) fn conclude(mut self, run: &RunDirectory) -> Result<RunVerdict, CampaignError> {
         let mut merged = std::mem::take(&mut self.merged).assessment();
         let write = |merged: &mut Verdict| {
             complain(merged.write(&run.verdict(), KeysListed::Remarkable));

@@ -217,6 +217,6 @@ pub fn note_other_failure(original: &Failure, replay: &RunDirectory) {
 }
 
 /// A number of runs in words.
-pub fn runs(number: u32) -> String {
+pub(crate) fn runs(number: u32) -> String {
     counted(number, "run")
 }

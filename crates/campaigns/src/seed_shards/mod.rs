@@ -17,7 +17,7 @@
 pub(crate) mod merge;
 mod migrate;
 
-pub use merge::merge;
+pub(crate) use merge::merge;
 
 use crate::{
     CampaignError,
@@ -25,7 +25,6 @@ use crate::{
     ledger::{Build, Gap, Ledger, Record, RunOutcome, Scope},
 };
 use histories::Shard;
-use judge::RunVerdict;
 use plan::config::Config;
 use run_directory::{
     plain_file::{self, VERDICT_BYTES_MAX},
@@ -98,7 +97,7 @@ struct UnknownRun {
 impl SeedRecord {
     /// Begins a record, which replaces that of an earlier campaign. `options` are those that all
     /// shards share. A campaign on one machine leaves no file.
-    pub fn begin(options: &Value, shard: Shard, runs_dir: &Path) -> Self {
+    pub(crate) fn begin(options: &Value, shard: Shard, runs_dir: &Path) -> Self {
         let record = Self {
             format: FORMAT.into(),
             version: VERSION,
@@ -207,13 +206,8 @@ impl SeedRecord {
     }
 
     /// Returns the numbers of runs by outcome, in words.
-    pub fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         self.ledger().tally(&self.scope()).describe()
-    }
-
-    /// Returns the verdict. Runs that could not be judged tested nothing.
-    pub fn verdict(&self) -> RunVerdict {
-        self.ledger().tally(&self.scope()).verdict
     }
 
     fn save(&self) {
@@ -231,7 +225,7 @@ impl SeedRecord {
     }
 
     /// Reads the records in a folder. One that cannot be read is left out with a note.
-    pub fn all_in(folder: &Path) -> Vec<Self> {
+    pub(crate) fn all_in(folder: &Path) -> Vec<Self> {
         let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
         let entries = entries.filter(|it| it.file_name().to_string_lossy().starts_with("seeds-"));
         let read = |path: PathBuf| {

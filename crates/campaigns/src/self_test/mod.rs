@@ -30,7 +30,7 @@ use std::{
     path::PathBuf,
     time::{Duration, Instant},
 };
-pub use table::{TaskRow, results};
+pub(crate) use table::{TaskRow, results};
 use text::words::counted;
 use trials::{DefectTrial, TrialPlan};
 
@@ -74,7 +74,7 @@ struct Tasks<'a> {
 /// The outcome of a task, in order of weight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum TaskOutcome {
+pub(crate) enum TaskOutcome {
     /// The defect was caught.
     Caught,
     /// The correct cluster was valid.

@@ -17,7 +17,7 @@ pub struct TrialPlan {
 
 impl TrialPlan {
     /// Returns a name for the plan's folder.
-    pub fn label(&self) -> String {
+    pub(crate) fn label(&self) -> String {
         let words = self.flags.split(|c: char| !c.is_ascii_alphanumeric());
         words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-")
     }
@@ -36,7 +36,7 @@ pub struct DefectTrial {
 
 impl DefectTrial {
     /// Returns the flag of `test` that switches the defect on.
-    pub fn flag(&self) -> String {
+    pub(crate) fn flag(&self) -> String {
         format!("--defect={}", self.defect.name())
     }
 }
@@ -111,7 +111,7 @@ const KILL_PD: TrialPlan =
     plan("--nemesis kill-pd --nemesis-interval 2 --stores 3 --keys 500 --time 12", 20);
 
 /// Lies need no fault. Few keys are soon read after they were written, and keep no value for long.
-pub const LIES: TrialPlan =
+pub(crate) const LIES: TrialPlan =
     plan("--nemesis none --stores 3 --keys 20 --concurrency 8 --time 8", 20);
 
 /// Two swaps race only if both expect the present value. With swaps and few keys, the loser of a
@@ -188,7 +188,7 @@ const FAILOVER: TrialPlan =
     plan("--nemesis pause-until-failover --stores 3 --keys 100 --rate 100 --time 20", 25);
 
 /// The run that must stay invalid whatever else is chosen: it needs no fault, no luck and one try.
-pub const CANARY: DefectTrial =
+pub(crate) const CANARY: DefectTrial =
     DefectTrial { defect: Defect::FailedCasWrites, plan: REGISTER, quick: true };
 
 /// The canary of the short self-test.

@@ -13,12 +13,12 @@ pub struct Clue {
     /// The time of the violation, on the schedule's clock.
     pub at_ms: u32,
     /// The actual length of each fault that had begun by then.
-    pub lengths_ms: Vec<u32>,
+    pub(crate) lengths_ms: Vec<u32>,
     /// The time since the last of them had ended; 0 if one was active.
     pub quiet_ms: u32,
     /// The first fault that ended after the write that a read missed. With many keys, a lost write
     /// is noticed many faults later.
-    pub after_write: Option<usize>,
+    pub(crate) after_write: Option<usize>,
 }
 
 impl Clue {

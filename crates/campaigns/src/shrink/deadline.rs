@@ -33,18 +33,18 @@ impl Deadline {
         self.at.map(|at| at.saturating_duration_since(Instant::now()))
     }
 
-    pub fn has_passed(self) -> bool {
+    pub(crate) fn has_passed(self) -> bool {
         self.left() == Some(Duration::ZERO)
     }
 
     /// Returns the time of an attempt beyond its clients' work.
-    pub fn overhead(self, is_fresh: bool) -> Duration {
+    pub(crate) fn overhead(self, is_fresh: bool) -> Duration {
         if is_fresh { self.fresh_overhead } else { self.overhead }
     }
 
     /// Returns the time of an attempt that passes. A simulation counts as instant, because aborting
     /// one costs nothing.
-    pub fn cost(self, plan: &Plan, is_fresh: bool) -> Duration {
+    pub(crate) fn cost(self, plan: &Plan, is_fresh: bool) -> Duration {
         if plan.config.target.capabilities().virtual_time {
             return Duration::ZERO;
         }
@@ -53,12 +53,12 @@ impl Deadline {
         self.overhead(is_fresh) + if is_listed { planned.min(EPISODE) } else { planned }
     }
 
-    pub fn allows(self, cost: Duration) -> bool {
+    pub(crate) fn allows(self, cost: Duration) -> bool {
         self.left().is_none_or(|left| left > cost)
     }
 
     /// Learns the time of an attempt beyond its clients' work. One slow attempt counts by half.
-    pub fn measured(&mut self, overhead: Duration, is_fresh: bool) {
+    pub(crate) fn measured(&mut self, overhead: Duration, is_fresh: bool) {
         let own = if is_fresh { &mut self.fresh_overhead } else { &mut self.overhead };
         *own = overhead.min((*own + overhead) / 2);
     }

@@ -117,7 +117,7 @@ pub struct ShrinkStep {
     pub description: String,
     /// When a probe failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub clue: Option<Clue>,
+    pub(crate) clue: Option<Clue>,
 }
 
 /// The steps so far, written to disk as they are made.
@@ -133,12 +133,12 @@ pub struct ShrinkJournal {
 type Steps = BTreeMap<(String, TrialPurpose), ShrinkStep>;
 
 impl ShrinkStep {
-    pub fn counts(&self) -> Counts {
+    pub(crate) fn counts(&self) -> Counts {
         let Self { attempts, failed, stopped_early, worked_ms, .. } = *self;
         Counts { attempts, failed: failed.min(attempts), stopped_early, worked_ms }
     }
 
-    pub fn add(&mut self, more: Counts) {
+    pub(crate) fn add(&mut self, more: Counts) {
         let mut sum = self.counts();
         sum.add(more);
         (self.attempts, self.failed) = (sum.attempts, sum.failed);
@@ -179,7 +179,7 @@ impl Head {
 impl ShrinkJournal {
     /// Creates a journal, or opens an existing one, which must be about the same plan with the same
     /// number of attempts. `source` is the plan's file, and `begin` finds the wanted anomalies for a new journal.
-    pub fn of_plan(
+    pub(crate) fn of_plan(
         path: &Path,
         plan: &Plan,
         source: &Path,
@@ -224,13 +224,13 @@ impl ShrinkJournal {
     }
 
     /// Returns the text whose hash identifies a plan in this journal.
-    pub fn text_of(&self, plan: &Plan) -> Result<Vec<u8>, plan::PlanError> {
+    pub(crate) fn text_of(&self, plan: &Plan) -> Result<Vec<u8>, plan::PlanError> {
         self.old_text.as_ref().map_or_else(|| plan.to_json(), |old| old.of(plan))
     }
 
     /// Returns the failure that every kept step must show. Earlier releases stored only its
     /// identity, so the rest is that of the run, if it still has the same.
-    pub fn sought(&self, of_run: Option<Sought>) -> Sought {
+    pub(crate) fn sought(&self, of_run: Option<Sought>) -> Sought {
         let of_run = of_run
             .filter(|run| findings::migrate::is_same_failure(&self.head.wanted, &run.failure));
         let failure = of_run.as_ref().map_or(&self.head.wanted, |run| &run.failure).clone();
@@ -239,12 +239,12 @@ impl ShrinkJournal {
     }
 
     /// Returns the clue of the failure that is shrunk.
-    pub fn clue(&self) -> Option<&Clue> {
+    pub(crate) fn clue(&self) -> Option<&Clue> {
         self.head.clue.as_ref()
     }
 
     /// Returns the number of attempts for a plan.
-    pub fn attempts_per_step(&self) -> u32 {
+    pub(crate) fn attempts_per_step(&self) -> u32 {
         self.head.attempts_per_step
     }
 
@@ -254,7 +254,7 @@ impl ShrinkJournal {
     }
 
     /// Returns the result of trying a plan for this purpose.
-    pub fn tried(&self, plan_hash: &str, purpose: TrialPurpose) -> Option<&ShrinkStep> {
+    pub(crate) fn tried(&self, plan_hash: &str, purpose: TrialPurpose) -> Option<&ShrinkStep> {
         self.steps.get(&(plan_hash.to_owned(), purpose))
     }
 
@@ -270,13 +270,18 @@ impl ShrinkJournal {
     }
 
     /// Returns the attempts at the plan that is shrunk, if an earlier release measured them.
-    pub fn reference(&self) -> Option<Counts> {
+    pub(crate) fn reference(&self) -> Option<Counts> {
         let whole = self.tried(&self.head.plan_hash, TrialPurpose::Step);
         whole.filter(|_| self.head.focus.is_none()).map(ShrinkStep::counts)
     }
 
     /// Returns the next step, before its first attempt.
-    pub fn next_step(&self, plan_hash: String, purpose: TrialPurpose, plan: &Plan) -> ShrinkStep {
+    pub(crate) fn next_step(
+        &self,
+        plan_hash: String,
+        purpose: TrialPurpose,
+        plan: &Plan,
+    ) -> ShrinkStep {
         let (number, description) = (self.len() + 1, plan.describe());
         let (attempts, failed, stopped_early, worked_ms, seed, clue) = Default::default();
         ShrinkStep {

@@ -28,14 +28,14 @@ pub struct Counts {
 pub struct Reference(Option<Counts>);
 
 impl Counts {
-    pub fn add(&mut self, other: Self) {
+    pub(crate) fn add(&mut self, other: Self) {
         self.attempts = self.attempts.saturating_add(other.attempts);
         self.failed = self.failed.saturating_add(other.failed);
         self.stopped_early = self.stopped_early.saturating_add(other.stopped_early);
         self.worked_ms = self.worked_ms.saturating_add(other.worked_ms);
     }
 
-    pub fn passed(self) -> u32 {
+    pub(crate) fn passed(self) -> u32 {
         self.attempts.saturating_sub(self.failed)
     }
 
@@ -44,7 +44,7 @@ impl Counts {
     }
 
     /// Returns the expected time until the failure shows, if it has shown.
-    pub fn expected_ms(self) -> Option<u64> {
+    pub(crate) fn expected_ms(self) -> Option<u64> {
         self.cost_ms().checked_div(self.failed.into())
     }
 }
@@ -54,18 +54,18 @@ impl Reference {
         Self(Some(counts).filter(|it| it.failed > 0))
     }
 
-    pub fn counts(self) -> Option<Counts> {
+    pub(crate) fn counts(self) -> Option<Counts> {
         self.0
     }
 
     /// Returns the longest expected time of a plan that is kept.
-    pub fn expected_ms_max(self) -> Option<u64> {
+    pub(crate) fn expected_ms_max(self) -> Option<u64> {
         let own = self.0.filter(|it| it.worked_ms > 0)?.expected_ms()?;
         Some(own.saturating_mul(2).min(SLOW_MS).max(own.saturating_add(own / 4)).max(SOON_MS))
     }
 
     /// Returns true if every second attempt fails, or half as many as a reference below that shows.
-    pub fn is_often(self, Counts { attempts, failed, .. }: Counts) -> bool {
+    pub(crate) fn is_often(self, Counts { attempts, failed, .. }: Counts) -> bool {
         let [attempts, failed] = [attempts, failed].map(u128::from);
         failed > 0
             && self.0.is_none_or(|own| {
@@ -75,13 +75,13 @@ impl Reference {
     }
 
     /// Returns true if the attempts that remain of `most` could still make it often.
-    pub fn can_be_often(self, so_far: Counts, most: u32) -> bool {
+    pub(crate) fn can_be_often(self, so_far: Counts, most: u32) -> bool {
         let failed = most.saturating_sub(so_far.passed());
         self.is_often(Counts { attempts: most, failed, ..so_far })
     }
 
     /// Returns whether a plan is kept, or `None` if that takes another of `most` attempts.
-    pub fn keeps(self, so_far: Counts, most: u32) -> Option<bool> {
+    pub(crate) fn keeps(self, so_far: Counts, most: u32) -> Option<bool> {
         let (is_last, is_often) = (so_far.attempts >= most, self.is_often(so_far));
         let Some(max_ms) = self.expected_ms_max() else {
             let is_enough = self.is_often(Counts { attempts: most, ..so_far });

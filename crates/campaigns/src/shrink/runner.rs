@@ -53,8 +53,8 @@ pub struct Effort {
 /// An attempt that came to its end.
 #[derive(Debug)]
 pub struct Tried {
-    pub attempt: Attempt,
-    pub took: Duration,
+    pub(crate) attempt: Attempt,
+    pub(crate) took: Duration,
     worked_ms: u64,
 }
 
@@ -76,7 +76,7 @@ impl<E: Into<CampaignError>> From<E> for Stop {
 }
 
 impl Tried {
-    pub fn counts(&self, sought: &Sought) -> Counts {
+    pub(crate) fn counts(&self, sought: &Sought) -> Counts {
         let has_failed = sought.is_shown_by(&self.attempt);
         let stopped_early =
             (has_failed && self.attempt.judged.as_ref().is_ok_and(failed_fast)).into();
@@ -106,13 +106,13 @@ impl Runner {
     }
 
     /// Returns a plan as it runs.
-    pub fn on_its_build(&self, plan: &Plan) -> Result<Plan, CampaignError> {
+    pub(crate) fn on_its_build(&self, plan: &Plan) -> Result<Plan, CampaignError> {
         let Some(build) = &self.build else { return Ok(plan.clone()) };
         on_build(plan, build).map_err(CampaignError::Unsuited)
     }
 
     /// Returns the time of an attempt that passes, with its earlier rounds.
-    pub fn cost(&self, plan: &Plan, is_fresh: bool) -> Duration {
+    pub(crate) fn cost(&self, plan: &Plan, is_fresh: bool) -> Duration {
         let earlier = self.earlier.plans().map(|it| self.deadline.cost(it, true));
         earlier.sum::<Duration>() + self.deadline.cost(plan, is_fresh)
     }
@@ -128,7 +128,7 @@ impl Runner {
     }
 
     /// Runs a plan on its own build until it ends or the time is over.
-    pub fn run_anyway(&mut self, plan: &Plan, reuse: Reuse) -> Result<Tried, Stop> {
+    pub(crate) fn run_anyway(&mut self, plan: &Plan, reuse: Reuse) -> Result<Tried, Stop> {
         if let Some(stop) = self.stop() {
             return Err(stop);
         }

@@ -128,17 +128,21 @@ impl<'a> Trial<'a> {
     }
 
     /// The rounds that run before each plan.
-    pub fn earlier(&self) -> &EarlierRounds {
+    pub(crate) fn earlier(&self) -> &EarlierRounds {
         &self.runner.earlier
     }
 
     /// Returns true if a plan makes sense, and the earlier rounds can share its cluster.
-    pub fn can_run(&self, plan: &Plan) -> bool {
+    pub(crate) fn can_run(&self, plan: &Plan) -> bool {
         plan.check().is_ok() && self.earlier().can_precede(plan)
     }
 
     /// Returns true if a plan fails after these rounds, which then precede every later plan.
-    pub fn fails_after(&mut self, plan: &Plan, earlier: &EarlierRounds) -> Result<bool, Stop> {
+    pub(crate) fn fails_after(
+        &mut self,
+        plan: &Plan,
+        earlier: &EarlierRounds,
+    ) -> Result<bool, Stop> {
         let most = self.journal.attempts_per_step();
         let before = std::mem::replace(&mut self.runner.earlier, earlier.clone());
         let goes_on = |it: Counts| it.failed == 0 && it.attempts < most;
@@ -151,7 +155,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Returns the hash that identifies a plan after the current earlier rounds.
-    pub fn hash(&self, plan: &Plan) -> Result<String, CampaignError> {
+    pub(crate) fn hash(&self, plan: &Plan) -> Result<String, CampaignError> {
         let own = plan::hash(&self.journal.text_of(plan)?);
         if self.earlier().is_empty() {
             return Ok(own);
@@ -165,7 +169,12 @@ impl<'a> Trial<'a> {
     }
 
     /// Tries a plan once, with the seed of this pass. `guess` numbers the plans of a clue.
-    pub fn probe(&mut self, plan: &Plan, guess: usize, pass: u32) -> Result<Option<Failed>, Stop> {
+    pub(crate) fn probe(
+        &mut self,
+        plan: &Plan,
+        guess: usize,
+        pass: u32,
+    ) -> Result<Option<Failed>, Stop> {
         if !self.can_run(plan) {
             return Ok(None);
         }
@@ -176,7 +185,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Returns the plan as it failed, if it is to be kept.
-    pub fn failing(&mut self, best: &Plan, candidate: &Plan) -> Result<Option<Plan>, Stop> {
+    pub(crate) fn failing(&mut self, best: &Plan, candidate: &Plan) -> Result<Option<Plan>, Stop> {
         if !self.can_run(candidate) {
             return Ok(None);
         }
@@ -202,7 +211,7 @@ impl<'a> Trial<'a> {
 
     /// Measures how a plan fails, as a reference for smaller ones. Its earlier run does not count,
     /// because it was chosen for its failure.
-    pub fn measure(&mut self, plan: &Plan) -> Result<Counts, Stop> {
+    pub(crate) fn measure(&mut self, plan: &Plan) -> Result<Counts, Stop> {
         let most = self.journal.attempts_per_step();
         let goes_on = |it: Counts| it.failed.max(it.passed()) <= most / 2;
         Ok(self.step(plan, TrialPurpose::Reference, "", goes_on)?.counts())
@@ -210,7 +219,7 @@ impl<'a> Trial<'a> {
 
     /// Runs a kept plan on `times` fresh clusters, or until its rate is too low. If the time ends
     /// first, the runs so far decide, and no run at all counts as often.
-    pub fn fails_often(&mut self, plan: &Plan, times: u32) -> Result<bool, Stop> {
+    pub(crate) fn fails_often(&mut self, plan: &Plan, times: u32) -> Result<bool, Stop> {
         let reference = self.reference;
         let is_hopeless = |it: Counts| {
             let next = Counts { attempts: it.attempts + 1, failed: 1, ..it };
@@ -231,7 +240,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Returns the runs of this process that were to confirm a plan.
-    pub fn confirmed_now(&self, plan: &Plan) -> Result<Confirmed, CampaignError> {
+    pub(crate) fn confirmed_now(&self, plan: &Plan) -> Result<Confirmed, CampaignError> {
         let hash = self.hash(plan)?;
         let own = self.confirming.as_ref().filter(|it| it.plan_hash == hash);
         Ok(own.map(|it| it.so_far).unwrap_or_default())
@@ -293,7 +302,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Runs a plan until it has a verdict. Returns `None` if the plan is the reason that it has none.
-    pub fn run_to_verdict(
+    pub(crate) fn run_to_verdict(
         &mut self,
         plan: &Plan,
         reuse: Reuse,
@@ -372,7 +381,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Returns the time that a step must leave, once there is something to confirm.
-    pub fn time_to_confirm(&self, plan: &Plan) -> Duration {
+    pub(crate) fn time_to_confirm(&self, plan: &Plan) -> Duration {
         if !self.has_recurred || plan.config.target.capabilities().virtual_time {
             return Duration::ZERO;
         }

@@ -44,6 +44,7 @@ struct Leader {
 
 /// What one member says about its cluster.
 #[derive(Debug)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct PdIntroduction {
     pub cluster_id: u64,
     pub leader_url: Option<String>,
@@ -51,6 +52,7 @@ pub struct PdIntroduction {
 
 /// PD's response to a new GC safe point.
 #[derive(Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum SafePoint {
     /// The one that PD has now. A service, such as a log backup, can hold it back.
     At(u64),
@@ -58,6 +60,7 @@ pub enum SafePoint {
 }
 
 impl PdIntroduction {
+    /// Asks one member for the cluster's id and its leader.
     pub fn ask(member: Connection) -> BoxFuture<'static, Result<Self, Status>> {
         async move {
             let answer = PdClient::new(member).get_members(GetMembersRequest::default()).await?;
@@ -82,6 +85,7 @@ pub(crate) async fn timestamps(
 }
 
 impl Pd {
+    /// Creates a client, which connects at its first request.
     pub fn new(endpoints: Vec<String>, timeout: Duration, connector: Arc<dyn Connector>) -> Self {
         Self { endpoints, timeout, connector, leader: Mutex::new(None), asked: AtomicUsize::new(0) }
     }

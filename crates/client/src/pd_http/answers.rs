@@ -114,7 +114,7 @@ pub struct PdMember {
     #[serde(default)]
     pub name: String,
     /// Its id.
-    pub member_id: u64,
+    pub(crate) member_id: u64,
     /// The URLs for clients.
     #[serde(default)]
     pub client_urls: Vec<String>,
@@ -139,7 +139,7 @@ pub struct MemberHealth {
 #[derive(Default)]
 pub struct PlacementRule {
     /// The rule's group; `pd` is PD's own.
-    pub group_id: String,
+    pub(crate) group_id: String,
     /// Its name in the group; PD's own is `default`.
     pub id: String,
     /// `voter`, `leader`, `follower` or `learner`.
@@ -157,7 +157,7 @@ impl PlacementRule {
 
 impl PdRegion {
     /// Returns true if the region holds keys of `[start, end)` (`None` = no bound).
-    pub fn overlaps(&self, start: &[u8], end: Option<&[u8]>) -> bool {
+    pub(crate) fn overlaps(&self, start: &[u8], end: Option<&[u8]>) -> bool {
         end.is_none_or(|end| &self.start_key[..] < end)
             && self.end_key.as_deref().is_none_or(|bound| start < bound)
     }

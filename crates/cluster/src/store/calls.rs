@@ -15,7 +15,7 @@ use tonic::{
 };
 
 /// The largest message, bytes.
-pub const MESSAGE_BYTES_MAX: usize = 64 << 20;
+pub(crate) const MESSAGE_BYTES_MAX: usize = 64 << 20;
 
 /// Sends a request to a store. Returns its response.
 pub fn forward(

@@ -19,6 +19,7 @@ pub const UNPROMISED_LOSS: &str = "lost concurrent change";
 /// The episodes that failed in the same way, and the smallest of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct AdminFinding {
     /// Findings count from 1. A later record of a finding replaces an earlier one.
     pub number: u32,

@@ -43,6 +43,7 @@ type View = std::collections::BTreeMap<String, serde_json::Value>;
 pub trait Servers {
     /// The time since the run began.
     fn elapsed(&self) -> Duration;
+    /// Lets this much time pass.
     fn sleep(&mut self, time: Duration);
     /// The status address of each store, in the order of their first start.
     fn stores(&self) -> Vec<String>;
@@ -52,9 +53,11 @@ pub trait Servers {
 
 /// A cluster that episodes may destroy.
 pub trait Bed {
+    /// The HTTP ports of its servers.
     fn servers(&mut self) -> &mut dyn Servers;
     /// The same as [`Servers::elapsed`].
     fn now(&self) -> Duration;
+    /// Returns true if another member of PD can become the leader.
     fn has_elections(&self) -> bool;
     /// Makes it a cluster on which no episode has run.
     fn renew(&mut self) -> Result<(), Trouble>;

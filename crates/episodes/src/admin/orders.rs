@@ -14,6 +14,7 @@ const OTHER: usize = 1;
 /// A change without a clear response is sent this often.
 const TRIES: usize = 3;
 
+/// An instruction to PD about where replicas and leaders belong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Order {
     /// Each region has only a voter, on the home store.
@@ -28,6 +29,7 @@ pub enum Order {
 
 /// PD's ids of the stores that orders name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct OrderedStores {
     pub home: u64,
     pub other: u64,
@@ -43,6 +45,7 @@ pub enum NotGiven {
 }
 
 impl Order {
+    /// Every order.
     pub const ALL: [Self; 4] =
         [Self::VoterRule, Self::LearnerRule, Self::MaxReplicas, Self::Eviction];
 

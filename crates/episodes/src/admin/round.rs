@@ -23,6 +23,7 @@ const HARMLESS: &str = "tikv.raftstore.apply-pool-size \
 const READY_WITHIN: Duration = Duration::from_secs(10);
 const RESTORED_WITHIN: Duration = Duration::from_secs(30);
 
+/// The changes that an operator makes to a cluster during one round of a workload.
 pub struct Round {
     random: ChaCha8Rng,
     first: Listing,
@@ -51,6 +52,7 @@ impl Round {
         Ok(Self { random: ChaCha8Rng::seed_from_u64(seed), first, choices, trace })
     }
 
+    /// Sends one random change, and records the response.
     pub fn change(&mut self, servers: &mut dyn Servers) {
         if self.trace.entries.len() + 1 < STEPS_MAX
             && let Some(change) = self.choices.choose(&mut self.random)

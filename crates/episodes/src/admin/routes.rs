@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 pub(super) const EVICTIONS: &str = "evict-leader-scheduler";
 
+/// The server that receives a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Server {
     /// Any member, under `/pd/api/v1`.
@@ -13,7 +14,9 @@ pub enum Server {
     Store,
 }
 
+/// An HTTP request to a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Request {
     pub server: Server,
     pub method: &'static str,
@@ -26,6 +29,7 @@ impl Server {
         if item.starts_with("tikv.") { Self::Store } else { Self::Pd }
     }
 
+    /// Returns a GET request for this path.
     pub fn get(self, path: impl Into<String>) -> Request {
         Request { server: self, method: "GET", path: path.into(), body: None }
     }

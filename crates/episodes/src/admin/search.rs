@@ -30,6 +30,7 @@ const ELECTIONS: &str = "PD elections";
 
 /// What to run.
 #[derive(Debug, Clone)]
+#[expect(missing_docs, reason = "the names of the variants and their fields explain them")]
 pub enum Goal {
     Search { seed: u64, time: Duration },
     Replay { episodes: Vec<Vec<Step>>, shrink_for: Duration },

@@ -73,12 +73,12 @@ impl Failure {
         Self { episode, trace: trace.pruned(), explained }
     }
 
-    pub fn symptom(&self) -> Symptom {
+    pub(crate) fn symptom(&self) -> Symptom {
         self.explained.violation.symptom
     }
 
     /// Returns true if it ended its episode.
-    pub fn is_fatal(&self) -> bool {
+    pub(crate) fn is_fatal(&self) -> bool {
         self.trace.end.is_some()
     }
 

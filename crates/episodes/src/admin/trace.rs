@@ -5,7 +5,9 @@ use plan::episodes::admin::STEPS_MAX;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
 
+/// A server's response to a request.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Reply {
     /// The HTTP status, or 0 without a response.
     pub status: u16,
@@ -13,6 +15,7 @@ pub struct Reply {
     pub text: String,
 }
 
+/// The record of one episode.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Trace {
@@ -52,6 +55,7 @@ pub(super) enum End {
 }
 
 impl Reply {
+    /// Returns true if the status is 200.
     pub fn is_ok(&self) -> bool {
         self.status == 200
     }
@@ -86,6 +90,7 @@ impl Entry {
 }
 
 impl Trace {
+    /// The steps that were executed, in order.
     pub fn steps(&self) -> Vec<Step> {
         self.entries.iter().map(|it| it.step.clone()).collect()
     }

@@ -51,6 +51,7 @@ pub struct Call {
 /// The outcome of a call.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the variants and their fields explain them")]
 pub enum Response {
     /// It took effect.
     Done,
@@ -78,6 +79,7 @@ pub struct Pairs(pub(super) Vec<(u32, u32, Value)>);
 
 /// The count, the size and the XOR of the CRC-64 of some pairs.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Checksum {
     pub crc: u64,
     pub pairs: u64,

@@ -1,14 +1,14 @@
 //! Search, replay and shrinking for any kind of episode. It does not know what an episode holds.
 //!
-//! A kind whose episodes are checked one by one implements [`Bench`] and [`Failure`], and
-//! [`Findings`] does the rest. A kind whose failures show only in a whole run needs just the
+//! A kind whose episodes are checked one by one implements `Bench` and [`Failure`], and
+//! `Findings` does the rest. A kind whose failures show only in a whole run needs just the
 //! [`plan::episodes::Shrinker`], with a run for each attempt.
 
 mod findings;
 #[cfg(test)]
 mod tests;
 
-pub use findings::{Findings, Group};
+pub(crate) use findings::{Findings, Group};
 use std::{fmt::Debug, time::Duration};
 
 /// One way in which an episode failed.
@@ -32,7 +32,7 @@ pub trait Failure: Clone {
 }
 
 /// Executes and checks episodes, each on fresh keys.
-pub trait Bench {
+pub(crate) trait Bench {
     /// The result of a check.
     type Failure: Failure;
     /// Why no more episodes can run.
@@ -62,6 +62,6 @@ pub trait Bench {
 }
 
 /// The episodes of a bench.
-pub type EpisodeOf<B> = <<B as Bench>::Failure as Failure>::Episode;
+pub(crate) type EpisodeOf<B> = <<B as Bench>::Failure as Failure>::Episode;
 /// The result of one execution.
-pub type Failures<B> = Result<Vec<<B as Bench>::Failure>, <B as Bench>::Trouble>;
+pub(crate) type Failures<B> = Result<Vec<<B as Bench>::Failure>, <B as Bench>::Trouble>;

@@ -58,7 +58,7 @@ impl Lineage<'_> {
     }
 
     /// The splits and merges of the key's regions in a span of time, each once and in order.
-    pub fn changes(&self, during: &RangeInclusive<u64>) -> Vec<RegionChange> {
+    pub(crate) fn changes(&self, during: &RangeInclusive<u64>) -> Vec<RegionChange> {
         let (mut changes, mut listed) = (Vec::new(), BTreeSet::new());
         let stays = &self.interval.stays;
         for (old, new) in stays.iter().zip(stays.iter().skip(1)) {

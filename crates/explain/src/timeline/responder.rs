@@ -80,7 +80,7 @@ impl Timeline {
     }
 
     /// The store of an operation's last attempt on a region, if the client recorded one.
-    pub fn last_asked(&self, operation: &Operation, region: u64) -> Option<u64> {
+    pub(crate) fn last_asked(&self, operation: &Operation, region: u64) -> Option<u64> {
         Some(self.attempts_of(operation).iter().rfind(|it| it.region == Some(region))?.store)
     }
 

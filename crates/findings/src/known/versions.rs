@@ -7,21 +7,21 @@ use std::fmt;
 #[derive(Debug, Clone, Copy)]
 pub struct Affected<'a> {
     /// `tikv` or `pd` as a history's header names them, or the name of a client.
-    pub component: &'a str,
+    pub(crate) component: &'a str,
     /// The first version that can have it; `None` if that is not known.
-    pub since: Option<&'a str>,
+    pub(crate) since: Option<&'a str>,
     /// If the cause was backported, the first version that has it on each later release branch.
     /// Branches between these lack it, and branches after the last have it.
     pub(super) also_since: &'a [&'a str],
     /// The first and last version of each range in which another bug took its place.
     pub(super) except: &'a [[&'a str; 2]],
     /// The first version with the fix on each release branch. Branches after the last have it too.
-    pub fixed: &'a [&'a str],
+    pub(crate) fixed: &'a [&'a str],
 }
 
 impl Affected<'_> {
     /// Every version of everything.
-    pub const ALL: Self =
+    pub(crate) const ALL: Self =
         Self { component: "", since: None, also_since: &[], except: &[], fixed: &[] };
 
     /// Returns true if one of a run's builds, each a component and a version, can have the bug. So

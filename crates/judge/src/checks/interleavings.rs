@@ -27,7 +27,7 @@ const RUN: &str = "episodes-run";
 /// reason.
 const NO_REGION_CHANGE: &str = "PD did not change the region";
 /// The name of the check.
-pub const INTERLEAVINGS: &str = "interleavings";
+pub(crate) const INTERLEAVINGS: &str = "interleavings";
 /// Its name for raw sequences, and the header field that marks their history.
 pub const RAW_SEQUENCES: &str = "raw-sequences";
 /// The same for administration.

@@ -238,7 +238,7 @@ impl RunCoverage {
     }
 
     /// Adds another part of the run.
-    pub fn merge(&mut self, other: &Self) {
+    pub(crate) fn merge(&mut self, other: &Self) {
         add_counts(&mut self.cells, &other.cells);
         for (fault, events) in &other.server_events {
             add_counts(self.server_events.entry(fault.clone()).or_default(), events);

@@ -28,7 +28,7 @@ pub struct ServerCrash {
     /// The log with the record, below the run directory.
     pub log: Option<String>,
     /// The numbers of the last faults that began before the crash, oldest first.
-    pub preceding_faults: Vec<u64>,
+    pub(crate) preceding_faults: Vec<u64>,
     /// The number of these crashes.
     pub count: u64,
     /// All processes that crashed in this way.

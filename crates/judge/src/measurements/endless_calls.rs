@@ -41,7 +41,7 @@ pub struct EndlessCalls {
     /// The fewest operations of others that succeeded while one of the calls waited.
     pub others: u64,
     /// The deadline, milliseconds.
-    pub deadline_ms: u64,
+    pub(crate) deadline_ms: u64,
 }
 
 impl EndlessCalls {

@@ -13,7 +13,7 @@ pub struct NemesisOperation {
     /// The beginning of its value, if it has one.
     pub value: Option<String>,
     /// The time of its first event, in nanoseconds since the run's start.
-    pub at_ns: u64,
+    pub(crate) at_ns: u64,
 }
 
 /// Collects the operations.

@@ -21,7 +21,7 @@ pub struct LeadersUnderFaults {
     /// Stores with a voter of such a region that led none when its fault began.
     pub never_led: BTreeSet<u64>,
     /// True if a fault should have moved leaders, but the target cannot.
-    pub could_not_be_moved: bool,
+    pub(crate) could_not_be_moved: bool,
 }
 
 impl LeadersUnderFaults {
@@ -40,7 +40,7 @@ impl LeadersUnderFaults {
     }
 
     /// Adds the stores of another part of the run.
-    pub fn merge(&mut self, other: &Self) {
+    pub(crate) fn merge(&mut self, other: &Self) {
         self.led.extend(&other.led);
         self.never_led.extend(&other.never_led);
         self.never_led.retain(|store| !self.led.contains(store));

@@ -24,7 +24,7 @@ pub struct Recovery {
 
 impl Recovery {
     /// The failures of the recovery, in sentences; empty = the cluster recovered.
-    pub fn reasons(&self) -> Vec<String> {
+    pub(crate) fn reasons(&self) -> Vec<String> {
         let after = |ms: u64| format!("{:.0} s of cluster time", ms as f64 / 1e3);
         let mut reasons: Vec<String> = self
             .stuck

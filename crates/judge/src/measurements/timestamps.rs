@@ -41,7 +41,7 @@ pub struct BrokenTimestamp {
 
 impl BrokenTimestamp {
     /// The broken promise in a sentence.
-    pub fn sentence(&self) -> String {
+    pub(crate) fn sentence(&self) -> String {
         let GivenTimestamp(_, at_ns, physical, logical) = self.given;
         let GivenTimestamp(_, before_ns, earlier, earlier_logical) = self.earlier;
         let seconds = |ns: u64| ns as f64 / 1e9;

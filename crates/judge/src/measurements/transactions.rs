@@ -268,7 +268,7 @@ impl PromiseFinder {
 
 impl TransactionsSeen {
     /// The sentence on a broken promise, if it is broken.
-    pub fn broken(&self) -> Option<String> {
+    pub(crate) fn broken(&self) -> Option<String> {
         let promise = self.promise.as_ref().filter(|promise| promise.broken > 0)?;
         let more = match promise.broken - 1 {
             0 => String::new(),

@@ -110,11 +110,11 @@ impl Checker {
     }
 
     /// Like [`Self::finish`], with what other checks know. Also returns the result of each bound.
-    pub fn finish_in(self, context: &Context) -> Option<(Liveness, Vec<Requested>)> {
+    pub(crate) fn finish_in(self, context: &Context) -> Option<(Liveness, Vec<Requested>)> {
         self.examine(context).map(|it| (it.liveness, it.results))
     }
 
-    /// Like [`Self::finish_in`], with every exceeded bound and the evidence against it.
+    /// Like `finish_in`, with every exceeded bound and the evidence against it.
     pub fn examine(mut self, context: &Context) -> Option<Examined> {
         self.impairments.close();
         let stop = self.results.unchecked.extract_if(.., |it| it.check.is_of_service()).last();

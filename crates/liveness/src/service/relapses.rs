@@ -13,7 +13,7 @@ use text::words::{counted, seconds};
 #[serde(rename_all = "kebab-case")]
 pub struct Relapses {
     /// The time from the fault's start until the first recovery; 0 if the service held at first.
-    pub first_back_ms: u64,
+    pub(crate) first_back_ms: u64,
     /// The number of later dips.
     pub count: u64,
 }

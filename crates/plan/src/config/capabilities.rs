@@ -19,19 +19,19 @@ pub struct TargetCapabilities {
     /// The run itself starts each process, so it can restart it and put a proxy before it.
     pub own_processes: bool,
     /// Its clients can be routed through the proxy, and so be cut off from chosen servers.
-    pub proxied_clients: bool,
+    pub(crate) proxied_clients: bool,
     /// Its servers take TiKV's and PD's settings from the plan.
     pub server_settings: bool,
     /// Its stores take failpoints from the plan.
     pub failpoints: bool,
     /// Its stores can be restarted from a second binary.
-    pub upgrades: bool,
+    pub(crate) upgrades: bool,
     /// Its stores can have defects.
     pub defects: bool,
     /// An inventory lists its stores and PD members, with the hosts on which faults reach them.
-    pub inventory: bool,
+    pub(crate) inventory: bool,
     /// Its servers run in pods.
-    pub pods: bool,
+    pub(crate) pods: bool,
 }
 
 impl TargetConfig {

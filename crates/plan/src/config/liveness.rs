@@ -88,7 +88,7 @@ impl Plan {
     }
 
     /// Rejects settings of liveness that do not fit the rest of the plan.
-    pub fn check_liveness(&self) -> Result<(), PlanError> {
+    pub(crate) fn check_liveness(&self) -> Result<(), PlanError> {
         let (Config { target, cluster, .. }, it) = (&self.config, &self.config.liveness);
         let is_local = target.capabilities().own_processes;
         let is_shared = target.capabilities().shared;

@@ -25,7 +25,8 @@ mod workloads;
 
 pub use access::Access;
 pub use capabilities::TargetCapabilities;
-pub use defaults::{FaultTimes, default_name};
+pub use defaults::FaultTimes;
+pub(crate) use defaults::default_name;
 pub use defects::{DefectSpec, defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
 pub use liveness::LivenessConfig;

@@ -119,7 +119,7 @@ impl OperationWeights {
     }
 
     /// Returns true if values may be written that are gone a few seconds later.
-    pub fn has_ttl(&self) -> bool {
+    pub(crate) fn has_ttl(&self) -> bool {
         self.has(OperationName::PutTtl)
     }
 

@@ -110,24 +110,6 @@ impl ServerSetting {
         Ok(Self { servers, key: key.to_owned(), value: value.to_string() })
     }
 
-    /// Returns the settings of a configuration file, and the keys that were left out because the
-    /// tester or a flag sets them.
-    pub fn of_file(
-        servers: Servers,
-        file: &Table,
-    ) -> Result<(Vec<Self>, Vec<String>), SettingError> {
-        let (mut settings, mut left_out) = (Vec::new(), Vec::new());
-        for (key, value) in leaves("", file) {
-            match Self::new(servers, &key, value) {
-                Ok(setting) => settings.push(setting),
-                Err(SettingError::Reserved(_) | SettingError::SetByFlag(..)) => left_out.push(key),
-                Err(SettingError::Form) => return Err(SettingError::Value(format!("{key:?}"))),
-                Err(error) => return Err(error),
-            }
-        }
-        Ok((settings, left_out))
-    }
-
     /// Returns the dotted key and the value of each setting in a file, unchecked.
     pub fn entries(file: &Table) -> Vec<(String, &Value)> {
         leaves("", file)
@@ -352,15 +334,5 @@ mod tests {
         for text in ["", "a", "=1", "a..b=1", "tikv:a=1"] {
             assert_eq!(text.parse::<ServerSetting>(), Err(SettingError::Form), "{text}");
         }
-    }
-
-    #[test]
-    fn a_production_file_loses_only_what_the_tester_sets() {
-        let file = "[storage]\ndata-dir = '/data'\napi-version = 1\nscheduler-concurrency = 64\n";
-        let (settings, mut left_out) =
-            ServerSetting::of_file(Servers::Store(1), &file.parse().expect("TOML")).expect("read");
-        assert_eq!(settings, ["1:storage.scheduler-concurrency=64".parse().expect("a setting")]);
-        left_out.sort();
-        assert_eq!(left_out, ["storage.api-version", "storage.data-dir"]);
     }
 }

@@ -28,7 +28,7 @@ impl Transport {
 
 impl WorkloadConfig {
     /// Rejects a transport that the client or the target lacks.
-    pub fn check_transport(&self, target: &TargetConfig) -> Result<(), PlanError> {
+    pub(crate) fn check_transport(&self, target: &TargetConfig) -> Result<(), PlanError> {
         let problem = match self.transport {
             Transport::Batch if self.client != ClientName::Direct => {
                 "needs --client direct: other clients choose their own transport"

@@ -171,7 +171,7 @@ impl AttachConfig {
 
 impl TargetConfig {
     /// The user's commands, each with its flag.
-    pub fn user_commands(&self) -> Vec<(&'static str, &UserCommand)> {
+    pub(crate) fn user_commands(&self) -> Vec<(&'static str, &UserCommand)> {
         let Self::Attach(attach) = self else { return Vec::new() };
         let mut commands = vec![("--ssh-command", &attach.ssh_command)];
         commands.extend(attach.kill_command.iter().map(|command| ("--kill-command", command)));

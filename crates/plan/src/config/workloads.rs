@@ -41,9 +41,9 @@ pub struct WorkloadSpec {
     /// The name on the command line and in plans.
     pub name: &'static str,
     /// True if clients use transactions, false if they use the raw API.
-    pub transactional: bool,
+    pub(crate) transactional: bool,
     /// True if some operations are CAS, for which all writes need TiKV's atomic mode.
-    pub uses_cas: bool,
+    pub(crate) uses_cas: bool,
     /// True if `--operations` sets the mix of operations.
     pub weighted_operations: bool,
     /// True if every key is written before the faults begin.
@@ -53,13 +53,13 @@ pub struct WorkloadSpec {
     /// True if tikv-client lacks some of its operations.
     pub needs_direct_client: bool,
     /// The default of `--keys`.
-    pub keys_default: u64,
+    pub(crate) keys_default: u64,
     /// The fewest keys that its operations need.
     pub keys_min: u64,
     /// The most keys that its operations can handle.
     pub keys_max: u64,
     /// True if `fuzz` draws it when the profile names no workloads.
-    pub fuzzed_by_default: bool,
+    pub(crate) fuzzed_by_default: bool,
 }
 
 const YCSB_A: WorkloadSpec = WorkloadSpec {
@@ -220,7 +220,7 @@ impl WorkloadName {
     }
 
     /// Returns true if some operations of the workload are CAS.
-    pub fn uses_cas(self) -> bool {
+    pub(crate) fn uses_cas(self) -> bool {
         self.spec().uses_cas
     }
 

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 /// PD has loaded its schedulers once it lists this one, so no episode may remove it.
 pub const KEPT_SCHEDULER: &str = "scheduler.balance-region-scheduler";
+/// The largest number of steps in an episode.
 pub const STEPS_MAX: usize = 5_000;
 const CLIENTS_MAX: usize = 8;
 const TEXT_BYTES_MAX: usize = 120;
@@ -62,6 +63,7 @@ pub struct Change {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "AdminFault")]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Fault {
     RestartStore,
     RestartPd,
@@ -72,6 +74,7 @@ pub enum Fault {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "AdminStep")]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Step {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub changes: Vec<Change>,
@@ -132,10 +135,12 @@ fn is_plain(value: &Value) -> bool {
 }
 
 impl Change {
+    /// Returns the change that sets an item to a value.
     pub fn new(item: impl Into<String>, value: impl Into<Value>) -> Self {
         Self { item: item.into(), value: value.into() }
     }
 
+    /// Rejects an unknown or reserved item, and a value that is unsafe to write.
     pub fn check(&self) -> Result<(), String> {
         let Self { item, value } = self;
         let why = match Family::of(item) {
@@ -157,6 +162,7 @@ impl Step {
         self.changes.len() + usize::from(self.fault.is_some()) > 1
     }
 
+    /// Rejects a step with too many changes, a repeated item or an illegal change.
     pub fn check(&self) -> Result<(), String> {
         let repeats = |it: &Change| self.changes.iter().filter(|x| x.item == it.item).count() > 1;
         if self.changes.len() > CLIENTS_MAX || self.changes.iter().any(repeats) {

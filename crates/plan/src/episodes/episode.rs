@@ -16,10 +16,15 @@ use transactions::{Options, TransactionOption};
 
 /// The number of lanes, which are groups of keys with regions of their own.
 pub const LANES: u8 = 3;
+/// The largest number of keys in an episode.
 pub const KEYS_MAX: usize = 5;
+/// The largest length of [`Episode::clients`].
 pub const CLIENTS_MAX: usize = 8;
+/// The largest length of [`Episode::earlier`].
 pub const EARLIER_MAX: usize = 20;
+/// The largest length of [`Episode::afterwards`].
 pub const AFTERWARDS_MAX: usize = 40;
+/// The largest number of statements of one client.
 pub const STATEMENTS_MAX: usize = 12;
 const STEPS_MAX: usize = 1_000;
 const WAIT_MS_MAX: u32 = 600_000;
@@ -83,6 +88,7 @@ pub struct KeyName(char);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(rename = "EpisodeClient")]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Client {
     pub kind: Kind,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -97,9 +103,11 @@ pub struct Client {
     pub rolls_back: bool,
 }
 
+/// The protocol that a client follows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "ClientKind")]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Kind {
     Optimistic,
     Pessimistic,
@@ -108,8 +116,10 @@ pub enum Kind {
     Gc,
 }
 
+/// One operation of a transaction on a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Statement {
     pub op: Op,
     pub key: KeyName,
@@ -118,9 +128,11 @@ pub struct Statement {
     pub long: bool,
 }
 
+/// What a statement does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "StatementOp")]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Op {
     Read,
     /// Scans the episode's keys in the key's region.
@@ -139,9 +151,11 @@ pub enum Op {
     Flush,
 }
 
+/// One event in an episode's schedule.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "step", rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(rename = "EpisodeStep")]
+#[expect(missing_docs, reason = "the names of the variants and their fields explain them")]
 pub enum Step {
     /// A client gets the timestamp that it waits for. Clients count from 1.
     Timestamp { client: u8 },
@@ -209,6 +223,7 @@ pub enum Step {
 /// What happens to a request.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Fate {
     #[default]
     Delivered,
@@ -243,10 +258,13 @@ pub enum HoldPoint {
 }
 
 impl HoldPoint {
+    /// The points that a write passes.
     pub const OF_WRITES: &[Self] =
         &[Self::BeforeProcess, Self::BeforeMemoryLock, Self::BeforePropose, Self::BeforeApply];
+    /// The points that a read passes.
     pub const OF_READS: &[Self] = &[Self::BeforeMemoryCheck, Self::AfterSnapshot];
 
+    /// The name of TiKV's failpoint at this place.
     pub fn failpoint(self) -> &'static str {
         match self {
             Self::BeforeProcess => "txn_before_process_write",
@@ -259,21 +277,26 @@ impl HoldPoint {
     }
 }
 
+/// Returns true if a field has its default value, so that files can omit it.
 pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
 impl KeyName {
+    /// The key `a`.
     pub const FIRST: Self = Self('a');
 
+    /// Returns the key at this index, counted from 0.
     pub fn at(index: usize) -> Self {
         Self(char::from(b'a' + index as u8))
     }
 
+    /// Its letter in ASCII.
     pub fn letter(self) -> u8 {
         self.0 as u8
     }
 
+    /// Its position in the episode, counted from 0.
     pub fn index(self) -> usize {
         (self.0 as usize).wrapping_sub('a' as usize)
     }
@@ -286,6 +309,7 @@ impl fmt::Display for KeyName {
 }
 
 impl Op {
+    /// Returns true if it reads without locking.
     pub fn is_read(self) -> bool {
         matches!(self, Self::Read | Self::Scan | Self::ReverseScan)
     }
@@ -303,6 +327,7 @@ impl Op {
 }
 
 impl Step {
+    /// Returns true if it needs the tables of the read paths.
     pub fn is_on_tables(&self) -> bool {
         matches!(
             self,
@@ -314,6 +339,7 @@ impl Step {
         )
     }
 
+    /// The client that it names, if any.
     pub fn client_mut(&mut self) -> Option<&mut u8> {
         match self {
             Self::Timestamp { client }
@@ -323,7 +349,7 @@ impl Step {
         }
     }
 
-    pub fn key_mut(&mut self) -> Option<&mut KeyName> {
+    pub(crate) fn key_mut(&mut self) -> Option<&mut KeyName> {
         match self {
             Self::Send { key, .. } | Self::Arrive { key, .. } | Self::Subscribe { key, .. } => {
                 key.as_mut()
@@ -341,6 +367,7 @@ impl Step {
 }
 
 impl Episode {
+    /// Its keys, in order.
     pub fn keys(&self) -> impl Iterator<Item = KeyName> + Clone + use<> {
         (0..self.regions.len()).map(KeyName::at)
     }

@@ -9,9 +9,11 @@ macro_rules! named {
         $(#[$doc])*
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[derive(serde::Serialize, serde::Deserialize)]
+        #[allow(missing_docs, reason = "the names of the variants explain them")]
         pub enum $enum { $(#[serde(rename = $name)] $variant,)* }
 
         impl $enum {
+            /// Its name in files and reports.
             pub fn name(self) -> &'static str {
                 match self { $(Self::$variant => $name,)* }
             }

@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 /// A read of the table that has a key. It resolves no locks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct PathRead {
     pub via: Via,
     pub key: KeyName,
@@ -29,6 +30,7 @@ pub struct PathRead {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "EpisodeMoment")]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Moment {
     #[default]
     Now,
@@ -52,6 +54,7 @@ impl PathRead {
 }
 
 impl Episode {
+    /// The reads through other paths: those among the steps, then those at the end.
     pub fn reads_mut(&mut self) -> impl Iterator<Item = &mut PathRead> {
         let steps = self.steps.iter_mut();
         let reads =
@@ -59,6 +62,7 @@ impl Episode {
         reads.chain(&mut self.afterwards)
     }
 
+    /// Visits every moment that a read or a flashback names.
     pub fn each_moment(&mut self, mut visit: impl FnMut(&mut Moment)) {
         self.reads_mut()
             .flat_map(|it| it.since.iter_mut().chain([&mut it.at]))

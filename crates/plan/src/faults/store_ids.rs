@@ -9,7 +9,7 @@ use nemesis::{Fault, StoreId, Who};
 
 impl Plan {
     /// Returns true if a fault names a store whose id real PD has yet to choose in each run.
-    pub fn names_started_store(&self) -> bool {
+    pub(crate) fn names_started_store(&self) -> bool {
         self.config.target.capabilities().has_dedicated_tikv() && self.has_fault(names_a_store)
     }
 

@@ -9,6 +9,7 @@ use crate::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// The error for a target whose servers the tester does not own.
 pub const NEEDS_BINARIES: &str = "--workload admin changes the settings of real servers, restarts them \
                               and deletes their data: use test --target binaries";
 

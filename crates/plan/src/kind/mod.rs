@@ -14,7 +14,8 @@ mod standard;
 mod tests;
 
 pub use admin::{ADMIN, Admin, NEEDS_BINARIES as ADMIN_NEEDS_BINARIES};
-pub use concurrent::{SCENARIO, SCHEDULE};
+pub(crate) use concurrent::SCENARIO;
+pub use concurrent::SCHEDULE;
 pub use interleave::{INTERLEAVINGS, Interleavings};
 pub use raft::RAFT_FAULTS;
 pub use raw::{RAW_SEQUENCES, RawSequences};

@@ -47,6 +47,7 @@ impl Plan {
         self.round.iter_mut().for_each(|it| it.admin = true);
     }
 
+    /// Returns true for a round that has an operator.
     pub fn is_administered_round(&self) -> bool {
         self.round.as_ref().is_some_and(|it| it.admin)
     }

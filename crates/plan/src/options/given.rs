@@ -38,11 +38,6 @@ impl Given {
         };
     }
 
-    /// Removes all values but these.
-    pub fn retain(&mut self, names: &[&str]) {
-        self.0.retain(|name, _| names.contains(&name.as_str()));
-    }
-
     /// Returns a configuration with these values, and the others unchanged.
     pub fn applied_to(&self, config: Config) -> Result<Config, PlanError> {
         let mut plan = Plan::blank(config);

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// One thing that a run is asked to test.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Goal {
     pub topic: Topic,
     /// It is unique within the topic.

@@ -24,7 +24,7 @@ impl Plan {
 
     /// Says why the flags schedule no such fault. Returns `None` if they do, even if an edit has
     /// removed it.
-    pub fn why_unscheduled(&self, spec: &FaultSpec) -> Option<String> {
+    pub(crate) fn why_unscheduled(&self, spec: &FaultSpec) -> Option<String> {
         let has = |plan: &Self, spec: &FaultSpec| plan.has_fault(|it| it.name == spec.name);
         let lasting = |time_ms| self.redrawn(Config { time_ms, ..self.config.clone() }).ok();
         if has(self, spec)

@@ -56,7 +56,7 @@ pub fn table(label: &str, columns: &[TableColumn<'_>], rows: &Markup) -> Markup 
 }
 
 /// Returns a table whose rows become cards in a narrow window: each cell bears its column's name.
-pub fn cards(
+pub(crate) fn cards(
     label: &str,
     columns: &[TableColumn<'_>],
     rows: impl Iterator<Item = Vec<String>>,

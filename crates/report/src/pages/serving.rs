@@ -86,7 +86,7 @@ pub async fn loopback_only(request: Request, next: Next) -> Response {
 
 /// Refuses requests under any name but an address, since a foreign page has a name, and requests
 /// that a page at another address caused.
-pub async fn addresses_only(request: Request, next: Next) -> Response {
+pub(crate) async fn addresses_only(request: Request, next: Next) -> Response {
     if let Some(own) = named_address(&request)
         && foreign_requests::foreign_part(&request, Some(own)).is_none()
     {

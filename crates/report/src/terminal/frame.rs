@@ -100,7 +100,7 @@ pub const JOINT: char = '\u{a0}';
 
 impl EndingRow {
     /// Returns a row of words. Without a label it continues the row before.
-    pub fn prose(label: &'static str, text: impl std::fmt::Display) -> Self {
+    pub(crate) fn prose(label: &'static str, text: impl std::fmt::Display) -> Self {
         Self { label, tone: Tone::Label, text: escaped(text), kind: Kind::Prose }
     }
 
@@ -132,7 +132,7 @@ impl EndingRow {
     }
 
     /// Returns this row with a label.
-    pub fn labelled(self, label: &'static str) -> Self {
+    pub(crate) fn labelled(self, label: &'static str) -> Self {
         Self { label, ..self }
     }
 

@@ -21,7 +21,7 @@ impl Clock {
     }
 
     /// The time of a moment, in nanoseconds since the run's start; 0 if the moment was before it.
-    pub fn at_ns(&self, moment: Instant) -> u64 {
+    pub(crate) fn at_ns(&self, moment: Instant) -> u64 {
         u64::try_from(moment.saturating_duration_since(self.start).as_nanos()).unwrap_or(u64::MAX)
     }
 }

@@ -8,7 +8,7 @@ use hdrhistogram::Histogram;
 use std::{collections::BTreeMap, time::Duration};
 
 /// The interval of go-ycsb's lines.
-pub const INTERVAL: Duration = Duration::from_secs(10);
+pub(crate) const INTERVAL: Duration = Duration::from_secs(10);
 
 /// Precision of latencies in decimal digits, as in go-ycsb.
 const SIGNIFICANT_DIGITS: u8 = 3;

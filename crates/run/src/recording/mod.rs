@@ -35,7 +35,7 @@ use targets::redaction::Redaction;
 use workload::transactions::Draft;
 
 /// The time between two tries of an operation after the faults.
-pub const WAIT_AFTER_FAILURE: Duration = Duration::from_millis(200);
+pub(crate) const WAIT_AFTER_FAILURE: Duration = Duration::from_millis(200);
 /// The number of last acknowledged writes that are remembered.
 const FRESH_KEYS_MAX: usize = 32;
 
@@ -159,7 +159,7 @@ impl Recording {
 
     /// Switches recording off and on again. A history recorded meanwhile has gaps and is not
     /// judged.
-    pub fn set_records(&self, records: bool) {
+    pub(crate) fn set_records(&self, records: bool) {
         self.records.store(records, Ordering::Relaxed);
     }
 
@@ -170,17 +170,17 @@ impl Recording {
     }
 
     /// The number of operations completed so far, with any outcome.
-    pub fn completed(&self) -> u64 {
+    pub(crate) fn completed(&self) -> u64 {
         self.completed.load(Ordering::Relaxed)
     }
 
     /// The number of operations that succeeded so far.
-    pub fn succeeded(&self) -> u64 {
+    pub(crate) fn succeeded(&self) -> u64 {
         self.succeeded.load(Ordering::Relaxed)
     }
 
     /// Sum of the durations of operations that succeeded so far, in microseconds.
-    pub fn latency_us(&self) -> u64 {
+    pub(crate) fn latency_us(&self) -> u64 {
         self.latency_us.load(Ordering::Relaxed)
     }
 
@@ -195,12 +195,12 @@ impl Recording {
     }
 
     /// The number of writes acknowledged so far.
-    pub fn acknowledged_writes(&self) -> u64 {
+    pub(crate) fn acknowledged_writes(&self) -> u64 {
         self.acknowledged_writes.load(Ordering::Relaxed)
     }
 
     /// The number of writes that have been open for at least `for_at_least`.
-    pub fn waiting_writes(&self, for_at_least: Duration) -> u64 {
+    pub(crate) fn waiting_writes(&self, for_at_least: Duration) -> u64 {
         let since_ns = self.now_ns().saturating_sub(for_at_least.as_nanos() as u64);
         let open = self.open_writes.lock();
         open.values().filter(|invoked_ns| **invoked_ns <= since_ns).count() as u64
@@ -217,7 +217,7 @@ impl Recording {
 
     /// Sets the listeners, which receive every operation and the events of [`Self::emit`] from now
     /// on.
-    pub fn set_listeners(&self, listeners: &[Arc<dyn Listener>]) {
+    pub(crate) fn set_listeners(&self, listeners: &[Arc<dyn Listener>]) {
         // They may hold this recording for life, so it must not keep them alive.
         let listeners = listeners.iter().map(Arc::downgrade).collect();
         let _ = self.listeners.set(listeners);
@@ -231,7 +231,7 @@ impl Recording {
     }
 
     /// Sends an event to the listeners.
-    pub fn emit(&self, event: RunEvent<'_>) {
+    pub(crate) fn emit(&self, event: RunEvent<'_>) {
         for listener in self.listeners.get().into_iter().flatten().filter_map(Weak::upgrade) {
             listener.observe(event);
         }
@@ -257,17 +257,17 @@ impl Recording {
     }
 
     /// Takes the measurements since the last call.
-    pub fn take_measurement(&self) -> Measurement {
+    pub(crate) fn take_measurement(&self) -> Measurement {
         std::mem::take(&mut self.measurement.lock())
     }
 
     /// go-ycsb's lines of the measurements so far.
-    pub fn measurement_lines(&self, elapsed: Duration) -> Vec<String> {
+    pub(crate) fn measurement_lines(&self, elapsed: Duration) -> Vec<String> {
         self.measurement.lock().lines(elapsed)
     }
 
     /// Records that the clients ended early.
-    pub fn ended_early(&self, early: EndedEarly) {
+    pub(crate) fn ended_early(&self, early: EndedEarly) {
         self.nemesis_all(early.events());
     }
 
@@ -297,13 +297,13 @@ impl Recording {
 
     /// The key of one of the last acknowledged writes. A store with old state answers wrongly about
     /// it.
-    pub fn fresh_key(&self, draw: u64) -> Option<Key> {
+    pub(crate) fn fresh_key(&self, draw: u64) -> Option<Key> {
         let keys = self.fresh_keys.lock();
         keys.get(draw as usize % keys.len().max(1)).cloned()
     }
 
     /// All keys that transactions wrote, whatever became of them.
-    pub fn written_keys(&self) -> Vec<Key> {
+    pub(crate) fn written_keys(&self) -> Vec<Key> {
         let keys = self.written_keys.lock();
         keys.iter().cloned().collect()
     }
@@ -342,7 +342,7 @@ impl Client {
     }
 
     /// Executes an operation and records it. `kind` is go-ycsb's name of it.
-    pub async fn execute(
+    pub(crate) async fn execute(
         &mut self,
         library: &dyn RawKv,
         kind: &str,
@@ -365,7 +365,7 @@ impl Client {
     /// Carries out a transaction and records it. Its writes may depend on its reads, so its
     /// invocation is recorded only when these are answered, with its true time: still before the
     /// commit, without which nothing of it takes effect.
-    pub async fn transact(
+    pub(crate) async fn transact(
         &mut self,
         library: &dyn RawKv,
         kind: &str,

@@ -35,17 +35,17 @@ use tokio::sync::watch;
 use workload::Workload;
 
 /// The time in which the keys must be counted.
-pub const COUNT_WITHIN: Duration = Duration::from_mins(1);
+pub(crate) const COUNT_WITHIN: Duration = Duration::from_mins(1);
 /// The time for each step in preparing local servers with short timers. It is several times what
 /// a busy machine needs, and leaves a search its time if a cluster stalls at the start.
 const OWN_CLUSTER_READY_WITHIN: Duration = Duration::from_mins(2);
 
 /// With a client's own retries, each of its tries may take an operation's time divided by this.
 /// Otherwise the first try would use up all of it, and nothing would be retried.
-pub const CALLS_TRIED: u32 = 4;
+pub(crate) const CALLS_TRIED: u32 = 4;
 
 /// The options of transactions that the workload names.
-pub fn transactional_options(config: &Config, op_timeout: Duration) -> TransactionalOptions {
+pub(crate) fn transactional_options(config: &Config, op_timeout: Duration) -> TransactionalOptions {
     let workload = &config.workload;
     TransactionalOptions {
         async_commit: workload.transactions.async_commit,
@@ -96,7 +96,7 @@ pub trait ClusterUnderTest: ObservedCluster {
 }
 
 /// A cluster and the plan of its run.
-pub struct Stage<'a, C> {
+pub(crate) struct Stage<'a, C> {
     /// The plan, which determines the run.
     pub plan: &'a Plan,
     /// The plan's hash, for the history's header.

@@ -77,13 +77,13 @@ fn try_ptrace() -> Result<(), String> {
 }
 
 /// Refuses faults of disks that this machine cannot have.
-pub fn refuse_without_disks(config: &Config) -> Result<(), UnderTestError> {
+pub(crate) fn refuse_without_disks(config: &Config) -> Result<(), UnderTestError> {
     mode_here(config).map(drop)
 }
 
 /// The disks for the faults of a configuration on this machine. Without FUSE root still has slow
 /// disks or full ones, if no other fault of disks is named. Everything else is refused.
-pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
+pub(crate) fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
     let mode = config.cluster.disk_faults;
     let is_needed = match mode {
         DiskMode::Off => false,

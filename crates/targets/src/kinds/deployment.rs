@@ -84,7 +84,7 @@ pub struct EndedProcess {
     /// The exit status.
     pub status: String,
     /// The path of the process's log, if known.
-    pub log: Option<PathBuf>,
+    pub(crate) log: Option<PathBuf>,
     /// The diagnosis, if the process is a server whose log is known.
     pub exit: Option<ProcessExit>,
 }
@@ -105,12 +105,12 @@ impl fmt::Display for EndedProcess {
 
 impl EndedProcess {
     /// Returns true if the process was repaired and started again.
-    pub fn is_repaired(&self) -> bool {
+    pub(crate) fn is_repaired(&self) -> bool {
         self.exit.as_ref().is_some_and(|exit| exit.diagnosis.repair.is_some())
     }
 
     /// The process's end in a sentence, with the end of its log.
-    pub fn in_full(&self) -> String {
+    pub(crate) fn in_full(&self) -> String {
         let has_record = self.exit.as_ref().is_some_and(|exit| exit.recorded_in.is_some());
         let tail = self.log_tail().filter(|_| !has_record).unwrap_or_default();
         let lines: Vec<&str> = tail.lines().collect();

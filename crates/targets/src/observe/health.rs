@@ -7,7 +7,7 @@ use client::pd_http::{PdPeer, PdRegion, PdStore};
 use std::collections::BTreeSet;
 
 /// The first missing part; `None` = the cluster is healthy.
-pub fn missing(
+pub(crate) fn missing(
     stores: &[PdStore],
     regions: &[PdRegion],
     stores_wanted: usize,

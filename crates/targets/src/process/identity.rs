@@ -121,7 +121,7 @@ impl ProcessIdentity {
     }
 
     /// The user id of the process's owner; `None` = the process is gone.
-    pub fn owner(&self) -> Option<u32> {
+    pub(crate) fn owner(&self) -> Option<u32> {
         let status = fs::read_to_string(format!("/proc/{}/status", self.pid)).ok()?;
         let line = status.lines().find_map(|line| line.strip_prefix("Uid:"))?;
         line.split_ascii_whitespace().nth(1)?.parse().ok()

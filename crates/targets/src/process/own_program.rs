@@ -19,7 +19,7 @@ pub fn command() -> Command {
 }
 
 /// Identifies this process for a file or a message, without its arguments, which may be secret.
-pub fn identity() -> Option<ProcessIdentity> {
+pub(crate) fn identity() -> Option<ProcessIdentity> {
     let mut own = ProcessIdentity::own()?;
     own.command.truncate(own.command.find(" -").unwrap_or(own.command.len()));
     Some(own)

@@ -42,7 +42,7 @@ impl OwnKeys {
 
     /// Moves a region's bound to the nearer end of the prefix, unless it is ours or empty. The
     /// region then has the same keys of ours as before.
-    pub fn clamp(&self, bound: &mut Key) {
+    pub(crate) fn clamp(&self, bound: &mut Key) {
         if !bound.is_empty() && !self.contains(bound) {
             let (start, end) = &self.bounds;
             bound.clone_from(if *bound < *start { start } else { end });

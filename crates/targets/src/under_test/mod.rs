@@ -341,7 +341,7 @@ impl UnderTest {
     }
 
     /// Starts an embedded cluster.
-    pub fn start_embedded<'a>(
+    pub(crate) fn start_embedded<'a>(
         shape: &'a ClusterShape,
         run: &'a RunDirectory,
         range: (Key, Key),

@@ -26,6 +26,7 @@ pub struct Violation {
 
 /// What is known of the write and the subscription of a violation.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Subject {
     pub key: Option<Key>,
     pub value: Option<Value>,

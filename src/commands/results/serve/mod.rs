@@ -27,7 +27,7 @@ use runs::Runs;
 use std::sync::Arc;
 
 /// `jepsen-tikv serve`: serves until Ctrl-C.
-pub fn command(args: &ServeArgs) -> Result<Exit, Failure> {
+pub(crate) fn command(args: &ServeArgs) -> Result<Exit, Failure> {
     let runs = Arc::new(Runs::open(&args.runs_dir)?);
     let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
     runtime.block_on(serve(args, runs))?;

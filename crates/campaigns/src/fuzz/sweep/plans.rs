@@ -185,7 +185,10 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
 
 impl Step {
     /// Returns the plan, or the reason why the machine or the build cannot run it.
-    pub fn possible_plan(&self, space: &Space) -> Result<Result<Plan, String>, CampaignError> {
+    pub(crate) fn possible_plan(
+        &self,
+        space: &Space,
+    ) -> Result<Result<Plan, String>, CampaignError> {
         let config = self.config(space)?;
         let possible = surveyed(config.clone()).map_err(|error| error.to_string());
         let plan = possible.and_then(|_| self.plan(config).map_err(|error| error.to_string()));

@@ -18,15 +18,15 @@ use std::borrow::Cow;
 pub struct Probe {
     pub name: &'static str,
     pub seconds: u64,
-    pub load: Load,
+    pub(crate) load: Load,
     /// Names as `--nemesis` takes them, separated by commas.
     pub faults: Cow<'static, str>,
     /// The failpoints that the fault `failpoint` takes in turn: `NAME` crashes, `NAME=MS` delays.
-    pub points: &'static [&'static str],
+    pub(crate) points: &'static [&'static str],
     /// True if a leader is partitioned off just after each fault has begun.
-    pub isolates: bool,
+    pub(crate) isolates: bool,
     /// True if random thread pools are stalled throughout.
-    pub stalls: bool,
+    pub(crate) stalls: bool,
 }
 
 /// A cluster.

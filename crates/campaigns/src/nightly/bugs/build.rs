@@ -48,13 +48,13 @@ impl TestedBuild {
     }
 
     /// Some programs are known only once they have run, so only those that both have can differ.
-    pub fn is_same(&self, other: &Self) -> bool {
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
         let agrees = |(role, hash)| other.programs.get(role).is_none_or(|theirs| theirs == hash);
         self.programs.iter().all(agrees)
     }
 
     /// Returns true if one of its servers has a lower version.
-    pub fn is_older_than(&self, other: &Self) -> bool {
+    pub(crate) fn is_older_than(&self, other: &Self) -> bool {
         let parsed = |text: &String| Version::parse(text.trim_start_matches('v')).ok();
         self.versions.iter().any(|(role, version)| {
             let theirs = other.versions.get(role).and_then(parsed);
@@ -63,7 +63,7 @@ impl TestedBuild {
     }
 
     /// Commits have no order that a program could tell, so any other build of a version is later.
-    pub fn is_later_than<'a>(&self, others: impl IntoIterator<Item = &'a Self>) -> bool {
+    pub(crate) fn is_later_than<'a>(&self, others: impl IntoIterator<Item = &'a Self>) -> bool {
         others.into_iter().all(|other| !self.is_same(other) && !self.is_older_than(other))
     }
 }

@@ -18,7 +18,7 @@ pub struct Observation {
     pub source: String,
     pub number: u64,
     pub at: Moment,
-    pub origin: Origin,
+    pub(crate) origin: Origin,
     pub build: TestedBuild,
     pub event: Event,
 }
@@ -54,7 +54,7 @@ pub struct Sighting {
 
 impl Observation {
     /// Returns what the runs of a journal have shown. They count for the night of this name.
-    pub fn of_runs(header: &NightHeader, rows: &[Record], night: &str) -> Vec<Self> {
+    pub(crate) fn of_runs(header: &NightHeader, rows: &[Record], night: &str) -> Vec<Self> {
         let mut all = Vec::new();
         for (place, row) in (0..).zip(rows).filter(|(_, row)| row.kind.is_run()) {
             for (number, event) in (place * BUGS_PER_RUN_MAX..).zip(events(row)) {
@@ -73,7 +73,7 @@ impl Observation {
     }
 
     /// Returns what a triage has shown.
-    pub fn of_triage(header: &NightHeader, result: &Triaged, night: &str) -> Self {
+    pub(crate) fn of_triage(header: &NightHeader, result: &Triaged, night: &str) -> Self {
         let began = header.began.clone();
         Self {
             source: format!("triage of {}", header.identity()),

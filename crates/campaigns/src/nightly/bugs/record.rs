@@ -118,8 +118,8 @@ pub struct Reproduced {
 pub struct OnTarget {
     pub origin: Origin,
     /// The builds that showed the bug, and those of them on which its reproducer failed.
-    pub shown_on: VecDeque<TestedBuild>,
-    pub reproduced_on: VecDeque<TestedBuild>,
+    pub(crate) shown_on: VecDeque<TestedBuild>,
+    pub(crate) reproduced_on: VecDeque<TestedBuild>,
     /// The passes of the reproducer on later builds than those on which it failed.
     pub streak: u32,
     /// The part of them that came after the bug last showed.
@@ -154,18 +154,18 @@ impl Bug {
     }
 
     /// Returns the last proof of a fix, if every target has one.
-    pub fn fixed(&self) -> Option<&Fixed> {
+    pub(crate) fn fixed(&self) -> Option<&Fixed> {
         let proofs: Option<Vec<_>> = self.targets.iter().map(|it| it.fixed.as_ref()).collect();
         proofs?.into_iter().max_by_key(|proof| &proof.on.began)
     }
 
     /// Returns true if it is neither fixed nor excused.
-    pub fn is_open(&self) -> bool {
+    pub(crate) fn is_open(&self) -> bool {
         !self.shown.found.known && self.fixed().is_none()
     }
 
     /// Returns true if a failure has its identity, or is one of its symptoms.
-    pub fn goes_by(&self, found: &Found) -> bool {
+    pub(crate) fn goes_by(&self, found: &Found) -> bool {
         self.shown.found.has_identity_of(found) || self.symptoms.contains_key(&found.identity)
     }
 
@@ -179,7 +179,7 @@ impl Bug {
     }
 
     /// Returns the number of passes that prove a fix on a target, if any number does.
-    pub fn passes_needed(&self, target: &OnTarget) -> Option<u32> {
+    pub(crate) fn passes_needed(&self, target: &OnTarget) -> Option<u32> {
         let Reproducer { plan, runs, .. } = self.reproducer.as_ref()?;
         // After a partial repair, passes on builds that still had the bug show its new rate.
         let missed = target.streak.saturating_sub(target.passes);
@@ -197,7 +197,7 @@ impl Bug {
 
     /// Returns how many passes of the reproducer can help on a build: on a later one they prove a
     /// fix, and on one that has the bug they show that another plan is needed.
-    pub fn passes_wanted(&self, origin: &Origin, build: &TestedBuild) -> u32 {
+    pub(crate) fn passes_wanted(&self, origin: &Origin, build: &TestedBuild) -> u32 {
         let wanted = self.on(origin).and_then(|target| {
             if build.is_later_than(&target.shown_on) {
                 Some(self.passes_needed(target)?.saturating_sub(target.passes))
@@ -211,7 +211,7 @@ impl Bug {
     }
 
     /// Returns true if the reproducer is of no more use after the passes of a triage.
-    pub fn needs_new_plan(&self, origin: &Origin, result: &Triaged) -> bool {
+    pub(crate) fn needs_new_plan(&self, origin: &Origin, result: &Triaged) -> bool {
         self.on(origin).is_some_and(|target| match self.passes_until_stale(target) {
             Some(passes) => {
                 result.rechecked.valid >= passes
@@ -222,19 +222,19 @@ impl Bug {
     }
 
     /// Returns true if tests show the bug on a target, and its reproducer no longer does.
-    pub fn is_stale_on(&self, target: &Origin) -> bool {
+    pub(crate) fn is_stale_on(&self, target: &Origin) -> bool {
         let own = self.on(target).filter(|own| own.fixed.is_none());
         own.is_some_and(|own| self.passes_until_stale(own) == Some(0))
     }
 
     /// Returns true if a triage has found a reproducer of another bug with the same symptom.
     /// `self` has counted that triage. An identity that names a cause is always one bug.
-    pub fn is_mistaken_for(&self, result: &Triaged, target: &Origin) -> bool {
+    pub(crate) fn is_mistaken_for(&self, result: &Triaged, target: &Origin) -> bool {
         self.is_stale_on(target) && !self.shown.found.names_cause() && result.has_reliable_plan()
     }
 
     /// Takes out the failures on a target since the reproducer last failed, as a bug with this key.
-    pub fn split_off(&mut self, key: String, observation: &Observation) -> Self {
+    pub(crate) fn split_off(&mut self, key: String, observation: &Observation) -> Self {
         let at = &observation.at;
         let own = self.reproducer.as_ref().map(|it| it.shown.clone()).unwrap_or_default();
         let shown = std::mem::replace(&mut self.shown, own);

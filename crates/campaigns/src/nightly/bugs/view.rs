@@ -78,7 +78,7 @@ impl State {
     }
 
     /// Returns true if the bug showed in the night.
-    pub fn has_shown(self) -> bool {
+    pub(crate) fn has_shown(self) -> bool {
         self < Self::NotSeen
     }
 }

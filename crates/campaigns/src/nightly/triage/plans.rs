@@ -80,7 +80,7 @@ impl StoredPlan {
     }
 
     /// Returns its plan, and the rounds that run before that.
-    pub fn parsed(&self) -> Result<(Plan, EarlierRounds), CampaignError> {
+    pub(crate) fn parsed(&self) -> Result<(Plan, EarlierRounds), CampaignError> {
         let damaged = |why| CampaignError::Malformed(format!("its reproducer is damaged: {why}"));
         let parsed = |value: &Value| Plan::parse(value.to_string().as_bytes()).map_err(damaged);
         let plan = parsed(&self.plan)?;
@@ -91,14 +91,18 @@ impl StoredPlan {
     }
 
     /// Returns true if a run with faults of these actions had all that it needs.
-    pub fn fits(&self, actions: &BTreeSet<String>) -> bool {
+    pub(crate) fn fits(&self, actions: &BTreeSet<String>) -> bool {
         self.trigger.is_subset(actions)
     }
 }
 
 impl Search {
     /// Begins a search from a run that showed a failure with this identity.
-    pub fn begin(identity: &str, run: &RunDirectory, night: &Path) -> Result<Self, CampaignError> {
+    pub(crate) fn begin(
+        identity: &str,
+        run: &RunDirectory,
+        night: &Path,
+    ) -> Result<Self, CampaignError> {
         let lacks = || CampaignError::Unexpected("its run has no verdict with this failure".into());
         let judged = Verdict::read(run)?.ok_or_else(lacks)?;
         let sought = Sought::named(&judged, identity).ok_or_else(lacks)?;

@@ -32,7 +32,7 @@ pub struct Triaged {
     pub finished: bool,
     /// The attempts on tonight's build, and whether any showed the bug.
     pub tries: u32,
-    pub recurred: bool,
+    pub(crate) recurred: bool,
     /// That build in words, and in short.
     pub build: String,
     pub tested: TestedBuild,
@@ -41,9 +41,9 @@ pub struct Triaged {
     pub symptoms: BTreeSet<String>,
     /// The titles of those that are other names of the bug.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub other_names: BTreeMap<String, String>,
+    pub(crate) other_names: BTreeMap<String, String>,
     /// The id of the reproducer that the record had, and its runs tonight.
-    pub rechecked_plan: Option<String>,
+    pub(crate) rechecked_plan: Option<String>,
     pub rechecked: Runs,
     /// Why the last run without a verdict had none.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -58,7 +58,7 @@ pub struct Triaged {
     pub passed: Option<Runs>,
     pub fixed: bool,
     /// True if that reproducer no longer fails, and another plan shows a failure of this kind.
-    pub is_another_bug: bool,
+    pub(crate) is_another_bug: bool,
     /// The plan of an episode that also fails with its options, relative to the night's directory.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub episode: Option<String>,
@@ -68,13 +68,13 @@ pub struct Triaged {
     pub baseline: Option<OnBaseline>,
     /// Why the earlier nights' work on it could not be used.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub begun_anew: Option<String>,
+    pub(crate) begun_anew: Option<String>,
     /// Why it could not go on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
     pub seconds: f64,
     /// How long the nightly run had lasted when it ended.
-    pub ended_after_s: f64,
+    pub(crate) ended_after_s: f64,
 }
 
 /// A plan that has failed on a fresh cluster of tonight's build.
@@ -133,17 +133,17 @@ impl Triaged {
         Some(replay(&night.join(archive), &flags))
     }
 
-    pub fn episode_command(&self, night: &Path) -> Option<String> {
+    pub(crate) fn episode_command(&self, night: &Path) -> Option<String> {
         Some(replay(&night.join(self.episode.as_ref()?), &self.replay_flags))
     }
 
     /// Returns it as summaries have it.
-    pub fn without_plan(&self) -> Self {
+    pub(crate) fn without_plan(&self) -> Self {
         Self { plan: None, search: None, ..self.clone() }
     }
 
     /// Returns its results in words, and what is left to do.
-    pub fn lines(&self) -> Vec<Line> {
+    pub(crate) fn lines(&self) -> Vec<Line> {
         let mut lines = Vec::new();
         let mut add = |label, text| lines.push(Line { label, text });
         if let Some(it) = &self.reproducer {
@@ -193,7 +193,7 @@ impl Reproducer {
 }
 
 impl OnBaseline {
-    pub fn sentence(&self) -> String {
+    pub(crate) fn sentence(&self) -> String {
         let Runs { valid, failed, unknown } = self.runs;
         let runs = counted(self.runs.all(), "run");
         let counts = match (failed, unknown) {

@@ -270,7 +270,7 @@ fn lost_or_skewed(judged: &Verdict) -> Option<String> {
 }
 
 /// Returns the evidence that shows a lie.
-pub fn of_lie(lie: Lie) -> Accepted {
+pub(crate) fn of_lie(lie: Lie) -> Accepted {
     let (evidence, reason, shown): (_, _, fn(&Verdict) -> Option<String>) = match lie {
         Lie::ForgetWrite => (
             "a read that misses an acknowledged put that was never observed",

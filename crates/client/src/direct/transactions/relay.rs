@@ -54,18 +54,6 @@ impl DirectTransactions {
         store: Option<u64>,
         path: &'a str,
         request: Vec<u8>,
-    ) -> Pending<'a, Vec<Vec<u8>>> {
-        Box::pin(async move {
-            self.relay_telling_rejections(store, path, request).await.map_err(|it| it.error)
-        })
-    }
-
-    /// Like [`Self::relay`], for callers to which a rejection is a response.
-    pub fn relay_telling_rejections<'a>(
-        &'a self,
-        store: Option<u64>,
-        path: &'a str,
-        request: Vec<u8>,
     ) -> BoxFuture<'a, Result<Vec<Vec<u8>>, RelayError>> {
         Box::pin(async move {
             let connection = match store {

@@ -35,14 +35,14 @@ pub struct Region {
 /// A leader's report of a region's size and traffic since its last heartbeat.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Flow {
-    pub bytes_written: u64,
-    pub bytes_read: u64,
-    pub keys_written: u64,
-    pub keys_read: u64,
+    pub(crate) bytes_written: u64,
+    pub(crate) bytes_read: u64,
+    pub(crate) keys_written: u64,
+    pub(crate) keys_read: u64,
     /// Bytes.
-    pub approximate_size: u64,
-    pub approximate_keys: u64,
-    pub cpu_usage: u64,
+    pub(crate) approximate_size: u64,
+    pub(crate) approximate_keys: u64,
+    pub(crate) cpu_usage: u64,
 }
 
 /// The share of the cluster that one store carries.
@@ -70,7 +70,7 @@ pub struct Regions {
 
 impl Region {
     /// Converts a heartbeat.
-    pub fn from_heartbeat(now: Now, beat: pdpb::RegionHeartbeatRequest) -> Self {
+    pub(crate) fn from_heartbeat(now: Now, beat: pdpb::RegionHeartbeatRequest) -> Self {
         Self {
             meta: beat.region.unwrap_or_default(),
             leader: beat.leader,
@@ -91,48 +91,48 @@ impl Region {
     }
 
     /// The region's epoch; zeros if it has none.
-    pub fn epoch(&self) -> metapb::RegionEpoch {
+    pub(crate) fn epoch(&self) -> metapb::RegionEpoch {
         self.meta.region_epoch.unwrap_or_default()
     }
 
     /// The region's peer on a store.
-    pub fn peer_on(&self, store: u64) -> Option<&metapb::Peer> {
+    pub(crate) fn peer_on(&self, store: u64) -> Option<&metapb::Peer> {
         self.meta.peers.iter().find(|peer| peer.store_id == store)
     }
 
     /// The region's voter on a store.
-    pub fn voter_on(&self, store: u64) -> Option<&metapb::Peer> {
+    pub(crate) fn voter_on(&self, store: u64) -> Option<&metapb::Peer> {
         self.voters().find(|peer| peer.store_id == store)
     }
 
     /// The region's voters.
-    pub fn voters(&self) -> impl Iterator<Item = &metapb::Peer> {
+    pub(crate) fn voters(&self) -> impl Iterator<Item = &metapb::Peer> {
         self.meta.peers.iter().filter(|peer| peer.role() != metapb::PeerRole::Learner)
     }
 
     /// The region's learners.
-    pub fn learners(&self) -> impl Iterator<Item = &metapb::Peer> {
+    pub(crate) fn learners(&self) -> impl Iterator<Item = &metapb::Peer> {
         self.meta.peers.iter().filter(|peer| peer.role() == metapb::PeerRole::Learner)
     }
 
     /// The leader's store; 0 if unknown.
-    pub fn leader_store(&self) -> u64 {
+    pub(crate) fn leader_store(&self) -> u64 {
         self.leader.as_ref().map_or(0, |leader| leader.store_id)
     }
 
     /// Returns true if a peer lags so far that it must not be counted on.
-    pub fn is_pending(&self, peer_id: u64) -> bool {
+    pub(crate) fn is_pending(&self, peer_id: u64) -> bool {
         self.pending.iter().any(|peer| peer.id == peer_id)
     }
 
     /// The number of seconds for which the leader has not heard from a peer; `None` if it has.
-    pub fn down_seconds(&self, peer_id: u64) -> Option<u64> {
+    pub(crate) fn down_seconds(&self, peer_id: u64) -> Option<u64> {
         let is_it = |stats: &&pdpb::PeerStats| stats.peer.as_ref().is_some_and(|p| p.id == peer_id);
         self.down.iter().find(is_it).map(|stats| stats.down_seconds)
     }
 
     /// The region's size in MiB, at least 1 as PD counts it.
-    pub fn size_mib(&self) -> u64 {
+    pub(crate) fn size_mib(&self) -> u64 {
         (self.flow.approximate_size >> 20).max(1)
     }
 

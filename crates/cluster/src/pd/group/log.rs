@@ -29,17 +29,17 @@ pub struct SavedLog {
     pub vote: u64,
     pub commit: u64,
     pub applied: u64,
-    pub applied_term: u64,
+    pub(crate) applied_term: u64,
     /// PD's state as of the applied entry; null before the first one.
     pub state: Option<Box<RawValue>>,
     pub truncated: u64,
-    pub truncated_term: u64,
+    pub(crate) truncated_term: u64,
     pub entries: Vec<SavedEntry>,
 }
 
 impl SavedLog {
     /// The log of a group that begins with a state.
-    pub fn begun(voters: Vec<u64>, state: &Saved) -> Self {
+    pub(crate) fn begun(voters: Vec<u64>, state: &Saved) -> Self {
         let (truncated, truncated_term) = (1, 1);
         let (term, commit, applied, applied_term) = (1, 1, 1, 1);
         let (format, state, entries) = (FORMAT, raw(&written(state)), Vec::new());

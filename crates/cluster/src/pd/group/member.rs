@@ -40,9 +40,9 @@ pub struct Outputs {
     /// The log, if it must be on disk before anything else happens.
     pub log: Option<SavedLog>,
     /// Messages for other members.
-    pub messages: Vec<Message>,
+    pub(crate) messages: Vec<Message>,
     /// The tickets of states that are saved (`true`), or may be lost.
-    pub decided: Vec<(u64, bool)>,
+    pub(crate) decided: Vec<(u64, bool)>,
 }
 
 /// The leadership as this member knows it.

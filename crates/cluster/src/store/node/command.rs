@@ -86,7 +86,7 @@ pub enum ColumnFamily {
 
 impl ColumnFamily {
     /// Every family.
-    pub const ALL: [Self; 3] = [Self::Default, Self::Lock, Self::Write];
+    pub(crate) const ALL: [Self; 3] = [Self::Default, Self::Lock, Self::Write];
 }
 
 /// A range whose keys are deleted.
@@ -114,7 +114,7 @@ pub struct CompareAndSwap {
     pub value: Vec<u8>,
     /// The time at which the new value expires, in seconds since the epoch; 0 = never.
     #[prost(uint64, tag = "4")]
-    pub expires_unix_s: u64,
+    pub(crate) expires_unix_s: u64,
     /// True if the value was compared when this was proposed and is not compared again: the defect
     /// cas-race.
     #[prost(bool, tag = "5")]
@@ -143,7 +143,7 @@ pub struct SplitPart {
     pub region_id: u64,
     /// The ids of the region's peers, in the order of the old region's peers.
     #[prost(uint64, repeated, tag = "3")]
-    pub peer_ids: Vec<u64>,
+    pub(crate) peer_ids: Vec<u64>,
 }
 
 /// The first step of a merge, in the log of the source.
@@ -151,7 +151,7 @@ pub struct SplitPart {
 pub struct PrepareMerge {
     /// The first index that some peer may lack.
     #[prost(uint64, tag = "1")]
-    pub min_index: u64,
+    pub(crate) min_index: u64,
     /// The region that shall take the source in, in the only state in which it may.
     #[prost(message, required, tag = "2")]
     pub target: metapb::Region,

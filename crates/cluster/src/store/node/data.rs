@@ -22,7 +22,7 @@ pub struct Record {
 impl Record {
     /// Returns true if the value has not expired at that time. TiKV counts the second of the expiry
     /// as expired.
-    pub fn alive(&self, unix_s: u64) -> bool {
+    pub(crate) fn alive(&self, unix_s: u64) -> bool {
         self.expires_unix_s == 0 || self.expires_unix_s > unix_s
     }
 }
@@ -51,7 +51,7 @@ impl RegionData {
     }
 
     /// All keys of a family.
-    pub fn family(&self, family: ColumnFamily) -> &BTreeMap<Vec<u8>, Record> {
+    pub(crate) fn family(&self, family: ColumnFamily) -> &BTreeMap<Vec<u8>, Record> {
         &self.0[family as usize]
     }
 
@@ -66,12 +66,12 @@ impl RegionData {
     }
 
     /// Deletes all keys of a family.
-    pub fn clear(&mut self, family: ColumnFamily) {
+    pub(crate) fn clear(&mut self, family: ColumnFamily) {
         self.0[family as usize].clear();
     }
 
     /// The keys of a range, expired ones included.
-    pub fn keys_in(&self, lower: &[u8], upper: &[u8]) -> Vec<Vec<u8>> {
+    pub(crate) fn keys_in(&self, lower: &[u8], upper: &[u8]) -> Vec<Vec<u8>> {
         self.range(ColumnFamily::Default, lower, upper).map(|(key, _)| key.clone()).collect()
     }
 
@@ -92,7 +92,7 @@ impl RegionData {
     }
 
     /// Removes and returns the part left of a key.
-    pub fn split_off_left(&mut self, end: &[u8]) -> Self {
+    pub(crate) fn split_off_left(&mut self, end: &[u8]) -> Self {
         Self(self.0.each_mut().map(|keys| {
             let right = keys.split_off(end);
             std::mem::replace(keys, right)
@@ -118,7 +118,7 @@ impl RegionData {
     }
 
     /// The keys at which the region can be split, in order.
-    pub fn bounds(&self) -> BTreeSet<Vec<u8>> {
+    pub(crate) fn bounds(&self) -> BTreeSet<Vec<u8>> {
         let raw = self.family(ColumnFamily::Default).keys();
         let all = raw.chain(self.family(ColumnFamily::Write).keys());
         all.map(|key| keys::without_timestamp(key).to_vec()).collect()

@@ -59,44 +59,50 @@ pub struct StoredRegion {
 
 impl Batch {
     /// Notes the region and our peer of it.
-    pub fn put_region(&mut self, region_id: u64, record: &RegionRecord) {
+    pub(crate) fn put_region(&mut self, region_id: u64, record: &RegionRecord) {
         self.put(state_key(region_id, b'r'), record.encode_to_vec());
     }
 
     /// Notes term, vote and commit.
-    pub fn put_hard_state(&mut self, region_id: u64, state: &HardState) {
+    pub(crate) fn put_hard_state(&mut self, region_id: u64, state: &HardState) {
         self.put(state_key(region_id, b'h'), encode(state));
     }
 
     /// Notes the applied progress of a region.
-    pub fn put_applied(&mut self, region_id: u64, applied: &AppliedRecord) {
+    pub(crate) fn put_applied(&mut self, region_id: u64, applied: &AppliedRecord) {
         self.put(state_key(region_id, b'a'), applied.encode_to_vec());
     }
 
     /// Appends one log entry, or replaces the one at its index.
-    pub fn put_entry(&mut self, region_id: u64, entry: &Entry) {
+    pub(crate) fn put_entry(&mut self, region_id: u64, entry: &Entry) {
         self.put(log_key(region_id, entry.index), encode(entry));
     }
 
     /// Drops one log entry.
-    pub fn delete_entry(&mut self, region_id: u64, index: u64) {
+    pub(crate) fn delete_entry(&mut self, region_id: u64, index: u64) {
         self.writes.push((log_key(region_id, index), None));
     }
 
     /// Writes one key's value.
-    pub fn put_data(&mut self, region_id: u64, family: ColumnFamily, key: &[u8], record: &Record) {
+    pub(crate) fn put_data(
+        &mut self,
+        region_id: u64,
+        family: ColumnFamily,
+        key: &[u8],
+        record: &Record,
+    ) {
         let mut value = record.expires_unix_s.to_be_bytes().to_vec();
         value.extend_from_slice(&record.value);
         self.put(data_key(region_id, family, key), value);
     }
 
     /// Deletes one key.
-    pub fn delete_data(&mut self, region_id: u64, family: ColumnFamily, key: &[u8]) {
+    pub(crate) fn delete_data(&mut self, region_id: u64, family: ColumnFamily, key: &[u8]) {
         self.writes.push((data_key(region_id, family, key), None));
     }
 
     /// Deletes term, vote and progress of a region.
-    pub fn delete_states(&mut self, region_id: u64) {
+    pub(crate) fn delete_states(&mut self, region_id: u64) {
         self.writes.push((state_key(region_id, b'h'), None));
         self.writes.push((state_key(region_id, b'a'), None));
     }

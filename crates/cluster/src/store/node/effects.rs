@@ -20,14 +20,14 @@ use std::collections::BTreeMap;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Now {
     /// Milliseconds since any fixed moment, never running backwards.
-    pub monotonic_ms: u64,
+    pub(crate) monotonic_ms: u64,
     /// The wall clock, for expiries.
-    pub unix_ms: u64,
+    pub(crate) unix_ms: u64,
 }
 
 impl Now {
     /// Whole seconds since the epoch, TiKV's unit for expiries.
-    pub fn unix_s(self) -> u64 {
+    pub(crate) fn unix_s(self) -> u64 {
         self.unix_ms / 1_000
     }
 }
@@ -38,13 +38,13 @@ pub struct NodeConfig {
     /// Our store's id.
     pub store_id: u64,
     /// Intervals.
-    pub timing: Timing,
+    pub(crate) timing: Timing,
     /// The way in which a leader ensures that it still leads before it answers a read.
     pub read: ReadMode,
     /// The node's defects.
     pub defects: Defects,
     /// True if the disk itself can lose what was not synced.
-    pub loses_power: bool,
+    pub(crate) loses_power: bool,
     /// The seed that fixes the election timeouts, together with peer, term and attempt.
     pub seed: u64,
     /// The number of applied entries that stay in a log for peers that lag. The log is cut when it
@@ -54,11 +54,11 @@ pub struct NodeConfig {
     pub region_max_keys: Option<u64>,
     /// True if values may have a time to live; otherwise a put with one is refused, as TiKV does by
     /// default.
-    pub enable_ttl: bool,
+    pub(crate) enable_ttl: bool,
     /// The API that clients must speak; with version 2, `enable_ttl` is true.
     pub api_version: ApiVersion,
     /// The largest number of proposals, and likewise of reads, that may wait in one region.
-    pub waiting_max: usize,
+    pub(crate) waiting_max: usize,
 }
 
 /// An input of a node.
@@ -149,25 +149,25 @@ pub struct Persist {
 #[derive(Debug, Default)]
 pub struct Outputs {
     /// A batch to write.
-    pub persist: Option<Persist>,
+    pub(crate) persist: Option<Persist>,
     /// Messages to send.
-    pub messages: Vec<Outgoing>,
+    pub(crate) messages: Vec<Outgoing>,
     /// Answers to requests, by id.
-    pub replies: Vec<(u64, StoreResponse)>,
+    pub(crate) replies: Vec<(u64, StoreResponse)>,
     /// Heartbeats to PD for regions that this store leads. The driver fills in the header.
-    pub heartbeats: Vec<pdpb::RegionHeartbeatRequest>,
+    pub(crate) heartbeats: Vec<pdpb::RegionHeartbeatRequest>,
     /// Requests to PD for the ids of a split at these keys.
-    pub ask_split: Vec<(metapb::Region, Vec<Vec<u8>>)>,
+    pub(crate) ask_split: Vec<(metapb::Region, Vec<Vec<u8>>)>,
     /// Reports to PD of completed splits: all of their regions, from left to right.
-    pub splits_done: Vec<Vec<metapb::Region>>,
+    pub(crate) splits_done: Vec<Vec<metapb::Region>>,
     /// Regions to ask PD about.
-    pub ask_region: Vec<u64>,
+    pub(crate) ask_region: Vec<u64>,
     /// The number of a question to PD for a timestamp.
-    pub ask_timestamp: Option<u64>,
+    pub(crate) ask_timestamp: Option<u64>,
     /// Lines for the log.
-    pub notes: Vec<Note>,
+    pub(crate) notes: Vec<Note>,
     /// What defects did.
-    pub deviations: Vec<Deviation>,
+    pub(crate) deviations: Vec<Deviation>,
 }
 
 /// A line for the log. Events that TiKV also logs use TiKV's wording, so one parser reads both
@@ -242,13 +242,13 @@ pub struct Waiter {
     /// The region.
     pub region_id: u64,
     /// The incarnation of the peer.
-    pub peer_id: u64,
+    pub(crate) peer_id: u64,
     /// Raft's number of the ready that was persisted.
     pub ready: u64,
     /// The index of the snapshot that was persisted with it; 0 = none.
-    pub snapshot_index: u64,
+    pub(crate) snapshot_index: u64,
     /// Messages whose promises may only be made once the batch is on disk.
-    pub messages: Vec<Outgoing>,
+    pub(crate) messages: Vec<Outgoing>,
 }
 
 /// The state that the peers of a node share during a step.
@@ -288,7 +288,7 @@ pub struct Shared {
 
 impl Shared {
     /// Answers a request.
-    pub fn reply(&mut self, id: u64, response: StoreResponse) {
+    pub(crate) fn reply(&mut self, id: u64, response: StoreResponse) {
         self.out.replies.push((id, response));
     }
 

@@ -30,7 +30,7 @@ const DOWN_ELECTIONS: u64 = 2;
 impl Peer {
     /// Sends PD a heartbeat for the region if this peer leads it, and it is due or something has
     /// changed.
-    pub fn heartbeat_if_due(&mut self, shared: &mut Shared) {
+    pub(crate) fn heartbeat_if_due(&mut self, shared: &mut Shared) {
         if !self.is_leader() || !self.is_initialized() {
             self.heartbeat_due = false;
             return;
@@ -85,7 +85,11 @@ impl Peer {
     }
 
     /// Follows PD's operator, or drops it.
-    pub fn operate(&mut self, operator: &pdpb::RegionHeartbeatResponse, shared: &mut Shared) {
+    pub(crate) fn operate(
+        &mut self,
+        operator: &pdpb::RegionHeartbeatResponse,
+        shared: &mut Shared,
+    ) {
         let epoch = self.region().region_epoch;
         if !self.is_leader()
             || operator.region_epoch.is_some_and(|requested| Some(requested) != epoch)
@@ -171,7 +175,12 @@ impl Peer {
     }
 
     /// Proposes a split whose ids PD has allotted for that state of the region.
-    pub fn split(&mut self, region: &metapb::Region, parts: Vec<SplitPart>, shared: &mut Shared) {
+    pub(crate) fn split(
+        &mut self,
+        region: &metapb::Region,
+        parts: Vec<SplitPart>,
+        shared: &mut Shared,
+    ) {
         if self.is_leader() && self.region() == region && self.raw.store().merging.is_none() {
             let conf_ver = region.region_epoch.unwrap_or_default().conf_ver;
             let split = Action::Split(Split { parts, conf_ver });

@@ -151,22 +151,22 @@ impl Peer {
     }
 
     /// Our peer's id.
-    pub fn peer_id(&self) -> u64 {
+    pub(crate) fn peer_id(&self) -> u64 {
         self.raw.store().peer_id
     }
 
     /// Returns true if the peer has a region yet.
-    pub fn is_initialized(&self) -> bool {
+    pub(crate) fn is_initialized(&self) -> bool {
         self.raw.store().is_initialized()
     }
 
     /// Returns true if the peer leads, as far as it knows.
-    pub fn is_leader(&self) -> bool {
+    pub(crate) fn is_leader(&self) -> bool {
         self.raw.raft.state == StateRole::Leader
     }
 
     /// Raft's term.
-    pub fn term(&self) -> u64 {
+    pub(crate) fn term(&self) -> u64 {
         self.raw.raft.term
     }
 
@@ -195,14 +195,14 @@ impl Peer {
 
     /// Stands for election at once: the only voter of a new region, or the leader's part of a
     /// split.
-    pub fn campaign(&mut self, shared: &Shared) {
+    pub(crate) fn campaign(&mut self, shared: &Shared) {
         // It fails if the group has a leader, and then there is nothing to do.
         let _ = self.raw.campaign();
         self.fix_election_timeout(shared);
     }
 
     /// One tick of Raft's clock.
-    pub fn tick(&mut self, shared: &mut Shared) {
+    pub(crate) fn tick(&mut self, shared: &mut Shared) {
         // A disk that hangs must not make this peer a candidate: the entries that it would stand
         // for are not safe yet.
         if self.is_leader() || self.unsynced_seq <= shared.persisted_seq {
@@ -232,7 +232,12 @@ impl Peer {
     }
 
     /// Takes in another peer's message.
-    pub fn receive(&mut self, from: metapb::Peer, mut message: Message, shared: &mut Shared) {
+    pub(crate) fn receive(
+        &mut self,
+        from: metapb::Peer,
+        mut message: Message,
+        shared: &mut Shared,
+    ) {
         if shared.config.defects.has(Defect::AckBeforeFsync)
             && message.get_msg_type() == MessageType::MsgHeartbeat
         {
@@ -259,7 +264,7 @@ impl Peer {
     }
 
     /// Notes that messages to that store were lost.
-    pub fn unreachable(&mut self, store_id: u64) {
+    pub(crate) fn unreachable(&mut self, store_id: u64) {
         let lost = self.region().peers.iter().find(|peer| peer.store_id == store_id);
         if let Some(peer_id) = lost.map(|peer| peer.id) {
             self.raw.report_unreachable(peer_id);
@@ -267,14 +272,14 @@ impl Peer {
     }
 
     /// Notes whether a snapshot has arrived.
-    pub fn snapshot_sent(&mut self, peer_id: u64, ok: bool) {
+    pub(crate) fn snapshot_sent(&mut self, peer_id: u64, ok: bool) {
         let status = if ok { SnapshotStatus::Finish } else { SnapshotStatus::Failure };
         self.raw.report_snapshot(peer_id, status);
     }
 
     /// Does Raft's ready work: entries and states to disk, messages out, committed entries into the
     /// data.
-    pub fn handle_ready(&mut self, shared: &mut Shared) {
+    pub(crate) fn handle_ready(&mut self, shared: &mut Shared) {
         loop {
             self.propose_fresh_writes(shared);
             loop {
@@ -369,7 +374,7 @@ impl Peer {
     }
 
     /// Notes that a ready of this peer is on disk.
-    pub fn persisted(&mut self, ready: u64, snapshot_index: u64) {
+    pub(crate) fn persisted(&mut self, ready: u64, snapshot_index: u64) {
         self.raw.on_persist_ready(ready);
         if snapshot_index != 0 {
             self.raw.advance_apply_to(snapshot_index);

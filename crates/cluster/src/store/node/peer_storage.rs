@@ -31,11 +31,11 @@ pub struct PeerStorage {
     /// The region as of the applied index; without peers until the first snapshot.
     pub region: Region,
     /// Our peer's id.
-    pub peer_id: u64,
+    pub(crate) peer_id: u64,
     /// Keys and values as of the applied index.
     pub data: RegionData,
     /// The merge in which the region is the source.
-    pub merging: Option<Merging>,
+    pub(crate) merging: Option<Merging>,
     hard_state: HardState,
     applied: AppliedRecord,
     applied_term: u64,
@@ -44,7 +44,7 @@ pub struct PeerStorage {
 
 impl PeerStorage {
     /// Creates a peer that knows only its name: the leader will send it a snapshot.
-    pub fn uninitialized(region_id: u64, peer_id: u64) -> Self {
+    pub(crate) fn uninitialized(region_id: u64, peer_id: u64) -> Self {
         Self {
             region: Region { id: region_id, ..Region::default() },
             peer_id,
@@ -98,7 +98,7 @@ impl PeerStorage {
     }
 
     /// Restores a peer from its data on disk.
-    pub fn restored(stored: StoredRegion) -> Self {
+    pub(crate) fn restored(stored: StoredRegion) -> Self {
         let mut storage = Self {
             region: stored.record.region.unwrap_or_default(),
             peer_id: stored.record.peer_id,
@@ -116,27 +116,27 @@ impl PeerStorage {
     }
 
     /// Returns true if the peer has a region: a new peer has none until its first snapshot.
-    pub fn is_initialized(&self) -> bool {
+    pub(crate) fn is_initialized(&self) -> bool {
         !self.region.peers.is_empty()
     }
 
     /// The last applied index.
-    pub fn applied_index(&self) -> u64 {
+    pub(crate) fn applied_index(&self) -> u64 {
         self.applied.applied
     }
 
     /// Term, vote and commit.
-    pub fn hard_state(&self) -> &HardState {
+    pub(crate) fn hard_state(&self) -> &HardState {
         &self.hard_state
     }
 
     /// The number of entries in the log.
-    pub fn log_len(&self) -> usize {
+    pub(crate) fn log_len(&self) -> usize {
         self.entries.len()
     }
 
     /// Notes region and peer.
-    pub fn note_region(&self, batch: &mut Batch) {
+    pub(crate) fn note_region(&self, batch: &mut Batch) {
         let record = RegionRecord {
             region: Some(self.region.clone()),
             peer_id: self.peer_id,
@@ -147,7 +147,7 @@ impl PeerStorage {
     }
 
     /// Takes over a new term, vote or commit.
-    pub fn set_hard_state(&mut self, state: HardState, batch: &mut Batch) {
+    pub(crate) fn set_hard_state(&mut self, state: HardState, batch: &mut Batch) {
         batch.put_hard_state(self.region.id, &state);
         self.hard_state = state;
     }
@@ -172,18 +172,18 @@ impl PeerStorage {
     }
 
     /// Notes that an entry is applied.
-    pub fn set_applied(&mut self, index: u64, term: u64) {
+    pub(crate) fn set_applied(&mut self, index: u64, term: u64) {
         self.applied.applied = index;
         self.applied_term = term;
     }
 
     /// Writes the progress to the batch; once after several entries is enough.
-    pub fn note_applied(&self, batch: &mut Batch) {
+    pub(crate) fn note_applied(&self, batch: &mut Batch) {
         batch.put_applied(self.region.id, &self.applied);
     }
 
     /// Drops the log up to an applied index.
-    pub fn compact(&mut self, index: u64, batch: &mut Batch) {
+    pub(crate) fn compact(&mut self, index: u64, batch: &mut Batch) {
         let index = index.min(self.applied.applied);
         if index <= self.applied.truncated_index {
             return;
@@ -199,7 +199,7 @@ impl PeerStorage {
     }
 
     /// Replaces everything by a snapshot whose data was checked when it arrived.
-    pub fn restore(&mut self, snapshot: &Snapshot, batch: &mut Batch) {
+    pub(crate) fn restore(&mut self, snapshot: &Snapshot, batch: &mut Batch) {
         let (region, data) =
             snapshot::decode(&snapshot.data).expect("a snapshot is checked before raft sees it");
         self.erase_data_and_log(batch);
@@ -222,7 +222,7 @@ impl PeerStorage {
     }
 
     /// The defects forgetful-snapshot and forgetful-rollback.
-    pub fn forget_every_third_key(&mut self, shared: &mut Shared) {
+    pub(crate) fn forget_every_third_key(&mut self, shared: &mut Shared) {
         for key in self.data.keys_in(b"", b"").into_iter().step_by(3) {
             shared.out.deviate_on_key(Act::Data, &key);
             shared.batch.delete_data(self.region.id, ColumnFamily::Default, &key);
@@ -231,7 +231,7 @@ impl PeerStorage {
     }
 
     /// The defect lock-lost-in-snapshot.
-    pub fn forget_locks(&mut self, shared: &mut Shared) {
+    pub(crate) fn forget_locks(&mut self, shared: &mut Shared) {
         for key in self.data.family(ColumnFamily::Lock).keys() {
             shared.out.deviate_on_key(Act::Data, key);
             shared.batch.delete_data(self.region.id, ColumnFamily::Lock, key);
@@ -240,7 +240,7 @@ impl PeerStorage {
     }
 
     /// The defect vote-twice: acts as if the last vote had not reached the disk.
-    pub fn forget_vote(&mut self) {
+    pub(crate) fn forget_vote(&mut self) {
         if self.hard_state.vote == raft::INVALID_ID {
             return;
         }
@@ -251,14 +251,14 @@ impl PeerStorage {
     }
 
     /// The defect apply-twice: the older half of the applied entries left in the log.
-    pub fn older_half_of_applied(&self) -> Vec<Entry> {
+    pub(crate) fn older_half_of_applied(&self) -> Vec<Entry> {
         let applied = (self.applied.applied - self.applied.truncated_index) as usize;
         self.entries.range(..applied / 2).cloned().collect()
     }
 
     /// Removes everything but a tombstone, which keeps late messages from bringing the peer back.
     /// Returns the tombstone.
-    pub fn destroy(
+    pub(crate) fn destroy(
         &mut self,
         region: Region,
         merged_into: Option<Region>,

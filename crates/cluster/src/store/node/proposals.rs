@@ -40,7 +40,7 @@ pub(super) struct FreshWrite {
 
 impl Peer {
     /// Takes up a client's request that passed all checks of region, epoch and keys.
-    pub fn take_up(&mut self, request_id: u64, request: StoreRequest, shared: &mut Shared) {
+    pub(crate) fn take_up(&mut self, request_id: u64, request: StoreRequest, shared: &mut Shared) {
         let kind = request.kind();
         if request.is_command() {
             self.take_up_command(request_id, request, shared);

@@ -216,7 +216,7 @@ impl StoreRequest {
 
     /// Returns true if this is a transactional request that may write: only its evaluation says
     /// what.
-    pub fn is_command(&self) -> bool {
+    pub(crate) fn is_command(&self) -> bool {
         matches!(
             self,
             Self::Prewrite(_)
@@ -233,7 +233,7 @@ impl StoreRequest {
     }
 
     /// The timestamp of a transactional read; `None` for other requests.
-    pub fn read_ts(&self) -> Option<u64> {
+    pub(crate) fn read_ts(&self) -> Option<u64> {
         match self {
             Self::KvGet(request) => Some(request.version),
             Self::KvBatchGet(request) => Some(request.version),
@@ -244,27 +244,27 @@ impl StoreRequest {
     }
 
     /// Returns true if this is a single operation, on raw keys.
-    pub fn is_raw(&self) -> bool {
+    pub(crate) fn is_raw(&self) -> bool {
         !self.is_command() && self.read_ts().is_none() && !matches!(self, Self::DestroyRange(_))
     }
 
     /// Returns true if this request changes nothing.
-    pub fn is_read(&self) -> bool {
+    pub(crate) fn is_read(&self) -> bool {
         self.action(0).is_none() && !self.is_command()
     }
 
     /// Returns true if a follower may answer too, once it has asked the leader.
-    pub fn is_replica_read(&self) -> bool {
+    pub(crate) fn is_replica_read(&self) -> bool {
         self.is_read() && self.context().is_some_and(|context| context.replica_read)
     }
 
     /// The timestamp of a read that any replica may answer by itself; `None` for other requests.
-    pub fn stale_read_ts(&self) -> Option<u64> {
+    pub(crate) fn stale_read_ts(&self) -> Option<u64> {
         self.read_ts().filter(|_| self.context().is_some_and(|context| context.stale_read))
     }
 
     /// Returns true if this request only deletes, which is allowed even when the disk is full.
-    pub fn frees_room(&self) -> bool {
+    pub(crate) fn frees_room(&self) -> bool {
         match self {
             Self::Delete(_) | Self::BatchDelete(_) | Self::DeleteRange(_) => true,
             // Requests that are under way may come to their end.
@@ -276,7 +276,7 @@ impl StoreRequest {
 
     /// The answer to a write with a key that is too long; `None` if no key is. Keys may be empty,
     /// and so may values.
-    pub fn refuse_long_keys(&self) -> Option<StoreResponse> {
+    pub(crate) fn refuse_long_keys(&self) -> Option<StoreResponse> {
         let mut keys = self.raw_keys();
         if let Self::DeleteRange(request) = self {
             keys.push(&request.end_key);
@@ -313,7 +313,7 @@ impl StoreRequest {
 
     /// TiKV's answer to a request about a time to live if TTL is not enabled; `None` for other
     /// requests.
-    pub fn refuse_ttl(&self) -> Option<StoreResponse> {
+    pub(crate) fn refuse_ttl(&self) -> Option<StoreResponse> {
         let put = "ttl is not enabled, but get put request with ttl".to_owned();
         match self {
             Self::Put(request) if request.ttl != 0 => {

@@ -37,7 +37,7 @@ pub struct Repetition {
     /// The region that the lines are about.
     pub region: Option<u64>,
     /// True if their level is above INFO.
-    pub is_warning: bool,
+    pub(crate) is_warning: bool,
     /// The number of lines.
     pub times: u64,
     /// The time of the first.

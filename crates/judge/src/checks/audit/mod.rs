@@ -13,7 +13,6 @@ mod snapshots;
 pub(crate) mod tests;
 
 pub use limits::Limit;
-pub use snapshots::FAILED_SNAPSHOT;
 
 use crate::{
     Verdict,

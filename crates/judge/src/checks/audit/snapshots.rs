@@ -17,7 +17,7 @@ use histories::{FaultEvent, FaultStep};
 use std::collections::BTreeSet;
 
 /// The name of the finding.
-pub const FAILED_SNAPSHOT: &str = "failed snapshot";
+const FAILED_SNAPSHOT: &str = "failed snapshot";
 /// The number of failures that are kept.
 const FAILURES_MAX: usize = 100;
 /// The errors that the machine causes.

@@ -40,7 +40,7 @@ pub enum Held {
 
 impl Gap {
     /// Compares the gap.
-    pub fn held(self) -> Held {
+    pub(crate) fn held(self) -> Held {
         let Self { gap_ms, bound_ms, quiet_ms, late_ms } = self;
         let awake_ms = gap_ms.saturating_sub(late_ms);
         if gap_ms <= bound_ms {

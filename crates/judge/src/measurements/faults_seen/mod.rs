@@ -60,7 +60,7 @@ pub struct FaultSeen {
     pub voters: Option<u64>,
     /// The number of regions of the workload.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub workload_regions: Option<u64>,
+    pub(crate) workload_regions: Option<u64>,
     /// True if the fault paused or killed the store that led the region.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub hit_leader: bool,

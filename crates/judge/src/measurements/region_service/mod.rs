@@ -26,7 +26,7 @@ const KEYS_MAX: usize = 2_000;
 #[serde(rename_all = "kebab-case", default)]
 pub struct RegionService {
     /// The total length of the worst region's outages.
-    pub unserved_ms: u64,
+    pub(crate) unserved_ms: u64,
     /// The longest outage that touches each fault, in the order of the faults.
     pub gaps: Vec<Gap>,
 }

@@ -206,7 +206,7 @@ impl Traffic {
     }
 
     /// The outcomes of each kind of operation.
-    pub fn by_kind(&self) -> BTreeMap<&'static str, OutcomeCounts> {
+    pub(crate) fn by_kind(&self) -> BTreeMap<&'static str, OutcomeCounts> {
         self.by_kind.iter().copied().collect()
     }
 
@@ -228,12 +228,12 @@ impl Traffic {
     }
 
     /// The number of successful reads that assert nothing.
-    pub fn unchecked_reads(&self) -> u64 {
+    pub(crate) fn unchecked_reads(&self) -> u64 {
         self.silent
     }
 
     /// The outcomes of all operations.
-    pub fn total(&self) -> OutcomeCounts {
+    pub(crate) fn total(&self) -> OutcomeCounts {
         self.by_kind.iter().map(|(_, counts)| *counts).sum()
     }
 
@@ -274,7 +274,7 @@ impl Traffic {
     }
 
     /// The number of successful operations that were at least partly inside a window.
-    pub fn ok_during(&self, window: Window) -> u64 {
+    pub(crate) fn ok_during(&self, window: Window) -> u64 {
         self.successes.during(self.suspensions.awake(window))
     }
 
@@ -286,7 +286,7 @@ impl Traffic {
     /// The longest time between two successes that touches a window, in nanoseconds. It counts from
     /// the window's begin if nothing succeeded before it, and to its end if nothing did after it.
     /// Time in which clients were not asked to work does not count.
-    pub fn longest_gap_ns(&self, window: Window) -> u64 {
+    pub(crate) fn longest_gap_ns(&self, window: Window) -> u64 {
         self.successes.longest_gap_ns(self.suspensions.awake(window), self.work_period.window())
     }
 

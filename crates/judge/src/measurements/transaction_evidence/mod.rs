@@ -11,7 +11,7 @@ mod tests;
 pub use excerpt::{Excerpt, ExcerptRow};
 
 use crate::records::mvcc::{self, Ts};
-use checker::{Anomalous, AnomalyKind, Counterexample, TransactionsVerdict};
+use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
 use histories::{
     Answer, ClientId, Event, Key, Mode, Operation, Outcome, Process, Step, What, jsonl,
 };
@@ -103,12 +103,6 @@ impl Evidence {
     pub(crate) fn is_of(&self, anomaly: &Anomalous) -> bool {
         let events = self.transactions.iter().map(|it| &it.event);
         self.kind == anomaly.kind && events.eq(&anomaly.counterexample.operations)
-    }
-
-    /// The transaction that observed the anomaly, or else the last one to begin, with its number.
-    pub fn observer(&self, found: &Counterexample) -> Option<(usize, &Involved)> {
-        let numbered = self.transactions.iter().enumerate().map(|(at, it)| (at + 1, it));
-        numbered.max_by_key(|(_, it)| Some(it.event) == found.about)
     }
 }
 

@@ -61,6 +61,7 @@ pub struct Step {
 )]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "RawVerb")]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Verb {
     Get,
     BatchGet,
@@ -92,6 +93,7 @@ pub enum Verb {
 )]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "RawCf")]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Cf {
     Default,
     Write,
@@ -127,6 +129,7 @@ pub enum Flag {
 
 /// A field of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names of the variants explain them")]
 pub enum Argument {
     Key,
     Count,
@@ -138,6 +141,7 @@ pub enum Argument {
 }
 
 impl Verb {
+    /// Every verb.
     pub const ALL: [Self; 22] = [
         Self::Get,
         Self::BatchGet,
@@ -201,18 +205,22 @@ impl Verb {
         self.row().0
     }
 
+    /// Returns true if its calls have this argument.
     pub fn takes(self, argument: Argument) -> bool {
         self.row().1.contains(&argument)
     }
 
+    /// The flags that its calls can have.
     pub fn flags(self) -> &'static [Flag] {
         self.row().2
     }
 
+    /// Returns true if it only reads keys.
     pub fn is_read(self) -> bool {
         self <= Self::Backup
     }
 
+    /// Returns true if it can change keys.
     pub fn is_write(self) -> bool {
         (Self::Put..=Self::Restore).contains(&self)
     }
@@ -240,8 +248,10 @@ impl Verb {
 }
 
 impl Cf {
+    /// Every column family.
     pub const ALL: [Self; 3] = [Self::Default, Self::Write, Self::Lock];
 
+    /// Its name in TiKV.
     pub fn name(self) -> &'static str {
         ["default", "write", "lock"][self as usize]
     }
@@ -293,6 +303,7 @@ impl Step {
         std::iter::successors(Some(self), |it| it.during.as_deref())
     }
 
+    /// Returns true if this flag is set.
     pub fn has(&self, flag: Flag) -> bool {
         self.flags.contains(&flag)
     }

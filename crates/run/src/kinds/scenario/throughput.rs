@@ -29,7 +29,7 @@ pub struct ThroughputProbe {
 
 impl ThroughputProbe {
     /// Watches until the probe is dropped.
-    pub fn measure(recording: Arc<Recording>) -> Self {
+    pub(crate) fn measure(recording: Arc<Recording>) -> Self {
         let probe = Self { seen: Arc::default() };
         let seen = Arc::downgrade(&probe.seen);
         tokio::spawn(async move {
@@ -52,7 +52,7 @@ impl ThroughputProbe {
     }
 
     /// The measurements so far.
-    pub fn beat(&self) -> Beat {
+    pub(crate) fn beat(&self) -> Beat {
         *self.seen.lock()
     }
 }

@@ -126,7 +126,7 @@ impl Servers for Cluster {
 
     fn call(&mut self, to: Server, method: &str, request: Vec<u8>) -> Result<Vec<Vec<u8>>, Error> {
         let store = if let Server::Store(id) = to { Some(id) } else { None };
-        let call = self.client.relay_telling_rejections(store, method, request);
+        let call = self.client.relay(store, method, request);
         self.wait(call.map(Ok::<_, Error>))?
             .map_err(|it| classified(method, &it.error, it.is_rejection))
     }

@@ -191,7 +191,7 @@ impl Client<'_> {
     }
 
     /// Sends a CAS. Unless its flags say what it expects, a get comes first.
-    pub fn swap(&self, task: Task<'_>, id: u32) -> Result<(), Error> {
+    pub(crate) fn swap(&self, task: Task<'_>, id: u32) -> Result<(), Error> {
         let step = task.step;
         let mut expected = step.has(Flag::ExpectEmpty).then(Vec::new);
         if step.flags.is_empty() {

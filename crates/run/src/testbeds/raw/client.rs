@@ -120,17 +120,17 @@ impl<'a> Client<'a> {
         self.is_abandoned.load(Ordering::Relaxed)
     }
 
-    pub fn is_v2(&self) -> bool {
+    pub(crate) fn is_v2(&self) -> bool {
         self.sequence.setup.format == Format::V2
     }
 
     /// A key in the form of regions' bounds.
-    pub fn bound(&self, key: Vec<u8>) -> Vec<u8> {
+    pub(crate) fn bound(&self, key: Vec<u8>) -> Vec<u8> {
         if self.is_v2() { encoded(&key) } else { key }
     }
 
     /// The bounds of all its keys in that form.
-    pub fn bounds(&self) -> [Vec<u8>; 2] {
+    pub(crate) fn bounds(&self) -> [Vec<u8>; 2] {
         self.keys.bounds().map(|it| self.bound(it))
     }
 
@@ -144,7 +144,7 @@ impl<'a> Client<'a> {
     }
 
     /// Executes a step that is not shared.
-    pub fn execute(&self, task: Task<'_>) -> Result<(), Error> {
+    pub(crate) fn execute(&self, task: Task<'_>) -> Result<(), Error> {
         let (step, start_us) = (task.step, self.record.now_us());
         let whole = |result| self.record.add(task, (step.keys(), 0, start_us), result).map(drop);
         let requests = if step.verb.is_write() { step.times } else { 1 };
@@ -167,7 +167,7 @@ impl<'a> Client<'a> {
     }
 
     /// Sends one request to each region of some keys. Returns false if one was refused.
-    pub fn in_regions(
+    pub(crate) fn in_regions(
         &self,
         task: Task<'_>,
         mut rest: Range<u32>,
@@ -231,7 +231,7 @@ impl<'a> Client<'a> {
     }
 
     /// Returns true if its keys must not share a region with another sequence's.
-    pub fn needs_region(&self) -> bool {
+    pub(crate) fn needs_region(&self) -> bool {
         let needs = |it: &Step| {
             it.has(Flag::Open) || matches!(it.verb, Verb::Split | Verb::Merge | Verb::Import)
         };

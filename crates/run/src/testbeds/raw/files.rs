@@ -82,7 +82,7 @@ impl Client<'_> {
     }
 
     /// Takes a backup, whose id is the index of its step.
-    pub fn back_up(&self, task: Task<'_>) -> Result<(), Error> {
+    pub(crate) fn back_up(&self, task: Task<'_>) -> Result<(), Error> {
         let (id, mut taken) = (task.at as u32, Vec::new());
         let storage =
             Some(wire::Storage { local: Some(wire::Local { path: self.link.new_directory()? }) });
@@ -139,7 +139,7 @@ impl Client<'_> {
     }
 
     /// Restores the last backup. Its range is emptied first, because newer versions would hide it.
-    pub fn restore(&self, task: Task<'_>) -> Result<(), Error> {
+    pub(crate) fn restore(&self, task: Task<'_>) -> Result<(), Error> {
         let (delete, backups) = (Step::of(Verb::DeleteRange), self.backups.lock().clone());
         for backup in backups {
             let deleting = Task { step: &delete, ..task };

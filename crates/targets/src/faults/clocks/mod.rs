@@ -17,15 +17,16 @@ mod orders;
 
 use crate::faults::network::{self, ProcessNumber};
 use cluster::process_clock::{Bend, ClockReadings};
-pub use library::{Preloaded, refuse_without_library};
+pub use library::Preloaded;
+pub(crate) use library::refuse_without_library;
 use nemesis::{ClockError, Disturbance, NetworkPlace, StoreId, clock_off};
-pub use orders::Orders;
+pub(crate) use orders::Orders;
 use orders::Seen;
 use parking_lot::Mutex;
 use std::{collections::BTreeMap, fmt::Debug};
 
 /// The clocks of one process.
-pub trait ProcessClocks: Debug + Send {
+pub(crate) trait ProcessClocks: Debug + Send {
     /// Bends them. `None` = the process is gone, or paused: then it obeys when it runs again.
     fn bend(&mut self, clock: Bend) -> Result<Option<Seen>, String>;
 }
@@ -54,7 +55,7 @@ struct InForce {
 
 impl Clocks {
     /// Notes a process that serves. Its clock is bent as faults in force will have it.
-    pub fn born(&self, number: ProcessNumber, clocks: impl ProcessClocks + 'static) {
+    pub(crate) fn born(&self, number: ProcessNumber, clocks: impl ProcessClocks + 'static) {
         let mut inner = self.0.lock();
         inner.processes.insert(number, Box::new(clocks));
         let place = inner.place(number);
@@ -83,7 +84,7 @@ impl Clocks {
     }
 
     /// Begins a fault's disturbance of a clock. An error says why it could not.
-    pub fn disturb(&self, fault: usize, what: &Disturbance) -> Result<(), String> {
+    pub(crate) fn disturb(&self, fault: usize, what: &Disturbance) -> Result<(), String> {
         let place = what.clock_of().ok_or("not a clock fault")?;
         let mut inner = self.0.lock();
         let number = inner

@@ -19,7 +19,8 @@ mod nodes;
 mod unsynced;
 
 pub use condition::{DiskCondition, DiskCounts, DiskOperation, Failing};
-pub use mount::{enter, probe};
+pub use mount::enter;
+pub(crate) use mount::probe;
 pub use unsynced::Lost;
 
 use filesystem::Mounted;
@@ -148,7 +149,7 @@ impl Disk {
     }
 
     /// The directory of the files, over which the process mounts.
-    pub fn root(&self) -> &Path {
+    pub(crate) fn root(&self) -> &Path {
         &self.root
     }
 
@@ -170,13 +171,13 @@ impl Disk {
     }
 
     /// Adds this time to every operation from now on.
-    pub fn set_delay(&self, delay: Duration) {
+    pub(crate) fn set_delay(&self, delay: Duration) {
         self.state().delay = delay;
         self.changed.notify_all();
     }
 
     /// The number of operations that were slowed down so far, and the measured time added to them.
-    pub fn delayed(&self) -> (u64, Duration) {
+    pub(crate) fn delayed(&self) -> (u64, Duration) {
         self.state().delayed
     }
 
@@ -210,7 +211,7 @@ impl Disk {
     }
 
     /// Removes a file of the directory, if it is there. The process must have ended.
-    pub fn remove(&self, name: &str) -> io::Result<()> {
+    pub(crate) fn remove(&self, name: &str) -> io::Result<()> {
         let path = self.root.join(name);
         if path.exists() { self.state().backing.remove(path).map(drop) } else { Ok(()) }
     }

@@ -22,7 +22,7 @@ const ROOM_BYTES: usize = 64 << 10;
 
 impl Network {
     /// Notes the address at which clients call a store.
-    pub fn note_called(&self, store: StoreId, address: &str) {
+    pub(crate) fn note_called(&self, store: StoreId, address: &str) {
         let mut stores = self.stores.lock();
         let next = stores.values().max().map_or(1, |last| last + 1);
         let number = *stores.entry(store).or_insert(next);

@@ -64,7 +64,7 @@ impl InForce {
 
 impl Network {
     /// Begins a fault's disturbance. Returns false if it is none that this network can suffer.
-    pub fn disturb(&self, fault: usize, what: &Disturbance) -> io::Result<bool> {
+    pub(crate) fn disturb(&self, fault: usize, what: &Disturbance) -> io::Result<bool> {
         self.disturb_within(fault, what, None)
     }
 

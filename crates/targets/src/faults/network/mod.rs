@@ -143,7 +143,7 @@ impl Network {
     }
 
     /// Starts a network whose processes will have network namespaces of their own.
-    pub fn start_with_namespaces() -> io::Result<Arc<Self>> {
+    pub(crate) fn start_with_namespaces() -> io::Result<Arc<Self>> {
         Self::start_over(Some(Switch::new()?))
     }
 
@@ -172,7 +172,7 @@ impl Network {
 
     /// Returns the address on which a process listens in its own namespace, which is made for it;
     /// `None` = it has none. If `port` is 0 it is TiKV's usual port.
-    pub fn connect(
+    pub(crate) fn connect(
         &self,
         (number, role): (ProcessNumber, PortRole),
         port: u16,
@@ -189,13 +189,13 @@ impl Network {
     }
 
     /// The namespace in which a process is started, if it has one.
-    pub fn namespace(&self, number: ProcessNumber) -> Option<Arc<Namespace>> {
+    pub(crate) fn namespace(&self, number: ProcessNumber) -> Option<Arc<Namespace>> {
         self.switch.as_ref()?.namespace(number)
     }
 
     /// Reserves the address of a process's gate (port 0 = pick one), and returns it. Nobody listens
     /// there yet.
-    pub fn admit(
+    pub(crate) fn admit(
         &self,
         number: ProcessNumber,
         role: PortRole,
@@ -247,7 +247,7 @@ impl Network {
     }
 
     /// Notes a process that was just started, before it can call anybody.
-    pub fn born(&self, number: ProcessNumber, pid: u32) {
+    pub(crate) fn born(&self, number: ProcessNumber, pid: u32) {
         self.callers.born(number, pid);
     }
 

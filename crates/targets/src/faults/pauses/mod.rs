@@ -124,7 +124,7 @@ impl PausedProcesses {
 
     /// Lets a process stand still or run for a slice of time, unless a fault has it paused. Returns
     /// true if it was signalled. Nothing is noted: this is for processes that end with the tester.
-    pub fn slice(&self, process: &ProcessIdentity, runs: bool) -> bool {
+    pub(crate) fn slice(&self, process: &ProcessIdentity, runs: bool) -> bool {
         let inner = self.inner.lock();
         if inner.paused.contains(process) || (inner.closed && !runs) {
             return false;
@@ -135,18 +135,13 @@ impl PausedProcesses {
 
     /// Resumes every paused process without a runtime and refuses later pauses: the last way out.
     /// Returns the resumed processes.
-    pub fn resume_all(&self) -> Vec<ProcessIdentity> {
+    pub(crate) fn resume_all(&self) -> Vec<ProcessIdentity> {
         // If the holder of the lock is stuck, the journal lets `heal` do what this cannot.
         let Some(mut inner) = self.inner.try_lock_for(LOCK_PATIENCE) else { return Vec::new() };
         let paused: Vec<_> = inner.paused.iter().cloned().collect();
         inner.closed = true;
         inner.resume(&paused);
         paused
-    }
-
-    /// The processes that are paused now.
-    pub fn paused(&self) -> Vec<ProcessIdentity> {
-        self.inner.lock().paused.iter().cloned().collect()
     }
 }
 

@@ -70,7 +70,7 @@ fn two_are_stopped_and_resumed() {
     // Both were sent the signal at once, before either was seen to run.
     assert!(resumed.iter().all(|it| it.at == resumed[0].at && it.at >= before));
     assert!(resumed.iter().all(|it| it.state == ProcessState::Running));
-    assert!(paused.paused().is_empty());
+    assert!(paused.inner.lock().paused.is_empty());
     assert_eq!(fs::read_to_string(&path).expect("a journal").matches("resumed").count(), 2);
 }
 

@@ -86,7 +86,7 @@ impl Ability {
 
 impl Inspected {
     /// Empty if there is no such fact.
-    pub fn fact(&self, key: &str) -> &str {
+    pub(crate) fn fact(&self, key: &str) -> &str {
         self.facts.get(key).unwrap_or_default()
     }
 
@@ -95,7 +95,7 @@ impl Inspected {
     }
 
     /// Returns the reason why the server lacks an ability.
-    pub fn lacks(&self, ability: Ability) -> Option<&str> {
+    pub(crate) fn lacks(&self, ability: Ability) -> Option<&str> {
         self.facts.get(&format!("no-{}", ability.name()))
     }
 }

@@ -12,13 +12,13 @@ use std::{net::SocketAddr, path::Path, sync::Arc};
 /// A running server, as its host describes it.
 #[derive(Debug, Clone)]
 pub struct Inspected {
-    pub instance: Instance,
-    pub shell: Arc<Shell>,
+    pub(crate) instance: Instance,
+    pub(crate) shell: Arc<Shell>,
     /// Lines as `inspect.sh` prints them.
-    pub facts: Reply,
+    pub(crate) facts: Reply,
     /// The addresses that other servers call.
     pub addresses: Vec<SocketAddr>,
-    pub life_cycle: Arc<dyn LifeCycle>,
+    pub(crate) life_cycle: Arc<dyn LifeCycle>,
 }
 
 /// How a process ended.

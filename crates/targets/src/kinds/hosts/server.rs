@@ -62,7 +62,7 @@ impl Server {
         }
     }
 
-    pub fn inspected(&self) -> Arc<Inspected> {
+    pub(crate) fn inspected(&self) -> Arc<Inspected> {
         self.life.current().inspected
     }
 
@@ -74,7 +74,7 @@ impl Server {
         self.inspected().shell.login.host.clone()
     }
 
-    pub fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         match self.inspected().facts.get("pod") {
             Some(pod) => format!("{} in {pod}", self.name),
             None => format!("{} on {}", self.name, self.host()),
@@ -86,12 +86,12 @@ impl Server {
     }
 
     /// Returns a fact from the inspection; empty if there is none.
-    pub fn fact(&self, key: &str) -> String {
+    pub(crate) fn fact(&self, key: &str) -> String {
         self.inspected().fact(key).into()
     }
 
     /// Fails with the reason if the server lacks an ability.
-    pub fn require(&self, ability: Ability) -> Result<(), String> {
+    pub(crate) fn require(&self, ability: Ability) -> Result<(), String> {
         self.inspected()
             .lacks(ability)
             .map_or(Ok(()), |why| Err(format!("{}: {why}", self.describe())))
@@ -101,7 +101,7 @@ impl Server {
         self.life.current().process.ok_or_else(|| format!("{} is not running", self.name))
     }
 
-    pub fn pid(&self) -> Option<u32> {
+    pub(crate) fn pid(&self) -> Option<u32> {
         // Without a shell it is unknown, and 0.
         self.process().ok()?.pid.parse().ok().filter(|pid| *pid != 0)
     }
@@ -111,12 +111,12 @@ impl Server {
         self.life.current().state
     }
 
-    pub fn is_killed(&self) -> bool {
+    pub(crate) fn is_killed(&self) -> bool {
         self.life.current().is_killed
     }
 
     /// The exits since the last call.
-    pub fn take_exits(&self) -> Vec<EndedProcess> {
+    pub(crate) fn take_exits(&self) -> Vec<EndedProcess> {
         self.life.take_exits()
     }
 
@@ -124,7 +124,7 @@ impl Server {
         self.act("pause")
     }
 
-    pub fn resume(&self) -> Result<ProcessState, String> {
+    pub(crate) fn resume(&self) -> Result<ProcessState, String> {
         // Its exit is reported by itself, and its supervisor restarts it.
         if self.process().is_err() {
             self.call(&["undo", &format!("pause-{}", self.name)])?;
@@ -139,7 +139,7 @@ impl Server {
     }
 
     /// Like [`Self::check`], but notes nothing, so that it can run concurrently with a fault.
-    pub fn probe(&self) -> Result<ProcessState, String> {
+    pub(crate) fn probe(&self) -> Result<ProcessState, String> {
         let Ok(Process { pid, start }) = self.process() else { return Ok(ProcessState::Gone) };
         if !self.inspected().shell.exists() {
             return Ok(self.state());
@@ -157,7 +157,7 @@ impl Server {
         Ok(state)
     }
 
-    pub fn delete_pod(&self) -> Result<ProcessState, String> {
+    pub(crate) fn delete_pod(&self) -> Result<ProcessState, String> {
         self.require(Ability::DeletePod)?;
         self.copy_logs();
         let (_, at) = (self.process()?, self.inspected());
@@ -235,7 +235,7 @@ impl Server {
     }
 
     /// Looks for the process that the supervisor has started in place of a crashed one.
-    pub fn find_successor(&self) {
+    pub(crate) fn find_successor(&self) {
         if !self.life.current().has_crashed() {
             return;
         }
@@ -274,7 +274,7 @@ impl Server {
     }
 
     /// Copies the logs into this directory from now on.
-    pub fn keep_logs_in(&self, directory: &Path, keys: &OwnKeys) {
+    pub(crate) fn keep_logs_in(&self, directory: &Path, keys: &OwnKeys) {
         let path = directory.join(format!("{}.log", self.name));
         let at = self.inspected();
         at.life_cycle.follow_logs(&at, &path, keys);
@@ -282,7 +282,7 @@ impl Server {
     }
 
     /// Returns true if it is on another host than at the previous call.
-    pub fn has_moved(&self) -> bool {
+    pub(crate) fn has_moved(&self) -> bool {
         let host = self.host();
         std::mem::replace(&mut *self.measured_on.lock(), host.clone()) != host
     }
@@ -293,7 +293,7 @@ impl Server {
     }
 
     /// Brings the copies up to date. A run goes on without them.
-    pub fn copy_logs(&self) {
+    pub(crate) fn copy_logs(&self) {
         let at = self.inspected();
         if let Err(error) = at.life_cycle.copy_logs(&at) {
             tracing::warn!(%error, server = self.name, "cannot copy a log");

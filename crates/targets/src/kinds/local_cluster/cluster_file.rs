@@ -65,7 +65,7 @@ pub struct ClusterFile {
     pub pd: ProcessEntry,
     /// The other PDs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub more_pds: Vec<ProcessEntry>,
+    pub(crate) more_pds: Vec<ProcessEntry>,
     /// The stores by id.
     pub stores: Vec<ProcessEntry>,
 }
@@ -99,7 +99,7 @@ impl ClusterFile {
     }
 
     /// The processes that run.
-    pub fn started(&self) -> Vec<Started> {
+    pub(crate) fn started(&self) -> Vec<Started> {
         let started =
             |entry: &ProcessEntry| Some(Started::new(entry.name.clone(), entry.process.clone()?));
         self.processes().filter_map(started).collect()

@@ -169,10 +169,10 @@ impl ProbeArgs {
 
 impl PdArgs {
     /// The process's name for `ps`, `lsof` and `pgrep`: the program that it stands for.
-    pub const PROGRAM: &CStr = c"pd-server";
+    pub(crate) const PROGRAM: &CStr = c"pd-server";
 
     /// The arguments that parse to this.
-    pub fn to_arguments(&self) -> Vec<String> {
+    pub(crate) fn to_arguments(&self) -> Vec<String> {
         let mut arguments = vec![
             "internal-pd".into(),
             format!("--parent-pid={}", self.parent_pid),
@@ -207,10 +207,10 @@ impl PdArgs {
 
 impl StoreArgs {
     /// The process's name for `ps`, `lsof` and `pgrep`: the program that it stands for.
-    pub const PROGRAM: &CStr = c"tikv-server";
+    pub(crate) const PROGRAM: &CStr = c"tikv-server";
 
     /// The arguments that parse to this.
-    pub fn to_arguments(&self) -> Vec<String> {
+    pub(crate) fn to_arguments(&self) -> Vec<String> {
         let mut arguments = vec![
             "internal-store".into(),
             format!("--parent-pid={}", self.parent_pid),

@@ -35,25 +35,25 @@ use std::{
 /// The settings for starting processes.
 #[derive(Debug)]
 pub struct Launcher {
-    pub shape: ClusterShape,
-    pub spawner: Spawner,
+    pub(crate) shape: ClusterShape,
+    pub(crate) spawner: Spawner,
     /// Real PD and TiKV with their configuration files; `None` = this binary.
-    pub foreign: Option<Foreign>,
+    pub(crate) foreign: Option<Foreign>,
     /// The network between the processes, if it can be disturbed.
     pub network: Option<Arc<Network>>,
     /// The clocks of the processes.
-    pub clocks: Arc<Clocks>,
+    pub(crate) clocks: Arc<Clocks>,
     /// The PDs, if there are several.
-    pub members: Vec<MemberPlace>,
+    pub(crate) members: Vec<MemberPlace>,
     /// The places for control groups of stores, if faults need them.
-    pub groups: Places,
+    pub(crate) groups: Places,
 }
 
 impl Launcher {
     /// Reserves a gate for a process. Returns the gate's address, if there is one, and the address
     /// for the process itself. The address at which clients call it is the given one, unless the
     /// process has a network namespace of its own.
-    pub fn admit(
+    pub(crate) fn admit(
         &self,
         (number, role): (ProcessNumber, PortRole),
         at: SocketAddr,

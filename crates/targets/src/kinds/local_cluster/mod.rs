@@ -245,7 +245,7 @@ impl LocalCluster {
     }
 
     /// Terminates every process: signals all at once, then waits for all together.
-    pub fn terminate_all(&mut self) {
+    pub(crate) fn terminate_all(&mut self) {
         let is_foreign = self.launcher.foreign.is_some();
         let until = Instant::now() + if is_foreign { FOREIGN_END_WITHIN } else { END_WITHIN };
         if is_foreign {

@@ -1,10 +1,10 @@
 //! The operating-system processes of the embedded cluster: started, watched, terminated and reaped.
 //!
-//! In: a command and the path of its log. Out: a [`ServingProcess`] that serves. Knows nothing of
+//! In: a command and the path of its log. Out: a `ServingProcess` that serves. Knows nothing of
 //! the service. Invariants:
-//! - A process is forked by one thread that lives as long as the [`Spawner`]: the kernel sends the
+//! - A process is forked by one thread that lives as long as the `Spawner`: the kernel sends the
 //!   parent-death signal when the forking *thread* ends.
-//! - Every started process is ended and reaped, at the latest when the [`ServingProcess`] is
+//! - Every started process is ended and reaped, at the latest when the `ServingProcess` is
 //!   dropped, even if paused.
 
 use crate::{
@@ -40,13 +40,13 @@ use std::{
 /// The time in which a process must serve. PD may be cut off meanwhile, and a store waits for it.
 const READY_WITHIN: Duration = Duration::from_mins(1);
 /// The time for a foreign program to terminate in order before it is killed.
-pub const FOREIGN_END_WITHIN: Duration = Duration::from_secs(10);
+pub(crate) const FOREIGN_END_WITHIN: Duration = Duration::from_secs(10);
 /// The time in which a foreign program must serve.
 const FOREIGN_READY_WITHIN: Duration = Duration::from_mins(2);
 /// The interval of asking a foreign program if it serves.
 const FOREIGN_POLL_EVERY: Duration = Duration::from_millis(50);
 /// The time for one of our processes to terminate in order before it is killed.
-pub const END_WITHIN: Duration = Duration::from_secs(3);
+pub(crate) const END_WITHIN: Duration = Duration::from_secs(3);
 /// The interval of looks while waiting.
 const POLL_EVERY: Duration = Duration::from_millis(10);
 /// The number of bytes at a log's end that are searched for its last line.
@@ -54,7 +54,7 @@ const LOG_END_BYTES: u64 = 64 << 10;
 
 /// The reason why a process could not be started.
 #[derive(Debug, thiserror::Error)]
-pub enum StartError {
+pub(crate) enum StartError {
     /// The operating system refused.
     #[error("cannot start {name}: {error}")]
     Refused {
@@ -89,7 +89,7 @@ pub enum StartError {
 
 /// Forks processes from one long-lived thread.
 #[derive(Debug)]
-pub struct Spawner {
+pub(crate) struct Spawner {
     requests: mpsc::Sender<Request>,
     /// The cores of the real servers that it starts.
     pub(crate) share: Option<CoreShare>,
@@ -105,7 +105,7 @@ struct Request {
 
 /// A started process that serves.
 #[derive(Debug)]
-pub struct ServingProcess {
+pub(crate) struct ServingProcess {
     child: Child,
     identity: ProcessIdentity,
     ready: Ready,
@@ -117,7 +117,7 @@ pub struct ServingProcess {
 }
 
 /// The surroundings of a process that is started.
-pub struct Surroundings<'a> {
+pub(crate) struct Surroundings<'a> {
     /// The path of its log.
     pub log: &'a Path,
     /// The disk under its data, if that is the tester's.
@@ -364,8 +364,8 @@ impl ServingProcess {
         &self.identity
     }
 
-    /// Kills the process at once (SIGKILL). It is gone only after [`ServingProcess::kill`] or
-    /// [`ServingProcess::end`] returned.
+    /// Kills the process at once (SIGKILL). It is gone only after `ServingProcess::kill` or
+    /// `ServingProcess::end` returned.
     pub fn send_kill(&mut self) {
         if !self.reaped {
             let _ = self.child.kill();
@@ -400,7 +400,7 @@ impl ServingProcess {
         status
     }
 
-    /// Signals the process to terminate (SIGCONT, SIGTERM). [`ServingProcess::kill`] afterwards
+    /// Signals the process to terminate (SIGCONT, SIGTERM). `ServingProcess::kill` afterwards
     /// makes sure.
     pub fn ask_to_end(&self) {
         if !self.reaped {

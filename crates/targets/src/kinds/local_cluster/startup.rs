@@ -42,7 +42,7 @@ impl LocalCluster {
     }
 
     /// Starts real PD and TiKV on this machine's loopback interface.
-    pub fn start_binaries(
+    pub(crate) fn start_binaries(
         programs: &BinariesConfig,
         shape: &ClusterShape,
         run_path: &Path,

@@ -32,9 +32,9 @@ pub struct ProcessExit {
     /// The file with that record.
     pub recorded_in: Option<PathBuf>,
     /// The last lines of the incarnation.
-    pub log_tail: String,
+    pub(crate) log_tail: String,
     /// The time when the exit was detected.
-    pub detected: Instant,
+    pub(crate) detected: Instant,
 }
 
 /// The files that one incarnation of a server writes, each with the offset of its first line.

@@ -57,7 +57,7 @@ pub struct HeldFile {
 }
 
 impl Descriptor {
-    pub fn in_memory() -> io::Result<Self> {
+    pub(crate) fn in_memory() -> io::Result<Self> {
         Ok(Self::of(memfd_create("jepsen-tikv", MemfdFlags::empty())?))
     }
 

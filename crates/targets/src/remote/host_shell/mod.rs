@@ -104,7 +104,7 @@ impl Login {
     }
 
     /// Removes the empty socket directory that a killed tester left.
-    pub fn remove_socket_directory(&self) {
+    pub(crate) fn remove_socket_directory(&self) {
         let entries = std::fs::read_dir(SOCKETS).into_iter().flatten().flatten();
         let prefix = self.socket_prefix();
         for entry in entries.filter(|it| it.file_name().to_string_lossy().starts_with(&prefix)) {
@@ -126,7 +126,7 @@ impl Reply {
         })
     }
 
-    pub fn states(&self) -> Vec<ProcessState> {
+    pub(crate) fn states(&self) -> Vec<ProcessState> {
         shell::states(&self.0)
     }
 
@@ -150,13 +150,13 @@ impl Shell {
     }
 
     /// Returns the reason why the host could not undo a pause by itself, if there is one.
-    pub fn why_no_timer(&self) -> Result<Option<String>, String> {
+    pub(crate) fn why_no_timer(&self) -> Result<Option<String>, String> {
         let reply = self.call(&["inspect_timer"])?;
         Ok(reply.get("no-pause").map(|why| format!("{}: {why}", self.login.host)))
     }
 
     /// Renews the lease, and returns the states of processes.
-    pub fn look<'a>(
+    pub(crate) fn look<'a>(
         &self,
         processes: impl Iterator<Item = &'a Process>,
     ) -> Result<Vec<ProcessState>, String> {
@@ -165,7 +165,7 @@ impl Shell {
     }
 
     /// Calls a function such as `pause` or `resume` on named processes, and returns their states.
-    pub fn signal<'a>(
+    pub(crate) fn signal<'a>(
         &self,
         function: &'a str,
         servers: impl IntoIterator<Item = (&'a String, &'a Process)>,

@@ -80,7 +80,7 @@ impl Cluster {
     }
 
     #[expect(clippy::disallowed_methods, reason = "only real runs have pods")]
-    pub fn of_this_pod() -> Option<Self> {
+    pub(crate) fn of_this_pod() -> Option<Self> {
         let [name, why_no_agents, why_no_deletion, members] =
             VARIABLES.map(|it| std::env::var(it).ok());
         let members = members.and_then(|it| serde_json::from_str(&it).ok());
@@ -128,7 +128,7 @@ impl Cluster {
     }
 
     /// The pods of PD and TiKV.
-    pub fn pods(&self) -> Result<Vec<Pod>, String> {
+    pub(crate) fn pods(&self) -> Result<Vec<Pod>, String> {
         let mut listed = self.listed.lock();
         if let Some((_, pods)) = listed.as_ref().filter(|it| it.0.elapsed() < LIST_LASTS) {
             return Ok(pods.clone());
@@ -151,7 +151,7 @@ impl Cluster {
     }
 
     /// The zone of a pod's node, if it is known.
-    pub fn zone_of<'a>(&'a self, pod: &'a Pod) -> Option<&'a str> {
+    pub(crate) fn zone_of<'a>(&'a self, pod: &'a Pod) -> Option<&'a str> {
         let of_node = self.members.as_ref().and_then(|it| it.zones.get(pod.node()));
         of_node.map(String::as_str).or_else(|| pod.zone())
     }
@@ -162,7 +162,7 @@ impl Cluster {
     }
 
     /// Like [`Self::pods`], but fails if there is no such cluster.
-    pub fn servers(&self) -> Result<Vec<Pod>, String> {
+    pub(crate) fn servers(&self) -> Result<Vec<Pod>, String> {
         let pods = self.pods()?;
         let with_pd: BTreeSet<_> = pods.iter().filter(|it| it.is_pd()).map(Pod::cluster).collect();
         // Unrelated clusters can have the same instance label.
@@ -183,7 +183,7 @@ impl Cluster {
         ))
     }
 
-    pub fn client_secret(&self) -> String {
+    pub(crate) fn client_secret(&self) -> String {
         format!("{}-cluster-client-secret", self.resources()[0])
     }
 
@@ -204,7 +204,7 @@ impl Cluster {
         format!("{}-agent-{node}", self.own_name())
     }
 
-    pub fn agent_login(&self, node: &str) -> Login {
+    pub(crate) fn agent_login(&self, node: &str) -> Login {
         let exec = ["exec", "-i", &self.agent_name(node), "-cagent", "--"].map(String::from);
         let transport = match &self.why_no_agents {
             Some(why) => Transport::Absent(why.clone()),

@@ -35,12 +35,12 @@ impl Pod {
         text(&self.0["metadata"]["name"])
     }
 
-    pub fn uid(&self) -> &str {
+    pub(crate) fn uid(&self) -> &str {
         text(&self.0["metadata"]["uid"])
     }
 
     /// Empty until it is scheduled.
-    pub fn node(&self) -> &str {
+    pub(crate) fn node(&self) -> &str {
         text(&self.0["spec"]["nodeName"])
     }
 
@@ -69,11 +69,11 @@ impl Pod {
         labels.into_iter().map(|it| self.label(it)).find(|it| !it.is_empty()).unwrap_or_default()
     }
 
-    pub fn is_pd(&self) -> bool {
+    pub(crate) fn is_pd(&self) -> bool {
         self.component() == "pd"
     }
 
-    pub fn is_deleted(&self) -> bool {
+    pub(crate) fn is_deleted(&self) -> bool {
         !self.0["metadata"]["deletionTimestamp"].is_null()
     }
 
@@ -87,12 +87,12 @@ impl Pod {
     }
 
     /// Version 2 has a resource of its own for each server.
-    pub fn is_of_v2(&self) -> bool {
+    pub(crate) fn is_of_v2(&self) -> bool {
         matches!(self.controller(), Some("PD" | "TiKV"))
     }
 
     /// The name that the server advertises, and that its certificate has.
-    pub fn dns_name(&self) -> String {
+    pub(crate) fn dns_name(&self) -> String {
         let (spec, namespace) = (&self.0["spec"], text(&self.0["metadata"]["namespace"]));
         let host = spec["hostname"].as_str().unwrap_or(self.name());
         let suffix = if self.is_of_v2() { "" } else { ".svc" };
@@ -104,7 +104,7 @@ impl Pod {
     }
 
     /// The port for clients, and then PD's port for its other members.
-    pub fn ports(&self) -> Vec<u16> {
+    pub(crate) fn ports(&self) -> Vec<u16> {
         let port = |names: &[&str], default| {
             let number =
                 |name: &&str| named(&self.container()["ports"], name)["containerPort"].as_u64();
@@ -123,13 +123,13 @@ impl Pod {
         ips.flat_map(|ip| self.ports().into_iter().map(move |port| (ip, port).into())).collect()
     }
 
-    pub fn has_tls(&self) -> bool {
+    pub(crate) fn has_tls(&self) -> bool {
         let mounts = items(&self.container()["volumeMounts"]);
         mounts.iter().any(|it| it["mountPath"] == "/var/lib/tikv-tls")
     }
 
     /// Returns why deleting the pod would lose the server or its data.
-    pub fn why_irreplaceable(&self) -> Option<&'static str> {
+    pub(crate) fn why_irreplaceable(&self) -> Option<&'static str> {
         let data = format!("/var/lib/{}", self.component());
         let is_claim = |mount: &Value| {
             !named(&self.0["spec"]["volumes"], text(&mount["name"]))["persistentVolumeClaim"]
@@ -155,16 +155,16 @@ impl Pod {
     }
 
     /// The ID of the server's container, if it runs.
-    pub fn running(&self) -> Option<&str> {
+    pub(crate) fn running(&self) -> Option<&str> {
         container_id(self.status()).filter(|_| !self.status()["state"]["running"].is_null())
     }
 
-    pub fn restarts(&self) -> u64 {
+    pub(crate) fn restarts(&self) -> u64 {
         self.status()["restartCount"].as_u64().unwrap_or(0)
     }
 
     /// The last containers that have ended, with their exit codes.
-    pub fn exits(&self) -> impl Iterator<Item = (&str, u64)> {
+    pub(crate) fn exits(&self) -> impl Iterator<Item = (&str, u64)> {
         ["state", "lastState"].into_iter().filter_map(|key| {
             let ended = &self.status()[key]["terminated"];
             Some((container_id(ended)?, ended["exitCode"].as_u64()?))

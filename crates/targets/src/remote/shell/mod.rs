@@ -34,14 +34,14 @@ const SSH_OPTIONS: [&str; 5] = [
 ];
 
 /// The words that precede a remote command. `program` is ssh with the user's options.
-pub fn ssh(program: &[String], destination: &str) -> Vec<String> {
+pub(crate) fn ssh(program: &[String], destination: &str) -> Vec<String> {
     let own = SSH_OPTIONS.into_iter().chain(["--", destination]).map(String::from);
     program.iter().cloned().chain(own).collect()
 }
 
 /// The name or address that ssh connects to for this destination, after its configuration
 /// files.
-pub fn hostname(ssh: &[String], destination: &str) -> Option<String> {
+pub(crate) fn hostname(ssh: &[String], destination: &str) -> Option<String> {
     let (program, options) = ssh.split_first()?;
     let output = Command::new(program).args(options).arg("-G").arg(destination).output().ok()?;
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
@@ -50,13 +50,13 @@ pub fn hostname(ssh: &[String], destination: &str) -> Option<String> {
 
 /// Returns a name for a run that other users of a host cannot predict.
 #[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
-pub fn new_run() -> String {
+pub(crate) fn new_run() -> String {
     format!("{:016x}", rand::random::<u64>())
 }
 
 /// The script of one call. The shell runs it only once it has read the closing brace, so a broken
 /// connection cannot run part of a call.
-pub fn script(run: &str, words: &[&str]) -> Result<String, String> {
+pub(crate) fn script(run: &str, words: &[&str]) -> Result<String, String> {
     let lease = LEASE.as_secs().to_string();
     let call = shlex::try_join(["main", run, &lease].into_iter().chain(words.iter().copied()));
     let (call, library) = (call.map_err(|it| it.to_string())?, LIBRARY.replace('\'', r"'\''"));
@@ -64,7 +64,7 @@ pub fn script(run: &str, words: &[&str]) -> Result<String, String> {
 }
 
 /// Returns the states of processes in a script's output.
-pub fn states(output: &str) -> Vec<ProcessState> {
+pub(crate) fn states(output: &str) -> Vec<ProcessState> {
     let all = [ProcessState::Running, ProcessState::Paused, ProcessState::Gone];
     output.lines().filter_map(|line| all.into_iter().find(|it| it.name() == line)).collect()
 }
@@ -78,7 +78,11 @@ pub fn command(prefix: &[String], rest: &[&str]) -> Command {
 }
 
 /// Runs a command to its end, and returns its standard output.
-pub fn output(mut command: Command, input: &[u8], patience: Duration) -> io::Result<Vec<u8>> {
+pub(crate) fn output(
+    mut command: Command,
+    input: &[u8],
+    patience: Duration,
+) -> io::Result<Vec<u8>> {
     // Files replace pipes, which a shared ssh connection would keep open.
     let file = || memfd_create("shell", MFdFlags::MFD_CLOEXEC).map(File::from);
     let [mut stdin, mut stdout, mut stderr] = [file()?, file()?, file()?];

@@ -69,7 +69,7 @@ impl WrittenRange {
 
 impl Undo {
     /// Notes the state of a cluster before any change.
-    pub async fn begin(
+    pub(crate) async fn begin(
         attach: &AttachConfig,
         (pd, pd_endpoints): (&PdHttp, &[String]),
         (prefix, api_version): (&str, ApiVersion),
@@ -131,12 +131,12 @@ impl Undo {
 
     /// A description for a run that changes nothing but its own keys.
     #[must_use]
-    pub fn of_keys_only(self) -> Self {
+    pub(crate) fn of_keys_only(self) -> Self {
         Self { max_replicas: None, ..self }
     }
 
     /// Describes the changes in a run directory, for people. The file is never acted on.
-    pub fn describe(
+    pub(crate) fn describe(
         &self,
         run: &RunDirectory,
         record: &str,
@@ -159,7 +159,10 @@ impl Undo {
 
     /// Undoes all changes, if the cluster answers within `patience` and is the same one. Returns
     /// the actions, in sentences.
-    pub async fn carry_out(&self, patience: Duration) -> Result<Vec<String>, UnderTestError> {
+    pub(crate) async fn carry_out(
+        &self,
+        patience: Duration,
+    ) -> Result<Vec<String>, UnderTestError> {
         let security = crate::security(&TargetConfig::Attach(self.attach.clone()))?;
         let members = self.members(security.as_ref(), patience).await?;
         let mut done = Vec::new();

@@ -52,7 +52,7 @@ pub struct Healed {
     /// Things left alone since their identity is not certain.
     pub doubtful: Vec<String>,
     /// Attached clusters left alone since the command was not given them.
-    pub out_of_reach: Vec<String>,
+    pub(crate) out_of_reach: Vec<String>,
 }
 
 /// The attached clusters that healing may change.
@@ -145,7 +145,7 @@ pub fn left_in(directory: &Path) -> Result<Healed, UnderTestError> {
 }
 
 /// Heals the leftovers of every dead tester, or only those below a directory, on all clusters.
-pub fn heal(state: &StateDirectory, below: Option<&Path>) -> Result<Healed, UnderTestError> {
+pub(crate) fn heal(state: &StateDirectory, below: Option<&Path>) -> Result<Healed, UnderTestError> {
     heal_within(state, below, Reach::All)
 }
 

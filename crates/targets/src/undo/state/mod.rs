@@ -1,7 +1,7 @@
 //! The user's own records of started, paused and changed things, on which `heal`, `cluster down`
 //! and `cluster clean` act.
 //!
-//! In: a tester's actions. Out: a record for each tester in a [`StateDirectory`] that only this
+//! In: a tester's actions. Out: a record for each tester in a `StateDirectory` that only this
 //! user can write. Run directories describe the same for people. They may come from somebody else,
 //! and are never acted on. The folder of a record, `STATE/ID/`, holds `record.json` (`record`
 //! describes it), `nemesis.journal` (the paused processes), and `lock`. The tester holds the lock
@@ -11,7 +11,7 @@ mod directory;
 mod own;
 mod record;
 
-pub use directory::StateDirectory;
+pub(crate) use directory::StateDirectory;
 pub use own::OwnRecord;
 pub use record::{LeftRecord, Started, TesterRecord};
 

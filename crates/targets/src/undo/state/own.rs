@@ -36,7 +36,7 @@ pub struct OwnRecord {
 
 impl OwnRecord {
     /// Begins the record of a run in this directory.
-    pub fn of_run(directory: &Path) -> Result<Arc<Self>, UnderTestError> {
+    pub(crate) fn of_run(directory: &Path) -> Result<Arc<Self>, UnderTestError> {
         Self::begin(&StateDirectory::make()?, TesterRecord::begin(directory, false)?)
     }
 
@@ -101,17 +101,17 @@ impl OwnRecord {
     }
 
     /// Notes our running processes.
-    pub fn note_started(&self, started: Vec<Started>) -> Result<(), UnderTestError> {
+    pub(crate) fn note_started(&self, started: Vec<Started>) -> Result<(), UnderTestError> {
         self.change(|record| record.started = started)
     }
 
     /// Notes the directories of control groups that are about to be made, or are left.
-    pub fn note_groups(&self, groups: Vec<PathBuf>) -> Result<(), UnderTestError> {
+    pub(crate) fn note_groups(&self, groups: Vec<PathBuf>) -> Result<(), UnderTestError> {
         self.change(|record| record.groups = groups)
     }
 
     /// Notes the directories over which small disks are about to be mounted, or are left.
-    pub fn note_mounts(&self, mounts: Vec<PathBuf>) -> Result<(), UnderTestError> {
+    pub(crate) fn note_mounts(&self, mounts: Vec<PathBuf>) -> Result<(), UnderTestError> {
         self.change(|record| record.mounts = mounts)
     }
 
@@ -121,17 +121,17 @@ impl OwnRecord {
     }
 
     /// Notes the changes to undo; `None` = they are undone.
-    pub fn note_undo(&self, undo: Option<Undo>) -> Result<(), UnderTestError> {
+    pub(crate) fn note_undo(&self, undo: Option<Undo>) -> Result<(), UnderTestError> {
         self.change(|record| record.attached = undo)
     }
 
     /// Notes stores that are about to be killed by the user's command.
-    pub fn note_killing(&self, stores: Vec<KilledStore>) -> Result<(), UnderTestError> {
+    pub(crate) fn note_killing(&self, stores: Vec<KilledStore>) -> Result<(), UnderTestError> {
         self.change(|record| record.killed.extend(stores))
     }
 
     /// Notes a killed store that runs again.
-    pub fn note_runs_again(&self, store: StoreId) -> Result<(), UnderTestError> {
+    pub(crate) fn note_runs_again(&self, store: StoreId) -> Result<(), UnderTestError> {
         self.change(|record| record.killed.retain(|it| it.store != store))
     }
 

@@ -109,7 +109,7 @@ impl TesterRecord {
     }
 
     /// Returns true if the record is about this directory.
-    pub fn is_of(&self, directory: &Path) -> bool {
+    pub(crate) fn is_of(&self, directory: &Path) -> bool {
         self.directory == directory
             || fs::canonicalize(directory).is_ok_and(|whole| self.directory == whole)
     }
@@ -227,7 +227,7 @@ impl LeftRecord {
     }
 
     /// Removes the record.
-    pub fn remove(&self, _held: &File) -> Result<(), UnderTestError> {
+    pub(crate) fn remove(&self, _held: &File) -> Result<(), UnderTestError> {
         remove(&self.folder)
     }
 }

@@ -63,7 +63,7 @@ impl Script {
     }
 
     /// Resumes the paused stores. Records the measurements of the clients since the pause.
-    pub async fn resume(&self, fault: u32, probe: ThroughputProbe) -> Result<(), ScriptEnd> {
+    pub(crate) async fn resume(&self, fault: u32, probe: ThroughputProbe) -> Result<(), ScriptEnd> {
         let down = Vec::from_iter(self.faults.down());
         let measured = ThroughputMeasured {
             windows_ns: self.changes().windows.clone(),
@@ -87,7 +87,7 @@ impl Script {
 
     /// Waits until other stores lead these regions, and records each move. Returns the time it
     /// took, or `None` if too late.
-    pub async fn await_new_leaders(
+    pub(crate) async fn await_new_leaders(
         &self,
         fault: u32,
         old: StoreId,
@@ -130,7 +130,7 @@ impl Script {
 
     /// Sets the number of replicas. If `wait` is true, waits until every region has them, caught
     /// up.
-    pub async fn set_replicas(
+    pub(crate) async fn set_replicas(
         &self,
         fault: u32,
         to: u32,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 impl Script {
     /// Heals the faults that the script left; none, if it reached its end. Returns the failures.
-    pub async fn heal(&self) -> Vec<String> {
+    pub(crate) async fn heal(&self) -> Vec<String> {
         let unhealed = self.faults.heal("resumed").await;
         self.parts.observer.in_force(&[]);
         unhealed

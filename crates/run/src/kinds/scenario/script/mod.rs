@@ -33,19 +33,19 @@ pub struct ScriptParts {
     /// The cluster.
     pub target: Arc<UnderTest>,
     /// The history, and the display of faults in force.
-    pub observer: Arc<dyn Observer>,
+    pub(crate) observer: Arc<dyn Observer>,
     /// The clients' counters and clock.
-    pub recording: Arc<Recording>,
+    pub(crate) recording: Arc<Recording>,
     /// The output for the steps.
-    pub progress: Progress,
+    pub(crate) progress: Progress,
     /// Turns true when the run is to end.
-    pub stop_signal: watch::Receiver<bool>,
+    pub(crate) stop_signal: watch::Receiver<bool>,
     /// The range of keys to count.
     pub range: CountedRange,
     /// The client that counts.
-    pub counter: Arc<dyn RawKv>,
+    pub(crate) counter: Arc<dyn RawKv>,
     /// The deadline of one page of a count.
-    pub op_timeout: Duration,
+    pub(crate) op_timeout: Duration,
 }
 
 /// A cluster with clients at work, on which a script plays.
@@ -53,7 +53,7 @@ pub struct Script {
     /// The scenario to play.
     pub config: ScenarioConfig,
     /// The parts of the script.
-    pub parts: ScriptParts,
+    pub(crate) parts: ScriptParts,
     /// The nemesis's record of all that is to be healed.
     faults: SharedState,
     changes: Mutex<Records>,
@@ -104,18 +104,21 @@ impl Script {
     }
 
     /// Prints an observation.
-    pub fn print(&self, what: impl std::fmt::Display) {
+    pub(crate) fn print(&self, what: impl std::fmt::Display) {
         self.parts.progress.result_line(&format!("        {what}"));
     }
 
     /// The time that the cluster may take for a step.
-    pub fn step_timeout(&self) -> Duration {
+    pub(crate) fn step_timeout(&self) -> Duration {
         Duration::from_millis(self.config.patience_ms)
     }
 
     /// Awaits `something` unless the run is to end first.
     #[expect(clippy::disallowed_methods, reason = "scenarios are not simulated")]
-    pub async fn unless_over<T>(&self, something: impl Future<Output = T>) -> Result<T, ScriptEnd> {
+    pub(crate) async fn unless_over<T>(
+        &self,
+        something: impl Future<Output = T>,
+    ) -> Result<T, ScriptEnd> {
         let mut stop_signal = self.parts.stop_signal.clone();
         tokio::select! {
             done = something => Ok(done),
@@ -124,7 +127,7 @@ impl Script {
     }
 
     /// The stores, and the regions that hold the workload's keys.
-    pub async fn look(&self) -> Result<(Vec<Store>, Vec<Region>), ScriptEnd> {
+    pub(crate) async fn look(&self) -> Result<(Vec<Store>, Vec<Region>), ScriptEnd> {
         let stores = self.parts.target.stores().await?;
         Ok((stores, self.parts.target.regions().await?))
     }
@@ -139,7 +142,7 @@ impl Script {
     }
 
     /// Measures the load for one window. Returns successful operations per second.
-    pub async fn measure(&self, window: &str) -> Result<f64, ScriptEnd> {
+    pub(crate) async fn measure(&self, window: &str) -> Result<f64, ScriptEnd> {
         let (begin_ns, before) = (self.parts.recording.now_ns(), self.parts.recording.succeeded());
         let begun = Instant::now();
         self.observe_for(Duration::from_millis(self.config.window_ms)).await?;
@@ -150,7 +153,7 @@ impl Script {
     }
 
     /// Measures the load before any fault, as a step of its own.
-    pub async fn measure_before(&self) -> Result<f64, ScriptEnd> {
+    pub(crate) async fn measure_before(&self) -> Result<f64, ScriptEnd> {
         let seconds = self.config.window_ms as f64 / 1000.0;
         self.step(format_args!("measure baseline throughput for {seconds:.0} s without faults"));
         let before = self.measure("before").await?;
@@ -160,7 +163,7 @@ impl Script {
 
     /// Watches the clients for `length` without a fault. Returns the longest time without a
     /// success.
-    pub async fn watch_quiet(&self, length: Duration) -> Result<Duration, ScriptEnd> {
+    pub(crate) async fn watch_quiet(&self, length: Duration) -> Result<Duration, ScriptEnd> {
         let (recording, observer) = (&self.parts.recording, &self.parts.observer);
         let (begin_ns, probe) =
             (recording.now_ns(), ThroughputProbe::measure(Arc::clone(recording)));
@@ -175,7 +178,7 @@ impl Script {
 
     /// Waits until every store is up and every region has its replicas, caught up. Returns the time
     /// it took.
-    pub async fn await_healthy(&self) -> Result<Duration, ScriptEnd> {
+    pub(crate) async fn await_healthy(&self) -> Result<Duration, ScriptEnd> {
         let begun = Instant::now();
         let whole = self.unless_over(self.parts.target.await_healthy(self.step_timeout())).await?;
         whole.map_err(|failure| ScriptEnd::Failed(failure.to_string()))?;

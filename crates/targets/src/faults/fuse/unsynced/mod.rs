@@ -74,7 +74,7 @@ pub struct Lost {
     /// The number of changes of names.
     pub names: u64,
     /// True if a part of one write was kept.
-    pub torn: bool,
+    pub(crate) torn: bool,
 }
 
 impl Lost {

@@ -70,7 +70,7 @@ pub enum JournalError {
     NoProc,
 }
 
-/// The result of [`heal()`].
+/// The result of `heal()`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct HealReport {
     /// The tester that wrote the journal still lives: nothing was done.
