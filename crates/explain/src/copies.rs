@@ -7,6 +7,7 @@
 use crate::{
     Part, Server, Step, label,
     scene::{Request, Scene},
+    transactions::log::CopiedWrite,
 };
 use checker::{
     CallKind,
@@ -20,16 +21,6 @@ use histories::{
 /// A comparison keeps this many bytes of a value.
 const CUT_BYTES: usize = 256;
 const VALUE_CHARS_MAX: usize = 24;
-
-/// A write that did not fail.
-pub(crate) struct Write {
-    pub operation: u64,
-    pub invoke_ns: u64,
-    pub acknowledged_ns: Option<u64>,
-    pub is_delete: bool,
-    /// For each replica of the difference, whether its copy is what this write leaves.
-    pub leaves: Vec<bool>,
-}
 
 /// What the history says about a key on which replicas differ.
 pub(crate) struct Copies<'a> {
@@ -61,7 +52,7 @@ impl<'a> Copies<'a> {
     }
 }
 
-fn wrong_copies(writes: &[Write], last_ns: u64, difference: &ReplicaDifference) -> Vec<u64> {
+fn wrong_copies(writes: &[CopiedWrite], last_ns: u64, difference: &ReplicaDifference) -> Vec<u64> {
     let last: Vec<_> =
         writes.iter().filter(|it| it.acknowledged_ns.is_none_or(|ns| ns >= last_ns)).collect();
     let is_left = |at: usize| last.iter().any(|it| it.leaves[at]);
@@ -82,7 +73,7 @@ fn wrong_copies(writes: &[Write], last_ns: u64, difference: &ReplicaDifference) 
     all.filter(|(at, it)| !is_left(*at) && is_comparable(*at, &it.1)).map(|it| it.1.0).collect()
 }
 
-fn raw_writes(trace: &KeyTrace<'_>, difference: &ReplicaDifference) -> Vec<Write> {
+fn raw_writes(trace: &KeyTrace<'_>, difference: &ReplicaDifference) -> Vec<CopiedWrite> {
     let all = trace.accesses.iter().filter(|it| !it.has_failed && !trace.is_fragment());
     let write = |it: &checker::trace::Access| {
         let wrote = it.wrote?;
@@ -94,7 +85,7 @@ fn raw_writes(trace: &KeyTrace<'_>, difference: &ReplicaDifference) -> Vec<Write
             (ReplicaEntry::Value(_), None) => wrote == State::Present,
             (ReplicaEntry::Locked(_), _) => false,
         };
-        Some(Write {
+        Some(CopiedWrite {
             operation: it.operation,
             invoke_ns: it.invoke_ns,
             // A value may expire at any time.
@@ -121,7 +112,7 @@ fn raw_step<'a>(
 
 fn transaction_step<'a>(
     scene: &Scene<'a>,
-    write: &Write,
+    write: &CopiedWrite,
     difference: &ReplicaDifference,
 ) -> Option<(Step, Request<'a>)> {
     let it = scene.case.timeline.operation(write.operation)?;
@@ -166,7 +157,7 @@ mod tests {
         };
         let replicas = (1..).zip(copies.chars().map(entry)).collect();
         let difference = ReplicaDifference { region: 1, key: Text(vec![]), leader: 1, replicas };
-        let writes = writes.iter().map(|&(value, invoke_ns, acknowledged_ns)| Write {
+        let writes = writes.iter().map(|&(value, invoke_ns, acknowledged_ns)| CopiedWrite {
             operation: 0,
             invoke_ns,
             acknowledged_ns,

@@ -5,29 +5,12 @@ use crate::{
     scene::{SECOND_NS, Scene},
     spans,
     timeline::{Event, Kind},
+    trouble::FeedEvidence,
 };
-use histories::jsonl::Text;
 use std::collections::BTreeSet;
 
 /// A feed's record has no times, so the events of this much time after the write are listed.
 const AFTER_NS: u64 = 3 * SECOND_NS;
-
-/// The evidence for one violation. Its texts have full timestamps.
-#[derive(Debug, Clone, Default)]
-pub struct FeedEvidence {
-    /// The name of its finding.
-    pub name: String,
-    /// The key that it is about.
-    pub key: Option<Text>,
-    /// The subscription's region.
-    pub region: Option<u64>,
-    /// The client's write, if the history has it.
-    pub write: Option<Step>,
-    /// What the subscription did, up to the violation.
-    pub steps: Vec<String>,
-    /// The timestamps in the texts, each with its meaning.
-    pub timestamps: Vec<(u64, String)>,
-}
 
 pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, feed: &FeedEvidence) {
     let timestamps = Timestamps::of(feed.timestamps.iter().cloned());

@@ -35,10 +35,10 @@ pub mod words;
 pub use case::Case;
 pub(crate) use example::label;
 pub use explanation::{Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step};
-pub use feed::FeedEvidence;
+
 pub use protocol::{BrokenRule, Further, Protocol, Timestamp, Timestamps, WrongTransaction};
 pub use transactions::TransactionLog;
-pub use trouble::{Awaited, Evidence, Exit, Served, ServedRequest, Stall, Trouble};
+pub use trouble::{Awaited, Evidence, Exit, FeedEvidence, Served, ServedRequest, Stall, Trouble};
 
 /// Returns one explanation for each failure, the gravest first.
 pub fn explain(case: &Case<'_>) -> Vec<Explanation> {

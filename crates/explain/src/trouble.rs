@@ -1,6 +1,6 @@
 //! A finding of any check but that of the operations, with the evidence that its check collected.
 
-use crate::{Detail, FeedEvidence, timeline::Repetition};
+use crate::{Detail, Step, timeline::Repetition};
 use findings::Finding;
 use histories::{fault::ExitDiagnosis, jsonl::Text};
 
@@ -122,4 +122,21 @@ pub struct ServedRequest {
     pub key: Text,
     /// When it was invoked.
     pub begin_ns: u64,
+}
+
+/// The evidence for one violation. Its texts have full timestamps.
+#[derive(Debug, Clone, Default)]
+pub struct FeedEvidence {
+    /// The name of its finding.
+    pub name: String,
+    /// The key that it is about.
+    pub key: Option<Text>,
+    /// The subscription's region.
+    pub region: Option<u64>,
+    /// The client's write, if the history has it.
+    pub write: Option<Step>,
+    /// What the subscription did, up to the violation.
+    pub steps: Vec<String>,
+    /// The timestamps in the texts, each with its meaning.
+    pub timestamps: Vec<(u64, String)>,
 }

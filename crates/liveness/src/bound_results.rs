@@ -7,10 +7,11 @@
 use crate::{
     impairments::{Effect, Impairments},
     observation::{FAILOVER_MAX, Outage, Setup},
-    result::{FaultTimes, Liveness, Violation},
+    result::{FaultTimes, Liveness},
     stretch::{Failover, Stretch},
     times::NS_PER_MS,
     timing::Check,
+    violation::Violation,
 };
 use findings::{Requested, Status, Topic};
 use text::words::seconds;

@@ -4,11 +4,12 @@
 //! follower explains nothing while three of five voters are up.
 
 use crate::{
+    conditions::Conditions,
     impairments::Impairments,
-    observation::{Conditions, Outage, Setup},
-    result::Violation,
+    observation::{Outage, Setup},
     times::NS_PER_MS,
     timing::Check,
+    violation::Violation,
 };
 use findings::excuse::{Excuse, Ground};
 use std::collections::BTreeSet;

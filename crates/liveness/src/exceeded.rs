@@ -2,7 +2,7 @@
 //!
 //! `judge` applies that evidence to its findings. [`Liveness::violations`] is a view for reports.
 
-use crate::result::{Liveness, Violation};
+use crate::{result::Liveness, violation::Violation};
 use findings::{
     Requested,
     excuse::{Effect, Excuse},

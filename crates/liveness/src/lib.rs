@@ -12,6 +12,7 @@
 
 mod bound_results;
 mod checker;
+mod conditions;
 mod context;
 mod eviction;
 mod exceeded;
@@ -31,14 +32,17 @@ mod stretch;
 mod tests;
 mod times;
 mod timing;
+mod violation;
 mod watched;
 
 pub use checker::Checker;
+pub use conditions::Conditions;
 pub use context::{Absence, Context};
 pub use eviction::Eviction;
 pub use exceeded::{Examined, Exceeded};
 pub use fault_span::FaultSpan;
-pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};
-pub use result::{FaultTimes, Liveness, Spread, Violation};
+pub use observation::{Degraded, Observation, Outage, Setup, Unchecked, Wait};
+pub use result::{FaultTimes, Liveness, Spread};
 pub use service::{FaultService, Level, Relapses, Sample, Series, ServiceBounds, ServiceLimit};
 pub use timing::{Bound, Check, Timing};
+pub use violation::Violation;

@@ -6,10 +6,10 @@
 use crate::{
     impairments::{Effect, Impairment, Impairments},
     observation::Setup,
-    result::Violation,
     stretch::{Failover, Stretch},
     times::NS_PER_MS,
     timing::Check,
+    violation::Violation,
 };
 use histories::{FaultEvent, FaultStep, fault::field};
 use std::collections::BTreeSet;

@@ -4,8 +4,9 @@
 //! stays silent for the whole bound, it has hung, and the cluster must cope with that.
 
 use crate::{
+    conditions::Conditions,
     impairments::Impairments,
-    observation::{Conditions, Outage},
+    observation::Outage,
     times::{AFTERMATH_NS, NS_PER_MS},
 };
 use text::words::seconds;

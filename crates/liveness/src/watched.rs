@@ -1,8 +1,8 @@
 //! The parts of a time in which the tester ran without interruption.
 
 use crate::{
+    conditions::Conditions,
     context::Context,
-    observation::Conditions,
     starvation::STALL_MS_MAX,
     times::{AFTERMATH_NS, NS_PER_MS},
 };

@@ -8,7 +8,7 @@
 use crate::timeline::{
     Role,
     fact::{Fact, What},
-    recording::StoreAttempt,
+    operation::StoreAttempt,
     units::MS,
 };
 use std::{collections::BTreeMap, ops::Range};

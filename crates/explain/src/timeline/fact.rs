@@ -1,6 +1,6 @@
 //! What one source states, before it is related to the others.
 
-use crate::timeline::{Campaign, Event, Kind, LogRef, RegionBounds, Role, state::Members};
+use crate::timeline::{Campaign, Event, Kind, LogRef, RegionBounds, Role, region::Members};
 
 /// A statement of a log, a sample or the nemesis.
 #[derive(Debug, Clone, PartialEq)]

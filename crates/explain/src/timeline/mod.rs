@@ -2,7 +2,7 @@
 //!
 //! A [`Recording`] observes a history, and then reads the servers' logs and the samples of the
 //! cluster. The resulting [`Timeline`] is plain data. It explains a verdict and never changes one,
-//! and it does not know which defect was switched on. The whole crate is internal.
+//! and it does not know which defect was switched on.
 
 mod alignment;
 mod changes;
@@ -15,7 +15,9 @@ mod key_space;
 mod lineage;
 mod logs;
 mod offsets;
+mod operation;
 mod recording;
+mod region;
 mod replay;
 mod requests;
 mod responder;
@@ -35,10 +37,11 @@ pub use logs::{
     Line, LogEntry, Repetition, format_line, repetitions, visit_fatal_lines, visit_logged_events,
     visit_logs, visit_logs_during,
 };
-pub use recording::{Operation, Outcome, Recording};
+pub use operation::{Operation, Outcome};
+pub use recording::Recording;
+pub use region::{RegionBounds, Role};
 pub use responder::Responder;
-pub use samples::{RegionBounds, SampleLines};
-pub use state::Role;
+pub use samples::SampleLines;
 
 use std::ops::RangeInclusive;
 
@@ -47,7 +50,7 @@ use std::ops::RangeInclusive;
 pub struct Timeline {
     events: Vec<Event>,
     operations: Vec<Operation>,
-    attempts: Vec<recording::StoreAttempt>,
+    attempts: Vec<operation::StoreAttempt>,
     keys: key_space::KeySpace,
     state: state::ClusterState,
     routes: routes::Routes,

@@ -6,6 +6,7 @@ use crate::timeline::{
     key_space::KeySpace,
     logs,
     offsets::Offsets,
+    operation::{Operation, Outcome, StoreAttempt},
     replay, requests,
     routes::Routes,
     samples::Samples,
@@ -16,7 +17,6 @@ use histories::{Attempt, EventRef, OperationRef, OutcomeRef, Process, WhatRef};
 use proto::keys::KeyMode;
 use run_directory::RunDirectory;
 use rustc_hash::FxBuildHasher;
-use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeSet, HashMap},
     ops::Range,
@@ -25,51 +25,6 @@ use std::{
 /// The number of keys whose regions are remembered from attempts.
 const SERVED_KEYS_MAX: usize = 100_000;
 const GAPS_MAX: usize = 20;
-
-/// A client's operation, without its keys and values.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Operation {
-    /// The index of its invocation in the history.
-    pub event: u64,
-    /// The client, as the history's file numbers it.
-    pub client: i64,
-    /// Its `f`.
-    pub name: &'static str,
-    /// The time of its invocation.
-    pub invoke_ns: u64,
-    /// The time of its completion, whatever the outcome.
-    pub finish_ns: Option<u64>,
-    /// `Info` if it never completed.
-    pub outcome: Outcome,
-    /// The beginning of its error.
-    pub error: Option<Box<str>>,
-    /// True if it cannot change anything.
-    pub is_read: bool,
-    /// Its part of the timeline's attempts.
-    pub(crate) attempts: Range<u32>,
-}
-
-/// The outcome of an operation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Outcome {
-    /// It took effect.
-    Ok,
-    /// It took no effect.
-    Fail,
-    /// It may have taken effect.
-    Info,
-}
-
-/// An attempt that names its store.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct StoreAttempt {
-    pub store: u64,
-    pub region: Option<u64>,
-    pub begin_ns: u64,
-    pub end_ns: u64,
-    pub is_ok: bool,
-}
 
 /// A timeline whose history is still being read.
 #[derive(Debug, Clone, Default, PartialEq)]

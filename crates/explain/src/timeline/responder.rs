@@ -2,7 +2,7 @@
 
 use crate::timeline::{
     Operation, Outcome, Role, Timeline,
-    recording::StoreAttempt,
+    operation::StoreAttempt,
     routes::waited_for,
     state::{Belief, Process},
     units::{MS, SECOND},

@@ -6,12 +6,9 @@
 use crate::timeline::{
     clock::WallClock,
     fact::{Fact, What},
-    state::Members,
+    region::{Members, RegionBounds},
 };
-use histories::{
-    cluster_sample::{RegionSeen, Sample},
-    jsonl::Text,
-};
+use histories::cluster_sample::{RegionSeen, Sample};
 use run_directory::{RunDirectory, plain_file};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
@@ -23,25 +20,6 @@ use text::words::seconds;
 
 const BYTES_MAX: u64 = 512 << 20;
 const FACTS_MAX: usize = 200_000;
-
-/// The keys of a region, encoded as PD has them.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RegionBounds {
-    /// The region.
-    pub id: u64,
-    /// The version of its epoch, which grows with each split and merge; 0 if it is unknown.
-    pub version: u64,
-    /// Its first key.
-    pub start: Text,
-    /// The key after its last one; empty if it has no end.
-    pub end: Text,
-}
-
-impl RegionBounds {
-    pub(crate) fn contains(&self, key: &[u8]) -> bool {
-        &self.start.0[..] <= key && (self.end.0.is_empty() || key < &self.end.0[..])
-    }
-}
 
 /// Turns samples into lines.
 #[derive(Debug, Default)]

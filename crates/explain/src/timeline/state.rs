@@ -1,37 +1,16 @@
 //! The state of processes and replicas over time.
 
-use crate::timeline::series::Series;
-use serde::{Deserialize, Serialize};
+use crate::timeline::{
+    region::{Members, Role},
+    series::Series,
+};
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The role of a replica.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Role {
-    /// The winner of the latest election.
-    Leader,
-    /// A leader that has not stepped down, although another store has won a later term.
-    StaleLeader,
-    /// A voter that follows.
-    Follower,
-    /// A candidate or pre-candidate.
-    Candidate,
-    /// A replica without a vote.
-    Learner,
-}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Process {
     Running,
     Paused,
     Dead,
-}
-
-/// The stores of a region's peers, in order.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Members {
-    pub voters: Vec<u64>,
-    pub learners: Vec<u64>,
 }
 
 /// The role and term that a replica believes it has. A destroyed replica has none.

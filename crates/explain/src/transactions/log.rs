@@ -3,7 +3,6 @@
 //! Steps mean what they mean to the checker. A value is kept as its hash, and a list as that of its
 //! last element, because TiKV stores a list as one value that each append replaces.
 
-use crate::copies;
 use histories::{
     Answer, AnswerRef, Attempt, Committed, EventRef, Key, Mode, Operation, OperationRef,
     OutcomeRef, Process, Scan, Seen, Step, Transaction, Value, WhatRef,
@@ -138,7 +137,7 @@ impl TransactionLog {
     }
 
     /// The writes of a key on which replicas differ. None if later transactions are unknown.
-    pub(crate) fn writes_of(&self, difference: &ReplicaDifference) -> Vec<copies::Write> {
+    pub(crate) fn writes_of(&self, difference: &ReplicaDifference) -> Vec<CopiedWrite> {
         let Some(key) = self.keys.get(&difference.key.0).filter(|_| !self.is_cut) else {
             return Vec::new();
         };
@@ -150,7 +149,7 @@ impl TransactionLog {
         let copies: Vec<Option<u64>> = copies.collect();
         let write = |txn: &Txn| {
             let Write { state, is_append } = *txn.written(*key)?;
-            Some(copies::Write {
+            Some(CopiedWrite {
                 operation: txn.event,
                 invoke_ns: txn.invoke_ns,
                 acknowledged_ns: txn.acknowledged_ns,
@@ -285,3 +284,15 @@ fn hash(value: Option<&Value>) -> u64 {
         hasher.finish().max(ABSENT + 1)
     })
 }
+
+/// A write that did not fail, compared with the copies of a key that differs among replicas.
+pub(crate) struct CopiedWrite {
+    pub operation: u64,
+    pub invoke_ns: u64,
+    pub acknowledged_ns: Option<u64>,
+    pub is_delete: bool,
+    /// For each replica of the difference, whether its copy is what this write leaves.
+    pub leaves: Vec<bool>,
+}
+
+

@@ -8,7 +8,7 @@
 mod aborted;
 mod account;
 mod cause;
-mod log;
+pub(crate) mod log;
 mod reads;
 mod rules;
 #[cfg(test)]

@@ -2,12 +2,13 @@
 
 use super::Checker;
 use crate::{
+    conditions::Conditions,
     context::{Context, Excuses, MAYBE_STOPPED},
-    observation::{Conditions, LOSE_STORE, Outage, Wait},
-    result::Violation,
+    observation::{LOSE_STORE, Outage, Wait},
     starvation::{Stall, starved},
     stretch::Stretch,
     timing::Check,
+    violation::Violation,
 };
 use findings::excuse::{Excuse, Ground};
 use std::ops::Range;

@@ -8,10 +8,10 @@ use crate::{
     observation::{LOSE_STORE, Outage, Setup, Wait},
     outages::stretches,
     pd::Issued,
-    result::Violation,
     stretch::Stretch,
     times::NS_PER_MS,
     timing::Check,
+    violation::Violation,
 };
 use std::collections::BTreeSet;
 use text::words::seconds;

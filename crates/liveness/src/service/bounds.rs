@@ -6,13 +6,13 @@
 use super::{
     Relapses,
     faults::{Goal, Period, WINDOW, baseline, goals},
+    limits::ServiceBounds,
     series::{Level, Series, start_ns},
 };
 use crate::{
-    observation::Conditions, result::Violation, starvation::starved, times::NS_PER_MS,
-    timing::Bound,
+    conditions::Conditions, starvation::starved, times::NS_PER_MS, timing::Bound,
+    violation::Violation,
 };
-use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use text::words::seconds;
 
@@ -22,18 +22,6 @@ const BASELINE_PER_S_MIN: f64 = 19.0;
 const USUAL_THROUGHPUT_PERCENT: u64 = 80;
 /// If CPU pressure rises by more points than this, the servers may have lacked CPU time.
 const CPU_RISE_MAX: u64 = 30;
-
-/// The user's bounds on the service.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", default)]
-pub struct ServiceBounds {
-    /// The least throughput, in percent of the baseline.
-    pub throughput_min_percent: Option<u64>,
-    /// The bound on p99 latency.
-    pub p99_max_ms: Option<u64>,
-    /// The time from a fault's start after which they apply.
-    pub recovery_max_ms: Option<u64>,
-}
 
 impl ServiceBounds {
     /// Says why no bound can be tested, if the samples before the first fault already show that.

@@ -5,14 +5,14 @@
 
 pub(crate) mod bounds;
 pub(crate) mod faults;
+mod limits;
 mod relapses;
 pub(crate) mod results;
 mod sample;
 pub(crate) mod series;
 
-pub use bounds::ServiceBounds;
 pub use faults::FaultService;
+pub use limits::{ServiceBounds, ServiceLimit};
 pub use relapses::Relapses;
-pub use results::ServiceLimit;
 pub use sample::Sample;
 pub use series::{Level, Series};

@@ -3,8 +3,9 @@
 //! Throughput and latency are checked apart, so a bad baseline of one leaves the other tested.
 
 use super::{
-    bounds::{Experiment, ServiceBounds, times},
+    bounds::{Experiment, times},
     faults::{Goal, Period, WINDOW},
+    limits::{ServiceBounds, ServiceLimit},
     series::{Level, Series, start_ns},
 };
 use crate::{
@@ -12,25 +13,9 @@ use crate::{
     context::{Context, MAYBE_STOPPED},
     exceeded::Exceeded,
     times::{AFTERMATH_NS, NS_PER_MS},
-    timing::Check,
 };
 use findings::{Requested, Status, excuse::Ground};
-use serde::{Deserialize, Serialize};
 use text::words::seconds;
-
-/// A bound on throughput or latency, as a chart draws it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct ServiceLimit {
-    /// [`Check::Throughput`] or [`Check::Latency`].
-    pub check: Check,
-    /// The service before the first fault.
-    pub baseline: Level,
-    /// For each fault, the time from which the bound applied under `--recovery-max`.
-    pub deadlines_ns: Vec<u64>,
-    /// The windows that missed the bound, joined where they overlap.
-    pub missed_ns: Vec<(u64, u64)>,
-}
 
 /// What the check of the bounds found.
 #[derive(Default)]

@@ -3,7 +3,7 @@
 //! Time is divided into slices. A success counts in the slice in which it completed. A latency
 //! counts in the one in which its request was due, so a later sample can add to an earlier slice.
 
-use crate::observation::Conditions;
+use crate::conditions::Conditions;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

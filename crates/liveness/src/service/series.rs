@@ -1,7 +1,7 @@
 //! The samples of a run, added up by slices of time.
 
 use super::sample::{SLICE_NS, Sample, slice};
-use crate::observation::{Conditions, Observation};
+use crate::{conditions::Conditions, observation::Observation};
 use histories::{EventRef, WhatRef};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, ops::Range};

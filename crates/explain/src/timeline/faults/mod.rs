@@ -7,8 +7,8 @@ use crate::timeline::{
     alignment::Silence,
     clock::Skew,
     fact::{Fact, What},
+    region::Members,
     requests::Request,
-    state::Members,
     units::{MS, cut},
 };
 use histories::{FaultEvent, FaultStep, StepKind, cluster_sample::ProcessWord, fault::field};

@@ -7,7 +7,7 @@
 use crate::timeline::{
     RegionBounds,
     fact::{Change, Description},
-    state::Members,
+    region::Members,
 };
 use histories::jsonl::Text;
 

@@ -4,7 +4,7 @@ use super::{Replay, Replica};
 use crate::timeline::{
     Event, Kind, Role,
     fact::{Change, Fact, What},
-    state::Members,
+    region::Members,
     units::SECOND,
 };
 
