@@ -3,8 +3,6 @@
 // In: a history file of single-key operations (get, put, delete, cas), and how many seconds it may take. Out: one line of JSON: the verdict, the seconds
 // that judging took once the history was in memory, and the peak of memory. Every key is a register of its own. A read
 // of unknown outcome is left out, a write of unknown outcome returns after everything else, as Porcupine wants it.
-//
-// With PORCUPINE_PAGE set, it writes Porcupine's visualization to that file instead, for bench/pages.
 package main
 
 import (
@@ -112,10 +110,6 @@ func main() {
 		panic(err)
 	}
 	history := read(file)
-	if page := os.Getenv("PORCUPINE_PAGE"); page != "" {
-		visualize(history, page)
-		return
-	}
 	begun, before := time.Now(), usage()
 	limit := time.Duration(0) // none
 	if len(os.Args) > 2 {
@@ -130,15 +124,6 @@ func main() {
 	}[result]
 	fmt.Printf("{\"verdict\":%q,\"seconds\":[%g],\"processor_seconds\":[%g],\"peak_bytes\":%d}\n",
 		verdict, seconds, processor(after)-processor(before), after.Maxrss*1024)
-}
-
-func visualize(history []porcupine.Operation, page string) {
-	model.DescribeOperation = func(in, out any) string {
-		i := in.(input)
-		return fmt.Sprintf("%s %s %s%s", i.f, i.key, i.value, state(out.(output).value))
-	}
-	_, info := porcupine.CheckOperationsVerbose(model, history, 0)
-	must(porcupine.VisualizePath(model, info, page))
 }
 
 func usage() (usage syscall.Rusage) {

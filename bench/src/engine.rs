@@ -67,7 +67,7 @@ fn status_kib(process: &str, field: &str) -> u64 {
 }
 
 /// Seconds that this process used, on all processors together; 0 where the system does not tell.
-pub fn processor_seconds() -> f64 {
+fn processor_seconds() -> f64 {
     let threads = std::fs::read_dir("/proc/self/task").into_iter().flatten().flatten();
     let nanoseconds = threads.filter_map(|thread| {
         let text = std::fs::read_to_string(thread.path().join("schedstat")).ok()?;

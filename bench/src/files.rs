@@ -1,5 +1,4 @@
-//! The table of whole commands: from a file to the verdict, against a bare parse of the same file,
-//! in one run.
+//! The table of whole commands: from a file to the verdict.
 //!
 //! In: the program, sizes, repetitions. Out: Markdown tables on standard output. Times are medians,
 //! on all processors together and (in parentheses) on the wall; memory is the peak of the whole
@@ -11,42 +10,6 @@ use std::process::Command;
 use crate::AnyError;
 use crate::child::{Whole, median, time, whole};
 use crate::generate::Shape;
-use crate::yardstick;
-
-/// Prints the cost of the program for one history, and the cost of a parse with each JSON crate.
-pub fn against_parsers(program: &Path, shape: &Shape, repetitions: u32) -> Result<(), AnyError> {
-    let directory = tempfile::tempdir()?;
-    let file = directory.path().join("history.jsonl");
-    crate::write_history(&file, shape)?;
-    let bytes = std::fs::read(&file)?;
-    let mut checks = Vec::new();
-    let mut parses = [(); yardstick::PARSERS.len()].map(|()| (Vec::new(), Vec::new()));
-    for _ in 0..repetitions {
-        checks.push(check(program, &file, directory.path())?);
-        for (parser, (wall, processor)) in yardstick::PARSERS.into_iter().zip(&mut parses) {
-            let (seconds, used, _) = yardstick::parse(&bytes, parser);
-            wall.push(seconds);
-            processor.push(used);
-        }
-    }
-    let (wall, processor, peak) = medians(&checks);
-    println!("{} operations, {} bytes\n", shape.operations, bytes.len());
-    println!("| from the file to | seconds | ratio |");
-    println!("|---|---|---|");
-    println!(
-        "| the verdict: `jepsen-tikv check` | {} ({}), {:.0} MB | |",
-        time(processor),
-        time(wall),
-        peak as f64 / 1e6
-    );
-    for ((name, _), (walls, processors)) in yardstick::PARSERS.into_iter().zip(parses) {
-        let (seconds, used) = (median(walls).unwrap_or(0.0), median(processors).unwrap_or(0.0));
-        let ratio = processor / used;
-        println!("| parsed lines: {name} | {} ({}) | {ratio:.2} |", time(used), time(seconds));
-    }
-    println!();
-    Ok(())
-}
 
 /// Prints the growth of time and memory: the cost of the program for histories of several sizes.
 pub fn growth(

@@ -13,13 +13,9 @@ mod explaining;
 mod files;
 mod generate;
 mod imports;
-mod majority;
 mod scaling;
 mod shapes;
-mod simulated;
 mod table;
-mod transactions;
-mod yardstick;
 
 use std::fs::File;
 use std::io::{BufWriter, Write};
@@ -40,14 +36,6 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Write a history made from a seed
-    Generate {
-        /// Output file; - = standard output
-        file: PathBuf,
-        /// The shape of the history
-        #[command(flatten)]
-        shape: generate::Shape,
-    },
     /// The default engine, porcupine-rs and Porcupine on the same histories in memory
     Engines {
         /// CPU time limit of one measurement, in seconds
@@ -59,18 +47,6 @@ enum Command {
         /// Only rows whose name contains this
         #[arg(long)]
         only: Option<String>,
-    },
-    /// `jepsen-tikv check` from file to verdict, against a bare parse of the same file
-    File {
-        /// The binary to measure [default: jepsen-tikv in this program's directory]
-        #[arg(long)]
-        program: Option<PathBuf>,
-        /// Number of repetitions
-        #[arg(long, default_value_t = 5)]
-        repetitions: u32,
-        /// The history
-        #[command(flatten)]
-        shape: generate::Shape,
     },
     /// `jepsen-tikv check` from file to verdict, on histories of growing size
     Growth {
@@ -117,18 +93,6 @@ enum Command {
         #[arg(long, default_value_t = 1)]
         repetitions: u32,
     },
-    /// `jepsen-tikv check` with and without the evidence for the majority check
-    Majority {
-        /// The binary to measure [default: jepsen-tikv in this program's directory]
-        #[arg(long)]
-        program: Option<PathBuf>,
-        /// Puts of the history
-        #[arg(long, default_value_t = 1_000_000)]
-        puts: u64,
-        /// Number of repetitions
-        #[arg(long, default_value_t = 5)]
-        repetitions: u32,
-    },
     /// `jepsen-tikv check` on ten times the puts of a raw change feed, faults, lock waits and range deletes
     Scaling {
         /// The binary to measure [default: jepsen-tikv in this program's directory]
@@ -170,24 +134,6 @@ enum Command {
         #[arg(long, default_value_t = 3)]
         repetitions: u32,
     },
-    /// Small registers with repeated values and many lost responses, compared with Porcupine
-    Simulated {
-        /// The shapes of the histories
-        #[command(flatten)]
-        shapes: simulated::Shapes,
-    },
-    /// Transactions of four steps, checked in memory
-    Transactions {
-        /// The shape of the histories
-        #[command(flatten)]
-        shape: transactions::Shape,
-        /// Number of repetitions
-        #[arg(long, default_value_t = 3)]
-        repetitions: u32,
-        /// Write a history of this kind instead, to standard output
-        #[arg(long, value_enum, value_name = "KIND")]
-        write: Option<transactions::Kind>,
-    },
     /// One measurement, in the process that `engines` starts for it
     #[command(hide = true)]
     Engine {
@@ -204,13 +150,9 @@ enum Command {
 
 fn main() -> Result<(), AnyError> {
     match Cli::parse().command {
-        Command::Generate { file, shape } => write_history(&file, &shape),
         Command::Engines { seconds_max, gigabytes_max, only } => {
             let bounds = child::Bounds { seconds_max, gigabytes_max };
             table::print(bounds, only.as_deref())
-        }
-        Command::File { program, repetitions, shape } => {
-            files::against_parsers(&program_or_sibling(program)?, &shape, repetitions)
         }
         Command::Growth { program, sizes, directory, repetitions, shape } => {
             files::growth(&program_or_sibling(program)?, &directory, &shape, &sizes, repetitions)
@@ -224,9 +166,6 @@ fn main() -> Result<(), AnyError> {
         Command::ChangeFeed { program, sizes, repetitions } => {
             change_feed::print(&program_or_sibling(program)?, &sizes, repetitions)
         }
-        Command::Majority { program, puts, repetitions } => {
-            majority::print(&program_or_sibling(program)?, puts, repetitions)
-        }
         Command::Scaling { program, puts, faults, repetitions } => {
             scaling::print(&program_or_sibling(program)?, puts, faults, repetitions)
         }
@@ -238,16 +177,6 @@ fn main() -> Result<(), AnyError> {
         }
         Command::Explaining { files, operations, repetitions } => {
             explaining::print(&files, operations, repetitions)
-        }
-        Command::Simulated { shapes } => simulated::print(&shapes),
-        Command::Transactions { shape, repetitions, write: None } => {
-            transactions::print(&shape, repetitions)
-        }
-        Command::Transactions { shape, write: Some(kind), .. } => {
-            let mut writer = writer(Path::new("-"), shape.seed)?;
-            transactions::generate((&shape, kind, true), |event| writer.write(&event))?;
-            writer.finish()?;
-            Ok(())
         }
         Command::Engine { file, engine, repetitions } => {
             let engine = match engine.as_str() {

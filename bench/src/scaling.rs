@@ -68,19 +68,8 @@ impl History {
         key: Option<&str>,
         value: &Value,
     ) -> io::Result<()> {
-        self.ending_as(if key.is_some() { "ok" } else { "info" }, at_ns, f, key, value)
-    }
-
-    /// Like [`Self::pair`], with this type of completion.
-    pub fn ending_as(
-        &mut self,
-        end: &str,
-        at_ns: u64,
-        f: &str,
-        key: Option<&str>,
-        value: &Value,
-    ) -> io::Result<()> {
         let process = if key.is_some() { json!(0) } else { json!("nemesis") };
+        let end = if key.is_some() { "ok" } else { "info" };
         for kind in ["invoke", end] {
             let value = if (f, kind) == ("get", "invoke") { &Value::Null } else { value };
             let event = json!({

@@ -138,7 +138,7 @@ fn ratio(ours: &Ended, other: Option<&Ended>) -> String {
 }
 
 /// Builds the program in bench/porcupine. Returns the reason if that is impossible.
-pub fn build_porcupine(directory: &Path) -> Result<PathBuf, String> {
+fn build_porcupine(directory: &Path) -> Result<PathBuf, String> {
     let program = directory.join("porcupine");
     let source = concat!(env!("CARGO_MANIFEST_DIR"), "/porcupine");
     let mut build = Command::new("go");

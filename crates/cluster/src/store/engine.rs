@@ -1,6 +1,6 @@
 //! The disk: batches in, all data back at start. The one file that knows fjall.
 //!
-//! fjall was chosen by measurement (`benches/engine.rs`). Its commits with fsync cost as much as a
+//! fjall was chosen by measurement (the crate's README). Its commits with fsync cost as much as a
 //! bare append and fdatasync, as raft-engine's do, and it keeps keys as well as logs. Its journal
 //! is checksummed: a torn tail is dropped when it is opened. Since a batch is one journal entry,
 //! half of a batch is never seen.
