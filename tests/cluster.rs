@@ -492,17 +492,9 @@ fn a_playground_users_words_and_processes_are_what_they_are_used_to() {
     assert_snapshot!("region_headings", excerpt::message(&table, "RANGE"));
     assert!(table.contains("(first) .. "), "{table}");
 
-    // pd-ctl's commands work without pd-ctl.
-    assert_eq!(runs.ok(&["config", "set", "max-replicas", "1", "--tag", "slim"]), "Success!\n");
-    let shown: Value =
-        serde_json::from_str(&runs.ok(&["config", "show", "--tag", "slim"])).expect("JSON");
-    assert_eq!(shown["replication"]["max-replicas"], 1);
-    assert!(shown["schedule"]["leader-schedule-limit"].is_number(), "{shown}");
-    let said = runs.refused(&["config", "set", "no-such-thing", "1", "--tag", "slim"], USAGE);
-    assert!(said.contains("no-such-thing"), "{said}");
-
-    // A foreign web page cannot do the same through a browser.
+    // A foreign web page cannot change a setting through a browser.
     let pd = status["pd"].as_str().expect("an address");
+    http_post(pd, "/pd/api/v1/config", r#"{"max-replicas":1}"#);
     let status_port = of(&status, "store-1", "status_address").as_str().expect("an address");
     let post = |headers: &str| {
         let body = r#"{"max-replicas":2}"#;
@@ -540,10 +532,7 @@ fn a_playground_users_words_and_processes_are_what_they_are_used_to() {
         let shown = answer(status_port, &get);
         assert!(shown.starts_with("HTTP/1.1 200"), "{foreign}: {shown}");
     }
-    let replicas = || {
-        let shown = runs.ok(&["config", "show", "replication", "--tag", "slim"]);
-        serde_json::from_str::<Value>(&shown).expect("JSON")["max-replicas"].clone()
-    };
+    let replicas = || http_get(pd, "/pd/api/v1/config/replicate")["max-replicas"].clone();
     assert_eq!(replicas(), 1, "nothing of it was done");
     for ours in [
         "Host: localhost:1\r\n",

@@ -14,10 +14,7 @@ mod tests;
 pub(crate) use commands::{
     bisect::BisectArgs,
     check::{CheckArgs, EngineName},
-    cluster::{
-        ChosenArgs, CleanArgs, ClusterArgs, ClusterCommand, ConfigArgs, ConfigCommand, DownArgs,
-        StatusArgs, UpArgs,
-    },
+    cluster::{ChosenArgs, CleanArgs, ClusterArgs, ClusterCommand, DownArgs, StatusArgs, UpArgs},
     count::CountArgs,
     coverage::CoverageArgs,
     doctor::DoctorArgs,

@@ -2,10 +2,7 @@
 //! them.
 
 use crate::{
-    cli::{
-        PdFlags,
-        parsing::suggested::{Suggested, defect_names},
-    },
+    cli::parsing::suggested::{Suggested, defect_names},
     failure::Exit,
 };
 use clap::{Args, Subcommand};
@@ -38,8 +35,6 @@ pub enum ClusterCommand {
     Pause(ChosenArgs),
     /// Resume paused stores (SIGCONT)
     Resume(ChosenArgs),
-    /// Show or change PD's settings, as pd-ctl does
-    Config(ConfigArgs),
     /// Shut down a cluster: resume paused processes, terminate all, and wait for them
     Down(DownArgs),
     /// Remove the data of stopped clusters
@@ -213,40 +208,6 @@ pub struct ChosenArgs {
     /// The cluster of the stores.
     #[command(flatten)]
     pub place: PlaceArgs,
-}
-
-/// The flags of `cluster config`.
-#[derive(Debug, Args)]
-#[command(after_long_help = Exit::table())]
-pub struct ConfigArgs {
-    /// Subcommand for PD's settings
-    #[command(subcommand)]
-    pub command: ConfigCommand,
-}
-
-/// The subcommands of `cluster config`.
-#[derive(Debug, Subcommand)]
-pub enum ConfigCommand {
-    /// Print the replication and scheduling settings, or one section, as JSON
-    Show {
-        /// `all`, `replication` or `schedule`
-        #[arg(value_parser = ["all", "replication", "schedule"])]
-        section: Option<String>,
-        /// The PD to ask.
-        #[command(flatten)]
-        pd: PdFlags,
-    },
-    /// Change a setting, e.g. max-replicas 5
-    Set {
-        /// The setting's name, e.g. max-replicas
-        name: String,
-        /// The setting's new value
-        #[arg(allow_hyphen_values = true)]
-        value: String,
-        /// The PD to change.
-        #[command(flatten)]
-        pd: PdFlags,
-    },
 }
 
 /// The flags of `cluster down`.

@@ -7,7 +7,7 @@
 type Examples = (&'static str, &'static [&'static str]);
 
 /// The examples of every visible command.
-const ALL: [Examples; 46] = [
+const ALL: [Examples; 43] = [
     (
         "test",
         &[
@@ -24,12 +24,6 @@ const ALL: [Examples; 46] = [
     ("cluster start", &["cluster start store-2", "cluster start store-2 store-3 --tag walk"]),
     ("cluster pause", &["cluster pause store-1", "cluster pause --pd"]),
     ("cluster resume", &["cluster resume store-1", "cluster resume --pd"]),
-    ("cluster config", &["cluster config show", "cluster config set max-replicas 5"]),
-    ("cluster config show", &["cluster config show", "cluster config show schedule"]),
-    (
-        "cluster config set",
-        &["cluster config set max-replicas 5", "cluster config set max-replicas 3 --tag walk"],
-    ),
     ("cluster down", &["cluster down", "cluster down --tag walk"]),
     ("cluster clean", &["cluster clean --tag walk", "cluster clean --all"]),
     (

@@ -33,7 +33,7 @@ pub fn command(args: &CountArgs) -> Result<Exit, Failure> {
         }
     };
     let counted = block_on(async {
-        pd_endpoints::connect(&endpoints).await?;
+        pd_endpoints::require_answer(&endpoints).await?;
         let library = pd_endpoints::direct(&endpoints, args.api_version);
         count(&library, args.prefix.as_bytes(), list).await
     })?;

@@ -54,11 +54,11 @@ fn address(text: &str) -> Result<String, Failure> {
     Err(Failure::usage(format!("--pd {bare:?}: expected HOST:PORT, for example {DEFAULT}")))
 }
 
-/// Returns PD's admin API; fails if no member answers.
-pub async fn connect(endpoints: &[String]) -> Result<PdHttp, Failure> {
+/// Fails if no member of PD answers.
+pub async fn require_answer(endpoints: &[String]) -> Result<(), Failure> {
     let pd = PdHttp::of_members(endpoints, PATIENCE, None).map_err(Failure::target_or_disk)?;
     match pd.members().await {
-        Ok(_) => Ok(pd),
+        Ok(_) => Ok(()),
         Err(error) => Err(Failure::target_or_disk(format!(
             "{error}; start a cluster (jepsen-tikv cluster up --kv 6) or pass --pd HOST:PORT"
         ))),

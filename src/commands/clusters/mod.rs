@@ -9,7 +9,6 @@
 
 mod choice;
 mod clean;
-mod config;
 mod control;
 mod detach;
 mod directory;
@@ -52,7 +51,6 @@ pub fn command(command: &ClusterCommand) -> Result<Exit, Failure> {
         ClusterCommand::Start(args) => block_on(control::ask(Act::Start, args)),
         ClusterCommand::Pause(args) => block_on(control::ask(Act::Pause, args)),
         ClusterCommand::Resume(args) => block_on(control::ask(Act::Resume, args)),
-        ClusterCommand::Config(args) => block_on(config::command(args)),
         ClusterCommand::Down(args) => down::command(args),
         ClusterCommand::Clean(args) => clean::command(args),
         ClusterCommand::Stop(_) => Err(Failure::usage(

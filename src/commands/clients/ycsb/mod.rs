@@ -94,7 +94,7 @@ async fn carry_out(
         text::note(format_args!("note: ignoring the unknown property {name}"));
     }
     let pd = pd_endpoints::for_writing(&args.pd, properties.get("tikv.pd"))?;
-    pd_endpoints::connect(&pd).await?;
+    pd_endpoints::require_answer(&pd).await?;
     if !args.allow_mixed_apis {
         let cluster = SharedCluster::new(&pd, None, settings.api_version)?;
         match cluster.reject_mixed_apis(KeyMode::Raw, ATTACHED_PREFIX).await {
