@@ -3,23 +3,19 @@
 
 use crate::{
     excerpt,
-    place::{BINARY, tester, wrapper},
+    place::{BINARY, run_in, wrapper},
     transcript::Transcript,
 };
 use insta::assert_snapshot;
-use std::{net::TcpListener, path::Path, process::Output};
+use std::{net::TcpListener, path::Path};
 
 const MALFORMED: i32 = 65;
 const NO_INPUT: i32 = 66;
 const TARGET_OR_DISK: i32 = 74;
 
-fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {
-    tester().args(arguments).current_dir(dir).output().expect("the binary runs")
-}
-
 /// Runs a command, asserts its exit code, and returns its output.
 fn refused(dir: &Path, arguments: &[&str], code: i32) -> String {
-    let output = jepsen_tikv(dir, arguments);
+    let output = run_in(dir, arguments);
     let said = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!(output.status.code(), Some(code), "{arguments:?} said: {said}");
     assert!(!said.contains("panicked"), "{arguments:?} panicked: {said}");
@@ -57,7 +53,7 @@ fn wrong_usage_is_one_sentence_and_64() {
 #[test]
 fn help_lists_the_exit_codes() {
     let dir = tempfile::tempdir().expect("a directory");
-    let output = jepsen_tikv(dir.path(), &["--help"]);
+    let output = run_in(dir.path(), &["--help"]);
     let help = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(0));
     for code in ["0", "1", "2", "64", "65", "70", "74"] {
@@ -150,17 +146,17 @@ fn many_invalid_keys_are_counted_and_the_first_are_explained() {
         let folder = format!("of-{files}");
         let command =
             [&["check", "many.jsonl", "--details", "--counterexamples", &folder], flags].concat();
-        let judged = jepsen_tikv(dir.path(), &command);
+        let judged = run_in(dir.path(), &command);
         let said = String::from_utf8_lossy(&judged.stdout).into_owned();
         assert_eq!(judged.status.code(), Some(1), "{said}");
         assert!(said.contains("  - stale reads on 1,312 keys; key k000000"), "{said}");
-        let json = jepsen_tikv(dir.path(), &[&["check", "many.jsonl", "--json"], flags].concat());
+        let json = run_in(dir.path(), &[&["check", "many.jsonl", "--json"], flags].concat());
         let json = serde_json::from_slice::<serde_json::Value>(&json.stdout).expect("JSON");
         assert_eq!(json["reasons"][files], said_more);
         let entries = std::fs::read_dir(dir.path().join(&folder)).map_or(0, Iterator::count);
         assert_eq!(entries, files, "{flags:?}");
     }
-    let json = jepsen_tikv(dir.path(), &["check", "many.jsonl", "--json"]);
+    let json = run_in(dir.path(), &["check", "many.jsonl", "--json"]);
     let json = serde_json::from_slice::<serde_json::Value>(&json.stdout).expect("JSON");
     let keys = json["checked"]["keys"].as_array().expect("keys");
     assert!(keys.iter().all(|key| key["validity"] == "invalid" && key["reason"].is_string()));
@@ -189,7 +185,7 @@ fn a_report_that_cannot_be_written_says_the_verdict_all_the_same() {
     let dir = tempfile::tempdir().expect("a directory");
     std::fs::create_dir_all(dir.path().join("run/report.html/in-the-way")).expect("made");
     std::fs::write(dir.path().join("run/history.jsonl"), stale_keys(1)).expect("written");
-    let reported = jepsen_tikv(dir.path(), &["report", "run"]);
+    let reported = run_in(dir.path(), &["report", "run"]);
     let said = String::from_utf8_lossy(&reported.stdout).into_owned();
     assert_eq!(reported.status.code(), Some(64), "{said}");
     assert!(said.starts_with("INVALID  "), "{said}");
@@ -219,7 +215,7 @@ fn the_counterexamples_of_several_histories_do_not_meet() {
         if turned {
             command.push("--json");
         }
-        let judged = jepsen_tikv(dir.path(), &command);
+        let judged = run_in(dir.path(), &command);
         assert_eq!(judged.status.code(), Some(1));
         let said = String::from_utf8_lossy(if turned { &judged.stderr } else { &judged.stdout });
         for (name, into) in reported {
@@ -249,7 +245,7 @@ fn keys_with_one_file_name_have_a_counterexample_each() {
         lines.push(line(at + 1, key, "get", "ok", "\"x\""));
     }
     std::fs::write(dir.path().join("h.jsonl"), lines.join("\n") + "\n").expect("written");
-    let judged = jepsen_tikv(dir.path(), &["check", "h.jsonl", "--counterexamples", "out"]);
+    let judged = run_in(dir.path(), &["check", "h.jsonl", "--counterexamples", "out"]);
     let said = String::from_utf8_lossy(&judged.stdout).into_owned();
     assert_snapshot!("counterexamples_written", excerpt::message(&said, " in out"));
     assert_eq!(std::fs::read_dir(dir.path().join("out")).expect("a folder").count(), 4);
@@ -278,26 +274,26 @@ fn an_invalid_history_leaves_a_counterexample_that_is_judged_invalid_too() {
         {:process 1 :type :invoke :f :read :value nil}
         {:process 1 :type :ok :f :read :value 1}]";
     std::fs::write(dir.path().join("stale.edn"), edn).expect("written");
-    let judged = jepsen_tikv(dir.path(), &["check", "stale.edn"]);
+    let judged = run_in(dir.path(), &["check", "stale.edn"]);
     let said = String::from_utf8_lossy(&judged.stdout).into_owned();
     assert_eq!(judged.status.code(), Some(1), "{said}");
     assert_snapshot!(said);
     let written = || std::fs::read_dir(dir.path()).expect("a folder").count();
     assert_eq!(written(), 1, "nothing is written unasked");
-    let judged = jepsen_tikv(dir.path(), &["check", "--counterexamples", ".", "stale.edn"]);
+    let judged = run_in(dir.path(), &["check", "--counterexamples", ".", "stale.edn"]);
     assert_eq!((judged.status.code(), written()), (Some(1), 2));
-    let again = jepsen_tikv(dir.path(), &["check", "counterexample-register.jsonl"]);
+    let again = run_in(dir.path(), &["check", "counterexample-register.jsonl"]);
     assert_eq!(again.status.code(), Some(1));
-    let table = jepsen_tikv(dir.path(), &["check", "stale.edn", "counterexample-register.jsonl"]);
+    let table = run_in(dir.path(), &["check", "stale.edn", "counterexample-register.jsonl"]);
     assert_eq!(table.status.code(), Some(1));
     assert_eq!(String::from_utf8_lossy(&table.stdout).lines().count(), 3);
     for engine in ["search", "porcupine", "near-linear"] {
-        let judged = jepsen_tikv(dir.path(), &["check", "--json", "--engine", engine, "stale.edn"]);
+        let judged = run_in(dir.path(), &["check", "--json", "--engine", engine, "stale.edn"]);
         assert_eq!(judged.status.code(), Some(1), "{engine}");
         let json = serde_json::from_slice::<serde_json::Value>(&judged.stdout).expect("JSON");
         assert_eq!(json["checked"]["keys"][0]["decided_by"], engine);
     }
-    let spent = jepsen_tikv(
+    let spent = run_in(
         dir.path(),
         &["check", "--engine", "search", "--budget", "0", "--threads", "1", "stale.edn"],
     );

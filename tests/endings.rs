@@ -1,6 +1,9 @@
 //! The words of the built binary at the end of a run, to a person and to a program.
 
-use crate::{excerpt, place::tester};
+use crate::{
+    excerpt,
+    place::{latest_verdict, tester},
+};
 use insta::assert_snapshot;
 use std::{path::Path, process::Output};
 
@@ -15,11 +18,6 @@ fn simulate(dir: &Path, more: &[&str]) -> Output {
         .current_dir(dir)
         .output()
         .expect("the binary runs")
-}
-
-fn verdict(dir: &Path) -> serde_json::Value {
-    let text = std::fs::read(dir.join("runs/latest/verdict.json")).expect("a verdict");
-    serde_json::from_slice(&text).expect("JSON")
 }
 
 fn text(bytes: &[u8]) -> String {
@@ -39,7 +37,7 @@ fn an_ending_fits_a_screen_and_is_all_that_is_said_if_nothing_else_is_wanted() {
     for row in ["target", "faults", "clients", "keys", "report", "repeat"] {
         assert!(said.lines().any(|line| line.starts_with(row)), "{row}: {said}");
     }
-    let all = verdict(dir.path());
+    let all = latest_verdict(dir.path());
     let keys = |all: &serde_json::Value| all["keys-judged"]["total"].as_u64().expect("a number");
     assert_eq!(all["auxiliary-keys"]["total"], keys(&all) - 50);
     assert_eq!(all["load"]["put"]["ok"], 50);
@@ -53,7 +51,7 @@ fn an_ending_fits_a_screen_and_is_all_that_is_said_if_nothing_else_is_wanted() {
     let said = text(&output.stdout);
     let word = if output.status.code() == Some(0) { "VALID    " } else { "INVALID  " };
     assert!(said.starts_with(word), "{said}");
-    let all = verdict(dir.path());
+    let all = latest_verdict(dir.path());
     let listed = all["checked"]["keys"].as_array().map(|keys| keys.len() as u64);
     assert_eq!(listed, Some(keys(&all)));
 }
@@ -65,7 +63,7 @@ fn a_program_gets_the_head_of_the_verdict_and_nothing_else() {
     let mut head: serde_json::Value = serde_json::from_slice(&output.stdout).expect("only JSON");
     assert_eq!(head["validity"], "valid");
     assert!(head["checked"]["keys"].is_null(), "{head}");
-    let mut all = verdict(dir.path());
+    let mut all = latest_verdict(dir.path());
     for judged in [&mut head, &mut all] {
         judged["checked"].as_object_mut().expect("an object").remove("keys");
     }

@@ -235,8 +235,7 @@ fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
              --time 20 --seed 1"
         ));
         assert_eq!(code, Some(0), "{name}: {said}");
-        let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
-        let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
+        let verdict = place.verdict_json();
         let faults = verdict["faults"].as_array().expect("faults");
         faults.iter().any(|fault| fault["name"] == name && fault["confirmed"] == true)
     };

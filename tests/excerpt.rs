@@ -25,13 +25,18 @@ pub fn message(output: &str, keyword: &str) -> String {
     let Some(line) = output.lines().find(|line| line.contains(keyword)) else {
         panic!("no {keyword:?} in: {output}");
     };
-    normalized(&line.split_whitespace().collect::<Vec<_>>().join(" "))
+    normalized(&unwrapped(line))
 }
 
 /// Returns the [`message`] of each keyword, one per line.
 #[track_caller]
 pub fn messages(output: &str, keywords: &[&str]) -> String {
     keywords.iter().map(|keyword| message(output, keyword)).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns a text on one line, with single spaces.
+pub fn unwrapped(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Replaces every number, for a message with measurements or random choices.

@@ -8,11 +8,6 @@ use nemesis::Verb;
 use serde_json::{Value, json};
 use std::fs;
 
-fn verdict(place: &Place) -> Value {
-    let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    serde_json::from_slice(&verdict).expect("JSON")
-}
-
 #[test]
 fn combinations_that_cannot_work_are_rejected_with_those_that_can() {
     let place = Place::new();
@@ -59,7 +54,7 @@ fn aimed_faults_hit_their_victims_and_leave_a_correct_cluster_valid() {
     let mut faults = judged.faults.iter().map(|it| it.seen.clone());
     let zone = faults.find(|it| it.name == "kill@zone-a").expect("it was confirmed");
     assert_eq!(zone.leaves_majority(), Some(true), "{said}");
-    assert!(verdict(&place)["liveness"]["service"][0]["memory-mib"]["2"].is_array(), "{said}");
+    assert!(place.verdict_json()["liveness"]["service"][0]["memory-mib"]["2"].is_array(), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
 }
 
@@ -75,7 +70,7 @@ fn a_simulation_injects_aimed_faults_and_refuses_those_that_do_not_fit() {
     );
     let advised = said.split("(--time ").nth(1).and_then(|rest| rest.split(' ').next());
     let said = place.expect(&format!("{simulate} --time {}", advised.expect("advice")), 0);
-    assert_eq!(verdict(&place)["faults"][2]["confirmed"], json!(true), "{said}");
+    assert_eq!(place.verdict_json()["faults"][2]["confirmed"], json!(true), "{said}");
 }
 
 #[test]
@@ -176,7 +171,7 @@ fn bounded_run(place: &Place, victims: &str, code: i32) -> Value {
          --concurrency 4 --op-timeout 30 --pause-ms-max 8000 --time 40 --seed 1"
     );
     place.expect(&test, code);
-    verdict(place)["liveness"].take()
+    place.verdict_json()["liveness"].take()
 }
 
 #[test]
@@ -207,7 +202,7 @@ fn a_live_run_with_several_faults_has_a_result_for_each_bound() {
     for bound in ["--p99-max", "--throughput-min", "--recovery-max", "--failover-max"] {
         assert_eq!(result_of(&place, bound), findings::Status::Passed, "{bound}");
     }
-    assert_eq!(verdict(&place)["liveness"]["service"].as_array().map(Vec::len), Some(2));
+    assert_eq!(place.verdict_json()["liveness"]["service"].as_array().map(Vec::len), Some(2));
 }
 
 #[test]

@@ -14,13 +14,6 @@ fn json(place: &Place, path: impl AsRef<Path>) -> Value {
     serde_json::from_slice(&text).expect("JSON")
 }
 
-/// Runs a command that must end with this code, and returns its output.
-fn said(place: &Place, arguments: &str, code: i32) -> String {
-    let (ended, said) = place.run(arguments);
-    assert_eq!(ended, Some(code), "{arguments}: {said}");
-    said
-}
-
 #[test]
 #[ignore = "long: many simulations"]
 fn shards_of_seeds_say_together_what_one_machine_says() {
@@ -28,11 +21,11 @@ fn shards_of_seeds_say_together_what_one_machine_says() {
     for command in ["fuzz --simulate --seed 7 --runs 4 --time-max 8", &simulate] {
         let place = Place::new();
         for (shard, folder) in [("1/1", "whole"), ("1/2", "a"), ("2/2", "b")] {
-            said(&place, &format!("{command} --shard {shard} --runs-dir {folder}"), 0);
+            place.expect(&format!("{command} --shard {shard} --runs-dir {folder}"), 0);
         }
         // The second merge counts nothing again.
         for _ in 0..2 {
-            said(&place, "nightly merge b a --out both", 0);
+            place.expect("nightly merge b a --out both", 0);
         }
         let seeds = json(&place, "both/seeds.json");
         let count = |field: &str| seeds[field].as_u64().expect("a number");
@@ -41,17 +34,17 @@ fn shards_of_seeds_say_together_what_one_machine_says() {
         assert!(!place.0.path().join("a/latest").is_symlink(), "it would lead nowhere");
         assert_snapshot!(
             "missing_shard",
-            excerpt::message(&said(&place, "nightly merge a", 2), "2/2")
+            excerpt::message(&place.expect("nightly merge a", 2), "2/2")
         );
         fs::create_dir_all(place.0.path().join("damaged")).expect("a directory");
         fs::write(place.0.path().join("damaged/journal.jsonl"), "no journal\n").expect("written");
-        said(&place, "nightly merge damaged", 65);
-        said(&place, "nightly merge a b damaged", 65);
-        assert_snapshot!("shard_twice", excerpt::error(&said(&place, "nightly merge a a", 64)));
+        place.expect("nightly merge damaged", 65);
+        place.expect("nightly merge a b damaged", 65);
+        assert_snapshot!("shard_twice", excerpt::error(&place.expect("nightly merge a a", 64)));
         place.run(&format!("{command} --read lease --shard 2/2 --runs-dir b"));
         assert_snapshot!(
             "shards_of_two_commands",
-            excerpt::error(&said(&place, "nightly merge a b", 64))
+            excerpt::error(&place.expect("nightly merge a b", 64))
         );
     }
 }
@@ -60,23 +53,23 @@ fn shards_of_seeds_say_together_what_one_machine_says() {
 fn a_failure_in_one_shard_fails_the_merge_and_names_its_run() {
     let place = Place::new();
     let defective = "--workload register --nemesis none --defect failed-cas-writes";
-    said(&place, &format!("simulate {SMALL} {defective} --runs 2 --shard 2/2 --runs-dir b"), 1);
+    place.expect(&format!("simulate {SMALL} {defective} --runs 2 --shard 2/2 --runs-dir b"), 1);
     fs::rename(place.0.path().join("b"), place.0.path().join("sent")).expect("moved");
-    said(&place, "nightly merge sent", 1);
+    place.expect("nightly merge sent", 1);
     let failed = &json(&place, "nights/seeds.json")["failed"][0];
     assert_eq!(failed["seed"], 8);
-    said(&place, &format!("check {}", failed["run"].as_str().expect("a path")), 1);
+    place.expect(&format!("check {}", failed["run"].as_str().expect("a path")), 1);
 }
 
 #[test]
 #[ignore = "long: many simulations"]
 fn a_guided_search_finds_a_lost_lock_by_a_plan_that_a_correct_cluster_passes() {
     let place = Place::new();
-    said(&place, "fuzz --simulate --guided --seed 1 --runs 16 --defect lock-lost-in-split", 1);
+    place.expect("fuzz --simulate --guided --seed 1 --runs 16 --defect lock-lost-in-split", 1);
     let mut plan = json(&place, "runs/latest/plan.json");
     plan["config"]["cluster"]["defects"] = Value::Array(Vec::new());
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
-    said(&place, "replay plan.json", 0);
+    place.expect("replay plan.json", 0);
 }
 
 #[test]
@@ -144,17 +137,17 @@ fn unknown_runs_are_kept_and_a_merge_does_not_pass_over_them() {
         .expect("written");
     for shard in [1, 2] {
         let flags = format!("--nemesis none --runs 2 --seed 1 --shard {shard}/2");
-        said(&place, &format!("fuzz --simulate --fuzz-profile idle.toml {flags}"), 2);
+        place.expect(&format!("fuzz --simulate --fuzz-profile idle.toml {flags}"), 2);
     }
-    assert!(said(&place, "nightly merge runs", 2).contains("2 unknown (2 too short)"));
+    assert!(place.expect("nightly merge runs", 2).contains("2 unknown (2 too short)"));
     let kept = &json(&place, "nights/seeds.json")["gaps"]["unknown-runs"][0]["run"];
-    said(&place, &format!("check {}", kept.as_str().expect("a path")), 2);
+    place.expect(&format!("check {}", kept.as_str().expect("a path")), 2);
     let mut shard = json(&place, "runs/seeds-1-of-2.json");
     for (valid, gap, code) in [(1, "too-short", 2), (40, "starved", 0), (40, "unexplained", 2)] {
         shard["valid"] = valid.into();
         shard["gaps"]["unknown-runs"][0]["gap"] = gap.into();
         fs::write(place.at("runs/seeds-1-of-2.json"), shard.to_string()).expect("written");
-        said(&place, "nightly merge runs", code);
+        place.expect("nightly merge runs", code);
     }
 }
 
@@ -174,7 +167,7 @@ fn a_search_passes_only_if_it_tested_what_was_named() {
         ("", "kill@store-9", 64, "jepsen-tikv: --nemesis: "),
     ] {
         fs::write(place.at("small.toml"), format!("{profile}{more}")).expect("written");
-        let output = said(&place, &format!("{fuzz} {flags}"), code);
+        let output = place.expect(&format!("{fuzz} {flags}"), code);
         assert!(output.contains(words), "{output}");
     }
 }
@@ -210,15 +203,15 @@ fn a_dry_run_lists_the_axes_that_vary_and_writes_nothing() {
     let place = Place::new();
     let settings = "workloads = ['register']\nnemeses = ['none', 'split']\nprofiles = ['fast']\nclients = ['direct']\nfixed = ['merged-gets']";
     fs::write(place.at("nightly.toml"), settings).expect("written");
-    let output = said(&place, "nightly --config nightly.toml --target embedded --dry-run", 0);
+    let output = place.expect("nightly --config nightly.toml --target embedded --dry-run", 0);
     for words in ["a matrix of 2 plans", " s  split\n", "the fix of merged-gets cannot be tested"] {
         assert!(output.contains(words), "{output}");
     }
     assert!(!output.contains("without a run for"), "{output}");
     let short = "nightly --config nightly.toml --target embedded --dry-run --time-limit 35";
-    assert!(said(&place, short, 0).contains("without a run for the nemesis"));
+    assert!(place.expect(short, 0).contains("without a run for the nemesis"));
     fs::write(place.at("nightly.toml"), format!("{settings}\njobs = 2")).expect("written");
-    assert!(!said(&place, short, 0).contains("without a run for"));
-    assert!(said(&place, &format!("{short} --jobs 1"), 0).contains("without a run for"));
+    assert!(!place.expect(short, 0).contains("without a run for"));
+    assert!(place.expect(&format!("{short} --jobs 1"), 0).contains("without a run for"));
     assert!(!place.at("nights").exists());
 }

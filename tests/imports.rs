@@ -1,7 +1,11 @@
 //! Histories of other projects, on the built binary: each file of `histories/imported` by its path
 //! and through a pipe, folders of Jepsen and etcd, and the messages about them.
 
-use crate::{excerpt, place::tester, transcript::Transcript};
+use crate::{
+    excerpt,
+    place::{run_in, tester},
+    transcript::Transcript,
+};
 use insta::assert_snapshot;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -55,10 +59,6 @@ fn command(dir: &Path, arguments: &[&str]) -> Command {
     command
 }
 
-fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {
-    command(dir, arguments).output().expect("the binary runs")
-}
-
 /// Runs a command on a pipe whose first packets are a few bytes.
 fn piped(dir: &Path, arguments: &[&str], bytes: &[u8]) -> Output {
     let mut child = command(dir, arguments)
@@ -101,7 +101,7 @@ fn every_file_has_its_verdict_by_its_path_and_on_a_pipe() {
     for (name, verdict) in expected() {
         let path = imported().join(&name);
         let by_path = [judge.as_slice(), &[path.to_str().expect("UTF-8")]].concat();
-        assert_said(&jepsen_tikv(dir.path(), &by_path), &verdict, &name);
+        assert_said(&run_in(dir.path(), &by_path), &verdict, &name);
         let bytes = std::fs::read(&path).expect("readable");
         let by_pipe = [judge.as_slice(), &["-"]].concat();
         assert_said(&piped(dir.path(), &by_pipe, &bytes), &verdict, &name);
@@ -118,7 +118,7 @@ fn a_run_with_a_compressed_history_is_checked_with_its_change_feed() {
     let recorded = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("crates/transactions/recorded");
     let history = std::fs::read(recorded.join("history.jsonl")).expect("a recording");
     std::fs::write(dir.path().join("history.jsonl.gz"), gzip(&history)).expect("written");
-    let code = || jepsen_tikv(dir.path(), &["check", "."]).status.code();
+    let code = || run_in(dir.path(), &["check", "."]).status.code();
     assert_eq!(code(), Some(2), "the feed is missing");
     let feed = "change-feed.jsonl";
     std::fs::copy(recorded.join(feed), dir.path().join(feed)).expect("copied");
@@ -137,7 +137,7 @@ fn folders_of_others_are_read_as_what_they_hold() {
     copy("edn/tagged.edn", "store/history.edn");
     copy("jepsen-text/stale.txt", "store/history.txt");
     copy("jepsen-text/stale.txt", "text/history.txt");
-    let check = |arguments: &[&str]| jepsen_tikv(&dir, &[&["check"], arguments].concat());
+    let check = |arguments: &[&str]| run_in(&dir, &[&["check"], arguments].concat());
     assert_eq!(check(&["store"]).status.code(), Some(0), "history.edn comes first");
     assert_eq!(check(&["--counterexamples", ".", "text"]).status.code(), Some(1));
 
@@ -182,7 +182,7 @@ fn flags_settle_what_a_file_leaves_open() {
          {:process 0 :type :invoke :f :write :value [1 6]}\n{:process 0 :type :ok :f :write :value [1 6]}\n\
          {:process 0 :type :invoke :f :read :value [0 5]}\n{:process 0 :type :ok :f :read :value [0 5]}\n",
     );
-    let run = |arguments: &[&str]| jepsen_tikv(dir.path(), arguments);
+    let run = |arguments: &[&str]| run_in(dir.path(), arguments);
     let open = run(&["check", "open.edn"]);
     assert_eq!(open.status.code(), Some(MALFORMED));
     assert_snapshot!("ambiguous_pairs", excerpt::error(&String::from_utf8_lossy(&open.stderr)));
@@ -218,7 +218,7 @@ fn the_initial_value_is_spelled_as_the_file_spells_values() {
         ("pair.edn", read("[1 2]"), "[1, 2]", 0),
     ] {
         std::fs::write(dir.path().join(name), text).expect("written");
-        let judged = jepsen_tikv(dir.path(), &["check", "--initial", initial, name]);
+        let judged = run_in(dir.path(), &["check", "--initial", initial, name]);
         assert_eq!(judged.status.code(), Some(code), "{name} from {initial}");
     }
 }
@@ -287,7 +287,7 @@ fn clients_have_the_numbers_of_their_file_and_a_read_of_nil_is_ok() {
         [("h.edn", edn.concat(), &["-2", "-3"][..]), ("h.json", etcd, &["5", "7"])]
     {
         std::fs::write(dir.path().join(name), text).expect("written");
-        let output = jepsen_tikv(dir.path(), &["check", "--details", name]);
+        let output = run_in(dir.path(), &["check", "--details", name]);
         let said = String::from_utf8_lossy(&output.stdout).into_owned();
         assert_eq!(output.status.code(), Some(1), "{said}");
         let is_other = |c: char| !c.is_ascii_digit() && c != '-';
@@ -314,16 +314,16 @@ fn a_log_without_an_event_is_refused_whether_or_not_its_format_is_named() {
         let zipped = zstd::encode_all(text.as_bytes(), 1).expect("memory");
         std::fs::write(dir.path().join(format!("{name}.zst")), zipped).expect("written");
         for name in [name.to_owned(), format!("{name}.zst")] {
-            let named = jepsen_tikv(dir.path(), &["check", "--format", "log", &name]);
+            let named = run_in(dir.path(), &["check", "--format", "log", &name]);
             assert_said(&named, &format!("refused: {message}"), &name);
             if !name.starts_with("map") {
-                let guessed = jepsen_tikv(dir.path(), &["check", &name]);
+                let guessed = run_in(dir.path(), &["check", &name]);
                 assert_said(&guessed, &format!("refused: {message}"), &name);
             }
         }
     }
     for format in ["edn", "tipocket", "etcd", "jsonl"] {
-        let blank = jepsen_tikv(dir.path(), &["check", "--format", format, "blank.log"]);
+        let blank = run_in(dir.path(), &["check", "--format", format, "blank.log"]);
         assert_said(&blank, "refused: only whitespace", format);
     }
 }
@@ -362,7 +362,7 @@ fn damage_of_a_compressed_file_is_never_blamed_on_a_line_of_the_history() {
                 "refused: cannot read the history: it is compressed with {name} and damaged"
             );
             let of = format!("{name} at {at}");
-            assert_said(&jepsen_tikv(dir.path(), &["check", "damaged"]), &message, &of);
+            assert_said(&run_in(dir.path(), &["check", "damaged"]), &message, &of);
             assert_said(&piped(dir.path(), &["check", "-"], &damaged), &message, &of);
         }
     }
@@ -375,21 +375,21 @@ fn damaged_archives_are_malformed_and_large_times_are_no_verdict() {
     let mut damaged = zstd::encode_all(text.as_slice(), 1).expect("memory");
     damaged[6..10].fill(0xff);
     std::fs::write(dir.path().join("damaged.zst"), damaged).expect("written");
-    let output = jepsen_tikv(dir.path(), &["check", "damaged.zst"]);
+    let output = run_in(dir.path(), &["check", "damaged.zst"]);
     let said = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!(output.status.code(), Some(MALFORMED), "{said}");
     assert_snapshot!("damaged_archive", excerpt::error(&said));
     let path = imported().join("jsonl/time-2-63.jsonl");
     for engine in ["auto", "search", "near-linear", "porcupine"] {
         let path = path.to_str().expect("UTF-8");
-        let output = jepsen_tikv(dir.path(), &["check", "--engine", engine, path]);
+        let output = run_in(dir.path(), &["check", "--engine", engine, path]);
         assert_eq!(output.status.code(), Some(MALFORMED), "{engine}");
     }
     let path = imported().join("jsonl/large-times.jsonl");
     let path = path.to_str().expect("UTF-8");
     for engine in ["auto", "search", "near-linear", "porcupine"] {
         let arguments = ["check", "--engine", engine, "--counterexamples", ".", path];
-        let output = jepsen_tikv(dir.path(), &arguments);
+        let output = run_in(dir.path(), &arguments);
         assert_eq!(output.status.code(), Some(1), "{engine}");
     }
 }
@@ -420,7 +420,7 @@ fn every_engine_judges_many_observers_at_once() {
         for (last, code) in [(0, 0), (5, 1)] {
             std::fs::write(dir.path().join("h.log"), many_observers(f, last)).expect("written");
             for engine in ["auto", "search", "porcupine"] {
-                let judged = jepsen_tikv(dir.path(), &["check", "--engine", engine, "h.log"]);
+                let judged = run_in(dir.path(), &["check", "--engine", engine, "h.log"]);
                 let said = String::from_utf8_lossy(&judged.stdout).into_owned();
                 assert_eq!(judged.status.code(), Some(code), "{engine}, {f}, {last}: {said}");
             }
@@ -488,7 +488,7 @@ fn a_spent_budget_is_told_in_a_sentence_and_the_advice_decides() {
         ),
     ] {
         let given = [&["check", "--engine", engine], flags, &["h.edn"]].concat();
-        let judged = jepsen_tikv(dir.path(), &given);
+        let judged = run_in(dir.path(), &given);
         let said = String::from_utf8_lossy(&judged.stdout).into_owned();
         assert_eq!(judged.status.code(), Some(2), "{given:?}: {said}");
         let reported = said.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -499,11 +499,11 @@ fn a_spent_budget_is_told_in_a_sentence_and_the_advice_decides() {
         assert!(!message.contains("--budget 3 ") && !message.contains("bytes=100"), "{message}");
         assert!(!message.contains("bytes 100 "), "{message}");
         let advice: Vec<&str> = advice.iter().map(String::as_str).collect();
-        let again = jepsen_tikv(dir.path(), &advice);
+        let again = run_in(dir.path(), &advice);
         let said = String::from_utf8_lossy(&again.stdout).into_owned();
         assert_eq!(again.status.code(), Some(0), "{advice:?}: {said}");
     }
-    let json = jepsen_tikv(dir.path(), &["check", "--budget", "3", "--json", "h.edn"]);
+    let json = run_in(dir.path(), &["check", "--budget", "3", "--json", "h.edn"]);
     let json: serde_json::Value = serde_json::from_slice(&json.stdout).expect("JSON");
     assert_eq!(json["checked"]["keys"][0]["undecided"]["steps"], 3, "{json}");
     assert!(json["reasons"][0].as_str().is_some_and(|it| it.contains(steps)), "{json}");
@@ -531,7 +531,7 @@ fn a_counterexample_that_may_be_larger_than_minimal_says_so() {
         }
         writer.finish().expect("written");
         let arguments = ["check", "--budget", "60000", "--counterexamples", ".", "h.jsonl"];
-        let output = jepsen_tikv(dir.path(), &arguments);
+        let output = run_in(dir.path(), &arguments);
         let said = String::from_utf8_lossy(&output.stdout).into_owned();
         assert_eq!(output.status.code(), Some(1), "{said}");
         assert_eq!(said.contains(note), may_be_smaller, "{said}");
@@ -596,13 +596,13 @@ fn what_tested_nothing_is_unknown_in_every_format() {
         let packed = zstd::encode_all(text.as_bytes(), 1).expect("memory");
         std::fs::write(dir.path().join(format!("{name}.zst")), packed).expect("written");
         for name in [name.to_owned(), format!("{name}.zst")] {
-            let output = jepsen_tikv(dir.path(), &["check", &name]);
+            let output = run_in(dir.path(), &["check", &name]);
             let said = String::from_utf8_lossy(&output.stdout).into_owned();
             assert_eq!(output.status.code(), Some(code_of("unknown")), "{name}: {said}");
             assert!(said.contains(why) && !said.contains("\nVALID"), "{name}: {said}");
         }
     }
     std::fs::write(dir.path().join("nothing"), "").expect("written");
-    let output = jepsen_tikv(dir.path(), &["check", "nothing"]);
+    let output = run_in(dir.path(), &["check", "nothing"]);
     assert_eq!(output.status.code(), Some(MALFORMED), "{output:?}");
 }

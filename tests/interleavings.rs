@@ -20,11 +20,6 @@ pub fn replay_episodes(
     place.run(&format!("replay plan.json -v {programs}"))
 }
 
-fn interleavings(place: &Place) -> Value {
-    let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    serde_json::from_slice::<Value>(&verdict).expect("JSON")["interleavings"].take()
-}
-
 #[test]
 #[ignore = "long: two searches"]
 fn a_correct_cluster_is_valid_under_late_requests_and_leader_transfers() {
@@ -33,7 +28,10 @@ fn a_correct_cluster_is_valid_under_late_requests_and_leader_transfers() {
         let (code, said) =
             place.run(&format!("test --interleave --stores {stores} --time 15 --seed 1"));
         assert_eq!(code, Some(0), "{said}");
-        assert!(interleavings(&place)["events"][event].as_u64() > Some(0), "{said}");
+        assert!(
+            place.verdict_json()["interleavings"]["events"][event].as_u64() > Some(0),
+            "{said}"
+        );
         assert_eq!(place.servers(), Vec::<String>::new());
     }
 }
@@ -44,7 +42,7 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
     let (code, said) = place
         .run("test --interleave --defect secondary-commits-early --time 120 --fail-fast --seed 1");
     assert_eq!(code, Some(1), "{said}");
-    let found = interleavings(&place)["findings"][0].take();
+    let found = place.verdict_json()["interleavings"]["findings"][0].take();
     assert_eq!(found["severity"], "wrong-data");
     let page = fs::read_to_string(place.latest().join("report.html")).expect("a report");
     assert!(page.contains(found["symptom"].as_str().expect("a symptom")));
@@ -70,7 +68,7 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
     let (code, said) = place.run(&format!("shrink runs/latest/episode-{}.json", found["number"]));
     assert_eq!(code, Some(1), "{said}");
     place.follow_newest();
-    let mut shrunk = interleavings(&place)["findings"][0].take();
+    let mut shrunk = place.verdict_json()["interleavings"]["findings"][0].take();
     assert_eq!(shrunk["symptom"], found["symptom"], "{said}");
     let clients = plan_of(&shrunk).1["kind"]["interleavings"]["episodes"][0]["clients"].take();
     assert!(clients.as_array().expect("clients").len() <= needed, "{said}");
@@ -79,7 +77,7 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
     let (code, said) = place.run("replay runs/latest");
     assert_eq!(code, Some(1), "{said}");
     place.follow_newest();
-    assert_eq!(interleavings(&place)["findings"][0]["sequence"], shrunk);
+    assert_eq!(place.verdict_json()["interleavings"]["findings"][0]["sequence"], shrunk);
 }
 
 #[test]

@@ -1,10 +1,13 @@
 //! A lying proxy between clients and cluster, on the built binary: every lie is caught, noted, and
 //! unknown to the judge, and an answer that is lost accuses nobody.
 
-use crate::place::{
-    Place,
-    cluster::Cluster,
-    tested::{is_invalid, is_tested},
+use crate::{
+    excerpt::unwrapped,
+    place::{
+        Place,
+        cluster::Cluster,
+        tested::{is_invalid, is_tested},
+    },
 };
 use judge::Verdict;
 use std::fs;
@@ -14,11 +17,6 @@ const SMALL: &str = "--nemesis none --stores 3 --keys 10 --concurrency 8 --rate 
 /// The lies that break a promise.
 const LIES: [&str; 5] =
     ["forget-write", "deny-write", "stale-read", "repeat-write", "swap-answers"];
-
-/// Returns a text without its line breaks and columns.
-fn flat(said: &str) -> String {
-    said.split_whitespace().collect::<Vec<_>>().join(" ")
-}
 
 /// Returns the lies told so far.
 fn lie_log(place: &Place) -> String {
@@ -31,7 +29,7 @@ fn run(place: &Place, lie: &str, more: &str, holds: impl Fn(&Verdict) -> bool, e
     assert_eq!(code, Some(expected), "{lie} {more}: {said}");
     let history = fs::read_to_string(place.latest().join("history.jsonl"));
     assert!(!history.unwrap_or_default().contains("response dropped"), "{said}");
-    assert!(flat(&said).contains(&format!("behind a proxy that injects {lie}")), "{said}");
+    assert!(unwrapped(&said).contains(&format!("behind a proxy that injects {lie}")), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
 }
 

@@ -1,15 +1,8 @@
 //! The liveness checks. Most cases are simulated, because a busy machine makes a real one unknown.
 
 use crate::place::Place;
-use serde_json::Value;
-use std::fs;
 
 const PAUSES: &str = "--stores 3 --keys 20 --rate 50 --nemesis pause-leader --seed 1";
-
-fn liveness(place: &Place) -> Value {
-    let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    serde_json::from_slice::<Value>(&verdict).expect("JSON")["liveness"].take()
-}
 
 #[test]
 fn a_failover_beyond_the_users_bound_is_stuck_for_check_replay_and_shrink_too() {
@@ -17,11 +10,14 @@ fn a_failover_beyond_the_users_bound_is_stuck_for_check_replay_and_shrink_too() 
     let pauses = format!("simulate {PAUSES} --pause-ms-min 4000 --time 15");
     let (code, said) = place.run(&format!("{pauses} --failover-max 10s"));
     assert_eq!(code, Some(0), "{said}");
-    assert!(liveness(&place)["faults"][0]["failover-ms"].as_u64() > Some(500), "{said}");
+    assert!(
+        place.verdict_json()["liveness"]["faults"][0]["failover-ms"].as_u64() > Some(500),
+        "{said}"
+    );
 
     let (code, said) = place.run(&format!("{pauses} --failover-max 500ms"));
     assert_eq!(code, Some(3), "{said}");
-    let violation = liveness(&place)["violations"][0].take();
+    let violation = place.verdict_json()["liveness"]["violations"][0].take();
     assert_eq!((&violation["check"], &violation["bound"]["ms"]), (&"failover".into(), &500.into()));
     assert!(violation["faults"][0].as_str().is_some_and(|it| it.starts_with("pause-leader")));
     assert!(said.contains("STUCK"), "{said}");
@@ -50,7 +46,7 @@ fn pauses_that_allow_no_election_get_a_warning() {
     let short = "--pause-ms-min 300 --pause-ms-max 400 --time 15 --liveness on";
     let (code, said) = place.run(&format!("simulate {PAUSES} {short}"));
     assert_eq!(code, Some(0), "{said}");
-    let warning = liveness(&place)["no-failover"].take();
+    let warning = place.verdict_json()["liveness"]["no-failover"].take();
     assert!(warning.as_str().is_some_and(|it| it.contains("configuration allows none")), "{said}");
 }
 
@@ -64,7 +60,7 @@ fn a_correct_cluster_is_never_stuck() {
              --liveness on --seed {seed}"
         ));
         assert_eq!(code, Some(0), "seed {seed}: {said}");
-        assert!(liveness(&place)["served-regions"].as_u64() > Some(0), "{said}");
+        assert!(place.verdict_json()["liveness"]["served-regions"].as_u64() > Some(0), "{said}");
     }
 }
 

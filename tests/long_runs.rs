@@ -3,26 +3,16 @@
 
 use crate::{
     excerpt,
-    place::{Place, cluster::Cluster, judgement, tester},
+    place::{Place, cluster::Cluster, judgement, latest_verdict, run_in},
 };
 use insta::assert_snapshot;
 use judge::measurements::ended_early::Why;
-use std::{path::Path, process::Output};
-
-fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {
-    tester().args(arguments).current_dir(dir).output().expect("the binary runs")
-}
+use std::path::Path;
 
 /// Returns the lines of parts.jsonl.
 fn parts(dir: &Path) -> Vec<serde_json::Value> {
     let text = std::fs::read_to_string(dir.join("runs/latest/parts.jsonl")).expect("written");
     text.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
-}
-
-/// Returns the verdict on all parts.
-fn verdict(dir: &Path) -> serde_json::Value {
-    let text = std::fs::read(dir.join("runs/latest/verdict.json")).expect("written");
-    serde_json::from_slice(&text).expect("JSON")
 }
 
 #[test]
@@ -32,7 +22,7 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let common = ["test", "--nemesis", "none", "--stores", "3", "--rotate-keys", "5"];
     let flags =
         ["--time", "10", "--keys", "50", "--client", "direct", "--rate=100", "--concurrency=4"];
-    let output = jepsen_tikv(dir.path(), &[&common[..], &flags].concat());
+    let output = run_in(dir.path(), &[&common[..], &flags].concat());
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
     let headline = excerpt::message(&said, "VALID ");
@@ -43,17 +33,17 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     assert_ne!(lines[1]["seed"], lines[2]["seed"]);
     let left = std::fs::read_dir(dir.path().join("runs/latest/parts")).expect("there").count();
     assert_eq!(left, 0, "valid parts are dropped");
-    let all = verdict(dir.path());
+    let all = latest_verdict(dir.path());
     assert_eq!((&all["validity"], &all["parts"]["valid"]), (&"valid".into(), &2.into()));
-    let judged = jepsen_tikv(dir.path(), &["check", "runs/latest"]);
+    let judged = run_in(dir.path(), &["check", "runs/latest"]);
     let note = String::from_utf8_lossy(&judged.stderr).into_owned();
     assert_eq!(judged.status.code(), Some(0), "{note}");
     assert!(note.contains("VALID: 2 parts") && note.contains("kept and rechecked: 0"), "{note}");
-    let report = jepsen_tikv(dir.path(), &["report", "runs/latest"]);
+    let report = run_in(dir.path(), &["report", "runs/latest"]);
     assert_eq!(report.status.code(), Some(0), "{}", String::from_utf8_lossy(&report.stderr));
 
     let flags = ["--time", "600", "--workload", "register", "--defect", "failed-cas-writes"];
-    let output = jepsen_tikv(
+    let output = run_in(
         dir.path(),
         &[&common[..5], &flags, &["--rotate-keys", "300", "--rate=200"]].concat(),
     );
@@ -63,11 +53,11 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let early = judgement(&dir.path().join("runs/latest/parts/000001")).ended_early;
     assert_eq!(early.map(|early| early.why), Some(Why::BrokenPromise), "{said}");
     assert_eq!(parts(dir.path()).len(), 2, "no part follows");
-    let judged = jepsen_tikv(dir.path(), &["-q", "check", "runs/latest/parts/000001"]);
+    let judged = run_in(dir.path(), &["-q", "check", "runs/latest/parts/000001"]);
     assert_eq!(judged.status.code(), Some(1));
-    let all = verdict(dir.path());
+    let all = latest_verdict(dir.path());
     assert_eq!((&all["validity"], &all["parts"]["invalid"]), (&"invalid".into(), &1.into()));
-    let judged = jepsen_tikv(dir.path(), &["-q", "check", "runs/latest"]);
+    let judged = run_in(dir.path(), &["-q", "check", "runs/latest"]);
     let said = String::from_utf8_lossy(&judged.stdout).into_owned();
     assert_eq!(judged.status.code(), Some(1), "{said}");
     assert!(said.contains("parts/000001"), "the part that is kept is judged again: {said}");
@@ -92,7 +82,7 @@ fn a_history_in_segments_is_judged_as_one() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = ["--time", "3", "--keys", "300", "--value-bytes", "4000", "--history-segment", "1"];
     let common = ["test", "--nemesis", "none", "--stores", "3", "--rate=100", "--fail-fast"];
-    let output = jepsen_tikv(dir.path(), &[&common[..], &flags].concat());
+    let output = run_in(dir.path(), &[&common[..], &flags].concat());
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
     let run = dir.path().join("runs/latest");
@@ -102,12 +92,12 @@ fn a_history_in_segments_is_judged_as_one() {
 
     let verdict = || std::fs::read(run.join("verdict.json")).expect("written");
     let first = verdict();
-    let judged = jepsen_tikv(dir.path(), &["-q", "check", "runs/latest"]);
+    let judged = run_in(dir.path(), &["-q", "check", "runs/latest"]);
     assert_eq!(judged.status.code(), Some(0));
     assert_eq!(first, verdict(), "the same history, the same verdict");
     let alone = dir.path().join("alone.jsonl");
     std::fs::write(&alone, last).expect("written");
-    let refused = jepsen_tikv(dir.path(), &["check", "alone.jsonl"]);
+    let refused = run_in(dir.path(), &["check", "alone.jsonl"]);
     let said = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert_eq!(refused.status.code(), Some(66), "{said}");
     assert_snapshot!("segment_alone", excerpt::error(&said));
@@ -127,7 +117,7 @@ fn a_monitor_exits_with_the_result_of_its_own_parts() {
 fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
     let dir = tempfile::tempdir().expect("a directory");
     let run = |line: &str| {
-        let output = jepsen_tikv(dir.path(), &line.split(' ').collect::<Vec<_>>());
+        let output = run_in(dir.path(), &line.split(' ').collect::<Vec<_>>());
         let said = [output.stdout, output.stderr].concat();
         (output.status.code(), String::from_utf8_lossy(&said).into_owned())
     };

@@ -65,8 +65,7 @@ fn a_correct_cluster_is_valid_while_its_pds_change_their_leader() {
     let kinds = OF_PD_LEADER.map(|(kind, _)| kind).join(",");
     let test = format!("test --pd-count 3 --nemesis {kinds} --stores 3 {SMALL}");
     place.valid_under(&test, &OF_PD_LEADER);
-    let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
+    let verdict = place.verdict_json();
     assert!(verdict["timestamps"]["given"].as_u64() > Some(50), "{}", verdict["timestamps"]);
 }
 

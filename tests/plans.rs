@@ -3,27 +3,23 @@
 
 use crate::{
     excerpt,
-    place::{history_lines, tester},
+    place::{history_lines, latest_verdict, run_in, tester},
     transcript::Transcript,
 };
 use insta::assert_snapshot;
 use serde_json::{Value, json};
 use std::{
     path::{Path, PathBuf},
-    process::{Output, Stdio},
+    process::Stdio,
     time::{Duration, Instant},
 };
 
 /// The longest wait for anything here before it counts as hanging.
 const PATIENCE: Duration = Duration::from_mins(5);
 
-fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {
-    tester().args(arguments).current_dir(dir).output().expect("the binary runs")
-}
-
 /// Runs a command that must end with this code, and returns its stdout.
 fn said(dir: &Path, arguments: &[&str], code: i32) -> String {
-    let output = jepsen_tikv(dir, arguments);
+    let output = run_in(dir, arguments);
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     let errors = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!(output.status.code(), Some(code), "{arguments:?}: {said}\n{errors}");
@@ -32,7 +28,7 @@ fn said(dir: &Path, arguments: &[&str], code: i32) -> String {
 
 /// Runs a command that must end with this code, and returns its stderr.
 fn refused(dir: &Path, arguments: &[&str], code: i32) -> String {
-    let output = jepsen_tikv(dir, arguments);
+    let output = run_in(dir, arguments);
     let said = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!(output.status.code(), Some(code), "{arguments:?}: {said}");
     assert!(!said.contains("panicked"), "{arguments:?}: {said}");
@@ -47,12 +43,6 @@ fn draw(dir: &Path, file: &str, more: &str) -> PathBuf {
     let path = dir.join(file);
     std::fs::write(&path, said(dir, &arguments, 0)).expect("written");
     path
-}
-
-/// Returns the verdict of the latest run.
-fn verdict(dir: &Path) -> Value {
-    let text = std::fs::read(dir.join("runs/latest/verdict.json")).expect("a verdict");
-    serde_json::from_slice(&text).expect("JSON")
 }
 
 fn edited(path: &Path, edit: impl FnOnce(&mut Value)) {
@@ -92,7 +82,7 @@ fn a_simulated_run_fails_again_every_time_and_shrinks_to_next_to_nothing() {
     let dir = tempfile::tempdir().expect("a directory");
     draw(dir.path(), "plan.json", "--stores 3 --concurrency 4 --time 4 --defect failed-cas-writes");
     said(dir.path(), &["simulate", "plan.json"], 1);
-    assert_eq!(verdict(dir.path())["checked"]["findings"][0]["kind"], "dirty");
+    assert_eq!(latest_verdict(dir.path())["checked"]["findings"][0]["kind"], "dirty");
     let run = std::fs::canonicalize(dir.path().join("runs/latest")).expect("a run");
     let run = run.display().to_string();
     let again = said(dir.path(), &["replay", &run, "--times", "3"], 1);
@@ -133,7 +123,7 @@ fn a_race_shrinks_to_the_two_clients_that_it_needs() {
     let drawn = said(dir.path(), &flags.split_whitespace().collect::<Vec<_>>(), 0);
     std::fs::write(dir.path().join("plan.json"), drawn).expect("written");
     said(dir.path(), &["simulate", "plan.json"], 1);
-    let verdict = verdict(dir.path());
+    let verdict = latest_verdict(dir.path());
     let findings = verdict["checked"]["findings"].as_array().expect("findings");
     let race = findings.iter().find(|it| it["kind"] == "lost-update").expect("two winners");
     let roles: Vec<&Value> =

@@ -1,13 +1,12 @@
 //! The standard test: what `--nemesis pause-two` finds and reports, with no flag chosen for a defect.
 
-use crate::place::{Place, tested::is_tested};
+use crate::{
+    excerpt::unwrapped,
+    place::{Place, tested::is_tested},
+};
 
 /// Fewer keys only shorten the load.
 const MAIN: &str = "simulate --nemesis pause-two --time 300 --keys 1000 --seed 1";
-
-fn on_one_line(output: &str) -> String {
-    output.split_whitespace().collect::<Vec<_>>().join(" ")
-}
 
 #[test]
 #[ignore = "long: simulates for minutes"]
@@ -65,7 +64,7 @@ fn real_processes_count_the_keys_while_two_are_paused_and_again_after_healing() 
     let (code, output) = place.run_until("test --stores 5 --keys 50 --rate 40 --seed 1", is_tested);
     assert_eq!(code, Some(0), "{output}");
     let counts = "50, then 51 after one more put, with 2 stores paused; the same after healing";
-    assert!(on_one_line(&output).contains(counts), "{output}");
+    assert!(unwrapped(&output).contains(counts), "{output}");
 }
 
 #[test]
@@ -78,7 +77,7 @@ fn with_other_replicas_only_followers_are_paused_and_the_summary_says_what_is_mi
     assert!(place.judgement().faults.iter().all(|it| it.seen.name == "pause-two"));
     let missing =
         "could not show service with two stores paused, a paused leader and replica changes";
-    assert!(on_one_line(&output).contains(missing), "{output}");
+    assert!(unwrapped(&output).contains(missing), "{output}");
 }
 
 #[test]

@@ -25,7 +25,6 @@ fn batched_writes_stay_valid_when_their_streams_break() {
          --rate 60 --nemesis-interval 1 --pause-ms-max 1500 --seed 1",
         &[("kill-one", ""), ("partition-leader", "")],
     );
-    let verdict = std::fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    let mode = &serde_json::from_slice::<Value>(&verdict).expect("JSON")["modes"][0];
+    let mode = &place.verdict_json()["modes"][0];
     assert!(mode["name"] == "--transport batch" && mode["times"].as_u64() > Some(0), "{mode}");
 }

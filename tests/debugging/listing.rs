@@ -2,7 +2,6 @@
 
 use super::{STALE, two_anomalies};
 use crate::place::Place;
-use serde_json::Value;
 use std::fs;
 
 /// Returns the lines that contain a text, with single spaces.
@@ -47,8 +46,7 @@ fn a_pipe_and_a_malformed_history_are_listed_without_marks() {
 fn the_example_of_the_summary_is_listed_with_its_store_and_the_cluster() {
     let place = Place::new();
     place.expect(STALE, 1);
-    let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
+    let verdict = place.verdict_json();
     let explanation = &verdict["explanations"][0];
     let steps = explanation["example"].as_array().expect("an example");
     let wrong = steps.iter().find(|it| it["part"] == "first-wrong").expect("a wrong response");

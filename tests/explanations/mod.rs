@@ -8,7 +8,7 @@ mod score;
 mod scored_runs;
 mod troubles;
 
-use crate::place::Place;
+use crate::{excerpt::unwrapped, place::Place};
 use serde_json::Value;
 
 const LOST: &str =
@@ -37,10 +37,6 @@ fn step<'a>(explanation: &'a Value, part: &str) -> Option<&'a Value> {
 
 fn trigger(explanation: &Value) -> Option<&Value> {
     explanation["events"].as_array()?.iter().find(|it| it["is-trigger"] == true)
-}
-
-fn unwrapped(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Asserts that every output of the latest run has the operations and the conclusion of its example.

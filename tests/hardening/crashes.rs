@@ -35,11 +35,6 @@ fn replay(place: &Place, programs: &str, flags: &str, schedule: Value) -> (Optio
     place.run(&format!("replay plan.json {programs}"))
 }
 
-fn verdict(place: &Place) -> Value {
-    let text = fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    serde_json::from_slice(&text).expect("JSON")
-}
-
 fn assert_prints(output: &str, parts: &[&str]) {
     let flat = output.split_whitespace().collect::<Vec<_>>().join(" ");
     for part in parts {
@@ -62,7 +57,7 @@ mkdir -p "$data/region-meta"; $serve "$@""#;
     let rows =
         ["CRASHED pd1 failed to restart", "main.go:288 · logs/pd1.log", "PD was killed (kill-pd)"];
     assert_prints(&output, &rows);
-    let verdict = verdict(&place);
+    let verdict = place.verdict_json();
     assert_eq!(verdict["key-counts"], json!({ "before": 20, "after": 21 }));
     let [crash] = &verdict["crashes"].as_array().expect("crashes")[..] else { panic!("{verdict}") };
     assert_eq!(crash["signature"], "pd main.go: no start: [PD:leveldb:ErrLevelDBOpen]");
@@ -129,7 +124,7 @@ fatal '[lib.rs:563] ["[region 6] 7 hash at 533 not correct"]'; exit 1"#
         let line = format!("test --target binaries {programs} --nemesis none --fail-fast {SMALL}");
         let code = place.start(&line).wait().expect("it ends").code();
         assert_eq!(code, Some(1), "{}", place.said());
-        let verdict = verdict(&place);
+        let verdict = place.verdict_json();
         let config = fs::read_to_string(place.at("last.toml")).expect("a configuration");
         assert_prints(&config, &[r#"consistency-check-interval = "0s""#]);
         assert_eq!(verdict["crashes"].as_array().map(Vec::len), Some(1));

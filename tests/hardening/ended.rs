@@ -2,26 +2,20 @@
 //! history, the judge and the report say so.
 
 use super::tester::{end, judged};
-use crate::place::{
-    Place, end_by,
-    tested::{await_assessment, is_tested},
+use crate::{
+    excerpt::unwrapped,
+    place::{
+        Place, end_by,
+        tested::{await_assessment, is_tested},
+    },
 };
 use nix::sys::signal::Signal;
-use serde_json::Value;
-use std::{
-    path::Path,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 
 const UNKNOWN: i32 = 2;
 const INTERRUPTED: i32 = 130;
 /// The longest wait for a run that need not wait for its stores.
 const PATIENCE: Duration = Duration::from_mins(1);
-
-fn verdict(dir: &Path) -> Value {
-    let text = std::fs::read(dir.join("runs/latest/verdict.json")).expect("a verdict");
-    serde_json::from_slice(&text).expect("JSON")
-}
 
 /// Runs a test in which the process whose command line has this word gets a signal once clients
 /// work.
@@ -36,7 +30,7 @@ fn signalled(flags: &str, word: &str, signal: Signal, name: &str) {
     place.await_during(&mut tester, name, || place.signal_servers(word, signal) > 0);
     let ended = end(&place, tester);
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
-    let verdict = verdict(place.path());
+    let verdict = place.verdict_json();
     assert_eq!(verdict["validity"], "unknown");
     let reported = &verdict["ended-by-themselves"][0];
     // A real store is named for the id that PD gave it.
@@ -96,12 +90,7 @@ fn pd_that_somebody_kills_while_stores_are_down_is_the_reason() {
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
     assert!(begun.elapsed() < PATIENCE, "a store was waited for in vain: {}", ended.said);
     assert!(ended.said.contains("pd1 is not running, and stores need it"), "{}", ended.said);
-    assert_eq!(verdict(place.path())["ended-by-themselves"][0]["process"], "pd1");
-}
-
-/// Returns a text without its line breaks and columns.
-fn flat(said: &str) -> String {
-    said.split_whitespace().collect::<Vec<_>>().join(" ")
+    assert_eq!(place.verdict_json()["ended-by-themselves"][0]["process"], "pd1");
 }
 
 /// Flags of a run whose load lasts longer than the time until the signal.
@@ -118,7 +107,7 @@ fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
     let ended = end(&place, tester);
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
     assert!(begun.elapsed() < PATIENCE * 2, "the load goes on without need");
-    let flat = flat(&ended.said);
+    let flat = unwrapped(&ended.said);
     for words in [
         "why? pd1 exited unexpectedly (signal: 9 (SIGKILL))",
         "logs/pd1.log ends with: ",
@@ -127,7 +116,7 @@ fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
         assert!(flat.contains(words), "{words}: {}", ended.said);
     }
     assert!(!ended.said.contains("disk"), "{}", ended.said);
-    let verdict = verdict(place.path());
+    let verdict = place.verdict_json();
     assert_eq!(verdict["ended-early"]["why"], "not-loaded");
     assert_eq!(verdict["ended-by-themselves"][0]["process"], "pd1");
     let said = judged(&place.latest(), UNKNOWN);
@@ -145,14 +134,18 @@ fn paused(word: &str, name: &str) {
     assert_eq!(place.signal_servers(word, Signal::SIGSTOP), 1);
     let ended = end(&place, tester);
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
-    let verdict = verdict(place.path());
+    let verdict = place.verdict_json();
     assert_eq!(verdict["not-whole"]["stopped"], serde_json::json!([name]), "{}", ended.said);
     let sentence = format!("; {name} is paused by a signal that the nemesis did not send");
     let reasons = verdict["reasons"].to_string();
     assert!(reasons.contains("after the faults ") && reasons.contains(&sentence), "{reasons}");
     let latest = place.latest();
-    assert!(flat(&judged(&latest, UNKNOWN)).contains(&sentence));
-    assert!(flat(&ended.said).contains(&format!("find out what paused {name}")), "{}", ended.said);
+    assert!(unwrapped(&judged(&latest, UNKNOWN)).contains(&sentence));
+    assert!(
+        unwrapped(&ended.said).contains(&format!("find out what paused {name}")),
+        "{}",
+        ended.said
+    );
     let report = std::fs::read_to_string(latest.join("report.html")).expect("a report");
     assert!(report.contains(&sentence), "{name}");
 }
@@ -183,7 +176,7 @@ fn an_interrupted_run_says_how_much_of_it_there_was() {
     let at = ended.said.find("ended early: ").unwrap_or_else(|| panic!("{}", ended.said));
     let words = ended.said[at..].split_whitespace().take(6).collect::<Vec<_>>().join(" ");
     assert!(words.ends_with(" of 60 s"), "{words}");
-    let early = verdict(place.path())["ended-early"].clone();
+    let early = place.verdict_json()["ended-early"].clone();
     assert_eq!((&early["of-ms"], &early["why"]), (&60_000.into(), &"interrupted".into()));
     assert_eq!(place.apart_from_interruption(ended.code), Some(0), "{}", ended.said);
     assert!(judged(&place.latest(), 2).contains(" of 60 s"));

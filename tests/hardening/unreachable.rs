@@ -5,7 +5,6 @@ use super::tester::{end, jepsen_tikv, judged};
 use crate::place::{Place, judgement};
 use judge::Verdict;
 use nix::sys::signal::Signal;
-use serde_json::Value;
 
 const UNKNOWN: i32 = 2;
 
@@ -19,8 +18,7 @@ fn without(word: &str, processes: &[&str]) -> (Verdict, String) {
     assert_eq!(place.signal_servers(word, Signal::SIGKILL), processes.len());
     let ended = end(&place, tester);
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
-    let verdict = std::fs::read(place.path().join("runs/latest/verdict.json")).expect("a verdict");
-    let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
+    let verdict = place.verdict_json();
     let exits = verdict["ended-by-themselves"].as_array().expect("exits");
     assert!(exits.iter().all(|it| it["diagnosis"]["kind"] == "machine"), "{exits:?}");
     let mut exited: Vec<&str> = exits.iter().filter_map(|it| it["process"].as_str()).collect();

@@ -1,8 +1,7 @@
 //! Somebody opens connections without sending a request, or sends one under a foreign host name.
 //! Later clients are still answered, and nobody else gets a page.
 
-use super::files::Server;
-use crate::place::tester;
+use crate::{pages::processes::Server, place::tester};
 use std::{
     io::{BufRead, BufReader, Read, Write},
     net::TcpStream,
@@ -63,8 +62,8 @@ fn assert_guarded(addr: &str, path: &str) {
 fn the_list_of_runs_is_guarded() {
     let runs = tempfile::tempdir().expect("a directory");
     let server = Server::start(runs.path());
-    assert_guarded(&server.1, "/");
-    assert_guarded(&server.1, "/runs.json");
+    assert_guarded(&server.addr, "/");
+    assert_guarded(&server.addr, "/runs.json");
 }
 
 /// A run with a live page. The run and its cluster end with this value.

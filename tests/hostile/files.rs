@@ -1,14 +1,16 @@
 //! Links, FIFOs, devices and files with giant holes under the names of a run's files.
 
 use super::{LOST_WRITE, PRECIOUS, assert_ended_well, assert_untouched, run, users_place};
-use crate::place::{BINARY, Place, tester, wrapper};
+use crate::{
+    pages::processes::Server,
+    place::{BINARY, Place, tester, wrapper},
+};
 use std::{
     fs::{self, File},
-    io::{BufRead, BufReader, Read, Write},
+    io::{Read, Write},
     net::TcpStream,
     os::unix::fs::{MetadataExt, symlink},
     path::{Path, PathBuf},
-    process::{Child, Stdio},
     time::Duration,
 };
 
@@ -225,43 +227,15 @@ fn what_the_user_names_may_be_a_pipe_or_a_link() {
     }
 }
 
-/// A server over a folder of runs, and its address. It ends with this value.
-pub struct Server(Child, pub String);
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
-impl Server {
-    pub fn start(runs: &Path) -> Self {
-        let mut child = tester()
-            .arg("serve")
-            .arg(runs)
-            .args(["--port", "0"])
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("it starts");
-        let lines = BufReader::new(child.stdout.take().expect("piped")).lines();
-        let url = lines
-            .map_while(Result::ok)
-            .find_map(|line| line.split_once("http://").map(|(_, rest)| rest.to_owned()));
-        Self(child, url.expect("it says where").trim_end_matches('/').to_owned())
-    }
-
-    /// Returns the whole answer, and panics if none comes.
-    fn get(&self, path: &str) -> String {
-        let mut stream = TcpStream::connect(&self.1).expect("it listens");
-        stream.set_read_timeout(Some(Duration::from_mins(2))).expect("set");
-        write!(stream, "GET {path} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n", self.1)
-            .expect("sent");
-        let mut answer = Vec::new();
-        stream.read_to_end(&mut answer).unwrap_or_else(|error| panic!("{path}: {error}"));
-        String::from_utf8_lossy(&answer).into_owned()
-    }
+/// Returns the whole answer, and panics if none comes.
+fn get(server: &Server, path: &str) -> String {
+    let mut stream = TcpStream::connect(&server.addr).expect("it listens");
+    stream.set_read_timeout(Some(Duration::from_mins(2))).expect("set");
+    write!(stream, "GET {path} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n", server.addr)
+        .expect("sent");
+    let mut answer = Vec::new();
+    stream.read_to_end(&mut answer).unwrap_or_else(|error| panic!("{path}: {error}"));
+    String::from_utf8_lossy(&answer).into_owned()
 }
 
 #[test]
@@ -269,19 +243,20 @@ fn the_list_of_runs_is_there_whatever_they_hold() {
     let place = users_place();
     let runs = runs(&place);
     let server = Server::start(&place.path().join("runs"));
-    assert!(server.get("/").starts_with("HTTP/1.1 200"));
-    let list = server.get("/runs.json");
+    assert!(get(&server, "/").starts_with("HTTP/1.1 200"));
+    let list = get(&server, "/runs.json");
     for (name, _) in &runs {
         let lists_it = !name.contains("history.jsonl") && !name.contains("plan.json");
         assert!(!lists_it || list.contains(name.as_str()), "{name} is not in {list}");
-        let page = server.get(&format!("/runs/t/{name}/"));
+        let page = get(&server, &format!("/runs/t/{name}/"));
         assert!(page.starts_with("HTTP/1.1 200") || page.starts_with("HTTP/1.1 404"), "{name}");
-        let archive = server.get(&format!("/archive/t/{name}"));
+        let archive = get(&server, &format!("/archive/t/{name}"));
         assert!(archive.len() < 10 << 20, "{name}: {} bytes", archive.len());
         assert!(!archive.contains("mine") && !page.contains("mine"), "{name}");
     }
     assert_untouched(&place, "serve");
-    let status = fs::read_to_string(format!("/proc/{}/status", server.0.id())).expect("it lives");
+    let status =
+        fs::read_to_string(format!("/proc/{}/status", server.child.id())).expect("it lives");
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).expect("a peak");
     let peak_kib: u64 = peak.trim().trim_end_matches(" kB").parse().expect("a number");
     assert!(peak_kib < 1 << 20, "{peak_kib} KiB");

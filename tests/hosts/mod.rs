@@ -2,11 +2,8 @@
 
 mod testbed;
 
-use crate::place::{Place, assert_confirmed, history_lines, tested::is_tested};
-use nix::{
-    sys::signal::{Signal, kill},
-    unistd::Pid,
-};
+use crate::place::{Place, assert_confirmed, end_by, history_lines, tested::is_tested};
+use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 use std::{fs, io::Write, process::Child};
 use testbed::{HOSTS, TOPOLOGY, Testbed, with_testbed};
@@ -34,11 +31,6 @@ fn has_steps(place: &Place, tester: &mut Child, steps: &[(usize, &str)]) -> bool
         history.iter().filter(|it| it["f"] == *step && it["value"]["fault"] == *fault).count()
     };
     place.said().contains("clients and faults") && steps.iter().all(|it| count(it) == 2)
-}
-
-fn interrupt(mut tester: Child) -> Option<i32> {
-    kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
-    tester.wait().expect("a status").code()
 }
 
 /// Injects each of these faults once, and asserts that it shows an effect with these words.
@@ -128,7 +120,7 @@ fn assert_failed_restart_is_diagnosed(testbed: &Testbed) {
     let kill = ("kill@host-198.18.50.1", entry(500, json!({})), false);
     let mut tester = testbed.replay("kill@host-198.18.50.1", &[kill]);
     await_steps(testbed, &mut tester, &[(0, "start")]);
-    assert_eq!(interrupt(tester), Some(3), "{}", place.said());
+    assert_eq!(end_by(Signal::SIGINT, &mut tester), Some(3), "{}", place.said());
     assert!(place.said().contains("CRASHED"), "{}", place.said());
     fs::write(&script, intact).expect("written");
     testbed.on(1, "systemctl restart tikv-20160");
@@ -144,7 +136,7 @@ fn assert_crash_is_diagnosed(testbed: &Testbed) {
     testbed.on(4, "systemctl kill -s ABRT tikv-20161");
     place.await_that("the crash", || place.said().contains("index out of range"));
     testbed.on(4, "systemctl restart tikv-20161");
-    assert_eq!(interrupt(tester), Some(3), "{}", place.said());
+    assert_eq!(end_by(Signal::SIGINT, &mut tester), Some(3), "{}", place.said());
 }
 
 /// Kills a tester while it has a fault of every mechanism active.

@@ -130,8 +130,7 @@ fn a_recorded_run_of_tikv_leads_to_its_election() {
 fn an_episode_is_stepped_through() {
     let flags = "--defect secondary-commits-early --time 120 --fail-fast --seed 1";
     let mut reader = Reader::after(&format!("test --interleave {flags}"), 1);
-    let verdict = fs::read(reader.place.latest().join("verdict.json")).expect("a verdict");
-    let verdict: serde_json::Value = serde_json::from_slice(&verdict).expect("JSON");
+    let verdict = reader.place.verdict_json();
     reader.click("[data-tab=findings]");
     reader.click("#tab-findings li a");
     for row in verdict["interleavings"]["findings"][0]["sequence"].as_array().expect("rows") {

@@ -6,7 +6,7 @@
 mod axe;
 mod browser;
 mod causes;
-mod processes;
+pub mod processes;
 mod reader;
 mod screen;
 mod served;

@@ -9,7 +9,8 @@ use std::{
 
 /// A server over a folder of runs. It ends with this value.
 pub struct Server {
-    child: Child,
+    /// Its process.
+    pub child: Child,
     /// The server's host and port.
     pub addr: String,
 }

@@ -20,7 +20,7 @@ use std::{
     fs::{self, File},
     os::unix::fs::symlink,
     path::{Path, PathBuf},
-    process::{Child, Command},
+    process::{Child, Command, Output},
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
@@ -138,11 +138,14 @@ impl Place {
         judgement(&self.latest())
     }
 
+    /// Like [`Self::judgement`], as its file has it.
+    pub fn verdict_json(&self) -> Value {
+        latest_verdict(self.path())
+    }
+
     /// Returns the faults of the latest run.
     pub fn faults(&self) -> Vec<Value> {
-        let verdict = fs::read(self.latest().join("verdict.json")).expect("a verdict");
-        let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
-        verdict["faults"].as_array().expect("faults").clone()
+        self.verdict_json()["faults"].as_array().expect("faults").clone()
     }
 
     /// Returns the effects, as text, of each confirmed fault of a kind in the latest run.
@@ -204,6 +207,11 @@ pub fn outcome(command: &mut Command) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8_lossy(&said).into_owned())
 }
 
+/// Runs the binary in a directory that is no [`Place`].
+pub fn run_in(dir: &Path, arguments: &[&str]) -> Output {
+    tester().args(arguments).current_dir(dir).output().expect("the binary runs")
+}
+
 /// Repeats a look until it returns a value.
 pub fn until<T>(what: &str, look: impl Fn() -> Option<T>) -> T {
     let deadline = Instant::now() + PATIENCE;
@@ -219,6 +227,12 @@ pub fn until<T>(what: &str, look: impl Fn() -> Option<T>) -> T {
 /// Returns the verdict in a run directory.
 pub fn judgement(run: &Path) -> Verdict {
     Verdict::read(&RunDirectory::at(run.to_owned())).expect("readable").expect("a verdict")
+}
+
+/// Returns `verdict.json` of the latest run that a command made in this directory.
+pub fn latest_verdict(dir: &Path) -> Value {
+    let verdict = fs::read(dir.join("runs/latest/verdict.json")).expect("a verdict");
+    serde_json::from_slice(&verdict).expect("JSON")
 }
 
 /// Returns the complete lines of the history in a run directory, starting with its header.

@@ -55,8 +55,7 @@ fn own_points_are_set_again_after_their_crash_and_a_misspelt_one_is_not_valid() 
          --failpoint no_such_point=sleep(1)"
     ));
     assert_eq!(code, Some(2), "{said}");
-    let verdict = std::fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
+    let verdict = place.verdict_json();
     let (crashing, misspelt) = (&verdict["modes"][0], &verdict["modes"][1]);
     assert!(crashing["times"].as_u64() > Some(0) && crashing["tries"].as_u64() > Some(3), "{said}");
     assert_eq!(misspelt["times"], 0);

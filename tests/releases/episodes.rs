@@ -55,10 +55,7 @@ fn old_plans_keep_their_episodes_and_options() {
             if folder == "raft" && *release != "f8bc7652" {
                 continue;
             }
-            let fixture = Fixture::of(release, folder);
-            let old = fixture.json(file);
-            assert!(old.pointer(part).is_some(), "{file}");
-            super::plans::assert_nothing_is_lost(&fixture.at(file));
+            super::plans::assert_kept_with(&Fixture::of(release, folder), file, part);
         }
     }
 }

@@ -15,10 +15,7 @@ fn old_plans_keep_their_aims_zones_read_paths_and_pods() {
             ("plans", "hosts.out", "/config/target/topology/file"),
             ("plans", "kubernetes.out", "/config/target/topology/kubernetes/image"),
         ] {
-            let fixture = Fixture::of(release, folder);
-            let old = fixture.json(file);
-            assert!(old.pointer(part).is_some(), "{file}");
-            super::plans::assert_nothing_is_lost(&fixture.at(file));
+            super::plans::assert_kept_with(&Fixture::of(release, folder), file, part);
         }
     }
 }

@@ -28,10 +28,7 @@ fn old_plans_keep_their_stalls_and_races() {
             ("raft", PLAN, "/raft-faults/stalls"),
             ("plans", "stall-step.out", "/raft-faults/episodes/0/0/stall"),
         ] {
-            let fixture = Fixture::of(release, folder);
-            let old = fixture.json(file);
-            assert!(old.pointer(part).is_some(), "{folder}");
-            super::plans::assert_nothing_is_lost(&fixture.at(file));
+            super::plans::assert_kept_with(&Fixture::of(release, folder), file, part);
         }
     }
 }

@@ -8,6 +8,12 @@ use plan::{Plan, migrate::OldText};
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeSet, fs, io::Read, path::Path};
 
+/// Asserts that an old plan has this part, and loses nothing when it is converted.
+pub fn assert_kept_with(fixture: &Fixture, file: &str, part: &str) {
+    assert!(fixture.json(file).pointer(part).is_some(), "{file} lacks {part}");
+    assert_nothing_is_lost(&fixture.at(file));
+}
+
 /// Asserts that a plan can be written as its release wrote it, and so has lost nothing.
 #[track_caller]
 pub fn assert_nothing_is_lost(file: &Path) {

@@ -11,10 +11,7 @@ fn old_plans_keep_their_raw_sequences_standard_test_and_strictness() {
             ("standard", "runs/latest/plan.json", "/standard-test/count-during"),
             ("untested", "runs/latest/plan.json", "/strict"),
         ] {
-            let fixture = Fixture::of(release, folder);
-            let old = fixture.json(file);
-            assert!(old.pointer(part).is_some(), "{folder}");
-            super::plans::assert_nothing_is_lost(&fixture.at(file));
+            super::plans::assert_kept_with(&Fixture::of(release, folder), file, part);
         }
     }
 }

@@ -6,7 +6,6 @@ use plan::{
     stress::GROUPS,
 };
 use serde_json::Value;
-use std::fs;
 use targets::servers::{reject_bad_settings, tikv_version};
 
 fn test(place: &Place, flags: &str) -> (Option<i32>, String) {
@@ -22,8 +21,7 @@ fn valid(flags: &str) -> Value {
     let (code, said) = test(&place, flags);
     println!("{said}");
     assert_eq!(code, Some(0));
-    let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
-    serde_json::from_slice(&verdict).expect("JSON")
+    place.verdict_json()
 }
 
 fn count(verdict: &Value, event: &str) -> u64 {
