@@ -10,18 +10,8 @@ use tracing::Level;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 
 /// The crates of this workspace that log.
-const OUR_CRATES: [&str; 10] = [
-    "campaigns",
-    "client",
-    "cluster",
-    "interleave",
-    "jepsen_tikv",
-    "nemesis",
-    "pages",
-    "raft_faults",
-    "run",
-    "targets",
-];
+const OUR_CRATES: [&str; 8] =
+    ["campaigns", "client", "cluster", "jepsen_tikv", "nemesis", "report", "run", "targets"];
 
 /// Starts logging, once in a process.
 pub fn begin(verbosity: &Verbosity) {

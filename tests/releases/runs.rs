@@ -283,7 +283,8 @@ fn doctor_prints_the_same_fields() {
             release,
             &Fixture::of(release, "real").text("doctor.out"),
             &new,
-            &[],
+            // The manual never named this entry.
+            &["[].what = libfaketime"],
         );
     }
 }

@@ -128,8 +128,7 @@ pub(crate) fn label(value: &[u8]) -> String {
 
 /// The job of the client with this name.
 pub(crate) fn job(episode: &Episode, client: &Client, client_name: &str, keys: &Keys) -> Job {
-    let mut script = Script::default();
-    script.mode = match client.kind {
+    let mode = match client.kind {
         Kind::Optimistic => Mode::Optimistic,
         Kind::Pessimistic => Mode::Pessimistic,
         Kind::Latest => Mode::Latest,
@@ -138,7 +137,7 @@ pub(crate) fn job(episode: &Episode, client: &Client, client_name: &str, keys: &
             return Job::Gc(Vec::from_iter(ranges), client.options.clone());
         }
     };
-    script.options.clone_from(&client.options);
+    let mut script = Script { mode, options: client.options.clone(), ..Script::default() };
     if client.kind == Kind::Latest {
         let key = client.statements.first().map_or(KeyName::FIRST, |it| it.key);
         script.statements.push(Statement::Step(Step::Read(keys.key(key))));

@@ -99,21 +99,20 @@ impl ReadArgs {
 
     /// Returns the user's choices on the meaning of an imported file.
     pub fn conventions(self) -> Conventions {
-        let mut conventions = Conventions::default();
-        conventions.order = self.order.map(|order| match order {
+        let order = self.order.map(|order| match order {
             OrderName::Times => OrderSource::Times,
             OrderName::Lines => OrderSource::Lines,
             OrderName::Sessions => OrderSource::Sessions,
         });
-        conventions.nil_reads = self.nil_reads.map(|meaning| match meaning {
+        let nil_reads = self.nil_reads.map(|meaning| match meaning {
             NilReadsName::Absent => NilReads::Absent,
             NilReadsName::Unchecked => NilReads::Unchecked,
         });
-        conventions.failed_cas = self.failed_cas.map(|meaning| match meaning {
+        let failed_cas = self.failed_cas.map(|meaning| match meaning {
             FailedCasName::Mismatch => FailedCas::Mismatch,
             FailedCasName::Unchecked => FailedCas::Unchecked,
         });
-        conventions
+        Conventions { order, nil_reads, failed_cas, ..Conventions::default() }
     }
 
     /// Returns the settings for checking the history that a path names.

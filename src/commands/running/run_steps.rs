@@ -1,4 +1,5 @@
-//! The details of the steps in [`crate::commands::test`]: the run directory, the runtime, listeners, signals.
+//! The details of the steps in [`crate::commands::test`]: the run directory, the runtime,
+//! listeners, signals.
 
 use crate::{
     failure::{Exit, Failure},

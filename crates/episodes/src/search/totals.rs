@@ -59,7 +59,7 @@ fn effect_of(path: ReadPath) -> &'static str {
         ReadPath::Flashback => "flashbacks",
         ReadPath::MemoryEngine => "reads from memory",
         ReadPath::Diagnostics => "inspections",
-        _ => "coprocessor reads",
+        ReadPath::Coprocessor => "coprocessor reads",
     }
 }
 

@@ -17,7 +17,7 @@ pub(crate) fn method_of(via: Via, table: Layout) -> Method {
         Via::Checksum => Method::Checksum,
         Via::Backup => Method::Backup,
         Via::LogBackup => Method::LogBackup,
-        _ => Method::Scan,
+        Via::KvScan => Method::Scan,
     }
 }
 

@@ -53,7 +53,7 @@ fn a_schema_and_a_byte_order_mark_are_ignored() {
     let marked = format!("\u{feff}{}", json!(drawn()));
     assert_eq!(Plan::parse(marked.as_bytes()), Ok(drawn()));
     let wide: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    assert!(Plan::parse(&wide).expect_err("rejected").contains("UTF-16"));
+    assert_eq!(Plan::parse(&wide), Ok(drawn()));
 }
 
 #[test]

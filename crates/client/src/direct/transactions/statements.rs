@@ -249,6 +249,6 @@ fn prefixed(statement: Statement) -> Statement {
         Statement::SharedLock(it) => Statement::SharedLock(key(it)),
         Statement::LockIfExists(it) => Statement::LockIfExists(key(it)),
         Statement::Attempt(keys) => Statement::Attempt(keys.into_iter().map(key).collect()),
-        keyless => keyless,
+        Statement::Flush => Statement::Flush,
     }
 }

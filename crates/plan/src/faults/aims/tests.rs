@@ -68,7 +68,7 @@ fn an_aim_that_the_target_cannot_have_is_rejected_with_advice() {
     let embedded = |faults| on(TargetConfig::Embedded, faults);
     for (plan, advice) in [
         (embedded("kill-zone"), "--zones 3"),
-        (embedded("pause@pd-follower"), "--pd 3"),
+        (embedded("pause@pd-follower"), "--pd-count 3"),
         (embedded("isolate@leader"), "use partition"),
         (on(TargetConfig::Simulated, "loss@pd"), "between stores"),
         (drawn("slow-disk@leader=5ms"), "such as 10x"),

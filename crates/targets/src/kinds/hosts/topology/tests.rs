@@ -80,7 +80,7 @@ fn the_encoding_does_not_matter() {
         assert_eq!(parse(variant).as_ref(), Ok(&plain));
     }
     let error = parse([b"# \xe9\n", SMALL.as_bytes()].concat()).expect_err("Latin-1");
-    assert!(error.to_string().contains("line 1 is not UTF-8"), "{error}");
+    assert!(error.contains("line 1 is not UTF-8"), "{error}");
 }
 
 #[test]
