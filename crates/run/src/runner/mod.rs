@@ -197,8 +197,8 @@ impl<'a> Run<'a> {
     async fn record(self, stage: &Stage<'_, UnderTest>) -> Result<Vec<String>, RunError> {
         let plan = stage.plan;
         let history = self.directory.history();
-        let fails_fast = plan.execution.fail_fast && plan.traits().runs_workload();
-        let (listener, events) = fails_fast.then(mpsc::channel).unzip();
+        let checks_early = plan.execution.fail_fast && plan.traits().runs_workload();
+        let (listener, events) = checks_early.then(mpsc::channel).unzip();
         let options = RecorderOptions { segment_bytes_max: segment_bytes_max(plan), listener };
         let drive = async |workers: &Workers, recorder: &Recorder| {
             if self.purpose == Purpose::RecordingCost {

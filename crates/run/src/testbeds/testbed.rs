@@ -192,7 +192,7 @@ impl Testbed for GatedTestbed<'_> {
                         returned => break returned.ok(),
                     }
                 },
-                _ => Some(sent.await),
+                Patience::Full => Some(sent.await),
             };
             match returned {
                 Some(returned) => cluster.checked(returned.map_err(other)?).await.map(Some),

@@ -72,6 +72,7 @@ impl Accepted {
 }
 
 /// Returns the evidence that shows a defect.
+#[expect(clippy::too_many_lines, reason = "a table")]
 pub fn of(defect: Defect) -> Accepted {
     let (evidence, reason, shown): (_, _, fn(&Verdict) -> Option<String>) = match defect {
         Defect::StaleRead | Defect::LongLease => (

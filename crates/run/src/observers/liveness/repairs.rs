@@ -55,11 +55,8 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 }
                 let is_over = activity.borrow().is_over;
                 if !is_whole && !is_over {
-                    degraded.get_or_insert_with(|| {
-                        let mut new = Degraded::default();
-                        new.begin_ns = at_ns;
-                        new
-                    });
+                    degraded
+                        .get_or_insert_with(|| Degraded { begin_ns: at_ns, ..Degraded::default() });
                 } else if let Some(mut degraded) = degraded.take() {
                     degraded.end_ns = at_ns;
                     self.record(&Observation::Degraded(degraded));

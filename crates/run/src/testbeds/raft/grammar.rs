@@ -180,8 +180,8 @@ impl Grammar<'_> {
             Append, AppendResponse, Heartbeat, HeartbeatResponse, Snapshot, Tombstone, Vote,
             VoteResponse,
         };
-        let mut filter = MessageFilter::default();
-        filter.action = self.one(&[Drop, Drop, Drop, Hold, Hold, Hold, Reorder, Replay]);
+        let action = self.one(&[Drop, Drop, Drop, Hold, Hold, Hold, Reorder, Replay]);
+        let mut filter = MessageFilter { action, ..MessageFilter::default() };
         let common = [
             Append,
             Append,

@@ -144,8 +144,7 @@ mod tests {
 
     #[test]
     fn a_generated_hold_is_awaited_and_released() {
-        let mut plan = RaftFaults::default();
-        plan.unguided = true;
+        let plan = RaftFaults { unguided: true, ..RaftFaults::default() };
         let steps = episodes(plan, 1).concat();
         assert!(steps.iter().any(is_hold));
         for after in steps.split(is_hold).skip(1) {
@@ -179,8 +178,8 @@ mod tests {
 
     #[test]
     fn the_episodes_of_a_plan_are_repeated_unchanged() {
-        let mut plan = RaftFaults::default();
-        plan.episodes = vec![vec![RaftStep::Split], vec![RaftStep::Heal]];
+        let listed = vec![vec![RaftStep::Split], vec![RaftStep::Heal]];
+        let plan = RaftFaults { episodes: listed, ..RaftFaults::default() };
         let all = episodes(plan.clone(), 1);
         assert!(plan.episodes.iter().all(|one| all.iter().filter(|it| *it == one).count() == 100));
     }
