@@ -3,6 +3,8 @@
 //!
 //! The checks run inside the mount, in processes of their own: this program starts itself.
 
+#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "tests of real processes")]
+
 use libtest_mimic::{Arguments, Trial};
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;

@@ -19,6 +19,7 @@ pub(crate) struct FlippedBit {
 
 impl State {
     /// Flips the wrong bit, if these bytes of a file hold it.
+    #[expect(clippy::disallowed_methods, reason = "real disks are not simulated")]
     pub(crate) fn flip(
         &mut self,
         node: INodeNo,

@@ -93,6 +93,6 @@ fn of_path(path: ReadPath) -> Vec<Need> {
             Call("/debugpb.Debug/GetRegionProperties"),
             Call("/tikvpb.Tikv/MvccGetByStartTs"),
         ],
-        _ => vec![Call("/tikvpb.Tikv/Coprocessor")],
+        ReadPath::Coprocessor => vec![Call("/tikvpb.Tikv/Coprocessor")],
     }
 }

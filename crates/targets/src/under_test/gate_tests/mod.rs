@@ -117,8 +117,7 @@ fn recorded_hosts(record: &OwnRecord) -> Vec<String> {
 /// Injects faults and ends as a run does. Also returns the advice, if the gate has closed.
 async fn run(cluster: &Arc<Simulated>, schedule: &[Scheduled]) -> (NemesisReport, Vec<String>) {
     let (gate, (stopper, stop)) = (Gate::of(&**cluster), watch::channel(false));
-    let mut options = Options::default();
-    options.limits = Some(cluster.world.lock().limits);
+    let options = Options { limits: Some(cluster.world.lock().limits), ..Options::default() };
     let faults = nemesis::run_with(schedule, options, cluster.clone(), Arc::new(NoClients), stop);
     let (report, _) = futures::future::join(faults, async {
         sleep(TIME).await;
