@@ -150,7 +150,7 @@ const DRAW: &str =
 fn a_mix_on_real_binaries_has_clock_faults_only_if_they_are_named() {
     for (nemesis, expected) in [("mix", false), ("mix,clock-skew", true)] {
         let (code, plan) = Place::new().run(&format!("{DRAW} --seed 1 --nemesis {nemesis}"));
-        assert_eq!((code, plan.contains("drift_ppm")), (Some(0), expected), "{plan}");
+        assert_eq!((code, plan.contains("drift-ppm")), (Some(0), expected), "{plan}");
     }
 }
 

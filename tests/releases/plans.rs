@@ -19,7 +19,13 @@ pub fn assert_kept_with(fixture: &Fixture, file: &str, part: &str) {
 pub fn assert_nothing_is_lost(file: &Path) {
     let text = fs::read(file).expect("a file");
     let plan = Plan::read(file).expect("a plan");
-    let old: Value = serde_json::from_slice(&text).expect("JSON");
+    let mut old: Value = serde_json::from_slice(&text).expect("JSON");
+    // `record.py` added episodes to one plan, after the field that a release writes last.
+    if let Some(Value::Object(raft)) = old.get_mut("raft-faults")
+        && let Some(stalls) = raft.shift_remove("stalls")
+    {
+        raft.insert("stalls".into(), stalls);
+    }
     let hash = plan::hash(format!("{old:#}\n").as_bytes());
     let found = OldText::with_hash(&plan, &text, &hash).expect("JSON");
     assert!(found.is_some(), "{}", file.display());

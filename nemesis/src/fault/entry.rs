@@ -181,7 +181,8 @@ impl Verb {
     pub fn with_parameters(self, parameters: Map<String, Value>) -> Result<Self, String> {
         match self.tagged() {
             Some((tag, _)) => {
-                Self::deserialize(json!({ tag: parameters })).map_err(|error| error.to_string())
+                let tagged = Map::from_iter([(tag, Value::Object(parameters))]);
+                Self::deserialize(Value::Object(tagged)).map_err(|error| error.to_string())
             }
             None if parameters.is_empty() => Ok(self),
             None => Err("this fault has no sizes".into()),

@@ -27,6 +27,20 @@ fn a_plan_is_the_same_after_it_was_written_and_read_and_has_a_line_for_each_faul
     assert_eq!(lines.count(), plan.faults.len());
 }
 
+/// To change what a flag defaults to, edit `config/defaults.rs`. Stored plans rely on these values.
+#[test]
+fn an_omitted_field_keeps_its_meaning() {
+    let published = include_bytes!("../../../../docs/plans/foreign-rollback.json");
+    let Config { cluster, workload, .. } = Plan::parse(published).expect("a plan").config;
+    let of_cluster =
+        json!([cluster.pds, cluster.api_version, cluster.network, cluster.disk_faults]);
+    assert_eq!(of_cluster, json!([1, crate::config::ApiVersion::V1, "auto", "auto"]));
+    assert_eq!(json!([workload.replica_read, workload.transport]), json!(["leader", "unary"]));
+    let transactions =
+        json!({"mode": "both", "async-commit": false, "one-pc": false, "length-max": 4});
+    assert_eq!(json!(workload.transactions), transactions);
+}
+
 #[test]
 fn the_schema_in_the_documentation_is_that_of_this_version() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/plan.schema.json");

@@ -118,7 +118,7 @@ pub(crate) fn from_version_1(text: &[u8]) -> Result<Plan, String> {
     config.liveness = old.liveness;
     let kind = match (old.standard_test, old.scenario, old.interleave, old.raft_faults) {
         (None, None, None, None) => RunKind::Workload,
-        (Some(test), None, None, None) => RunKind::StandardTest(test),
+        (Some(standard), None, None, None) => RunKind::StandardTest(standard),
         (None, Some(scenario), None, None) => RunKind::Scenario(scenario),
         (None, None, Some(interleave), None) => interleave.kind(config.workload.name)?,
         (None, None, None, Some(faults)) => RunKind::RaftFaults(faults),
