@@ -11,8 +11,9 @@ use serde_json::{Value, json};
 #[track_caller]
 pub fn assert_same_verdict(fixture: &Fixture, run: &str, code: i32, old: &str) -> Value {
     let new = fixture.run(&format!("check {run} --json"), code);
-    // Only a run adds the servers' log lines, not `check`.
-    assert_documented_kept(run, old, &new, &[".servers"]);
+    // Only a run adds the servers' log lines, not `check`. These runs are no scenarios, so their
+    // `experiment` had only copies of violations.
+    assert_documented_kept(run, old, &new, &[".servers", ".experiment"]);
     serde_json::from_str(&new).expect("JSON")
 }
 

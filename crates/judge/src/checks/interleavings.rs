@@ -158,7 +158,7 @@ impl Check for InterleavingFinder {
         let mut outcome = Outcome::claiming(found).covering("episodes", totals.episodes);
         outcome.results.extend(totals.used_paths().map(|path| path_result(path, &reports)));
         outcome.reporting(|verdict| {
-            verdict.interleavings = Some(Interleavings { totals, findings: reports })
+            verdict.interleavings = Some(Interleavings { totals, findings: reports });
         })
     }
 }
@@ -193,7 +193,7 @@ pub(crate) fn severity(of_episode: Severity) -> findings::Severity {
         Severity::Crash => findings::Severity::Crash,
         Severity::LostProgress => findings::Severity::Stall,
         Severity::Leak => findings::Severity::Leak,
-        _ => findings::Severity::WrongData,
+        Severity::WrongData => findings::Severity::WrongData,
     }
 }
 

@@ -99,8 +99,8 @@ impl Stage<'_> {
         Some(match premise {
             Premise::Awake(window) => self.suspension(window)?,
             Premise::Watched(window) => {
-                let mut context = Context::default();
-                context.suspensions_ns = self.suspensions.all();
+                let context =
+                    Context { suspensions_ns: self.suspensions.all(), ..Context::default() };
                 let bound_ms = Premise::WAIT_NS_MAX / 1_000_000;
                 let part = context.late_part(window.begin_ns..window.end_ns, bound_ms, 0);
                 self.suspension(window).filter(|_| part.is_none())?

@@ -53,7 +53,7 @@ fn put_together(mut shards: Vec<Verdict>, options: &Options) -> Result<Verdict, 
     let Some(first) = shards.first().cloned() else {
         return Err(JudgeError::Shards("there are no verdicts to merge".into()));
     };
-    let mut whole = Verdict { findings, auxiliary_keys, requests, places, ..first };
+    let mut whole = Verdict { places, findings, requests, auxiliary_keys, ..first };
     // Only a shard with an anomaly has traced it to episodes.
     if let Some(traced) = shards.into_iter().find(|shard| !shard.raft_episodes.is_empty()) {
         whole.raft_episodes = traced.raft_episodes;

@@ -188,7 +188,7 @@ fn describe(record: &Record, to: &mut FeedEvidence) {
                 RowKind::Prewrite => "prewrite",
                 RowKind::Commit => "commit",
                 RowKind::Rollback => "rollback",
-                _ => "version",
+                RowKind::Committed => "version",
             };
             let mut text = format!("it got a {kind} of {key}");
             text.extend(value.as_ref().map(|it| format!(" = {}", shown(&it.0))));

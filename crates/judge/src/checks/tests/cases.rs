@@ -193,7 +193,7 @@ fn failures_have_short_names_and_each_one_reason() {
         (assessed.severity(), Vec::from_iter(crate::failure_names(&assessed.findings)).join(", "))
     };
     for (check, severity, short) in [
-        ("operations", Severity::WrongData, "non-monotonic read, stale read "),
+        ("operations", Severity::WrongData, "non-monotonic read, stale read"),
         ("liveness", Severity::Stall, "stuck (failover)"),
         ("replicas", Severity::WrongData, "replica divergence"),
         ("interleavings", Severity::WrongData, "foreign-rollback"),

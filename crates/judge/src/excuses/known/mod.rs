@@ -44,9 +44,6 @@ impl Verdict {
 
     /// What matchers need to know of this run, except for its client.
     pub fn circumstances(&self) -> Circumstances {
-        let mut run = Circumstances::default();
-        run.versions =
-            self.versions.iter().map(|it| (it.component.clone(), it.version.clone())).collect();
         // The registry knows a power failure that reaches PD by this name, also if it was aimed.
         let name = |it: &crate::measurements::faults_seen::FaultSeen| match it.requested() {
             Some(fault) if fault.is(plan::Verb::PowerFailure, plan::Who::All) => {
@@ -54,8 +51,18 @@ impl Verdict {
             }
             _ => it.name.clone(),
         };
-        run.faults = self.faults.iter().map(|it| (name(&it.seen), it.seen.begin_ns)).collect();
-        run
+        let versions = self.versions.iter();
+        Circumstances {
+            versions: versions
+                .map(|build| (build.component.clone(), build.version.clone()))
+                .collect(),
+            faults: self
+                .faults
+                .iter()
+                .map(|fault| (name(&fault.seen), fault.seen.begin_ns))
+                .collect(),
+            ..Circumstances::default()
+        }
     }
 }
 
