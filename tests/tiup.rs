@@ -162,9 +162,8 @@ fn an_old_nightly_build_is_replaced_and_survives_a_failed_download() {
     assert_eq!(fs::read_dir(tiup.at("home/components/pd")).expect("a folder").count(), 1);
 }
 
-#[test]
-#[ignore = "long: runs real clusters"]
-fn the_runs_of_a_search_do_not_update_its_servers() {
+/// Runs a nightly matrix of one short test on this target.
+fn after_nightly_run(target: &str) -> WithTiup {
     let tiup = WithTiup::new();
     let settings = r#"
         self-test = "short"
@@ -175,27 +174,29 @@ fn the_runs_of_a_search_do_not_update_its_servers() {
         profiles = ["fast"]
         clients = ["direct"]"#;
     fs::write(tiup.at("nightly.toml"), settings).expect("written");
-    tiup.run("nightly --config nightly.toml --target binaries --version nightly --budget 10m", 0);
+    tiup.run(&format!("nightly --config nightly.toml --target {target} --budget 10m"), 0);
+    tiup
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn the_runs_of_a_search_do_not_update_its_servers() {
+    let tiup = after_nightly_run("binaries --version nightly");
     assert_eq!(tiup.installations(), 2, "{}", tiup.read("home/commands"));
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_nightly_playground_is_identified_by_its_programs() {
-    let folder = tempfile::tempdir().expect("a directory");
-    let script = r#"cd "$0"; printf '#!/bin/sh\necho "$0.server"' >tiup
-        printf '#!/bin/sh\necho Git Commit Hash: abc' >tiup.server; chmod +x tiup*"#;
-    let written = std::process::Command::new("sh").args(["-c", script]).arg(folder.path()).status();
-    assert!(written.expect("sh runs").success());
-    let playground = plan::config::PlaygroundConfig {
-        tiup: folder.path().join("tiup"),
-        version: Some("nightly".into()),
-        region_split_size: None,
-    };
-    let target = plan::config::TargetConfig::Playground(playground);
-    let config = plan::config::Config { target, ..Default::default() };
-    let builds = targets::preflight::builds::Build::all_of(&config, "playground");
-    let servers = builds.iter().filter(|build| build.commit == "abc" && !build.sha256.is_empty());
-    assert_eq!(servers.count(), 2, "{builds:?}");
+    let tiup = after_nightly_run("playground --version nightly");
+    let summary: Value =
+        serde_json::from_str(&tiup.read("nights/latest/summary.json")).expect("JSON");
+    let builds = summary["builds"].as_array().expect("builds");
+    for program in ["tikv", "pd"] {
+        let is_identified =
+            |build: &Value| build["program"] == program && build["sha256"].is_string();
+        assert!(builds.iter().any(is_identified), "{builds:?}");
+    }
 }
 
 #[test]

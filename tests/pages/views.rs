@@ -44,6 +44,10 @@ fn any_part_of_a_valid_run_can_be_selected() {
     reader.enter("store", &store);
     assert!((1..invoked(&all)).contains(&selected(&mut reader)));
     reader.sees("#log h3", &store);
+    for range in ["a..b", "17..16"] {
+        reader.enter("at", range);
+        reader.sees("#notice", "Time takes a number or a range");
+    }
     reader.enter("key", "no such key");
     reader.sees("#notice", "No operation matches");
     reader.finish("valid-run");

@@ -74,7 +74,8 @@ export class Explorer {
 function noticeOf({ run, selected, view, op }) {
   if (run.event.length === 0) return "This history has no operations.";
   if (selected.accesses.length === 0) return "No operation matches all the fields.";
-  if (view.at && timeOf(run, view.at) === null)
+  const isReversed = (timeOf(run, view.from) ?? -Infinity) > (timeOf(run, view.to) ?? Infinity);
+  if (isReversed || [view.at, view.from, view.to].some(time => time && timeOf(run, time) === null))
     return "Time takes a number or a range such as 2..5.";
   return view.op && op < 0 && `The selection has no operation at event ${view.op}.`;
 }
