@@ -32,8 +32,17 @@ fn merge(journal: &[u8], what: &str) {
     let output = run(place.path(), &["nightly", "merge", "shard", "--out", "a/nights"]);
     assert_ended_well(&output, what);
     assert_eq!(output.status.code(), Some(1), "{what}: {output:?}");
-    for folder in ["a", "a/nights/failing-plans", "a/nights/latest/failing"] {
-        assert_eq!(fs::read_dir(place.at(folder)).expect(folder).count(), 1, "{what}: {folder}");
+    for (folder, entries) in [
+        ("a", 1),
+        ("a/nights/failing-plans", 2),
+        ("a/nights/failing-plans/bugs", 1),
+        ("a/nights/latest/failing", 1),
+    ] {
+        assert_eq!(
+            fs::read_dir(place.at(folder)).expect(folder).count(),
+            entries,
+            "{what}: {folder}"
+        );
     }
     assert!(place.at("a/nights/latest/junit.xml").is_file(), "{what}");
 }

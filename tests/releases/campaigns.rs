@@ -80,7 +80,8 @@ fn old_shards_merge_into_the_same_result() {
         fixture.run("nightly merge 1 2 --out again", fixture.recorded_code("merge"));
         for file in ["seeds.json", "coverage.json"] {
             let [old, new] = ["merged", "again"].map(|it| fixture.text(format!("{it}/{file}")));
-            assert_documented_kept(file, &old, &new, &[]);
+            // The manual does not show the records of a shard.
+            assert_documented_kept(file, &old, &new, &[".records[]"]);
         }
     }
 }

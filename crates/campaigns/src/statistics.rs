@@ -16,6 +16,8 @@ const UNDECIDED_MAX: u32 = 5;
 
 /// A bug that stays has a chance to be called fixed on every build, so that chance must be smaller.
 const WRONG_FIX_PROBABILITY_MAX: f64 = 0.0025;
+/// The failures that chose a reproducer flatter its rate, so a regression needs more passes too.
+const WRONG_REGRESSION_PROBABILITY_MAX: f64 = 0.01;
 /// A reproducer that would need more passes cannot prove a fix.
 const PASSES_MAX: u32 = 300;
 /// A rate changes with the code, so older runs count less once there are so many.
@@ -119,7 +121,7 @@ impl Runs {
         match baseline {
             it if it.failed > 0 => Some(Comparison::AlsoInBaseline),
             it if self.failed >= FAILURES
-                && it.valid >= self.passes_against(ERROR_PROBABILITY_MAX) =>
+                && it.valid >= self.passes_against(WRONG_REGRESSION_PROBABILITY_MAX) =>
             {
                 Some(Comparison::Regression)
             }
@@ -136,7 +138,8 @@ mod tests {
     use super::*;
     use rand::{RngExt, SeedableRng, rngs::StdRng};
 
-    /// Compares builds that fail at these rates. One run in ten has no verdict.
+    /// Compares builds that fail at these rates. One run in ten has no verdict, and the baseline has
+    /// the runs of two nights.
     fn compared(tonight: f64, baseline: f64, seed: u64) -> Comparison {
         let mut random = StdRng::seed_from_u64(seed);
         let mut run = |rate| match (random.random_bool(0.1), random.random_bool(rate)) {
@@ -149,7 +152,7 @@ mod tests {
             own.add(run(tonight));
         }
         loop {
-            match own.compare(other, 40) {
+            match own.compare(other, 80) {
                 Some(answer) => return answer,
                 None => other.add(run(baseline)),
             }
@@ -157,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bug_of_the_baseline_is_called_a_regression_in_under_five_percent() {
+    fn under_five_percent_of_regressions_are_wrong_if_half_of_the_bugs_are_old() {
         for rate in [0.15, 0.3, 0.5, 0.8, 1.0] {
             let count = |baseline, answer| {
                 (0..1_000).filter(|seed| compared(rate, baseline, *seed) == answer).count()
@@ -166,8 +169,8 @@ mod tests {
             assert!(rate < 0.5 || count(0.0, Comparison::Regression) > 850, "{rate}");
             for baseline in [rate, 0.7 * rate] {
                 let wrong = count(baseline, Comparison::Regression);
-                let measured = count(0.0, Comparison::Regression);
-                assert!(20 * wrong < measured, "{rate}, {baseline}: {wrong} of {measured}");
+                let right = count(0.0, Comparison::Regression);
+                assert!(20 * wrong < wrong + right, "{rate}, {baseline}: {wrong} and {right}");
             }
         }
     }
@@ -186,8 +189,8 @@ mod tests {
     #[test]
     fn runs_without_a_verdict_and_an_unmeasured_rate_decide_nothing() {
         let runs = |valid, failed, unknown| Runs { valid, failed, unknown };
-        assert_eq!(runs(0, 3, 0).compare(runs(7, 0, 6), 40), None);
-        assert_eq!(runs(0, 3, 0).compare(runs(8, 0, 0), 40), Some(Comparison::Regression));
+        assert_eq!(runs(0, 3, 0).compare(runs(11, 0, 6), 40), None);
+        assert_eq!(runs(0, 3, 0).compare(runs(12, 0, 0), 40), Some(Comparison::Regression));
         assert_eq!(runs(0, 3, 0).compare(runs(0, 0, 5), 40), Some(Comparison::Undecided));
         assert_eq!(runs(0, 2, 0).compare(runs(40, 0, 0), 40), Some(Comparison::Undecided));
     }

@@ -37,13 +37,14 @@ pub fn enforce(root: &Path, tonight: Option<&Path>, bugs: &Bugs, bytes_max: u64)
     let entries = fs::read_dir(root).into_iter().flatten().flatten().map(|entry| entry.path());
     let copies =
         entries.filter(|path| latest::is_copy(path) && path.is_dir() && !path.is_symlink());
-    let copies: String =
+    let copies: Vec<_> =
         copies.map(|copy| format!("; the copy {} is never reduced", name_of(&copy))).collect();
     (used > bytes_max).then(|| {
         format!(
             "the nights take {} MiB, which is over disk-limit: tonight's files, the summaries, the \
-             evidence of open bugs and your own files are left{copies}",
-            used.div_ceil(1 << 20)
+             evidence of open bugs and your own files are left{}",
+            used.div_ceil(1 << 20),
+            copies.concat()
         )
     })
 }
@@ -125,7 +126,7 @@ mod tests {
             let path = night.join(file);
             fs::create_dir_all(path.parent().expect("a folder")).expect("made");
             fs::write(&path, rand::random::<[u8; 32]>().repeat(2_000)).expect("written");
-            let later = SystemTime::now() + Duration::from_secs(5);
+            let later = SystemTime::UNIX_EPOCH + Duration::from_secs(1 << 32);
             let time = if ours.contains(&file) { SystemTime::UNIX_EPOCH } else { later };
             fs::File::open(path).and_then(|file| file.set_modified(time)).expect("dated");
         }

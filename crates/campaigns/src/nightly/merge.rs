@@ -174,7 +174,9 @@ pub(super) fn merged(
 fn count_bugs(bugs: &mut Bugs, shards: &[ShardNight], night: &str) {
     let mut journals = Vec::new();
     for ShardNight { journal, merged_into, .. } in shards {
-        merged_into.iter().for_each(|earlier| bugs.rename_night(earlier, night));
+        for earlier in merged_into {
+            bugs.rename_night(earlier, night);
+        }
         bugs.count(Observation::of_runs(&journal.header, &journal.rows, night));
         journals.push(journal);
     }

@@ -24,7 +24,7 @@ use std::path::Path;
 /// The shortest time limits of which the quick and the whole self-test take less than a sixth.
 const QUICK_SELF_TEST_FROM_MS: u64 = 3_600_000;
 const WHOLE_SELF_TEST_FROM_MS: u64 = 3 * 3_600_000;
-/// The key of the bugs that were declared fixed. The released [`NightSettings`] has no field for it.
+/// The key of the bugs that were declared fixed. A journal has them beside the settings.
 const FIXED: &str = "fixed";
 /// The key of the number of jobs, which may differ between shards and after an interruption.
 const JOBS: &str = "jobs";

@@ -79,9 +79,9 @@ impl<'a> Card<'a> {
         if *last_runs == 0 {
             return self.add("tonight", "no test showed it, but its reproducer still fails".into());
         }
-        let named = if *last_runs as usize > NAMED_MAX + 1 { NAMED_MAX } else { NAMED_MAX + 1 };
+        let most = if *last_runs as usize > NAMED_MAX + 1 { NAMED_MAX } else { NAMED_MAX + 1 };
         let names: Vec<_> =
-            last_labels.iter().take(named).map(|it| summary.short_label(it)).collect();
+            last_labels.iter().take(most).map(|it| summary.short_label(it)).collect();
         let more = match (*last_runs as usize).saturating_sub(names.len()) {
             0 => String::new(),
             count => format!(" and {count} more"),

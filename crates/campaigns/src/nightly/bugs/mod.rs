@@ -106,13 +106,21 @@ impl Bugs {
     /// Gives a second bug of one kind its own record, and notes the other names of a failure.
     fn learn_from_triage(&mut self, key: &str, result: &Triaged, observation: &Observation) {
         let new_key = self.new_key(&result.identity);
+        // The second bug may have got its record on another target.
+        let is_second = |bug: &&Bug| {
+            bug.key != key && bug.is_open() && bug.shown.found.identity == result.identity
+        };
+        let second = self.on_kind(&observation.origin).find(is_second).cloned();
         let mut names = result.other_names.clone();
         // Two records are never merged because one run showed both.
         names.retain(|identity, _| self.key_of(identity, &observation.origin).is_none());
         let Some(bug) = self.0.get_mut(key) else { return };
         if bug.is_mistaken_for(result, &observation.origin) {
-            let other = bug.split_off(new_key.clone(), observation).next(observation);
-            self.0.insert(new_key, Bug { symptoms: names, ..other });
+            let failures = bug.split_off(new_key, observation);
+            let mut other = second.unwrap_or_else(|| failures.clone());
+            other.plans.extend(failures.plans);
+            other.symptoms.extend(names);
+            self.0.insert(other.key.clone(), other.next(observation));
         } else if !bug.is_stale_on(&observation.origin) {
             bug.symptoms.extend(names);
         }

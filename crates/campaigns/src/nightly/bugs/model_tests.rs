@@ -216,9 +216,9 @@ impl World {
             let _ = std::fs::remove_dir_all(folder.join("failing-plans"));
         }
         let read = || BugStore::read(folder, &[]).expect("readable");
-        let before = read().bugs;
-        let journal = self.night(before.clone(), header, is_killed);
         let mut store = read();
+        let before = store.bugs.clone();
+        let journal = self.night(before.clone(), header, is_killed);
         store.bugs.count(journal.clone());
         store.save().expect("saved");
         if is_merged_twice || is_killed {

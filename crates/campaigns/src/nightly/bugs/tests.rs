@@ -16,7 +16,7 @@ use crate::{
 use findings::Severity;
 use std::{collections::BTreeSet, fs, path::Path};
 
-/// A folder of nights on one target.
+/// A folder of nights whose runs are on one target.
 pub struct Folder {
     root: tempfile::TempDir,
     /// The version and the commit of the next night's TiKV.
@@ -87,7 +87,7 @@ impl Folder {
             .ended(row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0)))
             .expect("noted");
         for mut row in rows.into_iter().chain([passed()]) {
-            row.step.target = "embedded".into();
+            row.step.target = "embedded-1".into();
             row.builds = vec![self.build.clone()];
             results.ended(row).expect("noted");
         }
@@ -104,7 +104,7 @@ impl Folder {
             let result = triage(Triaged {
                 key: bug.key.clone(),
                 identity: bug.shown.found.identity.clone(),
-                target: "embedded".into(),
+                target: "embedded-1".into(),
                 tested: TestedBuild::of(std::slice::from_ref(&self.build), ""),
                 rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
                 ..Triaged::default()

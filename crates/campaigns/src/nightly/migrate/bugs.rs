@@ -100,8 +100,7 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
     let (beside, symptoms) = view.symptoms.into_iter().chain(view.beside).partition(is_other_bug);
     let counted = past
         .last()
-        .into_iter()
-        .flat_map(|night| Observation::of_runs(&night.header(), &night.rows, &night.name).pop());
+        .and_then(|night| Observation::of_runs(&night.header(), &night.rows, &night.name).pop());
     Bug {
         first: view.first,
         shown: Shown {
@@ -116,7 +115,7 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         },
         symptoms,
         beside,
-        counted: counted.map(|last| (last.source, last.number)).collect(),
+        counted: counted.map(|last| (last.source, last.number)).into_iter().collect(),
         ..bug
     }
 }

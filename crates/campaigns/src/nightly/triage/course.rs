@@ -27,7 +27,7 @@ const RATE_RUNS_MAX: u32 = 10;
 /// The most runs of a stored reproducer in one night.
 const RECHECKS_MAX: u32 = 60;
 /// The baseline gets time for so many runs, which clear it of a reproducer that always fails.
-const BASELINE_RUNS: u32 = 8;
+const BASELINE_RUNS: u32 = 12;
 
 /// Lets a runner have tonight's build for a plan with this configuration.
 pub type UseBuild<'a> = &'a dyn Fn(&Config, &mut Runner, &mut Triaged) -> Result<(), CampaignError>;

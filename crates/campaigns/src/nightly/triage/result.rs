@@ -177,7 +177,7 @@ impl Triaged {
             Some(error) => add("triage", format!("stopped: {error}")),
             None if self.finished => {}
             None if self.tries == 0 => {
-                add("triage", "no time was left; the next nightly run begins it".into())
+                add("triage", "no time was left; the next nightly run begins it".into());
             }
             None => add("triage", "the next nightly run continues it".into()),
         }
