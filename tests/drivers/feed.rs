@@ -40,7 +40,7 @@ fn on_the_wire(row: Row) -> cdcpb::Row {
         RowKind::Prewrite => LogType::Prewrite,
         RowKind::Commit => LogType::Commit,
         RowKind::Rollback => LogType::Rollback,
-        _ => LogType::Committed,
+        RowKind::Committed => LogType::Committed,
     };
     cdcpb::Row {
         start_ts: row.start_ts,

@@ -56,8 +56,8 @@ pub(crate) struct Children {
 
 impl Children {
     /// Children that are asked to end when we are.
-    pub fn new(interrupt: Interrupt) -> Result<Self, CampaignError> {
-        Ok(Self { name: own_program::installed_path().display().to_string(), interrupt })
+    pub fn new(interrupt: Interrupt) -> Self {
+        Self { name: own_program::installed_path().display().to_string(), interrupt }
     }
 
     /// Returns true if this program was asked to end.

@@ -87,7 +87,7 @@ impl Attempts {
         let listener = SignalListener::start()?;
         let interrupt =
             time.map_or_else(|| listener.interrupt(), |time| listener.interrupt_within(time));
-        Ok(Self { children: Children::new(interrupt.clone())?, interrupt, _listener: listener })
+        Ok(Self { children: Children::new(interrupt.clone()), interrupt, _listener: listener })
     }
 
     /// Returns true if an interrupt asked for the end.

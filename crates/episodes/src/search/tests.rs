@@ -179,8 +179,7 @@ fn a_replay_is_incomplete_without_its_split_but_not_after_a_crash() {
 fn an_episode_whose_feed_was_checked_in_part_is_incomplete() {
     let goal = Goal::Replay(vec![episode(&json!([{"step": "subscribe"}]))]);
     for (feed_gap, expected) in [(None, (1, 0, 0, 0)), (Some("a gap".into()), (0, 0, 0, 1))] {
-        let mut abilities = Abilities::default();
-        abilities.has_change_feed = true;
+        let abilities = Abilities { has_change_feed: true, ..Abilities::default() };
         let (totals, _) = Scripted { abilities, feed_gap, ..Scripted::default() }.run(&goal);
         assert_eq!(counts(&totals), expected);
     }
