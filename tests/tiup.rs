@@ -163,8 +163,7 @@ fn an_old_nightly_build_is_replaced_and_survives_a_failed_download() {
 }
 
 /// Runs a nightly matrix of one short test on this target.
-fn after_nightly_run(target: &str) -> WithTiup {
-    let tiup = WithTiup::new();
+fn run_nightly(tiup: &WithTiup, target: &str) {
     let settings = r#"
         self-test = "short"
         must-reach = []
@@ -175,20 +174,28 @@ fn after_nightly_run(target: &str) -> WithTiup {
         clients = ["direct"]"#;
     fs::write(tiup.at("nightly.toml"), settings).expect("written");
     tiup.run(&format!("nightly --config nightly.toml --target {target} --budget 10m"), 0);
-    tiup
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn the_runs_of_a_search_do_not_update_its_servers() {
-    let tiup = after_nightly_run("binaries --version nightly");
+    let tiup = WithTiup::new();
+    run_nightly(&tiup, "binaries --version nightly");
     assert_eq!(tiup.installations(), 2, "{}", tiup.read("home/commands"));
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_nightly_playground_is_identified_by_its_programs() {
-    let tiup = after_nightly_run("playground --version nightly");
+    let tiup = WithTiup::new();
+    // The real tiup installs files, where its stand-in installs symbolic links.
+    for component in ["tikv", "pd"] {
+        let folder = tiup.at(&format!("home/components/{component}/nightly"));
+        let name = format!("{component}-server");
+        fs::create_dir_all(&folder).expect("made");
+        fs::copy(tiup.at(&name), folder.join(name)).expect("copied");
+    }
+    run_nightly(&tiup, "playground --version nightly");
     let summary: Value =
         serde_json::from_str(&tiup.read("nights/latest/summary.json")).expect("JSON");
     let builds = summary["builds"].as_array().expect("builds");

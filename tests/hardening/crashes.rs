@@ -192,7 +192,7 @@ $serve "$@""#;
 #[ignore = "long: runs real clusters"]
 fn shrink_stops_while_no_plan_starts_and_then_skips_only_a_plan_that_cannot() {
     let place = Place::new();
-    // A store crashes in every run, but the last store of a smaller cluster does not start.
+    // A store crashes in every run, but a cluster with fewer replicas does not start.
     let body = r#"[ -n "$data" ] || { $serve "$@"; exit; }
 [ ! -e full ] || exit 1
 for flag; do case $flag in --config=*) config=${flag#*=};; esac; done
@@ -200,7 +200,7 @@ grep -q 'max-replicas = 3' "$(dirname "$config")"/pd*.toml || exit 1
 touch "$log.began"
 $serve "$@" &
 case $data in *tikv-1) ;; *) wait; exit;; esac
-until find runs -name history.jsonl -newer "$log.began" | xargs -r grep -q '"type":"ok","f":"get"'; do sleep 0.1; done
+until find runs -name history.jsonl -newer "$log.began" -exec cat {} + | grep -q '"type":"ok","f":"get"'; do sleep 0.1; done
 fatal '[lib.rs:563] ["oops"] [location=src/peer.rs:75]'; exit 1"#;
     let programs = scripted(&place, "tikv-server", body);
     let flags = "--workload register --stores 3 --keys 1 --concurrency 2 --rate 50 --nemesis none";
