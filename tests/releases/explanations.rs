@@ -71,13 +71,14 @@ fn old_records_of_failed_and_unknown_runs_merge_into_the_same_result() {
             fixture.run("nightly merge 1 2 --out again", fixture.recorded_code("merge"));
             let [old, new] = ["merged", "again"].map(|it| fixture.json(format!("{it}/seeds.json")));
             assert_documented_kept(folder, &old.to_string(), &new.to_string(), &[".records[]"]);
-            let fields = ["seed", "runs", "outcome", "gap"];
+            let fields = ["seed", "runs", "outcome"];
             assert_eq!(columns(&new["records"], &fields), columns(&old["records"], &fields));
             let titles = |file: &Value, field: &str| -> Vec<Value> {
                 let records = file["records"].as_array().into_iter().flatten();
                 let bugs = records.filter_map(|record| record[field].as_array()).flatten();
                 bugs.map(|bug| bug["title"].clone()).collect()
             };
+            assert_eq!(new["gaps"], old["gaps"]);
             assert_eq!(titles(&new, "findings"), titles(&old, "bugs"));
         }
     }
