@@ -117,7 +117,7 @@ impl TryFrom<Entry> for Scheduled {
     fn try_from(entry: Entry) -> Result<Self, String> {
         let Entry { begin_ms, fault: name, victim, with, length_ms, overlaps, required, draw } =
             entry;
-        let Some(spec) = FaultSpec::named(&name) else {
+        let Some(spec) = FaultSpec::named(&name).or_else(|| FaultSpec::aliased(&name)) else {
             if crate::Deck::parse(&[&name]).is_ok() {
                 return Err(format!("{name} belongs in config.nemesis.faults: name one fault"));
             }
@@ -133,7 +133,11 @@ impl TryFrom<Entry> for Scheduled {
             .map_err(|why| format!("the field `with` of {name}: {why}"))?;
         if let Some(victim) = victim {
             if !fault.may_hit(victim.who()) {
-                return Err(format!("{name} cannot have the victim {}", json!(victim)));
+                return Err(format!(
+                    "{name} cannot have the victim {}, because its name does not leave that to \
+                     chance: remove `victim`, or name another fault, such as ACTION@VICTIM",
+                    json!(victim)
+                ));
             }
             fault.victim = victim.who();
         }
@@ -155,18 +159,24 @@ impl FaultSpec {
 }
 
 impl Fault {
-    /// Returns true if a fault of this name can have that victim instead.
-    fn may_hit(&self, victim: Who) -> bool {
+    /// Returns true if a fault of this name can have that victim without making the name untrue.
+    pub fn may_hit(&self, victim: Who) -> bool {
         match self.action {
             _ if victim == self.victim => true,
             _ if self.has_aim() || self.victim == Who::Cluster => false,
-            Verb::Pause | Verb::Kill => true,
+            // These names give the victim, and at most leave its role to chance.
+            Verb::Pause | Verb::Kill | Verb::Partition(_) => matches!(
+                (self.victim, victim),
+                (Who::One, Who::Leader)
+                    | (Who::Two, Who::TwoFollowers)
+                    | (Who::AnyMember, Who::PdLeader)
+            ),
+            _ if self.victim.is_pd() => false,
             Verb::SlowDisk { .. } | Verb::HungDisk | Verb::ClockJump { .. } => {
                 victim != Who::AnyMember
             }
-            Verb::Partition(None) => matches!(victim, Who::Leader | Who::One),
             Verb::Operate(_) => false,
-            _ => !victim.is_pd() && !self.victim.is_pd(),
+            _ => !victim.is_pd(),
         }
     }
 }
@@ -235,6 +245,51 @@ mod tests {
         let drawn =
             json!({"fault": "slow-disk", "victim": "leader", "with": {"times": 4}, "length-ms": 9});
         assert!(read(drawn).expect("a fault").is(Verb::SlowDisk { times: 4 }, Who::Leader));
+    }
+
+    #[test]
+    fn an_alias_is_read_as_the_aimed_fault_unless_a_row_has_that_name() {
+        for (written, name) in [
+            ("kill-leader", "kill@leader"),
+            ("kill-store-2", "kill@store-2"),
+            ("pause-leader", "pause-leader"),
+        ] {
+            assert_eq!(read(json!({"fault": written, "length-ms": 9})).expect(written).name, name);
+        }
+    }
+
+    #[test]
+    fn a_victim_must_not_contradict_the_name() {
+        let with = |name, victim| read(json!({"fault": name, "victim": victim, "length-ms": 9}));
+        for (name, victim) in [
+            ("pause-leader", "two-followers"),
+            ("kill-one", "stores"),
+            ("kill-one", "pd-leader"),
+            ("partition-leader", "store"),
+            ("hung-pd-disk", "leader"),
+        ] {
+            let error = with(name, victim).expect_err(name);
+            assert!(error.contains("does not leave that to chance"), "{error}");
+        }
+        assert_eq!(with("kill-one", "leader").expect("one store").victim, Who::Leader);
+    }
+
+    #[test]
+    fn every_drawn_fault_is_read_as_it_was_written() {
+        let pace = crate::Pace {
+            replicas: 3,
+            interval_ms: 1_000,
+            pause_ms_min: 100,
+            pause_ms_max: 1_000,
+            all_clocks: true,
+            duration_ms: 60_000,
+            ..crate::Pace::default()
+        };
+        for spec in FaultSpec::all() {
+            for scheduled in crate::Deck::parse(&[spec.name]).expect("known").deal(&pace) {
+                assert_eq!(read(json!(scheduled)), Ok(scheduled.fault));
+            }
+        }
     }
 
     #[test]

@@ -29,6 +29,12 @@ impl FaultSpec {
         Ok(Self { topology, search, size, voters_lost: row.fault.voters_lost(), ..row })
     }
 
+    /// Reads Jepsen's `ACTION-VICTIM`, such as `kill-leader`, as an aimed fault.
+    pub fn aliased(name: &str) -> Option<Self> {
+        let aimed = |at: usize| Self::named(&format!("{}@{}", &name[..at], &name[at + 1..]));
+        name.match_indices('-').find_map(|(at, _)| aimed(at))
+    }
+
     /// Returns true if the user wrote it as `ACTION@VICTIM`, so that the table does not have it.
     pub fn is_aimed(&self) -> bool {
         self.name.contains('@')

@@ -5,14 +5,15 @@ use clap::{
     Error,
     error::{ContextKind, ErrorKind},
 };
-use nemesis::Deck;
+use nemesis::{Deck, FaultSpec};
 
 /// Returns our name of a fault: `mix` for `all`, and `kill@leader` for `kill-leader`.
 pub fn fault_name(name: &str) -> String {
-    let is_known = |name: &String| Deck::parse(&[name]).is_ok();
-    let own = if name == "all" { "mix" } else { name }.to_owned();
-    let aimed = name.match_indices('-').map(|(at, _)| [&name[..at], &name[at + 1..]].join("@"));
-    std::iter::once(own.clone()).chain(aimed).find(is_known).unwrap_or(own)
+    let own = if name == "all" { "mix" } else { name };
+    if Deck::parse(&[own]).is_ok() {
+        return own.to_owned();
+    }
+    FaultSpec::aliased(own).map_or(own, |spec| spec.name).to_owned()
 }
 
 /// Explains what to use in place of one of Jepsen's flags.

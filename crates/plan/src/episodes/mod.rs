@@ -1,6 +1,6 @@
 //! Interleavings of transactions and raw sequences as plans store them.
 //!
-//! The crate `episodes` generates and executes them. The hidden items are for that crate alone.
+//! The crate `episodes` generates and executes them.
 
 pub mod admin;
 pub mod episode;

@@ -6,7 +6,6 @@ use crate::{
     config::{ClusterShape, Config, DiskMode, NetworkMode},
 };
 use nemesis::{Fault, FaultSpec, NetworkPlace, Scheduled, Server, Verb, Who};
-use std::collections::BTreeSet;
 
 impl Plan {
     /// The servers of a cluster that the tester starts, with the numbers by which the plan names
@@ -48,20 +47,11 @@ impl Plan {
 
     /// Returns true if a fault has an aim that is not among the configured names, which the user
     /// confirms. Only the tester's own stores have stalls and the standard test.
-    fn is_unrequested(&self, fault: &Fault, configured: &[FaultSpec]) -> bool {
+    pub(super) fn is_unrequested(&self, fault: &Fault, configured: &[FaultSpec]) -> bool {
         fault.has_aim()
             && !fault.is_stall()
             && !(fault.awaits_service() && self.is_standard_test())
             && configured.iter().all(|spec| spec.name != fault.name)
-    }
-
-    /// Adds the aimed faults that a person wrote into a file to the configured names.
-    pub(crate) fn request_listed_aims(&mut self) {
-        let configured = self.configured_specs();
-        let listed = self.faults.iter().map(|scheduled| &scheduled.fault);
-        let missing = listed.filter(|fault| self.is_unrequested(fault, &configured));
-        let names: BTreeSet<_> = missing.map(|fault| fault.name).collect();
-        self.config.nemesis.faults.extend(names.into_iter().map(Into::into));
     }
 
     /// Replaces each fault that a survey has excluded from a mix, such as `kill-zone`, by its basis.

@@ -115,7 +115,7 @@ fn parse(text: &[u8]) -> Result<Parsed, String> {
         no_stray_field_of_target(text)?;
     }
     plan.schema = None;
-    plan.request_listed_aims();
+    plan.request_listed_faults();
     plan.check()?;
     let warning = plan.limit_unrequested_drift();
     Ok(Parsed { plan, warning })

@@ -151,8 +151,15 @@ impl Entry {
         let kind = Fault::named(&self.kind).filter(|kind| !kind.has_aim());
         let kind = kind.ok_or_else(|| format!("kind: unknown fault {:?}", self.kind))?;
         let fault = steps(self.what.clone()).map_err(|why| format!("what: {why}"))?;
-        // After an edit, `kind` could name another action than the one that ran.
-        let name = if is_same_action(kind.action, fault.action) { kind.name } else { fault.name };
+        // After an edit, `kind` could name another action or victim than the one that ran.
+        let describes =
+            |row: &Fault| is_same_action(row.action, fault.action) && row.may_hit(fault.victim);
+        let own = FaultSpec::of(fault.action, fault.victim).map(|spec| spec.fault);
+        let rows = FaultSpec::all().iter().map(|spec| spec.fault);
+        // No row pauses every store.
+        let mut names =
+            [kind].into_iter().chain(own).chain(rows).chain(Fault::named("pause@stores"));
+        let name = names.find(describes).map_or(fault.name, |row| row.name);
         Ok(Fault { name, ..fault })
     }
 }

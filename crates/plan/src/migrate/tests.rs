@@ -48,6 +48,23 @@ fn an_edited_entry_keeps_the_action_that_ran() {
 }
 
 #[test]
+fn an_edited_victim_gets_a_name_that_is_true() {
+    for (kind, action, whom, name, victim) in [
+        ("kill-one", "kill", "leader", "kill-one", Who::Leader),
+        ("kill-one", "kill", "all", "kill-all", Who::All),
+        ("kill-one", "kill", "two-followers", "kill-two", Who::TwoFollowers),
+        ("pause-leader", "pause", "two-followers", "pause-two", Who::TwoFollowers),
+        ("pause-leader", "pause", "all", "pause@stores", Who::All),
+        ("hung-pd-disk", "hung-disk", "leader", "hung-disk", Who::Leader),
+    ] {
+        let what = json!({"action": action, "whom": whom, "length_ms": 9});
+        let plan = read(&old(kind, &[(kind, what)])).expect(name);
+        assert_eq!((plan.faults[0].fault.name, plan.faults[0].fault.victim), (name, victim));
+        assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));
+    }
+}
+
+#[test]
 fn an_error_has_its_place_in_the_old_file() {
     let with = |what: Value| old("kill-one", &[("kill-one", what)]);
     let mut two_kinds = old("none", &[]);
