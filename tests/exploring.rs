@@ -108,7 +108,7 @@ fn a_cluster_is_used_again_with_fresh_keys_unless_a_run_failed_on_it() {
     let successions = |flags: &str| -> Vec<(Value, bool)> {
         let place = Place::new();
         fs::write(place.0.path().join("small.toml"), profile).expect("written");
-        let fixed = "--profile small.toml --read read-index --api-version 1 --seed 1 --runs 4";
+        let fixed = "--fuzz-profile small.toml --read read-index --api-version 1 --seed 1 --runs 4";
         place.run(&format!("fuzz {fixed} --keep-runs --keep-going {flags}"));
         assert_eq!(place.servers(), [""; 0]);
         let runs = fs::read_dir(place.0.path().join("runs/fuzz")).expect("runs").flatten();

@@ -42,7 +42,8 @@ fn assert_effects(testbed: &Testbed, faults: &[(&str, Value, &str)]) {
     await_steps(testbed, &mut tester, &[(faults.len(), "resume")]);
     let (code, said) = testbed.place.interrupt_when(tester, is_tested);
     assert_eq!(code, Some(0), "{said}");
-    let effects: Vec<_> = faults.iter().map(|it| (it.0, it.2)).collect();
+    let recorded = |name| nemesis::Fault::named(name).expect(name).recorded_name(&[]);
+    let effects: Vec<_> = faults.iter().map(|it| (recorded(it.0), it.2)).collect();
     assert_confirmed(&testbed.place, &effects, &said);
     assert!(said.contains("  198.18.50.4: tikv-20160, tikv-20161"), "{said}");
     assert!(said.contains("replicas of 1 region agree"), "{said}");

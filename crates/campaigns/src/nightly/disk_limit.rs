@@ -9,15 +9,15 @@ use super::{
     earlier::name_of,
     folders,
     journal::NightJournal,
-    nights::{JOURNAL, all_in},
+    nights::{JOURNAL, REPLACED_JOURNAL, directories},
 };
 use crate::attempts::held::trees::bytes;
 use run_directory::{file_name, latest};
 use std::{
     collections::BTreeSet,
-    fs,
+    fs::{self, Metadata},
+    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
-    time::SystemTime,
 };
 
 /// Nobody edits these files of a run, or any log or archive. So they go even if a copy of the folder
@@ -28,7 +28,12 @@ const NEVER_EDITED: [&str; 2] = ["history.jsonl", "report.html"];
 pub fn enforce(root: &Path, tonight: Option<&Path>, bugs: &Bugs, bytes_max: u64) -> Option<String> {
     let mut used = bytes(root);
     let kept = evidence(root, bugs);
-    for night in all_in(root).into_iter().filter(|night| Some(&**night) != tonight) {
+    for night in directories(root)
+        .collect::<Vec<_>>()
+        .into_iter()
+        .rev()
+        .filter(|night| Some(&**night) != tonight)
+    {
         if used <= bytes_max {
             return None;
         }
@@ -52,8 +57,12 @@ pub fn enforce(root: &Path, tonight: Option<&Path>, bugs: &Bugs, bytes_max: u64)
 /// Removes the files of one night, and returns the bytes that this has freed.
 fn reduce(night: &Path, kept: &BTreeSet<PathBuf>) -> Option<u64> {
     let before = bytes(&night.join("runs")) + bytes(&night.join("failing"));
-    let journal = (before > 0).then(|| NightJournal::open_quietly(&night.join(JOURNAL)))??;
-    let ended = fs::metadata(night.join(JOURNAL)).ok()?.modified().ok()?;
+    let file = [JOURNAL, REPLACED_JOURNAL]
+        .map(|name| night.join(name))
+        .into_iter()
+        .find(|it| it.is_file())?;
+    let journal = (before > 0).then(|| NightJournal::open_quietly(&file))??;
+    let ended = &fs::metadata(file).ok()?;
     // A cluster's disks may still be mounted among the runs of a job that was killed.
     if targets::undo::heal::left_in(night).is_ok_and(|left| left.troubles().next().is_none()) {
         let triage = journal.triaged.iter().map(|result| &result.label);
@@ -77,19 +86,25 @@ fn reduce(night: &Path, kept: &BTreeSet<PathBuf>) -> Option<u64> {
 }
 
 /// Removes a file, or those of a folder, unless they have changed since the night ended.
-fn remove_unchanged(path: &Path, ended: SystemTime) {
+fn remove_unchanged(path: &Path, ended: &Metadata) {
     let Ok(metadata) = path.symlink_metadata() else { return };
     if metadata.is_dir() {
         for entry in fs::read_dir(path).into_iter().flatten().flatten() {
             remove_unchanged(&entry.path(), ended);
         }
         let _ = fs::remove_dir(path);
-    } else if metadata.modified().is_ok_and(|modified| modified <= ended)
+    } else if is_older(&metadata, ended)
         || path.extension().is_some_and(|extension| extension == "log")
         || NEVER_EDITED.iter().any(|name| path.ends_with(name))
     {
         let _ = fs::remove_file(path);
     }
+}
+
+/// Returns true if a file was neither edited after another, nor moved to its place later.
+fn is_older(file: &Metadata, other: &Metadata) -> bool {
+    let placed = |metadata: &Metadata| (metadata.ctime(), metadata.ctime_nsec());
+    file.modified().ok() <= other.modified().ok() && placed(file) <= placed(other)
 }
 
 /// Returns the archives of the open bugs.
@@ -109,7 +124,10 @@ fn evidence(root: &Path, bugs: &Bugs) -> BTreeSet<PathBuf> {
 mod tests {
     use super::*;
     use crate::nightly::bugs::tests::{Folder, failed};
-    use std::time::Duration;
+    use std::{
+        io::Write,
+        time::{Duration, SystemTime},
+    };
 
     #[test]
     fn the_oldest_files_go_first_and_an_open_bug_and_the_user_keep_theirs() {
@@ -129,6 +147,10 @@ mod tests {
             let later = SystemTime::UNIX_EPOCH + Duration::from_secs(1 << 32);
             let time = if ours.contains(&file) { SystemTime::UNIX_EPOCH } else { later };
             fs::File::open(path).and_then(|file| file.set_modified(time)).expect("dated");
+        }
+        for night in &nights {
+            let mut journal = fs::OpenOptions::new().append(true).open(night.join(JOURNAL));
+            journal.as_mut().expect("a journal").write_all(b" ").expect("the night ends");
         }
         let (root, bugs) = (folder.path(), folder.bugs());
         let left = |files: [&str; 3]| {

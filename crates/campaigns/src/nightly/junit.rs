@@ -7,11 +7,11 @@
 //!
 //! Runs that were too short or starved are skipped, as are an earlier failure that was not repeated
 //! and a try of the self-test that a later one made up for. Each run also has a suite with a case for each
-//! of its requests.
+//! of its requests. The suite `bugs` has a case for each bug, which passes once that is fixed.
 //!
 //! All text goes through [`escaped`], which leaves only characters that XML allows.
 
-use super::{self_tests, summary::Summary};
+use super::{bugs::Card, self_tests, summary::Summary};
 use crate::{
     CampaignError,
     ledger::{Record, Role, RunOutcome, Skipped, StepReason, request_name},
@@ -26,6 +26,9 @@ const INTERRUPTED: &str = "the nightly run was interrupted; rerun the same comma
 /// Returns the file's contents.
 pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
     let mut report = Report::new(format!("jepsen-tikv nightly, seed {}", summary.seed));
+    let mut bugs = TestSuite::new("bugs");
+    bugs.add_test_cases(summary.cards(Path::new("")).map(|card| of_bug(&card)));
+    report.add_test_suites(Some(bugs).filter(|suite| !suite.test_cases.is_empty()));
     for kind in StepReason::ALL {
         let mut suite = TestSuite::new(kind.to_string());
         let rows = summary.rows.iter().filter(|row| row.kind == kind);
@@ -56,6 +59,18 @@ pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
         report.add_test_suite(suite);
     }
     report.to_string().map_err(|error| CampaignError::Unexpected(error.to_string()))
+}
+
+/// An open bug is skipped, because the cases of its runs report its failures.
+fn of_bug(Card { bug, lines, .. }: &Card<'_>) -> TestCase {
+    let mut status =
+        if bug.is_open() { TestCaseStatus::skipped() } else { TestCaseStatus::success() };
+    status.set_message(escaped(format!("{}: {}", bug.state.word(), bug.found.title)));
+    let lines: Vec<_> =
+        lines.iter().map(|it| escaped(format!("{}: {}", it.label, it.text))).collect();
+    let mut case = TestCase::new(escaped(&bug.key), status);
+    case.set_classname("jepsen-tikv.bugs").set_system_out(lines.join("\n"));
+    case
 }
 
 /// A failed request is skipped, because its run's own case reports the failure.
@@ -179,7 +194,11 @@ mod tests {
             let xml = xml(&summary(vec![run])).expect("XML");
             assert_shows_everything(&xml);
             let report = Report::deserialize_from_str(&xml).expect("JUnit");
-            assert_eq!((report.tests, report.failures), (4, failures));
+            assert_eq!(
+                (report.tests, report.failures),
+                (4 + failures, failures),
+                "a failure has its bug"
+            );
             assert!(xml.contains("<skipped message=\"not tested: d"), "{xml}");
         }
     }
@@ -211,7 +230,8 @@ mod tests {
         ]))
         .expect("XML");
         let report = Report::deserialize_from_str(&xml).expect("JUnit");
-        assert_eq!(report.tests, 5);
+        assert_eq!(report.tests, 6);
+        assert!(xml.contains("<skipped message=\"new: failed run"), "{xml}");
         assert_eq!((report.failures, report.errors), (2, 1));
         assert!(xml.contains("a | &lt;reason&gt;") && !xml.contains("later"), "{xml}");
         assert!(xml.contains("4 of 5 plans ran"), "{xml}");

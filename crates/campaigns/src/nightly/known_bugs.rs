@@ -67,11 +67,11 @@ pub fn tests(
 
 /// One run tells whether a build still has the bug. After a pass, the rest of the proof follows.
 fn runs_due(bug: &Bug, target: &OnTarget, build: &TestedBuild) -> u32 {
+    let has_passed = target.passed_on.as_ref().is_some_and(|passed| build.is_same(passed));
     match bug.passes_needed(target) {
         _ if target.fixed.is_some() || !build.is_later_than(&target.reproduced_on) => 0,
         Some(needed) if target.passes > 0 => needed.saturating_sub(target.passes),
-        Some(_) => 1,
-        None => (bug.reproducer.is_none() && target.streak == 0).into(),
+        _ => (!has_passed).into(),
     }
 }
 

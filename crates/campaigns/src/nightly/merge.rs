@@ -25,7 +25,7 @@ use super::{
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     coverage::CoverageMap,
-    ledger::{Record, Role, StepReason},
+    ledger::{Record, Role, RunOutcome, StepReason},
     merged_shards,
     seed_shards::{self, SeedRecord},
 };
@@ -129,6 +129,7 @@ pub(super) fn merged(
     let mut matrix = combine(&header)?;
     let nights = Nights::open(&args.out)?;
     let mut stored = Stored::read(nights.path())?;
+    stored.store.bugs.keep_declared(&header.settings.known_issues);
     if let Some(bytes_max) = header.disk_limit {
         disk_limit::enforce(nights.path(), None, &stored.store.bugs, bytes_max);
     }
@@ -165,8 +166,19 @@ pub(super) fn merged(
     let mut results =
         Results { matrix, skipped, ..Results::new(night, journal, stored, args.exit_codes) };
     results.count_bugs()?;
+    remove_replaced_plans(&results, &FailingPlans::of(nights.path()));
     results.clean_up(bytes_max);
     Ok(results)
+}
+
+/// Removes the plans of the shards' failures that a reproducer has replaced.
+fn remove_replaced_plans(results: &Results, failing: &FailingPlans) {
+    let failed = results.journal.rows.iter().filter(|row| row.outcome == RunOutcome::Invalid);
+    for name in failed.filter_map(|row| row.saved.as_ref()) {
+        if results.store.bugs.of_plan(name).next().is_none() {
+            failing.remove(name);
+        }
+    }
 }
 
 /// Counts every run before any triage, so that no shard proves a fix on a build on which another
@@ -243,6 +255,8 @@ fn keep_plan(
 /// Copies the archive of a shard's run, and changes the row so that it names only that copy.
 fn adopt(row: &mut Record, from: &Path, night: &Path) {
     row.run = None;
+    // It names a file in the shard's copy of the folder.
+    row.advice = None;
     let Some(archive) = row.archive.take() else { return };
     let to = complain(folders::archive(night, &row.label));
     row.archive = to.and_then(|to| copied(&archive, from, &to, night));

@@ -185,7 +185,8 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     heal::before_a_run()?;
     let nights = Nights::open(&args.out)?;
     hidden::hide_in_saved_plans(&FailingPlans::of(nights.path()))?;
-    let stored = Stored::read(nights.path())?;
+    let mut stored = Stored::read(nights.path())?;
+    stored.store.bugs.keep_declared(&args.settings.known_issues);
     if let Some(bytes_max) = args.disk_limit {
         // The end of the night reports what is still over the limit.
         disk_limit::enforce(nights.path(), None, &stored.store.bugs, bytes_max);

@@ -19,6 +19,8 @@ use std::{
 
 /// The name of a night's journal.
 pub const JOURNAL: &str = "journal.jsonl";
+/// Its name in a merge that a later one has replaced.
+pub const REPLACED_JOURNAL: &str = "journal-replaced.jsonl";
 
 /// The folder of all nights, held by this process alone.
 #[derive(Debug)]
@@ -47,7 +49,8 @@ pub fn newest_first(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     directories(folder).filter(|night| night.join(JOURNAL).is_file())
 }
 
-fn directories(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+/// Lists all directories that may be nights, newest first.
+pub fn directories(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     let own = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
     let mut names: Vec<_> = own.map(|entry| entry.file_name()).collect();
@@ -130,7 +133,7 @@ impl Nights {
             .iter()
             .filter(|night| names.iter().any(|it| night.file_name() == Some(it.as_ref())))
         {
-            std::fs::rename(night.join(JOURNAL), night.join("journal-replaced.jsonl")).map_err(
+            std::fs::rename(night.join(JOURNAL), night.join(REPLACED_JOURNAL)).map_err(
                 |error| CampaignError::File("rename the journal in", night.clone(), error),
             )?;
         }

@@ -5,7 +5,7 @@
 
 use super::{
     annotations,
-    bugs::{BugStore, Card, Observation, State},
+    bugs::{BugStore, BugView, Card, Observation, State},
     disk_limit,
     earlier::{PastNight, name_of},
     folders,
@@ -127,8 +127,8 @@ impl Results {
         // Those of an interrupted try may no longer be true.
         folders::remove_issues(&self.folder);
         // A fix is written again, in case the workflow has missed the night that proved it.
-        for bug in summary.bugs.iter().filter(|bug| !bug.found.known && bug.state != State::NotSeen)
-        {
+        let is_own = |bug: &&BugView| !bug.found.known || bug.found.covers.is_some();
+        for bug in summary.bugs.iter().filter(is_own).filter(|bug| bug.state != State::NotSeen) {
             let card = Card::of(bug, summary, Path::new(""));
             let file = folders::issue(&self.folder, &bug.key)?;
             write_whole(&file, markdown::issue(&card, summary).as_bytes())?;

@@ -56,6 +56,7 @@ pub fn begin(
         };
         note = Some(abandoned(&results, &why_not));
         stored = Stored::read(nights.path())?;
+        stored.store.bugs.keep_declared(&args.settings.known_issues);
     }
     let seed = header.seed;
     header.files = files;

@@ -55,10 +55,9 @@ impl TestedBuild {
 
     /// Returns true if one of its servers has a lower version.
     pub(crate) fn is_older_than(&self, other: &Self) -> bool {
-        let parsed = |text: &String| Version::parse(text.trim_start_matches('v')).ok();
         self.versions.iter().any(|(role, version)| {
-            let theirs = other.versions.get(role).and_then(parsed);
-            parsed(version).zip(theirs).is_some_and(|(own, theirs)| own < theirs)
+            let theirs = other.versions.get(role).and_then(|theirs| release(theirs));
+            release(version).zip(theirs).is_some_and(|(own, theirs)| own < theirs)
         })
     }
 
@@ -66,6 +65,16 @@ impl TestedBuild {
     pub(crate) fn is_later_than<'a>(&self, others: impl IntoIterator<Item = &'a Self>) -> bool {
         others.into_iter().all(|other| !self.is_same(other) && !self.is_older_than(other))
     }
+}
+
+/// Returns a version without what `git describe` appends, as in `v8.5.7-3-gabcdef12-dirty`.
+fn release(version: &str) -> Option<Version> {
+    let version = version.trim_start_matches('v').trim_end_matches("-dirty");
+    let tag = match version.rsplitn(3, '-').collect::<Vec<_>>()[..] {
+        [hash, commits, tag] if hash.starts_with('g') && commits.parse::<u32>().is_ok() => tag,
+        _ => version,
+    };
+    Version::parse(tag).ok()
 }
 
 #[cfg(test)]
@@ -82,6 +91,7 @@ mod tests {
             (vec![tikv("8.5.7", "b")], true),
             (vec![tikv("v8.5.10", "b")], true),
             (vec![tikv("9.0.0-beta.2", "b")], true),
+            (vec![tikv("v8.5.7-3-gabcdef12-dirty", "b")], true),
             (vec![tikv("8.1.2", "b")], false),
             (vec![tikv("8.5.7", "a"), wrapped, tester], false),
             (vec![], false),

@@ -26,6 +26,7 @@ pub use store::BugStore;
 pub use view::{BugView, State, Tonight};
 
 use super::{targets::Origin, triage::Triaged};
+use crate::known::KnownIssue;
 use observation::{Event, Sighting};
 use run_directory::file_name;
 use std::collections::BTreeMap;
@@ -49,7 +50,7 @@ impl Bugs {
         for observation in observations {
             let last = last_counted.entry(observation.source.clone()).or_insert_with(|| {
                 let all = self.0.values().flat_map(|bug| &bug.counted);
-                all.filter(|(source, _)| *source == observation.source).map(|(_, last)| *last).max()
+                all.filter_map(|(_, sources)| sources.get(&observation.source)).copied().max()
             });
             if Some(observation.number) > *last {
                 self.observe(&observation);
@@ -65,6 +66,19 @@ impl Bugs {
     /// Returns true if a saved plan has shown bugs, and all of them are fixed.
     pub fn are_fixed(&self, name: &str) -> bool {
         self.of_plan(name).map(|bug| bug.fixed().is_some()).min().unwrap_or(false)
+    }
+
+    /// Lets the bugs count again that a user had declared as known issues, and no longer does.
+    pub fn keep_declared(&mut self, issues: &[KnownIssue]) {
+        for bug in self.0.values_mut() {
+            let found = &mut bug.shown.found;
+            if issues.iter().all(|issue| issue.name != found.identity)
+                && let Some(identity) = found.covers.take()
+            {
+                found.identity = identity;
+                found.known = false;
+            }
+        }
     }
 
     /// Lets the facts of one night count for another, which has replaced it.
@@ -91,9 +105,14 @@ impl Bugs {
                 Some(owner.unwrap_or_else(|| self.new_key(&sighting.found.identity)))
             }
             Event::RegisteredPlanPassed { identity } => self.key_of(identity, origin),
-            // A shard that began without the records may have given another key.
-            Event::Triaged(result) if self.0.contains_key(&result.key) => Some(result.key.clone()),
-            Event::Triaged(result) => self.key_of(&result.identity, origin),
+            // A shard has given its own keys to the bugs that were new.
+            Event::Triaged(result) => {
+                let goes_by = |bug: &&Bug| bug.symptoms.contains_key(&result.identity);
+                let own = self.on_kind(origin).find(|bug| bug.key == result.key);
+                let own = own.map(|bug| bug.key.clone());
+                own.or_else(|| self.key_of(&result.identity, origin))
+                    .or_else(|| self.on_kind(origin).find(goes_by).map(|bug| bug.key.clone()))
+            }
         };
         let Some(key) = key else { return };
         let bug = self.0.remove(&key).unwrap_or_else(|| Bug { key: key.clone(), ..Bug::default() });
@@ -141,7 +160,14 @@ impl Bugs {
             let is_candidate =
                 is_exact || is_declared_now || is_symptom && has_trigger && !found.known;
             let is_stale = bug.is_stale_on(&observation.origin);
-            is_candidate.then_some((is_exact, bug.fixed().is_none(), !is_stale, has_trigger))
+            let is_own_plan = sighting.repeats.as_ref() == Some(&bug.key);
+            is_candidate.then_some((
+                is_exact,
+                is_own_plan,
+                bug.fixed().is_none(),
+                !is_stale,
+                has_trigger,
+            ))
         };
         let fitting = self.on_kind(&observation.origin).filter_map(|bug| Some((fit(bug)?, bug)));
         fitting.max_by_key(|(fit, bug)| (*fit, &bug.shown.last.began)).map(|(_, bug)| bug)

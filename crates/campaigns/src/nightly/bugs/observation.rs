@@ -46,6 +46,8 @@ pub struct Sighting {
     pub archive: Option<String>,
     /// The name of the saved plan that repeats it.
     pub plan: Option<String>,
+    /// The name of the saved plan that it ran.
+    pub repeats: Option<String>,
     /// The known issue that it was started to show.
     pub issue: Option<String>,
     /// True if it had the track record's plan for this bug.
@@ -98,6 +100,7 @@ fn events(row: &Record) -> Vec<Event> {
     {
         return vec![Event::RegisteredPlanPassed { identity: name.clone() }];
     }
+    let is_repeated = matches!(row.step.role, Role::EarlierFailure { .. });
     let sighting = |found: &Found| {
         let others = row.findings.iter().filter(|other| !other.known && *other != found);
         Event::Shown(Box::new(Sighting {
@@ -107,6 +110,7 @@ fn events(row: &Record) -> Vec<Event> {
             actions: row.actions.clone(),
             archive: row.archive.clone(),
             plan: if found.known { None } else { row.saved.clone() },
+            repeats: if is_repeated { row.saved.clone() } else { None },
             issue: row.step.reproduces().map(Into::into),
             is_registered_plan: registered == Some(&found.identity),
         }))

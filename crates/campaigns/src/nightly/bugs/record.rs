@@ -26,7 +26,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 const REGISTERED_PLAN_PASSES: u32 = 5;
 /// The chances that a reproducer gets to fail again, where its passes prove nothing.
 const USUAL_RECHECKS: u32 = 10;
-/// The most builds, journals and runs that a record remembers.
+/// Only the journals of the last nights can come again: after a kill, or in a repeated merge.
+const COUNTED_NIGHTS_MAX: usize = 16;
+/// The most builds and runs that a record remembers.
 const REMEMBERED_MAX: usize = 64;
 
 /// One bug over all nightly runs.
@@ -50,8 +52,8 @@ pub struct Bug {
     pub reproducer: Option<Reproducer>,
     /// The targets that have shown it.
     pub targets: Vec<OnTarget>,
-    /// The number of the last observation from each recent source.
-    pub counted: VecDeque<(String, u64)>,
+    /// The number of the last observation from each source, for each of its last few nights.
+    pub counted: VecDeque<(String, BTreeMap<String, u64>)>,
 }
 
 /// A night and a build.
@@ -120,6 +122,8 @@ pub struct OnTarget {
     /// The builds that showed the bug, and those of them on which its reproducer failed.
     pub(crate) shown_on: VecDeque<TestedBuild>,
     pub(crate) reproduced_on: VecDeque<TestedBuild>,
+    /// The last build on which it passed.
+    pub passed_on: Option<TestedBuild>,
     /// The passes of the reproducer on later builds than those on which it failed.
     pub streak: u32,
     /// The part of them that came after the bug last showed.
@@ -148,9 +152,21 @@ impl Bug {
             }
             Event::Triaged(result) => self.add_triage(result, observation),
         }
-        self.counted.retain(|(source, _)| *source != observation.source);
-        remember(&mut self.counted, (observation.source.clone(), observation.number));
+        self.note_counted(observation);
         self
+    }
+
+    /// Remembers an observation, so that it does not count again.
+    pub fn note_counted(&mut self, Observation { source, number, at, .. }: &Observation) {
+        if self.counted.back().is_none_or(|(night, _)| *night != at.night) {
+            self.counted.push_back((at.night.clone(), BTreeMap::new()));
+        }
+        if self.counted.len() > COUNTED_NIGHTS_MAX {
+            self.counted.pop_front();
+        }
+        if let Some((_, sources)) = self.counted.back_mut() {
+            sources.insert(source.clone(), *number);
+        }
     }
 
     /// Returns the last proof of a fix, if every target has one.
@@ -282,13 +298,29 @@ impl Bug {
         target.origin = origin.clone();
         remember(&mut target.shown_on, build.clone());
         target.passes = 0;
-        target.fixed = None;
+        // The passes that proved a fix say nothing about the build that has the bug again.
+        if target.fixed.take().is_some() {
+            target.streak = 0;
+        }
         target
     }
 
     fn add_sighting(&mut self, sighting: &Sighting, observation: &Observation) {
         let Sighting { found, label, .. } = sighting;
-        self.showed(observation);
+        let showed_on = self.targets.iter().flat_map(|target| &target.shown_on);
+        let is_old_build = !observation.build.is_later_than(showed_on);
+        if found.known && found.covers.is_none() && self.fixed().is_some() && is_old_build {
+            // A known bug stays fixed if an old build is tested again.
+            return;
+        }
+        let is_reproducer = sighting.repeats.as_ref() == Some(&self.key) && self.plan().is_some();
+        let target = self.showed(observation);
+        if is_reproducer {
+            // Its passes as a test do not count, so neither does this failure in its rate.
+            remember(&mut target.reproduced_on, observation.build.clone());
+            let missed = Runs { valid: std::mem::take(&mut target.streak), ..Runs::default() };
+            self.add_to_rate(missed);
+        }
         let shown = &mut self.shown;
         let is_other_name = shown.runs > 0 && shown.found.is_other_name(found);
         if is_other_name {
@@ -336,12 +368,17 @@ impl Bug {
         } else {
             let Some(place) = place else { return };
             let target = &mut self.targets[place];
+            target.passed_on = Some(build.clone());
             if !target.reproduced_on.iter().any(|failed| build.is_same(failed)) {
                 return self.add_passes(place, runs.valid, at, build);
             }
         }
+        self.add_to_rate(measured);
+    }
+
+    fn add_to_rate(&mut self, runs: Runs) {
         if let Some(reproducer) = &mut self.reproducer {
-            reproducer.runs = reproducer.runs.followed_by(measured);
+            reproducer.runs = reproducer.runs.followed_by(runs);
         }
     }
 

@@ -93,7 +93,12 @@ impl BugStore {
             let kind = Kind { format: FORMAT.into(), version: VERSION };
             let contents = serde_json::to_vec_pretty(&File { kind, bug: bug.clone() })?;
             let folder = folders::subfolder(failing.path(), FOLDER)?;
-            write_whole(&folder.join(format!("{key}.json")), &contents)?;
+            let file = folder.join(format!("{key}.json"));
+            if old.is_none_or(|old| old.targets.is_empty()) {
+                // A file of this name could not be read.
+                let _ = fs::rename(&file, file.with_extension("damaged"));
+            }
+            write_whole(&file, &contents)?;
             let replaced = self.stored.0.insert(key.clone(), bug.clone()).map(|old| old.plans);
             let is_needed =
                 |name: &String| self.bugs.0.values().any(|bug| bug.plans.contains(name));
@@ -118,7 +123,9 @@ fn read_record(path: &Path) -> Result<Option<Bug>, CampaignError> {
         Ok(kind) if kind.format == FORMAT => {
             let bug = serde_json::from_slice::<File>(&text).ok().map(|file| file.bug);
             Ok(bug.filter(|bug| {
-                file_name::of(&bug.key) == bug.key && path.ends_with(format!("{}.json", bug.key))
+                file_name::of(&bug.key) == bug.key
+                    && !bug.targets.is_empty()
+                    && path.ends_with(format!("{}.json", bug.key))
             }))
         }
         _ => Ok(None),

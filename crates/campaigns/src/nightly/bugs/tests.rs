@@ -144,7 +144,9 @@ fn passes_add_up_over_nights_and_a_fixed_bug_can_come_back() {
     assert!(state.starts_with("a not seen: its reproducer has 9 of the 15 passes"), "{state}");
     assert_eq!(folder.on("8.5.8", "c").states(&[], Some(&passes(6))), "a fixed");
     assert_eq!(folder.states(&[], None), "a fixed");
-    assert_eq!(folder.states(&["a"], None), "a back");
+    assert_eq!(folder.on("8.5.8", "d").states(&["a"], Some(&passes(1))), "a back");
+    let bug = &folder.bugs().0[&stem("a")];
+    assert!(!bug.is_stale_on(&bug.targets[0].origin), "the old proof's passes count no more");
     assert_eq!(folder.states(&["a"], None), "a ongoing");
 }
 
@@ -218,6 +220,9 @@ fn a_bug_that_is_declared_as_an_issue_keeps_its_record() {
     }]);
     let bugs = folder.bugs().0;
     assert!(bugs.len() == 1 && bugs[&stem("a")].shown.found.known, "{bugs:?}");
+    let mut undeclared = folder.bugs();
+    undeclared.keep_declared(&[]);
+    assert!(undeclared.0.values().all(|bug| bug.is_open() && bug.shown.found.identity == "a"));
 }
 
 #[test]
@@ -227,10 +232,13 @@ fn a_known_bug_is_fixed_only_if_its_plan_always_failed() {
         Record { step: step.clone(), outcome: RunOutcome::Known, ..failed("cached-weak-read") };
     shown.findings[0].known = true;
     let missed = Record { step, ..passed() };
-    for (first, is_fixed) in [(vec![shown.clone()], true), (vec![shown, missed.clone()], false)] {
+    for (first, is_fixed) in
+        [(vec![shown.clone()], true), (vec![shown.clone(), missed.clone()], false)]
+    {
         let mut folder = Folder::new();
         folder.night(first);
         folder.on("9.0.1", "b").night(vec![missed.clone(); 5]);
+        folder.on("8.5.7", "a").night(vec![shown.clone()]);
         assert!(folder.bugs().0.values().map(|bug| bug.fixed().is_some()).eq([is_fixed]));
     }
 }
@@ -251,6 +259,7 @@ fn a_reproducer_replaces_the_saved_plans_and_a_lost_record_keeps_its_key() {
     fs::write(&record, "{").expect("damaged");
     assert_eq!(folder.states(&["a"], None), "a ongoing");
     assert_eq!(folder.bugs().0[&stem("a")].shown.nights, 3);
+    assert!(record.with_extension("damaged").is_file());
     fs::write(&record, r#"{"format": "jepsen-tikv bug", "version": 2}"#).expect("written");
     assert!(
         Stored::read(folder.path()).expect_err("refused").to_string().contains("a later release")

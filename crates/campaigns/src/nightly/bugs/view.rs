@@ -161,16 +161,23 @@ impl Tonight<'_> {
     }
 
     fn unproven(&self, bug: &Bug) -> Vec<String> {
+        if bug.shown.found.covers.is_some() {
+            return vec!["to have a fix proved, remove it from the known issues".into()];
+        }
         if bug.shown.found.known {
-            return Vec::new();
+            let has_rate = bug.targets.iter().all(|target| bug.passes_needed(target).is_some());
+            let why = "no plan has always shown it here; once you have fixed it, pass --fixed";
+            return Vec::from_iter((!has_rate).then(|| why.into()));
         }
         if bug.plans.is_empty() {
             return vec!["no saved plan repeats it, so nothing can prove a fix".into()];
         }
         let files: Vec<_> =
             bug.plans.iter().map(|name| format!("failing-plans/{name}.plan.json")).collect();
-        let give_up =
-            format!("to give up on it, delete {} and close its issue", files.join(" and "));
+        let give_up = format!(
+            "to give up on it, delete {} in the folder of nights, and close its issue",
+            files.join(" and ")
+        );
         if bug.plan().is_none() {
             return vec![format!("it has no reproducer, so nothing can prove a fix; {give_up}")];
         }
@@ -194,7 +201,9 @@ impl Tonight<'_> {
                 return "this very build has shown it, so only a later one can prove a fix".into();
             }
             if !build.is_later_than(&target.shown_on) {
-                return "a later version has shown it, so this one cannot prove a fix".into();
+                return format!(
+                    "a later version has shown it, so this one cannot prove a fix; test that version or a higher one, or, {give_up}"
+                );
             }
         }
         let Some(needed) = bug.passes_needed(target) else {
@@ -203,7 +212,7 @@ impl Tonight<'_> {
         let rest = match triage {
             Some(Triaged { undecided: Some(why), .. }) => format!("a run decided nothing: {why}"),
             Some(_) => "later nightly runs add the rest".into(),
-            None => "only triage adds to them, and it had no time or is switched off".into(),
+            None => "only triage adds to them, and it has not run tonight".into(),
         };
         format!(
             "its reproducer has {} of the {needed} passes that prove a fix; {rest}",

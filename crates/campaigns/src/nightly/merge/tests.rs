@@ -5,7 +5,10 @@ use super::{
     },
     *,
 };
-use crate::ledger::{RunOutcome, builds::tests::tikv};
+use crate::{
+    ledger::{RunOutcome, builds::tests::tikv},
+    nightly::bugs::tests::failed,
+};
 use tempfile::TempDir;
 
 const NOW: &str = "2027-01-09T04:00:00Z";
@@ -148,5 +151,17 @@ fn a_copy_of_the_merged_night_stands_for_no_shard() {
     let started = folders.shard(Given { began: "09T03", ..valid("1/2") });
     for shards in [vec![copy()], vec![copy(), copy()], vec![started, copy()]] {
         assert_lacks(&folders.results(shards).write().expect("written"), 2, "is missing");
+    }
+}
+
+#[test]
+fn a_repeated_merge_counts_each_run_of_many_shards_once() {
+    let folders = Folders::new();
+    let names: Vec<&str> = (1..=70).map(|number| &*format!("{number}/70").leak()).collect();
+    let shard = |name| folders.shard(Given { rows: vec![failed("a")], ..valid(name) });
+    for _ in 0..2 {
+        let results = folders.results(names.iter().copied().map(shard).collect());
+        let bugs = results.write().expect("written").bugs;
+        assert_eq!((bugs.len(), bugs[0].runs, bugs[0].state.word()), (1, 70, "new"));
     }
 }

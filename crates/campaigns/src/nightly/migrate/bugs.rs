@@ -50,6 +50,11 @@ pub fn restore_bugs(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) {
             };
             if night.history.is_none() && !night.bugs.iter().any(is_later) {
                 add_case(&mut bug, view, nights, &saved);
+            } else if saved.contains(&view.key) {
+                // The saved plan of its key is its reproducer.
+                bug.search = view.triage.as_ref().and_then(|triage| triage.result.search.clone());
+                let file = FailingPlans::of(nights).file(&view.key);
+                add_reproducer(&mut bug, view, &file, view.rate.unwrap_or_default());
             }
             bugs.0.insert(bug.key.clone(), bug);
         }
@@ -98,9 +103,11 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         found.names_cause() || view.found.names_cause() || found.has_kind(Kind::ReplicaDivergence)
     };
     let (beside, symptoms) = view.symptoms.into_iter().chain(view.beside).partition(is_other_bug);
-    let counted = past
-        .last()
-        .and_then(|night| Observation::of_runs(&night.header(), &night.rows, &night.name).pop());
+    if let Some(night) = past.last()
+        && let Some(last) = Observation::of_runs(&night.header(), &night.rows, &night.name).pop()
+    {
+        bug.note_counted(&last);
+    }
     Bug {
         first: view.first,
         shown: Shown {
@@ -115,7 +122,6 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         },
         symptoms,
         beside,
-        counted: counted.map(|last| (last.source, last.number)).into_iter().collect(),
         ..bug
     }
 }
@@ -130,16 +136,21 @@ fn add_case(bug: &mut Bug, view: &BugView, nights: &Path, saved: &BTreeSet<Strin
     sought.failure = findings::migrate::failure(sought.failure.clone());
     bug.plans.extend(case.saved.into_iter().filter(|name| saved.contains(name)));
     let is_over = case.is_searched || case.is_finished;
-    let search = bug.search.insert(Search { folder: name, wanted: case.wanted, is_over });
+    bug.search = Some(Search { folder: name, wanted: case.wanted, is_over });
     if case.has_reproducer {
-        let file = folder.join(SMALLEST_PLAN);
-        let plan = Plan::read(&file).ok()?;
-        let plan = StoredPlan::of(&plan, &EarlierRounds::read(&file, &plan).ok()?, search).ok();
-        let (triage, shown) = (view.triage.clone(), bug.shown.clone());
-        bug.reproducer = Some(Reproducer { plan, runs: case.runs, triage, shown });
-        for target in &mut bug.targets {
-            target.reproduced_on.clone_from(&target.shown_on);
-        }
+        add_reproducer(bug, view, &folder.join(SMALLEST_PLAN), case.runs);
+    }
+    Some(())
+}
+
+fn add_reproducer(bug: &mut Bug, view: &BugView, file: &Path, runs: Runs) -> Option<()> {
+    let plan = Plan::read(file).ok()?;
+    let earlier = EarlierRounds::read(file, &plan).ok()?;
+    let plan = Some(StoredPlan::of(&plan, &earlier, bug.search.as_ref()?).ok()?);
+    let (triage, shown) = (view.triage.clone(), bug.shown.clone());
+    bug.reproducer = Some(Reproducer { plan, runs, triage, shown });
+    for target in &mut bug.targets {
+        target.reproduced_on.clone_from(&target.shown_on);
     }
     Some(())
 }

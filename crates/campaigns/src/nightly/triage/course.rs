@@ -204,7 +204,10 @@ impl Course<'_> {
         let mut trial = Trial::new(self.runner, journal, wanted.sought.clone(), self.say);
         trial.later_runs = if self.baseline.is_some() { BASELINE_RUNS } else { 0 };
         let mut search = shrink::Search { trial, best: first.plan, folder, depth: Depth::Small };
+        let progress = || std::fs::metadata(folder.join(JOURNAL)).map(|file| file.len()).ok();
+        let before = progress();
         let ended = search.run(CONFIRMING_RUNS);
+        self.result.lacks_time = matches!(ended, Err(Stop::TimeIsOver)) && progress() == before;
         let shrink::Search { mut trial, best: plan, .. } = search;
         let confirmed = trial.confirmed_now(&plan)?;
         let runs =

@@ -149,10 +149,11 @@ pub fn adopt_search(search: &Search, shard: &Path, night: &Path) -> Result<(), C
     if progress(&from) >= progress(&to) { folders::copy_tree(&from, &to) } else { Ok(()) }
 }
 
-/// Removes the folders of the searches that no open bug has.
+/// Removes the folders of the searches that no record has, and of the bugs that were given up.
 pub fn remove_unused_searches(bugs: &Bugs, nights: &Path) {
-    let open = bugs.0.values().filter(|bug| bug.fixed().is_none() && !bug.plans.is_empty());
-    let used: BTreeSet<_> = open.filter_map(|bug| Some(&*bug.search.as_ref()?.folder)).collect();
+    let followed = bugs.0.values().filter(|bug| !bug.plans.is_empty());
+    let used: BTreeSet<_> =
+        followed.filter_map(|bug| Some(&*bug.search.as_ref()?.folder)).collect();
     let folder = folders::inside(FailingPlans::of(nights).path(), SEARCHES);
     for entry in folder.into_iter().flat_map(fs::read_dir).flatten().flatten() {
         let is_used = entry.file_name().to_str().is_some_and(|name| used.contains(name));

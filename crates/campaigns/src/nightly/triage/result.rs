@@ -30,6 +30,9 @@ pub struct Triaged {
     pub title: String,
     /// False if the next nightly run continues it.
     pub finished: bool,
+    /// True if its time was too short for the next step of its search.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_time: bool,
     /// The attempts on tonight's build, and whether any showed the bug.
     pub tries: u32,
     pub(crate) recurred: bool,
@@ -48,7 +51,7 @@ pub struct Triaged {
     /// Why the last run without a verdict had none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub undecided: Option<String>,
-    /// A better reproducer, and the search as it now stands. Only journals have them.
+    /// A better reproducer, which only journals have, and the search as it now stands.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub plan: Option<StoredPlan>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -139,7 +142,7 @@ impl Triaged {
 
     /// Returns it as summaries have it.
     pub(crate) fn without_plan(&self) -> Self {
-        Self { plan: None, search: None, ..self.clone() }
+        Self { plan: None, ..self.clone() }
     }
 
     /// Returns its results in words, and what is left to do.
@@ -176,6 +179,12 @@ impl Triaged {
         match &self.error {
             Some(error) => add("triage", format!("stopped: {error}")),
             None if self.finished => {}
+            None if self.lacks_time => {
+                add(
+                    "triage",
+                    "no step of its search fitted; it needs a longer --time-limit".into(),
+                );
+            }
             None if self.tries == 0 => {
                 add("triage", "no time was left; the next nightly run begins it".into());
             }
