@@ -39,7 +39,10 @@ fn a_history_with_several_anomalies_is_the_same_bug_in_all_four_commands() {
         let said = place.expect(&command, 1);
         assert!(said.contains(&format!("failed in 1 of 1 run: {title}\n")), "{said}");
     }
-    assert_eq!(read(&place, "runs/seeds-1-of-2.json")["records"][0]["findings"], record["findings"]);
+    assert_eq!(
+        read(&place, "runs/seeds-1-of-2.json")["records"][0]["findings"],
+        record["findings"]
+    );
 
     let cell = "time-limit = 300\ntime = 3\nworkloads = ['register']\nnemeses = ['none']\n\
         targets = ['embedded --stores 3']\nprofiles = ['fast']\nclients = ['direct']";

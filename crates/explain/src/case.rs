@@ -27,4 +27,3 @@ pub struct Case<'a> {
     /// When the run ended, which is just after that comparison.
     pub ended_ns: Option<u64>,
 }
-

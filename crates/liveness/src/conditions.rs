@@ -17,4 +17,3 @@ pub struct Conditions {
     /// requests, which involve no region.
     pub slow_controls: BTreeMap<u64, Vec<(u64, u64)>>,
 }
-

@@ -52,4 +52,3 @@ impl Violation {
         format!("{} (bound {})", self.sentence, seconds(self.bound.ms))
     }
 }
-

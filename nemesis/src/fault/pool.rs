@@ -95,4 +95,3 @@ impl Pool {
         prefixes.iter().any(|it| name.starts_with(it))
     }
 }
-

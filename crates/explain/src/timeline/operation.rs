@@ -47,4 +47,3 @@ pub(crate) struct StoreAttempt {
     pub end_ns: u64,
     pub is_ok: bool,
 }
-

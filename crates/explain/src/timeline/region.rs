@@ -44,4 +44,3 @@ pub enum Role {
     /// A replica without a vote.
     Learner,
 }
-

@@ -13,4 +13,3 @@ pub(super) fn cut(text: &str) -> &str {
     }
     text.char_indices().nth(CHARS_MAX).map_or(text, |(at, _)| &text[..at])
 }
-

@@ -294,5 +294,3 @@ pub(crate) struct CopiedWrite {
     /// For each replica of the difference, whether its copy is what this write leaves.
     pub leaves: Vec<bool>,
 }
-
-

@@ -43,4 +43,3 @@ pub(crate) fn quoted(text: &str) -> String {
     }
     quoted
 }
-

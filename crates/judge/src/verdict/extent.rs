@@ -69,4 +69,3 @@ impl Verdict {
         kinds.filter(|(_, counts)| counts.total() > 0).collect()
     }
 }
-

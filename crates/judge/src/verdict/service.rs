@@ -20,4 +20,3 @@ pub fn worst_percent(run: &Verdict) -> Option<u64> {
     let worst = Served { served_ms: all.demanded_ms.saturating_sub(regions.unserved_ms), ..all };
     Some(worst.percent()).filter(|it| *it < all.percent())
 }
-

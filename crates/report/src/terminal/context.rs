@@ -37,4 +37,3 @@ impl Extent {
         if judged.validity == Validity::Valid { Self::Brief } else { Self::Explained }
     }
 }
-
