@@ -57,6 +57,7 @@ impl Found {
     /// Returns true if a later failure has its identity.
     pub(crate) fn has_identity_of(&self, later: &Self) -> bool {
         self.identity == later.identity
+            || self.signature().is_some() && self.signature() == later.signature()
             || self.is_vague && findings::migrate::is_same_crash(&self.identity, &later.identity)
     }
 
@@ -67,7 +68,18 @@ impl Found {
 
     /// Returns true if its identity is a crash's signature or a bug's name, and not only a kind.
     pub(crate) fn names_cause(&self) -> bool {
-        self.known || self.has_kind(Kind::Crash) || findings::known::named(&self.identity).is_some()
+        self.known
+            || self.has_kind(Kind::Crash)
+            || self.signature().is_some()
+            || findings::known::named(&self.identity).is_some()
+    }
+
+    /// Returns the signature of a crash, which is the same in an episode and in any other run.
+    fn signature(&self) -> Option<&str> {
+        let is_crash = self.severity == Some(Severity::Crash)
+            && (self.has_kind(Kind::Crash) || self.has_kind(Kind::Episode));
+        let (_, signature) = self.identity.split_once('/')?;
+        is_crash.then_some(signature)
     }
 
     /// Returns true for an anomaly of transactions. One bug gives several of those.

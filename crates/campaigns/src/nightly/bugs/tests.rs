@@ -193,6 +193,20 @@ fn the_bugs_of_one_run_only_link_to_each_other() {
 }
 
 #[test]
+fn a_crash_is_one_bug_whether_an_episode_or_another_run_shows_it() {
+    let crashed = |identity| {
+        let mut row = failed(identity);
+        row.findings[0].severity = Some(Severity::Crash);
+        row
+    };
+    let mut folder = Folder::new();
+    folder.night(
+        ["crash/tikv a.rs: x", "episode/tikv a.rs: x", "episode/tikv b.rs: x"].map(crashed).into(),
+    );
+    assert_eq!(folder.bugs().0.values().map(|bug| bug.shown.runs).collect::<Vec<_>>(), [2, 1]);
+}
+
+#[test]
 fn another_anomaly_is_the_same_bug_only_in_a_run_with_its_trigger() {
     let mut folder = Folder::new();
     let needs_kill = |result| {
