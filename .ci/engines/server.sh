@@ -15,8 +15,9 @@ for flag; do
   case $flag in
   --name=* | --pd-endpoints=* | --addr=* | --status-addr=*) flags+=("$flag") ;;
   --data-dir=*) flags+=("$flag") && number=${flag##*[!0-9]} ;;
+  --config=*) replicas=$(sed -n 's/.*max-replicas = //p' "${flag#*=}") ;;
   --client-urls=*) flags+=("--client-addr=${flag#*//}") ;;
   esac
 done
-[ "${0##*/}" != pd-server ] || exec "$tester" internal-pd --max-replicas=3 "${flags[@]}"
+[ "${0##*/}" != pd-server ] || exec "$tester" internal-pd "--max-replicas=$replicas" "${flags[@]}"
 exec "$tester" internal-store "--store-id=$number" --read=read-index ${defect:+"$defect"} "${flags[@]}"
