@@ -75,7 +75,9 @@ fn the_next_nightly_run_knows_the_failures_and_trend_of_old_ones() {
             assert_eq!(fixture.text(file), old, "{release}");
         }
         let new = fixture.json("nights/latest/summary.json");
-        assert_documented_kept(release, &finished.to_string(), &new.to_string(), &[]);
+        // Runs without faults reach a situation only by chance, so the lists may be empty.
+        let by_chance = [".rows[].reached[]"];
+        assert_documented_kept(release, &finished.to_string(), &new.to_string(), &by_chance);
         let trend: Vec<_> = list(&new, "trend").iter().map(|it| &it["began"]).collect();
         assert_eq!(trend, [&finished["began"], &interrupted["began"], &new["began"]]);
         let identity = &finished["findings"][0]["identity"];
