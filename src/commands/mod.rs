@@ -1,4 +1,4 @@
-//! The subcommands, from their checked flags to the exit code. Begin with [`test`].
+//! The subcommands, from their checked flags to the exit code. Begin with [`mod@test`].
 
 pub mod catalogues;
 pub mod clients;

@@ -1,5 +1,5 @@
 //! `test`, and the one way in which any command runs a plan: `scenario`, `simulate` and `replay`
-//! call [`run`] too.
+//! call [`run()`] too.
 //!
 //! flags → survey → plan → consent → plan.json → history.jsonl → verdict.json → report
 //!

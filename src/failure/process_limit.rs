@@ -1,7 +1,7 @@
 //! Ends a command with one clear error when the machine allows no more processes or threads.
 //!
 //! Libraries react to that in three ways: they return an error, they panic, or, as tokio does,
-//! they queue work for a thread that never comes. [`explain`] covers the first, [`guard`] the
+//! they queue work for a thread that never comes. [`explain()`] covers the first, [`guard`] the
 //! second, and [`watch`] the third.
 
 use super::{Exit, Failure};

@@ -1,5 +1,5 @@
 //! The flags that take a duration, a size or a share: what a bare number means, and the unit in
-//! which the value is kept. [`units`] has the grammar.
+//! which the value is kept. [`text::units`] has the grammar.
 
 use plan::config::times::parse_ms;
 use text::units::{is_bare, or_unit};

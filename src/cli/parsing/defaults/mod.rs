@@ -5,8 +5,7 @@
 //! refused exactly as flags are. An error then names their source.
 //!
 //! Only commands that a person starts are affected. Those that `nightly` and `self-test` start get
-//! neither ([`without_settings`](campaigns::attempts::children::without_settings)), because their
-//! results must not depend on a shell's settings.
+//! neither, because their results must not depend on a shell's settings.
 
 pub mod environment;
 mod file;
