@@ -1,6 +1,6 @@
 //! Raw KV clients behind one trait, PD's admin API, and the fate of every error.
 //!
-//! In: an [`Operation`] and how long it may take. Out: a [`Reply`] with every attempt and the
+//! In: an `Operation` and how long it may take. Out: a [`Reply`] with every attempt and the
 //! outcome: the answer, *not applied* for certain, or *unknown* (`fate` decides, in one table).
 //! Three clients implement [`RawKv`]: [`TikvClient`] drives the crate that users use,
 //! [`DirectClient`] sends one RPC an operation and pages its own scans, and [`ProgramClient`] hands

@@ -1,6 +1,6 @@
 //! Interleavings of transactions in which the tester chooses every step.
 //!
-//! An [`Episode`] is a few transactions on fresh keys, and a list of steps: which request goes next,
+//! An `Episode` is a few transactions on fresh keys, and a list of steps: which request goes next,
 //! what the network does to it, who dies, and when time passes. The `scheduler` executes it on a
 //! [`Testbed`] and records a trace. `check` compares the trace with the keys' MVCC records, `known`
 //! names the cause of a violation, and `search` generates episodes and shrinks those that fail.

@@ -1,6 +1,6 @@
 //! The ways from a history to a verdict.
 //!
-//! [`check_history`] is the way, and the others are variants of it: [`check_recorded`] saves what
+//! [`check_history()`] is the way, and the others are variants of it: [`check_recorded`] saves what
 //! it can of a malformed history, and [`prefix`] checks one that is still growing.
 
 mod assumptions;

@@ -2,7 +2,7 @@
 //!
 //! | Version 1 | Version 2 |
 //! |---|---|
-//! | `schedule`, `aims` and `named-faults` | `faults`, see [`schedule`] |
+//! | `schedule`, `aims` and `named-faults` | `faults`, see `schedule` |
 //! | `standard-test`, `scenario`, `interleave` and `raft-faults` | `kind` |
 //! | `zones` | in `config.cluster` |
 //! | `change-feed`, `boundary-values`, `txn-options` and `read-paths` | in `config.workload` |
