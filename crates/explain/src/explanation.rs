@@ -1,6 +1,9 @@
 //! The account of one failure, as `verdict.json` stores it in `explanations`.
 
-use crate::timeline::{Event, Kind, LogRef, RegionChange, Repetition, Responder, Role};
+use crate::{
+    Component, Trigger,
+    timeline::{Event, Kind, LogRef, RegionChange, Repetition, Responder, Role},
+};
 use findings::Severity;
 use histories::jsonl::Text;
 use serde::{Deserialize, Serialize};
@@ -67,6 +70,11 @@ pub struct Explanation {
     /// The stores that may be at fault, if the evidence does not single one out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub suspects: Vec<u64>,
+    /// The component whose owner should look, if this run alone shows it.
+    pub component: Option<Component>,
+    /// What the suspected replica went through shortly before the failure, the likeliest trigger
+    /// first.
+    pub preceded_by: Vec<Trigger>,
     /// The indexes of the faults that the evidence involves.
     pub faults: BTreeSet<u64>,
     /// The kinds of operation that it involves.
@@ -107,6 +115,8 @@ impl Default for Explanation {
             conclusion: String::new(),
             store: None,
             suspects: Vec::new(),
+            component: None,
+            preceded_by: Vec::new(),
             faults: BTreeSet::new(),
             operations: BTreeSet::new(),
             gaps: Vec::new(),

@@ -7,6 +7,7 @@
 mod blame;
 mod case;
 mod circumstance;
+mod component;
 mod conclusion;
 mod contrast;
 mod copies;
@@ -29,15 +30,18 @@ mod stall;
 mod symptom;
 pub mod timeline;
 mod transactions;
+mod trigger;
 mod trouble;
 pub mod words;
 
 pub use case::Case;
+pub use component::Component;
 pub(crate) use example::label;
 pub use explanation::{Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step};
 
 pub use protocol::{BrokenRule, Further, Protocol, Timestamp, Timestamps, WrongTransaction};
 pub use transactions::TransactionLog;
+pub use trigger::Trigger;
 pub use trouble::{Awaited, Evidence, Exit, FeedEvidence, Served, ServedRequest, Stall, Trouble};
 
 /// Returns one explanation for each failure, the gravest first.
