@@ -35,6 +35,7 @@ pub mod self_test;
 pub mod shrink;
 mod spare_jobs;
 mod statistics;
+mod triggers;
 mod warnings;
 pub mod when;
 

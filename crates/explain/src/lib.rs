@@ -5,6 +5,7 @@
 //! plan and no header, so nothing here can know which defect was switched on.
 
 mod blame;
+pub mod bug;
 mod case;
 mod circumstance;
 mod component;

@@ -23,6 +23,10 @@ pub enum Trigger {
 }
 
 impl Trigger {
+    /// Every kind.
+    pub const ALL: [Self; 6] =
+        [Self::Restart, Self::Snapshot, Self::Merge, Self::Split, Self::Pause, Self::LeaderChange];
+
     /// The trigger that an event of this kind is.
     pub fn of(kind: Kind) -> Option<Self> {
         match kind {

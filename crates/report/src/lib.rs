@@ -15,7 +15,7 @@ pub use terminal::{
     context::RunContext,
     details::verdict_lines,
     ending::{finding_lines, headline as headline_of, in_short as in_short_of, summary},
-    failures::failure_lines,
+    failures::{example_lines, failure_lines},
     frame::Form,
     known::{bug_lines, command_lines},
     larger_budget::budget_flags,

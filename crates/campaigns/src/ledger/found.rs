@@ -1,12 +1,16 @@
 //! The distinct bugs of one run.
 
 use super::Warning;
+use explain::bug::Lead;
 use findings::{Finding, Kind, Severity, Standing, Subject, standing};
 use judge::Verdict;
 use plan::Plan;
 use run_directory::RunDirectory;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
+
+/// The most lines of an example that are kept.
+const EXAMPLE_LINES_MAX: usize = 60;
 
 /// One bug that a run showed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +24,12 @@ pub struct Found {
     pub what: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
+    /// Its evidence as the run's summary lays it out, unless it is excused.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub example: Vec<String>,
+    /// What is compared with the bug's other runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lead: Option<Lead>,
     /// True if it is excused.
     pub known: bool,
     /// The identity of the failure that a user's known issue excuses.
@@ -52,6 +62,16 @@ impl Found {
 
     pub(crate) fn is_same_bug(&self, other: &Self) -> bool {
         self.identity == other.identity && self.known == other.known
+    }
+
+    /// Returns true if nothing but a reproducer could tell a later failure from it.
+    pub(crate) fn is_like(&self, later: &Self) -> bool {
+        self.has_identity_of(later) || self.is_anomaly() && later.is_anomaly()
+    }
+
+    /// Returns a number that is higher if its run is more informative.
+    pub(crate) fn detail(&self) -> usize {
+        self.lead.as_ref().map_or(0, Lead::detail)
     }
 
     /// Returns true if a later failure has its identity.
@@ -108,7 +128,7 @@ impl Found {
         all
     }
 
-    fn of(finding: &Finding, judged: &Verdict) -> Self {
+    pub(crate) fn of(finding: &Finding, judged: &Verdict) -> Self {
         let (name, example) = (registered_name(finding), judged.explanation_of(finding));
         // The anomalies of transactions are one failure, and their first is no name for the others.
         let named = example.as_ref().filter(|it| {
@@ -118,9 +138,14 @@ impl Found {
         let is_declared =
             finding.known.as_ref().is_some_and(|name| findings::known::named(name).is_none());
         let end_ns = judged.ended_ns.unwrap_or_default();
+        let explained = judged.explained();
+        let of_episode = || explained.iter().find(|all| all.findings.contains(&finding.identity));
+        let lead = example.as_ref().or_else(of_episode).map(Lead::of);
         Self {
             identity: name.unwrap_or(&finding.identity).clone(),
             title: title.unwrap_or_else(|| finding.name.clone()),
+            example: example_lines(finding, judged, example.as_ref()),
+            lead,
             what: example.as_ref().map(|it| it.sentence.clone()),
             why: example.as_ref().map(|it| it.conclusion.clone()).filter(|it| !it.is_empty()),
             reason: example
@@ -137,6 +162,26 @@ impl Found {
             ),
         }
     }
+}
+
+fn example_lines(
+    finding: &Finding,
+    judged: &Verdict,
+    explanation: Option<&explain::Explanation>,
+) -> Vec<String> {
+    let form = report::Form { width: 100, colour: false };
+    let mut episodes = judged.interleavings.iter().flat_map(|search| &search.findings);
+    let episode = episodes.find(|own| finding.subject == Some(Subject::Episode(own.number)));
+    let mut lines = match (episode, explanation) {
+        _ if finding.known.is_some() => Vec::new(),
+        (Some(episode), _) => report::finding_lines(episode, form),
+        (None, Some(explanation)) => report::example_lines(judged, explanation, form),
+        (None, None) => Vec::new(),
+    };
+    if lines.len() > EXAMPLE_LINES_MAX {
+        lines.splice(EXAMPLE_LINES_MAX.., ["…".to_owned()]);
+    }
+    lines
 }
 
 fn registered_name(finding: &Finding) -> Option<&String> {

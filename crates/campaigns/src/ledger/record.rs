@@ -84,6 +84,9 @@ pub struct Record {
     pub findings: Vec<Found>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub actions: BTreeSet<String>,
+    /// The events that its faults were meant to cause, if its plan has a schedule.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub triggers: Option<BTreeSet<explain::Trigger>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Warning>,
     /// The goals that its build ruled out.

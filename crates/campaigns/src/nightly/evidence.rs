@@ -11,7 +11,7 @@ use crate::{
 use parking_lot::Mutex;
 use run_directory::{RunDirectory, run_archive};
 use std::{
-    collections::BTreeSet,
+    collections::BTreeMap,
     path::{Path, PathBuf},
 };
 
@@ -23,8 +23,8 @@ pub struct Evidence {
     /// True if files of valid runs stay.
     pub keep_all: bool,
     retention: Mutex<Retention>,
-    /// The identities of the bugs that have their pages.
-    shown: Mutex<BTreeSet<String>>,
+    /// For the identity of each bug, the detail of the best run that has its pages.
+    shown: Mutex<BTreeMap<String, usize>>,
 }
 
 impl Evidence {
@@ -64,11 +64,16 @@ impl Evidence {
         }
         let archive = folders::archive(&self.night, &row.label)?;
         run_archive::write(&run, &row.command, &archive)?;
-        // The page links to the first run of each bug.
+        // The page links to the most informative run of each bug.
         let mut shown = self.shown.lock();
-        if row.findings.iter().filter(|it| !it.known && shown.insert(it.identity.clone())).count()
-            > 0
-        {
+        let mut is_best = false;
+        for found in row.findings.iter().filter(|found| !found.known) {
+            if shown.get(&found.identity).is_none_or(|best| found.detail() > *best) {
+                shown.insert(found.identity.clone(), found.detail());
+                is_best = true;
+            }
+        }
+        if is_best {
             folders::copy_pages(run.path(), &archive);
         }
         drop(shown);

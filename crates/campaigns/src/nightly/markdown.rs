@@ -171,9 +171,18 @@ pub fn known_state(bug: &BugView) -> &'static str {
 
 /// Returns the text of a bug's issue, within the size that GitHub accepts.
 pub fn issue(card: &Card<'_>, summary: &Summary) -> String {
-    let mut text =
-        format!("As of {}, this bug is **{}**.\n\n", inline(&summary.began), card.bug.state.word());
+    let BugView { found, diagnosis, state, .. } = card.bug;
+    let mut text = format!("# {}", inline(&found.title));
+    text.extend(diagnosis.trigger.map(|trigger| format!(" after {trigger}")));
+    text.extend(diagnosis.component.map(|component| format!(" ({component})")));
+    let _ =
+        write!(text, "\n\nAs of {}, this bug is **{}**.\n\n", inline(&summary.began), state.word());
     bug(card, &mut text);
+    if !found.example.is_empty() {
+        text.push_str("## Example\n\n");
+        text.extend(found.example.iter().map(|line| literal(line, Place::Block) + "\n"));
+        text.push('\n');
+    }
     builds(summary, &mut text);
     if text.len() > ISSUE_BYTES_MAX {
         let end = text[..text.floor_char_boundary(ISSUE_BYTES_MAX)].rfind('\n').unwrap_or_default();

@@ -42,6 +42,7 @@ mod night;
 mod nights;
 mod open_bugs;
 mod page;
+mod repeats;
 mod results;
 mod retention;
 mod rows;

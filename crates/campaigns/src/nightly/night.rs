@@ -4,7 +4,7 @@
 //! end the night; an interrupted night can be continued.
 
 use super::{
-    open_bugs,
+    open_bugs, repeats,
     results::Results,
     self_tests::SelfTest,
     steps::{Due, Steps},
@@ -195,8 +195,15 @@ impl<'a> Night<'a> {
         if let Some(triage) = &self.triage {
             self.agenda.reserve(triage.reserved_ms(&self.results.lock(), &self.steps.targets));
         }
-        let test = self.agenda.next(job, self.now_ms())?;
-        self.results.lock().skipped.extend(self.agenda.take_skipped());
+        let mut test = self.agenda.next(job, self.now_ms())?;
+        let mut results = self.results.lock();
+        results.skipped.extend(self.agenda.take_skipped());
+        let avoided = test.as_mut().map(|test| repeats::avoid(test, &results));
+        for sentence in avoided.into_iter().flatten() {
+            if !results.notes.contains(&sentence) {
+                results.notes.push(sentence);
+            }
+        }
         Ok(test.map(|it| Due::Test(Box::new(it))))
     }
 

@@ -75,6 +75,7 @@ impl Record {
         if !checked.findings.is_empty() {
             self.actions = actions_of(plan);
         }
+        self.triggers = plan.traits().has_schedule.then(|| crate::triggers::of_plan(plan));
         self.is_stuck = checked.is_stuck;
         self.findings = checked.findings;
         self.warnings = checked.warnings;

@@ -1,6 +1,7 @@
 //! Where in its schedule a run first failed, according to its verdict.
 
 use checker::FindingRole;
+use explain::{Trigger, bug::Lead};
 use findings::Failure;
 use judge::Verdict;
 use plan::{Plan, config::bounds::WEEK_MS};
@@ -19,6 +20,11 @@ pub struct Clue {
     /// The first fault that ended after the write that a read missed. With many keys, a lost write
     /// is noticed many faults later.
     pub(crate) after_write: Option<usize>,
+    /// The event that the evidence points to, and all that came shortly before the violation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) trigger: Option<Trigger>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) preceded_by: Vec<Trigger>,
 }
 
 impl Clue {
@@ -46,7 +52,12 @@ impl Clue {
         // A fault that spans the run points at no part of it.
         let brief = || begun().filter(|it| it.requested().is_none_or(|it| !it.is_background()));
         let after_write = written_ns.and_then(|at_ns| brief().find(|it| it.end_ns >= at_ns));
+        let mut own = run.findings.iter().filter(|it| wanted.recurs_in(std::slice::from_ref(it)));
+        let explanation = own.find_map(|finding| run.explanation_of(finding));
+        let lead = explanation.as_ref().map(Lead::of).unwrap_or_default();
         Some(Self {
+            trigger: lead.blamed,
+            preceded_by: lead.preceded_by,
             at_ms: ms_between(origin_ns, at_ns),
             lengths_ms,
             quiet_ms: brief().map(|it| ms_between(it.end_ns, at_ns)).min().unwrap_or(0),

@@ -29,16 +29,22 @@ pub fn in_virtual_time(plan: &Plan, clue: &Clue, passes: u32) -> Vec<Guess> {
     places.map(|(at, pass)| Guess { plan: all[at].clone(), number: at + 1, pass }).collect()
 }
 
-/// The boldest come first, because one that fails saves most. The plan that is only cut follows
-/// soon, because it is the most likely to fail.
+/// The event that the evidence points to comes first. Then come the boldest, because one that fails
+/// saves most. The plan that is only cut follows soon, because it is the most likely to fail.
 pub fn on_processes(plan: &Plan, clue: Option<&Clue>, passes: u32) -> Vec<Guess> {
     let mut all = Vec::new();
+    let suspects = clue.map(|clue| Suspects::new(plan, clue));
+    if let Some((suspects, trigger)) = suspects.as_ref().zip(clue.and_then(|clue| clue.trigger)) {
+        all.extend(suspects.repeating(trigger).into_iter().chain(suspects.last_cause(trigger)));
+    }
     if plan.traits().has_schedule {
         let at_ms = clue.map_or(plan.config.time_ms, |it| it.at_ms.into());
         let time_ms = (2 * at_ms).next_multiple_of(1_000).clamp(CALM_MS[0], CALM_MS[1]);
         all.extend(leaps::without_faults(plan, time_ms.min(plan.config.time_ms)));
     }
-    if let Some(suspects) = clue.map(|it| Suspects::new(plan, it)) {
+    if let Some((suspects, clue)) = suspects.zip(clue) {
+        let events = clue.preceded_by.iter().filter_map(|event| suspects.repeating(*event));
+        all.extend(events.take(LIKELY));
         let mut short = suspects.short();
         let unlikely = short.split_off(LIKELY.min(short.len()));
         all.extend(suspects.background().into_iter().chain(short));
@@ -90,5 +96,25 @@ mod tests {
         assert!(faults[3..=3 + LIKELY].iter().any(|it| *it >= begun), "{faults:?}");
         assert_eq!(faults[..faults.len() / 2], faults[faults.len() / 2..]);
         assert!(all.iter().all(|it| it.plan.check().is_ok()));
+    }
+
+    #[test]
+    fn the_trigger_is_the_first_guess_and_each_other_event_is_tried_alone() {
+        use explain::Trigger::{Merge, Restart, Snapshot};
+        let round = some_rounds().swap_remove(0);
+        let begun = round.faults.iter().filter(|it| it.begin_ms < 30_000).count();
+        let clue = Clue {
+            at_ms: 30_000,
+            lengths_ms: vec![1_000; begun],
+            trigger: Some(Restart),
+            preceded_by: vec![Restart, Merge, Snapshot],
+            ..Clue::default()
+        };
+        let all = on_processes(&round, Some(&clue), 1);
+        let names = |at: usize| Vec::from_iter(all[at].plan.faults.iter().map(|it| it.fault.name));
+        assert_eq!(names(0), ["kill-one"; 3]);
+        assert!(names(1).len() <= 3 && names(1).iter().any(|it| it.starts_with("kill")));
+        assert!(names(2).is_empty() && names(3).is_empty());
+        assert_eq!([names(4), names(5)], [["merge"; 3], ["move-replica"; 3]]);
     }
 }

@@ -12,7 +12,8 @@
 //! equal steps. Version 4 adds the purposes `probe` (one attempt at suspected faults, with the
 //! `clue` of its failure) and `reference` (the rate that smaller plans are compared with).
 //! Version 5 adds the header's `focus`, and each step's `stopped-early` and `worked-ms`.
-//! Version 6 has today's crash signatures, and a step's attempts that were `undecided`.
+//! Version 6 has today's crash signatures, a step's attempts that were `undecided`, and a clue's
+//! `trigger` and `preceded-by`.
 //! If earlier rounds ran before a step's plan, its hash ends with `+` and a hash of theirs.
 //! [`crate::journal`] reads and writes the lines.
 

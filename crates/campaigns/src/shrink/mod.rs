@@ -36,7 +36,7 @@ use plan::Plan;
 use run::{interrupt, preflight::consent};
 use run_directory::shown_path;
 pub(crate) use runner::{AttemptObserver, Runner, Stop};
-pub(crate) use search::{Depth, Search};
+pub(crate) use search::{Depth, Search, cut};
 use std::{
     path::{Path, PathBuf},
     time::Duration,

@@ -43,6 +43,12 @@ pub enum Depth {
     Small,
 }
 
+/// Returns a plan without what long followed its failure, and so did not cause it.
+pub fn cut(plan: &Plan, clue: Option<&Clue>) -> Plan {
+    let cut = clue.map(|clue| Suspects::new(plan, clue).generous());
+    cut.filter(|cut| cut.check().is_ok()).unwrap_or_else(|| plan.clone())
+}
+
 impl Search<'_> {
     /// Searches to the end. `times` is the number of runs that confirm the result.
     pub fn run(&mut self, times: u32) -> Result<(), Stop> {
@@ -115,10 +121,8 @@ impl Search<'_> {
     /// Looks for a plan that fails again, with as few faults and earlier rounds as a guess allows.
     fn locate(&mut self) -> Result<(), Stop> {
         let (whole, clue) = (self.best.clone(), self.trial.journal.clue().cloned());
-        // What long follows a failure did not cause it.
-        let cut = clue.as_ref().map(|it| Suspects::new(&whole, it).generous());
-        let cut = cut.filter(|it| self.trial.can_run(it)).unwrap_or_else(|| whole.clone());
-        self.keep(cut.clone())?;
+        let cut = cut(&whole, clue.as_ref());
+        self.keep(if self.trial.can_run(&cut) { cut } else { whole.clone() })?;
         let rounds = std::mem::take(&mut self.trial.runner.earlier);
         let passes = if rounds.is_empty() { self.trial.journal.attempts_per_step() } else { 1 };
         let alone = self.follow(guesses::on_processes(&whole, clue.as_ref(), passes));
@@ -138,10 +142,23 @@ impl Search<'_> {
     fn follow(&mut self, guesses: Vec<Guess>) -> Result<(), Stop> {
         let mut guesses = guesses.into_iter();
         while let Some(failed) = self.first_failing(&mut guesses)? {
+            self.try_without_faults()?;
             self.narrow(failed.clue.as_ref())?;
             if self.settle()? {
                 break;
             }
+        }
+        Ok(())
+    }
+
+    /// A guess at a trigger proves nothing until its plan has passed without the faults.
+    fn try_without_faults(&mut self) -> Result<(), Stop> {
+        let is_guess = self.trial.journal.clue().is_some_and(|clue| clue.trigger.is_some());
+        if is_guess && self.trial.without_faults.attempts == 0 && !self.best.faults.is_empty() {
+            let mut plan = self.best.clone();
+            plan.faults.clear();
+            plan.name_its_faults();
+            self.first_failing(&mut std::iter::once(Guess { plan, number: 1, pass: 0 }))?;
         }
         Ok(())
     }

@@ -4,6 +4,8 @@
 //! takes seconds. They keep the faults' draws and all other fields of the plan. Pure.
 
 use super::{clue::Clue, leaps::LONG_MS};
+use crate::triggers;
+use explain::Trigger;
 use nemesis::{Scheduled, Verb};
 use plan::Plan;
 
@@ -15,6 +17,8 @@ const RACES: usize = 5;
 const LEAD_IN_MS: u64 = 2_000;
 /// The time between faults that do not overlap.
 const GAP_MS: u64 = 1_500;
+/// The time in which a restarted store begins to serve.
+const RESTART_MS: u64 = 4_000;
 /// The time for the failure to show, beyond what it took in the recorded run.
 const TAIL_MS: u64 = 3_000;
 /// The longest quiet time before a failure that is repeated.
@@ -57,6 +61,35 @@ impl<'a> Suspects<'a> {
         let time_ms = (2 * u64::from(self.clue.at_ms)).clamp(LONG_MS / 2, LONG_MS * 3 / 4);
         (it.begin_ms, it.fault.length_ms) = (0, time_ms);
         self.smaller([self.derived(&[it], time_ms)]).pop()
+    }
+
+    /// Returns a plan whose few faults cause this event, and as little else as possible.
+    pub fn repeating(&self, trigger: Trigger) -> Option<Plan> {
+        let fault = triggers::plain_fault(trigger)?;
+        let rest_ms = if trigger == Trigger::Restart { RESTART_MS } else { GAP_MS };
+        let step_ms = fault.expected_ms() + rest_ms;
+        let time_ms = (LEAD_IN_MS + FEW as u64 * step_ms + TAIL_MS).min(self.plan.config.time_ms);
+        let begins = (0..FEW as u32).map(|turn| (turn, LEAD_IN_MS + u64::from(turn) * step_ms));
+        let schedule: Vec<_> = begins
+            .filter(|(_, begin_ms)| begin_ms + step_ms <= time_ms)
+            .map(|(turn, begin_ms)| Scheduled::new(begin_ms, fault, turn))
+            .collect();
+        let is_caused = triggers::of_plan(self.plan).contains(&trigger);
+        if schedule.is_empty() || !is_caused {
+            return None;
+        }
+        self.smaller([self.derived(&schedule, time_ms)]).pop()
+    }
+
+    /// Returns the plan with the last fault that caused this event, and those that it overlapped.
+    pub fn last_cause(&self, trigger: Trigger) -> Option<Plan> {
+        let last = self.begun.iter().rposition(|scheduled| {
+            !scheduled.fault.is_background() && triggers::of_fault(&scheduled.fault) == [trigger]
+        })?;
+        let mut plan = self.moved_to_start(&self.overlapping(last));
+        plan.faults.retain(|scheduled| !scheduled.fault.is_background());
+        plan.name_its_faults();
+        self.smaller([plan]).pop()
     }
 
     /// Returns short plans, the most promising first. All but the last ones have few faults.
@@ -251,6 +284,7 @@ mod tests {
             lengths_ms: vec![most; 999],
             quiet_ms: most,
             after_write: Some(998),
+            ..Clue::default()
         };
         let suspects = Suspects::new(&plan, &clue);
         assert_eq!(suspects.cut(), plan);

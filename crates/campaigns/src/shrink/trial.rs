@@ -26,7 +26,7 @@ use crate::{
 };
 use checker::Validity;
 use plan::Plan;
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 /// The steps leave time for so many runs that confirm their result.
 const CONFIRMING_RUNS: u32 = 3;
@@ -53,6 +53,12 @@ pub struct Trial<'a> {
     pub(super) best: Option<Plan>,
     /// The number of runs of the result on another build, for which the steps leave time.
     pub later_runs: u32,
+    /// The time that they leave in any case.
+    pub spare: Duration,
+    /// The attempts at plans with neither faults nor earlier rounds.
+    pub without_faults: Counts,
+    /// The numbers of their steps, which a search can pass more than once.
+    counted: BTreeSet<u64>,
     /// The time that was left at the beginning.
     time: Duration,
     /// Takes a line about each step.
@@ -122,6 +128,9 @@ impl<'a> Trial<'a> {
             passed: None,
             best: None,
             later_runs: 0,
+            spare: Duration::ZERO,
+            without_faults: Counts::default(),
+            counted: BTreeSet::new(),
             time,
             say,
         }
@@ -192,7 +201,7 @@ impl<'a> Trial<'a> {
         let (most, reference) = (self.journal.attempts_per_step(), self.reference);
         let detail = difference::between(best, candidate);
         let step = match self.journal.answer(&self.hash(candidate)?) {
-            Some(step) => step.clone(),
+            Some(step) => self.counted(candidate, step.clone()),
             None => self.step(candidate, TrialPurpose::Step, &detail, |it| {
                 it.attempts == 0 || reference.keeps(it, most).is_none()
             })?,
@@ -263,7 +272,7 @@ impl<'a> Trial<'a> {
         let plan_hash = self.hash(candidate)?;
         if let Some(step) = self.journal.tried(&plan_hash, purpose) {
             self.has_recurred |= step.failed > 0;
-            return Ok(step.clone());
+            return Ok(self.counted(candidate, step.clone()));
         }
         if purpose == TrialPurpose::Rate {
             let so_far = Confirmed::default();
@@ -291,7 +300,15 @@ impl<'a> Trial<'a> {
             self.kept = self.failed.take();
         }
         self.record(&step, detail, &result)?;
-        Ok(step)
+        Ok(self.counted(candidate, step))
+    }
+
+    /// Notes what a step shows about the need for faults.
+    fn counted(&mut self, plan: &Plan, step: ShrinkStep) -> ShrinkStep {
+        if plan.faults.is_empty() && self.earlier().is_empty() && self.counted.insert(step.number) {
+            self.without_faults.add(step.counts());
+        }
+        step
     }
 
     /// Prints a step, and appends it to the journal.
@@ -383,7 +400,7 @@ impl<'a> Trial<'a> {
     /// Returns the time that a step must leave, once there is something to confirm.
     pub(crate) fn time_to_confirm(&self, plan: &Plan) -> Duration {
         if !self.has_recurred || plan.config.target.capabilities().virtual_time {
-            return Duration::ZERO;
+            return self.spare;
         }
         let worked_ms = self.reference.counts().map(|it| it.worked_ms / u64::from(it.attempts));
         let worked = Duration::from_millis(worked_ms.unwrap_or(plan.config.time_ms));
@@ -394,8 +411,8 @@ impl<'a> Trial<'a> {
         // The checks that are not skipped take about as long as the start of a cluster.
         let passing = self.runner.cost(plan, !plan.execution.is_brief);
         let is_small = plan.faults.len() <= FEW && self.reference.counts().is_some();
-        let later_runs = if is_small { self.later_runs } else { 0 };
-        own + passing.saturating_mul(later_runs).min(self.time * 2 / 5)
+        let later_runs = if is_small { self.later_runs } else { self.later_runs.min(1) };
+        own + passing.saturating_mul(later_runs).min(self.time * 2 / 5).max(self.spare)
     }
 }
 

@@ -81,6 +81,13 @@ pub fn failure_lines(judged: &Verdict, found: &Counterexample, form: Form) -> Op
     Some(lines(&in_full(judged, it, form.room()), form))
 }
 
+/// The summary's lines for a failure, without its sentence and its conclusion.
+pub fn example_lines(judged: &Verdict, failure: &Explanation, form: Form) -> Vec<String> {
+    let mut rows = in_full(judged, failure, form.room());
+    rows.retain(|row| !["what", "why?", "where"].contains(&row.label));
+    lines(&rows, form)
+}
+
 /// The counterexample of the failure that every output shows first.
 pub fn example(judged: &Verdict) -> Option<&Counterexample> {
     let of_failures = judged.explained().iter().find_map(|it| counterexample(judged, it));

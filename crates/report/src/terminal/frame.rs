@@ -77,7 +77,7 @@ impl Tone {
 /// A row of an ending.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EndingRow {
-    label: &'static str,
+    pub(super) label: &'static str,
     tone: Tone,
     text: String,
     kind: Kind,

@@ -9,6 +9,7 @@ use crate::{
         triage::{Line, Triaged},
     },
 };
+use findings::Kind;
 use std::path::Path;
 use text::words::counted;
 
@@ -25,7 +26,7 @@ pub struct Card<'a> {
     /// The best command that shows it from tonight's files, and that of a related episode.
     pub command: Option<String>,
     pub related: Option<String>,
-    /// The first run that showed it tonight.
+    /// The most informative run that showed it tonight.
     pub row: Option<&'a Record>,
 }
 
@@ -67,11 +68,24 @@ impl<'a> Card<'a> {
         if self.row.is_some() {
             self.add("why?", found.why.as_deref().map(shortened).unwrap_or_default());
         }
+        self.add_diagnosis();
         self.add("also as", symptoms.values().cloned().collect::<Vec<_>>().join(", "));
         let beside: Vec<_> = beside.values().cloned().collect();
         if !beside.is_empty() {
             self.add("see also", format!("a run showed it together with {}", beside.join(", ")));
         }
+    }
+
+    fn add_diagnosis(&mut self) {
+        let BugView { found, diagnosis, .. } = self.bug;
+        if found.known {
+            return;
+        }
+        // The steps of an episode are its trigger.
+        if !found.has_kind(Kind::Episode) {
+            self.add("trigger", diagnosis.trigger_sentence());
+        }
+        self.add("where", diagnosis.component.map_or("unknown".into(), |own| own.to_string()));
     }
 
     fn add_runs(&mut self, summary: &Summary) {

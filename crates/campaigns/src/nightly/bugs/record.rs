@@ -19,6 +19,10 @@ use crate::{
     },
     statistics::{FAILURES, Runs},
 };
+use explain::{
+    Trigger,
+    bug::{Diagnosis, Failures, Shrunk},
+};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -70,13 +74,15 @@ pub struct Moment {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Shown {
+    /// Its most informative failure in the last night.
     pub found: Found,
+    pub failures: Failures,
     pub last: Moment,
     /// The start of the night that showed it before that one.
     pub previous: Option<String>,
     pub nights: u32,
     pub runs: u32,
-    /// The number of runs that showed it in the last night, and the labels of the first.
+    /// The number of runs that showed it in the last night, and their labels, that of `found` first.
     pub last_runs: u32,
     pub last_labels: Vec<String>,
     pub evidence: Option<Evidence>,
@@ -189,6 +195,27 @@ impl Bug {
         self.reproducer.as_ref()?.plan.as_ref()
     }
 
+    /// Returns what the search for its reproducer has shown.
+    pub(crate) fn shrunk(&self) -> Option<&Shrunk> {
+        self.reproducer.as_ref()?.triage.as_ref()?.result.reproducer.as_ref()?.shrunk.as_ref()
+    }
+
+    /// Compares its failures with its reproducer, and with the triggers of runs that passed.
+    pub(crate) fn diagnosis(&self, passed: &[&BTreeSet<Trigger>]) -> Diagnosis {
+        Diagnosis::of(&self.shown.failures, passed, self.shrunk())
+    }
+
+    /// Returns true if the explanation of a failure blames an event that the reproducer lacks.
+    pub(crate) fn contradicts(&self, found: &Found) -> bool {
+        let blamed = found.lead.as_ref().and_then(|lead| lead.blamed);
+        blamed.zip(self.shrunk()).is_some_and(|(trigger, shrunk)| !shrunk.has(trigger))
+    }
+
+    /// Returns a rank that is higher for a failure that helps a reader more.
+    pub(crate) fn worth_of(&self, found: &Found) -> impl Ord + use<> {
+        (!self.contradicts(found), found.detail())
+    }
+
     /// Returns what a target, or the one that it has replaced, has shown.
     pub fn on(&self, target: &Origin) -> Option<&OnTarget> {
         Some(&self.targets[self.place_of(target)?])
@@ -265,7 +292,8 @@ impl Bug {
             let runs = Runs { valid: target.streak, ..Runs::default() };
             target.fixed = Some(Fixed { on: at.clone(), runs });
         }
-        let shown = Shown { previous: None, nights: 1, runs, ..shown };
+        let failures = shown.failures.since(&self.shown.failures);
+        let shown = Shown { previous: None, nights: 1, runs, failures, ..shown };
         Self { key, first: at.clone(), shown, plans, issue: self.issue.clone(), ..Self::default() }
     }
 
@@ -321,12 +349,18 @@ impl Bug {
             let missed = Runs { valid: std::mem::take(&mut target.streak), ..Runs::default() };
             self.add_to_rate(missed);
         }
+        let is_better = sighting.archive.is_some()
+            && found.known == self.shown.found.known
+            && self.worth_of(found) > self.worth_of(&self.shown.found);
         let shown = &mut self.shown;
+        if let Some(lead) = &found.lead {
+            shown.failures.add(lead);
+        }
         let is_other_name = shown.runs > 0 && shown.found.is_other_name(found);
         if is_other_name {
             self.symptoms.insert(found.identity.clone(), found.title.clone());
         }
-        if shown.last_runs == 0 || shown.found.known && !found.known {
+        if shown.last_runs == 0 || is_better || shown.found.known && !found.known {
             let name = if is_other_name { &shown.found } else { found };
             shown.found = Found {
                 identity: name.identity.clone(),
@@ -339,12 +373,12 @@ impl Bug {
         }
         shown.runs = shown.runs.saturating_add(1);
         shown.last_runs = shown.last_runs.saturating_add(1);
-        if shown.last_labels.len() < REMEMBERED_MAX {
-            shown.last_labels.push(label.clone());
-        }
+        let place = if is_better { 0 } else { shown.last_labels.len() };
+        shown.last_labels.insert(place, label.clone());
+        shown.last_labels.truncate(REMEMBERED_MAX);
         let night = &observation.at.night;
         if let Some(archive) = sighting.archive.clone()
-            && shown.evidence.as_ref().is_none_or(|evidence| evidence.night != *night)
+            && (is_better || shown.evidence.as_ref().is_none_or(|last| last.night != *night))
         {
             shown.evidence = Some(Evidence { night: night.clone(), archive });
         }

@@ -279,3 +279,53 @@ fn a_reproducer_replaces_the_saved_plans_and_a_lost_record_keeps_its_key() {
         Stored::read(folder.path()).expect_err("refused").to_string().contains("a later release")
     );
 }
+
+#[test]
+fn an_issue_has_the_best_run_and_the_shared_trigger_but_no_event_that_the_reproducer_lacks() {
+    use explain::{
+        Trigger::Restart,
+        bug::{Lead, Shrunk},
+    };
+    let after_restart = |label: &str, has_key| {
+        let mut run = Record { label: label.into(), ..failed("diverged") };
+        let found = &mut run.findings[0];
+        found.lead = Some(Lead {
+            has_key,
+            store: Some(4),
+            blamed: Some(Restart),
+            component: None,
+            preceded_by: vec![Restart],
+        });
+        found.why = Some(format!("the restart in {label}"));
+        found.example = vec![format!("the example of {label}")];
+        run
+    };
+    let issue = |results: &Results| {
+        let summary = Summary::of(results);
+        crate::nightly::markdown::issue(
+            &Card::of(&summary.bugs[0], &summary, Path::new("")),
+            &summary,
+        )
+    };
+    let runs = vec![after_restart("a", false), after_restart("b", true), after_restart("c", true)];
+    let mut folder = Folder::new();
+    let mut results = folder.night(runs);
+    let text = issue(&results);
+    assert!(text.starts_with("# `diverged` after a restart (recovery)\n"), "{text}");
+    for words in
+        ["3 of 3 failures followed a restart", "the restart in b", "\n    the example of b\n"]
+    {
+        assert!(text.contains(words), "{words}: {text}");
+    }
+
+    let first =
+        Triaged { key: stem("diverged"), target: "embedded-1".into(), ..Triaged::default() };
+    let mut calm = with_plan(first, "calm", ALWAYS);
+    calm.reproducer.as_mut().expect("a reproducer").shrunk = Some(Shrunk::default());
+    results.triaged(calm).expect("noted");
+    let text = issue(&results);
+    assert!(
+        text.contains("none: its reproducer has no faults") && !text.contains("restart"),
+        "{text}"
+    );
+}

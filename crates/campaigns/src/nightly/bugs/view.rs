@@ -6,10 +6,11 @@ use super::{
     record::{Evidence, Fixed},
 };
 use crate::{
-    ledger::{Found, Record},
-    nightly::{settings::NightSettings, triage::Triaged},
+    ledger::{Found, Record, RunOutcome},
+    nightly::{settings::NightSettings, targets::Origin, triage::Triaged},
     statistics::Runs,
 };
+use explain::bug::Diagnosis;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,6 +39,7 @@ pub struct BugView {
     pub key: String,
     #[serde(flatten)]
     pub found: Found,
+    pub diagnosis: Diagnosis,
     pub symptoms: BTreeMap<String, String>,
     pub beside: BTreeMap<String, String>,
     pub state: State,
@@ -142,7 +144,8 @@ impl Tonight<'_> {
         let unproven = if state == State::NotSeen { self.unproven(bug) } else { Vec::new() };
         BugView {
             key: bug.key.clone(),
-            found: shown.found,
+            found: self.best_failure(bug),
+            diagnosis: self.diagnosis(bug),
             symptoms: bug.symptoms.clone(),
             beside: bug.beside.clone(),
             state,
@@ -158,6 +161,38 @@ impl Tonight<'_> {
             fixed: bug.fixed().cloned(),
             unproven,
         }
+    }
+
+    /// Returns the bug's failure in the words of its most informative run, which may be a run of
+    /// tonight's reproducer.
+    fn best_failure(&self, bug: &Bug) -> Found {
+        let mut found = bug.shown.found.clone();
+        let triage = bug.reproducer.as_ref().and_then(|reproducer| reproducer.triage.as_ref());
+        if let Some(Reproduced { night, result }) = triage
+            && night == self.name
+            && let Some(own) = result.reproducer.as_ref().and_then(|own| own.found.clone())
+            && bug.worth_of(&own) >= bug.worth_of(&found)
+        {
+            let Found { reason, what, why, example, lead, .. } = own;
+            found = Found { reason, what, why, example, lead, ..found };
+        }
+        if bug.contradicts(&found) {
+            found.reason = found.what.clone().unwrap_or(found.reason);
+            found.why = None;
+            found.example.clear();
+        }
+        found
+    }
+
+    /// Only a night that shows a bug has passing runs to compare with.
+    fn diagnosis(&self, bug: &Bug) -> Diagnosis {
+        let has_passed = |row: &&Record| {
+            matches!(row.outcome, RunOutcome::Valid | RunOutcome::Known)
+                && bug.state(self.name).has_shown()
+                && bug.on(&Origin::named(self.settings, &row.step.target)).is_some()
+        };
+        let passed = self.rows.iter().filter(has_passed).filter_map(|row| row.triggers.as_ref());
+        bug.diagnosis(&passed.collect::<Vec<_>>())
     }
 
     fn unproven(&self, bug: &Bug) -> Vec<String> {

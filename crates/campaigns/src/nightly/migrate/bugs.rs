@@ -111,6 +111,7 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
     Bug {
         first: view.first,
         shown: Shown {
+            failures: explain::bug::Failures::default(),
             found: view.found,
             last: view.last,
             previous: None,

@@ -1,4 +1,4 @@
-//! One night's work on one bug: repeat its reproducer, search for a smaller one, measure the best,
+//! One night's work on one bug: repeat its reproducer or a failed plan, search for a smaller one, measure the best,
 //! and run that on the baseline.
 //!
 //! It changes no record. Every figure in its result was measured on tonight's builds, apart from the
@@ -13,10 +13,13 @@ use crate::{
     CampaignError,
     attempts::{Attempt, Sought, held::Reuse},
     earlier_rounds::EarlierRounds,
+    ledger::Found,
     shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial},
     statistics::{Comparison, FAILURES, Runs},
+    triggers,
 };
 use checker::Validity;
+use explain::bug::Shrunk;
 use plan::{Plan, config::Config, kind::Reduction};
 use std::{path::Path, time::Duration};
 
@@ -28,6 +31,9 @@ const RATE_RUNS_MAX: u32 = 10;
 const RECHECKS_MAX: u32 = 60;
 /// The baseline gets time for so many runs, which clear it of a reproducer that always fails.
 const BASELINE_RUNS: u32 = 12;
+/// A plan that is still large gets so many, within a fifth of the time. One failure there decides.
+const BASELINE_RUNS_MIN: u32 = 2;
+const BASELINE_DIVISOR: u32 = 5;
 
 /// Lets a runner have tonight's build for a plan with this configuration.
 pub type UseBuild<'a> = &'a dyn Fn(&Config, &mut Runner, &mut Triaged) -> Result<(), CampaignError>;
@@ -58,13 +64,23 @@ pub struct Best {
     /// The time of those that failed, and the last of them.
     failed_after: Duration,
     pub evidence: Option<Attempt>,
+    /// The runs of plans without faults in its search, if all of them passed.
+    passes_without_faults: u32,
 }
 
 impl Best {
-    fn new(mut plan: Plan, earlier: EarlierRounds, sought: Sought) -> Self {
+    pub(super) fn new(mut plan: Plan, earlier: EarlierRounds, sought: Sought) -> Self {
         sought.aim(&mut plan);
-        let (runs, failed_after) = Default::default();
-        Self { plan, earlier, sought, is_stored: false, runs, failed_after, evidence: None }
+        Self {
+            plan,
+            earlier,
+            sought,
+            is_stored: false,
+            runs: Runs::default(),
+            failed_after: Duration::ZERO,
+            evidence: None,
+            passes_without_faults: 0,
+        }
     }
 
     /// Returns what a user is told of it.
@@ -72,7 +88,17 @@ impl Best {
         let Self { plan, runs, .. } = self;
         let rounds = Some(&self.earlier).filter(|it| !it.is_empty());
         let rounds = rounds.map(|it| format!(", {}", it.describe())).unwrap_or_default();
+        let found = self.found();
+        let shrunk = (plan.traits().has_schedule && self.earlier.is_empty()).then(|| Shrunk {
+            faults: plan.faults.len(),
+            aims: triggers::of_plan(plan),
+            is_stressed: !plan.config.target.stress_groups().is_empty(),
+            passes_without_faults: self.passes_without_faults,
+            lead: found.as_ref().and_then(|found| found.lead.clone()),
+        });
         Reproducer {
+            found,
+            shrunk,
             archive,
             plan: plan.describe() + &rounds,
             shows: self.evidence.as_ref().map(Attempt::failures_in_short).unwrap_or_default(),
@@ -85,6 +111,13 @@ impl Best {
             runs: *runs,
             seconds: self.failed_after.as_secs_f64() / f64::from(runs.failed.max(1)),
         }
+    }
+
+    /// Returns its failure, as its last failed run has it.
+    fn found(&self) -> Option<Found> {
+        let judged = self.evidence.as_ref()?.judged.as_ref().ok()?;
+        let mut findings = findings::ranked(&judged.findings).into_iter();
+        Some(Found::of(findings.find(|finding| self.sought.is(finding))?, judged))
     }
 
     fn keep(&mut self, failed: Option<Attempt>) {
@@ -103,13 +136,17 @@ impl Course<'_> {
         if let Some(stored) = bug.plan() {
             let (plan, earlier) = stored.parsed()?;
             (self.use_build)(&plan.config, self.runner, self.result)?;
-            let mut own =
-                Best { is_stored: true, ..Best::new(plan, earlier, stored.sought.clone()) };
+            let mut own = Best {
+                is_stored: true,
+                passes_without_faults: bug.shrunk().map_or(0, |own| own.passes_without_faults),
+                ..Best::new(plan, earlier, stored.sought.clone())
+            };
             self.recheck(&mut own)?;
             if own.evidence.is_some() {
                 search = bug.search.clone().filter(|search| search.folder == stored.search);
                 candidate = Some(own);
-            } else if self.due.row.is_some() && bug.needs_new_plan(&self.due.origin, self.result) {
+            } else if self.due.row().is_some() && bug.needs_new_plan(&self.due.origin, self.result)
+            {
                 self.result.begun_anew = Some("its reproducer no longer shows it".into());
             } else {
                 self.result.finished = true;
@@ -117,7 +154,7 @@ impl Course<'_> {
             }
         }
         if candidate.is_none() {
-            search = self.due.search(self.night)?;
+            (search, candidate) = self.start()?;
         }
         let ended = self.improve(&mut candidate, search.as_ref());
         if let Some(search) = &mut search {
@@ -146,7 +183,7 @@ impl Course<'_> {
             && own.runs.all() < RECHECKS_MAX
             && !own.runs.cannot_be_judged(RECHECKS_MAX)
         {
-            self.run_once(own)?;
+            self.run_once(own, Duration::ZERO)?;
         }
         Ok(())
     }
@@ -164,13 +201,25 @@ impl Course<'_> {
             is_finished = in_time(self.shrink(candidate, search, &folder))?;
         }
         let Some(best) = candidate else { return Ok(is_finished) };
+        let spare = self.time_for_baseline(best);
         let mut measure = || {
             while best.runs.failed < FAILURES && best.runs.all() < RATE_RUNS_MAX {
-                self.run_once(best)?;
+                // Without a failed run, there is no reproducer to ask the baseline about.
+                self.run_once(best, if best.evidence.is_some() { spare } else { Duration::ZERO })?;
             }
             Ok(())
         };
         Ok(in_time(measure())? && is_finished)
+    }
+
+    /// Returns the time that lets the baseline be asked about a plan at all.
+    fn time_for_baseline(&self, best: &Best) -> Duration {
+        if self.baseline.is_none() {
+            return Duration::ZERO;
+        }
+        let each = self.runner.cost(&best.plan, true);
+        // The last run begins only if it could run to its end.
+        (each * BASELINE_RUNS_MIN).min(self.due.time / BASELINE_DIVISOR).max(each + each / 4)
     }
 
     /// Continues a search from its journal, which first repeats the earlier nights' decisions.
@@ -200,9 +249,11 @@ impl Course<'_> {
             ATTEMPTS_PER_STEP,
             begin,
         )?;
+        let spare = candidate.as_ref().map(|best| self.time_for_baseline(best));
         self.runner.earlier = first.earlier;
         let mut trial = Trial::new(self.runner, journal, wanted.sought.clone(), self.say);
         trial.later_runs = if self.baseline.is_some() { BASELINE_RUNS } else { 0 };
+        trial.spare = spare.unwrap_or_default();
         let mut search = shrink::Search { trial, best: first.plan, folder, depth: Depth::Small };
         let progress = || std::fs::metadata(folder.join(JOURNAL)).map(|file| file.len()).ok();
         let before = progress();
@@ -214,7 +265,7 @@ impl Course<'_> {
             Runs { valid: confirmed.counts.passed(), failed: confirmed.counts.failed, unknown: 0 };
         let evidence = trial.evidence(&plan).filter(|_| runs.failed > 0);
         // The journal also has the failures of earlier nights.
-        self.result.recurred |= runs.failed > 0 || trial.has_recurred && self.due.row.is_some();
+        self.result.recurred |= runs.failed > 0 || trial.has_recurred && self.due.row().is_some();
         let smallest = Best::new(plan, trial.earlier().clone(), wanted.sought.clone());
         let is_same = |best: &Best| {
             best.plan == smallest.plan && best.earlier.len() == smallest.earlier.len()
@@ -230,14 +281,19 @@ impl Course<'_> {
         } else {
             evidence.into_iter().for_each(Attempt::discard);
         }
+        if let Some(best) = candidate {
+            let calm = trial.without_faults;
+            best.passes_without_faults = if calm.failed == 0 { calm.attempts } else { 0 };
+        }
         ended
     }
 
-    /// Runs a plan on a fresh cluster.
-    fn run_once(&mut self, best: &mut Best) -> Result<(), Stop> {
+    /// Runs a plan on a fresh cluster, if that leaves the time `spare`.
+    pub(super) fn run_once(&mut self, best: &mut Best, spare: Duration) -> Result<(), Stop> {
         self.runner.earlier = best.earlier.clone();
-        let tried = self.runner.run(&best.plan, Reuse::Never, Duration::ZERO)?;
-        (self.say)(&format!("on a fresh cluster: {}", tried.attempt.describe()));
+        let tried = self.runner.run(&best.plan, Reuse::Never, spare)?;
+        let (plan, result) = (best.plan.describe(), tried.attempt.describe());
+        (self.say)(&format!("{plan}, on a fresh cluster: {result}"));
         let answer = best.sought.answer(&tried.attempt);
         best.runs.add(answer);
         if best.is_stored {

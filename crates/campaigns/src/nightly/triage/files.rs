@@ -58,7 +58,7 @@ impl Files<'_> {
         let is_first = |row: &&Record| {
             row.findings.iter().find(|it| !it.known).is_some_and(|it| self.due.bug.goes_by(it))
         };
-        let Some(row) = self.due.row.as_ref().filter(is_first) else { return Ok(()) };
+        let Some(row) = self.due.row().filter(is_first) else { return Ok(()) };
         let run = row.run.as_ref().and_then(|run| folders::inside(self.night, run));
         let archive = row.archive.as_ref().and_then(|file| folders::inside(self.night, file));
         if let Some((run, archive)) = run.zip(archive)

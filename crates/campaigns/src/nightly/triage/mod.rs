@@ -11,6 +11,7 @@ mod failures;
 mod files;
 mod plans;
 mod queue;
+mod rerun;
 mod result;
 
 pub use plans::{Search, StoredPlan, adopt_search, remove_unused_searches};
@@ -75,7 +76,7 @@ impl Triage {
         let settings = &results.journal.header.settings;
         let waiting = if settings.sweep == Some(true) { &self.waiting[..] } else { &[] };
         let is_needed = !queue::all(waiting, results, targets).is_empty();
-        if is_needed { queue::left_ms(settings.budget.ms, &results.journal.triaged) } else { 0 }
+        if is_needed { queue::left_ms(&results.journal) } else { 0 }
     }
 
     /// Returns the next bug. One that a test has shown is due even if no time is left, so that its
@@ -114,7 +115,10 @@ impl Triage {
     ) -> Result<(), Stop> {
         if due.time.is_zero() {
             if due.bug.plan().is_none() {
-                result.search = due.search(&self.night)?;
+                result.search = match due.earlier_search(&self.night) {
+                    None => due.row().map(|row| due.search_from(row, &self.night)).transpose()?,
+                    earlier => earlier,
+                };
             }
             return Ok(());
         }
@@ -135,8 +139,7 @@ impl Triage {
             result.build = TestedBuild::name(&builds, &defects);
             result.tested = TestedBuild::of(&builds, &defects);
             let first = Record { builds, ..first.clone() };
-            runner.observer =
-                Some(Box::new(Failures::new(Arc::clone(results), first, due.row.as_ref())));
+            runner.observer = Some(Box::new(Failures::new(Arc::clone(results), first, due.row())));
             runner.build = Some(build);
             Ok(())
         };

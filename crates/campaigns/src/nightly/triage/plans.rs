@@ -129,6 +129,12 @@ impl Search {
         path.filter(|path| path.join("plan.json").is_file())
     }
 
+    /// Returns true if it has made a step.
+    pub(super) fn has_begun(&self, night: &Path) -> bool {
+        let journal = self.path(night).and_then(|folder| fs::read(folder.join(JOURNAL)).ok());
+        journal.is_some_and(|bytes| bytes.trim_ascii_end().contains(&b'\n'))
+    }
+
     /// Copies its folder among the files that a shard hands to the merge.
     pub(super) fn hand_over(&self, night: &Path) -> Result<(), CampaignError> {
         let Some(from) = self.path(night) else { return Ok(()) };

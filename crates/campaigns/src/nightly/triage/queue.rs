@@ -9,6 +9,7 @@ use crate::{
         earlier::name_of,
         folders,
         journal::NightJournal,
+        repeats,
         results::Results,
         targets::{Origin, Targets},
     },
@@ -17,7 +18,7 @@ use findings::{Kind, Severity};
 use run_directory::RunDirectory;
 use std::{path::Path, time::Duration};
 
-/// Triage takes a third of the time limit at most.
+/// Triage takes a third of the time limit at most, until rounds only repeat their bugs.
 const LIMIT_DIVISOR: u64 = 3;
 /// No attempt fits into less.
 const TIME_MS_MIN: u64 = 20_000;
@@ -42,8 +43,8 @@ pub struct Due {
     /// Tonight's target, and its name.
     pub origin: Origin,
     pub target: String,
-    /// The run that showed it there tonight, and is the best to start from.
-    pub row: Option<Record>,
+    /// The runs that showed it there tonight, the soonest first.
+    pub rows: Vec<Record>,
     pub time: Duration,
 }
 
@@ -71,9 +72,9 @@ impl Waiting {
 }
 
 impl Due {
-    fn new(bug: &Bug, origin: Origin, row: Option<&Record>, journal: &NightJournal) -> Self {
+    fn new(bug: &Bug, origin: Origin, rows: Vec<Record>, journal: &NightJournal) -> Self {
         let target = journal.header.settings.target_name(origin.number);
-        Self { bug: bug.clone(), origin, target, row: row.cloned(), time: Duration::ZERO }
+        Self { bug: bug.clone(), origin, target, rows, time: Duration::ZERO }
     }
 
     /// Returns its result before the first attempt.
@@ -91,32 +92,45 @@ impl Due {
         }
     }
 
-    /// Returns the search that can go on without the reproducer, or else one from tonight's run.
-    pub(super) fn search(&self, night: &Path) -> Result<Option<Search>, CampaignError> {
+    /// Returns the run that showed it soonest tonight.
+    pub fn row(&self) -> Option<&Record> {
+        self.rows.first()
+    }
+
+    /// Returns the search of an earlier night, if it can go on without the reproducer.
+    pub(super) fn earlier_search(&self, night: &Path) -> Option<Search> {
         let found_by = self.bug.plan().map(|plan| &plan.search);
         let can_go_on = |search: &Search| {
             !search.is_over && Some(&search.folder) != found_by && search.path(night).is_some()
         };
-        let earlier = self.bug.search.clone().filter(can_go_on);
-        let Some(row) = self.row.as_ref().filter(|_| earlier.is_none()) else { return Ok(earlier) };
+        self.bug.search.clone().filter(can_go_on)
+    }
+
+    /// Begins a search from one of tonight's runs, with the triggers that all failures suggest.
+    pub(super) fn search_from(&self, row: &Record, night: &Path) -> Result<Search, CampaignError> {
         let run = row.run.as_ref().and_then(|run| folders::inside(night, run));
         let found = row.findings.iter().find(|found| self.bug.goes_by(found));
         let (run, found) =
             run.zip(found).ok_or_else(|| CampaignError::Unsuited("its run is gone".into()))?;
-        Search::begin(&found.identity, &RunDirectory::at(run), night).map(Some)
+        let mut search = Search::begin(&found.identity, &RunDirectory::at(run), night)?;
+        if let Some(clue) = &mut search.wanted.clue {
+            clue.trigger = self.bug.diagnosis(&[]).trigger.or(clue.trigger);
+            clue.preceded_by = self.bug.shown.failures.suspects();
+        }
+        Ok(search)
     }
 
     fn is_proof(&self) -> bool {
-        self.row.is_none() && self.bug.plan().is_some()
+        self.rows.is_empty() && self.bug.plan().is_some()
     }
 
     /// Proofs come first, and then episodes, which are small already.
     fn rank(&self) -> impl Ord + use<> {
         let found = &self.bug.shown.found;
-        let is_fix = self.row.as_ref().is_some_and(|row| matches!(row.step.role, Role::Fix { .. }));
+        let is_fix = self.row().is_some_and(|row| matches!(row.step.role, Role::Fix { .. }));
         let is_small = is_fix || found.has_kind(Kind::Episode);
-        let worked_ms = self.row.as_ref().map(worked_ms);
-        (!self.is_proof(), self.row.is_none(), !is_small, found.severity, worked_ms)
+        let worked_ms = self.row().map(worked_ms);
+        (!self.is_proof(), self.rows.is_empty(), !is_small, found.severity, worked_ms)
     }
 
     fn is_done(&self, done: &[Triaged]) -> bool {
@@ -153,16 +167,15 @@ pub fn all(waiting: &[Waiting], results: &Results, targets: &Targets) -> Vec<Due
         let rows = journal.rows.iter().filter(|row| bug.shown.last_labels.contains(&row.label));
         let mut rows: Vec<_> = rows.filter(can_be_repeated).collect();
         rows.sort_by_key(|row| (&row.step.target, worked_ms(row)));
-        rows.dedup_by_key(|row| &row.step.target);
-        for row in rows {
-            let origin = Origin::named(&journal.header.settings, &row.step.target);
-            all.push(Due::new(bug, origin, Some(row), journal));
+        for rows in rows.chunk_by(|a, b| a.step.target == b.step.target) {
+            let origin = Origin::named(&journal.header.settings, &rows[0].step.target);
+            all.push(Due::new(bug, origin, rows.iter().copied().cloned().collect(), journal));
         }
     }
     for Waiting { key, origin } in waiting {
         let is_listed = all.iter().any(|due| due.bug.key == *key && due.origin == *origin);
         if let Some(bug) = bugs.get(key).filter(|bug| bug.is_open() && !is_listed) {
-            all.push(Due::new(bug, origin.clone(), None, journal));
+            all.push(Due::new(bug, origin.clone(), Vec::new(), journal));
         }
     }
     all.retain(|due| !due.is_done(&journal.triaged));
@@ -173,9 +186,9 @@ pub fn all(waiting: &[Waiting], results: &Results, targets: &Targets) -> Vec<Due
 /// Returns the first of these with its time. What it does not use goes to the others.
 pub fn first(mut all: Vec<Due>, journal: &NightJournal, night_left_ms: u64) -> Option<Due> {
     let limit_ms = journal.header.settings.budget.ms;
-    let left_ms = night_left_ms.min(left_ms(limit_ms, &journal.triaged));
+    let left_ms = night_left_ms.min(left_ms(journal));
     if left_ms < TIME_MS_MIN {
-        all.retain(|due| due.row.is_some() && limit_ms >= LIMIT_MS_MIN);
+        all.retain(|due| due.row().is_some() && limit_ms >= LIMIT_MS_MIN);
         return all.into_iter().next();
     }
     let count = all.len();
@@ -185,9 +198,15 @@ pub fn first(mut all: Vec<Due>, journal: &NightJournal, night_left_ms: u64) -> O
 }
 
 /// Returns the time that is left for triage.
-pub fn left_ms(limit_ms: u64, done: &[Triaged]) -> u64 {
+pub fn left_ms(journal: &NightJournal) -> u64 {
+    let limit_ms = journal.header.settings.budget.ms;
+    let divisor = if repeats::have_begun(&journal.rows) { 1 } else { LIMIT_DIVISOR };
+    unspent_ms(limit_ms / divisor, &journal.triaged)
+}
+
+fn unspent_ms(allowed_ms: u64, done: &[Triaged]) -> u64 {
     let spent_s: f64 = done.iter().map(|it| it.seconds).sum();
-    let left_ms = (limit_ms / LIMIT_DIVISOR).saturating_sub((spent_s * 1e3) as u64);
+    let left_ms = allowed_ms.saturating_sub((spent_s * 1e3) as u64);
     if left_ms < TIME_MS_MIN { 0 } else { left_ms }
 }
 
@@ -222,14 +241,17 @@ mod tests {
             Record { builds: Vec::new(), ..failed("released", 1.0, "no-order", wrong, false) },
         ]);
         let targets = Targets::of(&results.journal.header.settings, &|_| Err(String::new()));
-        let rows = all(&[], &results, &targets).into_iter().filter_map(|due| due.row);
+        let rows = all(&[], &results, &targets).into_iter().filter_map(|due| due.row().cloned());
         assert_eq!(rows.map(|row| row.label).collect::<Vec<_>>(), ["episode", "fast", "crash"]);
     }
 
     #[test]
-    fn all_bugs_share_a_third_of_the_limit() {
+    fn all_bugs_share_the_time_for_triage() {
         let spent = |seconds| [Triaged { seconds, ..Triaged::default() }];
-        assert_eq!([400.0, 590.0, 700.0].map(|it| left_ms(1_800_000, &spent(it))), [200_000, 0, 0]);
+        assert_eq!(
+            [400.0, 590.0, 700.0].map(|it| unspent_ms(600_000, &spent(it))),
+            [200_000, 0, 0]
+        );
         let shares = [1, 2, 9].map(|bugs| share_ms(1_800_000, bugs, SEARCH_MS));
         assert_eq!(shares, [1_800_000, 900_000, 600_000]);
         assert_eq!(share_ms(60_000, 3, SEARCH_MS), 60_000);

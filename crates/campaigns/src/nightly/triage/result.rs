@@ -2,10 +2,11 @@
 
 use super::{Search, StoredPlan};
 use crate::{
-    ledger::{Build, Program},
+    ledger::{Build, Found, Program},
     nightly::{bugs::TestedBuild, rows::replay},
     statistics::{Comparison, Runs},
 };
+use explain::bug::Shrunk;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -96,6 +97,12 @@ pub struct Reproducer {
     pub runs: Runs,
     /// The mean time of those that failed, from the start of the cluster to the verdict.
     pub seconds: f64,
+    /// The failure of the archived run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub found: Option<Found>,
+    /// What it needs, if it has a schedule and no earlier rounds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shrunk: Option<Shrunk>,
 }
 
 /// The runs of a reproducer on the baseline.
