@@ -28,10 +28,10 @@ fn a_correct_cluster_is_valid_under_late_requests_and_leader_transfers() {
         let (code, said) =
             place.run(&format!("test --interleave --stores {stores} --time 15 --seed 1"));
         assert_eq!(code, Some(0), "{said}");
-        assert!(
-            place.verdict_json()["interleavings"]["events"][event].as_u64() > Some(0),
-            "{said}"
-        );
+        let events = place.verdict_json()["interleavings"]["events"].take();
+        for event in [event, "injected errors"] {
+            assert!(events[event].as_u64() > Some(0), "{event}: {said}");
+        }
         assert_eq!(place.servers(), Vec::<String>::new());
     }
 }

@@ -1,6 +1,6 @@
 //! Interleavings whose clients are processes of client-go behind gate proxies.
 
-use super::{transact, with_program};
+use super::{LONG_TIME, transact, with_program};
 use crate::{embedded_cluster::go_worker, place::Place};
 
 #[test]
@@ -36,4 +36,32 @@ fn client_go_confirms_a_finding_of_the_direct_client_but_no_plan_starts_it() {
     let (code, said) = place.run("replay runs/latest/episode-1.json");
     assert_eq!(code, Some(64), "{said}");
     assert!(said.contains("--client-command"), "{said}");
+}
+
+#[test]
+#[ignore = "needs Go and its module proxy"]
+fn injected_errors_find_a_bug_of_client_go_and_the_direct_client_passes_under_them() {
+    let place = Place::new();
+    let mut search = place.command(&format!("test --interleave --seed 1 {LONG_TIME}"));
+    let tester = place.spawn(search.args(["--client-command", go_worker()]));
+    let (_, said) =
+        place.interrupt_when(tester, |_| place.latest().join("episode-1.json").exists());
+    let finding = place.verdict_json()["interleavings"]["findings"][0].take();
+    assert_eq!(finding["severity"], "wrong-data", "{said}");
+    assert_eq!(finding["culprit"]["party"], "client", "{said}");
+    assert!(finding["sequence"].to_string().contains("injected"), "{said}");
+
+    let path = place.latest().join("episode-1.json");
+    let plan = std::fs::read(&path).expect("a plan");
+    let found: serde_json::Value = serde_json::from_slice(&plan).expect("JSON");
+    let drawn = place.command("plan draw --interleave --seed 1").output().expect("a plan");
+    let mut plan: serde_json::Value = serde_json::from_slice(&drawn.stdout).expect("JSON");
+    plan["kind"] = found["kind"].clone();
+    std::fs::write(&path, plan.to_string()).expect("a writable plan");
+    let (code, said) = place.run("replay runs/latest/episode-1.json");
+    assert_eq!(code, Some(0), "{said}");
+    place.follow_newest();
+    let replayed = place.verdict_json()["interleavings"].take();
+    assert_eq!(replayed["findings"], serde_json::json!([]), "{said}");
+    assert!(replayed["events"]["injected errors"].as_u64() > Some(0), "{said}");
 }

@@ -4,7 +4,7 @@
 //! with the run, and a later version can correct it.
 
 use crate::{
-    check::{self, Severity, Symptom, Violation},
+    check::{self, Culprit, Severity, Symptom, Violation},
     episode::{Episode, is_default},
     known::{self, KnownBug},
     limits,
@@ -46,6 +46,9 @@ pub struct FindingReport {
     pub guarantee: String,
     /// What happened.
     pub sentence: String,
+    /// Who broke the rule, if the trace shows it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub culprit: Option<Culprit>,
     /// The name of the known bug that explains it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub known: Option<String>,
@@ -77,6 +80,14 @@ pub struct FindingReport {
 }
 
 impl FindingReport {
+    /// Says who broke the rule, or for transactions that the trace does not show it.
+    pub fn blame(&self) -> Option<String> {
+        match &self.culprit {
+            Some(culprit) => Some(culprit.sentence()),
+            None => self.setup.is_none().then(|| Culprit::NOT_SHOWN.into()),
+        }
+    }
+
     /// The severity in words. The mildest finding of administration is a loss, and no leak.
     pub fn severity_name(&self) -> &'static str {
         if self.symptom == crate::admin::UNPROMISED_LOSS {
@@ -221,6 +232,7 @@ impl Finding {
             guarantee: violation.symptom.guarantee().into(),
             sequence: sequence::rows(&self.trace, violation.event),
             read_path: self.read_path(&violation, known).map(|it| it.name().into()),
+            culprit: check::culprit(&self.trace, &violation),
             sentence: violation.sentence,
             known: known.map(|bug| bug.name.into()),
             cause: known.map(|bug| bug.cause.into()),

@@ -1,7 +1,7 @@
 //! Interleavings of transactions in which the tester chooses every step.
 //!
 //! An `Episode` is a few transactions on fresh keys, and a list of steps: which request goes next,
-//! what the network does to it, who dies, and when time passes. The `scheduler` executes it on a
+//! what the network does to it, which error it gets, who dies, and when time passes. The `scheduler` executes it on a
 //! [`Testbed`] and records a trace. `check` compares the trace with the keys' MVCC records, `known`
 //! names the cause of a violation, and `search` generates episodes and shrinks those that fail.
 //!
@@ -12,6 +12,7 @@
 pub mod admin;
 mod check;
 mod finding;
+pub mod forge;
 mod known;
 mod limits;
 mod migrate;
@@ -26,10 +27,10 @@ mod trace;
 mod transactions;
 mod wire;
 
-pub use check::Severity;
+pub use check::{Culprit, Party, Severity};
 pub use finding::{Finding, FindingReport, Totals};
 pub use known::{KNOWN_BUGS, KnownBug};
-use plan::episodes::{episode, path_read};
+use plan::episodes::{episode, errors, path_read};
 pub use search::{Goal, Observer, run};
 pub use sequence::SequenceRow;
 pub use testbed::RangeRequest;

@@ -28,7 +28,7 @@ pub(crate) fn check(trace: &Trace) -> Result<(), String> {
     let is_client = |index: &usize| *index < trace.clients.len();
     let is_valid = |event: &Event| match event {
         Event::Call(call) => is_client(&call.client),
-        Event::Ended(client) => is_client(client),
+        Event::Ended(client) | Event::PdRefused(client, _) => is_client(client),
         Event::Returned(call) => matches!(trace.events.get(*call), Some(Event::Call(_))),
         _ => true,
     };

@@ -3,6 +3,7 @@
 use crate::{
     check::shown_ts,
     episode::Fate,
+    errors::PdCall,
     trace::{Call, End, Event, KeyError, Record, Request, Response, Trace, Ts},
 };
 use serde::{Deserialize, Serialize};
@@ -75,6 +76,7 @@ pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
                 of(call.client, remark(format!("request {number} returns: {response}")))
             }
             Event::Call(_) | Event::Ended(_) => continue,
+            Event::PdRefused(client, call) => of(*client, remark(refusal(*call))),
             Event::Wait(ms) => remark(format!("{} s pass", f64::from(*ms) / 1e3)),
             Event::Split(key) => remark(format!("the region is split at {key}")),
             Event::Merge(key) => remark(format!("the regions that meet at {key} are merged")),
@@ -118,6 +120,14 @@ pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
     rows
 }
 
+fn refusal(call: PdCall) -> String {
+    let what = match call {
+        PdCall::Timestamp => "timestamp",
+        PdCall::Route => "route",
+    };
+    format!("gets no {what} (injected: PD has no leader)")
+}
+
 fn outcome(end: &End) -> String {
     match end {
         End::Committed(0) => "is done".into(),
@@ -137,12 +147,20 @@ fn of_call(call: &Call, returns_later: bool) -> SequenceRow {
         Fate::ResponseLost => "response lost".into(),
         Fate::Delayed => "delayed; times out".into(),
         Fate::Lost => "lost; times out".into(),
+        Fate::Fails(error) => format!("injected: {}", error.condition()),
+        Fate::Refused(error) => format!("injected, also for its retries: {}", error.condition()),
+        Fate::FailsLate(error) => {
+            format!("injected: the client gets {}, because {}", error.name(), error.condition())
+        }
         Fate::Held(point) if returns_later => format!("held at {}", point.failpoint()),
         _ if returns_later => "waits".into(),
         _ => String::new(),
     };
-    let response =
-        call.response.as_ref().filter(|_| !returns_later).map(response).unwrap_or_default();
+    let response = match call.fate {
+        Fate::Fails(error) | Fate::Refused(error) => error.name().into(),
+        _ if returns_later => String::new(),
+        _ => call.response.as_ref().map(response).unwrap_or_default(),
+    };
     SequenceRow { request: request(&call.request), response, remark, ..SequenceRow::default() }
 }
 

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use histories::{Event, Key, Outcome};
 pub use plan::episodes::Abilities;
+use plan::episodes::errors::PdCall;
 use proto::kvrpcpb::MvccInfo;
 use proto::read_paths::Servers;
 use std::time::Duration;
@@ -43,6 +44,10 @@ pub enum News {
     },
     /// It no longer waits for a response.
     Cancelled(CallId),
+    /// PD has refused such a call of it, as [`Testbed::refuse`] asked.
+    Refused(u8, PdCall),
+    /// Its process has exited by itself, with this status.
+    Crashed(u8, String),
     /// Its job is over, with this outcome and error. Background work may go on.
     Finished(u8, Outcome, Option<String>),
 }
@@ -131,6 +136,8 @@ pub trait Testbed {
     fn kill(&mut self, client: u8);
     /// Gives a client the response to a call, or a timeout.
     fn respond(&mut self, id: CallId, message: Option<Bytes>);
+    /// Has PD refuse this many calls of a client, beginning with one that waits.
+    fn refuse(&mut self, _client: u8, _call: PdCall, _times: u32) {}
     /// Takes a timestamp from PD, for a client's call if there is one.
     fn timestamp(&mut self, id: Option<CallId>) -> Result<u64, Trouble>;
     /// Lets a request through to its store.

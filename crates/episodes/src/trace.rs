@@ -4,6 +4,7 @@
 //! has small timestamps in the same order as the real ones, so that two executions can be compared.
 
 use crate::episode::{Fate, KeyName, Kind, is_default};
+use crate::errors::PdCall;
 pub(crate) use plan::{episodes::method::Method, named};
 use proto::read_paths::{ReadOption, ReadPath};
 use serde::{Deserialize, Serialize};
@@ -152,6 +153,12 @@ pub(crate) struct ClientRecord {
     /// What it leaves in each key if it commits.
     pub(crate) writes: BTreeMap<KeyName, Option<String>>,
     pub(crate) end: End,
+    /// True if it is unfinished, and waits for no call.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_silent: bool,
+    /// The status with which its process exited by itself.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) crash: Option<String>,
 }
 
 /// What a client was told.
@@ -186,6 +193,8 @@ pub(crate) enum Event {
     Ended(usize),
     /// The call that is the event with this index returned, after other events.
     Returned(usize),
+    /// PD refused one or more calls of the client with this index.
+    PdRefused(usize, PdCall),
     Wait(u32),
     Split(KeyName),
     Merge(KeyName),
@@ -230,7 +239,8 @@ pub(crate) struct Call {
     /// True for the arrival of a request that its client no longer waits for.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_late: bool,
-    /// `None` if the request did not reach a store at this point.
+    /// The store's response, and never an injected error. `None` if the request did not reach a
+    /// store at this point.
     pub(crate) response: Option<Response>,
 }
 
@@ -353,6 +363,14 @@ impl Request {
         self.keys.iter().find(|it| it.key == key)
     }
 
+    /// Returns true if it is a retry of all or part of an earlier request of its client.
+    pub(crate) fn repeats(&self, earlier: &Self) -> bool {
+        let shares_key = self.keys.iter().any(|of_key| earlier.on(of_key.key).is_some());
+        self.method == earlier.method
+            && self.ts(Ts::Start) == earlier.ts(Ts::Start)
+            && (shares_key || self.keys.is_empty() && earlier.keys.is_empty())
+    }
+
     /// Returns true if it is about the transaction with this start timestamp.
     pub(crate) fn is_about(&self, start_ts: u64) -> bool {
         self.ts(Ts::Start) == start_ts || self.transactions.iter().any(|it| it.0 == start_ts)
@@ -376,7 +394,8 @@ impl Call {
 
     /// The response, if its client got it.
     pub(crate) fn heard(&self) -> Option<&Response> {
-        self.response.as_ref().filter(|_| !self.is_late && self.fate != Fate::ResponseLost)
+        let is_replaced = matches!(self.fate, Fate::ResponseLost | Fate::FailsLate(_));
+        if self.is_late || is_replaced { None } else { self.response.as_ref() }
     }
 
     pub(crate) fn errors(&self) -> impl Iterator<Item = &KeyError> {
@@ -401,6 +420,34 @@ impl Trace {
         self.events.iter().enumerate().filter_map(|(index, event)| match event {
             Event::Call(call) => Some((index, &**call)),
             _ => None,
+        })
+    }
+
+    /// The reads of a client, and GC's resolutions, that got an injected error and were not
+    /// repeated.
+    pub(crate) fn ignored_errors(&self, client: usize) -> impl Iterator<Item = (usize, &Call)> {
+        let own = move || self.calls().filter(move |(_, call)| call.client == client);
+        own().filter(move |(event, failed)| {
+            let request = &failed.request;
+            let is_needed = request.method.is_read() && !request.keys.is_empty()
+                || !request.transactions.is_empty();
+            // A client may retry a batch get as single gets.
+            let makes_up = |later: &Call| {
+                let reads_key = request.keys.iter().any(|it| later.request.on(it.key).is_some());
+                later.request.repeats(request) || later.request.method.is_read() && reads_key
+            };
+            is_needed
+                && matches!(failed.fate, Fate::Fails(_) | Fate::Refused(_))
+                && !own().any(|(at, later)| at > *event && makes_up(later))
+        })
+    }
+
+    /// Returns true if a client got an injected error from a store or PD.
+    pub(crate) fn has_injected_error(&self, client: usize) -> bool {
+        self.events.iter().any(|event| match event {
+            Event::Call(call) => call.client == client && call.fate.error().is_some(),
+            Event::PdRefused(refused, _) => *refused == client,
+            _ => false,
         })
     }
 

@@ -115,6 +115,10 @@ fn of_trouble(scene: &Scene<'_>, trouble: &Trouble<'_>) -> Explanation {
             add_last_events(scene, &mut it);
             it.conclusion = "the evidence points to the client under test, not to a server".into();
         }
+        Evidence::Episode { component, blame } => {
+            it.component = *component;
+            it.conclusion.clone_from(blame);
+        }
         Evidence::None if finding.kind == Kind::Episode => {
             it.conclusion = "the episode's requests show the cause".into();
         }

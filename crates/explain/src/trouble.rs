@@ -41,6 +41,13 @@ pub enum Evidence<'a> {
     },
     /// The client under test failed by itself.
     Client,
+    /// The requests of an episode show the cause.
+    Episode {
+        /// The component that broke the rule, if they show it.
+        component: Option<crate::Component>,
+        /// Who broke it and how, or that they do not show it.
+        blame: String,
+    },
     /// The finding has nothing but its time, if that.
     None,
 }

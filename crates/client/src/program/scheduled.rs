@@ -5,11 +5,12 @@ use super::{
     Program, ProgramNeeds, ProgramOptions,
     messages::{self, Response, broken},
     process::{Handshake, Process, Replies, Requests},
+    supervisor::ChildProcess,
 };
 use crate::{Cause, ClientError, Reply, RequestOutcome, ScriptClient};
 use futures::future::BoxFuture;
 use histories::Key;
-use std::{any::Any, io, time::Duration};
+use std::{any::Any, io, process::ExitStatus, time::Duration};
 use tokio::sync::Mutex;
 use transactions::{Options, Script, Statement};
 
@@ -18,7 +19,7 @@ pub struct ScheduledProgram {
     requests: Mutex<Requests>,
     replies: Mutex<Replies>,
     options: Options,
-    _running: Mutex<Box<dyn Any + Send>>,
+    running: Mutex<Box<dyn Any + Send>>,
 }
 
 impl ScheduledProgram {
@@ -32,13 +33,18 @@ impl ScheduledProgram {
             let Process { requests, replies, abilities, running, .. } =
                 Process::start(program, &handshake).await?;
             let (requests, replies) = (Mutex::new(requests), Mutex::new(replies));
-            Ok(Self { requests, replies, options: abilities.options(), _running: running.into() })
+            Ok(Self { requests, replies, options: abilities.options(), running: running.into() })
         })
     }
 
     /// The options that the program supports.
     pub fn options(&self) -> &Options {
         &self.options
+    }
+
+    /// The status of the process, if it has exited.
+    pub fn exit_status(&self) -> Option<ExitStatus> {
+        self.running.try_lock().ok()?.downcast_ref::<Box<dyn ChildProcess>>()?.status()
     }
 
     /// Tells the process that PD's clock has jumped.

@@ -150,6 +150,7 @@ impl Explained {
             episodes: 1,
             first_after_ms: 0,
             regions: BTreeMap::new(),
+            culprit: None,
             setup: Some("A new cluster without data".into()),
             sequence,
             records: BTreeMap::new(),

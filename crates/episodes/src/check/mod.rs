@@ -5,6 +5,7 @@
 //! because timestamps decide.
 
 mod commits;
+mod culprit;
 mod progress;
 mod range_delete;
 mod responses;
@@ -16,6 +17,8 @@ use crate::{
     episode::KeyName,
     trace::{Event, MAX_TS, Method, Record, Trace, named},
 };
+pub(crate) use culprit::culprit;
+pub use culprit::{Culprit, Party};
 pub(crate) use responses::snapshot_ts;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -27,7 +30,7 @@ use subject::Subject;
 pub enum Severity {
     /// A client was told something false, or data is lost.
     WrongData,
-    /// A server crashed.
+    /// A server or a client program crashed.
     Crash,
     /// Nothing is wrong, but a legal request or a background task cannot succeed.
     LostProgress,
@@ -51,6 +54,7 @@ named! {
         Anomaly = "isolation anomaly",
         WrongFeed = "wrong change feed",
         Crash = "server crash",
+        ClientCrash = "client crash",
         UnresolvableLock = "unresolvable lock",
         GcFails = "GC fails",
         StuckClient = "stuck client",
@@ -89,6 +93,14 @@ pub(crate) fn violations(trace: &Trace) -> Vec<Violation> {
     // The other checks need the final records.
     if trace.trouble.is_some() || trace.crash.is_some() && !trace.has_ended_before_crash {
         return found;
+    }
+    for client in &trace.clients {
+        let Some(status) = &client.crash else { continue };
+        let sentence = format!(
+            "the process of {} exited ({status}); logs/clients.log has its stderr",
+            client.name
+        );
+        found.push(Symptom::ClientCrash.because(Subject::of([client.start_ts], []), sentence));
     }
     let versions = Versions::of(trace);
     found.extend(commits::violations(trace, &versions));
@@ -135,7 +147,7 @@ impl Symptom {
     pub(crate) fn severity(self) -> Severity {
         match self {
             _ if self < Self::Crash => Severity::WrongData,
-            Self::Crash => Severity::Crash,
+            Self::Crash | Self::ClientCrash => Severity::Crash,
             _ if self < Self::OrphanValue => Severity::LostProgress,
             _ => Severity::Leak,
         }
@@ -168,6 +180,7 @@ impl Symptom {
                 "the change feed's resolved timestamp advances once no lock holds it"
             }
             Self::Crash => "no legal request crashes a server",
+            Self::ClientCrash => "no response of a correct server crashes a client",
             Self::UnresolvableLock => "every expired lock can be resolved",
             Self::GcFails | Self::PessimisticLockAfterGc => "GC resolves all old locks",
             Self::StuckClient => "a transaction ends once all other locks have expired",

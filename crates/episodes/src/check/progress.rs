@@ -21,15 +21,30 @@ pub(super) fn violations(trace: &Trace) -> Vec<Violation> {
     });
     let erred: Vec<usize> = erred.collect();
     for (index, client) in trace.clients.iter().enumerate() {
+        let has_excuse = trace.has_injected_error(index)
+            || trace.calls().any(|(_, call)| {
+                call.client == index && call.errors().any(|error| is_overdue(call, error))
+            });
+        let ignored = trace.ignored_errors(index).next();
         let (symptom, what) = match &client.end {
+            End::Unfinished if client.is_silent => {
+                (Symptom::StuckClient, "neither ended nor sent another request".into())
+            }
             End::Unfinished => {
                 (Symptom::StuckClient, "kept retrying after all other locks had expired".into())
             }
             End::Failed(why)
-                if client.kind == Kind::Gc && !met_memory_lock && !erred.contains(&index) =>
+                if client.kind == Kind::Gc
+                    && !met_memory_lock
+                    && !erred.contains(&index)
+                    && !has_excuse =>
             {
                 (Symptom::GcFails, format!("failed: {why}"))
             }
+            End::Committed(_) if client.kind == Kind::Gc && ignored.is_some() => (
+                Symptom::GcFails,
+                "reported success, but left out a request that had failed".into(),
+            ),
             _ => continue,
         };
         let last =
@@ -126,6 +141,9 @@ fn of_leftovers(trace: &Trace, obstacles: &Rc<subject::Transactions>) -> Vec<Vio
 /// Returns true if client-go retries the request after this error, or takes it as an ordinary
 /// failure of the transaction.
 fn is_expected(trace: &Trace, event: usize, call: &Call, error: &KeyError) -> bool {
+    if is_overdue(call, error) {
+        return true;
+    }
     let request = &call.request;
     // The commits of TiDB 8.5's client-go name neither their primary key nor an async commit.
     let own = trace.calls().filter(|(at, it)| *at <= event && it.client == call.client);
@@ -172,4 +190,10 @@ fn is_expected(trace: &Trace, event: usize, call: &Call, error: &KeyError) -> bo
         _ => &[],
     };
     expected.contains(&&*error.name)
+}
+
+/// Returns true for the `abort` with which master ends a request whose snapshot misses its
+/// deadline. Releases send a region error.
+fn is_overdue(call: &Call, error: &KeyError) -> bool {
+    call.request.has(Flag::Deadline) && error.name == "Timeout"
 }

@@ -1,6 +1,6 @@
 //! A correct trace, and one alteration of it for each guarantee.
 
-use super::{Symptom, violations};
+use super::{Party, Symptom, culprit, violations};
 use crate::trace::Trace;
 use serde_json::{Value, json};
 
@@ -135,5 +135,104 @@ fn the_records_are_checked_only_if_the_episode_ended() {
     assert_eq!(symptoms(trace.clone())[0], Symptom::TornCommit);
     trace["crash"] = Value::Null;
     trace["trouble"] = "no response".into();
+    assert_eq!(symptoms(trace), []);
+}
+
+/// The worst symptom of a trace, and who caused it.
+fn blamed(trace: Value) -> (Symptom, Option<Party>) {
+    let trace: Trace = serde_json::from_value(trace).expect("a trace");
+    let worst = violations(&trace).remove(0);
+    (worst.symptom, culprit(&trace, &worst).map(|culprit| culprit.party))
+}
+
+fn call(client: u8, method: &str, key: &str, fate: &Value, response: &Value) -> Value {
+    let request = json!({"method": method, "keys": [{"key": key}], "ts": {"start_ts": 1}});
+    json!({"call": {"client": client, "request": request, "fate": fate, "response": response}})
+}
+
+#[test]
+fn a_commit_that_got_an_error_may_be_unknown_but_not_failed() {
+    let mut trace = correct();
+    trace["events"][1]["call"]["fate"] = json!({"fails-late": "stale-command"});
+    let retry = call(0, "Commit", "a", &json!({"fails": "abort"}), &Value::Null);
+    trace["events"].as_array_mut().expect("events").insert(2, retry);
+    trace["clients"][0]["end"] = json!({"unknown": "abort"});
+    assert_eq!(symptoms(trace.clone()), []);
+    trace["clients"][0]["end"] = json!({"failed": "abort"});
+    assert_eq!(blamed(trace.clone()), (Symptom::FailedCommit, Some(Party::Client)));
+
+    let no_lock = json!({"errors": [{"name": "TxnLockNotFound", "ts": {}}]});
+    trace["events"][2] = call(0, "Commit", "a", &json!("delivered"), &no_lock);
+    assert_eq!(blamed(trace), (Symptom::FailedCommit, None));
+}
+
+#[test]
+fn a_resolver_is_at_fault_only_for_a_rollback_that_no_response_justifies() {
+    let delivered = json!("delivered");
+    for (fate, response, expected) in [
+        (json!({"fails": "abort"}), Value::Null, Some(Party::Client)),
+        (delivered.clone(), json!({"note": "rolled back"}), None),
+    ] {
+        let mut trace = correct();
+        trace["records"] = json!({});
+        trace["events"] = json!([
+            trace["events"][0],
+            {"ended": 0},
+            call(1, "CheckSecondaryLocks", "b", &fate, &response),
+            call(1, "ResolveLock", "a", &delivered, &json!({})),
+        ]);
+        trace["events"][0]["call"]["request"]["flags"] = json!(["async"]);
+        assert_eq!(blamed(trace), (Symptom::LostCommit, expected));
+    }
+}
+
+#[test]
+fn a_server_is_at_fault_for_a_response_that_the_records_contradict() {
+    let mut trace = correct();
+    trace["records"]["a"] = json!([]);
+    assert_eq!(blamed(trace), (Symptom::TornCommit, Some(Party::Server)));
+    let mut trace = correct();
+    trace["events"][3]["call"]["response"]["reads"][0]["value"] = "w".into();
+    assert_eq!(blamed(trace.clone()), (Symptom::WrongRead, Some(Party::Server)));
+    trace["events"][3]["call"]["request"]["flags"] = json!(["resolved_locks"]);
+    assert_eq!(blamed(trace), (Symptom::WrongRead, None));
+}
+
+#[test]
+fn gc_may_fail_after_an_injected_error_but_not_ignore_it() {
+    let with = |fate: Value, end: Value| {
+        let mut trace = correct();
+        trace["clients"][1] =
+            json!({"name": "T2", "kind": "gc", "start_ts": 4, "writes": {}, "end": end});
+        trace["events"][4] = call(1, "ScanLock", "a", &fate, &Value::Null);
+        trace
+    };
+    let (abort, failed) = (json!({"fails": "abort"}), json!({"failed": "abort"}));
+    assert_eq!(symptoms(with(abort.clone(), failed.clone())), []);
+    assert_eq!(blamed(with(json!("lost"), failed)), (Symptom::GcFails, None));
+    assert_eq!(
+        blamed(with(abort, json!({"committed": 0}))),
+        (Symptom::GcFails, Some(Party::Client))
+    );
+}
+
+#[test]
+fn a_client_is_at_fault_if_it_crashes_or_hangs() {
+    let mut trace = correct();
+    trace["clients"][1]["crash"] = "exit status: 2".into();
+    assert_eq!(blamed(trace), (Symptom::ClientCrash, Some(Party::Client)));
+    let mut trace = correct();
+    trace["clients"][1]["end"] = "unfinished".into();
+    assert_eq!(blamed(trace.clone()), (Symptom::StuckClient, None));
+    trace["clients"][1]["is_silent"] = true.into();
+    assert_eq!(blamed(trace), (Symptom::StuckClient, Some(Party::Client)));
+}
+
+#[test]
+fn a_timeout_is_expected_only_under_a_short_deadline() {
+    let mut trace = correct();
+    trace["events"][3]["call"]["response"] = json!({"errors": [{"name": "Timeout", "ts": {}}]});
+    assert_eq!(symptoms(trace.clone()), [Symptom::UnexpectedError]);
+    trace["events"][3]["call"]["request"]["flags"] = json!(["deadline"]);
     assert_eq!(symptoms(trace), []);
 }

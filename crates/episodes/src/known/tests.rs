@@ -109,6 +109,7 @@ impl Recording {
                 );
                 trace["feed"] = feed.into();
             }
+            ClientCrash => trace["clients"][client]["crash"] = json!("exit status: 2"),
             UnresolvableLock => trace["records"][key] = record(Some("Put"), 0),
             GcFails | UnexpectedError => self.add_call(client, &request("Get"), &error("Abort")),
             StuckClient => self.add_call(client, &request("Get"), &error("KeyIsLocked")),

@@ -86,6 +86,7 @@ impl RawFinding {
             episodes: self.episodes,
             first_after_ms: self.first_after_ms,
             regions: BTreeMap::new(),
+            culprit: None,
             setup: Some(rows::setup(&self.sequence, &self.trace)),
             sequence: rows::rows(&self.sequence, &self.trace, violation.call),
             records: BTreeMap::new(),

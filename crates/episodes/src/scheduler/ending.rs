@@ -39,9 +39,11 @@ impl Scheduler<'_> {
             return self.delete_range(delete, records);
         }
         // The records do not show the pessimistic locks in a leader's memory.
-        let is_left = |it: &Event| {
-            *it == Event::AllDied
-                || matches!(it, Event::Call(it) if it.is_late || it.fate == Fate::ClientDies)
+        let is_left = |event: &Event| match event {
+            Event::Call(call) => {
+                call.is_late || call.fate == Fate::ClientDies || call.fate.error().is_some()
+            }
+            _ => matches!(event, Event::AllDied | Event::PdRefused(..)),
         };
         if self.state.trace.events.iter().any(is_left)
             || records.values().flatten().any(Record::is_lock)
@@ -121,7 +123,12 @@ impl Scheduler<'_> {
     /// Stops a client if it still runs, and leaves it in the trace as one that is stuck.
     fn give_up(&mut self, client: usize) {
         if self.state.is_running(client) {
+            let events = &self.state.trace.events;
+            let is_own =
+                |at: &usize| matches!(&events[*at], Event::Call(it) if it.client == client);
+            let waits = self.next_call(client).is_some() || self.state.running.values().any(is_own);
             self.kill(client);
+            self.state.trace.clients[client].is_silent = !waits;
             self.state.trace.clients[client].end = End::Unfinished;
             self.state.stuck.insert(client);
         }

@@ -1,10 +1,11 @@
 //! Executes an episode: one step at a time, with every client waiting at the gate in between.
 //!
-//! `requests` moves requests and responses, `cluster` changes the cluster, and `ending` lets the
-//! clients finish and inspects what they left.
+//! `requests` moves requests and responses, `errors` injects errors, `cluster` changes the cluster,
+//! and `ending` lets the clients finish and inspects what they left.
 
 mod cluster;
 mod ending;
+mod errors;
 mod feed;
 mod known_locks;
 mod range_delete;
@@ -20,6 +21,7 @@ use crate::{
     transactions::{self, Keys},
     wire,
 };
+use bytes::Bytes;
 use histories::{Answer, Operation, Outcome, Process, What};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -121,6 +123,9 @@ struct Scheduler<'a> {
     history: Vec<histories::Event>,
     is_thorough: bool,
     tables: tables::Tables,
+    /// The gRPC method and the message of each request.
+    encoded: BTreeMap<CallId, (String, Bytes)>,
+    outages: Vec<errors::Outage>,
     completion: Completion,
 }
 
@@ -146,6 +151,8 @@ pub(crate) fn execute(
         history,
         is_thorough,
         tables,
+        encoded: BTreeMap::new(),
+        outages: Vec::new(),
         completion,
     };
     for (client, number) in episode.clients.iter().zip(1..) {
@@ -230,6 +237,8 @@ impl Scheduler<'_> {
             start_ts: 0,
             writes,
             end,
+            is_silent: false,
+            crash: None,
         });
         self.jobs.push(job);
         self.jobs.len() - 1
@@ -285,6 +294,9 @@ impl Scheduler<'_> {
             Step::Arrive { client, request, key } => {
                 find(&self.state.delayed, client, request, key).map_or(Ok(()), |at| self.arrive(at))
             }
+            Step::PdRefuses { client, call, retries } => {
+                self.refuse_at_pd(index(client), call, retries)
+            }
             Step::AllDie => {
                 self.release()?;
                 self.receive_all(true)?;
@@ -318,6 +330,14 @@ impl Scheduler<'_> {
 
     /// Lets the clients run until they wait, and notes what they did.
     fn settle(&mut self) -> Result<(), Trouble> {
+        self.take_news()?;
+        while self.refuse_retries()? {
+            self.take_news()?;
+        }
+        Ok(())
+    }
+
+    fn take_news(&mut self) -> Result<(), Trouble> {
         let known = self.state.pending.len();
         let mut cancelled = Vec::new();
         for news in self.bed.settle() {
@@ -329,9 +349,19 @@ impl Scheduler<'_> {
                     let request = wire::request(&method, &message, &self.keys);
                     let unknown = || Trouble::Other(format!("a client sent an unknown {method}"));
                     let request = Some(request.ok_or_else(unknown)?);
+                    self.encoded.insert(id, (method, message));
                     self.state.pending.push(Waiting { id, client: client.into(), request });
                 }
                 News::Cancelled(id) => cancelled.push(id),
+                News::Refused(client, call) => {
+                    let event = Event::PdRefused(client.into(), call);
+                    if self.state.trace.events.last() != Some(&event) {
+                        self.state.trace.events.push(event);
+                    }
+                }
+                News::Crashed(client, status) => {
+                    self.state.trace.clients[usize::from(client)].crash = Some(status);
+                }
                 News::Finished(client, outcome, error) => {
                     self.finish(client.into(), outcome, error);
                 }

@@ -44,7 +44,7 @@ impl Scheduler<'_> {
         if matches!(fate, Fate::Held(_)) && !can_hold {
             fate = Fate::Delivered;
         }
-        let event = self.add_call(call.client, request, fate, false);
+        let event = self.add_call(call.client, request.clone(), fate, false);
         match fate {
             Fate::ClientDies => self.kill(call.client),
             Fate::Lost => self.bed.respond(call.id, None),
@@ -61,7 +61,14 @@ impl Scheduler<'_> {
                     self.release()?;
                 }
             }
-            Fate::Delivered | Fate::ResponseLost => self.execute(call.id, event)?,
+            Fate::Fails(error) => self.respond_with(call.id, error)?,
+            Fate::Refused(error) => {
+                self.begin_outage(call.client, request, error);
+                self.respond_with(call.id, error)?;
+            }
+            Fate::Delivered | Fate::ResponseLost | Fate::FailsLate(_) => {
+                self.execute(call.id, event)?;
+            }
         }
         self.settle()
     }
@@ -137,11 +144,15 @@ impl Scheduler<'_> {
         let response = wire::response(&call.request, &message, &self.keys);
         call.response =
             Some(response.ok_or_else(|| Trouble::Other("a malformed response".into()))?);
-        if !call.is_late {
-            self.bed.respond(id, Some(message).filter(|_| call.fate != Fate::ResponseLost));
-        }
+        let (fate, is_late) = (call.fate, call.is_late);
         if !is_last {
             events.push(Event::Returned(event));
+        }
+        match fate {
+            _ if is_late => {}
+            Fate::FailsLate(error) => self.respond_with(id, error)?,
+            Fate::ResponseLost => self.bed.respond(id, None),
+            _ => self.bed.respond(id, Some(message)),
         }
         Ok(())
     }

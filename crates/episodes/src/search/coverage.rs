@@ -229,6 +229,25 @@ pub(super) fn ingredients(trace: &Trace) -> BTreeSet<Situation> {
     all
 }
 
+/// The errors in a trace, and the timeouts that can precede them. Failures that need errors are
+/// compared by these alone.
+pub(super) fn injected_errors(trace: &Trace) -> BTreeSet<Situation> {
+    let mut all = BTreeSet::new();
+    if !(0..trace.clients.len()).any(|client| trace.has_injected_error(client)) {
+        return all;
+    }
+    for event in &trace.events {
+        match event {
+            Event::Call(call) if call.fate != Fate::Delivered && call.fate != Fate::ClientDies => {
+                all.insert(hash((call.request.method, std::mem::discriminant(&call.fate))));
+            }
+            Event::PdRefused(_, call) => _ = all.insert(hash(*call as u8)),
+            _ => {}
+        }
+    }
+    all
+}
+
 pub(super) fn ingredients_of(request: &Request) -> Vec<Situation> {
     let method = request.method;
     if method.is_read() {

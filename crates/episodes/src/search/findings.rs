@@ -7,7 +7,7 @@
 use super::{Runner, coverage};
 use crate::searching::{Bench, Failure, Failures, Group};
 use crate::{
-    check::{Symptom, Violation},
+    check::{self, Party, Symptom, Violation},
     episode::Episode,
     finding::{Finding, distinct},
     scheduler::{AsWritten, Completion},
@@ -22,20 +22,35 @@ const SHRINK_NEW: Duration = Duration::from_secs(8);
 const SHRINK_KNOWN: Duration = Duration::from_millis(1_500);
 /// A bug has many forms, and each costs the time to shrink it.
 const FORMS_PER_SYMPTOM_MAX: usize = 3;
+/// Clients have many bugs with one symptom, which differ in the errors that they need.
+const FORMS_OF_CLIENTS_MAX: usize = 12;
+/// The time for shrinking a client's finding. A program's episodes are slower than the model's.
+const SHRINK_OF_CLIENTS: Duration = Duration::from_secs(25);
 
 #[derive(Debug, Clone)]
 pub(super) struct Failed {
     known: Option<&'static str>,
     symptom: Symptom,
     detail: String,
+    is_of_client: bool,
     episode: Episode,
     trace: Trace,
 }
 
 pub(super) fn failures(episode: &Episode, trace: &Trace) -> Vec<Failed> {
-    let failed = |(Violation { symptom, detail, .. }, known): (_, Option<&crate::KnownBug>)| {
+    let failed = |(violation, known): (Violation, Option<&crate::KnownBug>)| {
+        let culprit = check::culprit(trace, &violation);
+        let is_of_client = culprit.is_some_and(|culprit| culprit.party == Party::Client);
         let known = known.map(|bug| bug.name);
-        Failed { known, symptom, detail, episode: episode.clone(), trace: trace.clone() }
+        let Violation { symptom, detail, .. } = violation;
+        Failed {
+            known,
+            symptom,
+            detail,
+            is_of_client,
+            episode: episode.clone(),
+            trace: trace.clone(),
+        }
     };
     distinct(episode, trace).into_iter().map(failed).collect()
 }
@@ -44,7 +59,8 @@ impl Failed {
     /// Known bugs are shrunk a little after a search. A crash and an advance of safe-ts take seconds.
     pub(super) fn shrink_time_afterwards(&self) -> Option<Duration> {
         let is_quick = self.symptom != Symptom::Crash && !self.is_of_safe_ts();
-        (self.known.is_some() && is_quick).then_some(SHRINK_KNOWN)
+        let time = if self.is_of_client { SHRINK_OF_CLIENTS } else { SHRINK_KNOWN };
+        (self.known.is_some() && is_quick).then_some(time)
     }
 
     fn is_of_safe_ts(&self) -> bool {
@@ -64,7 +80,9 @@ impl Failure for Failed {
     }
 
     fn is_like(&self, other: &Self) -> bool {
-        let looks_alike = self.symptom == other.symptom && self.detail == other.detail;
+        let looks_alike = self.symptom == other.symptom
+            && self.detail == other.detail
+            && self.is_of_client == other.is_of_client;
         self.known == other.known && (self.known.is_some() || looks_alike)
     }
 
@@ -80,11 +98,17 @@ impl Failure for Failed {
     }
 
     fn merge_into(&self, forms: &mut [&mut Self]) -> Option<usize> {
-        let ingredients = coverage::ingredients(&self.trace);
+        let (ingredients, errors) =
+            (coverage::ingredients(&self.trace), coverage::injected_errors(&self.trace));
         let has_one_form = self.known.is_some() || self.symptom == Symptom::Crash;
-        let is_full = has_one_form || forms.len() == FORMS_PER_SYMPTOM_MAX;
-        let same =
-            forms.iter().position(|it| coverage::ingredients(&it.trace).is_subset(&ingredients));
+        let most = if self.is_of_client { FORMS_OF_CLIENTS_MAX } else { FORMS_PER_SYMPTOM_MAX };
+        let is_full = has_one_form || forms.len() >= most;
+        let same = forms.iter().position(|form| match coverage::injected_errors(&form.trace) {
+            needed if needed.is_empty() => {
+                coverage::ingredients(&form.trace).is_subset(&ingredients)
+            }
+            needed => needed.is_subset(&errors),
+        });
         let at = same.or(is_full.then_some(0))?;
         let (form, rank) = (forms.get_mut(at)?, |it: &Self| (it.symptom, it.trace.events.len()));
         if has_one_form && !self.trace.is_inferred() && rank(self) < rank(form) {
@@ -97,6 +121,7 @@ impl Failure for Failed {
         match self.known {
             // Each attempt that crashes takes seconds.
             None if self.symptom == Symptom::Crash => SHRINK_NEW * 4,
+            None if self.is_of_client => SHRINK_OF_CLIENTS,
             None => SHRINK_NEW,
             Some(_) if self.is_of_safe_ts() => SHRINK_KNOWN,
             Some(_) => Duration::ZERO,

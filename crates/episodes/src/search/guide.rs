@@ -7,6 +7,7 @@
 use super::{
     aims::Aims,
     coverage::{self, Coverage, Situation},
+    error_aims::ErrorAims,
     explorer::{self, Explorer, Extra},
     generate,
     tables::{self, Focus},
@@ -32,6 +33,10 @@ const AIMED: f64 = 0.7;
 const AIMED_TRANSFERS: f64 = 0.9;
 /// The share of the other episodes in which a chosen request times out.
 const AIMED_WITHOUT_EVENT: f64 = 0.15;
+/// The share of episodes in which a chosen request gets errors. They test a client far more than
+/// the servers.
+const ERRORS_FOR_PROGRAMS: f64 = 0.5;
+const ERRORS_FOR_MODEL: f64 = 0.08;
 /// The share of episodes in which a resolver may take over from stalled clients.
 const WITH_RESOLVER: f64 = 0.5;
 /// The number of parents that are kept, and the number that compete for each variation.
@@ -70,6 +75,7 @@ pub(super) struct Guide {
     coverage: Coverage,
     moments: Coverage,
     aims: Aims,
+    error_aims: ErrorAims,
     follow_ups: super::subscriptions::FollowUps,
     /// The combinations of locks that an episode has left to be resolved.
     resolved: BTreeSet<Situation>,
@@ -98,6 +104,7 @@ impl Guide {
             coverage: Coverage::default(),
             moments: Coverage::default(),
             aims: Aims::default(),
+            error_aims: ErrorAims::default(),
             follow_ups: super::subscriptions::FollowUps::default(),
             resolved: BTreeSet::new(),
             twin: None,
@@ -131,14 +138,17 @@ impl Guide {
         }
         let is_due =
             |at: &usize| self.credits[*at] >= BUDGETS[*at].1 && self.allows(BUDGETS[*at].0);
-        let extra = (0..BUDGETS.len()).rfind(is_due).map(|at| BUDGETS[at].0);
+        let due = (0..BUDGETS.len()).rfind(is_due).map(|at| BUDGETS[at].0);
+        let with_errors = self.aim_errors();
+        let extra = if with_errors.is_some() { None } else { due };
         let share = match extra {
             None => AIMED_WITHOUT_EVENT,
             Some(Extra::Transfer) => AIMED_TRANSFERS,
             Some(_) => AIMED,
         };
-        let aimed =
-            self.rng.random_bool(share).then(|| self.aims.next(extra, &mut self.rng)).flatten();
+        let aimed = with_errors.or_else(|| {
+            self.rng.random_bool(share).then(|| self.aims.next(extra, &mut self.rng)).flatten()
+        });
         let is_aimed = aimed.is_some();
         let mut episode = aimed.unwrap_or(episode);
         let wants_resolver = is_aimed && extra.is_none() || self.rng.random_bool(WITH_RESOLVER);
@@ -157,6 +167,15 @@ impl Guide {
             &mut self.rng,
         );
         (episode, explorer)
+    }
+
+    /// The beginning of an episode with errors, if it is their turn.
+    fn aim_errors(&mut self) -> Option<Episode> {
+        let share =
+            if self.abilities.has_client_program { ERRORS_FOR_PROGRAMS } else { ERRORS_FOR_MODEL };
+        // A waiting twin would replace it.
+        let is_due = self.twin.is_none() && self.rng.random_bool(share);
+        if is_due { self.error_aims.next(&mut self.rng) } else { None }
     }
 
     fn allows(&self, extra: Extra) -> bool {
@@ -217,6 +236,7 @@ impl Guide {
         self.ingredients.add(ingredients);
         if !has_failed && trace.trouble.is_none() {
             self.aims.learn(executed);
+            self.error_aims.learn(executed);
             let died = trace.events.iter().position(|it| *it == Event::AllDied);
             let left = died.into_iter().flat_map(|at| coverage::of_lock_types(trace, at));
             if left.filter(|it| self.resolved.insert(*it)).count() > 0 {

@@ -3,6 +3,7 @@
 mod aims;
 mod collection;
 mod coverage;
+mod error_aims;
 mod explorer;
 mod findings;
 mod generate;

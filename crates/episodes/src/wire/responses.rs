@@ -219,7 +219,7 @@ pub(super) fn key_errors(error: &kv::KeyError, keys: &Keys) -> Vec<KeyError> {
 
 /// Finds the name in an error such as `Error(Txn(Error(Mvcc(Error(TxnLockNotFound { … })))))`.
 fn from_text(text: &str) -> KeyError {
-    const WRAPPERS: [&str; 5] = ["", "Error", "Txn", "Mvcc", "Engine"];
+    const WRAPPERS: [&str; 6] = ["", "Error", "Txn", "Mvcc", "Engine", "Kv"];
     let word = |text: &str| {
         let mut words = text.split(|it: char| !it.is_ascii_alphabetic());
         words.find(|word| !WRAPPERS.contains(word)).map(str::to_owned)
@@ -264,5 +264,10 @@ mod tests {
         assert_eq!(error.reason.as_deref(), Some("LockMissingAmendFail"));
         let other = from_text("Error(Other(\"[src/storage/a.rs:12]: lock is gone: 47\"))");
         assert_eq!(other.reason.as_deref(), Some("lock is gone"));
+        for overdue in
+            ["Error(Kv(Error(Timeout(12ms))))", "Error(Txn(Error(Engine(Error(Timeout(0ns))))))"]
+        {
+            assert_eq!(from_text(overdue).name, "Timeout");
+        }
     }
 }

@@ -1,7 +1,10 @@
 //! Gives each finding outside the operations what its check knows about it, for [`explain`].
 
 use crate::{Verdict, measurements::crashes::ServerCrash, records::named::Named};
-use explain::{Awaited, Detail, DetailKind, Evidence, Exit, Stall, Trouble, timeline::Timeline};
+use episodes::Party;
+use explain::{
+    Awaited, Component, Detail, DetailKind, Evidence, Exit, Stall, Trouble, timeline::Timeline,
+};
 use findings::{Finding, Kind, Subject};
 use liveness::{Check, Violation};
 use run_directory::RunDirectory;
@@ -78,6 +81,8 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
         it.evidence = Evidence::Served(served);
     } else if let Some(feed) = feeds.find(|it| it.name == finding.name) {
         it.evidence = Evidence::Feed(feed);
+    } else if let Some(evidence) = of_episode(run, finding) {
+        it.evidence = evidence;
     } else if finding.kind == Kind::Timestamps {
         let first = run.timestamps.as_ref().and_then(|it| it.examples.first());
         let times =
@@ -87,6 +92,22 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
         add_other_stall(&mut it, run, timeline);
     }
     it
+}
+
+fn of_episode(run: &Verdict, finding: &Finding) -> Option<Evidence<'static>> {
+    let report = run.interleavings.as_ref()?.findings.iter().find(|report| {
+        finding.subject == Some(Subject::Episode(report.number))
+            && finding.sentence == report.sentence
+    })?;
+    let component = report.culprit.as_ref().and_then(|culprit| match culprit.party {
+        Party::Client => Some(Component::Client),
+        Party::ChangeFeed => Some(Component::ChangeFeed),
+        // Those can lie in any part of a store.
+        Party::Server if report.crash.is_some() || report.read_path.is_some() => None,
+        Party::Server if report.setup.is_some() => Some(Component::RawRequests),
+        Party::Server => Some(Component::Transactions),
+    });
+    Some(Evidence::Episode { component, blame: report.blame()? })
 }
 
 fn is_of(violation: &Violation, finding: &Finding) -> bool {

@@ -5,6 +5,7 @@
 //! removed freely, by the shrinker or by hand.
 
 use crate::episodes::{
+    errors::{PdCall, StoreError},
     method::Method,
     path_read::{Moment, PathRead},
 };
@@ -175,6 +176,14 @@ pub enum Step {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         key: Option<KeyName>,
     },
+    /// PD refuses a client's next call of this kind, as when it has no leader.
+    PdRefuses {
+        client: u8,
+        call: PdCall,
+        /// True if it also refuses the later ones.
+        #[serde(default, skip_serializing_if = "is_default")]
+        retries: bool,
+    },
     /// All clients that have begun die, as when their process ends. The others never begin.
     AllDie,
     /// The held request continues.
@@ -237,6 +246,12 @@ pub enum Fate {
     ClientDies,
     /// The request stops at this failpoint while others run.
     Held(HoldPoint),
+    /// The client gets this error, and the request has no effect.
+    Fails(StoreError),
+    /// The store executes it, and the client gets this error.
+    FailsLate(StoreError),
+    /// The request and its retries get this error, until the client gives up.
+    Refused(StoreError),
 }
 
 /// A place inside TiKV.
@@ -344,6 +359,7 @@ impl Step {
         match self {
             Self::Timestamp { client }
             | Self::Send { client, .. }
+            | Self::PdRefuses { client, .. }
             | Self::Arrive { client, .. } => Some(client),
             _ => None,
         }
@@ -472,6 +488,12 @@ impl Episode {
             let clients = 1..=self.clients.len() as u8;
             if let Some(client) = step.client_mut().filter(|it| !clients.contains(it)) {
                 return Err(format!("there is no client {client}: use 1 to {}", clients.end()));
+            }
+            if let Step::Send { request, fate, .. } = step
+                && !fate.is_possible(request)
+            {
+                let (request, fate) = (request.name(), serde_json::json!(fate));
+                return Err(format!("no correct store gives a {request} the fate {fate}"));
             }
             if matches!(step, Step::Wait { ms } if ms == 0 || ms > WAIT_MS_MAX) {
                 return Err(format!("a wait must last 1 to {WAIT_MS_MAX} ms"));

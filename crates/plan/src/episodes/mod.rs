@@ -4,6 +4,7 @@
 
 pub mod admin;
 pub mod episode;
+pub mod errors;
 pub mod method;
 pub mod path_read;
 pub mod raft;
@@ -22,6 +23,8 @@ use transactions::Options;
 pub struct Abilities {
     /// The options that clients and stores support, and that the plan allows.
     pub options: Options,
+    /// Whether the clients are a program under test, and not the model.
+    pub has_client_program: bool,
     /// Whether leaders can move to another store.
     pub has_followers: bool,
     /// Whether requests can be held inside a store.

@@ -85,6 +85,7 @@ pub(crate) fn details(finding: &FindingReport, room: usize) -> Vec<EndingRow> {
         EndingRow::prose("what", &finding.sentence),
         EndingRow::prose("violates", &finding.guarantee),
     ];
+    rows.extend(finding.blame().map(|blame| EndingRow::prose("who", blame)));
     rows.extend(finding.cause.iter().map(|cause| EndingRow::prose("cause", cause)));
     rows.push(match &finding.setup {
         Some(setup) => EndingRow::prose("setup", setup),

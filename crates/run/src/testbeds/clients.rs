@@ -30,6 +30,10 @@ pub(crate) trait Clients {
     /// Tells the clients that PD's clock has jumped.
     fn advance(&mut self, time: Duration);
     fn kill(&mut self, client: u8);
+    /// The clients whose processes have exited by themselves, each with its status.
+    fn crashes(&self) -> Vec<(u8, String)> {
+        Vec::new()
+    }
     /// Ends the episode.
     fn reset(&mut self);
 }

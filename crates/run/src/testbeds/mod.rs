@@ -120,6 +120,7 @@ fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     abilities.hides_safe_ts = target.lack_of(&Subject::SafeTs).is_some();
     abilities.lacks_gc = target.lack_of(&Subject::EpisodeGc).is_some();
     abilities.has_change_feed = plan.config.workload.change_feed;
+    abilities.has_client_program = plan.config.workload.client == ClientName::Command;
     abilities.has_followers = plan.config.cluster.stores > 1;
     abilities.has_failpoints = abilities.is_tikv && runtime.block_on(target.has_failpoints());
     let stores = support(target);

@@ -12,6 +12,7 @@ use episodes::{
     Abilities, CallId, ClusterEvent, Job, News, Patience, RangeRequest, Testbed, Trouble,
 };
 use histories::{Event, Key};
+use plan::episodes::errors::PdCall;
 use proto::kvrpcpb::MvccInfo;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -26,6 +27,14 @@ use tonic::Status;
 
 /// A request that nothing blocks returns well within this time, unless the machine is busy.
 const BRIEF: Duration = Duration::from_millis(15);
+
+/// PD's calls that return regions.
+const ROUTES: [&str; 4] = [
+    "/pdpb.PD/GetRegion",
+    "/pdpb.PD/GetPrevRegion",
+    "/pdpb.PD/ScanRegions",
+    "/pdpb.PD/BatchScanRegions",
+];
 
 /// A call that has reached the gate.
 struct Gated {
@@ -46,6 +55,10 @@ pub(crate) struct GatedTestbed<'a> {
     /// The clients that have begun their job and not finished it, and those that were killed.
     working: BTreeSet<u8>,
     killed: BTreeMap<u8, Vec<Caller>>,
+    /// The working clients that were waited for in vain, and have made no call since.
+    silent: BTreeSet<u8>,
+    /// The number of each client's calls that PD is still to refuse.
+    refusals: BTreeMap<(u8, PdCall), u32>,
 }
 
 impl<'a> GatedTestbed<'a> {
@@ -55,15 +68,51 @@ impl<'a> GatedTestbed<'a> {
         clients: Box<dyn Clients>,
         history: &'a dyn History,
     ) -> Self {
-        let (calls, working, killed) = Default::default();
-        Self { abilities, cluster, clients, history, notices: channel(), calls, working, killed }
+        let (calls, working, killed, silent, refusals) = Default::default();
+        Self {
+            abilities,
+            cluster,
+            clients,
+            history,
+            notices: channel(),
+            calls,
+            working,
+            killed,
+            silent,
+            refusals,
+        }
     }
 
     fn gated(&mut self, id: CallId) -> &mut Gated {
         &mut self.calls[id as usize]
     }
 
-    /// Takes what the clients did. Returns true if a lookup at PD was answered.
+    /// Returns true if PD refuses this call, and counts it.
+    fn refuses(&mut self, client: u8, call: PdCall, news: &mut Vec<News>) -> bool {
+        let Some(left @ 1..) = self.refusals.get_mut(&(client, call)) else { return false };
+        *left -= 1;
+        news.push(News::Refused(client, call));
+        true
+    }
+
+    /// Returns true if a timestamp that a client waited for was refused.
+    fn refuse_timestamps(&mut self, news: &mut Vec<News>) -> bool {
+        let mut has_refused = false;
+        for id in 0..self.calls.len() as CallId {
+            let Gated { client, ref call, ref caller, .. } = *self.gated(id);
+            if call.path == TSO && caller.is_some() && self.refuses(client, PdCall::Timestamp, news)
+            {
+                if let Some(caller) = self.gated(id).caller.take() {
+                    let _ = caller.send(Err(no_pd_leader()));
+                }
+                news.push(News::Cancelled(id));
+                has_refused = true;
+            }
+        }
+        has_refused
+    }
+
+    /// Takes what the clients did. Returns true if a call to PD was answered.
     fn take_notices(&mut self, news: &mut Vec<News>) -> bool {
         let mut has_answered = false;
         while let Ok(notice) = self.notices.1.try_recv() {
@@ -81,11 +130,17 @@ impl<'a> GatedTestbed<'a> {
                 }
                 Notice::Call(client, call, caller) => {
                     let id = self.calls.len() as CallId;
+                    self.silent.remove(&client);
+                    let is_route = ROUTES.iter().any(|start| call.path.starts_with(start));
                     if let Some(method) = call.path.strip_prefix("/tikvpb.Tikv/") {
                         let (method, message) = (method.to_owned(), call.message.clone());
                         news.push(News::Request { id, client, method, message });
                     } else if call.path == TSO {
                         news.push(News::Timestamp { id, client });
+                    } else if is_route && self.refuses(client, PdCall::Route, news) {
+                        let _ = caller.send(Err(no_pd_leader()));
+                        has_answered = true;
+                        continue;
                     } else {
                         let Cluster { runtime, stores, .. } = &self.cluster;
                         let _ = caller.send(runtime.block_on(stores.look_up(&call)));
@@ -96,8 +151,12 @@ impl<'a> GatedTestbed<'a> {
                 }
             }
         }
-        has_answered
+        self.refuse_timestamps(news) || has_answered
     }
+}
+
+fn no_pd_leader() -> Status {
+    Status::unavailable("not leader")
 }
 
 impl Testbed for GatedTestbed<'_> {
@@ -136,7 +195,12 @@ impl Testbed for GatedTestbed<'_> {
             let has_call = |client: &u8| {
                 self.calls.iter().any(|it| it.client == *client && it.caller.is_some())
             };
-            if self.working.iter().all(has_call) || !may_wait {
+            let awaited = self.working.difference(&self.silent).copied();
+            let awaited: Vec<u8> = awaited.filter(|client| !has_call(client)).collect();
+            if awaited.is_empty() || !may_wait {
+                self.silent.extend(awaited);
+                let crashes = self.clients.crashes().into_iter();
+                news.extend(crashes.map(|(client, status)| News::Crashed(client, status)));
                 return news;
             }
             idle += 1;
@@ -154,6 +218,10 @@ impl Testbed for GatedTestbed<'_> {
         if let Some(caller) = self.gated(id).caller.take() {
             let _ = caller.send(message.ok_or_else(|| Status::deadline_exceeded("timed out")));
         }
+    }
+
+    fn refuse(&mut self, client: u8, call: PdCall, times: u32) {
+        self.refusals.insert((client, call), times);
     }
 
     fn timestamp(&mut self, id: Option<CallId>) -> Result<u64, Trouble> {
@@ -248,6 +316,8 @@ impl Testbed for GatedTestbed<'_> {
         self.clients.reset();
         self.calls.drain(..).filter_map(|gated| gated.sent).for_each(|sent| sent.abort());
         (self.working, self.killed, self.notices) = (BTreeSet::new(), BTreeMap::new(), channel());
+        self.silent.clear();
+        self.refusals.clear();
         self.cluster.reset(fresh, had_trouble)
     }
 }

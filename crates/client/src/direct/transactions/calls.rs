@@ -110,8 +110,10 @@ impl Backoff {
 pub(super) struct Tries {
     /// One failed in any way, so it may have been executed, or may yet be.
     pub(super) has_failed: bool,
-    /// One had no response, which is the only failure that client-go takes as undetermined.
+    /// One had no response, so it may still be on its way.
     pub(super) has_timed_out: bool,
+    /// One had no response, or a region error that can follow its execution.
+    pub(super) is_undetermined: bool,
     is_retry: bool,
     backoff: Backoff,
 }
@@ -211,6 +213,12 @@ impl Session {
             };
             tries.has_failed = true;
             tries.has_timed_out |= !matches!(cause, Cause::Region(_));
+            tries.is_undetermined |= match cause {
+                Cause::Region(kind) => {
+                    matches!(kind, RegionErrorKind::StaleCommand | RegionErrorKind::RegionNotFound)
+                }
+                _ => true,
+            };
             tries.is_retry |= cause != Cause::Region(RegionErrorKind::EpochNotMatch);
             tries.backoff.wait().await;
         }

@@ -166,8 +166,12 @@ impl Open {
                 continue;
             }
             // A store finds no lock only if neither it nor the commit is there, so the transaction
-            // was rolled back. client-go takes every error for that.
-            if !error.retryable.is_empty() || self.session.has(TransactionOption::ClientGo) {
+            // was rolled back. client-go takes every error for that, although a general failure
+            // says nothing about an earlier copy.
+            let is_final = error.abort.is_empty() || !tries.has_failed;
+            if !error.retryable.is_empty()
+                || is_final && self.session.has(TransactionOption::ClientGo)
+            {
                 self.set_may_be_committed(false);
                 self.session.client.features.count(TransactionEffect::RolledBackByOther);
             }

@@ -47,6 +47,8 @@ struct Progress {
     one_pc_commit_ts: u64,
     /// True once one of several batches has failed.
     is_cancelled: bool,
+    /// True if the first requests were for an async or one-phase commit.
+    began_deciding: bool,
 }
 
 /// Why a batch failed.
@@ -54,6 +56,8 @@ struct Refusal {
     error: ClientError,
     /// True if no copy of the request can have locked all its keys.
     is_final: bool,
+    /// True if the error says nothing about the records of the keys.
+    is_general: bool,
 }
 
 impl Open {
@@ -63,7 +67,8 @@ impl Open {
         self.set_may_be_committed(locks_decide && !self.session.has(TransactionOption::ClientGo));
         self.cleanup = Cleanup::AllLocks;
         let keys = self.keys(|entry| entry.op().is_some());
-        let progress = Mutex::new(Progress { request, ..Progress::default() });
+        let progress =
+            Mutex::new(Progress { request, began_deciding: locks_decide, ..Progress::default() });
         let result = self.prewrite_regions(&keys, Tries::default(), &progress).await;
         let Progress { request, one_pc_commit_ts, .. } = std::mem::take(&mut *progress.lock());
         if request.try_one_pc {
@@ -112,7 +117,7 @@ impl Open {
     ) -> Result<(), ClientError> {
         let is_client_go = self.session.has(TransactionOption::ClientGo);
         // client-go keeps the failures of a request with its batch, and a split makes new batches.
-        tries.has_timed_out = false;
+        tries.is_undetermined = false;
         let request = self.prewrite(&progress.lock().request, keys, tries.has_failed);
         let mut backoff = Backoff::default();
         let result = loop {
@@ -133,9 +138,11 @@ impl Open {
             match self.pass_refusal(&response.errors, may_yield).await {
                 Ok(true) => {}
                 Ok(false) => backoff.wait().await,
-                Err(Refusal { error, is_final }) => {
+                Err(Refusal { error, is_final, is_general }) => {
                     if !is_client_go && (is_final || !tries.has_failed) {
                         self.set_may_be_committed(false);
+                    } else if is_general && tries.has_failed && progress.lock().began_deciding {
+                        self.set_may_be_committed(true);
                     }
                     break Err(error);
                 }
@@ -143,7 +150,8 @@ impl Open {
         };
         let Progress { request, is_cancelled, .. } = &*progress.lock();
         let locks_decide = request.use_async_commit || request.try_one_pc;
-        if is_client_go && result.is_err() && locks_decide && tries.has_timed_out && !is_cancelled {
+        if is_client_go && result.is_err() && locks_decide && tries.is_undetermined && !is_cancelled
+        {
             self.set_may_be_committed(true);
         }
         result
@@ -169,15 +177,15 @@ impl Open {
             let conflicting = error.conflict.as_ref().and_then(|it| self.buffer.get(&it.key));
             let is_final = conflicting.is_some_and(Entry::is_committed);
             let reason = error.conflict.as_ref().map(proto::kvrpcpb::WriteConflict::reason);
-            if reason == Some(Reason::SelfRolledBack)
-                || error.abort.contains("PessimisticLockNotFound")
-            {
+            let lacks_lock = error.abort.contains("PessimisticLockNotFound");
+            if reason == Some(Reason::SelfRolledBack) || lacks_lock {
                 self.session.client.features.count(TransactionEffect::RolledBackByOther);
             }
-            return Err(Refusal { error: refused(error), is_final });
+            let is_general = !error.abort.is_empty() && !lacks_lock;
+            return Err(Refusal { error: refused(error), is_final, is_general });
         }
         let passed = self.pass_locks(&locks_in(errors), may_yield).await;
-        passed.map_err(|error| Refusal { error, is_final: false })
+        passed.map_err(|error| Refusal { error, is_final: false, is_general: true })
     }
 
     /// Resolves the locks that a prewrite or flush met. Returns true if they are gone.

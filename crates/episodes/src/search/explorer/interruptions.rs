@@ -4,12 +4,13 @@
 
 use super::{Explorer, Extra, is_blocked, pick};
 use crate::{
-    episode::{Fate, KeyName, Kind, Step},
+    episode::{Episode, Fate, KeyName, Kind, Step},
     scheduler::State,
     search::coverage::{self, Situation},
     trace::{Event, Method},
 };
 use rand::{RngExt, seq::IndexedRandom};
+use rand_chacha::ChaCha8Rng;
 use std::hash::Hash;
 
 /// Past the window of an async commit, past the TTL of a prewrite, and past that of any lock.
@@ -24,6 +25,16 @@ pub(super) struct Takeover {
     changes: usize,
     /// The client that goes on afterwards.
     stalled: usize,
+}
+
+impl Takeover {
+    /// If the given steps end with an error, its client mostly acts on it before others run.
+    pub(super) fn after_error(episode: &Episode, rng: &mut ChaCha8Rng) -> Option<Self> {
+        let Step::Send { client, fate, .. } = *episode.steps.last()? else { return None };
+        let resolver = usize::from(client) - 1;
+        let takeover = Self { resolver, since: 0, changes: usize::MAX, stalled: 0 };
+        (fate.error().is_some() && rng.random_bool(0.7)).then_some(takeover)
+    }
 }
 
 impl Explorer<'_> {

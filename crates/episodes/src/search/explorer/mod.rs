@@ -57,7 +57,7 @@ pub(super) struct Explorer<'a> {
     inspects_locks: bool,
     /// The number of events at the last inspection.
     inspected: usize,
-    /// True if the given steps end with a timeout, and with the cluster event if there is one.
+    /// True if the given steps end with errors, or with a timeout and the cluster event if there is one.
     is_aimed: bool,
     may_all_die: bool,
     ends_with_gc: bool,
@@ -91,7 +91,8 @@ impl<'a> Explorer<'a> {
         (coverage, moments, avoided): (&'a Coverage, &'a mut Coverage, &'a [BTreeSet<Situation>]),
         rng: &'a mut ChaCha8Rng,
     ) -> Self {
-        let mut rules: Vec<Rule> = (0..rng.random_range(1..=3)).map(|_| rule(rng)).collect();
+        let mut rules: Vec<Rule> =
+            (0..rng.random_range(1..=3)).map(|_| rule(abilities, rng)).collect();
         // An episode that has every kind of trouble rarely gets far.
         let is_calm =
             is_aimed && rng.random_bool(if extra == Some(Extra::Transfer) { 0.95 } else { 0.7 });
@@ -109,7 +110,7 @@ impl<'a> Explorer<'a> {
             is_aimed,
             may_all_die: !is_calm && rng.random_bool(if resolver.is_some() { 0.2 } else { 0.8 }),
             resolver,
-            takeover: None,
+            takeover: Takeover::after_error(episode, rng),
             ends_with_gc: episode.ends_with_gc,
             moments,
             passed: BTreeSet::new(),

@@ -1,7 +1,8 @@
 //! The rules of an episode, such as "delay half of the prewrites".
 
 use super::pick;
-use crate::{episode::Fate, trace::Method};
+use crate::{episode::Fate, search::error_aims::Mishap, testbed::Abilities, trace::Method};
+use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
 /// The requests that rules are about, as often as they should be.
@@ -39,7 +40,7 @@ pub(super) struct Rule {
     pub(super) fate: Option<Fate>,
 }
 
-pub(super) fn rule(rng: &mut ChaCha8Rng) -> Rule {
+pub(super) fn rule(abilities: &Abilities, rng: &mut ChaCha8Rng) -> Rule {
     use Fate::{ClientDies, Delayed, Lost, ResponseLost};
     let fates = [
         None,
@@ -53,9 +54,12 @@ pub(super) fn rule(rng: &mut ChaCha8Rng) -> Rule {
         Some(ResponseLost),
         Some(Lost),
     ];
-    Rule {
-        method: pick(rng, &METHODS),
-        chance: pick(rng, &[0.3, 0.5, 0.9]),
-        fate: pick(rng, &fates),
-    }
+    let method = pick(rng, &METHODS);
+    let fate = if rng.random_bool(if abilities.has_client_program { 0.2 } else { 0.06 }) {
+        use Mishap::{GeneralFailure, LateError, RegionError};
+        pick(rng, &[GeneralFailure, LateError, RegionError]).draw(method, rng)
+    } else {
+        pick(rng, &fates)
+    };
+    Rule { method, chance: pick(rng, &[0.3, 0.5, 0.9]), fate }
 }

@@ -158,6 +158,13 @@ impl Clients for ProgramClients {
         self.serve();
     }
 
+    fn crashes(&self) -> Vec<(u8, String)> {
+        let crash = |(number, client): (&u8, &Client)| {
+            Some((*number, client.program.exit_status()?.to_string()))
+        };
+        self.clients.iter().filter_map(crash).collect()
+    }
+
     fn reset(&mut self) {
         self.clients.clear();
         self.serve();
