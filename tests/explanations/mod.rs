@@ -2,6 +2,7 @@
 
 mod churn;
 mod defects;
+mod diagnoses;
 mod facts;
 mod protocol;
 mod score;
@@ -71,6 +72,7 @@ fn lost_keys_are_one_failure_that_leads_to_the_snapshot() {
     let summary = place.expect(LOST, 1);
     let [it] = &stored(&place)[..] else { panic!("{summary}") };
     assert_eq!((text(&it["name"]), &it["store"]), ("lost-keys", &1.into()), "{summary}");
+    assert_eq!(it["preceded-by"][0], "snapshot", "{summary}");
     assert_eq!(it["findings"], serde_json::json!(["missing-key", "old-value"]));
     let log = &trigger(it).expect("a trigger")["log"];
     let line = log["line"].as_u64().expect("a number") as usize;

@@ -1,9 +1,9 @@
-//! Scores `why?` against what the simulated stores really did.
+//! Scores `why?`, the name and the component against what the simulated stores really did.
 //!
 //! With an odd seed every store has the defect, and with an even one only store-2. The variables
 //! are in docs/testing.md.
 
-use super::{explanations, scored_runs, step, text};
+use super::{diagnoses::Score, explanations, scored_runs, step, text};
 use crate::place::Place;
 use cluster::simulation::truth::{Act, Misbehaviour};
 use cluster_settings::defects::Defect;
@@ -17,7 +17,7 @@ const QUICK: &str = "stale-read,ack-before-commit,key-lost-in-split,conflict-unc
 /// These add a request without a majority, and a stall.
 const OF_OTHER_KINDS: &str = "commit-without-majority,no-failover";
 /// The failures that have no wrong read. All of these in a run are graded.
-const OTHER_KINDS: [&str; 5] =
+pub(super) const OTHER_KINDS: [&str; 5] =
     ["diverged-replicas", "violation", "stall", "not-recovered", "crash"];
 
 const OF_PD: &str = "timestamps-go-back";
@@ -103,6 +103,8 @@ struct Graded {
     first: Option<Grade>,
     /// Those of the other kinds, with their names.
     others: Vec<(String, Grade)>,
+    /// The first explanation.
+    failure: Option<Value>,
 }
 
 fn graded(place: &Place, folder: &Path, truth: &[Misbehaviour]) -> Graded {
@@ -114,6 +116,7 @@ fn graded(place: &Place, folder: &Path, truth: &[Misbehaviour]) -> Graded {
     let is_other = |it: &&Value| OTHER_KINDS.contains(&text(&it["name"]));
     let others = all.iter().filter(is_other);
     Graded {
+        failure: all.first().cloned(),
         first: all.first().filter(|it| !is_other(it)).map(|it| grade(it, folder, truth)),
         others: others.map(|it| (text(&it["name"]).into(), grade(it, folder, truth))).collect(),
     }
@@ -156,11 +159,15 @@ fn why_names_the_store_at_fault_and_no_innocent_one() {
     };
     println!("named, suspected, silent, innocent, blameless, passed");
     let (mut all, mut others) = (Vec::new(), Vec::new());
+    let mut score = Score::default();
     for defect in Defect::every().filter(is_chosen) {
         let first = all.len();
         for seed in 1..=seeds.unwrap_or(2) {
             let folder = runs.join(format!("{}-{seed}", defect.name()));
             let run = graded(&place, &folder, &recorded(&place, &folder, defect, seed));
+            if let Some(failure) = &run.failure {
+                score.add(defect, seed, failure);
+            }
             all.extend(run.first);
             others.extend(run.others);
         }
@@ -170,6 +177,11 @@ fn why_names_the_store_at_fault_and_no_innocent_one() {
     let failed = named + suspected + silent + innocent;
     let of_kind = |name| others.iter().filter(move |it| it.0 == name).map(|it| it.1);
     let kinds = OTHER_KINDS.map(|name| row(name, &of_kind(name).collect::<Vec<_>>()));
+    println!("{score:#?}");
+    for counts in [score.names, score.components, score.triggers] {
+        assert!(counts.wrong * 100 <= counts.right + counts.open, "{counts:?}");
+        assert!(seeds.is_some() || counts.right > 0, "{counts:?}");
+    }
     assert!(named > 0 && named * 10 >= failed * 9 && innocent * 100 <= failed);
     // A stall often leaves two suspects, since either of two voters may have failed to act.
     let [named, suspected, innocent] =

@@ -115,6 +115,9 @@ pub(crate) fn find_about(
 
 /// One of a key's values without its padding, cut so that it still differs from the others.
 pub(crate) fn abbreviated(value: u32, values: &[&[u8]]) -> String {
+    if values[value as usize].is_empty() {
+        return "\"\"".to_owned();
+    }
     let text = |bytes: &&[u8]| Text(bytes.to_vec()).to_string();
     abbreviation::of(unpadded(&text(&values[value as usize])), values.iter().map(text))
 }
@@ -180,7 +183,7 @@ impl<'a> Names<'a> {
                 let cut = abbreviated(value, &self.values);
                 let text = Text(self.values[value as usize].to_vec()).to_string();
                 let value = unpadded(&text);
-                if self.history.has_literal_values {
+                if self.history.has_literal_values || text.is_empty() {
                     return cut;
                 }
                 // Imports quote a string that would otherwise look like a number.

@@ -90,6 +90,9 @@ fn order(begins: impl Iterator<Item = (u64, u64)>) -> Vec<usize> {
 
 /// A value without the dots that pad it to its length.
 fn read_by_people(value: &[u8]) -> String {
+    if value.is_empty() {
+        return "\"\"".to_owned();
+    }
     with_tag_apart(unpadded(&Text(value.to_vec()).to_string()))
 }
 

@@ -24,7 +24,7 @@ use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
 };
-use text::words::counted;
+use text::words::{counted, shortened};
 
 const FILE: &str = "bug-report.md";
 /// The name of the file with the result of shrinking.
@@ -264,7 +264,7 @@ fn log_lines(run: &RunDirectory) -> Vec<String> {
     let mut quoted: BTreeMap<String, Vec<String>> = BTreeMap::new();
     explain::timeline::visit_fatal_lines(run, &mut |file, line| {
         let lines = quoted.entry(file.to_owned()).or_default();
-        lines.push(format!("{file}: {line:.LINE_CHARS_MAX$}"));
+        lines.push(format!("{file}: {}", shortened(line, LINE_CHARS_MAX)));
         lines.drain(..lines.len().saturating_sub(LOG_LINES_MAX));
     });
     quoted.into_values().flatten().collect()

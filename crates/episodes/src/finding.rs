@@ -5,7 +5,7 @@
 
 use crate::{
     check::{self, Culprit, Severity, Symptom, Violation},
-    episode::{Episode, is_default},
+    episode::{Episode, Step, is_default},
     known::{self, KnownBug},
     limits,
     sequence::{self, SequenceRow},
@@ -13,7 +13,7 @@ use crate::{
 };
 use proto::read_paths::ReadPath;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The episodes that failed in the same way, and the smallest of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,9 +74,26 @@ pub struct FindingReport {
     pub sequence: Vec<SequenceRow>,
     /// The MVCC records of each key at the end.
     pub records: BTreeMap<String, String>,
+    /// What the smallest episode does to the cluster.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub cluster_steps: BTreeSet<ClusterStep>,
     /// For administration, the episode as the lines of a shell script.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub commands: Vec<String>,
+}
+
+/// A step that changes the cluster instead of sending a client's request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ClusterStep {
+    /// A store is restarted.
+    Restart,
+    /// Two regions are merged.
+    Merge,
+    /// A region is split.
+    Split,
+    /// A region's leadership is transferred.
+    Transfer,
 }
 
 impl FindingReport {
@@ -225,7 +242,15 @@ impl Finding {
     fn report_of(&self, (violation, known): Explained) -> FindingReport {
         let (keys, records) =
             (self.episode.keys().map(|key| key.to_string()), self.trace.records.iter());
+        let cluster_step = |step: &Step| match step {
+            Step::Restart { .. } => Some(ClusterStep::Restart),
+            Step::Merge { .. } => Some(ClusterStep::Merge),
+            Step::Split { .. } => Some(ClusterStep::Split),
+            Step::Transfer { .. } => Some(ClusterStep::Transfer),
+            _ => None,
+        };
         FindingReport {
+            cluster_steps: self.episode.steps.iter().filter_map(cluster_step).collect(),
             number: self.number,
             severity: violation.symptom.severity(),
             symptom: violation.symptom.name().into(),

@@ -28,7 +28,7 @@ mod transactions;
 mod wire;
 
 pub use check::{Culprit, Party, Severity};
-pub use finding::{Finding, FindingReport, Totals};
+pub use finding::{ClusterStep, Finding, FindingReport, Totals};
 pub use known::{KNOWN_BUGS, KnownBug};
 use plan::episodes::{episode, errors, path_read};
 pub use search::{Goal, Observer, run};

@@ -54,6 +54,16 @@ pub(crate) enum Ground<'a> {
     Unrecorded,
 }
 
+impl Ground<'_> {
+    /// Returns true if Raft did not entitle a store to lead, or to respond.
+    pub fn is_of_authority(self) -> bool {
+        matches!(
+            self,
+            Self::SharedTerm(_) | Self::ElectedAlone(_) | Self::UnsafeVote(_) | Self::Authority(_)
+        )
+    }
+}
+
 struct Inquiry<'a, 'b> {
     scene: &'b Scene<'a>,
     it: &'b Sighting<'b>,
@@ -145,11 +155,20 @@ impl<'a> Inquiry<'a, '_> {
         }
         // A follower that reads correctly still lacks a write that never left its leader.
         let role = self.it.read.role().filter(|it| *it != Role::Leader)?;
-        let is_excused = role != Role::StaleLeader
-            && self.is_interrupted()
-            && self.replica_with_write().is_none();
+        let is_unreplicated = self.is_interrupted() && self.replica_with_write().is_none();
+        let is_excused = role != Role::StaleLeader && (is_unreplicated || self.has_diverged());
         let ground = Ground::Authority((Fact::Role(role), Side::Read));
         (!is_excused).then(|| Blame::new(self.it.read.store(), ground))
+    }
+
+    /// Returns true if the reader's copy differs from a leader's, which explains more than its role.
+    fn has_diverged(&self) -> bool {
+        let mut differences = self.scene.case.comparison.iter().flat_map(|all| &all.differences);
+        differences.any(|difference| {
+            let copy = |store| difference.replicas.iter().find(|copy| Some(copy.0) == store);
+            let copies = copy(self.it.read.store()).zip(copy(Some(difference.leader)));
+            copies.is_some_and(|(own, leaders)| own.1 != leaders.1)
+        })
     }
 
     fn of_path(&self, reader: u64, is_loss: bool) -> Blame<'a> {

@@ -17,6 +17,8 @@ pub(crate) struct Conclusion<'a, 'b> {
     pub own: &'a Circumstances<'a>,
     /// The circumstance that best explains what the blamed store did.
     pub lead: Option<Circumstance>,
+    /// True if the lead also sets the wrong responses apart from correct ones.
+    pub is_backed: bool,
     /// What the store of the wrong response did, such as `served the read`.
     pub served: &'static str,
 }
@@ -27,7 +29,9 @@ impl Conclusion<'_, '_> {
         match (blame.store(), self.lead) {
             (None, _) => format!("the evidence points to {stores}: {}", doubt(blame.ground)),
             (_, Some(lead)) => {
-                format!("the evidence points to {stores}, which {}", self.part(lead))
+                let is_certain = self.is_backed || blame.ground.is_of_authority();
+                let caveat = if is_certain { "" } else { "; that may be a coincidence" };
+                format!("the evidence points to {stores}, which {}{caveat}", self.part(lead))
             }
             (_, None) => {
                 format!("the evidence points to {stores}, which {}", self.deed(blame.ground))

@@ -103,6 +103,13 @@ impl Tally {
         all.filter(|it| self.share(*it) > 0.9)
     }
 
+    /// Returns true if nearly all these reads have a circumstance, and chance does not explain that
+    /// even if every read is a trial of its own.
+    pub fn is_set_apart(&self, circumstance: Circumstance, correct: &Self) -> bool {
+        let chance = correct.share(circumstance).powf(self.responses.len() as f64);
+        correct.is_basis() && self.share(circumstance) > 0.9 && chance <= CHANCE_MAX
+    }
+
     pub fn is_basis(&self) -> bool {
         self.reads >= CORRECT_MIN
     }

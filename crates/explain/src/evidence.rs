@@ -1,7 +1,7 @@
 //! Completes an explanation with its replicas' events, the pattern, and where the two point.
 
 use crate::{
-    Explanation, Happening,
+    Explanation, Happening, attribution,
     blame::{Blame, Ground, either},
     circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight},
     conclusion::Conclusion,
@@ -15,6 +15,8 @@ use std::{collections::BTreeSet, ops::RangeInclusive};
 /// The numbers of events and of differences that fit a screen.
 const EVENTS_MAX: usize = 6;
 const DIFFERENCES_MAX: usize = 3;
+/// The number of further events that are stored.
+const FURTHER_EVENTS_MAX: usize = 100;
 /// The number of splits and merges that are stored.
 const REGION_CHANGES_MAX: usize = 100;
 
@@ -66,15 +68,9 @@ pub(crate) fn add(
     let stores: BTreeSet<u64> =
         stores.chain(blame.iter().flat_map(|it| it.stores.clone())).collect();
     let events = events_of(scene, example, &stores, from_ns);
-    let is_commit = comparison.nouns[0].ends_with("commit");
-    let served = if is_commit {
-        "allowed the commit"
-    } else if example.read.name == "cas" {
-        "served the CAS"
-    } else {
-        "served the read"
-    };
-    let conclusion = Conclusion { scene, example, own: &own, lead, served };
+    let is_backed = lead.is_some_and(|lead| comparison.sets_apart(lead));
+    let served = comparison.deed(example);
+    let conclusion = Conclusion { scene, example, own: &own, lead, is_backed, served };
     match &blame {
         None => {
             to.conclusion =
@@ -119,6 +115,13 @@ pub(crate) fn add(
     to.faults.retain(|it| {
         involved.contains(it) && (lead.is_some() || trigger.is_some() || is_unfinished)
     });
+    to.component = match blame.map(|blame| blame.ground) {
+        Some(ground) if ground.is_of_authority() => {
+            attribution::responses::of_authority(scene, to, example, &own, ground)
+        }
+        _ if is_backed => attribution::responses::of_event(scene, to),
+        _ => None,
+    };
 }
 
 /// What some stores' replicas of the key went through, and every fault during the write or the read.
@@ -172,6 +175,21 @@ fn doubt(example: &Sighting<'_>) -> Option<String> {
 }
 
 impl Comparison<'_> {
+    /// What the store of a wrong response did.
+    fn deed(&self, example: &Sighting<'_>) -> &'static str {
+        if self.nouns[0].ends_with("commit") {
+            "allowed the commit"
+        } else if example.read.name == "cas" {
+            "served the CAS"
+        } else {
+            "served the read"
+        }
+    }
+
+    fn sets_apart(&self, circumstance: Circumstance) -> bool {
+        self.differences.iter().any(|difference| difference.circumstance == circumstance)
+    }
+
     /// The circumstance that best explains what the blamed store did.
     fn lead(
         &self,
@@ -200,6 +218,11 @@ impl Comparison<'_> {
         let rewrites = || self.wrong.rewrites().filter(fits);
         let rarest = rewrites().map(|it| self.correct.share(it)).fold(1.0, f64::min);
         let rewrite = rewrites().find(|it| self.correct.share(*it) <= 2.0 * rarest);
+        // A busy replica has always just split or merged. Without a pattern, an event is named only
+        // if two of three things hold: the copy has changed, it has no rival, and it recurs.
+        let signs = [self.is_loss, rewrites().count() == 1, self.wrong.reads > 1];
+        let is_plausible = signs.into_iter().filter(|sign| *sign).count() >= 2;
+        let unbacked = if is_plausible { rewrite } else { None };
         // One event seldom sets reads apart, but it is worth naming if nearly all of them share it.
         let shared = [Fact::Disturbed, Fact::After(Kind::Elected), Fact::Since(Kind::Elected)]
             .map(|it| (it, Side::Read));
@@ -215,7 +238,7 @@ impl Comparison<'_> {
         match event {
             Some((Fact::Since(_), _)) => rewrite.or(event),
             Some((Fact::After(_), _)) if self.is_loss => rewrite.or(event),
-            _ => event.or(rewrite).or(shared),
+            _ => event.or(unbacked).or(shared),
         }
     }
 
@@ -322,18 +345,22 @@ pub(crate) fn list<'a>(
     let mut all: Vec<&Event> = all.filter(|it| seen.insert(std::ptr::from_ref(*it))).collect();
     let most = (active.len() + EVENTS_MAX / 2).clamp(EVENTS_MAX, 2 * EVENTS_MAX);
     to.more_events = all.len().saturating_sub(most) as u64;
-    all.truncate(most);
-    // All are in the timeline's one list, whose order also settles equal times.
-    all.sort_by_key(|it| std::ptr::from_ref(*it));
+    let mut further = all.split_off(most.min(all.len()));
+    further.truncate(FURTHER_EVENTS_MAX);
     to.faults = all.iter().filter_map(|it| it.fault).collect();
-    to.events = all
-        .into_iter()
-        .map(|it| {
-            let mut shown = Happening::of(it, Some(it) == trigger, to.region);
-            if it.fault.is_some() && active.contains(&it) {
+    let region = to.region;
+    let in_order = |mut events: Vec<&Event>| -> Vec<Happening> {
+        // All are in the timeline's one list, whose order also settles equal times.
+        events.sort_by_key(|event| std::ptr::from_ref(*event));
+        let shown = events.into_iter().map(|event| {
+            let mut shown = Happening::of(event, Some(event) == trigger, region);
+            if event.fault.is_some() && active.contains(&event) {
                 shown.text += "; still active";
             }
             shown
-        })
-        .collect();
+        });
+        shown.collect()
+    };
+    to.events = in_order(all);
+    to.further_events = in_order(further);
 }

@@ -12,7 +12,7 @@ use checker::{
     CallKind,
     trace::{Access, Blame, Conflict, KeyTrace, State},
 };
-use text::words::counted;
+use text::words::{counted, shortened};
 
 /// The number of characters quoted of an error.
 const ERROR_MAX: usize = 120;
@@ -178,7 +178,8 @@ pub(crate) fn sentence(scene: &Scene<'_>, example: &Example<'_, '_>, symptom: Sy
         }
         (Symptom::FailedWrite, Some(it), _) => {
             let error = scene.access(trace.key, it).error;
-            let error = error.map(|it| format!(" ({it:.ERROR_MAX$})")).unwrap_or_default();
+            let error =
+                error.map(|it| format!(" ({})", shortened(it, ERROR_MAX))).unwrap_or_default();
             format!("{}'s write of that value was reported as failed{error}", client(it))
         }
         (Symptom::DoubleCas, Some(it), _) => {

@@ -8,6 +8,7 @@ use findings::Severity;
 use histories::jsonl::Text;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
+use text::words::listed;
 
 /// One failure, with all its symptoms.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -31,6 +32,9 @@ pub struct Explanation {
     pub findings: BTreeSet<String>,
     /// Why the example is wrong.
     pub sentence: String,
+    /// The same without the names of the example's transactions, if `sentence` has those.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub plain_sentence: Option<String>,
     /// When it first showed.
     pub at_ns: Option<u64>,
     /// When the trouble began, as far as the evidence goes.
@@ -57,6 +61,9 @@ pub struct Explanation {
     pub events: Vec<Happening>,
     /// The number of further events that `events` leaves out.
     pub more_events: u64,
+    /// The most relevant of those, in the order of time.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub further_events: Vec<Happening>,
     /// The splits and merges of the key's regions between the example's write and its read.
     pub region_changes: Vec<RegionChange>,
     /// The number of earlier ones that `region_changes` leaves out.
@@ -98,6 +105,7 @@ impl Default for Explanation {
             also: Vec::new(),
             findings: BTreeSet::new(),
             sentence: String::new(),
+            plain_sentence: None,
             at_ns: None,
             since_ns: None,
             until_ns: None,
@@ -109,6 +117,7 @@ impl Default for Explanation {
             example: Vec::new(),
             events: Vec::new(),
             more_events: 0,
+            further_events: Vec::new(),
             region_changes: Vec::new(),
             earlier_region_changes: 0,
             pattern: Vec::new(),
@@ -153,6 +162,26 @@ impl Explanation {
         self.events.iter().find(|it| it.is_trigger)
     }
 
+    /// Why it is wrong, in words that need no example beside them.
+    pub fn standalone(&self) -> &str {
+        self.plain_sentence.as_ref().unwrap_or(&self.sentence)
+    }
+
+    /// The component and the events before the failure, unless the run shows nothing of its servers.
+    pub fn component_line(&self) -> Option<String> {
+        let has_servers = self.store.is_some() || !self.suspects.is_empty();
+        let component = match self.component {
+            Some(component) => format!("component: {component}"),
+            None if has_servers || !self.preceded_by.is_empty() => "component unknown".into(),
+            None => return None,
+        };
+        if self.preceded_by.is_empty() {
+            return Some(component);
+        }
+        let triggers: Vec<String> = self.preceded_by.iter().map(Trigger::to_string).collect();
+        Some(format!("{component} · preceded by {}", listed(&triggers)))
+    }
+
     /// The example and the conclusion in one line, for tables and messages.
     pub fn in_one_line(&self) -> String {
         let key = self.key.as_ref().filter(|_| !self.example.is_empty());
@@ -160,13 +189,14 @@ impl Explanation {
         let is_pointed =
             (self.store.is_some() || !self.suspects.is_empty()) && !self.conclusion.is_empty();
         let conclusion = if is_pointed { format!("; {}", self.conclusion) } else { String::new() };
+        if let Some(sentence) = &self.plain_sentence {
+            return format!("{sentence}{conclusion}");
+        }
         let served =
             self.example.iter().filter_map(|it| Some(format!("{} on {}", it.text, it.server?)));
         let served = served.collect::<Vec<_>>().join("; ");
         let served = if served.is_empty() { served } else { format!(" ({served})") };
-        let rule = self.protocol.rule.as_ref().map(|it| format!("; {}", it.statement));
-        let rule = rule.unwrap_or_default();
-        format!("{key}{}{served}{rule}{conclusion}", self.sentence)
+        format!("{key}{}{served}{conclusion}", self.sentence)
     }
 }
 
@@ -328,6 +358,12 @@ pub struct Happening {
 }
 
 impl Happening {
+    /// Returns true if both show one event, whatever their texts add to it.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        (self.at_ns, self.kind, self.store, &self.log)
+            == (other.at_ns, other.kind, other.store, &other.log)
+    }
+
     /// Its text names the event's region, if that is not the explanation's own.
     pub(crate) fn of(event: &Event, is_trigger: bool, own_region: Option<u64>) -> Self {
         let Event { at_ns, kind, store, inferred, .. } = *event;

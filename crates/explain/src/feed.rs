@@ -9,8 +9,14 @@ use crate::{
 };
 use std::collections::BTreeSet;
 
-/// A feed's record has no times, so the events of this much time after the write are listed.
-const AFTER_NS: u64 = 3 * SECOND_NS;
+const LATE_CHANGE: &str = "late change";
+
+/// How long after its write a failure may have happened, since a feed's record has no times. A change
+/// is late only because of a timestamp that was resolved while its write was running.
+pub(crate) fn delay_ns(failure: &Explanation) -> u64 {
+    let is_later = !failure.protocol.feed.is_empty() && failure.plain_name != LATE_CHANGE;
+    if is_later { 3 * SECOND_NS } else { 0 }
+}
 
 pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, feed: &FeedEvidence) {
     let timestamps = Timestamps::of(feed.timestamps.iter().cloned());
@@ -24,14 +30,14 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, feed: &FeedEvidence) 
             operation.and_then(|it| scene.request(&key.0, it).by).as_ref().map(Server::from);
         to.example = vec![Step { text: timestamps.shorten(&write.text), server, ..write.clone() }];
         let end_ns = write.finish_ns.unwrap_or(write.invoke_ns);
-        spans::before(scene, to, None, write.invoke_ns..=end_ns.saturating_add(AFTER_NS));
+        let until_ns = end_ns.saturating_add(delay_ns(to));
+        spans::before(scene, to, None, write.invoke_ns..=until_ns);
         (to.key, to.at_ns) = (Some(key.clone()), Some(end_ns));
         // What happened during the write comes first.
         let (faults, region) = (std::mem::take(&mut to.faults), to.region);
         let is_own = |it: &Event| it.region.is_none() || it.region == region;
         let cited = evidence::during(scene, write.invoke_ns..=end_ns, is_own);
-        let all =
-            evidence::during(scene, write.invoke_ns..=end_ns.saturating_add(AFTER_NS), is_own);
+        let all = evidence::during(scene, write.invoke_ns..=until_ns, is_own);
         evidence::list(to, None, cited, all);
         to.faults = faults;
         blame_leaders(scene, to, &key.0, server.map(|it| it.store));
@@ -65,7 +71,7 @@ pub(crate) fn join(all: &mut Vec<Explanation>) {
     let find = |name: &str| {
         all.iter().position(|it| it.plain_name == name && !it.protocol.feed.is_empty())
     };
-    if let Some((late, missed)) = find("late change").zip(find("missed change"))
+    if let Some((late, missed)) = find(LATE_CHANGE).zip(find("missed change"))
         && write(&all[late]).is_some_and(|it| Some(it) == write(&all[missed]))
     {
         let findings = all[missed].findings.clone();

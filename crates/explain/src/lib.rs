@@ -4,6 +4,8 @@
 //! [`explain`] is a pure function of a [`Case`], and every output renders its result. A case has no
 //! plan and no header, so nothing here can know which defect was switched on.
 
+mod antecedents;
+mod attribution;
 mod blame;
 pub mod bug;
 mod case;
@@ -19,6 +21,7 @@ mod example;
 mod explanation;
 mod feed;
 mod key_events;
+mod loss;
 mod majority;
 mod naming;
 mod other_checks;
@@ -76,6 +79,9 @@ pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
     all.sort_by_key(|it| (it.severity, it.name != findings::Kind::Episode.id()));
     for it in &mut all {
         it.gaps.splice(..0, case.timeline.gaps().iter().cloned());
+        let antecedents = antecedents::Antecedents::of(scene, it);
+        attribution::add(scene, it, &antecedents);
+        antecedents.add_to(it);
         complete(case, it);
     }
     all

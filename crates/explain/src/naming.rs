@@ -17,8 +17,17 @@ pub(crate) struct Names<'i, 'a> {
 }
 
 impl<'i, 'a> Names<'i, 'a> {
-    /// `older` is what the failure's older states are as a whole.
+    /// Names what the replicas lacked. `older` is what the failure's older states are as a whole.
     pub fn of(incidents: &'i [(Symptom, Incident<'a>)], older: Symptom) -> Self {
+        Self::with_losses(incidents, older, |_| true)
+    }
+
+    /// The same, but a write that a replica lacked is a stale read unless it `is_lost`.
+    pub fn with_losses(
+        incidents: &'i [(Symptom, Incident<'a>)],
+        older: Symptom,
+        is_lost: impl Fn(&Incident<'a>) -> bool,
+    ) -> Self {
         use Symptom::{LostKey, LostWrite, Old, ScanMiss, Stale, Undeleted};
         let mut names = Self { by_symptom: BTreeMap::new(), inferred: 0 };
         for (own, incident) in incidents {
@@ -29,6 +38,7 @@ impl<'i, 'a> Names<'i, 'a> {
                 (Old, _) => Stale,
                 (own, _) => own,
             };
+            let symptom = if symptom.is_loss() && !is_lost(incident) { Stale } else { symptom };
             names.inferred += usize::from(*own == Old && symptom.is_loss());
             names.by_symptom.entry(symptom).or_default().push(incident);
         }
@@ -49,6 +59,12 @@ impl<'i, 'a> Names<'i, 'a> {
         self.by_symptom.get(&symptom).map_or(&[], Vec::as_slice)
     }
 
+    /// The incidents that are named as losses.
+    pub fn losses(&self) -> Vec<&'i Incident<'a>> {
+        let losses = self.symptoms().filter(|symptom| symptom.is_loss());
+        losses.flat_map(|symptom| self.incidents(symptom)).copied().collect()
+    }
+
     pub fn keys(&self, symptom: Symptom) -> usize {
         self.incidents(symptom).iter().map(|it| it.trace.key).collect::<BTreeSet<_>>().len()
     }
@@ -61,8 +77,7 @@ impl<'i, 'a> Names<'i, 'a> {
 
     /// Says which losses are not shown by their own reads.
     pub fn caveat(&self) -> Option<String> {
-        let losses = self.symptoms().filter(|it| it.is_loss());
-        match (self.inferred, losses.map(|it| self.incidents(it).len()).sum::<usize>()) {
+        match (self.inferred, self.losses().len()) {
             (0, _) => None,
             (some, all) if some == all => {
                 Some("the loss is inferred: stale reads would look the same".into())

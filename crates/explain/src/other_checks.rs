@@ -83,9 +83,17 @@ pub(crate) fn unnamed_anomalies(scene: &Scene<'_>, explained: &[Explanation]) ->
 }
 
 fn of_finding(scene: &Scene<'_>, finding: &Finding) -> Explanation {
-    let (plain_name, evidence) = (finding.name.clone(), Evidence::None);
-    let (sentence, region, details) = Default::default();
-    of_trouble(scene, &Trouble { finding, plain_name, sentence, region, details, evidence })
+    let trouble = Trouble {
+        finding,
+        plain_name: finding.name.clone(),
+        sentence: None,
+        region: None,
+        details: Vec::new(),
+        component: None,
+        preceded_by: Vec::new(),
+        evidence: Evidence::None,
+    };
+    of_trouble(scene, &trouble)
 }
 
 fn of_trouble(scene: &Scene<'_>, trouble: &Trouble<'_>) -> Explanation {
@@ -100,6 +108,8 @@ fn of_trouble(scene: &Scene<'_>, trouble: &Trouble<'_>) -> Explanation {
         region: trouble.region,
         at_ns: finding.at_ns.filter(|_| finding.kind != Kind::Episode),
         details: trouble.details.clone(),
+        component: trouble.component,
+        preceded_by: trouble.preceded_by.clone(),
         ..Explanation::default()
     };
     match &trouble.evidence {

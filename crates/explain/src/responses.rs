@@ -1,11 +1,12 @@
 //! Groups the wrong responses to non-transactional operations into failures, and explains each.
 
 use crate::{
-    Explanation, blame,
+    Explanation, attribution, blame,
     circumstance::{Circumstance, Circumstances, Fact, Side, Weight},
     contrast::{Difference, Tally},
     evidence,
     example::{self, Example},
+    loss::Losses,
     naming::Names,
     scene::{Scene, Sighting, spread},
     symptom::{Incident, Symptom},
@@ -224,25 +225,28 @@ impl<'a> Group<'a> {
         let all: BTreeSet<Symptom> = self.incidents.iter().map(|it| it.0).collect();
         let decided =
             all.into_iter().filter(|it| (Symptom::ScanMiss..=Symptom::Stale).contains(it));
-        // Either of two leaders may have taken the writes, so their role proves no loss.
-        let is_guess = |fact| matches!(fact, Fact::Role(_)) && self.has_uncertain_writers;
-        // A write that no majority can have had was lost, even if it was read only once.
-        let is_unreplicated = self.lead().is_some_and(|(fact, side)| {
-            fact.is_forbidden()
-                || side == Side::Write
-                    && !is_guess(fact)
-                    && (fact.weight() == Weight::Authority || matches!(fact, Fact::Across(_)))
-        });
         let is_rewritten = self.tally.rewrites().next().is_some();
         let has_cause = is_rewritten || self.lead().is_some();
         let is_of_scans = self.reads.iter().eq(&["scan"]) && self.loss() == Symptom::LostKey;
         match decided.rev().max_by_key(|it| times(*it)).unwrap_or(Symptom::Old) {
-            Symptom::Old if is_unreplicated => Symptom::LostWrite,
+            Symptom::Old if self.is_unreplicated() => Symptom::LostWrite,
             Symptom::Old if is_rewritten => self.loss(),
             Symptom::Old | Symptom::LostKey if is_of_scans && !has_cause => Symptom::ScanMiss,
             symptom if symptom.is_loss() => self.loss(),
             symptom => symptom,
         }
+    }
+
+    /// Returns true if no majority can have had the writes. They were lost, even if read only once.
+    fn is_unreplicated(&self) -> bool {
+        // Either of two leaders may have taken the writes, so their role proves no loss.
+        let is_guess = |fact| matches!(fact, Fact::Role(_)) && self.has_uncertain_writers;
+        self.lead().is_some_and(|(fact, side)| {
+            fact.is_forbidden()
+                || side == Side::Write
+                    && !is_guess(fact)
+                    && (fact.weight() == Weight::Authority || matches!(fact, Fact::Across(_)))
+        })
     }
 
     /// What was lost. Keys and deletes are named only if few other writes were lost with them.
@@ -258,16 +262,21 @@ impl<'a> Group<'a> {
     }
 
     fn explained(&self, scene: &Scene<'a>, correct: &Tally) -> Explanation {
-        let named = Names::of(&self.incidents, self.older_states());
+        // A replica that lacked a write is blamed alike, whether or not another one has kept it.
+        let lacked = Names::of(&self.incidents, self.older_states());
+        let is_loss = lacked.main().is_loss();
+        let has_cause = self.is_unreplicated() || self.tally.rewrites().next().is_some();
+        let losses = Losses::of(scene, &lacked.losses(), has_cause);
+        let is_lost = |incident: &Incident<'a>| losses.includes(scene, incident);
+        let named = Names::with_losses(&self.incidents, self.older_states(), is_lost);
         let symptom = named.main();
         let main = named.incidents(symptom).iter().copied();
         // The example is an early response that shows both the symptom and its circumstance.
         let is_typical = |it: &&Incident<'a>| {
             self.lead().is_none_or(|lead| Circumstances::of(scene, &it.sighting(scene)).has(lead))
         };
-        let is_conclusive = |it: &&Incident<'a>| {
-            blame::is_conclusive(scene, &it.sighting(scene), symptom.is_loss())
-        };
+        let is_conclusive =
+            |it: &&Incident<'a>| blame::is_conclusive(scene, &it.sighting(scene), is_loss);
         let early = || main.clone().take(WRONG_MAX);
         let example = Example::among(early().filter(is_typical).filter(is_conclusive))
             .or_else(|| Example::among(early().filter(is_conclusive)))
@@ -296,11 +305,19 @@ impl<'a> Group<'a> {
             wrong: &self.tally,
             correct,
             nouns: ["first wrong response", symptom.write_noun()],
-            is_loss: symptom.is_loss(),
+            is_loss,
         };
         evidence::add(scene, &mut explanation, &sighting, &comparison);
         if let Some(other) = first.other_side(scene).and_then(|it| it.read.store()) {
             blame::widen(&mut explanation, other);
+        }
+        if explanation.component.is_none() {
+            explanation.component =
+                attribution::responses::of_execution(scene, &explanation, symptom);
+        }
+        if losses.returned > 0 {
+            let writes = counted(losses.returned, "missed write");
+            explanation.also.push(format!("{writes} came back in later reads"));
         }
         let earliest_ns = self.incidents[0]
             .1

@@ -1,6 +1,6 @@
 //! Lists the events of a span of time, for failures that have no wrong read to compare.
 
-use crate::{Explanation, evidence, scene::Scene};
+use crate::{Component, Explanation, evidence, scene::Scene};
 use std::ops::RangeInclusive;
 use text::words::listed;
 
@@ -31,6 +31,7 @@ pub(crate) fn before(
 /// Blames PD. The span includes the requests for a timestamp and for a later one that was too low.
 pub(crate) fn blame_pd(scene: &Scene<'_>, to: &mut Explanation, span: RangeInclusive<u64>) {
     (to.since_ns, to.at_ns) = (Some(*span.start()), Some(*span.end()));
+    to.component = Some(Component::Pd);
     let events = evidence::during(scene, span, |it| it.kind == crate::timeline::Kind::Pd);
     let latest = &events[events.len().saturating_sub(PD_EVENTS_MAX)..];
     let latest: Vec<String> = latest.iter().map(ToString::to_string).collect();

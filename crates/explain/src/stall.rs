@@ -12,7 +12,7 @@ use crate::{
     words::stores,
 };
 use std::{collections::BTreeSet, ops::RangeInclusive};
-use text::words::{counted, listed};
+use text::words::{counted, listed, shortened};
 
 /// The events of this much time before a stall are listed too.
 const BEFORE_NS: u64 = 5 * SECOND_NS;
@@ -286,7 +286,7 @@ impl<'a> Inquiry<'a, '_> {
         let belief = timeline.role(store, region, it.finish_ns.unwrap_or(it.invoke_ns));
         let outcome = if it.outcome == Outcome::Fail { "failed" } else { "unknown" };
         let error = it.error.as_deref().and_then(|it| it.split(':').next());
-        let error = error.map(|it| format!(": {it:.ERROR_MAX$}")).unwrap_or_default();
+        let error = error.map(|it| format!(": {}", shortened(it, ERROR_MAX))).unwrap_or_default();
         Some(Step {
             part: Part::Context,
             operation: it.event,

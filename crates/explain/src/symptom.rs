@@ -186,7 +186,7 @@ impl<'a> Incident<'a> {
     }
 
     /// The later correct reads of what the response missed, until that is certainly overwritten.
-    fn reads_of_missed_states(&self) -> impl Iterator<Item = usize> {
+    pub fn reads_of_missed_states(&self) -> impl Iterator<Item = usize> {
         let (all, first, mut until_ns) = (&self.trace.accesses, self.first(), u64::MAX);
         let later = (self.responses[0]..all.len()).take_while(move |at| {
             let it = &all[*at];
@@ -205,7 +205,7 @@ impl<'a> Incident<'a> {
 
     /// Returns true if the older state was read again and outlasted the history, or if a CAS built on
     /// it. A write that was merely overwritten before anybody read it need not have been lost.
-    fn is_final(&self, scene: &Scene<'_>) -> bool {
+    pub fn is_final(&self, scene: &Scene<'_>) -> bool {
         if self.trace.is_fragment() {
             // Its later reads are not at hand, and among stale reads it may be just another.
             return scene.case.checked.findings.iter().all(|it| it.kind != FindingKind::StaleRead);

@@ -12,7 +12,7 @@ pub enum Trigger {
     Restart,
     /// A replica applied a snapshot.
     Snapshot,
-    /// A replica applied a merge.
+    /// A replica applied a merge, or rolled one back.
     Merge,
     /// A replica applied a split.
     Split,
@@ -32,7 +32,7 @@ impl Trigger {
         match kind {
             Kind::Restarted => Some(Self::Restart),
             Kind::SnapshotApplied => Some(Self::Snapshot),
-            Kind::Merged => Some(Self::Merge),
+            Kind::Merged | Kind::MergeRolledBack => Some(Self::Merge),
             Kind::Split => Some(Self::Split),
             Kind::Paused | Kind::Resumed => Some(Self::Pause),
             Kind::Elected | Kind::Deposed => Some(Self::LeaderChange),

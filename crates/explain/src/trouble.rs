@@ -1,6 +1,6 @@
 //! A finding of any check but that of the operations, with the evidence that its check collected.
 
-use crate::{Detail, Step, timeline::Repetition};
+use crate::{Component, Detail, Step, Trigger, timeline::Repetition};
 use findings::Finding;
 use histories::{fault::ExitDiagnosis, jsonl::Text};
 
@@ -17,6 +17,10 @@ pub struct Trouble<'a> {
     pub region: Option<u64>,
     /// What its check reports besides.
     pub details: Vec<Detail>,
+    /// The component at fault, if its check knows that.
+    pub component: Option<Component>,
+    /// The events that it followed, if its check knows them better than the timeline does.
+    pub preceded_by: Vec<Trigger>,
     /// The evidence from which its cause is deduced.
     pub evidence: Evidence<'a>,
 }

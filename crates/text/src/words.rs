@@ -1,7 +1,7 @@
 //! Numbers, times, lists and paragraphs as people read them.
 
 use crate::escaped;
-use std::{borrow::Cow, fmt::Display};
+use std::{borrow::Cow, fmt::Display, ops::Range};
 use textwrap::{Options, WordSplitter};
 
 /// Returns a whole number in groups of three digits: "12,345".
@@ -55,6 +55,43 @@ pub fn wrapped(text: &str, columns: usize) -> Vec<String> {
     textwrap::wrap(&escaped(text), options).into_iter().map(Cow::into_owned).collect()
 }
 
+/// Shortens a key or a message to at most `most` characters, with `…` for what is left out.
+///
+/// Keys and messages mostly differ at their ends. So padding goes first, and otherwise the middle,
+/// in whole words if the text has several.
+pub fn shortened(text: &str, most: usize) -> String {
+    let characters: Vec<char> = text.chars().collect();
+    if characters.len() <= most {
+        return text.to_owned();
+    }
+    let excess = characters.len() + 1 - most.max(1);
+    let gap = padding(&characters, excess).unwrap_or_else(|| middle(&characters, excess));
+    characters[..gap.start].iter().chain(&['…']).chain(&characters[gap.end..]).collect()
+}
+
+/// The first run of one character that has at least this length.
+fn padding(characters: &[char], length: usize) -> Option<Range<usize>> {
+    const PADDING_MIN: usize = 4;
+    let mut start = 0;
+    for run in characters.chunk_by(|a, b| a == b) {
+        if run.len() >= length.max(PADDING_MIN) {
+            return Some(start..start + run.len());
+        }
+        start += run.len();
+    }
+    None
+}
+
+/// At least `length` characters in the middle, up to the next spaces if that leaves a word.
+fn middle(characters: &[char], length: usize) -> Range<usize> {
+    let kept = characters.len() - length;
+    let start = if characters.contains(&' ') { kept / 2 } else { kept / 3 };
+    let end = start + length;
+    let before = characters[..start].iter().rposition(|character| *character == ' ');
+    let after = characters[end..].iter().position(|character| *character == ' ');
+    before.map_or(start, |space| space + 1)..after.map_or(end, |space| end + space)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -66,6 +103,19 @@ mod tests {
         assert_eq!([1_500, 10_000].map(seconds), ["1.5 s", "10 s"]);
         assert_eq!(decimal_seconds(1_999_500_000, 3), "2.000");
         assert_eq!(decimal_seconds(1_795_461_767_471_455_057, 9), "1795461767.471455057");
+    }
+
+    #[test]
+    fn a_shortened_text_keeps_the_places_where_such_texts_differ() {
+        assert_eq!(shortened("short", 5), "short");
+        assert_eq!(shortened("kept/______0025/set:00011", 20), "kept/…0025/set:00011");
+        assert_eq!(shortened("usertable:user6298361928784762122", 16), "usert…8784762122");
+        assert_eq!(shortened(&format!("key7{}", "\0".repeat(99)), 16), "key7…");
+        let message = "region 7 failed to apply an entry of its log: no such key";
+        assert_eq!(shortened(message, 36), "region 7 failed … log: no such key");
+        for most in 1..message.len() {
+            assert!(shortened(message, most).chars().count() <= most, "{most}");
+        }
     }
 
     #[test]

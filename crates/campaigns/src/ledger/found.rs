@@ -146,7 +146,7 @@ impl Found {
             title: title.unwrap_or_else(|| finding.name.clone()),
             example: example_lines(finding, judged, example.as_ref()),
             lead,
-            what: example.as_ref().map(|it| it.sentence.clone()),
+            what: example.as_ref().map(|it| it.standalone().to_owned()),
             why: example.as_ref().map(|it| it.conclusion.clone()).filter(|it| !it.is_empty()),
             reason: example
                 .filter(|it| it.key.is_some())

@@ -8,7 +8,7 @@ use super::{
     routes::curl,
     trace::{End, Entry},
 };
-use crate::{FindingReport, SequenceRow, Severity};
+use crate::{ClusterStep, FindingReport, SequenceRow, Severity};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -137,7 +137,9 @@ impl Explained {
         let pages = [&**item].into_iter().chain(fact.map(|it| it.object));
         let read = |it| Some([format!("# Look for {it}."), Request::reading(it)?.curl()]);
         let reads = pages.filter_map(read).flatten();
+        let has_restart = entries().any(|entry| entry.step.fault == Some(Fault::RestartStore));
         FindingReport {
+            cluster_steps: has_restart.then_some(ClusterStep::Restart).into_iter().collect(),
             number: 0,
             severity,
             symptom: self.name(),

@@ -8,7 +8,7 @@ use super::{
     rows, shrink,
 };
 use crate::searching::{Failure, Group};
-use crate::{FindingReport, Severity};
+use crate::{ClusterStep, FindingReport, Severity};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -72,7 +72,14 @@ impl RawFinding {
 
     fn report_of(&self, model: &Model<'_>, violation: &Violation) -> FindingReport {
         let (symptom, guarantee) = violation.symptom.words();
+        let cluster_step = |step: &Step| match step.verb {
+            Verb::Restart => Some(ClusterStep::Restart),
+            Verb::Merge => Some(ClusterStep::Merge),
+            Verb::Split => Some(ClusterStep::Split),
+            _ => None,
+        };
         FindingReport {
+            cluster_steps: self.sequence.steps.iter().filter_map(cluster_step).collect(),
             commands: Vec::new(),
             number: self.number,
             severity: violation.symptom.severity(),

@@ -91,7 +91,7 @@ pub struct LogRef {
     pub file: String,
     /// The line's number, from 1.
     pub line: u64,
-    /// The beginning of its message.
+    /// Its message, shortened.
     pub text: String,
 }
 

@@ -18,7 +18,7 @@ pub struct Operation {
     pub finish_ns: Option<u64>,
     /// `Info` if it never completed.
     pub outcome: Outcome,
-    /// The beginning of its error.
+    /// Its error, shortened.
     pub error: Option<Box<str>>,
     /// True if it cannot change anything.
     pub is_read: bool,

@@ -11,7 +11,7 @@ use crate::timeline::{
     routes::Routes,
     samples::Samples,
     series::Series,
-    units::{MS, cut},
+    units::{MS, quoted},
 };
 use histories::{Attempt, EventRef, OperationRef, OutcomeRef, Process, WhatRef};
 use proto::keys::KeyMode;
@@ -64,7 +64,7 @@ impl Recording {
                 let attempts = self.keep(request, attempts);
                 let operation = &mut self.operations[at];
                 (operation.finish_ns, operation.attempts) = (Some(event.time_ns), attempts);
-                operation.error = event.error.map(|it| cut(it).into());
+                operation.error = event.error.map(|it| quoted(it).into());
                 operation.outcome = match outcome {
                     OutcomeRef::Ok(_) => Outcome::Ok,
                     OutcomeRef::Fail => Outcome::Fail,

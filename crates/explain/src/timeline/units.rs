@@ -5,9 +5,19 @@ pub(super) const MS: u64 = 1_000_000;
 
 pub(super) const SECOND: u64 = 1_000 * MS;
 
+const CHARS_MAX: usize = 300;
+
+/// Returns a server's message as an explanation quotes it.
+pub(super) fn quoted(message: &str) -> String {
+    if message.len() <= CHARS_MAX {
+        message.into()
+    } else {
+        text::words::shortened(message, CHARS_MAX)
+    }
+}
+
 /// Returns the beginning of a text from outside, which may have any length.
 pub(super) fn cut(text: &str) -> &str {
-    const CHARS_MAX: usize = 300;
     if text.len() <= CHARS_MAX {
         return text;
     }

@@ -1,6 +1,7 @@
 //! Looks for the server behind a breach: PD for a timestamp, and otherwise a store.
 
 use super::{
+    layer,
     log::Txn,
     rules::{Breach, Rule},
     versions::Versions,
@@ -127,6 +128,7 @@ fn of_stores(
     if to.trigger().is_none() {
         add_failover(scene, to, &own);
     }
+    to.component = layer::component(scene, versions, to, example, [&wrong, &correct]);
 }
 
 /// Locks and commits outlive a leader, so a failure may need a failover that preceded its own

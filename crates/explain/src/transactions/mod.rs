@@ -8,7 +8,9 @@
 mod aborted;
 mod account;
 mod cause;
+mod layer;
 pub(crate) mod log;
+mod plain;
 mod reads;
 mod rules;
 #[cfg(test)]
@@ -62,6 +64,11 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     let key = breach.and_then(|it| it.key).or_else(|| keys(versions, anomaly).first().copied());
     it.key = key.map(|it| Text(versions.keys[it].name.to_vec()));
     it.sentence = account.timestamps.shorten(&found.sentence);
+    if let Some(breach) = breach {
+        it.plain_sentence = Some(plain::sentence(scene, versions, breach));
+    } else if let Some((sentence, key)) = it.plain_sentence.as_mut().zip(it.key.as_ref()) {
+        *sentence = format!("{sentence} on {key}");
+    }
     it.example = steps(scene, &account, anomaly, breach, it.key.as_ref());
     it.protocol.anomaly = Some(place);
     let further = account.shown[found.operations.len()..].iter();
@@ -91,6 +98,11 @@ fn named(scene: &Scene<'_>, verdict: &TransactionsVerdict, first: &Anomalous) ->
         headline: format!("{} among {among}", listed(&titles)),
         findings: findings.map(|it| it.identity.clone()).collect(),
         sentence: first.counterexample.sentence.clone(),
+        plain_sentence: Some(format!(
+            "{} in {}",
+            verdict.title(first.kind),
+            counted(first.counterexample.operations.len(), "transaction")
+        )),
         operations: ["txn".into()].into(),
         ..Explanation::default()
     }

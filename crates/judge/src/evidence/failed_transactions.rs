@@ -54,8 +54,5 @@ fn failed(anomaly: &Anomalous) -> Option<u64> {
 }
 
 fn shortened(error: &str) -> String {
-    match error.char_indices().nth(ERROR_MAX) {
-        Some((end, _)) => format!("{}…", &error[..end]),
-        None => error.to_owned(),
-    }
+    text::words::shortened(error, ERROR_MAX)
 }

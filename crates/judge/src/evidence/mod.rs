@@ -4,6 +4,7 @@
 
 pub mod chances;
 pub mod counterexamples;
+mod episode_causes;
 pub mod explaining;
 pub(crate) mod failed_transactions;
 pub mod raft_episodes;

@@ -9,7 +9,7 @@ use findings::{Finding, Kind, Subject};
 use liveness::{Check, Violation};
 use run_directory::RunDirectory;
 use std::collections::BTreeSet;
-use text::words::{counted, listed};
+use text::words::{counted, listed, shortened};
 
 const NS_PER_MS: u64 = 1_000_000;
 /// The number of stalls for which the logs are read again.
@@ -42,6 +42,9 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
         finding.check == crate::checks::client::NAME || finding.kind == Kind::EndlessCalls;
     let is_stderr = is_of_client && finding.kind == Kind::Crash;
     let kind = if is_stderr { DetailKind::Stderr } else { DetailKind::Other };
+    let is_of_locks = finding.check == crate::checks::lock_waits::NAME;
+    let mut episodes = run.interleavings.iter().flat_map(|search| &search.findings);
+    let episode = episodes.find(|report| finding.subject == Some(Subject::Episode(report.number)));
     let mut it = Trouble {
         finding,
         plain_name: finding.name.clone(),
@@ -51,6 +54,8 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
             _ => None,
         },
         details: finding.evidence.iter().map(|it| kind.of(it)).collect(),
+        component: is_of_locks.then_some(Component::Transactions),
+        preceded_by: episode.map(super::episode_causes::triggers).unwrap_or_default(),
         evidence: Evidence::None,
     };
 
@@ -104,6 +109,7 @@ fn of_episode(run: &Verdict, finding: &Finding) -> Option<Evidence<'static>> {
         Party::ChangeFeed => Some(Component::ChangeFeed),
         // Those can lie in any part of a store.
         Party::Server if report.crash.is_some() || report.read_path.is_some() => None,
+        Party::Server if !report.cluster_steps.is_empty() => None,
         Party::Server if report.setup.is_some() => Some(Component::RawRequests),
         Party::Server => Some(Component::Transactions),
     });
@@ -187,10 +193,7 @@ fn exit<'a>(run: &'a Verdict, crash: &'a ServerCrash) -> Exit<'a> {
 
 fn of_crash(crash: &ServerCrash) -> Vec<Detail> {
     let ServerCrash { process, diagnosis, .. } = crash;
-    let cut = |text: &str| {
-        let more = if text.chars().count() > MESSAGE_MAX { "…" } else { "" };
-        format!("{text:.MESSAGE_MAX$}{more}")
-    };
+    let cut = |text: &str| shortened(text, MESSAGE_MAX);
     let message = cut(diagnosis.message.as_deref().unwrap_or_default());
     let seconds = crash.at_ns as f64 / 1e9;
     let mut all = vec![DetailKind::Crash.of(format!("{process} at {seconds:.1} s: {message}"))];

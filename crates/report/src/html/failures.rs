@@ -50,6 +50,7 @@ fn gist(it: &Explanation) -> Markup {
         @if !it.conclusion.is_empty() { p {
             b { "Why: " } @if let Some(rule) = &it.protocol.rule { (rule.statement) "; " } (it.conclusion) "."
         } }
+        @if let Some(line) = it.component_line() { p { b { "Where: " } (line) "." } }
     } }
 }
 

@@ -32,6 +32,11 @@ pub(crate) enum Extent {
 }
 
 impl Extent {
+    /// Returns a reference to `--details`, unless that is what is being printed.
+    pub(crate) fn hint(self, text: &str) -> &str {
+        if self == Self::Everything { "" } else { text }
+    }
+
     /// The extent without `--details`.
     pub(crate) fn of(judged: &Verdict) -> Self {
         if judged.validity == Validity::Valid { Self::Brief } else { Self::Explained }

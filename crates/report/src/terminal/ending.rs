@@ -8,7 +8,7 @@ use super::{
     context::{Extent, RunContext},
     failures, faults,
     figures::{about, counted},
-    frame::{self, EndingRow, Form, JOINT, Tone, cut, labelled, lines},
+    frame::{self, EndingRow, Form, JOINT, Tone, labelled, lines},
     interleavings, internals,
     larger_budget::budget_flags,
     progress, requests, tested, transactions,
@@ -22,7 +22,7 @@ use judge::{
 };
 use text::{
     shell::shell_word,
-    words::{count, listed},
+    words::{count, listed, shortened},
 };
 
 /// The columns of a drawing on a page.
@@ -105,7 +105,7 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
         let is_own = |it: &&Finding| {
             is_new(it) && (it.kind == Kind::Crash || it.check == judge::OPERATIONS && !is_repeated)
         };
-        let mut others = failures::rows(judged, room.drawing, |it| {
+        let mut others = failures::rows(judged, room.drawing, extent, |it| {
             judged.findings.iter().filter(is_own).any(|own| it.findings.contains(&own.identity))
         });
         if !has_new_episode {
@@ -115,7 +115,7 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
         rows.extend(
             interleavings::findings(episodes, around, room.columns).into_iter().chain(others),
         );
-        rows.extend(reasons(judged, "also", |it| {
+        rows.extend(reasons(judged, "also", extent, |it| {
             matches!(it.kind, Kind::Crash | Kind::Stall | Kind::Violation | Kind::ReplicaDivergence)
         }));
         rows.extend(context(judged).chain(interleavings::totals(episodes)));
@@ -139,13 +139,13 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
     let is_explained = |it: &Finding| it.severity.is_failure();
     match judged.validity {
         Validity::Invalid => {
-            rows.extend(failures::rows(judged, room.drawing, |_| true));
+            rows.extend(failures::rows(judged, room.drawing, extent, |_| true));
             // The anomalies explain a broken invariant, but do not state it.
             let is_alone = |it: &Finding| it.kind == Kind::Invariant && judged.has(Kind::Isolation);
-            rows.extend(reasons(judged, "also", |it| is_explained(it) && !is_alone(it)));
+            rows.extend(reasons(judged, "also", extent, |it| is_explained(it) && !is_alone(it)));
         }
         Validity::Unknown => {
-            rows.extend(reasons(judged, "why?", is_explained));
+            rows.extend(reasons(judged, "why?", extent, is_explained));
             rows.extend(liveness.into_iter().flat_map(progress::doubtful));
             let remedy = remedy(judged, around).filter(|_| !is_all_skipped(judged));
             rows.extend(remedy.map(|text| EndingRow::prose("do", text)));
@@ -172,7 +172,7 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
     rows.extend(judged.audit.iter().flat_map(crate::terminal::audit::rows));
     rows.extend(lost_changes(judged));
     let allowed = judged.checked.transactions.iter().flat_map(|it| &it.allowed);
-    rows.extend(transactions::allowed_note(allowed.map(|it| it.kind).collect()));
+    rows.extend(transactions::allowed_note(allowed.map(|it| it.kind).collect(), extent));
     rows.extend(crate::terminal::pauses::limits(judged));
     rows.extend(
         judge::checks::suspensions::warning(judged).map(|it| EndingRow::prose("warning", it)),
@@ -493,6 +493,7 @@ fn is_scenario_result(it: &Finding) -> bool {
 fn reasons(
     judged: &Verdict,
     label: &'static str,
+    extent: Extent,
     has_rows: impl Fn(&Finding) -> bool,
 ) -> Vec<EndingRow> {
     let is_invalid = judged.validity == Validity::Invalid;
@@ -519,9 +520,10 @@ fn reasons(
     let reasons: Vec<String> =
         of_checker.chain(judged.findings.iter().filter(is_listed).map(brief)).collect();
     let mut lines = ended_by_themselves(judged);
-    lines.extend(reasons.iter().take(REASONS_MAX).map(|reason| cut(reason, REASON_MAX)));
+    lines.extend(reasons.iter().take(REASONS_MAX).map(|reason| shortened(reason, REASON_MAX)));
     if reasons.len() > REASONS_MAX {
-        lines.push(format!("and {} more, with --details", reasons.len() - REASONS_MAX));
+        let hint = extent.hint(", with --details");
+        lines.push(format!("and {} more{hint}", reasons.len() - REASONS_MAX));
     }
     labelled(label, lines).collect()
 }
@@ -531,7 +533,8 @@ fn reasons(
 fn ended_by_themselves(judged: &Verdict) -> Vec<String> {
     let said = |it: &EndedByItself| {
         let EndedByItself { process, status, .. } = it;
-        let record = it.fatal_record().map(|record| format!(": {}", cut(&record, REASON_MAX)));
+        let record =
+            it.fatal_record().map(|record| format!(": {}", shortened(&record, REASON_MAX)));
         let record = record.unwrap_or_default();
         format!("{process} exited unexpectedly ({status}) after {}{record}", about(it.at_ns))
     };

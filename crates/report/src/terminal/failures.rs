@@ -1,8 +1,9 @@
 //! Lays out explanations as rows. All that the rows say comes from [`Explanation`].
 
 use crate::terminal::{
+    context::Extent,
     figures::counted,
-    frame::{EndingRow, Form, MARK, cut, labelled, lines},
+    frame::{EndingRow, Form, MARK, labelled, lines},
     times::Times,
     transactions,
 };
@@ -13,6 +14,7 @@ use judge::{
     Verdict,
     evidence::counterexamples::{places, size_note},
 };
+use text::words::shortened;
 
 /// The number of further failures in the headline, and of gaps in the evidence.
 const OTHERS_MAX: usize = 2;
@@ -41,20 +43,22 @@ pub(crate) fn headline(judged: &Verdict) -> String {
 pub(crate) fn rows(
     judged: &Verdict,
     room: usize,
+    extent: Extent,
     is_shown: impl Fn(&Explanation) -> bool,
 ) -> Vec<EndingRow> {
     let all = judged.explained();
     // An episode has its own table.
     let mut all = all.iter().filter(|it| it.name != Kind::Episode.id() && is_shown(it));
-    let mut rows = all.next().map(|it| in_full(judged, it, room)).unwrap_or_default();
+    let mut rows = all.next().map(|it| in_full(judged, it, room, extent)).unwrap_or_default();
     for it in all.by_ref().take(LISTED_MAX) {
         let text = match (&it.key, it.headline.contains(&it.sentence)) {
+            _ if it.plain_sentence.is_some() => format!("{}; {}", it.headline, it.in_one_line()),
             (Some(_), false) => format!("{}, as on {}", it.headline, it.in_one_line()),
             (None, false) if it.until_ns.is_some() || it.details.is_empty() => it.in_one_line(),
             _ if it.store.is_some() => format!("{}; {}", it.headline, it.conclusion),
             _ => it.headline.clone(),
         };
-        rows.push(EndingRow::prose("also", cut(&text, SENTENCE_MAX)));
+        rows.push(EndingRow::prose("also", shortened(&text, SENTENCE_MAX)));
         rows.extend(details(it).into_iter().filter(|_| it.severity == Severity::Crash));
     }
     if let more @ 1.. = all.count() {
@@ -78,12 +82,12 @@ pub fn failure_lines(judged: &Verdict, found: &Counterexample, form: Form) -> Op
     let it = all
         .iter()
         .find(|it| counterexample(judged, it).is_some_and(|own| std::ptr::eq(own, found)))?;
-    Some(lines(&in_full(judged, it, form.room()), form))
+    Some(lines(&in_full(judged, it, form.room(), Extent::Explained), form))
 }
 
 /// The summary's lines for a failure, without its sentence and its conclusion.
 pub fn example_lines(judged: &Verdict, failure: &Explanation, form: Form) -> Vec<String> {
-    let mut rows = in_full(judged, failure, form.room());
+    let mut rows = in_full(judged, failure, form.room(), Extent::Explained);
     rows.retain(|row| !["what", "why?", "where"].contains(&row.label));
     lines(&rows, form)
 }
@@ -105,11 +109,11 @@ fn counterexample<'a>(judged: &'a Verdict, it: &Explanation) -> Option<&'a Count
     checked.keys.iter().find(|key| Some(&key.key) == it.key.as_ref())?.counterexample.as_ref()
 }
 
-fn in_full(judged: &Verdict, it: &Explanation, room: usize) -> Vec<EndingRow> {
+fn in_full(judged: &Verdict, it: &Explanation, room: usize, extent: Extent) -> Vec<EndingRow> {
     // A crash's own rows say what happened, and a scenario's are `seen`.
     let is_said = it.name == Kind::Scenario.id()
         || it.name == Kind::Crash.id() && it.sentence.contains(&it.headline);
-    let what = (!is_said).then(|| EndingRow::prose("what", cut(&it.sentence, SENTENCE_MAX)));
+    let what = (!is_said).then(|| EndingRow::prose("what", shortened(&it.sentence, SENTENCE_MAX)));
     let mut rows = Vec::from_iter(what);
     let found = counterexample(judged, it);
     if it.is_of_transactions() {
@@ -137,9 +141,9 @@ fn in_full(judged: &Verdict, it: &Explanation, room: usize) -> Vec<EndingRow> {
         rows.extend(notes.map(|note| EndingRow::prose("", note)));
     }
     rows.extend(details(it));
-    rows.extend(crate::terminal::protocol::rows(&it.protocol));
+    rows.extend(crate::terminal::protocol::rows(&it.protocol, extent));
     rows.extend(region_changes(judged, it));
-    rows.extend(evidence(judged, it, room));
+    rows.extend(evidence(judged, it, room, extent));
     if it.is_of_transactions() {
         rows.extend(transactions::records(judged, &it.protocol));
     }
@@ -160,14 +164,18 @@ fn region_changes(judged: &Verdict, it: &Explanation) -> Vec<EndingRow> {
     labelled("regions", lines).collect()
 }
 
-fn evidence(judged: &Verdict, it: &Explanation, room: usize) -> Vec<EndingRow> {
+fn evidence(judged: &Verdict, it: &Explanation, room: usize, extent: Extent) -> Vec<EndingRow> {
     let times = Times::of(judged, it);
-    let width = it.events.iter().map(|it| times.seconds(it.at_ns).len()).max().unwrap_or(0);
+    let further = if extent == Extent::Everything { &it.further_events[..] } else { &[] };
+    let mut events: Vec<&Happening> = it.events.iter().chain(further).collect();
+    events.sort_by_key(|event| event.at_ns);
+    let width = events.iter().map(|it| times.seconds(it.at_ns).len()).max().unwrap_or(0);
     let time = |it: &Happening| format!("{:>width$} s  ", times.seconds(it.at_ns));
     let mut rows: Vec<_> =
-        it.events.iter().flat_map(|it| event(judged, it, &time(it), room)).collect();
-    if it.more_events > 0 {
-        rows.push(EndingRow::drawn(format!("  and {}", counted(it.more_events, "more event"))));
+        events.iter().flat_map(|it| event(judged, it, &time(it), room)).collect();
+    if let more @ 1.. = it.more_events.saturating_sub(further.len() as u64) {
+        let hint = if it.further_events.is_empty() { "" } else { extent.hint(", with --details") };
+        rows.push(EndingRow::drawn(format!("  and {}{hint}", counted(more, "more event"))));
     }
     if let Some(first) = rows.first_mut() {
         *first = first.clone().labelled("events");
@@ -179,6 +187,7 @@ fn evidence(judged: &Verdict, it: &Explanation, room: usize) -> Vec<EndingRow> {
     rows.extend(labelled("log", repeated.collect()));
     rows.extend(labelled("pattern", it.pattern.clone()));
     rows.extend((!it.conclusion.is_empty()).then(|| EndingRow::prose("why?", &it.conclusion)));
+    rows.extend(it.component_line().map(|line| EndingRow::prose("where", line)));
     let mut gaps: Vec<String> = it.gaps.iter().take(OTHERS_MAX).cloned().collect();
     gaps.extend(
         (it.gaps.len() > OTHERS_MAX).then(|| format!("and {} more", it.gaps.len() - OTHERS_MAX)),
@@ -197,7 +206,8 @@ fn event(judged: &Verdict, it: &Happening, time: &str, room: usize) -> Vec<Endin
     let (indent, mut text, mut quote) = (" ".repeat(head.chars().count()), it.text.clone(), None);
     match &it.log {
         Some(log) if it.is_trigger => {
-            quote = Some(format!("{}:{}: {}", log.file, log.line, log.text));
+            let line = format!("{}:{}: {}", log.file, log.line, text::escaped(&log.text));
+            quote = Some(shortened(&line, room.saturating_sub(indent.len())));
         }
         Some(log) => text = format!("{text} ({}:{})", log.file, log.line),
         None if it.inferred => text += " (inferred)",
@@ -240,7 +250,7 @@ fn steps(judged: &Verdict, failure: &Explanation, room: usize) -> Vec<EndingRow>
     let mut rows = Vec::new();
     for (step, [time, client, text, server]) in steps.iter().zip(table) {
         let mark = mark(failure, step).unwrap_or(' ');
-        let text = cut(&text, room.saturating_sub(indent).max(LABEL_MIN));
+        let text = shortened(&text, room.saturating_sub(indent).max(LABEL_MIN));
         let head = format!("{mark} {time:>times$}{client:clients$}  ");
         if fits {
             rows.push(format!("{head}{text:texts$}  {server}").trim_end().to_owned());

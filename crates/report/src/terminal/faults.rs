@@ -99,7 +99,7 @@ fn others(kinds: &[(String, Vec<&FaultJudged>)]) -> Option<String> {
     let others = kinds.get(ROWS_MAX..).filter(|others| !others.is_empty())?;
     let faults = others.iter().map(|(_, faults)| faults.len() as u64).sum();
     let kinds = counted(others.len() as u64, "other kind");
-    Some(format!("{} of {kinds} (--details lists them)", counted(faults, "fault")))
+    Some(format!("{} of {kinds}", counted(faults, "fault")))
 }
 
 /// Returns all kinds in a line.
@@ -109,7 +109,7 @@ pub fn summary(judged: &Verdict) -> Vec<String> {
     if !kinds.is_empty() {
         let each = kinds.iter().take(ROWS_MAX);
         let each = each.map(|(kind, faults)| format!("{kind}{JOINT}×{}", faults.len()));
-        let each = each.chain(others(&kinds));
+        let each = each.chain(others(&kinds).map(|others| others + " (--details lists them)"));
         let gaps = kinds.iter().flat_map(|(_, faults)| faults).map(|it| worst_gap(judged, it));
         let longest = gaps.max_by_key(|it| it.length_ns).map(gap_length).unwrap_or_default();
         let longest = format!(" · longest{JOINT}gap{JOINT}in{JOINT}service{JOINT}{longest}");

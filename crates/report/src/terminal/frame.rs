@@ -222,7 +222,7 @@ pub fn lines(rows: &[EndingRow], form: Form) -> Vec<String> {
     rows.iter().flat_map(|row| row.lines(form)).collect()
 }
 
-/// Cuts a text to at most `most` characters.
+/// Clips a line of a drawing to at most `most` characters.
 pub fn cut(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();

@@ -5,11 +5,11 @@
 use super::{
     context::Extent,
     figures::counted,
-    frame::{EndingRow, JOINT, cut},
+    frame::{EndingRow, JOINT},
 };
 use histories::fault::{NotCompared, ReplicaComparison, ServerActivity};
 use judge::Verdict;
-use text::words::count;
+use text::words::{count, shortened};
 
 /// The number of parts shown that were not compared.
 const SHOWN_MAX: usize = 2;
@@ -71,5 +71,5 @@ fn extent(comparison: &ReplicaComparison) -> Vec<String> {
 fn skipped(NotCompared { region, store, reason }: &NotCompared) -> String {
     let region = region.map_or_else(|| "the rest".to_owned(), |id| format!("region {id}"));
     let store = store.map(|id| format!(" on store-{id}")).unwrap_or_default();
-    format!("not compared: {region}{store} ({})", cut(reason, REASON_MAX))
+    format!("not compared: {region}{store} ({})", shortened(reason, REASON_MAX))
 }

@@ -1,17 +1,21 @@
 //! The rows that only the failures of transactions and feeds have.
 
-use crate::terminal::frame::{EndingRow, MARK, labelled};
+use crate::terminal::{
+    context::Extent,
+    frame::{EndingRow, MARK, labelled},
+};
 use explain::Protocol;
 use judge::Verdict;
 
 /// The feed's steps, the meaning of the timestamps' names, and the broken rule.
-pub(crate) fn rows(it: &Protocol) -> Vec<EndingRow> {
+pub(crate) fn rows(it: &Protocol, extent: Extent) -> Vec<EndingRow> {
     let mut steps = it.feed.clone();
     if let Some(last) = steps.last_mut() {
         *last = format!("{MARK} {last}");
     }
     let mut rows: Vec<_> = labelled("feed", steps).collect();
-    let legend = "ts1 is the lowest timestamp, and so on; `check --details` prints their values";
+    let hint = extent.hint("; `check --details` prints their values");
+    let legend = format!("ts1 is the lowest timestamp, and so on{hint}");
     rows.extend(it.timestamps.named().next().map(|_| EndingRow::prose("", legend)));
     let rule = it.rule.iter().map(|it| format!("{}: {}", it.statement, it.evidence));
     rows.extend(labelled("rule", rule.collect()));

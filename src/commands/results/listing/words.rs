@@ -150,8 +150,7 @@ fn value(bytes: Option<&[u8]>) -> String {
     let Some(bytes) = bytes else { return "nothing".to_owned() };
     let text = Text(bytes.to_vec()).to_string();
     let text = Some(text.trim_end_matches('.')).filter(|it| !it.is_empty()).unwrap_or(&text);
-    let more = if text.chars().count() > VALUE_CHARS_MAX { "…" } else { "" };
-    format!("{text:.VALUE_CHARS_MAX$}{more}")
+    ::text::words::shortened(text, VALUE_CHARS_MAX)
 }
 
 /// Describes the beginning of a fault's step by its victims, and its end by its effects, if any.

@@ -155,8 +155,5 @@ impl Moment {
 }
 
 fn shortened(sentence: &str) -> String {
-    match sentence.char_indices().nth(SENTENCE_MAX) {
-        Some((end, _)) => format!("{}…", &sentence[..end]),
-        None => sentence.to_owned(),
-    }
+    text::words::shortened(sentence, SENTENCE_MAX)
 }

@@ -128,7 +128,7 @@ fn read(
         let text = String::from_utf8_lossy(text);
         let Some(line) = Line::parse(&text) else { return true };
         let Some(fact) = reader(&line) else { return true };
-        let source = LogRef { file: log.name.clone(), line: number, text: line.message().into() };
+        let source = LogRef { file: log.name.clone(), line: number, text: line.quote() };
         let inferred = corrected_ns.is_some();
         keep(Fact { at_ns, store: log.store, inferred, log: Some(source), ..fact }, text.len())
     });

@@ -50,7 +50,16 @@ impl<'a> Line<'a> {
 
     /// The beginning of the message.
     pub fn message(&self) -> &str {
-        crate::timeline::units::cut(self.described_in_message().map_or(&self.message, |it| it.0))
+        crate::timeline::units::cut(self.whole_message())
+    }
+
+    /// The message, visibly shortened if it is long.
+    pub(crate) fn quote(&self) -> String {
+        crate::timeline::units::quoted(self.whole_message())
+    }
+
+    fn whole_message(&self) -> &str {
+        self.described_in_message().map_or(&self.message, |it| it.0)
     }
 
     /// The region that the line is about.

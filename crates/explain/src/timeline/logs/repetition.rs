@@ -134,6 +134,6 @@ fn described(files: &[LogFile], burst: &Burst) -> Option<Repetition> {
         is_warning: !matches!(&*line.level, "INFO" | "DEBUG" | "TRACE"),
         times: burst.times,
         since_ns: burst.first_ns,
-        log: LogRef { file: log.name.clone(), line: burst.first.1, text: line.message().into() },
+        log: LogRef { file: log.name.clone(), line: burst.first.1, text: line.quote() },
     })
 }

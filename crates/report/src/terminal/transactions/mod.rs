@@ -6,13 +6,14 @@ mod evidence;
 pub mod tables;
 
 use super::{
+    context::Extent,
     figures::counted,
     frame::{EndingRow, JOINT, MARK, cut},
 };
 use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
 use explain::Protocol;
 use judge::{Verdict, evidence::counterexamples::cycle_line};
-use text::words::listed;
+use text::words::{listed, shortened, wrapped};
 
 /// The maximal number of characters shown of a sentence.
 const SENTENCE_MAX: usize = 400;
@@ -57,13 +58,14 @@ pub fn example<'a>(judged: &'a Verdict, of: &Protocol) -> Option<&'a Anomalous> 
 pub fn drawing(judged: &Verdict, of: &Protocol, room: usize) -> Vec<EndingRow> {
     let Some(anomaly) = example(judged, of) else { return Vec::new() };
     let lines = anomaly.counterexample.drawing.iter().map(|it| with_names(it, of));
-    let mut rows: Vec<_> = lines.map(|line| EndingRow::drawn(narrowed(&line, room))).collect();
+    let mut rows: Vec<_> =
+        lines.flat_map(|line| fitted(&line, room)).map(EndingRow::drawn).collect();
     if !anomaly.cycle.is_empty() {
         // Lines break only between edges.
         let involved = judged.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
         let line = cycle_line(&anomaly.cycle, involved).replace(' ', &JOINT.to_string());
         let line = line.replace(&format!("{JOINT}─["), " ─[");
-        rows.push(EndingRow::prose("cycle", cut(&line, SENTENCE_MAX)));
+        rows.push(EndingRow::prose("cycle", shortened(&line, SENTENCE_MAX)));
     }
     rows
 }
@@ -84,7 +86,7 @@ pub fn records(judged: &Verdict, of: &Protocol) -> Vec<EndingRow> {
 }
 
 /// Returns the row on the kinds of anomaly that occurred, and break no promise.
-pub fn allowed_note(kinds: Vec<AnomalyKind>) -> Option<EndingRow> {
+pub(crate) fn allowed_note(kinds: Vec<AnomalyKind>, extent: Extent) -> Option<EndingRow> {
     let why =
         match kinds.iter().find(|it| matches!(it, AnomalyKind::ReadSkew | AnomalyKind::LostUpdate))
         {
@@ -92,14 +94,27 @@ pub fn allowed_note(kinds: Vec<AnomalyKind>) -> Option<EndingRow> {
             None => "",
         };
     let names: Vec<String> = kinds.into_iter().map(|it| it.to_string()).collect();
-    let text = format!("{} occurred, which is allowed{why}; --details shows it", listed(&names));
+    let hint = extent.hint("; --details shows it");
+    let text = format!("{} occurred, which is allowed{why}{hint}", listed(&names));
     (!names.is_empty()).then(|| EndingRow::prose("note", text))
 }
 
 /// Returns the note on an anomaly that breaks no promise.
 pub fn allowed(anomaly: &Anomalous) -> String {
-    let sentence = cut(&anomaly.counterexample.sentence, SENTENCE_MAX);
+    let sentence = shortened(&anomaly.counterexample.sentence, SENTENCE_MAX);
     format!("allowed {}: {sentence}", anomaly.kind)
+}
+
+/// Fits a line of a drawing into the room. A transaction's steps are wrapped, to keep its keys whole.
+fn fitted(line: &str, room: usize) -> Vec<String> {
+    const INDENT: &str = "    ";
+    if line.contains('├') || line.chars().count() <= room {
+        return vec![narrowed(line, room)];
+    }
+    let width = room.saturating_sub(INDENT.len());
+    let indents = std::iter::once("").chain(std::iter::repeat(INDENT));
+    let parts = wrapped(&shortened(line, SENTENCE_MAX), width).into_iter().zip(indents);
+    parts.map(|(part, indent)| format!("{indent}{}", shortened(&part, width))).collect()
 }
 
 /// Returns a line of a drawing that fits the room; its mark stays.
