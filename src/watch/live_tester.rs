@@ -85,7 +85,7 @@ impl Tester for LiveTester {
             end_ms: (!is_open(&all, place, &faults.in_force))
                 .then(|| zero_ms + seen.end_ns / 1_000_000),
             stores: seen.stores.iter().copied().collect(),
-            name: seen.name.clone(),
+            name: seen.shown_name(),
         });
         TesterSeen {
             phase,

@@ -43,6 +43,39 @@ fn different_defects_break_different_rules() {
 }
 
 #[test]
+fn a_failure_lists_the_requests_of_its_key_or_says_that_they_were_dropped() {
+    let place = Place::new();
+    let flags = "--defect read-skips-lock --workload bank --nemesis none --time 1 --seed 1";
+    let summary = place.expect(&format!("simulate --stores 3 --concurrency 6 {flags}"), 1);
+    let it = &stored(&place)[0];
+    let listed = it["requests"]["listed"].as_array().expect("requests");
+    let position = |part: &str, action: &str| {
+        let step = step(it, part).expect("a step");
+        let found = listed.iter().position(|request| {
+            (request["action"] == action && request["result"] == "ok")
+                && request["client"] == step["client"]
+                && text(&step["text"]).starts_with(text(&request["transaction"]))
+        });
+        found.expect(&summary)
+    };
+    assert!(position("conflict", "prewrite") < position("first-wrong", "read"), "{summary}");
+    let read = |name: &str| fs::read_to_string(place.latest().join(name)).expect(name);
+    let check = format!("check {}", place.latest().display());
+    let details = place.expect(&format!("{check} --details"), 1);
+    for output in [summary.clone(), details, read("bug-report.md"), read("report.html")] {
+        assert!(
+            output.contains("around the failure on") && output.contains("prewrite"),
+            "{output}"
+        );
+    }
+
+    let dropped = r#"{"version":1,"dropped-until-ns":9000000000}"#;
+    fs::write(place.latest().join("requests.jsonl"), format!("{dropped}\n")).expect("written");
+    let summary = unwrapped(&place.expect(&check, 1));
+    assert!(summary.contains("the requests until 9.000 s were dropped"), "{summary}");
+}
+
+#[test]
 fn a_feeds_failure_shows_the_write_the_subscription_and_the_resolved_timestamp() {
     const COMMIT: &str = r#"{"row":[1,{"kind":"commit","key":"txn-register:00000","start-ts":471426785681080321,"commit-ts":471426785707294722}]}"#;
     let feed = include_str!("../../crates/transactions/recorded/change-feed.jsonl");

@@ -15,8 +15,9 @@ use std::{
 };
 
 /// The names of files that a run directory may hold.
-const FILES: [&str; 9] = [
+const FILES: [&str; 10] = [
     "history.jsonl",
+    "requests.jsonl",
     "plan.json",
     "verdict.json",
     "report.html",

@@ -210,6 +210,10 @@ pub(crate) fn text(plan: &Plan, judgement: &Verdict, log_lines: &[String]) -> St
             &report::summary(judgement, &RunContext::default(), form),
         ));
     }
+    let requests = report::request_lines(judgement);
+    if !requests.is_empty() {
+        parts.push(section("Requests", "", &requests));
+    }
     if !plan.config.workload.read_paths.is_empty() {
         parts.push(
             "\nTiDB and BR were not run: the tester sent the requests that they would send.\n"

@@ -53,6 +53,9 @@ pub trait RawKv: Send + Sync {
     /// Records its later requests for locks in this log. Only the direct client does.
     fn log_waits(&self, _log: &Arc<crate::direct::WaitLog>) {}
 
+    /// Records the later requests of its transactions in this log. Only the direct client does.
+    fn log_requests(&self, _log: &Arc<crate::direct::RequestLog>) {}
+
     /// Adds a record to this feed whenever a transaction locks a key again. Only the direct client does.
     fn log_relocks(&self, _feed: &Arc<crate::direct::ChangeFeed>) {}
 

@@ -1,6 +1,6 @@
 //! [`Case`]: the input of an explanation.
 
-use crate::{TransactionLog, Trouble, timeline::Timeline};
+use crate::{RequestRecord, TransactionLog, Trouble, timeline::Timeline};
 use checker::{HistoryVerdict, trace::KeyTrace};
 use findings::Finding;
 use histories::fault::ReplicaComparison;
@@ -18,6 +18,8 @@ pub struct Case<'a> {
     pub traces: &'a [KeyTrace<'a>],
     /// The transactions. Empty without the history.
     pub transactions: &'a TransactionLog,
+    /// The requests of the transactions, if the history belongs to a run.
+    pub requests: Option<&'a dyn RequestRecord>,
     /// What the cluster went through.
     pub timeline: &'a Timeline,
     /// False if the history's times are only the order of its lines.

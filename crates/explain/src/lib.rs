@@ -43,8 +43,11 @@ pub use component::Component;
 pub(crate) use example::label;
 pub use explanation::{Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step};
 
-pub use protocol::{BrokenRule, Further, Protocol, Timestamp, Timestamps, WrongTransaction};
-pub use transactions::TransactionLog;
+pub use protocol::{
+    BrokenRule, Further, KeyRequests, ListedRequest, Protocol, Timestamp, Timestamps,
+    WrongTransaction,
+};
+pub use transactions::{RequestRecord, TransactionLog};
 pub use trigger::Trigger;
 pub use trouble::{Awaited, Evidence, Exit, FeedEvidence, Served, ServedRequest, Stall, Trouble};
 

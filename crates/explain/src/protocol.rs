@@ -1,5 +1,6 @@
 //! The part of an explanation that only transactions and change feeds have.
 
+use histories::jsonl::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -25,9 +26,57 @@ pub struct Protocol {
     /// The transactions that broke a rule, those of the checker's anomalies first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub wrong_transactions: Vec<WrongTransaction>,
+    /// The write of the example that has no commit record, in a sentence.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub missing_commit: Option<String>,
+    /// The requests that touched the key, if the run recorded them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub requests: Option<KeyRequests>,
     /// What the subscription did. The last step is the wrong one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub feed: Vec<String>,
+}
+
+/// The requests of all clients that touched a key around a failure.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct KeyRequests {
+    /// The key.
+    pub key: Text,
+    /// The most telling requests, in the order in which they were sent.
+    pub listed: Vec<ListedRequest>,
+    /// The number of those that are left out.
+    pub more: u64,
+    /// When a lock of the example vanished, if the responses prove that one did.
+    pub lock: Option<String>,
+}
+
+/// A request to a store.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct ListedRequest {
+    /// When it was sent.
+    pub sent_ns: u64,
+    /// When the response arrived, or the client stopped waiting.
+    pub ended_ns: u64,
+    /// The client that sent it; `None` for the tester's own work, such as GC.
+    pub client: Option<u64>,
+    /// The transaction that it is about: `T1` is in the example, and `U1` is not.
+    pub transaction: String,
+    /// The digits of that transaction's start timestamp.
+    pub start_ts: String,
+    /// What it asked for, such as `commit at ts2`.
+    pub action: String,
+    /// The store that it went to.
+    pub store: u64,
+    /// The region that it went to.
+    pub region: u64,
+    /// Its result, such as `locked by T1`.
+    pub result: String,
+    /// True if it may have removed the lock that vanished.
+    pub is_suspect: bool,
+    /// True if a summary shows it.
+    pub is_brief: bool,
 }
 
 /// A transaction that an explanation adds to an anomaly.

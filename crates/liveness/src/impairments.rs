@@ -180,6 +180,8 @@ impl Impairments {
         let name = self.name(it).unwrap_or("a fault");
         match &it.effect {
             Effect::Down(stores) | Effect::Degraded(stores) => {
+                // The number in a name is the store's order of start, and not its id.
+                let name = name.split_once("@store-").map_or(name, |(action, _)| action);
                 let stores = stores.iter().map(|id| format!("store-{id}"));
                 let stores: Vec<_> =
                     stores.chain(it.members.iter().map(|it| format!("pd{it}"))).collect();

@@ -19,4 +19,5 @@ pub use terminal::{
     frame::Form,
     known::{bug_lines, command_lines},
     larger_budget::budget_flags,
+    transactions::requests::request_lines,
 };

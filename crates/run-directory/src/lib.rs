@@ -125,6 +125,11 @@ impl RunDirectory {
         self.path.join("mvcc.jsonl")
     }
 
+    /// The path of the latest requests of the direct client's transactions.
+    pub fn requests(&self) -> PathBuf {
+        self.path.join("requests.jsonl")
+    }
+
     /// The path of what the subscribers of the change feed received.
     pub fn change_feed(&self) -> PathBuf {
         self.path.join("change-feed.jsonl")

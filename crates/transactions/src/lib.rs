@@ -5,6 +5,7 @@
 pub mod change_feed;
 pub mod evidence;
 mod options;
+pub mod requests;
 mod support;
 
 use histories::{Key, Mode, Step};

@@ -25,6 +25,14 @@ pub fn shown_name(name: &str, victims: impl IntoIterator<Item = u64>) -> String 
 /// Returns the name for a cluster in which its store's id is unknown: `kill the 4th store`.
 pub fn name_by_order(name: &str) -> String {
     let Some((action, number, rest)) = aim(name) else { return name.to_owned() };
+    let rest = match aim(&rest.replacen('/', "@", 1)) {
+        Some(("", other, rest)) => format!(" and the {} store{rest}", ordinal(other)),
+        _ => rest.to_owned(),
+    };
+    format!("{action} the {} store{rest}", ordinal(number))
+}
+
+fn ordinal(number: u64) -> String {
     let suffix = match (number % 10, number % 100) {
         (_, 11..=13) => "th",
         (1, _) => "st",
@@ -32,7 +40,7 @@ pub fn name_by_order(name: &str) -> String {
         (3, _) => "rd",
         _ => "th",
     };
-    format!("{action} the {number}{suffix} store{rest}")
+    format!("{number}{suffix}")
 }
 
 fn aim(name: &str) -> Option<(&str, u64, &str)> {
@@ -69,5 +77,7 @@ mod tests {
             assert_eq!(shown_name(name, victims.iter().copied()), expected);
         }
         assert_eq!(name_by_order("kill@store-2"), "kill the 2nd store");
+        let both = name_by_order("partition@store-1/store-3");
+        assert_eq!(both, "partition the 1st store and the 3rd store");
     }
 }

@@ -54,10 +54,10 @@ use std::sync::{
     atomic::{AtomicUsize, Ordering},
 };
 use std::time::Duration;
-pub use transactions::WaitLog;
 pub use transactions::{
     Abandoning, DirectTransactions, LATE_BY_MAX, TransactionEffect, TransactionFeatures,
 };
+pub use transactions::{RequestLog, WaitLog, called_by};
 
 /// The largest answer that is taken, bytes: a page of large values.
 const ANSWER_BYTES_MAX: usize = 64 << 20;
@@ -139,6 +139,8 @@ pub struct DirectClient {
     decodes_bounds: bool,
     /// The store that is taken for the leader of every region.
     pinned: Option<u64>,
+    /// The record of the transactions that run over this client.
+    request_log: OnceLock<Arc<RequestLog>>,
     options: DirectOptions,
 }
 
@@ -165,6 +167,7 @@ impl DirectClient {
             variable_requests: OnceLock::new(),
             decodes_bounds: options.api_version == ApiVersion::V2,
             pinned: None,
+            request_log: OnceLock::new(),
             options,
         }
     }
@@ -452,6 +455,10 @@ impl DirectClient {
 }
 
 impl RawKv for DirectClient {
+    fn log_requests(&self, log: &Arc<RequestLog>) {
+        self.request_log.get_or_init(|| Arc::clone(log));
+    }
+
     fn vary_requests(&self) {
         self.variable_requests.get_or_init(AtomicUsize::default);
     }

@@ -93,7 +93,7 @@ impl<'a> Account<'a> {
         ts.map_or_else(|| "an unknown timestamp".into(), |it| self.timestamps.name(it))
     }
 
-    fn key(&self, key: usize) -> String {
+    pub fn key(&self, key: usize) -> String {
         Text(self.versions.keys[key].name.to_vec()).to_string()
     }
 

@@ -29,6 +29,8 @@ pub struct TransactionLog {
     pub has_initial_value: bool,
     /// True if the history has later transactions.
     pub is_cut: bool,
+    /// The writes of committed transactions that have no commit record, by invocation and key.
+    pub missing_commits: Vec<(u64, Key)>,
     /// In the order of their invocations.
     pub(super) all: Vec<Txn>,
     pub(super) keys: BTreeMap<Key, usize>,

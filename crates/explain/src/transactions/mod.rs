@@ -9,9 +9,13 @@ mod aborted;
 mod account;
 mod cause;
 mod layer;
+mod lock_loss;
 pub(crate) mod log;
+mod missing_commit;
 mod plain;
 mod reads;
+mod record;
+mod requests;
 mod rules;
 #[cfg(test)]
 mod tests;
@@ -19,12 +23,14 @@ mod unplaced;
 mod versions;
 
 pub use log::TransactionLog;
+pub use record::RequestRecord;
 
 use crate::{Explanation, Further, Part, Server, Step, WrongTransaction, scene::Scene};
 use account::Account;
 use checker::{Anomalous, TransactionsVerdict};
 use findings::Kind;
 use histories::{Operation, What, jsonl::Text};
+use missing_commit::MissingCommit;
 use rules::Breach;
 use std::collections::BTreeSet;
 use text::words::{count, counted, listed};
@@ -78,11 +84,36 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     it.protocol.rule = breach.map(|it| account.rule(it));
     let marked = breach.into_iter().chain(behind.into_iter().flatten()).chain(&breaches);
     it.protocol.wrong_transactions = wrong_transactions(log, marked);
+    add_fate_of_write(scene, versions, &account, (key, breach), &mut it);
     it.protocol.timestamps = account.timestamps;
     cause::add(scene, versions, &mut it, breach, &breaches);
     it.pattern.extend(aborted.map(|it| it.pattern));
     add_counts(log, &mut it, breach, &breaches);
     Some(it)
+}
+
+/// Adds a write's missing commit record, and the requests on its key or else on the example's.
+fn add_fate_of_write(
+    scene: &Scene<'_>,
+    versions: &Versions<'_>,
+    account: &Account<'_>,
+    (key, breach): (Option<usize>, Option<&Breach>),
+    to: &mut Explanation,
+) {
+    if breach.is_some_and(|breach| breach.rule.is_of_timestamps()) {
+        return;
+    }
+    let key = breach.and_then(|breach| breach.unplaced_key).or(key);
+    let missing = MissingCommit::find(versions, &account.shown, key);
+    to.protocol.missing_commit = missing.map(|missing| missing.sentence(scene, versions, account));
+    let mut parties = Vec::from_iter(missing.map(|missing| missing.txn));
+    match breach {
+        Some(breach) => parties.extend([breach.other, breach.wrong]),
+        None => parties.extend(&account.shown),
+    }
+    if let Some(key) = missing.map(|missing| missing.key).or(key) {
+        requests::add(scene, versions, account, (key, &parties), to);
+    }
 }
 
 fn named(scene: &Scene<'_>, verdict: &TransactionsVerdict, first: &Anomalous) -> Explanation {

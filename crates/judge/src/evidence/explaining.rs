@@ -143,6 +143,8 @@ pub(crate) fn add(
     gathered.transactions.is_cut = gathered.is_cut;
     gathered.transactions.is_two_phase = is_two_phase(header);
     gathered.transactions.has_initial_value = input.judging.initial.is_some();
+    gathered.transactions.missing_commits =
+        run.transaction_evidence.iter().flat_map(|evidence| evidence.missing_commits()).collect();
     let history = whole.unwrap_or_default();
     let files = run_of(input.path);
     let (traces, timeline) =
@@ -247,7 +249,7 @@ impl Verdict {
         traces: &'a [KeyTrace<'a>],
         transactions: &'a TransactionLog,
         timeline: &'a Timeline,
-        files: Option<&RunDirectory>,
+        files: Option<&'a RunDirectory>,
     ) -> Case<'a> {
         let failures = self.findings.iter().filter(|it| it.severity.is_failure());
         let (anomalies, others) = failures.partition(|it| it.check == OPERATIONS);
@@ -257,6 +259,7 @@ impl Verdict {
             checked: &self.checked,
             traces,
             transactions,
+            requests: files.map(|run| run as &dyn explain::RequestRecord),
             timeline,
             has_clock: self.has_clock(),
             comparison: self.replica_comparison.as_ref(),

@@ -185,7 +185,10 @@ impl<'a> Experiment<'a> {
             begin_ns: fault.begin_ns,
             length_ms,
             outage_ns: None,
-            sentence: format!("{}: {worst}{course}, and was {outcome} after {length}", fault.name),
+            sentence: format!(
+                "{}: {worst}{course}, and was {outcome} after {length}",
+                fault.shown_name
+            ),
             bound: Bound {
                 ms: self.bounds.recovery_max_ms.unwrap_or(0),
                 derivation: self.bounds.describe(),

@@ -53,6 +53,8 @@ pub(crate) struct Period {
     pub name: String,
     /// When the earlier faults had ended, when it began and ended, and when the next one began.
     pub calm_ns: u64,
+    /// Its name with the id of its store.
+    pub shown_name: String,
     pub begin_ns: u64,
     pub end_ns: u64,
     pub next_ns: u64,
@@ -71,6 +73,9 @@ impl Periods {
         it.span.observe(&step.step, is_completion, at_ns);
         (it.begin_ns, it.end_ns) = it.span.whole();
         if let Some(name) = step.get(field::NAME) {
+            if it.shown_name.is_empty() || !step.stores().is_empty() {
+                it.shown_name = step.shown_name(&name);
+            }
             it.name = name;
         }
     }

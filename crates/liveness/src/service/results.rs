@@ -113,7 +113,7 @@ fn of_goal<'a>(
     own.flaw = context.ineffective.first().map(|it| format!("{it} did not take effect as planned"));
     for fault in faults {
         if context.suspended_ms((fault.begin_ns, fault.next_ns.min(it.series.covered().1))) > 0 {
-            own.flaw.get_or_insert(format!("the tester was suspended under {}", fault.name));
+            own.flaw.get_or_insert(format!("the tester was suspended under {}", fault.shown_name));
             // A miss before the suspension still counts.
             let mut watched = fault.clone();
             let first = context.interruptions(fault.begin_ns..fault.next_ns).next();
@@ -125,7 +125,8 @@ fn of_goal<'a>(
             continue;
         }
         if !it.has_watched(fault, goal) {
-            own.flaw.get_or_insert(format!("{} was watched for too short a time", fault.name));
+            own.flaw
+                .get_or_insert(format!("{} was watched for too short a time", fault.shown_name));
         }
         if it.due(fault, goal).len() >= WINDOW as usize {
             own.add(it, goal, fault, &fault.name, context);

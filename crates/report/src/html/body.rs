@@ -15,7 +15,10 @@ use crate::{
         self,
         TableColumn::{Numbers, Prose},
     },
-    terminal::{context::RunContext, faults::effects},
+    terminal::{
+        context::RunContext,
+        faults::{effects, shown_name},
+    },
 };
 use checker::Validity;
 use judge::{
@@ -123,7 +126,7 @@ fn faults_and_errors(page: &PageContent<'_>) -> Markup {
     html! {
         (faults(page.judged))
         @if let Some(it) = &page.judged.liveness {
-            (super::progress::html(it, page.judged.ended_ns.unwrap_or_default()))
+            (super::progress::html(it, page.judged))
         }
         @if !experiment.is_empty() {
             h2 { "Scenario results" }
@@ -206,7 +209,8 @@ fn tried(page: &PageContent<'_>) -> Markup {
     let text = |name: &str| match header.get(name) {
         Some(serde_json::Value::String(text)) => text.clone(),
         Some(serde_json::Value::Array(several)) => {
-            several.iter().filter_map(|it| it.as_str()).collect::<Vec<_>>().join(", ")
+            let names = several.iter().take(ROWS_MAX).filter_map(|it| it.as_str());
+            names.map(|name| shown_name(page.judged, name)).collect::<Vec<_>>().join(", ")
         }
         Some(other) => other.to_string(),
         None => String::new(),

@@ -6,6 +6,7 @@ use super::link;
 use crate::terminal::{failures::mark, times::Times};
 use explain::{
     Explanation, Happening, Step,
+    timeline::LogRef,
     words::{moment, repetition},
 };
 use judge::Verdict;
@@ -73,7 +74,7 @@ pub fn failure(judged: &Verdict, it: &Explanation) -> Markup {
                 @for (at, detail) in all.iter().enumerate() { @if at > 0 { br; } (detail.text) }
             } }
             (super::protocol::html(&it.protocol))
-            @if !it.region_changes.is_empty() { (region_changes(it)) }
+            @if !it.region_changes.is_empty() { (region_changes(it, &linked)) }
             @if !it.also.is_empty() { p { b { "Also: " } (it.also.join("; ")) "." } }
             @if !it.pattern.is_empty() { p { b { "Pattern: " } (it.pattern.join("; ")) "." } }
         }
@@ -81,7 +82,7 @@ pub fn failure(judged: &Verdict, it: &Explanation) -> Markup {
             ol.happenings { @for event in &it.events { (linked.event(event)) } }
             @if it.more_events > 0 { p { "and " (counted(it.more_events, "more event")) } }
             @for line in &it.repeated {
-                p { b { "Log: " } (repetition(line)) " " code.dim { (line.log.file) ":" (line.log.line) } }
+                p { b { "Log: " } (repetition(line)) " " (linked.log_line(&line.log, line.since_ns)) }
             }
             @if !it.gaps.is_empty() { p { b { "Missing: " } (it.gaps.join("; ")) "." } }
         }
@@ -92,14 +93,14 @@ fn capitalized(label: &str) -> String {
     label[..1].to_uppercase() + &label[1..]
 }
 
-fn region_changes(it: &Explanation) -> Markup {
+fn region_changes(it: &Explanation, linked: &Linked<'_>) -> Markup {
     html! { details open[it.region_changes.len() <= UNFOLDED_MAX] {
         summary { "Splits and merges of the key's region" }
         ol { @for change in &it.region_changes { li {
             span { (moment(change.at_ns)) " " }
             span {
                 (change.text) " "
-                @if let Some(log) = &change.log { code.dim { (log.file) ":" (log.line) } }
+                @if let Some(log) = &change.log { (linked.log_line(log, change.at_ns)) }
             }
         } } }
         @if it.earlier_region_changes > 0 {
@@ -132,6 +133,12 @@ impl Linked<'_> {
                 @if let Some(server) = it.server { span.dim { " " (server) } }
             }
         } }
+    }
+
+    fn log_line(&self, log: &LogRef, at_ns: u64) -> Markup {
+        let place = format!("{}:{}", log.file, log.line);
+        let url = self.url(&[("event", place.clone()), ("at", link::seconds(at_ns))]);
+        html! { a.jump href=(url) { code { (place) } } }
     }
 
     fn event(&self, it: &Happening) -> Markup {

@@ -1,9 +1,10 @@
 //! The times to failover and to full recovery of each fault, plotted below their bounds.
 
 use crate::pages::parts::{self, TableColumn};
+use judge::Verdict;
 use liveness::{FaultService, FaultTimes, Liveness};
 use maud::{Markup, html};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use text::words::seconds;
 
 const ROWS_MAX: usize = 200;
@@ -16,27 +17,33 @@ const BOTTOM: f64 = 22.0;
 /// The axis of times is logarithmic from here on, because a bound lies far above the usual times.
 const SHORTEST_MS: f64 = 100.0;
 
-pub fn html(it: &Liveness, ended_ns: u64) -> Markup {
+/// The name of each fault, by its number, with the id of its store.
+type Names = BTreeMap<u64, String>;
+
+pub fn html(it: &Liveness, judged: &Verdict) -> Markup {
+    let ended_ns = judged.ended_ns.unwrap_or_default();
+    let seen = judged.faults.iter().map(|fault| &fault.seen);
+    let names = &seen.map(|seen| (seen.fault, seen.shown_name())).collect();
     let failovers =
         it.faults.iter().filter_map(|of| Some((of, of.failover_ms?, it.failover_bound_ms(of))));
     let recoveries =
         it.faults.iter().filter_map(|of| Some((of, of.recovery_ms?, Some(it.recovery_bound.ms))));
     let plots = [
-        plot("Time to failover", &failovers.collect::<Vec<_>>(), ended_ns),
-        plot("Time to full recovery", &recoveries.collect::<Vec<_>>(), ended_ns),
+        plot("Time to failover", &failovers.collect::<Vec<_>>(), names, ended_ns),
+        plot("Time to full recovery", &recoveries.collect::<Vec<_>>(), names, ended_ns),
     ];
     html! { @if plots.iter().any(Option::is_some) {
         h2 { "Failover and recovery" }
         p.dim { "One dot for each fault, at the time when it began. Timers: " (it.timing.describe()) "." }
         @for plot in plots.into_iter().flatten() { div.sequence tabindex="0" { (plot) } }
-    } (service(&it.service)) }
+    } (service(&it.service, names)) }
 }
 
-fn service(faults: &[FaultService]) -> Markup {
+fn service(faults: &[FaultService], names: &Names) -> Markup {
     let columns = ["Fault", "Successes per second", "p99 latency", "Peak memory (MiB)"]
         .map(TableColumn::Prose);
     let row = |it: &FaultService| {
-        [format!("{} {}", it.fault, it.name)]
+        [format!("{} {}", it.fault, names.get(&it.fault).unwrap_or(&it.name))]
             .into_iter()
             .chain(crate::terminal::service::cells(it))
             .collect::<Vec<_>>()
@@ -49,7 +56,12 @@ fn service(faults: &[FaultService]) -> Markup {
 }
 
 /// Each point is a fault with its time, and the bound that applied to it.
-fn plot(title: &str, points: &[(&FaultTimes, u64, Option<u64>)], ended_ns: u64) -> Option<Markup> {
+fn plot(
+    title: &str,
+    points: &[(&FaultTimes, u64, Option<u64>)],
+    names: &Names,
+    ended_ns: u64,
+) -> Option<Markup> {
     let bounds: BTreeSet<u64> = points.iter().filter_map(|it| it.2).collect();
     let longest_ms = points.iter().map(|it| it.1).chain(bounds.last().copied()).max()?.max(1_000);
     let decades = |ms: u64| (ms as f64 / SHORTEST_MS).max(1.0).log10();
@@ -78,7 +90,7 @@ fn plot(title: &str, points: &[(&FaultTimes, u64, Option<u64>)], ended_ns: u64) 
             text x=(WIDTH) y=(HEIGHT - 2.0) text-anchor="end" fill="var(--dim)" { (seconds(ended_ns / 1_000_000)) }
             @for (fault, ms, bound) in points.iter().copied() {
                 circle cx=(x(fault.begin_ns)) cy=(y(ms)) r="4" fill=(if bound.is_some_and(|it| ms > it) { "var(--bad)" } else { "var(--ink)" }) {
-                    title { "fault " (fault.fault) ", " (fault.name) ": " (seconds(ms)) @if let Some(ms) = bound { ", bound " (seconds(ms)) } }
+                    title { "fault " (fault.fault) ", " (names.get(&fault.fault).unwrap_or(&fault.name)) ": " (seconds(ms)) @if let Some(ms) = bound { ", bound " (seconds(ms)) } }
                 }
             }
         }

@@ -1,6 +1,10 @@
 //! The part of a failure that only transactions and feeds have.
 
-use explain::Protocol;
+use crate::{
+    pages::parts::{self, TableColumn::Prose},
+    terminal::transactions::requests::{COLUMNS, caption, cells},
+};
+use explain::{KeyRequests, Protocol};
 use maud::{Markup, html};
 
 pub fn html(it: &Protocol) -> Markup {
@@ -14,6 +18,8 @@ pub fn html(it: &Protocol) -> Markup {
         @if let Some(rule) = &it.rule {
             p { b { "Broken rule: " } (rule.statement) ": " (rule.evidence) "." }
         }
+        @if let Some(sentence) = &it.missing_commit { p { b { "Write: " } (sentence) "." } }
+        @if let Some(all) = &it.requests { (requests(all)) }
         @if it.timestamps.named().next().is_some() {
             details {
                 summary { "Timestamps, from the lowest" }
@@ -21,6 +27,23 @@ pub fn html(it: &Protocol) -> Markup {
                     span { (ts.name) " " } span { code { (ts.value) } " " (ts.of.join(", ")) }
                 } } }
             }
+        }
+    }
+}
+
+fn requests(all: &KeyRequests) -> Markup {
+    let rows = html! { @for request in &all.listed {
+        @let [time, others @ ..] = cells(request);
+        tr class=[request.is_suspect.then_some("drawn")] {
+            td { @if request.is_suspect { "▸ " } (time) }
+            @for cell in others { td { (cell) } }
+        }
+    } };
+    html! {
+        @if let Some(sentence) = &all.lock { p { b { "Lock: " } (sentence) "." } }
+        details.requests {
+            summary { (caption(all, all.listed.len())) }
+            (parts::table("Requests", &COLUMNS.map(Prose), &rows))
         }
     }
 }

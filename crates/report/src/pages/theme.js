@@ -9,6 +9,14 @@ function themeButton(button, redraw) {
   const root = document.documentElement;
   const dark = () => root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
   const tell = () => { button.textContent = dark() ? "Light" : "Dark"; button.setAttribute("aria-label", dark() ? "Use light colours" : "Use dark colours"); };
+  /* A served report is sandboxed and cannot read the choice, so the link to it carries that. */
+  const given = new URLSearchParams(location.search).get("theme");
+  if (given === "dark" || given === "light") root.dataset.theme = given;
+  for (const type of ["pointerdown", "click"]) addEventListener(type, event => {
+    const link = event.target.closest?.("a");
+    const isReport = link?.origin === location.origin && link.pathname.endsWith(".html") && link.pathname !== location.pathname;
+    if (isReport && root.dataset.theme) link.search = "theme=" + root.dataset.theme;
+  });
   try { const kept = localStorage.getItem("theme"); if (kept) root.dataset.theme = kept; } catch (_) { /* a page from a file may not remember */ }
   tell();
   button.addEventListener("click", () => {

@@ -54,6 +54,9 @@ pub fn lines(judged: &Verdict, form: Form) -> Vec<String> {
         lines.extend(counterexamples::drawn(judged));
     }
     lines.extend(super::protocol::timestamp_lines(judged));
+    let requests = super::transactions::requests::request_lines(judged);
+    lines.extend((!requests.is_empty()).then(String::new));
+    lines.extend(requests);
     lines.push(String::new());
     lines.iter().flat_map(|line| fitted(line, form)).collect()
 }

@@ -162,6 +162,9 @@ pub(crate) fn untested(judged: &Verdict) -> Option<String> {
 
 /// The name of a requested fault. Only TiKV's stores have other ids than their order of start.
 pub(crate) fn shown_name(judged: &Verdict, name: &str) -> String {
+    if !name.contains('@') {
+        return name.to_owned();
+    }
     let own = judged.faults.iter().find(|it| it.seen.name == name && !it.seen.stores.is_empty());
     match own {
         Some(it) => it.seen.shown_name(),

@@ -7,7 +7,7 @@ use crate::terminal::{
 use explain::Protocol;
 use judge::Verdict;
 
-/// The feed's steps, the meaning of the timestamps' names, and the broken rule.
+/// The feed's steps, the meaning of the timestamps' names, the broken rule, and the requests.
 pub(crate) fn rows(it: &Protocol, extent: Extent) -> Vec<EndingRow> {
     let mut steps = it.feed.clone();
     if let Some(last) = steps.last_mut() {
@@ -19,6 +19,8 @@ pub(crate) fn rows(it: &Protocol, extent: Extent) -> Vec<EndingRow> {
     rows.extend(it.timestamps.named().next().map(|_| EndingRow::prose("", legend)));
     let rule = it.rule.iter().map(|it| format!("{}: {}", it.statement, it.evidence));
     rows.extend(labelled("rule", rule.collect()));
+    rows.extend(it.missing_commit.iter().map(|sentence| EndingRow::prose("write", sentence)));
+    rows.extend(it.requests.iter().flat_map(super::transactions::requests::rows));
     rows
 }
 

@@ -161,7 +161,8 @@ pub(crate) fn html(judged: &Verdict) -> Markup {
     all.sort_by_key(|it| it.result);
     let row = |it: &Requested| {
         let result = if is_bystander(it) { IN_USE } else { it.result.name() };
-        [&it.name, it.topic.name(), result, detail(it)].map(str::to_owned).to_vec()
+        let name = crate::terminal::faults::shown_name(judged, &it.name);
+        [&name, it.topic.name(), result, detail(it)].map(str::to_owned).to_vec()
     };
     let columns = ["Goal", "Kind", "Result", "Figure or reason"].map(Prose);
     html! { @if !all.is_empty() {

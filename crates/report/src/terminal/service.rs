@@ -20,8 +20,9 @@ pub(crate) fn rows(it: &Liveness, judged: &Verdict) -> Vec<EndingRow> {
     let among = among.map(|all| format!(" (the report has all {all} faults)")).unwrap_or_default();
     for fault in shown {
         let [throughput, p99, memory] = cells(fault);
+        let name = super::faults::shown_name(judged, &fault.name);
         rows.extend([
-            EndingRow::prose("service", format!("before → during → after {}{among}", fault.name)),
+            EndingRow::prose("service", format!("before → during → after {name}{among}")),
             EndingRow::prose("", format!("ops/s {throughput}")),
             EndingRow::prose("", format!("p99 {p99}")),
         ]);

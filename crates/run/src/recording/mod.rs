@@ -12,7 +12,7 @@ pub mod measurement;
 pub(crate) mod previews;
 pub(crate) mod service_meter;
 
-use client::{RawKv, Reply};
+use client::{RawKv, Reply, direct::called_by};
 use clock::Clock;
 use histories::{
     Attempt, ClientId, Key, Operation, Outcome, Process, RecordedEvent, RecorderHandle,
@@ -32,6 +32,7 @@ use std::{
     time::Duration,
 };
 use targets::redaction::Redaction;
+use transactions::requests::Caller;
 use workload::transactions::Draft;
 
 /// The time between two tries of an operation after the faults.
@@ -355,7 +356,8 @@ impl Client {
         if writes {
             self.shared.note_open(self.id, Some(invoked_ns));
         }
-        let reply = library.execute(&operation, timeout).await;
+        let caller = Caller { client: self.id, invoke_ns: invoked_ns };
+        let reply = called_by(caller, library.execute(&operation, timeout)).await;
         if writes {
             self.shared.note_open(self.id, None);
         }
@@ -386,7 +388,8 @@ impl Client {
     ) -> (Operation, Outcome) {
         let invoked_ns = self.shared.clock.now_ns().max(self.free_ns);
         self.shared.note_open(self.id, Some(invoked_ns));
-        let begun = library.begin(draft.mode, &draft.steps, timeout).await;
+        let caller = Caller { client: self.id, invoke_ns: invoked_ns };
+        let begun = called_by(caller, library.begin(draft.mode, &draft.steps, timeout)).await;
         let writes = begun.as_ref().map_or_else(|_| Vec::new(), |open| draft.writes(open.seen()));
         let steps = [draft.steps.as_slice(), &writes].concat();
         let transaction = Transaction { mode: draft.mode, steps, ..Transaction::default() };
@@ -396,7 +399,7 @@ impl Client {
         let reply = match begun {
             Ok(open) => {
                 pause.await;
-                open.commit(writes).await
+                called_by(caller, open.commit(writes)).await
             }
             Err(reply) => reply,
         };

@@ -91,6 +91,7 @@ impl<'a> Run<'a> {
                     plan_hash: &plan::hash(&plan.to_json()?),
                     workload: self.workload(),
                     cluster: Arc::clone(&target),
+                    requests: Arc::default(),
                 };
                 self.prepare(&stage).await?;
                 self.record(&stage).await
@@ -219,7 +220,7 @@ impl<'a> Run<'a> {
         tokio::select! {
             biased;
             never = self.acknowledge_interrupt() => match never {},
-            unhealed = stage.record(&history, options, drive) => unhealed,
+            unhealed = stage.record(self.directory, options, drive) => unhealed,
             never = stage.cluster.restart_late_exits() => match never {},
         }
     }

@@ -81,7 +81,7 @@ pub(crate) fn stage<'a>(plan: &'a Plan, plan_hash: &'a str) -> Stage<'a, Simulat
     let mut cluster = SimulatedTarget::new(simulation, &workload);
     cluster.store_numbers = plan.store_ids().to_vec();
     let cluster = Arc::new(cluster);
-    Stage { plan, plan_hash, workload, cluster }
+    Stage { plan, plan_hash, workload, cluster, requests: Arc::default() }
 }
 
 fn config(plan: &Plan) -> SimulationConfig {

@@ -65,7 +65,7 @@ impl SimulatedRun<'_> {
             let _watch = cluster_samples::watch_simulated(files.clone(), simulation.clone(), clock);
             self.record(workers).await
         };
-        self.stage.record(&files.history(), options, course).await
+        self.stage.record(files, options, course).await
     }
 
     async fn record(&self, workers: &Workers) -> Result<Vec<String>, RunError> {

@@ -9,6 +9,7 @@ mod clients;
 pub(crate) mod header;
 mod program_transactions;
 mod real;
+mod request_file;
 pub(crate) mod session;
 mod table_rows;
 pub(crate) mod transaction_features;
@@ -23,11 +24,19 @@ use crate::{
         reading_again,
     },
 };
-use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
+use client::{
+    DirectClient, DirectTransactions, RawKv, TransactionalOptions, direct::RequestLog,
+    pd_http::ServerBuild,
+};
 use cluster_settings::profile::Profile;
 use histories::{Recorder, RecorderOptions, fault::ModeEffect};
 use judge::{checks::promises, pipeline::prefix::Prefix};
-use plan::{Plan, config::Config, workload::key_range::CountedRange};
+use plan::{
+    Plan,
+    config::{ClientName, Config},
+    workload::key_range::CountedRange,
+};
+use run_directory::RunDirectory;
 use std::{path::Path, sync::Arc, time::Duration};
 use table_rows::as_rows;
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
@@ -105,6 +114,8 @@ pub(crate) struct Stage<'a, C> {
     pub workload: Workload,
     /// The cluster.
     pub cluster: Arc<C>,
+    /// The latest transactional requests of all direct clients.
+    pub requests: Arc<RequestLog>,
 }
 
 impl<C: ClusterUnderTest> Stage<'_, C> {
@@ -133,11 +144,11 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         Ok(())
     }
 
-    /// Records in this history what `course` does with the clients. Returns what `course` returns,
+    /// Records in these files what `course` does with the clients. Returns what `course` returns,
     /// the failures of healing in sentences.
     pub async fn record(
         &self,
-        history: &Path,
+        files: &RunDirectory,
         options: RecorderOptions,
         course: impl AsyncFnOnce(&Workers, &Recorder) -> Result<Vec<String>, RunError>,
     ) -> Result<Vec<String>, RunError> {
@@ -145,6 +156,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let txn_options = transaction_features::options(self.plan, &self.cluster.server_builds());
         for library in libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]) {
             library.use_options(&txn_options);
+            library.log_requests(&self.requests);
             // A change feed would deliver both values of a repeated key.
             if self.plan.config.workload.boundary_values && !self.plan.config.workload.change_feed {
                 library.vary_requests();
@@ -161,7 +173,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             })?;
         }
         let header = self.header(self.mode_effects(&libraries).len());
-        let recorder = Recorder::create(history, &header, options).map_err(RunError::NoRecorder)?;
+        let recorder =
+            Recorder::create(&files.history(), &header, options).map_err(RunError::NoRecorder)?;
         let recording = Recording::new(Clock::start(), recorder.handle());
         if let Some(redaction) = redaction {
             recording.redact(redaction);
@@ -173,6 +186,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         recording
             .nemesis_all(effects.iter().flat_map(ModeEffect::events).chain(promises::end_events()));
         recorder.finish().map_err(RunError::Recording)?;
+        // With another client, the record would have only the tester's own requests.
+        if self.plan.config.workload.client == ClientName::Direct {
+            request_file::save(&self.requests, &recording, &files.requests());
+        }
         Ok(unhealed)
     }
 
@@ -188,6 +205,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let op_timeout = self.count_op_timeout().min(op_timeout_max);
         if self.workload.is_transactional() {
             let library = as_rows(self.plan, self.cluster.library(&self.plan.config, op_timeout));
+            library.log_requests(&self.requests);
             let (keys, mut client) = (recording.written_keys(), recording.client());
             let library = library.as_ref();
             reading_again::read_again(&keys, library, &mut client, op_timeout, within).await;
@@ -205,7 +223,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
 
     /// The library that counts keys.
     pub fn direct_library(&self) -> DirectClient {
-        self.cluster.direct_library(&self.plan.config)
+        let client = self.cluster.direct_library(&self.plan.config);
+        client.log_requests(&self.requests);
+        client
     }
 
     /// The deadline of a client's operation.

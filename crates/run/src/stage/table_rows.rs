@@ -71,6 +71,10 @@ impl RawKv for Rows {
         self.0.log_waits(log);
     }
 
+    fn log_requests(&self, log: &Arc<client::direct::RequestLog>) {
+        self.0.log_requests(log);
+    }
+
     fn begin<'a>(
         &'a self,
         mode: Mode,

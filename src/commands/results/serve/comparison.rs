@@ -46,7 +46,7 @@ fn facts_of_run(run: &RunDirectory, id: &str) -> Vec<(String, String)> {
     let mut add = |what: &str, value: String| all.push((what.to_owned(), value));
     for (kind, count) in head.iter().flat_map(|head| &head.operations) {
         let value = format!("{} ok, {} failed, {} unknown", count.ok, count.fail, count.info);
-        add(&format!("Operations: {kind}"), value);
+        add(&format!("Operations with the load: {kind}"), value);
     }
     if let (Some(head), Some(seconds)) = (&head, row.duration_s) {
         add(
@@ -83,8 +83,8 @@ fn facts(row: &RunRow) -> Vec<(String, String)> {
             "Faults confirmed",
             row.faults.map_or_else(String::new, |[seen, all]| format!("{seen} of {all}")),
         ),
-        ("Longest time without a success during a fault, ms", number(row.longest_gap_ms)),
-        ("Operations", number(row.operations)),
+        ("Longest gap in service during a fault, ms", number(row.longest_gap_ms)),
+        ("Operations after the load", number(row.operations)),
     ];
     facts.into_iter().map(|(what, value)| (what.to_owned(), value)).collect()
 }

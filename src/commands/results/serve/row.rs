@@ -78,11 +78,11 @@ pub struct RunRow {
     pub nemesis: String,
     /// The seed.
     pub seed: Option<u64>,
-    /// The number of operations, if the run was judged.
+    /// The number of operations after the load, if the run was judged.
     pub operations: Option<u64>,
     /// The number of faults seen in force, and of all faults.
     pub faults: Option<[usize; 2]>,
-    /// The longest time without a success during a fault, milliseconds.
+    /// The longest gap in service of any region during a fault, milliseconds.
     pub longest_gap_ms: Option<u64>,
     /// The time of the last event, seconds.
     pub duration_s: Option<f64>,
@@ -108,10 +108,8 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
         found.map(display_text).unwrap_or_default()
     };
     let target = verdict.as_ref().map(|it| it.target.clone()).filter(|it| !it.is_empty());
-    let operations = verdict
-        .as_ref()
-        .map(|it| it.operations.values().map(|count| count.total()).fold(0, u64::saturating_add));
-    let gap = |it: &VerdictHead| it.faults.iter().map(|fault| fault.longest_gap_ns).max();
+    let faults = text("nemesis", "/config/nemesis/faults");
+    let faults: Vec<String> = faults.split(", ").map(histories::fault::name_by_order).collect();
     let secrets = OldSecrets::of_plan(&plan);
     let says = secrets.hide_in(&says(state, torn, verdict.as_ref()));
     RunRow {
@@ -122,13 +120,16 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
         says,
         target: secrets.hide_in(&target.unwrap_or_else(|| text("target", "/config/target/kind"))),
         workload: text("workload", "/config/workload/name"),
-        nemesis: text("nemesis", "/config/nemesis/faults"),
+        nemesis: faults.join(", "),
         seed: header.get("seed").or_else(|| plan.pointer("/config/seed")).and_then(Value::as_u64),
-        operations,
+        operations: verdict.as_ref().map(VerdictHead::operation_count),
         faults: verdict
             .as_ref()
             .map(|it| [it.faults.iter().filter(|fault| fault.confirmed).count(), it.faults.len()]),
-        longest_gap_ms: verdict.as_ref().and_then(gap).map(|ns| ns / 1_000_000),
+        longest_gap_ms: verdict
+            .as_ref()
+            .and_then(VerdictHead::longest_gap_ns)
+            .map(|ns| ns.saturating_add(500_000) / 1_000_000),
         duration_s: tail.and_then(|Tail { last_ns, .. }| last_ns).map(|ns| ns as f64 / 1e9),
         torn,
         state,
@@ -193,7 +194,7 @@ fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {
         }
         State::Unjudged => {
             format!(
-                "{torn}it has no readable verdict.json: open its report, or run jepsen-tikv check to print its verdict"
+                "{torn}it has no readable verdict.json: its report checks the history and shows the verdict"
             )
         }
         State::Running => "it is still running or being checked".to_owned(),

@@ -38,8 +38,8 @@ pub fn list(root: &Path) -> String {
                 tbody role="rowgroup" {}
             } }))
             p.dim {
-                "A run's name opens its report. Gap: the longest time without a success during a "
-                "fault. The operations include the load. Select two runs to compare them."
+                "A run's name opens its report. Gap: the longest time without service of any region "
+                "during a fault. The operations exclude the load. Select two runs to compare them."
             }
             p.dim id="nothing" hidden {
                 "No matching runs. " code { "jepsen-tikv test" }

@@ -4,7 +4,7 @@
 //! key and may be megabytes long. Reading ends there, so that hundreds of runs are listed at once.
 
 use checker::Validity;
-use judge::measurements::traffic::OutcomeCounts;
+use judge::measurements::{region_service::RegionService, traffic::OutcomeCounts};
 use run_directory::plain_file;
 use serde::{
     Deserialize, Deserializer,
@@ -29,6 +29,26 @@ pub struct VerdictHead {
     pub operations: BTreeMap<String, OutcomeCounts>,
     /// The faults.
     pub faults: Vec<FaultHead>,
+    /// The part of the operations that loaded the keys.
+    load: BTreeMap<String, OutcomeCounts>,
+    region_service: Option<RegionService>,
+}
+
+impl VerdictHead {
+    /// The number of operations after the load, as the report counts them.
+    pub fn operation_count(&self) -> u64 {
+        let total = |kinds: &BTreeMap<String, OutcomeCounts>| {
+            kinds.values().map(|count| count.total()).fold(0, u64::saturating_add)
+        };
+        total(&self.operations).saturating_sub(total(&self.load))
+    }
+
+    /// The longest gap in service during a fault. As in the report, it is that of the worst region.
+    pub fn longest_gap_ns(&self) -> Option<u64> {
+        let of_regions = self.region_service.iter().flat_map(|service| &service.gaps);
+        let of_clients = self.faults.iter().map(|fault| fault.longest_gap_ns);
+        of_clients.chain(of_regions.map(|gap| gap.length_ns)).max()
+    }
 }
 
 /// The part of a fault that the list shows.
@@ -68,6 +88,8 @@ impl<'de> Visitor<'de> for Filling<'_> {
                 "target" => head.target = map.next_value()?,
                 "operations" => head.operations = map.next_value()?,
                 "faults" => head.faults = map.next_value()?,
+                "load" => head.load = map.next_value()?,
+                "region-service" => head.region_service = map.next_value()?,
                 "checked" if head.validity.is_some() => {
                     return Err(A::Error::custom("enough was read"));
                 }
@@ -90,12 +112,15 @@ mod tests {
         let text = r#"{"validity":"invalid","reasons":["key a: why"],"vacuous":false,"target":"t",
             "operations":{"get":{"ok":3,"fail":1,"info":0}},
             "faults":[{"fault":0,"name":"pause-one","confirmed":true,"longest-gap-ns":7}],
+            "load":{"get":{"ok":1,"fail":0,"info":0}},
+            "region-service":{"gaps":[{"fault":0,"region":2,"length-ns":9}]},
             "key-counts":{},"checked":{"this is": no JSON"#;
         std::fs::write(file.path(), text).expect("written");
         let head = read(file.path()).expect("a head");
         assert_eq!(head.validity, Some(Validity::Invalid));
         assert_eq!(head.operations["get"].ok, 3);
         assert_eq!((head.faults[0].confirmed, head.faults[0].longest_gap_ns), (true, 7));
+        assert_eq!((head.operation_count(), head.longest_gap_ns()), (3, Some(9)));
         std::fs::write(file.path(), "[1]").expect("written");
         assert!(read(file.path()).is_none());
     }

@@ -4,7 +4,7 @@
 //! Every transactional request may arrive twice without harm, unlike raw writes. A retry says that
 //! it is one. Nothing here ends by itself: the caller has a deadline.
 
-use super::{DirectTransactions, features::TransactionEffect};
+use super::{DirectTransactions, features::TransactionEffect, request_log};
 use crate::{
     Cause, ReadFrom, RegionErrorKind,
     attempts::AttemptLog,
@@ -18,7 +18,7 @@ use proto::{
 };
 use std::{future::pending, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};
-use transactions::{Options, TransactionOption};
+use transactions::{Options, TransactionOption, requests::Caller};
 
 /// The first wait before a request comes again, and the longest.
 const WAIT_MIN: Duration = Duration::from_millis(10);
@@ -124,6 +124,8 @@ pub(super) struct Session {
     pub(super) client: Arc<DirectTransactions>,
     pub(super) options: Options,
     pub(super) log: AttemptLog,
+    /// The operation that it works for.
+    pub(super) caller: Option<Caller>,
 }
 
 impl DirectTransactions {
@@ -142,7 +144,7 @@ impl DirectTransactions {
 impl Session {
     pub(super) fn new(client: &DirectTransactions, options: Options) -> Self {
         let client = client.itself.upgrade().expect("the caller holds the client");
-        Self { client, options, log: AttemptLog::default() }
+        Self { client, options, log: AttemptLog::default(), caller: request_log::caller() }
     }
 
     pub(super) fn has(&self, option: TransactionOption) -> bool {
@@ -164,7 +166,8 @@ impl Session {
         work: impl FnOnce(Self) -> F,
     ) {
         let within = BACKGROUND_WITHIN.max(self.client.options.rpc_timeout);
-        tokio::spawn(timeout(within, work(Self::new(&self.client, self.options.clone()))));
+        let session = Self { caller: self.caller, ..Self::new(&self.client, self.options.clone()) };
+        tokio::spawn(timeout(within, work(session)));
     }
 
     /// Divides keys into those of one request each, as soon as PD responds.
@@ -291,7 +294,9 @@ impl Session {
             (context.region_id, context.region_epoch) = (region.region_id, region.region_epoch);
             (context.peer, context.api_version) = (region.peer, region.api_version);
             let send = |request| -> BoxFuture<'static, _> {
-                Box::pin(unary::call::<C, C::Answer>(connection, C::PATH, request))
+                self.recorded(request, |request| {
+                    unary::call::<C, C::Answer>(connection, C::PATH, request)
+                })
             };
             let sending = match self.client.logger.get() {
                 Some(logger) => logger.around(peer.store_id, request, send),

@@ -26,6 +26,8 @@ mod range_delete;
 mod ranges;
 mod reads;
 mod relay;
+mod request_log;
+mod request_summary;
 mod scan;
 mod statements;
 mod wait_log;
@@ -49,6 +51,7 @@ use proto::{
     pdpb::Timestamp,
 };
 use reads::Snapshot;
+pub use request_log::{RequestLog, called_by};
 use std::{
     sync::{
         Arc, OnceLock, Weak,
@@ -218,6 +221,10 @@ impl RawKv for Arc<DirectTransactions> {
 
     fn log_waits(&self, log: &Arc<WaitLog>) {
         self.logger.get_or_init(|| wait_log::Logger::new(log));
+    }
+
+    fn log_requests(&self, log: &Arc<RequestLog>) {
+        self.client.log_requests(log);
     }
 
     fn log_relocks(&self, feed: &Arc<ChangeFeed>) {

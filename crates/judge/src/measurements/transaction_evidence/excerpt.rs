@@ -26,7 +26,7 @@ pub struct Excerpt {
     pub saved: usize,
     /// The selected records, newest first.
     pub rows: Vec<ExcerptRow>,
-    /// The transactions whose acknowledged write of the key has no commit record.
+    /// The transactions that committed, but whose write of the key has no commit record.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub missing: Vec<usize>,
 }
@@ -63,9 +63,10 @@ pub(super) fn excerpt(saved: &KeyRecords, transactions: &[Involved]) -> Excerpt 
         let own: Vec<usize> =
             (0..records.len()).filter(|at| wrote(txn, key, &records[*at])).collect();
         if writes(txn, key).next().is_some()
-            && txn.outcome == TransactionOutcome::Ok
             && txn.commit_ts.is_some_and(|ts| covers(saved, ts))
-            && !own.iter().any(|at| is_version(&records[*at]))
+            && !own
+                .iter()
+                .any(|at| is_version(&records[*at]) || records[*at].cf == ColumnFamily::Lock)
         {
             missing.push(number);
             // The version that stands where the missing one belongs.
@@ -97,6 +98,22 @@ pub(super) fn excerpt(saved: &KeyRecords, transactions: &[Involved]) -> Excerpt 
     let rows = shown.into_iter().filter_map(row).take(ROWS_MAX).collect();
     let KeyRecords { region, store, .. } = *saved;
     Excerpt { key: saved.key.clone(), region, store, saved: records.len(), rows, missing }
+}
+
+/// Gives a transaction of unknown outcome the timestamps of its commit record on any of the keys.
+pub(super) fn with_found_commit(txn: &Involved, saved: &[&KeyRecords]) -> Involved {
+    let commit = saved.iter().find_map(|of_key| {
+        let mut own =
+            of_key.records.iter().filter(|it| is_version(it) && wrote(txn, &of_key.key.0, it));
+        // A value that occurs twice identifies no writer.
+        own.next().xor(own.next())
+    });
+    match commit {
+        Some(record) if txn.outcome == TransactionOutcome::Info => {
+            Involved { start_ts: Some(record.start_ts), commit_ts: record.commit_ts, ..txn.clone() }
+        }
+        _ => txn.clone(),
+    }
 }
 
 /// Returns true for a record that a read can return, unlike a rollback or a lock.

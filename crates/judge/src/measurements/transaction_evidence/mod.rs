@@ -104,6 +104,19 @@ impl Evidence {
         let events = self.transactions.iter().map(|it| &it.event);
         self.kind == anomaly.kind && events.eq(&anomaly.counterexample.operations)
     }
+
+    /// The writes that have no commit record, each as its transaction's event and its key.
+    pub(crate) fn missing_commits(&self) -> Vec<(u64, Key)> {
+        let mut all = Vec::new();
+        for excerpt in &self.mvcc {
+            let writers = excerpt
+                .missing
+                .iter()
+                .filter_map(|number| self.transactions.get(number.checked_sub(1)?));
+            all.extend(writers.map(|txn| (txn.event, excerpt.key.0.clone())));
+        }
+        all
+    }
 }
 
 /// Collects the evidence for the first anomalies, in their ranked order. `history` is the judged
@@ -132,7 +145,13 @@ pub(crate) fn collect(
     let saved = run.map(|run| mvcc::read(run, &keys)).unwrap_or_default();
     for evidence in &mut all {
         let saved = evidence.keys.iter().take(KEYS_MAX).filter_map(|key| saved.get(&key.0));
-        evidence.mvcc = saved.map(|it| excerpt::excerpt(it, &evidence.transactions)).collect();
+        let saved: Vec<_> = saved.collect();
+        let transactions: Vec<_> = evidence
+            .transactions
+            .iter()
+            .map(|txn| excerpt::with_found_commit(txn, &saved))
+            .collect();
+        evidence.mvcc = saved.iter().map(|it| excerpt::excerpt(it, &transactions)).collect();
     }
     all
 }

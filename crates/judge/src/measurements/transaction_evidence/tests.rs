@@ -112,3 +112,25 @@ fn a_failed_transaction_is_recognised_by_its_value() {
     let written: Vec<_> = excerpt.rows.iter().map(|it| it.written_by).collect();
     assert_eq!(written, [None, Some(1), None]);
 }
+
+#[test]
+fn an_unknown_transactions_write_is_missing_only_if_it_committed_and_left_no_lock() {
+    let key = |name: &str, records: Value| -> mvcc::KeyRecords {
+        let saved = json!({"key": name, "region": 8, "store": 1, "records": records});
+        serde_json::from_value(saved).expect("records")
+    };
+    let put = |value| json!([{"cf": "write", "type": "Put", "start-ts": "3", "commit-ts": "4", "value": value}]);
+    let lock = json!([{"cf": "lock", "type": "Put", "start-ts": "3", "value": "1-1"}]);
+    let steps = vec![Step::Write("x".into(), "1-0".into()), Step::Write("y".into(), "1-1".into())];
+    let unknown = Involved { steps, ..Involved::default() };
+    for (x, y, is_missing) in [
+        (put("1-0"), json!([]), true),
+        (put("1-0"), put("1-1"), false),
+        (put("1-0"), lock, false),
+        (put("2-0"), json!([]), false),
+    ] {
+        let saved = [&key("x", x), &key("y", y)];
+        let txn = excerpt::with_found_commit(&unknown, &saved);
+        assert_eq!(excerpt::excerpt(saved[1], &[txn]).missing == [1], is_missing, "{saved:?}");
+    }
+}

@@ -100,18 +100,28 @@ impl Limits {
         all
     }
 
-    /// The lines that explanations cite are kept first, and routine lines without a region last.
+    /// The lines that explanations cite are kept first, then those of their regions from the start of
+    /// the failure on, and routine lines without a region last.
     fn logs(&mut self, run: &RunDirectory, judged: &Verdict) -> Vec<Value> {
         let failures = judged.explained();
         let cited = failures.iter().flat_map(|it| &it.events).flat_map(|it| &it.log);
         let cited = cited.chain(failures.iter().flat_map(|it| &it.repeated).map(|it| &it.log));
+        let changes = || failures.iter().flat_map(|it| &it.region_changes);
+        let cited = cited.chain(changes().flat_map(|change| &change.log));
+        let regions = failures.iter().filter_map(|failure| failure.region);
+        let regions: BTreeSet<u64> = regions.chain(changes().map(|change| change.from)).collect();
+        let since_ns = failures.iter().filter_map(|failure| failure.since_ns).min();
+        let since_ns = since_ns.unwrap_or(self.centre_ns);
         let cited: BTreeSet<_> = cited.map(|it| (it.line, &*it.file)).collect();
         let (mut kept, mut all) = (BinaryHeap::new(), 0);
         explain::timeline::visit_logs(run, |it| {
             all += 1;
             let is_cited = cited.iter().any(|own| *own == (it.line, it.file));
             let is_routine = it.region.is_none() && matches!(it.level, "INFO" | "DEBUG");
-            let rank = (!is_cited, is_routine, it.at_ns.abs_diff(self.centre_ns));
+            let is_of_failure =
+                it.at_ns >= since_ns && it.region.is_some_and(|region| regions.contains(&region));
+            let distance_ns = it.at_ns.abs_diff(self.centre_ns).min(it.at_ns.abs_diff(since_ns));
+            let rank = (!is_cited, !is_of_failure, is_routine, distance_ns);
             if kept.len() == ITEMS_MAX {
                 if kept.peek().is_some_and(|(last, _)| *last <= rank) {
                     return;

@@ -1,7 +1,7 @@
 //! Faults: a panel with a lane for each kind, and bands across all panels.
 
 use super::units::{DRAWN_MAX, LANES_MAX, seconds};
-use crate::terminal::{figures::length, frame::JOINT};
+use crate::terminal::{faults::shown_name, figures::length, frame::JOINT};
 use judge::{Verdict, verdict::service::worst_gap};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,8 @@ pub fn faults(judged: &Verdict) -> Option<Value> {
         let all = judged.faults.len();
         let more = if segments.len() < all { format!(" ({} of {all})", segments.len()) } else { String::new() };
         let title = format!("Faults, with the longest gap in service{more}");
-        json!({ "id": "faults", "title": title, "lanes": lanes.keys().collect::<Vec<_>>(), "segments": segments, "legend": [] })
+        let names: Vec<String> = lanes.keys().map(|name| shown_name(judged, name)).collect();
+        json!({ "id": "faults", "title": title, "lanes": names, "segments": segments, "legend": [] })
     })
 }
 

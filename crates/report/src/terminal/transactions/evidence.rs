@@ -58,7 +58,7 @@ fn end_of(value: &str) -> String {
 }
 
 /// Returns a header and rows as lines with aligned columns.
-fn aligned<const N: usize>(
+pub(super) fn aligned<const N: usize>(
     header: [&str; N],
     rows: impl Iterator<Item = [String; N]>,
 ) -> Vec<String> {

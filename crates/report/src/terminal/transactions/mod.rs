@@ -3,6 +3,7 @@
 //! In: an assessment. Out: the reason for a verdict on them, and rows with the gravest anomaly.
 
 mod evidence;
+pub mod requests;
 pub mod tables;
 
 use super::{

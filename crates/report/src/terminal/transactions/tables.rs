@@ -79,10 +79,10 @@ pub fn caption(excerpt: &Excerpt) -> String {
     format!("{key} at the end of the run, on store-{store} in region {region}: {shown} of {saved}")
 }
 
-/// Returns a sentence for each acknowledged write without a record.
+/// Returns a sentence for each committed write without a record.
 pub fn missing(excerpt: &Excerpt) -> impl Iterator<Item = String> {
     let sentence =
-        |it| format!("T{it}'s acknowledged write has no commit record: lost, or removed by GC");
+        |it| format!("T{it} committed, but its write has no commit record: lost, or removed by GC");
     excerpt.missing.iter().map(sentence)
 }
 

@@ -90,7 +90,8 @@ mod tests {
         config.workload.client = ClientName::Direct;
         let plan = Plan::draw(config).expect("a plan");
         let (stage, folder) = (simulate::stage(&plan, ""), tempfile::tempdir().expect("a folder"));
-        let (simulation, path) = (stage.cluster.simulation(), folder.path().join("history.jsonl"));
+        let files = run_directory::RunDirectory::at(folder.path().to_owned());
+        let (simulation, path) = (stage.cluster.simulation(), files.history());
         let mut follower = 0;
         let course = async |workers: &Workers, _: &Recorder| {
             let mut setup = Setup::new(Timing::read(&[], &serde_json::Value::Null));
@@ -109,7 +110,7 @@ mod tests {
         };
         let run = async {
             stage.prepare().await.expect("a healthy cluster");
-            stage.record(&path, RecorderOptions::default(), course).await.expect("a history");
+            stage.record(&files, RecorderOptions::default(), course).await.expect("a history");
         };
         tokio::select! {
             biased;

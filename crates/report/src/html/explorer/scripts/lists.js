@@ -68,13 +68,14 @@ export function showReplicas({ run, region, op, at, store: own }) {
 export function showLog(scene) {
   const { run, region, event, at, op } = scene;
   const server = scene.view.store && `store-${idOf(scene.view.store)}`;
-  const ofRegion = region !== null && !(event?.log && event.region === null);
+  const isOfStore = (event?.log && event.region === null) || scene.line?.[4] === null;
+  const ofRegion = region !== null && !isOfStore;
   const [title, lines = []] = server
     ? [server, run.cluster.logsOfServer.get(server)]
     : ofRegion
       ? [`region ${region}`, run.cluster.logsOfRegion.get(region)]
       : ["all servers", run.head.logs];
-  const { file, line } = event?.log ?? {};
+  const { file, line } = event?.log ?? { file: scene.line?.[1], line: scene.line?.[2] };
   const cited = file ? lines.findIndex(it => it[1] === file && it[2] === line) : -1;
   const until = op < 0 ? at : run.finish(op);
   const next = cited < 0 ? partition(lines, it => it[0] <= until) : cited;

@@ -24,8 +24,10 @@ export class Scene {
     const time = timeOf(run, view.at);
     /** The event under the cursor, if it is on one. */
     this.event = eventOf(run, view, time);
+    /** The log line under the cursor, if the view names one that is no event. */
+    this.line = this.event ? undefined : lineOf(run, view);
     /** The access under the cursor, or -1. */
-    this.access = this.event ? -1 : accessOfView(this.selected, view, time);
+    this.access = this.event || this.line ? -1 : accessOfView(this.selected, view, time);
     this.op = run.op[this.access] ?? -1;
     this.at = this.event?.at ?? time ?? run.invoke[this.op] ?? timeOf(run, view.from) ?? run.start;
     const { accesses } = this.selected;
@@ -36,8 +38,6 @@ export class Scene {
         : partition(accesses, it => run.op[it] < this.op);
     const near = this.op < 0 ? (accesses[this.position] ?? accesses.at(-1)) : this.access;
     const served = near === undefined ? null : run.serverOf(near).region;
-    const failed = run.head.failures.find(it => this.op < 0 && [it.since, it.at].includes(this.at));
-    this.region = this.event?.region ?? idOf(view.region) ?? failed?.region ?? served;
     this.anomaly = run.head.anomalies.find(it => it.operations.includes(run.event[this.op]));
     this.store = (this.op < 0 ? this.event : run.serverOf(this.access))?.store;
     /** The failure whose example or events have the step. */
@@ -47,6 +47,8 @@ export class Scene {
         : it.example.includes(run.event[this.op]) &&
           (this.anomaly || it.key === null || it.key === run.keyOf(this.access)),
     );
+    const failed = this.op < 0 ? this.failure?.region : null;
+    this.region = this.event?.region ?? this.line?.[4] ?? idOf(view.region) ?? failed ?? served;
     /** The accesses that explain the one under the cursor. */
     this.related = this.op < 0 ? [] : this.findRelated();
     const [from, to] = this.findWindow();
@@ -207,6 +209,11 @@ function eventOf(run, { event }, time) {
   return same.find((it, number) =>
     [String(number), it.text, `${it.log?.file}:${it.log?.line}`].includes(event ?? ""),
   );
+}
+
+/** The log line that a view names by its file and number. @param {Run} run @param {View} view */
+function lineOf(run, { event }) {
+  return event ? run.head.logs.find(it => `${it[1]}:${it[2]}` === event) : undefined;
 }
 
 /** @param {Selected} selected @param {View} view @param {?number} time */

@@ -67,6 +67,7 @@ function ofMoment(scene) {
       "Log",
       event?.log && tag("code", `${event.log.file}:${event.log.line}: ${event.log.text}`),
     ),
+    fact("Line", scene.line && tag("code", scene.line[6])),
     ...circumstances(scene),
     fact("Previous", accessLink(scene, selected.accesses[position - 1] ?? -1)),
     fact("Next", accessLink(scene, selected.accesses[position] ?? -1)),
@@ -74,7 +75,7 @@ function ofMoment(scene) {
   const { failure, at } = scene;
   const own = failure?.wrong === null && [failure.since, failure.at].includes(at);
   const title = own ? failure.headline : "No selected operation is running";
-  return [tag("h3", event?.text ?? title), facts];
+  return [tag("h3", event?.text ?? (scene.line ? `${scene.line[3]} logged this line` : title)), facts];
 }
 
 /** @param {Scene} scene */
@@ -127,8 +128,10 @@ function withTimestampNames({ failure }, text) {
 /** @param {Scene} scene */
 function objection({ run, access }) {
   const wrong = run.wrongs.get(access);
-  const number = partition(run.violations, it => run.byResponse(it, access) <= 0);
-  const count = `${digits(number)} of ${digits(run.violations.length)}`;
+  // As in the summary, a response that may be correct does not count as a wrong one.
+  const alike = run.violations.filter(it => run.markOf(it) === run.markOf(access));
+  const number = partition(alike, it => run.byResponse(it, access) <= 0);
+  const count = `${digits(number)} of ${digits(alike.length)}`;
   const conflict = run.isWrong(access) ? `Conflict ${count}` : "Conflict";
   if (wrong?.isUndecided) return `${conflict}: this or an earlier read is wrong; ${OUT_OF_BUDGET}`;
   if (run.markOf(access) === "? ") return `${conflict}: this or the other side is wrong`;
