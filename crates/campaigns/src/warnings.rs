@@ -42,6 +42,9 @@ impl Warnings {
             let labels = std::iter::once("warning").chain(std::iter::repeat(""));
             let mut texts = text::words::wrapped(&text::escaped(first.to_string()), form.room());
             texts.push(text::escaped(format!("in {}, first {place}", counted(*runs, "run"))));
+            if !first.advice.is_empty() {
+                texts.extend(text::words::wrapped(&text::escaped(&first.advice), form.room()));
+            }
             lines.extend(labels.zip(texts).map(|(label, text)| format!("{label:<9}{text}")));
         }
         lines

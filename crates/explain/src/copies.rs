@@ -32,16 +32,19 @@ pub(crate) struct Copies<'a> {
 }
 
 impl<'a> Copies<'a> {
+    /// The copies need have only the writes that were acknowledged before `as_of_ns`.
     pub fn of(
         scene: &Scene<'a>,
         trace: Option<&KeyTrace<'_>>,
         difference: &'a ReplicaDifference,
+        as_of_ns: u64,
     ) -> Self {
         let writes = match trace {
             Some(trace) => raw_writes(trace, difference),
             None => scene.case.transactions.writes_of(difference),
         };
-        let acknowledged = writes.iter().filter(|it| it.acknowledged_ns.is_some());
+        let acknowledged =
+            writes.iter().filter(|it| it.acknowledged_ns.is_some_and(|ns| ns < as_of_ns));
         let last = acknowledged.max_by_key(|it| it.invoke_ns);
         let wrong = last.map(|it| wrong_copies(&writes, it.invoke_ns, difference));
         let last = last.and_then(|write| match trace {
@@ -138,7 +141,11 @@ pub(crate) fn shown(entry: &ReplicaEntry) -> String {
     let text = |it: &Text| it.to_string().trim_end_matches(['.', '…']).to_owned();
     match entry {
         ReplicaEntry::Absent => "nothing".to_owned(),
-        ReplicaEntry::Value(it) => format!("{:.VALUE_CHARS_MAX$}", text(it)),
+        ReplicaEntry::Value(it) if it.0.is_empty() => "an empty value".to_owned(),
+        ReplicaEntry::Value(it) if text(it).is_empty() => {
+            format!("{} bytes of padding", it.0.len())
+        }
+        ReplicaEntry::Value(it) => text::words::shortened(&text(it), VALUE_CHARS_MAX),
         ReplicaEntry::Locked(start_ts) => format!("a lock of transaction {start_ts}"),
     }
 }

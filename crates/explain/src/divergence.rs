@@ -2,14 +2,14 @@
 //! ([`Copies`]). They are compared with the others as if they had been read at the end of the run.
 
 use crate::{
-    Evidence, Exit, Explanation, Happening, blame,
+    Evidence, Explanation, blame, checksum,
     circumstance::{Fact, REWRITES, Side},
     conclusion::dated,
     contrast::Tally,
     copies::{Copies, shown},
-    crash, evidence,
+    evidence,
     scene::{Request, Scene, Sighting, spread},
-    timeline::{Event, Responder, Role},
+    timeline::{Event, Responder},
     words::stores,
 };
 use findings::Kind;
@@ -22,7 +22,32 @@ const COMPARED_MAX: usize = 400;
 /// The number of a wrong replica's events that the conclusion names.
 const EVENTS_MAX: usize = 3;
 
-pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
+/// Adds the divergence to the explanations of wrong responses, which may be its symptoms.
+pub(crate) fn add(scene: &Scene<'_>, all: &mut Vec<Explanation>) {
+    let Some(diverged) = explain(scene) else { return };
+    let case = scene.case;
+    let differs =
+        |key| case.comparison.is_some_and(|it| it.differences.iter().any(|it| it.key.0 == key));
+    let was_read = case.traces.iter().any(|it| it.first_wrong().is_some() && differs(it.key));
+    let is_symptom = |it: &Explanation| {
+        it.store.iter().chain(&it.suspects).any(|store| Some(*store) == diverged.store)
+    };
+    if all.iter().any(is_symptom) {
+        all.insert(0, diverged);
+    } else if let Some(first) = all.first_mut()
+        && was_read
+    {
+        // The wrong responses say more than a divergence that names no store, or another.
+        let key = diverged.key.map(|key| format!(", such as {key}")).unwrap_or_default();
+        first.also.push(format!("{}{key}: {}", diverged.headline, diverged.sentence));
+        first.findings.extend(diverged.findings);
+        first.details.extend(diverged.details);
+    } else {
+        all.push(diverged);
+    }
+}
+
+fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     let case = scene.case;
     let own = || case.troubles.iter().filter(|it| it.finding.kind == Kind::ReplicaDivergence);
     let finding = own().next()?.finding;
@@ -42,37 +67,10 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
         (Some(comparison), _) => {
             of_keys(scene, &mut it, comparison, exit.map(|it| it.logged_ns(case.timeline)));
         }
-        (None, Some(exit)) => of_checksum(scene, &mut it, exit),
+        (None, Some(exit)) => checksum::add(scene, &mut it, exit),
         (None, None) => {}
     }
     Some(it)
-}
-
-/// TiKV's consistency check crashes a follower whose checksum is not its leader's.
-fn of_checksum(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
-    let case = scene.case;
-    let unread = case.comparison.iter().flat_map(|it| &it.not_compared);
-    let why = match (case.comparison, unread.min_by_key(|it| it.store != exit.store)) {
-        (None, _) => "the run did not compare the replicas".into(),
-        (_, Some(it)) => format!("its copy could not be read ({})", it.reason),
-        (_, None) => "the copies that were left at the end agree".into(),
-    };
-    to.headline = format!("{} found diverged replicas", exit.process);
-    to.sentence = format!(
-        "{}'s copy has another checksum than its leader's; no key can be named, because {why}",
-        exit.process
-    );
-    crash::add(scene, to, exit);
-    // The check's time says nothing about the divergence's.
-    to.events.iter_mut().for_each(|it| it.is_trigger = false);
-    let mut leaders = case.timeline.leaders(exit.logged_ns(case.timeline).saturating_sub(1));
-    let leader = leaders.find(|it| Some(it.0) == to.region && it.2 == Role::Leader).map(|it| it.1);
-    let suspects =
-        exit.store.into_iter().chain(exit.others.iter().copied()).chain(leader).collect();
-    let leader = leader.map(|it| format!(", store-{it},")).unwrap_or_default();
-    let reason =
-        format!("a checksum does not show whether the leader{leader} or a follower is wrong");
-    blame::point(to, &suspects, &reason);
 }
 
 /// `a on store-1, but nothing on store-4 and store-5`, with the rarest state first.
@@ -100,7 +98,7 @@ fn of_keys<'a>(
     let traces: BTreeMap<&[u8], _> = case.traces.iter().map(|it| (it.key, it)).collect();
     let all = comparison.differences.iter();
     let all: Vec<_> =
-        all.map(|it| Copies::of(scene, traces.get(&it.key.0[..]).copied(), it)).collect();
+        all.map(|it| Copies::of(scene, traces.get(&it.key.0[..]).copied(), it, u64::MAX)).collect();
     // The example has the commonest wrong copies. A write before the first crash shows how it began.
     let is_late = |it: &Copies<'_>| {
         it.last.as_ref().zip(crashed_ns).is_some_and(|(write, ns)| write.0.invoke_ns > ns)
@@ -126,18 +124,27 @@ fn of_keys<'a>(
     let Some(end_ns) = case.ended_ns.filter(|_| !case.timeline.operations().is_empty()) else {
         return;
     };
+    // What followed a wrong copy's crash is listed nowhere.
+    let written_ns = example.last.as_ref().map_or(0, |it| it.0.invoke_ns);
+    let failed_check = case.timeline.checksums().iter().find(|it| {
+        it.mismatch.is_some() && example.wrong.contains(&it.store) && it.at_ns > written_ns
+    });
+    let end_ns = failed_check.map_or(end_ns, |it| it.at_ns - 1);
+    to.at_ns = Some(end_ns);
+    to.gaps.extend(failed_check.map(|it| {
+        format!(
+            "store-{} had crashed, and was read after a restart that may have changed it",
+            it.store
+        )
+    }));
     let sighting = |it: &Copies<'a>, store| read_at(end_ns, it, store);
     if let [store] = example.wrong[..] {
         let wrong = all.iter().filter_map(|it| Some(sighting(it, *it.wrong.first()?)));
         let wrong = Tally::of(scene, wrong).among(comparison.differing_keys as usize);
         let correct = agreeing(scene, comparison, example.difference, end_ns);
         compare(scene, to, &sighting(example, store), &wrong, &correct);
-        // Only a pattern singles an event out, and none after a crash can have caused that.
-        let is_early = |it: &Happening| crashed_ns.is_none_or(|ns| it.at_ns < ns);
         let is_only = since_write(scene, &sighting(example, store), store).len() == 1;
-        if to.store == Some(store)
-            && to.trigger().is_some_and(is_early)
-            && (is_only || !to.pattern.is_empty())
+        if to.store == Some(store) && to.trigger().is_some() && (is_only || !to.pattern.is_empty())
         {
             return;
         }
@@ -166,8 +173,12 @@ fn of_wrong_copies(scene: &Scene<'_>, to: &mut Explanation, example: &Sighting<'
     if origins.is_empty() {
         origins.extend(wrong);
     }
-    let first = |store| &events[store][..events[store].len().min(EVENTS_MAX)];
-    let deeds = origins.iter().map(|store| match first(store) {
+    let last = |store| &events[store][events[store].len().saturating_sub(EVENTS_MAX)..];
+    let trigger = match wrong {
+        [store] => checksum::last_own_rewrite(&events[store]),
+        _ => None,
+    };
+    let deeds = origins.iter().map(|store| match last(store) {
         [] => format!("store-{store} had no restart, snapshot, split or merge"),
         all => {
             format!("store-{store} {}", listed(&all.iter().map(|it| dated(it)).collect::<Vec<_>>()))
@@ -178,11 +189,11 @@ fn of_wrong_copies(scene: &Scene<'_>, to: &mut Explanation, example: &Sighting<'
     let (copy, is) = if wrong.len() == 1 { ("copy", "is") } else { ("copies", "are") };
     let since = deeds.collect::<Vec<_>>().join("; ");
     let lead = format!("the {copy} of {} {is} wrong", stores(wrong.iter().copied()));
-    let cited: Vec<&Event> = origins.iter().flat_map(first).copied().collect();
+    let cited: Vec<&Event> = origins.iter().flat_map(last).copied().collect();
     blame::point(to, &origins, "");
     to.conclusion = format!("{lead} by the history; since the write, {since}{more}");
     let faults = std::mem::take(&mut to.faults);
-    evidence::list(to, None, cited, events.values().flatten().copied().collect());
+    evidence::list(to, trigger, cited, events.values().flatten().copied().collect());
     to.faults.extend(faults);
 }
 

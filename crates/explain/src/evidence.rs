@@ -171,7 +171,7 @@ fn doubt(example: &Sighting<'_>) -> Option<String> {
             moment(write.end_ns)
         ));
     }
-    read.inferred.then(|| "the client records no stores; --client direct would confirm them".into())
+    read.inferred.then(|| "the client recorded no store; --client direct would confirm it".into())
 }
 
 impl Comparison<'_> {

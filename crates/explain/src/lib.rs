@@ -9,6 +9,7 @@ mod attribution;
 mod blame;
 pub mod bug;
 mod case;
+mod checksum;
 mod circumstance;
 mod component;
 mod conclusion;
@@ -60,22 +61,7 @@ pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
     if let Some(first) = all.first_mut() {
         first.gaps.extend(responses::open_questions(scene));
     }
-    if let Some(diverged) = divergence::explain(scene) {
-        // A store with a wrong copy gives wrong responses too.
-        let differs =
-            |key| case.comparison.is_some_and(|it| it.differences.iter().any(|it| it.key.0 == key));
-        let was_read = case.traces.iter().any(|it| it.first_wrong().is_some() && differs(it.key));
-        match all.iter_mut().find(|it| was_read || it.store.is_some() && it.store == diverged.store)
-        {
-            Some(same) => {
-                let key = diverged.key.map(|key| format!(", such as {key}")).unwrap_or_default();
-                same.also.push(format!("{}{key}: {}", diverged.headline, diverged.sentence));
-                same.findings.extend(diverged.findings);
-                same.details.extend(diverged.details);
-            }
-            None => all.push(diverged),
-        }
-    }
+    divergence::add(scene, &mut all);
     all.extend(other_checks::explain(scene, &all));
     feed::join(&mut all);
     // An episode shows the very requests behind the anomaly that it left in the history.

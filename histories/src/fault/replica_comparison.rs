@@ -20,6 +20,10 @@ pub struct ReplicaComparison {
     /// The first of those keys.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub differences: Vec<ReplicaDifference>,
+    /// If no key differs: the keys that a store with a wrong checksum changed when it caught up,
+    /// each with only that store's earlier entry. Most of them merely lagged.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub before_catching_up: Vec<ReplicaDifference>,
     /// The first replicas or ranges that could not be compared.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub not_compared: Vec<NotCompared>,
@@ -66,6 +70,8 @@ pub struct NotCompared {
 impl ReplicaComparison {
     /// The number of differences kept, and of parts that were not compared.
     pub const LISTED_MAX: usize = 20;
+    /// The number of keys kept from before a store caught up.
+    pub const BEFORE_CATCHING_UP_MAX: usize = 1000;
 
     /// Adds the result for other keys.
     pub fn add(&mut self, other: Self) {

@@ -49,6 +49,9 @@ pub struct Warning {
     /// The part of the audit that gave it, the kind of a lock wait, the name of a finding, or a goal.
     pub name: String,
     pub sentence: String,
+    /// What to do about it.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub advice: String,
 }
 
 impl Doubt {
@@ -56,7 +59,12 @@ impl Doubt {
     pub fn warning(&self) -> Warning {
         match self {
             Self::Warning(it) | Self::Lack(it) => it.clone(),
-            Self::UndecidedAudit(why) => Warning::new("undecided audit", why),
+            Self::UndecidedAudit(why) => Warning {
+                advice: "this round's replicas were not audited; if it recurs, give the job more \
+                         time or an idle machine"
+                    .into(),
+                ..Warning::new("undecided audit", why)
+            },
         }
     }
 
@@ -74,34 +82,16 @@ impl Skip {
 
 impl Warning {
     pub fn new(name: &str, sentence: &str) -> Self {
-        Self { name: name.into(), sentence: sentence.into() }
+        Self { name: name.into(), sentence: sentence.into(), advice: String::new() }
     }
 
     /// Returns the warnings of a run, one of each name.
     pub(super) fn all(judged: &Verdict) -> Vec<Self> {
-        let mut warnings: Vec<Warning> = Vec::new();
-        for text in judged.audit.iter().flat_map(|it| &it.warnings) {
-            let (name, sentence) =
-                text.split_once(": ").unwrap_or((judge::records::audit::NAME, text));
-            if warnings.iter().all(|other| other.name != name) {
-                warnings.push(Warning::new(name, sentence));
-            }
-        }
-        for text in judged.lock_waits.iter().flat_map(|it| &it.warnings) {
-            let (name, rest) =
-                text.split_once([':', ',']).unwrap_or((judge::checks::lock_waits::NAME, text));
-            warnings.push(Warning::new(name, rest.trim_start()));
-        }
-        let loss = judged.findings.iter().find(|it| Warning::is_one(it));
-        warnings.extend(loss.map(|it| Warning::new(&it.name, &it.sentence)));
-        let majority = judged.checks.iter().find(|it| it.check == judge::checks::majority::NAME);
-        if let Some(count @ 1..) = majority.and_then(|it| it.covered.get("undecided").copied()) {
-            let requests = text::words::counted(count, "request");
-            let sentence =
-                format!("{requests} succeeded while the voters or the faults were uncertain");
-            warnings.push(Warning::new(judge::checks::majority::NAME, &sentence));
-        }
-        warnings
+        let all = judge::verdict::Warning::all(judged).into_iter();
+        let suspicious = all.filter(judge::verdict::Warning::is_suspicious);
+        suspicious
+            .map(|it| Self { name: it.name, sentence: it.sentence, advice: it.advice })
+            .collect()
     }
 
     /// Returns the goals that a run's build ruled out.

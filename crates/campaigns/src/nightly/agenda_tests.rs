@@ -295,7 +295,7 @@ fn an_attached_cluster_has_one_job() {
 #[test]
 fn summaries_count_rounds_apart_and_show_warnings() {
     let valid = |label| row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));
-    let warnings = vec![Warning { name: "stray replica".into(), sentence: HOSTILE.into() }];
+    let warnings = vec![Warning::new("stray replica", HOSTILE)];
     let warned = Record { warnings, archive: Some("a.zip".into()), ..valid("round-2.binaries") };
     let night = summary(vec![valid("gc.binaries"), valid("round-1.binaries"), warned]);
     assert_eq!(night.exit_code, 0);

@@ -132,8 +132,11 @@ fn warnings(summary: &Summary, text: &mut String) {
     }
     text.push_str("## Warnings\n\n");
     for Warned { first, place, runs } in all {
-        let (first, runs) = (inline(&first.to_string()), counted(runs, "run"));
-        let _ = writeln!(text, "- {first}, in {runs}, first {}", inline(&place));
+        let (warning, runs) = (inline(&first.to_string()), counted(runs, "run"));
+        let _ = writeln!(text, "- {warning}, in {runs}, first {}", inline(&place));
+        if !first.advice.is_empty() {
+            let _ = writeln!(text, "  - {}", inline(&first.advice));
+        }
     }
     text.push('\n');
 }

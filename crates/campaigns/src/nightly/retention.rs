@@ -86,7 +86,7 @@ mod tests {
 
     #[test]
     fn only_the_first_rounds_with_a_finding_are_kept() {
-        let warnings = vec![Warning { name: "w".into(), sentence: String::new() }];
+        let warnings = vec![Warning::new("w", "")];
         let warned = Record { warnings, ..round(RunOutcome::Valid, None) };
         let mut retention = Retention::default();
         for (row, files, plans) in [

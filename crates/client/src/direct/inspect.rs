@@ -14,6 +14,11 @@ use std::time::Duration;
 const SCAN_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl DirectClient {
+    /// The store that PD lists at `host:port`.
+    pub(crate) async fn store_at(&self, address: &str) -> Result<Option<u64>, ClientError> {
+        self.pd.store_at(address).await
+    }
+
     /// The cluster's GC safe point; 0 if nobody has set one.
     pub fn gc_safe_point(&self) -> BoxFuture<'_, Result<u64, ClientError>> {
         self.pd.gc_safe_point().boxed()

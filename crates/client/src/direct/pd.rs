@@ -130,6 +130,21 @@ impl Pd {
         store.ok_or_else(|| no_route(format!("PD has no address for store {store_id}")))
     }
 
+    /// The newest store that has an address.
+    pub(crate) async fn store_at(&self, address: &str) -> Result<Option<u64>, ClientError> {
+        let answer = self
+            .call(async |mut pd, header| {
+                let request = pdpb::GetAllStoresRequest { header, exclude_tombstone_stores: true };
+                pd.get_all_stores(request).await.map(|answer| {
+                    let answer = answer.into_inner();
+                    check(answer.header.as_ref()).map(|()| answer)
+                })
+            })
+            .await?;
+        let stores = answer.stores.iter().filter(|store| bare(&store.address) == address);
+        Ok(stores.map(|store| store.id).max())
+    }
+
     /// The GC safe point; 0 if nobody has set one.
     pub(crate) async fn gc_safe_point(&self) -> Result<u64, ClientError> {
         self.call(async |mut pd, header| {

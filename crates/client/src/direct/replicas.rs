@@ -52,7 +52,7 @@ impl DirectClient {
         &self,
         scan: ReplicaScan,
     ) -> BoxFuture<'_, Result<ReplicaPages, ClientError>> {
-        self.scan_peers(scan, false)
+        self.scan_peers(scan, false, None)
     }
 
     /// The same, except that followers of raw keys respond without asking their leader, so they may
@@ -62,13 +62,23 @@ impl DirectClient {
         scan: ReplicaScan,
     ) -> BoxFuture<'_, Result<ReplicaPages, ClientError>> {
         let is_local = !scan.is_transactional;
-        self.scan_peers(scan, is_local)
+        self.scan_peers(scan, is_local, None)
+    }
+
+    /// Reads raw keys from one follower, which needs no other store for that.
+    pub fn scan_store_locally(
+        &self,
+        scan: ReplicaScan,
+        store: u64,
+    ) -> BoxFuture<'_, Result<ReplicaPages, ClientError>> {
+        self.scan_peers(scan, true, Some(store))
     }
 
     fn scan_peers(
         &self,
         scan: ReplicaScan,
         is_local: bool,
+        only_store: Option<u64>,
     ) -> BoxFuture<'_, Result<ReplicaPages, ClientError>> {
         async move {
             let mode = if scan.is_transactional { KeyMode::Transactional } else { KeyMode::Raw };
@@ -85,8 +95,9 @@ impl DirectClient {
             }
             let ts = if scan.is_transactional { Some(self.pd.timestamp().await?) } else { None };
             let wire = ReplicaScan { start, end, ..scan };
-            let peers: Vec<Peer> =
-                route.region.peers.iter().filter(|it| !it.is_witness).copied().collect();
+            let mut peers = route.region.peers.clone();
+            peers
+                .retain(|it| !it.is_witness && only_store.is_none_or(|store| it.store_id == store));
             let scan_peer = |peer: &Peer| self.scan_peer(&route, *peer, &wire, ts, is_local);
             let pages = join_all(peers.iter().map(scan_peer)).await;
 

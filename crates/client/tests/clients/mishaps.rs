@@ -218,3 +218,23 @@ async fn a_reverse_scan_skips_no_region_that_is_merged_during_its_lookup() {
     assert_eq!(ok(&client, scan).await, Answer::ScannedKeys(bytes(&["h", "a"])));
     assert!(cluster.state().regions_soon.is_none());
 }
+
+#[tokio::test]
+async fn concurrent_calls_of_the_crate_each_record_the_store_that_responded() {
+    let cluster = FakeCluster::start().await;
+    let client = tikv(&cluster, false, false);
+    let store_of = async |request: Operation| {
+        let reply = client.execute(&request, PATIENCE).await;
+        assert!(matches!(reply.outcome, client::RequestOutcome::Ok(_)), "{:?}", reply.outcome);
+        reply.attempts[0].store
+    };
+    // After the first turn, each region's cached leader rejects the reads, and the crate retries.
+    for leaders in [[1, 2, 3], [2, 3, 1], [3, 3, 2]] {
+        cluster.state().leaders.extend((1..).zip(leaders));
+        let reads = ["a", "h", "q"].repeat(10).into_iter().map(|key| store_of(get(key)));
+        assert_eq!(futures::future::join_all(reads).await, leaders.map(Some).repeat(10));
+    }
+    let batch = |keys: [&str; 2]| Operation::BatchGet { keys: keys.map(Into::into).into() };
+    assert_eq!(store_of(batch(["a", "h"])).await, Some(3));
+    assert_eq!(store_of(batch(["a", "q"])).await, None, "two stores responded");
+}

@@ -52,6 +52,14 @@ pub(crate) enum What {
         source: u64,
     },
     Destroyed,
+    /// A replica applied the order to compute a checksum.
+    BeganCheck {
+        index: u64,
+    },
+    /// A replica had its leader's checksum at this index.
+    PassedCheck {
+        index: u64,
+    },
     /// Nothing but the description.
     Described,
     /// PD reported that the store leads the region.

@@ -6,6 +6,7 @@
 
 mod alignment;
 mod changes;
+mod checksums;
 mod clock;
 mod event;
 mod fact;
@@ -30,6 +31,7 @@ mod tests;
 mod units;
 
 pub use changes::RoleChange;
+pub(crate) use checksums::Checksum;
 pub use clock::SIMULATED_EPOCH_MS;
 pub use event::{Campaign, Event, Kind, LogRef};
 pub use lineage::{Lineage, RegionChange};
@@ -54,6 +56,7 @@ pub struct Timeline {
     keys: key_space::KeySpace,
     state: state::ClusterState,
     routes: routes::Routes,
+    checksums: Vec<Checksum>,
     gaps: Vec<String>,
     /// The stores whose logs were read to their end, and state facts.
     logged: std::collections::BTreeSet<u64>,
@@ -129,6 +132,11 @@ impl Timeline {
     /// The stores that voted in a term for a candidate whose log was behind their own.
     pub(crate) fn unsafe_voters(&self, region: u64, term: u64) -> impl Iterator<Item = u64> {
         self.state.unsafe_votes.range([region, term, 0]..=[region, term, u64::MAX]).map(|it| it[2])
+    }
+
+    /// The results of TiKV's consistency check, in order of time.
+    pub(crate) fn checksums(&self) -> &[Checksum] {
+        &self.checksums
     }
 
     /// How far the time of a logged event may be off, apart from rounding. It is 0 with one clock.

@@ -1,7 +1,7 @@
 //! Collects the operations of a history, and joins them with the run's other files.
 
 use crate::timeline::{
-    Timeline, alignment,
+    Checksum, Timeline, alignment,
     faults::Faults,
     key_space::KeySpace,
     logs,
@@ -135,6 +135,7 @@ impl Recording {
             gaps.extend(samples.gap);
         }
         replay::order(&mut facts);
+        let checksums = Checksum::take_all(&mut facts);
         let (mut events, state) = replay::replay(&facts, &mut gaps);
         requests::attribute(&mut events, requests);
         let is_transactional = operations.iter().any(|it| it.name == "txn");
@@ -155,6 +156,7 @@ impl Recording {
             keys,
             state,
             routes,
+            checksums,
             gaps,
             logged: whole,
             uncertainty_ns,

@@ -52,7 +52,13 @@ enum Evidence {
 impl Timeline {
     /// Returns the store that handled an operation of this timeline, or the part of it on this key.
     pub fn responder(&self, operation: &Operation, key: &[u8]) -> Option<Responder> {
-        let recorded = self.recorded(operation, key);
+        let mut recorded = self.recorded(operation, key);
+        // tikv-client records a store, but no region.
+        if let (Some((attempt, _)), [StoreAttempt { region: None, .. }]) =
+            (&mut recorded, self.attempts_of(operation))
+        {
+            attempt.region = self.region_on_store(*attempt, key);
+        }
         let (attempt, alternative) = recorded.or_else(|| self.inferred(operation, key))?;
         let belief = match self.certain_role(attempt) {
             // Without a term, the role is only PD's report, which may not show an election yet.
@@ -82,6 +88,14 @@ impl Timeline {
     /// The store of an operation's last attempt on a region, if the client recorded one.
     pub(crate) fn last_asked(&self, operation: &Operation, region: u64) -> Option<u64> {
         Some(self.attempts_of(operation).iter().rfind(|it| it.region == Some(region))?.store)
+    }
+
+    /// The key's region during an attempt. A store may not have had the newer of two yet.
+    fn region_on_store(&self, attempt: StoreAttempt, key: &[u8]) -> Option<u64> {
+        let regions = [attempt.end_ns, attempt.begin_ns].map(|at_ns| self.region_of(key, at_ns));
+        let has_replica =
+            |region: &u64| self.role(attempt.store, *region, attempt.end_ns).is_some();
+        regions.into_iter().flatten().find(has_replica).or(regions[0])
     }
 
     fn attempts_of(&self, operation: &Operation) -> &[StoreAttempt] {

@@ -124,7 +124,10 @@ pub(crate) fn add(
     if run.failure().is_none() {
         return Timeline::default();
     }
-    let differences = run.replica_comparison.iter().flat_map(|it| &it.differences);
+    let differences = run
+        .replica_comparison
+        .iter()
+        .flat_map(|it| it.differences.iter().chain(&it.before_catching_up));
     let differing: BTreeSet<_> = differences.map(|it| &it.key.0).collect();
     let keys = traced_keys(&run.checked, &differing);
     whole.take_if(|_| gathered.is_of_checked_keys && !differing.is_empty());

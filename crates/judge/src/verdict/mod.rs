@@ -1,6 +1,6 @@
 //! [`Verdict`]: the result of a run, and the contents of `verdict.json`.
 //!
-//! Its findings decide, and its measurements explain. `validity`, `reasons`, `vacuous` and
+//! Its findings decide, and its measurements explain. `validity`, `reasons`, `warnings`, `vacuous` and
 //! `served_percent` follow from the other fields: call [`Verdict::concluded`] after changing those.
 //! The fields are stored in the order of their declaration.
 
@@ -9,10 +9,12 @@ mod keys;
 mod reports;
 pub mod servers;
 pub mod service;
+mod warnings;
 
 pub use extent::AuxiliaryKeys;
 pub use keys::{KeysJudged, KeysListed};
 pub use reports::{Audit, Interleavings, LockWaits, PartsJudged};
+pub use warnings::Warning;
 
 use crate::{
     coverage::RunCoverage,
@@ -77,6 +79,9 @@ pub struct Verdict {
     pub validity: Validity,
     /// The findings as sentences, in the words of the release that checked the run.
     pub reasons: Vec<String>,
+    /// The warnings, for readers of the file. [`Warning::all`] also has those of earlier releases.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Warning>,
     /// True if the run tested too little, or lacks evidence. A long run does only if all its parts do.
     pub vacuous: bool,
     /// The part of the history's keys that was checked.
@@ -232,6 +237,9 @@ pub struct Verdict {
     /// The requests that succeeded without a majority. Only their explanations store them.
     #[serde(skip)]
     pub served_without_majority: Vec<explain::Served>,
+    /// The first requests that succeeded while their region may have had no majority.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub uncertain_requests: Vec<String>,
     /// The drift of clocks, if it exceeded what leases tolerate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub excessive_drift: Option<ExcessiveDrift>,
@@ -269,6 +277,7 @@ impl Verdict {
         self.findings = findings::ranked(&self.findings).into_iter().cloned().collect();
         self.validity = validity_of(self.result());
         self.vacuous = self.has_gap();
+        self.warnings = Warning::all(&self);
         self.served_percent = self.served.map(Served::percent);
         self.reasons.clone_from(&self.checked.reasons);
         for finding in &self.findings {

@@ -196,9 +196,8 @@ fn verdict(page: &PageContent<'_>) -> Markup {
 
 /// Returns true if the summary has reasons or warnings that must not give way to the explorer.
 fn needs_summary(judged: &Verdict) -> bool {
-    let mut warnings = judged.liveness.iter().flat_map(crate::terminal::progress::warnings);
     match judged.validity {
-        Validity::Valid => warnings.next().is_some(),
+        Validity::Valid => !judge::verdict::Warning::all(judged).is_empty(),
         Validity::Unknown => true,
         Validity::Invalid => false,
     }

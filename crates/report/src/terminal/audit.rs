@@ -1,4 +1,4 @@
-//! The audit's row of the summary, and its warnings. Its failures have the rows of any finding.
+//! The audit's row of the summary. Its failures have the rows of any finding.
 
 use crate::terminal::{
     figures::counted,
@@ -7,9 +7,6 @@ use crate::terminal::{
 use judge::verdict::Audit;
 use text::words::seconds;
 
-/// `verdict.json` has the other warnings.
-const WARNINGS_MAX: usize = 3;
-
 pub(crate) fn rows(audit: &Audit) -> Vec<EndingRow> {
     let passed = audit.passed.iter().filter(|(_, count)| **count > 0);
     let passed =
@@ -17,8 +14,7 @@ pub(crate) fn rows(audit: &Audit) -> Vec<EndingRow> {
     let passed = passed.reduce(|all, next| format!("{all} · {next}"));
     let passed = passed.map(|it| format!("took {}; passed: {it}", seconds(audit.took_ms)));
     let lines = passed.into_iter().chain(audit.notes.iter().cloned()).collect();
-    let warnings = audit.warnings.iter().take(WARNINGS_MAX).cloned().collect();
-    labelled("audit", lines).chain(labelled("warning", warnings)).collect()
+    labelled("audit", lines).collect()
 }
 
 #[cfg(test)]
@@ -31,12 +27,10 @@ mod tests {
         let audit = Audit {
             took_ms: 2_100,
             passed: [(Part::Census, 9), (Part::EarlierData, 0)].into(),
-            warnings: vec!["repair: late".into()],
             ..Audit::default()
         };
         let rows = rows(&audit);
         assert_eq!(rows[0].text(), "took 2.1 s; passed: census of 9\u{a0}replicas");
-        assert_eq!(rows[1].text(), "repair: late");
     }
 
     #[test]

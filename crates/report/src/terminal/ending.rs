@@ -11,7 +11,7 @@ use super::{
     frame::{self, EndingRow, Form, JOINT, Tone, labelled, lines},
     interleavings, internals,
     larger_budget::budget_flags,
-    progress, requests, tested, transactions,
+    progress, requests, tested, transactions, warnings,
 };
 use checker::{DecidedBy, Validity};
 use findings::{Finding, Kind, Severity};
@@ -19,6 +19,7 @@ use histories::fault::ModeEffect;
 use judge::{
     RunVerdict, Verdict,
     measurements::{ended_processes::EndedByItself, experiment::Weight, not_whole::Unhealthy},
+    verdict::Warning,
 };
 use text::{
     shell::shell_word,
@@ -94,6 +95,8 @@ struct Rooms {
 
 fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> Vec<EndingRow> {
     let mut rows = vec![verdict(judged)];
+    let (first_warnings, last_warnings): (Vec<_>, Vec<_>) =
+        Warning::all(judged).into_iter().partition(|it| it.check == Warning::LIVENESS);
     if let Some(episodes) = &judged.interleavings
         && interleavings::headline(episodes, judged).is_some()
     {
@@ -119,14 +122,14 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
             matches!(it.kind, Kind::Crash | Kind::Stall | Kind::Violation | Kind::ReplicaDivergence)
         }));
         rows.extend(context(judged).chain(interleavings::totals(episodes)));
-        rows.extend(lost_changes(judged));
         rows.extend(judged.audit.iter().flat_map(crate::terminal::audit::rows));
+        rows.extend(warnings::rows(&last_warnings, extent));
         rows.extend(requests::rows(judged, extent));
         rows.extend(files(around));
         return rows;
     }
     let liveness = judged.liveness.as_ref();
-    rows.extend(liveness.into_iter().flat_map(progress::warnings));
+    rows.extend(warnings::rows(&first_warnings, extent));
     rows.extend(crate::terminal::clock_drift::row(judged));
     rows.extend(context(judged));
     if !judged.shard.is_whole() {
@@ -161,8 +164,6 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
         return rows;
     }
     rows.extend(crate::terminal::observers::totals(judged));
-    let waits = judged.lock_waits.iter().flat_map(|it| it.warnings.clone());
-    rows.extend(labelled("warning", waits.collect()));
     rows.extend(measurements(judged, room.columns, extent));
     rows.extend(crate::terminal::pauses::majority(judged));
     rows.extend(crate::terminal::pauses::former_leaders(judged));
@@ -170,13 +171,10 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
     rows.extend(transactions::promise(judged));
     rows.extend(internals::rows(judged, extent));
     rows.extend(judged.audit.iter().flat_map(crate::terminal::audit::rows));
-    rows.extend(lost_changes(judged));
     let allowed = judged.checked.transactions.iter().flat_map(|it| &it.allowed);
     rows.extend(transactions::allowed_note(allowed.map(|it| it.kind).collect(), extent));
     rows.extend(crate::terminal::pauses::limits(judged));
-    rows.extend(
-        judge::checks::suspensions::warning(judged).map(|it| EndingRow::prose("warning", it)),
-    );
+    rows.extend(warnings::rows(&last_warnings, extent));
     rows.extend(labelled("note", judged.assumed.clone()));
     if let Some(reads) = judged.unchecked_reads {
         let reads = counted(reads, "read");
@@ -475,13 +473,6 @@ fn remedy_for_vacuous(judged: &Verdict, logs: &str) -> String {
 fn reads_any(judged: &Verdict) -> bool {
     let writes = ["put", "batch-put", "delete", "batch-delete", "delete-range"];
     judged.operations.keys().any(|name| !writes.contains(&name.as_str()))
-}
-
-/// Returns a warning for each change that PD lost without violating a guarantee.
-fn lost_changes(judged: &Verdict) -> impl Iterator<Item = EndingRow> {
-    let own = judged.findings.iter().filter(|it| it.check == judge::checks::admin::NAME);
-    own.filter(|it| it.severity == Severity::Leak && it.part.is_none())
-        .map(|it| EndingRow::prose("warning", format!("{}: {}", it.name, it.sentence)))
 }
 
 /// Returns true if a finding is among the rows `seen`.

@@ -26,3 +26,4 @@ pub(crate) mod stored_text;
 pub(crate) mod tested;
 pub(crate) mod times;
 pub(crate) mod transactions;
+pub(crate) mod warnings;

@@ -6,7 +6,7 @@ use crate::terminal::{
     frame::{EndingRow, labelled},
 };
 use findings::{Status, Topic};
-use liveness::{Eviction, Liveness, Spread, Violation};
+use liveness::{Liveness, Spread, Violation};
 use text::words::seconds;
 
 /// The reason behind an unknown verdict, if a bound was exceeded.
@@ -38,13 +38,6 @@ pub(crate) fn doubtful(it: &Liveness) -> Vec<EndingRow> {
     rows.push(EndingRow::prose("bound", bound.describe(*check)));
     rows.extend(labelled("reported", reports.clone()));
     rows
-}
-
-/// The warnings that go right below the verdict.
-pub(crate) fn warnings(it: &Liveness) -> impl Iterator<Item = EndingRow> {
-    let no_failover = it.no_failover.clone().filter(|_| !it.is_vacuous);
-    let all = no_failover.into_iter().chain(it.evictions.iter().map(Eviction::describe));
-    all.map(|text| EndingRow::prose("warning", text))
 }
 
 /// The results of the checks, and the service if the user has asked about it.

@@ -4,7 +4,7 @@
 
 use super::{Observer, Step};
 use crate::{
-    observers::replica_comparison,
+    observers::{crashed_copy::CrashedCopy, replica_comparison},
     preflight::known_crashes,
     stage::{Stage, header::compares_replicas, session::Session},
 };
@@ -19,7 +19,7 @@ use histories::{
 };
 use nemesis::TargetError;
 use plan::config::TargetConfig;
-use std::{collections::BTreeSet, time::Duration};
+use std::{collections::BTreeSet, ops::Range, time::Duration};
 use targets::{observe::ActivityCounter, under_test::UnderTest};
 use workload::Workload;
 
@@ -71,15 +71,26 @@ impl<'a> Inspection<'a> {
 
     /// Includes the stores that TiKV's consistency check has ended, by restarting them meanwhile.
     async fn compare_with_diverged(&self, is_whole: bool) -> ReplicaComparison {
-        let cluster = &self.session.stage.cluster;
+        let stage = self.session.stage;
+        let cluster = &stage.cluster;
+        let is_raw = !stage.plan.config.workload.name.is_transactional();
+        let mut crashed_copy = None;
         let (mut restarted, mut failure) = (BTreeSet::new(), None);
         let mut result = ReplicaComparison::default();
         for _ in 0..RESTARTS_MAX {
             let down = cluster.diverged_stores();
             if !down.is_empty() {
                 self.session.note_ended();
-                restarted.extend(&down);
-                failure = cluster.restart_diverged(Vec::from_iter(down)).await.err();
+                cluster.stop_consistency_checks().await;
+                let stores = Vec::from_iter(down.iter().copied());
+                let can_pause = stage.plan.config.target.capabilities().has_dedicated_tikv();
+                failure = if is_raw && can_pause && restarted.is_empty() {
+                    let read = CrashedCopy::restart_and_read(stage, stores, self.keys(true));
+                    read.boxed().await.map(|copy| crashed_copy = Some(copy)).err()
+                } else {
+                    cluster.restart_diverged(stores).await.err()
+                };
+                restarted.extend(down);
             }
             result = self.compare_running(is_whole, !restarted.is_empty()).await;
             if result.not_compared.is_empty()
@@ -89,6 +100,11 @@ impl<'a> Inspection<'a> {
             {
                 break;
             }
+        }
+        if let Some(copy) = crashed_copy
+            && result.differing_keys == 0
+        {
+            result.before_catching_up = copy.differences(stage).boxed().await;
         }
         let down = cluster.diverged_stores();
         for store in &restarted {
@@ -107,15 +123,22 @@ impl<'a> Inspection<'a> {
         result
     }
 
+    /// The keys to compare. TiKV's check also covers the standard test's extra keys.
+    fn keys(&self, has_diverged: bool) -> Range<Key> {
+        let stage = self.session.stage;
+        if has_diverged && stage.plan.has_contended_keys() {
+            let prefix = Workload::contended(&stage.plan.config).workload.prefix;
+            let (start, end) = Workload::prefix_range(&prefix);
+            return start..end;
+        }
+        let range = stage.counted_range();
+        range.start.into_bytes()..range.end.into_bytes()
+    }
+
     async fn compare_running(&self, is_whole: bool, has_diverged: bool) -> ReplicaComparison {
         let stage = self.session.stage;
-        let (client, range) = (stage.direct_library(), stage.counted_range());
-        // TiKV's check also covers the standard test's extra keys.
-        let (start, end) = if has_diverged && stage.plan.has_contended_keys() {
-            Workload::prefix_range(&Workload::contended(&stage.plan.config).workload.prefix)
-        } else {
-            (range.start.into_bytes(), range.end.into_bytes())
-        };
+        let client = stage.direct_library();
+        let Range { start, end } = self.keys(has_diverged);
         let is_healthy = || (is_whole || has_diverged) && stage.cluster.lost_processes().is_empty();
         let patience =
             || self.session.patience(if is_healthy() { PATIENCE } else { PATIENCE_AFTER_LOSS });

@@ -9,6 +9,7 @@ mod admin;
 pub(crate) mod audit;
 mod change_feed;
 pub(crate) mod cluster_samples;
+mod crashed_copy;
 pub(crate) mod inspection;
 pub(crate) mod liveness;
 mod lock_waits;

@@ -28,9 +28,8 @@ impl UnderTest {
         self.lost_processes().into_iter().filter(has_diverged).filter_map(|it| it.store).collect()
     }
 
-    /// Starts such stores without the check. Their further exits are not reported.
+    /// Starts such stores, after [`Self::stop_consistency_checks`]. Their further exits are not reported.
     pub async fn restart_diverged(&self, stores: Vec<StoreId>) -> Result<(), TargetError> {
-        self.stop_consistency_checks().await;
         self.on_local(move |it| it.start_for_inspection(&stores)).await
     }
 
@@ -39,7 +38,8 @@ impl UnderTest {
         self.on_local(move |it| it.kill(&stores, &[])).await
     }
 
-    async fn stop_consistency_checks(&self) {
+    /// Switches the check off on the stores that run.
+    pub async fn stop_consistency_checks(&self) {
         if self.own.cluster.local.is_some() {
             status_pages::configure(&self.pd, self.security.as_ref(), CHECK_OFF).await;
         }

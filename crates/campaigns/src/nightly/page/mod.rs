@@ -43,6 +43,7 @@ pub fn html(summary: &Summary, past: &[PastNight], folder: &Path, reader: Reader
             (parts::header(&title, &below))
             (verdict(summary))
             (bugs::all(summary, places))
+            (warnings(summary))
             (grid::tests_by_nights(nights, places))
             (trends::all(nights))
             (grid::untested(summary, nights))
@@ -74,6 +75,18 @@ fn verdict(summary: &Summary) -> Markup {
             }
         }
     }
+}
+
+fn warnings(summary: &Summary) -> Markup {
+    let all = summary.warnings(Path::new("")).0;
+    html! { @if !all.is_empty() { section {
+        h2 { "Warnings" }
+        ul { @for warned in &all { li {
+            (warned.first) ", in " (text::words::counted(warned.runs, "run")) ", first "
+            code { (warned.place) }
+            @if !warned.first.advice.is_empty() { p.dim { (warned.first.advice) } }
+        } } }
+    } } }
 }
 
 /// Returns the nightly run that a path names: itself, or the latest one in it that has a summary.

@@ -91,6 +91,20 @@ impl Pd for FakePd {
         Ok(Response::new(self.answer(self.region(before))))
     }
 
+    async fn get_all_stores(
+        &self,
+        _: Request<GetAllStoresRequest>,
+    ) -> Result<Response<GetAllStoresResponse>, Status> {
+        self.thaw().await;
+        let state = self.state.lock().expect("no test panics under the lock");
+        let stores = state.addresses.iter().map(|(id, address)| metapb::Store {
+            id: *id,
+            address: address.to_string(),
+            ..Default::default()
+        });
+        Ok(Response::new(GetAllStoresResponse { header: header(), stores: stores.collect() }))
+    }
+
     async fn get_store(
         &self,
         request: Request<GetStoreRequest>,

@@ -53,10 +53,17 @@ const OF_STORES: &[(&str, Reader)] = &[
         merge(it, number_after(&it.description(REGION)?, "id: ")?, it.region()?)
     }),
     ("execute admin command", |it| {
-        it.field("command").filter(|it| it.starts_with("cmd_type: RollbackMerge"))?;
-        rollback(it)
+        let command = it.field("command")?;
+        if command.starts_with("cmd_type: ComputeHash") {
+            let what = What::BeganCheck { index: it.number("index")? };
+            return Some(Fact::new(0, None, it.region(), what));
+        }
+        command.starts_with("cmd_type: RollbackMerge").then(|| rollback(it))?
     }),
     ("peer destroy itself", |it| fact(it, What::Destroyed)),
+    ("consistency check pass", |it| {
+        Some(Fact::new(0, None, it.region(), What::PassedCheck { index: it.number("index")? }))
+    }),
     // Only the embedded stores write the rest.
     ("cast vote for ", vote),
     ("execute AddNode", |it| embedded_change(it, Change::Promoted)),

@@ -19,6 +19,7 @@ pub(crate) mod tests;
 mod trials;
 
 pub use epochs::is_part;
+pub(crate) use results::doubt;
 pub use results::summary;
 
 use crate::{
@@ -179,6 +180,10 @@ impl Check for MajorityCheck {
     fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
         self.confirm_earlier_run();
         let examples = self.examples();
-        self.outcome(facts).reporting(|verdict| verdict.served_without_majority = examples)
+        let uncertain = if examples.is_empty() { self.uncertain_requests() } else { Vec::new() };
+        self.outcome(facts).reporting(|verdict| {
+            verdict.served_without_majority = examples;
+            verdict.uncertain_requests = uncertain;
+        })
     }
 }

@@ -14,6 +14,9 @@ use findings::{Finding, Requested, Status, Subject, Topic};
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::counted;
 
+/// The number of undecided requests that a verdict names.
+const UNCERTAIN_MAX: usize = 20;
+
 /// The first of `all` violations of one kind.
 struct First<'a> {
     trial: &'a Trial,
@@ -100,6 +103,33 @@ impl MajorityCheck {
             }
         };
         self.firsts().map(example).collect()
+    }
+
+    /// Describes the first requests that succeeded, each with the evidence that was missing.
+    pub(super) fn uncertain_requests(&self) -> Vec<String> {
+        let all =
+            self.trials.iter().flat_map(|trial| trial.served.iter().map(move |it| (trial, it)));
+        let mut all: Vec<_> = all.collect();
+        all.sort_by_key(|(_, served)| served.end_ns);
+        let describe = |(trial, served): (&Trial, &Served)| {
+            let Request { mode, key, begin_ns, .. } = &served.request;
+            let region = self.epochs.all[trial.epoch].members.region;
+            let encoded = mode.in_regions(self.api, &key.0);
+            let missing = if self.epochs.lasted(trial.epoch, &encoded, served.end_ns) {
+                "the faults were not seen to last that long".to_owned()
+            } else {
+                format!("region {region} may have changed by then")
+            };
+            format!(
+                "client {}'s {} of {} from {} to {}: {missing}",
+                histories::import::number_in_file(served.client),
+                served.operation,
+                quoted(&key.to_string()),
+                moment(*begin_ns),
+                moment(served.end_ns)
+            )
+        };
+        all.into_iter().take(UNCERTAIN_MAX).map(describe).collect()
     }
 
     fn finding(&self, trial: &Trial, first: &Served, count: usize) -> Finding {
@@ -189,7 +219,7 @@ pub fn summary(covered: &BTreeMap<String, u64>) -> Option<String> {
     Some(parts.join("; "))
 }
 
-fn doubt(requests: u64) -> String {
+pub(crate) fn doubt(requests: u64) -> String {
     let requests = counted(requests, "request");
     format!("{requests} succeeded while the voters or the faults were uncertain")
 }

@@ -33,7 +33,7 @@ const BETWEEN_ROUNDS: Duration = Duration::from_millis(700);
 /// amount of data does not decide whether it is compared.
 const RETRIES_WITHIN: Duration = Duration::from_mins(1);
 /// The number of bytes kept of a value.
-const VALUE_BYTES_MAX: usize = 256;
+pub(super) const VALUE_BYTES_MAX: usize = 256;
 
 /// Reads the page that begins at a key.
 pub type Read<'a> = dyn Fn(Key) -> BoxFuture<'a, Result<ReplicaPages, String>> + Sync + 'a;

@@ -11,7 +11,10 @@
 
 #![expect(clippy::disallowed_types, reason = "tikv-client is not simulated")]
 
-use crate::attempts::AttemptLog;
+mod lanes;
+mod rpc_tracer;
+
+use crate::attempts::RpcAttempt;
 use crate::fate::{Sent, fate};
 use crate::request::may_span_regions;
 use crate::shared_client::SharedClient;
@@ -21,6 +24,7 @@ use crate::{
 use futures::future::BoxFuture;
 use histories::{Answer, Operation};
 use proto::kvrpcpb::ApiVersion;
+use rpc_tracer::{Channels, RpcLog};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,6 +33,9 @@ use tokio::time::{Instant, timeout_at};
 
 /// The read that corrects the region cache: it asks often, so that it sees a new leader soon.
 const REPAIR_BACKOFF: Backoff = Backoff::no_jitter_backoff(2, 100, 30);
+
+/// The time in which PD must name the store of a new connection.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Options of the crate's client.
 #[derive(Debug, Clone)]
@@ -78,6 +85,7 @@ struct Handles {
     /// Differs from `writes` only where CAS is sent beside plain writes.
     cas: RawClient,
     repair: RawClient,
+    channels: Arc<Channels>,
 }
 
 impl TikvClient {
@@ -114,46 +122,93 @@ impl TikvClient {
         } else {
             writes.clone()
         };
-        Ok(Handles { reads: shipped, writes, cas, repair })
+        Ok(Handles { reads: shipped, writes, cas, repair, channels: Arc::default() })
     }
 
     async fn perform(&self, request: &Operation, timeout: Duration) -> Reply {
         let deadline = Instant::now() + timeout;
-        let log = AttemptLog::default();
         let handles = match timeout_at(deadline, self.shared.get(self.connect())).await {
             Ok(Ok(handles)) => handles,
             Ok(Err(error)) => {
                 let error = ClientError::new(Cause::NoRoute, format!("connecting: {error}"));
-                return Reply {
-                    outcome: RequestOutcome::NotApplied(error),
-                    attempts: log.finish(),
-                };
+                return Reply { outcome: RequestOutcome::NotApplied(error), attempts: Vec::new() };
             }
             Err(_) => {
                 let error = ClientError::new(
                     Cause::DeadlineBeforeSending,
                     "no connection within the deadline",
                 );
-                return Reply {
-                    outcome: RequestOutcome::NotApplied(error),
-                    attempts: log.finish(),
-                };
+                return Reply { outcome: RequestOutcome::NotApplied(error), attempts: Vec::new() };
             }
         };
-        let attempt = log.begin(None, None);
-        let result = timeout_at(deadline, call(&handles, request)).await;
-        let result = result.unwrap_or_else(|_| {
+        let begun = Instant::now();
+        let rpcs = Arc::default();
+        let result = timeout_at(deadline, self.call(&handles, request, &rpcs)).await;
+        let result = result.ok().flatten().unwrap_or_else(|| {
             let line = format!("no response within {} ms", timeout.as_millis());
             Err(ClientError::new(Cause::Deadline, line))
         });
-        log.end(&attempt, result.as_ref().err().map(|error| error.message.clone()));
+        let error = result.as_ref().err().map(|error| error.message.clone());
+        let mut attempt =
+            RpcAttempt { store: None, region: None, begun, ended: Instant::now(), error };
+        let last_store = self.last_store(&handles.channels, request, &rpcs);
+        if let Ok(Some((store, sent))) = timeout_at(deadline, last_store).await {
+            attempt.store = Some(store);
+            attempt.begun = sent.min(attempt.ended);
+        }
         self.restore(&handles, request, result.as_ref().err().map(|error| error.cause), deadline)
             .await;
         let outcome = match result {
             Ok(response) => RequestOutcome::Ok(response),
             Err(error) => fate(error.cause, self.sent(request)).outcome(error),
         };
-        Reply { outcome, attempts: log.finish() }
+        Reply { outcome, attempts: vec![attempt] }
+    }
+
+    async fn call(
+        &self,
+        handles: &Arc<Handles>,
+        request: &Operation,
+        rpcs: &Arc<RpcLog>,
+    ) -> Option<Result<Answer, ClientError>> {
+        // Its repeated writes give wrong responses for which no store is to blame.
+        if self.options.as_shipped {
+            return Some(call(handles, request).await);
+        }
+        let own_handles = handles.clone();
+        let request = request.clone();
+        lanes::run(async move { call(&own_handles, &request).await }, &handles.channels, rpcs).await
+    }
+
+    /// The store that decided a call, and when it was asked. A call on one key sends one RPC at a
+    /// time, so that is its last. A call on several regions must have asked no other server.
+    async fn last_store(
+        &self,
+        channels: &Channels,
+        request: &Operation,
+        rpcs: &RpcLog,
+    ) -> Option<(u64, Instant)> {
+        let rpcs = rpcs.lock().clone();
+        let is_on_one_key = matches!(
+            request,
+            Operation::Get { .. }
+                | Operation::Put { .. }
+                | Operation::Delete { .. }
+                | Operation::Cas { .. }
+        );
+        let decisive = if is_on_one_key { rpcs.last()? } else { rpcs.first()? };
+        if !is_on_one_key && rpcs.iter().any(|rpc| rpc.worker != decisive.worker) {
+            return None;
+        }
+        let channel = channels.lock().get(&decisive.worker?)?.clone();
+        let look_up = || async {
+            // Its connection to PD ends with it, because idle clients may be thousands.
+            let options = DirectOptions::default().with_security(self.options.security.as_ref());
+            let pd = DirectClient::new(self.pd_endpoints.clone(), options);
+            tokio::time::timeout(LOOKUP_TIMEOUT, pd.store_at(&channel.address)).await.ok()?.ok()?
+        };
+        let store = (*channel.store.get_or_init(look_up).await)?;
+        Some((store, decisive.begun))
     }
 
     /// After an error, restores the client's ability to succeed, within the rest of the deadline.
@@ -174,26 +229,28 @@ impl TikvClient {
     /// Reads with backoff the keys of a refused write. Its result does not matter: it has walked
     /// all the regions concerned, and so corrected the cache.
     async fn repair(&self, handles: &Arc<Handles>, request: &Operation, deadline: Instant) {
-        match request {
+        let keys = match request {
             Operation::Get { key }
             | Operation::Put { key, .. }
             | Operation::Delete { key }
-            | Operation::Cas { key, .. } => {
-                let _ = timeout_at(deadline, handles.repair.get(key.clone())).await;
-            }
-            Operation::BatchGet { keys } | Operation::BatchDelete { keys } => {
-                let _ = timeout_at(deadline, handles.repair.batch_get(keys.clone())).await;
-            }
-            Operation::BatchPut { pairs } => {
-                let keys: Vec<Vec<u8>> = pairs.iter().map(|(key, _)| key.clone()).collect();
-                let _ = timeout_at(deadline, handles.repair.batch_get(keys)).await;
-            }
+            | Operation::Cas { key, .. } => vec![key.clone()],
+            Operation::BatchGet { keys } | Operation::BatchDelete { keys } => keys.clone(),
+            Operation::BatchPut { pairs } => pairs.iter().map(|(key, _)| key.clone()).collect(),
             // The crate has no read that walks the regions of a range correctly.
             Operation::Scan { .. } | Operation::DeleteRange { .. } => {
-                self.shared.replace(handles);
+                return self.shared.replace(handles);
             }
-            Operation::Transaction(_) => {}
-        }
+            Operation::Transaction(_) => return,
+        };
+        let client = handles.repair.clone();
+        let read = async move {
+            match &keys[..] {
+                [key] => drop(client.get(key.clone()).await),
+                _ => drop(client.batch_get(keys).await),
+            }
+        };
+        // Only a lane learns the addresses of the connections that it opens.
+        let _ = timeout_at(deadline, lanes::run(read, &handles.channels, &Arc::default())).await;
     }
 
     fn sent(&self, request: &Operation) -> Sent {

@@ -1,0 +1,78 @@
+//! Runs each call of tikv-client on a thread that has no other call, to see which RPCs are its own.
+//!
+//! The crate sends RPCs from tasks that it spawns, and those inherit nothing from the caller but
+//! the runtime. So a *lane* is a thread with its own runtime and its own [`RpcTracer`]. The
+//! connections that a call opens stay on its lane and serve other calls, so lanes never end.
+
+use super::rpc_tracer::{Channels, RpcLog, RpcTracer};
+use parking_lot::Mutex;
+use std::{sync::Arc, time::Duration};
+use tokio::runtime::{Builder, Handle};
+use tracing::{Dispatch, dispatcher};
+
+/// Further concurrent calls run on their caller's runtime, and record no store.
+const LANES_MAX: usize = 256;
+/// A call that its caller has given up keeps its lane until it ends, or for this long.
+const CALL_MAX: Duration = Duration::from_secs(600);
+
+static POOL: Mutex<Pool> = Mutex::new(Pool { idle: Vec::new(), started: 0 });
+
+struct Pool {
+    idle: Vec<Lane>,
+    started: usize,
+}
+
+struct Lane {
+    runtime: Handle,
+    tracer: Arc<RpcTracer>,
+}
+
+/// Runs a call, and adds its RPCs to a log. The call goes on if this future is dropped, as the
+/// crate's own tasks do. Returns `None` if it never ends.
+pub(super) async fn run<T: Send + 'static>(
+    call: impl Future<Output = T> + Send + 'static,
+    channels: &Arc<Channels>,
+    log: &Arc<RpcLog>,
+) -> Option<T> {
+    let Some(lane) = Lane::take() else { return Some(call.await) };
+    lane.tracer.begin_call(channels.clone(), log.clone());
+    let runtime = lane.runtime.clone();
+    let task = runtime.spawn(async move {
+        // A call that is cut off may leave tasks behind, so its lane is not used again.
+        let result = tokio::time::timeout(CALL_MAX, call).await.ok()?;
+        POOL.lock().idle.push(lane);
+        Some(result)
+    });
+    match task.await {
+        Ok(result) => result,
+        Err(error) => std::panic::resume_unwind(error.into_panic()),
+    }
+}
+
+impl Lane {
+    fn take() -> Option<Self> {
+        let mut pool = POOL.lock();
+        if let Some(lane) = pool.idle.pop() {
+            return Some(lane);
+        }
+        if pool.started == LANES_MAX {
+            return None;
+        }
+        pool.started += 1;
+        drop(pool);
+        Self::start().inspect_err(|error| tracing::debug!(%error, "cannot start a thread")).ok()
+    }
+
+    fn start() -> std::io::Result<Self> {
+        let runtime = Builder::new_current_thread().enable_all().build()?;
+        let tracer = Arc::new(RpcTracer::new(dispatcher::get_default(Dispatch::clone)));
+        let lane = Self { runtime: runtime.handle().clone(), tracer: tracer.clone() };
+        // The runtime is never dropped, because that would panic here if the thread cannot start.
+        let runtime = Box::leak(Box::new(runtime));
+        std::thread::Builder::new().name("tikv-client".into()).spawn(move || {
+            let serve = || runtime.block_on(std::future::pending::<()>());
+            dispatcher::with_default(&Dispatch::new(tracer), serve);
+        })?;
+        Ok(lane)
+    }
+}
