@@ -94,6 +94,9 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
             Ok(if healed.doubtful.is_empty() { Exit::Valid } else { Exit::Unknown })
         }
         cli::Command::InternalClient => running::internal_client::command(),
+        cli::Command::InternalTikvClient => {
+            client::serve_tikv_client().map(|()| Exit::Valid).map_err(Failure::software)
+        }
         cli::Command::InternalExec(args) => Ok(args.run().map(|()| Exit::Valid)?),
         cli::Command::InternalProbe(args) => Ok(args.run().map(|()| Exit::Valid)?),
         cli::Command::InternalPd(args) => Ok(args.run().map(|()| Exit::Valid)?),

@@ -41,6 +41,11 @@ func main() {
 			it.Security = config.NewSecurity(tls.CA, tls.Cert, tls.Key, nil)
 		})
 	}
+	if hello.Scheduled {
+		if err := configureForScheduler(); err != nil {
+			reject(err)
+		}
+	}
 	switch hello.Protocol {
 	case 1:
 		serveRaw(hello)

@@ -28,6 +28,8 @@ func abilities(hello handshake) map[string]any {
 		},
 		"options":   options,
 		"scheduled": true,
+		"reset":     true,
+		"library":   "client-go",
 	}
 }
 

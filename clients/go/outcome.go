@@ -1,4 +1,4 @@
-// Decides whether a commit that returned an error definitely failed.
+// Decides whether a commit that returned an error definitely failed, for tests of the servers.
 //
 // client-go calls every error but ErrResultUndetermined a definite failure, which is not always true.
 // So the requests that can commit a transaction are watched: commits, and prewrites with async commit

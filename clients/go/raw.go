@@ -33,7 +33,7 @@ type bounds struct {
 	KeyOnly bool    `json:"key_only"`
 }
 
-func serveRaw(hello handshake) {
+func connectRaw(hello handshake) *rawkv.Client {
 	options := []rawkv.ClientOpt{rawkv.WithSecurity(config.GetGlobalConfig().Security)}
 	if hello.APIVersion == 2 {
 		options = append(options, rawkv.WithAPIVersion(kvrpcpb.APIVersion_V2), rawkv.WithKeyspace(hello.Keyspace))
@@ -42,16 +42,29 @@ func serveRaw(hello handshake) {
 	if err != nil {
 		reject(err)
 	}
-	client.SetAtomicForCAS(hello.Atomic)
+	return client.SetAtomicForCAS(hello.Atomic)
+}
+
+func serveRaw(hello handshake) {
+	client := connectRaw(hello)
 	respond(map[string]any{
 		"protocol": 1,
 		"operations": []string{
 			"get", "put", "put-ttl", "cas", "delete", "scan", "batch-get", "batch-put", "batch-delete", "delete-range",
 		},
 		"arguments": []string{"reverse", "key_only"},
+		"scheduled": true,
+		"reset":     true,
+		"library":   "client-go",
 	})
 	for {
 		asked := receive[operation]()
+		if asked.F == "reset" {
+			_ = client.Close()
+			client = connectRaw(hello)
+			respond(rawResponse{Type: "reset"})
+			continue
+		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Duration(hello.TimeoutMs)*time.Millisecond)
 		value, err := executeRaw(ctx, client, asked)
 		cancel()
@@ -118,7 +131,7 @@ func executeRaw(ctx context.Context, client *rawkv.Client, asked operation) (any
 			keys, _, err := scan(ctx, from, to, within.Limit, rawkv.ScanKeyOnly())
 			texts := make([]text, len(keys))
 			for i, key := range keys {
-				texts[i] = key
+				texts[i] = text(string(key))
 			}
 			return texts, err
 		}
@@ -157,7 +170,9 @@ func byteStrings(texts []string) [][]byte {
 func pairs(keys, values [][]byte) [][2]*string {
 	pairs := make([][2]*string, len(keys))
 	for i, key := range keys {
-		pairs[i] = [2]*string{nullable(key)}
+		// client-go returns the error of a scan as a pair whose key is nil.
+		name := string(key)
+		pairs[i] = [2]*string{&name}
 		if i < len(values) {
 			pairs[i][1] = nullable(values[i])
 		}

@@ -8,6 +8,7 @@ package main
 import (
 	"context"
 	"reflect"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -31,8 +32,10 @@ func configureForScheduler() error {
 		it.TiKVClient.GrpcConnectionCount = 1
 		it.PDClient.PDServerTimeout = pdTimeoutSeconds
 	})
-	// Every client of every episode is a new process, which would log its start.
-	log.SetLevel(zapcore.ErrorLevel)
+	// The tester waits until every thread sleeps, and idle processors spin.
+	runtime.GOMAXPROCS(1)
+	// Every injected error, and the end of every session, would be logged with a stack trace.
+	log.SetLevel(zapcore.DPanicLevel)
 	// Backoffs still count towards their limits.
 	util.EnableFailpoints()
 	return failpoint.Enable("tikvclient/fastBackoffBySkipSleep", "return")
@@ -46,19 +49,13 @@ type scheduledClock struct {
 	transaction atomic.Pointer[txnkv.KVTxn]
 }
 
-func installClock(stores ...*tikv.KVStore) (*scheduledClock, error) {
-	options := &oracles.PDOracleOptions{UpdateInterval: time.Hour, NoUpdateTS: true}
-	inner, err := oracles.NewPdOracle(stores[0].GetPDClient(), options)
-	if err != nil {
-		return nil, err
-	}
-	clock := &scheduledClock{Oracle: inner}
-	for _, store := range stores {
-		store.GetOracle().Close()
-		store.SetOracle(clock)
-	}
-	return clock, nil
+func newScheduledClock(pd *tikv.CodecPDClient) (*scheduledClock, error) {
+	inner, err := oracles.NewPdOracle(pd, &oracles.PDOracleOptions{UpdateInterval: time.Hour, NoUpdateTS: true})
+	return &scheduledClock{Oracle: inner}, err
 }
+
+// Close does nothing, because each store of a session calls it, and the oracle has no background work.
+func (*scheduledClock) Close() {}
 
 // follow makes a transaction age with PD's clock.
 func (c *scheduledClock) follow(transaction *txnkv.KVTxn) {

@@ -1,4 +1,4 @@
-// Version 2 of the protocol: connects to the cluster, and serves one transaction at a time.
+// Version 2 of the protocol: serves one transaction at a time.
 
 package main
 
@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/pingcap/kvproto/pkg/kvrpcpb"
 	"github.com/tikv/client-go/v2/config"
@@ -14,69 +15,117 @@ import (
 	"github.com/tikv/client-go/v2/tikvrpc"
 )
 
+// session is an instance of client-go, with its caches and background work.
 type session struct {
-	// A store's way to resolve locks is fixed when it is created: by key, or with region-resolve.
-	byKey, byRegion *tikv.KVStore
-	commits         *commitWatcher
+	lifetime
+	pd      *tikv.CodecPDClient
+	commits *commitWatcher
+	work    chan request
+	// Guards the stores, and orders the responses with the end of the session.
+	mutex sync.Mutex
+	// A store's way to resolve locks is fixed when it is created. The key is true for region-resolve.
+	stores map[bool]*tikv.KVStore
 	// Nil unless a scheduler drives this process.
 	clock *scheduledClock
 }
 
+var liteThreshold = config.DefaultTiKVClient().ResolveLockLiteThreshold
+
 func serveTransactions(hello handshake) {
-	s, err := connect(hello)
+	shared, err := connect(hello)
 	if err != nil {
 		reject(err)
 	}
+	s := shared.newSession()
 	respond(abilities(hello))
-	// The clock also moves while a request is in progress.
-	work := make(chan request, 1)
-	go s.serve(work)
+	// The tester also moves the clock and resets while a request is in progress.
 	for {
-		if asked := receive[request](); asked.F == "clock" {
+		switch asked := receive[request](); asked.F {
+		case "clock":
 			s.clock.advance(asked.AdvanceMs)
-		} else {
-			work <- asked
+		case "reset":
+			s.end()
+			s = shared.newSession()
+			respond(response{Type: "reset"})
+		default:
+			s.work <- asked
 		}
 	}
 }
 
-// connect does what txnkv.NewClient does, except that it does not look for TiDB's GC safe point in
+func (c *connection) newSession() *session {
+	s := &session{work: make(chan request, 1), stores: map[bool]*tikv.KVStore{}}
+	s.commits = &commitWatcher{Client: sessionStores{c.stores, &s.lifetime}}
+	var err error
+	if s.pd, err = c.withCodec(sessionPD{c.pd, &s.lifetime}); err != nil {
+		reject(err)
+	}
+	if c.hello.Scheduled {
+		s.isStarting.Store(true)
+		if s.clock, err = newScheduledClock(s.pd); err != nil {
+			reject(err)
+		}
+		s.isStarting.Store(false)
+	} else {
+		// Later, a fault could keep PD from responding.
+		s.open(false)
+		s.open(true)
+	}
+	go s.serve()
+	return s
+}
+
+// open does what txnkv.NewClient does, except that it does not look for TiDB's GC safe point in
 // PD's etcd: no TiDB runs here, and the embedded PD has no etcd.
-func connect(hello handshake) (*session, error) {
-	s := &session{}
-	if hello.Scheduled {
-		if err := configureForScheduler(); err != nil {
-			return nil, err
-		}
+func (s *session) open(resolvesRegions bool) *tikv.KVStore {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if store := s.stores[resolvesRegions]; store != nil {
+		return store
 	}
-	plain, err := tikv.NewPDClient(hello.PD)
+	config.UpdateGlobal(func(it *config.Config) {
+		it.TiKVClient.ResolveLockLiteThreshold = liteThreshold
+		if resolvesRegions {
+			it.TiKVClient.ResolveLockLiteThreshold = 0
+		}
+	})
+	s.isStarting.Store(s.clock != nil)
+	defer s.isStarting.Store(false)
+	store, err := tikv.NewKVStore("jepsen-tikv", s.pd, tikv.NewMockSafePointKV(), s.commits)
 	if err != nil {
-		return nil, err
+		reject(err)
 	}
-	pd := tikv.NewCodecPDClient(tikv.ModeTxn, plain)
-	if hello.APIVersion == 2 {
-		if pd, err = tikv.NewCodecPDClientWithKeyspace(tikv.ModeTxn, plain, hello.Keyspace); err != nil {
-			return nil, err
-		}
+	if s.clock != nil {
+		store.GetOracle().Close()
+		store.SetOracle(s.clock)
 	}
-	security := tikv.WithSecurity(config.GetGlobalConfig().Security)
-	s.commits = &commitWatcher{Client: tikv.NewRPCClient(security, tikv.WithCodec(pd.GetCodec()))}
-	if s.byKey, err = tikv.NewKVStore("by-key", pd, tikv.NewMockSafePointKV(), s.commits); err != nil {
-		return nil, err
-	}
-	config.UpdateGlobal(func(it *config.Config) { it.TiKVClient.ResolveLockLiteThreshold = 0 })
-	if s.byRegion, err = tikv.NewKVStore("by-region", pd, tikv.NewMockSafePointKV(), s.commits); err != nil {
-		return nil, err
-	}
-	if hello.Scheduled {
-		s.clock, err = installClock(s.byKey, s.byRegion)
-	}
-	return s, err
+	s.stores[resolvesRegions] = store
+	return store
 }
 
-func (s *session) serve(work <-chan request) {
+// end abandons the request in progress, which then gets no response.
+func (s *session) end() {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.hasEnded.Store(true)
+	close(s.work)
+	for _, store := range s.stores {
+		// It waits for the store's background work.
+		go store.Close()
+	}
+}
+
+func (s *session) respond(result response) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if !s.hasEnded.Load() {
+		respond(result)
+	}
+}
+
+func (s *session) serve() {
 	var open *transaction
-	for asked := range work {
+	for asked := range s.work {
 		var result response
 		switch asked.F {
 		case "begin":
@@ -94,7 +143,7 @@ func (s *session) serve(work <-chan request) {
 		default:
 			exit(fmt.Sprintf("there is no request %q", asked.F))
 		}
-		respond(result)
+		s.respond(result)
 	}
 }
 
@@ -105,10 +154,7 @@ func (s *session) store(options []string) *tikv.KVStore {
 		origin = kvrpcpb.RequestOrigin_RequestOriginTiDB
 	}
 	tikvrpc.SetDefaultRequestOrigin(origin)
-	if slices.Contains(options, "region-resolve") {
-		return s.byRegion
-	}
-	return s.byKey
+	return s.open(slices.Contains(options, "region-resolve"))
 }
 
 // resolveLocks is the first phase of GC.

@@ -116,6 +116,8 @@ func (t *transaction) commit(statements []statement) response {
 	t.SetCommitCallback(func(json string, _ error) { info = read[txnkv.TxnInfo]([]byte(json)) })
 	t.session.commits.watch(t.StartTS())
 	err := t.Commit(t.ctx)
+	// A search of interleavings judges client-go by what it tells its application.
+	isCareful := t.session.clock == nil && !t.has("client-go")
 	switch {
 	case err == nil:
 		result := t.result("ok", nil)
@@ -127,7 +129,7 @@ func (t *transaction) commit(statements []statement) response {
 			result.CommitTS = info.CommitTS
 		}
 		return result
-	case tikverr.IsErrorUndetermined(err), !t.has("client-go") && t.session.commits.mayBeCommitted():
+	case tikverr.IsErrorUndetermined(err), isCareful && t.session.commits.mayBeCommitted():
 		return t.result("info", err)
 	}
 	return t.result("fail", err)

@@ -185,6 +185,9 @@ pub enum Command {
     /// Execute a tester's operations with the direct client
     #[command(hide = true)]
     InternalClient,
+    /// Execute the requests of episodes with tikv-client
+    #[command(hide = true)]
+    InternalTikvClient,
     /// Exec another program, which exits when the tester does
     #[command(hide = true)]
     InternalExec(targets::kinds::local_cluster::internal::ExecArgs),

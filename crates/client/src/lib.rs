@@ -25,6 +25,7 @@ mod scripts;
 mod security;
 mod shared_client;
 mod tikv;
+mod tikv_program;
 mod timestamps;
 mod transactions;
 
@@ -34,12 +35,13 @@ pub use direct::{Abandoning, DirectClient, DirectOptions, DirectTransactions, Re
 pub use keyspace::spoken_api;
 pub use pd_http::{PdHttp, PdHttpError};
 pub use program::{
-    ChildProcess, Program, ProgramClient, ProgramExit, ProgramNeeds, ProgramOptions,
-    ProgramTransactions, ScheduledProgram, StartProgram, Supervisor,
+    ChildProcess, Program, ProgramClient, ProgramExit, ProgramFailure, ProgramNeeds,
+    ProgramOptions, ProgramTransactions, ScheduledApi, ScheduledProgram, StartProgram, Supervisor,
 };
 pub use request::{ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome};
 pub use scripts::ScriptClient;
 pub use security::{Security, SecurityError, http_client};
 pub use tikv::{TikvClient, TikvClientOptions};
+pub use tikv_program::serve_tikv_client;
 pub use timestamps::TimestampClient;
 pub use transactions::{TransactionalClient, TransactionalOptions};

@@ -125,6 +125,9 @@ pub(crate) struct Trace {
     /// True if its stores had no cache of recent commits.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) forgets_commits: bool,
+    /// The library of the client program, which is empty if it gave no name. `None` for the model.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) library: Option<String>,
     /// Why the episode did not end, if no server crashed.
     pub(crate) trouble: Option<String>,
 }

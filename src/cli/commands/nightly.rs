@@ -57,10 +57,13 @@ pub struct NightlyArgs {
     /// appears (docs/track-record.md)
     #[arg(long, value_name = "BUGS", value_delimiter = ',')]
     pub fixed: Vec<String>,
+    /// Also test this client program, with interleavings and raw sequences (docs/clients.md)
+    #[arg(long, value_name = "COMMAND")]
+    pub client_command: Option<String>,
     /// A good build, on which each new failure's reproducer also runs
     ///
-    /// It is a directory with tikv-server and pd-server, a release (v8.5.7), or a target as in
-    /// --config.
+    /// It is a directory with tikv-server and pd-server, a release (v8.5.7), a target as in
+    /// --config, or an older client program.
     #[arg(long, value_name = "TARGET")]
     pub baseline: Option<String>,
     /// List the runs that would fit in the time limit, and run nothing
@@ -116,6 +119,7 @@ impl NightlyArgs {
         if let Some(ms) = self.budget {
             settings.budget = Span { ms };
         }
+        settings.client_command = self.client_command.clone().or(settings.client_command);
         settings.check()?;
         let mut options = NightlyOptions::new(settings, out, runs_dir, EXIT_CODES);
         options.fixed = [fixed, self.fixed.clone()].concat();

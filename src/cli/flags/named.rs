@@ -133,7 +133,8 @@ impl NamedArgs {
             TargetConfig::Attach(attach) => self.attached(attach)?,
         };
         // Any episode can be confirmed with a program, whichever client found it.
-        if plan.traits().schedules_transactions && self.client_command.is_some() {
+        let is_raw = matches!(plan.kind, plan::kind::RunKind::RawSequences(_));
+        if (plan.traits().schedules_transactions || is_raw) && self.client_command.is_some() {
             let workload = &mut plan.config.workload;
             workload.client = plan::config::ClientName::Command;
             workload.client_command = self.client_command.clone().map(UserCommand::from);

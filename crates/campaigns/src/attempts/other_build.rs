@@ -9,6 +9,11 @@ use plan::{
 pub(crate) fn on_build(plan: &Plan, build: &Config) -> Result<Plan, String> {
     let mut plan = plan.clone();
     plan.config.restore_commands(&build.user_commands());
+    if let Some(own) = &mut plan.config.workload.client_command
+        && let Some(other) = build.workload.client_command.as_ref().filter(|it| !it.is_hidden())
+    {
+        own.clone_from(other);
+    }
     match (&mut plan.config.target, &build.target) {
         (TargetConfig::Binaries(own), TargetConfig::Binaries(other)) => {
             own.tikv_server.clone_from(&other.tikv_server);

@@ -6,7 +6,7 @@
 
 use super::{failing_plans::FailingPlans, settings::NightSettings, summary};
 use crate::{CampaignError, old_secrets::OldSecrets};
-use plan::config::hidden_line;
+use plan::config::{UserCommand, hidden_line};
 use run_directory::plain_file::{self, PLAN_BYTES_MAX, VERDICT_BYTES_MAX};
 use serde_json::{Value, json};
 use std::{fs, path::Path};
@@ -20,7 +20,12 @@ impl NightSettings {
         for line in values.chain(known_issues.iter_mut().flat_map(|issue| &mut issue.shown_by)) {
             *line = hidden_line(line);
         }
+        hidden.client_command = self.client_program().map(|command| command.to_string());
         hidden
+    }
+
+    pub(super) fn client_program(&self) -> Option<UserCommand> {
+        self.client_command.as_ref().map(UserCommand::from)
     }
 
     /// Returns the stored form of the user's settings with their commands again.

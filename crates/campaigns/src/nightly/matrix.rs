@@ -144,6 +144,9 @@ impl Matrix {
                 Some(Role::StandardTest) => (None, None),
                 // A search cannot pass without it.
                 Some(Role::Probe { .. }) if is_upgrade(plan) => (None, None),
+                Some(Role::Probe { .. }) if plan.config.workload.client_command.is_some() => {
+                    (None, None)
+                }
                 Some(Role::Probe { name }) => {
                     (last_run(label), has_rounds.then(|| swept::precedence(name)))
                 }

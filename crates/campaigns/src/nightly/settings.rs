@@ -114,6 +114,9 @@ pub struct NightSettings {
     pub profiles: Vec<String>,
     /// `--client …`
     pub clients: Vec<String>,
+    /// A client program that the sweep tests on each target.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub client_command: Option<String>,
     /// Violations that are expected.
     pub known_issues: Vec<KnownIssue>,
     /// The situations without which the night is unknown; `None` = those that its faults are for.
@@ -157,6 +160,7 @@ impl Default for NightSettings {
             targets: owned(&["embedded", "embedded --read lease"]),
             profiles: owned(&["fast", "tikv --time 90"]),
             clients: owned(&["tikv-client", "direct"]),
+            client_command: None,
             known_issues: Vec::new(),
             must_reach: None,
             sweep: None,
@@ -266,6 +270,13 @@ impl NightSettings {
     /// Refuses settings that leave nothing to do.
     pub fn check(&self) -> Result<(), CampaignError> {
         self.check_size()?;
+        if self.client_command.is_some() && self.sweep != Some(true) {
+            return Err(CampaignError::Settings(
+                "only the built-in tests use client-command: in a matrix, add \"--client-command \
+                 COMMAND\" to clients"
+                    .into(),
+            ));
+        }
         if self.budget.ms == 0 || self.time.ms == 0 {
             return Err(CampaignError::Settings(
                 "budget and time must be greater than zero".into(),

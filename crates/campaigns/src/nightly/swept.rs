@@ -14,7 +14,7 @@ use crate::{
 use histories::Shard;
 use plan::{
     Execution, Plan, PlanError, Request,
-    config::{ApiVersion, Config},
+    config::{ApiVersion, ClientName, Config},
     stress::Stress,
 };
 
@@ -66,6 +66,9 @@ pub fn with_first_groups(
         let standard = standard_test(settings, seed, &space).map_err(|it| it.to_string());
         // A probe's place decides its shard, and earlier releases had no standard test.
         probes.push((u64::MAX, sweep.test(STANDARD_TEST, Role::StandardTest, standard)));
+        for test in client_probes(settings, &sweep, &space, read)? {
+            probes.push((u64::MAX, test));
+        }
     }
     probes.sort_by_key(|(cluster, _)| *cluster);
     // Rounds make better use of the time than the random combinations of another target.
@@ -82,6 +85,28 @@ pub fn with_first_groups(
     }
     matrix.rounds = all_rounds;
     Ok(matrix)
+}
+
+/// Returns the searches with the user's client program, and on real TiKV those with tikv-client.
+fn client_probes(
+    settings: &NightSettings,
+    sweep: &Sweep,
+    space: &Space,
+    read: ReadPlan<'_>,
+) -> Result<Vec<Result<Test, Impossible>>, CampaignError> {
+    let mut tests = Vec::new();
+    if let Some(command) = settings.client_program() {
+        // That also identifies the program's build.
+        let flags = ["test", "--nemesis=none", "--client-command", command.reveal()];
+        read(&flags.map(str::to_owned)).map_err(|reason| {
+            CampaignError::Settings(format!("the client program {command} cannot be run: {reason}"))
+        })?;
+        tests.extend(sweep.of_client("client", ClientName::Command, Some(&command))?);
+    }
+    if space.target.capabilities().controls_tikv() {
+        tests.extend(sweep.of_client("tikv-client", ClientName::TikvClient, None)?);
+    }
+    Ok(tests)
 }
 
 fn standard_test(settings: &NightSettings, seed: u64, space: &Space) -> Result<Plan, PlanError> {
@@ -191,6 +216,24 @@ mod tests {
             matrix.cells.iter().map(|it| &*it.label).collect();
         assert_eq!(labels.len(), matrix.cells.len());
         assert!(labels.contains("raw-leases.embedded-2"), "{labels:?}");
+    }
+
+    #[test]
+    fn a_client_program_gets_both_searches_before_probes_that_have_waited_longer() {
+        let settings = NightSettings {
+            targets: vec!["embedded".into()],
+            client_command: Some("/bin/true secret".into()),
+            ..Default::default()
+        };
+        let mut matrix = of(&settings, 1, &read).expect("a sweep");
+        matrix.longest_waiting_first(|label| Some(usize::from(label.starts_with("client-"))));
+        let first = matrix.cells.iter().take(3);
+        let of_client: Vec<_> = first
+            .filter(|cell| cell.plan.config.workload.client_command == settings.client_program())
+            .map(|cell| &*cell.label)
+            .collect();
+        assert_eq!(of_client, ["client-transactions.embedded", "client-raw.embedded"]);
+        assert!(!format!("{:?}", settings.hidden()).contains("secret"));
     }
 
     #[test]

@@ -19,6 +19,8 @@ pub struct Targets {
     /// The targets as earlier nights stored them.
     texts: Vec<String>,
     clients: Vec<UserCommand>,
+    /// The client program of the sweep. It succeeds any that the settings no longer have.
+    program: Option<UserCommand>,
 }
 
 #[derive(Debug)]
@@ -102,7 +104,13 @@ impl Targets {
             let commands = flag_values(&words).filter(|(flag, _)| *flag == "--client-command");
             clients.extend(commands.map(|(_, command)| UserCommand::from(command)));
         }
-        Self { all, embedded, texts: settings.hidden().targets, clients }
+        Self {
+            all,
+            embedded,
+            texts: settings.hidden().targets,
+            clients,
+            program: settings.client_program(),
+        }
     }
 
     /// Returns the builds with which a test would begin now.
@@ -187,7 +195,8 @@ impl Targets {
 
     /// Returns the command of the settings that a stored plan had.
     fn client_for(&self, stored: &UserCommand) -> Result<UserCommand, String> {
-        let found = self.clients.iter().find(|given| *given == stored).cloned();
+        let found =
+            self.clients.iter().find(|given| *given == stored).or(self.program.as_ref()).cloned();
         found.ok_or_else(|| "its client program is not in the settings".into())
     }
 

@@ -126,6 +126,9 @@ pub fn remove_untested(cell: &mut Cell) {
 
 /// A reproducer keeps its own settings on the baseline.
 pub fn reject_in_baseline(baseline: &str) -> Result<(), CampaignError> {
+    if baseline.trim_start().starts_with("--client-command") && flag_names(baseline).len() == 1 {
+        return Ok(());
+    }
     match flag_names(baseline).into_iter().find(|flag| !OF_BUILD.contains(&flag.as_str())) {
         Some(flag) => Err(CampaignError::Settings(format!(
             "only the programs of the baseline are used, since a reproducer keeps its settings: \

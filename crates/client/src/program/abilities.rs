@@ -11,7 +11,6 @@ pub struct ProgramNeeds {
     modes: Vec<&'static str>,
     statements: Vec<&'static str>,
     options: Options,
-    is_scheduled: bool,
 }
 
 /// A response to the handshake. Names that this release does not know are ignored.
@@ -21,10 +20,20 @@ pub(super) struct Abilities {
     statements: BTreeSet<String>,
     #[serde(default)]
     options: BTreeSet<String>,
-    #[serde(default)]
-    scheduled: bool,
+    #[serde(skip)]
+    pub(super) common: CommonAbilities,
     #[serde(skip)]
     pub(super) raw: RawAbilities,
+}
+
+/// The fields that a response to the handshake has in both versions.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct CommonAbilities {
+    /// The name by which the library's known bugs are recognised.
+    pub(super) library: String,
+    pub(super) scheduled: bool,
+    pub(super) reset: bool,
 }
 
 /// A response to the handshake of version 1.
@@ -66,15 +75,14 @@ impl ProgramNeeds {
             modes: vec!["optimistic"],
             statements: vec!["r", if options.lists { "append" } else { "w" }],
             options: chosen.into_iter().flatten().collect(),
-            is_scheduled: false,
         }
     }
 
-    /// The needs of interleavings.
+    /// The needs of interleavings. They leave out `latest` and `w-unlocked` if a program lacks them.
     pub(super) fn of_scheduler() -> Self {
-        let (modes, statements) = (vec!["optimistic"], vec!["r", "w"]);
-        let needs = Self { modes, statements, options: Options::new(), is_scheduled: true };
-        needs.with_pessimistic().with_all_steps()
+        let statements =
+            vec!["r", "r-locked", "w", "delete", "scan", "insert", "assert-absent", "lock"];
+        Self { modes: vec!["optimistic", "pessimistic"], statements, options: Options::new() }
     }
 
     /// Adds pessimistic transactions.
@@ -101,17 +109,13 @@ impl ProgramNeeds {
         self
     }
 
-    pub(super) fn is_scheduled(&self) -> bool {
-        self.is_scheduled
-    }
-
     /// The options that every transaction has.
     pub(super) fn options(&self) -> &Options {
         &self.options
     }
 
     /// The error names all that a program lacks.
-    pub(super) fn check(&self, abilities: &Abilities) -> Result<(), String> {
+    pub(super) fn check(&self, abilities: &Abilities, is_scheduled: bool) -> Result<(), String> {
         let options: Vec<&str> = self.options.iter().map(|option| option.name()).collect();
         let mut missing = BTreeSet::new();
         for (kind, needed, offered) in [
@@ -122,7 +126,7 @@ impl ProgramNeeds {
             let lacking = needed.iter().filter(|name| !offered.contains(**name));
             missing.extend(lacking.map(|name| format!("{kind} {name}")));
         }
-        if self.is_scheduled && !abilities.scheduled {
+        if is_scheduled && !abilities.common.scheduled {
             missing.insert("a scheduled mode".to_owned());
         }
         if missing.is_empty() {
@@ -134,6 +138,11 @@ impl ProgramNeeds {
 }
 
 impl Abilities {
+    /// Returns true if the program has this mode or statement.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.modes.contains(name) || self.statements.contains(name)
+    }
+
     /// The options that the program supports, together with the statements that they bring.
     pub(super) fn options(&self) -> Options {
         let is_supported = |option: &TransactionOption| {
@@ -162,7 +171,8 @@ mod tests {
         let abilities: Abilities = serde_json::from_str(response).expect("a response");
         let options = [TransactionOption::OnePc, TransactionOption::Pipelined];
         assert_eq!(abilities.options(), options.into());
-        let error = ProgramNeeds::of_scheduler().check(&abilities).expect_err("it lacks much");
-        assert!(error.contains("a scheduled mode, mode latest, mode pessimistic"), "{error}");
+        let error =
+            ProgramNeeds::of_scheduler().check(&abilities, true).expect_err("it lacks much");
+        assert!(error.contains("a scheduled mode, mode pessimistic"), "{error}");
     }
 }

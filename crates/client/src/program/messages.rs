@@ -77,6 +77,14 @@ pub(super) fn clock(advance: Duration) -> Vec<u8> {
     line(&json!({ "f": "clock", "advance_ms": advance.as_millis() as u64 }))
 }
 
+pub(super) fn reset() -> Vec<u8> {
+    line(&json!({ "f": "reset" }))
+}
+
+pub(super) fn confirms_reset(line: &[u8]) -> bool {
+    serde_json::from_slice::<Json>(line).is_ok_and(|response| response["type"] == "reset")
+}
+
 impl Response {
     /// Reads the response to a request with these statements. With `lists` values are lists.
     pub(super) fn read(line: &[u8], statements: &[Statement], lists: bool) -> Result<Self, String> {

@@ -30,7 +30,7 @@ use histories::{Operation, Outcome, jsonl::exchange};
 use pool::Pool;
 use process::{Handshake, Process, not_understood};
 use proto::kvrpcpb::ApiVersion;
-pub use scheduled::ScheduledProgram;
+pub use scheduled::{ProgramFailure, ScheduledApi, ScheduledProgram};
 use std::any::Any;
 use std::io;
 use std::path::PathBuf;
@@ -156,9 +156,13 @@ async fn ask(
     supervisor: &Supervisor,
 ) -> Result<RequestOutcome, String> {
     let line = process.ask(&exchange::request(operation)).await?;
-    let (outcome, error) = exchange::reply(operation, &line)
-        .map_err(|reason| format!("{}: {reason}", not_understood(&line)))
-        .inspect_err(|why| supervisor.note_malformed(why))?;
+    raw_outcome(operation, &line).inspect_err(|why| supervisor.note_malformed(why))
+}
+
+/// Reads the response to a raw operation. The error says why it is invalid.
+fn raw_outcome(operation: &Operation, line: &[u8]) -> Result<RequestOutcome, String> {
+    let (outcome, error) = exchange::reply(operation, line)
+        .map_err(|reason| format!("{}: {reason}", not_understood(line)))?;
     Ok(match outcome {
         Outcome::Ok(answer) => RequestOutcome::Ok(answer),
         Outcome::Fail => RequestOutcome::NotApplied(reported(error)),

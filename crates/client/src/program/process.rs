@@ -2,7 +2,7 @@
 
 use super::{
     LIBRARY_SHARE, Program, ProgramOptions,
-    abilities::{Abilities, ProgramNeeds, RawAbilities},
+    abilities::{Abilities, CommonAbilities, ProgramNeeds, RawAbilities},
     supervisor::ChildProcess,
 };
 use proto::kvrpcpb::ApiVersion;
@@ -24,7 +24,8 @@ const REPLY_BYTES_MAX: u64 = 64 << 20;
 /// The first line to a process, and what its response must offer.
 #[derive(Clone)]
 pub(super) struct Handshake {
-    line: Vec<u8>,
+    line: serde_json::Value,
+    is_scheduled: bool,
     /// `None` for raw operations.
     needs: Option<ProgramNeeds>,
     pub(super) log: PathBuf,
@@ -67,10 +68,17 @@ impl Handshake {
             "timeout_ms": options.op_timeout.mul_f64(LIBRARY_SHARE).as_millis() as u64,
             "api_version": if is_v2 { 2 } else { 1 }, "keyspace": is_v2.then_some(KEYSPACE),
         });
-        if let Some(needs) = &needs {
-            (line["protocol"], line["scheduled"]) = (2.into(), needs.is_scheduled().into());
+        if needs.is_some() {
+            line["protocol"] = 2.into();
+            line["scheduled"] = false.into();
         }
-        Self { line: line.to_string().into_bytes(), needs, log: options.log.clone() }
+        Self { line, is_scheduled: false, needs, log: options.log.clone() }
+    }
+
+    /// The same for a process behind the tester's proxy.
+    pub(super) fn scheduled(mut self) -> Self {
+        self.line["scheduled"] = true.into();
+        Self { is_scheduled: true, ..self }
     }
 
     fn check(&self, response: &[u8]) -> Result<Abilities, String> {
@@ -81,15 +89,22 @@ impl Handshake {
             }
             Err(_) => return Err(not_understood(response)),
         };
+        let invalid = |error| format!("{}: {error}", not_understood(response));
+        let common: CommonAbilities = serde_json::from_slice(response).map_err(invalid)?;
         match (protocol, &self.needs) {
-            (1, None) => serde_json::from_slice::<RawAbilities>(response)
-                .map_err(|it| format!("{}: {it}", not_understood(response)))?
-                .checked(),
+            (1, None) if self.is_scheduled && !common.scheduled => {
+                Err("the client program lacks what this run needs: a scheduled mode".to_owned())
+            }
+            (1, None) => {
+                let raw: RawAbilities = serde_json::from_slice(response).map_err(invalid)?;
+                let mut abilities = raw.checked()?;
+                abilities.common = common;
+                Ok(abilities)
+            }
             (2, Some(needs)) => {
-                let abilities = serde_json::from_slice(response);
-                let abilities =
-                    abilities.map_err(|it| format!("{}: {it}", not_understood(response)))?;
-                needs.check(&abilities).map(|()| abilities)
+                let mut abilities: Abilities = serde_json::from_slice(response).map_err(invalid)?;
+                abilities.common = common;
+                needs.check(&abilities, self.is_scheduled).map(|()| abilities)
             }
             (_, None) => Err(format!("the client program uses protocol version {protocol}, not 1")),
             (_, Some(_)) => Err(format!(
@@ -111,7 +126,8 @@ impl Process {
             let (mut requests, mut replies) =
                 (Requests(requests), Replies(BufReader::new(replies)));
             // A program that exits at once may not take the line. What it printed says more.
-            let greet = async { (requests.send(&handshake.line).await, replies.receive().await) };
+            let line = handshake.line.to_string();
+            let greet = async { (requests.send(line.as_bytes()).await, replies.receive().await) };
             let late = |_| format!("the client program was not ready within {READY_WITHIN:?}");
             let (sent, response) = timeout(READY_WITHIN, greet).await.map_err(late)?;
             let abilities = handshake.check(&response?)?;

@@ -3,22 +3,46 @@
 
 use super::{
     Program, ProgramNeeds, ProgramOptions,
+    abilities::Abilities,
     messages::{self, Response, broken},
     process::{Handshake, Process, Replies, Requests},
+    raw_outcome,
     supervisor::ChildProcess,
 };
 use crate::{Cause, ClientError, Reply, RequestOutcome, ScriptClient};
 use futures::future::BoxFuture;
-use histories::Key;
+use histories::{Key, Operation, jsonl::exchange};
 use std::{any::Any, io, process::ExitStatus, time::Duration};
 use tokio::sync::Mutex;
 use transactions::{Options, Script, Statement};
 
-/// A process that executes scripts. It is killed when this is dropped.
+/// The longest name of a library.
+const NAME_BYTES_MAX: usize = 40;
+
+/// What a process is asked to execute.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ScheduledApi {
+    /// Raw operations.
+    Raw,
+    /// Transactions.
+    Transactional,
+}
+
+/// Why a raw operation has no outcome.
+#[derive(Debug)]
+pub enum ProgramFailure {
+    /// The process has exited or closed a pipe.
+    Exited(String),
+    /// Its response violates the protocol.
+    Invalid(String),
+}
+
+/// A process that executes scripts or raw operations. It is killed when this is dropped.
 pub struct ScheduledProgram {
     requests: Mutex<Requests>,
     replies: Mutex<Replies>,
-    options: Options,
+    api: ScheduledApi,
+    abilities: Abilities,
     running: Mutex<Box<dyn Any + Send>>,
 }
 
@@ -27,19 +51,71 @@ impl ScheduledProgram {
     pub fn start(
         program: io::Result<Program>,
         options: &ProgramOptions,
+        api: ScheduledApi,
     ) -> BoxFuture<'static, Result<Self, String>> {
-        let handshake = Handshake::new(options, Some(ProgramNeeds::of_scheduler()));
+        let needs = (api == ScheduledApi::Transactional).then(ProgramNeeds::of_scheduler);
+        let handshake = Handshake::new(options, needs).scheduled();
         Box::pin(async move {
             let Process { requests, replies, abilities, running, .. } =
                 Process::start(program, &handshake).await?;
             let (requests, replies) = (Mutex::new(requests), Mutex::new(replies));
-            Ok(Self { requests, replies, options: abilities.options(), running: running.into() })
+            Ok(Self { requests, replies, api, abilities, running: running.into() })
         })
     }
 
     /// The options that the program supports.
-    pub fn options(&self) -> &Options {
-        &self.options
+    pub fn options(&self) -> Options {
+        self.abilities.options()
+    }
+
+    /// Returns true if the program has this raw operation or argument, or this mode or statement.
+    pub fn supports(&self, name: &str) -> bool {
+        match self.api {
+            ScheduledApi::Raw => self.abilities.raw.supports(name),
+            ScheduledApi::Transactional => self.abilities.has(name),
+        }
+    }
+
+    /// The name of its library; empty if it gave none, or anything but a short plain word.
+    pub fn library(&self) -> &str {
+        let name = &self.abilities.common.library;
+        let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+        if is_plain && name.len() <= NAME_BYTES_MAX { name } else { "" }
+    }
+
+    /// Returns true if the process can replace its instance of the library by a new one.
+    pub fn can_reset(&self) -> bool {
+        self.abilities.common.reset
+    }
+
+    /// Asks for that. Returns false if the process no longer reads.
+    pub fn ask_to_reset(&self) -> BoxFuture<'_, bool> {
+        Box::pin(async move { self.requests.lock().await.send(&messages::reset()).await.is_ok() })
+    }
+
+    /// Skips the response to an abandoned request. Returns false if the process exits instead.
+    pub fn await_reset(&self) -> BoxFuture<'_, bool> {
+        Box::pin(async move {
+            let mut replies = self.replies.lock().await;
+            while let Ok(line) = replies.receive().await {
+                if messages::confirms_reset(&line) {
+                    return true;
+                }
+            }
+            false
+        })
+    }
+
+    /// Executes a raw operation.
+    pub fn execute<'a>(
+        &'a self,
+        operation: &'a Operation,
+    ) -> BoxFuture<'a, Result<RequestOutcome, ProgramFailure>> {
+        Box::pin(async move {
+            let line = self.exchange(&exchange::request(operation)).await;
+            raw_outcome(operation, &line.map_err(ProgramFailure::Exited)?)
+                .map_err(ProgramFailure::Invalid)
+        })
     }
 
     /// The status of the process, if it has exited.
@@ -53,9 +129,13 @@ impl ScheduledProgram {
         Box::pin(async move { _ = self.requests.lock().await.send(&messages::clock(time)).await })
     }
 
+    async fn exchange(&self, request: &[u8]) -> Result<Vec<u8>, String> {
+        self.requests.lock().await.send(request).await?;
+        self.replies.lock().await.receive().await
+    }
+
     async fn ask(&self, request: &[u8], of: &[Statement]) -> Result<Response, ClientError> {
-        self.requests.lock().await.send(request).await.map_err(broken)?;
-        let line = self.replies.lock().await.receive().await.map_err(broken)?;
+        let line = self.exchange(request).await.map_err(broken)?;
         Response::read(&line, of, false).map_err(broken)
     }
 

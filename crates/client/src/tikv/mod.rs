@@ -79,13 +79,26 @@ pub struct TikvClient {
 }
 
 /// Three views on one client of the crate: they share connections and region cache.
-struct Handles {
+pub(crate) struct Handles {
     reads: RawClient,
     writes: RawClient,
     /// Differs from `writes` only where CAS is sent beside plain writes.
     cas: RawClient,
     repair: RawClient,
     channels: Arc<Channels>,
+}
+
+impl Handles {
+    /// Views that all have the crate's own retries.
+    pub(crate) fn as_shipped(client: RawClient) -> Self {
+        Self {
+            reads: client.clone(),
+            writes: client.clone(),
+            cas: client.clone(),
+            repair: client,
+            channels: Arc::default(),
+        }
+    }
 }
 
 impl TikvClient {
@@ -304,7 +317,7 @@ pub(crate) fn crate_config(
     }
 }
 
-async fn call(handles: &Handles, request: &Operation) -> Result<Answer, ClientError> {
+pub(crate) async fn call(handles: &Handles, request: &Operation) -> Result<Answer, ClientError> {
     let Handles { reads, writes, cas, .. } = handles;
     let result = match request {
         Operation::Get { key } => reads.get(key.clone()).await.map(Answer::Got),

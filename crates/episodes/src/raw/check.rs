@@ -29,6 +29,8 @@ pub(super) enum Symptom {
     TornBatch,
     NoOrder,
     Unreadable,
+    StuckClient,
+    ClientCrash,
     Crash,
 }
 
@@ -62,14 +64,16 @@ impl Symptom {
             Self::Unreadable => {
                 ("unreadable data", "a store that runs serves the data that it has accepted")
             }
+            Self::StuckClient => ("stuck client", "a call of a client library returns"),
+            Self::ClientCrash => ("client crash", "no response crashes a client program"),
             Self::Crash => ("server crash", "no request or setting crashes a store"),
         }
     }
 
     pub fn severity(self) -> Severity {
         match self {
-            Self::Crash => Severity::Crash,
-            Self::Unreadable => Severity::LostProgress,
+            Self::Crash | Self::ClientCrash => Severity::Crash,
+            Self::Unreadable | Self::StuckClient => Severity::LostProgress,
             _ => Severity::WrongData,
         }
     }
@@ -144,7 +148,11 @@ pub(super) fn seen_by(model: &Model<'_>, call: &Call) -> Result<Vec<(u32, Seen)>
         }
         Response::Swap { .. } | Response::Foreign(_) => Err(Symptom::Malformed),
         Response::Checksum(sum) if !fits(model, call, *sum) => Err(Symptom::WrongChecksum),
-        Response::Refused(_) if hides_data(model, call) => Err(Symptom::Unreadable),
+        Response::Hung => Err(Symptom::StuckClient),
+        Response::Crashed(_) => Err(Symptom::ClientCrash),
+        Response::Refused(_) if call.errors.is_empty() && hides_data(model, call) => {
+            Err(Symptom::Unreadable)
+        }
         _ => Ok(Vec::new()),
     }
 }

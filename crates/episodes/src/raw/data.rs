@@ -8,6 +8,8 @@ use std::sync::LazyLock;
 
 /// Four binary keys share two bytes, and differ in these endings.
 const ENDINGS: [&[u8]; 4] = [b"", b"\0", b"\0\0", b"\xff"];
+/// The number of an execution in a text key, with its slash.
+const NUMBER_BYTES: usize = 6;
 const ID_BYTES: usize = 4;
 const OFFSETS: usize = 1 << 20;
 
@@ -49,6 +51,11 @@ impl Keys {
     /// Short bounds of all its keys.
     pub fn bounds(&self) -> [Vec<u8>; 2] {
         [self.start.clone(), [&self.start[..], b"~"].concat()]
+    }
+
+    /// A key after those of every execution with text keys.
+    pub fn end_of_all(&self) -> Vec<u8> {
+        [&self.start[..self.start.len().saturating_sub(NUMBER_BYTES)], b"~"].concat()
     }
 
     /// The key with a number.

@@ -8,7 +8,7 @@ use super::{
     rows, shrink,
 };
 use crate::searching::{Failure, Group};
-use crate::{ClusterStep, FindingReport, Severity};
+use crate::{ClusterStep, Culprit, FindingReport, Party, Severity};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -93,12 +93,28 @@ impl RawFinding {
             episodes: self.episodes,
             first_after_ms: self.first_after_ms,
             regions: BTreeMap::new(),
-            culprit: None,
+            culprit: culprit(model, violation),
             setup: Some(rows::setup(&self.sequence, &self.trace)),
             sequence: rows::rows(&self.sequence, &self.trace, violation.call),
             records: BTreeMap::new(),
         }
     }
+}
+
+/// Blames a library that hung or crashed, or whose wrong result came with an injected error. The
+/// trace lacks the stores' responses, so it shows no more.
+fn culprit(model: &Model<'_>, violation: &Violation) -> Option<Culprit> {
+    let call = &model.trace.calls[violation.call?];
+    let last_write = violation.key.and_then(|(key, _)| model.visible(call, key)[0].write);
+    let reason = match violation.symptom {
+        Symptom::StuckClient | Symptom::ClientCrash => "its call did not return".into(),
+        _ => {
+            let failed =
+                [call].into_iter().chain(last_write).find(|call| !call.errors.is_empty())?;
+            format!("its {} met an error, and reported a result all the same", failed.verb.name())
+        }
+    };
+    Some(Culprit { party: Party::Client, reason })
 }
 
 /// A violation, with its sequence up to the step that shows it.
@@ -175,7 +191,14 @@ fn ingredients(sequence: &Sequence) -> BTreeSet<String> {
             it.setup.as_ref().map(|it| it.format.name()),
         ];
         let flags = it.flags.iter().map(|it| format!("{it:?}"));
-        names.into_iter().flatten().map(str::to_owned).chain(flags).collect::<Vec<_>>()
+        let errors = (!it.errors.is_empty()).then(|| format!("errors in {}", it.verb.name()));
+        names
+            .into_iter()
+            .flatten()
+            .map(str::to_owned)
+            .chain(flags)
+            .chain(errors)
+            .collect::<Vec<_>>()
     };
     let own = [
         Some(format!("{:?}", sequence.setup.format)),

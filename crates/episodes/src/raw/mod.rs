@@ -1,6 +1,6 @@
 //! Property-based tests of the raw API: sequences of calls and background work, against one model.
 //!
-//! `generate` draws sequences, and a [`Bed`] executes them in *waves*: sequences on separate keys
+//! `generate` draws sequences, or `library` those of a client program, and a [`Bed`] executes them in *waves*: sequences on separate keys
 //! that share their stores' slow steps. `check` compares each [`Trace`] with the `model`, `known`
 //! names the cause of a violation, and `search` shrinks and reports those that fail.
 
@@ -9,6 +9,7 @@ mod data;
 mod finding;
 mod generate;
 mod known;
+mod library;
 mod model;
 mod order;
 mod overlap;
@@ -22,6 +23,7 @@ mod trace;
 
 pub use data::{Keys, Value};
 pub use finding::RawFinding;
+pub use library::Library;
 pub use overlap::has_lasting_read;
 pub(crate) use plan::episodes::raw::*;
 pub use search::{Goal, run};
@@ -37,6 +39,11 @@ pub trait Bed {
 
     /// Returns true if the stores are real TiKV, which has every step.
     fn is_tikv(&self) -> bool;
+
+    /// What the client library supports, if one sends the calls.
+    fn library(&self) -> Option<Library> {
+        None
+    }
 
     /// Makes the next wave begin on a cluster without data.
     fn discard_data(&mut self);

@@ -98,7 +98,10 @@ impl<'a> Model<'a> {
     pub fn visible(&self, read: &Call, key: u32) -> &[Version<'a>] {
         let all = self.until(read, key);
         let mut first = all.len() - 1;
-        while all[first].write.is_some_and(|it| it.end_us() > read.time_us.start) {
+        while all[first]
+            .write
+            .is_some_and(|it| it.end_us() > read.time_us.start || it.is_uncertain())
+        {
             first -= 1;
         }
         &all[first..]

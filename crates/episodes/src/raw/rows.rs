@@ -1,11 +1,13 @@
 //! A trace in words. `k3` is a sequence's fourth key, and `v2` the value of its second write.
 
 use super::{
-    Argument, Call, Checksum, Flag, Keys, Response, Sequence, Setup, Step, Trace, Value, Verb,
+    Argument, Call, Checksum, Errors, Flag, Keys, Response, Sequence, Setup, Step, Trace, Value,
+    Verb,
     check::{Symptom, Violation, expected_sum},
     model::{Model, Seen, Version},
 };
 use crate::SequenceRow;
+use plan::episodes::episode::Fate;
 
 const RUNS_MAX: usize = 4;
 const KEY_CHARS_MAX: usize = 48;
@@ -22,7 +24,13 @@ pub(super) fn setup(sequence: &Sequence, trace: &Trace) -> String {
     } else {
         String::new()
     };
-    format!("{}; k0 is \"{text:.KEY_CHARS_MAX$}\"{rest}{atomic}", settings(&sequence.setup))
+    let client = match trace.library.as_deref() {
+        None => String::new(),
+        Some("") => "; A is the client program".into(),
+        Some(library) => format!("; A is {library}"),
+    };
+    let settings = settings(&sequence.setup);
+    format!("{settings}; k0 is \"{text:.KEY_CHARS_MAX$}\"{rest}{atomic}{client}")
 }
 
 fn settings(setup: &Setup) -> String {
@@ -59,9 +67,33 @@ pub(super) fn rows(sequence: &Sequence, trace: &Trace, marked: Option<usize>) ->
             row.remark = format!("{request} → {response}");
         }
         row.is_marked = marked.is_some();
+        let remark = |remark| SequenceRow { remark, ..SequenceRow::default() };
+        rows.extend(injected(&shown.errors, step).into_iter().map(remark));
         rows.push(row);
     }
     rows
+}
+
+/// Says what happens to the requests of the call in the next row, and under which real condition.
+fn injected(errors: &Errors, step: &Step) -> Vec<String> {
+    let key = if errors.in_last_region { step.keys().end - 1 } else { step.key };
+    let of_fate = |(at, fate): (usize, &Fate)| {
+        let request =
+            if at == 0 { format!("the next request for k{key}") } else { "its retry".into() };
+        let error =
+            fate.error().map(|error| format!("{}, as when {}", error.name(), error.condition()));
+        match (fate, error) {
+            (Fate::FailsLate(_), Some(error)) => format!("{request} is executed, and gets {error}"),
+            (Fate::Refused(_), Some(error)) => format!("{request} and all retries get {error}"),
+            (_, Some(error)) => format!("{request} gets {error}"),
+            (Fate::ResponseLost, _) => format!("{request} is executed, and its response is lost"),
+            _ => format!("{request} is lost"),
+        }
+    };
+    let of_pd = errors
+        .pd_refuses
+        .then(|| "PD refuses the next call's routes, as when it has no leader".into());
+    errors.fates.iter().enumerate().map(of_fate).chain(of_pd).collect()
 }
 
 fn request(step: &Step, calls: &[&Call]) -> String {
@@ -110,6 +142,9 @@ fn response(call: &Call, step: &Step) -> String {
         Response::Idle => "nothing to do".into(),
         Response::Refused(why) => format!("refused: {why:.200}"),
         Response::Lost => "no response".into(),
+        Response::Unknown(why) => format!("unknown outcome: {why:.200}"),
+        Response::Hung => "never returns".into(),
+        Response::Crashed(why) => format!("{why:.200}"),
         Response::Foreign(key) => format!("the key \"{key:.KEY_CHARS_MAX$}\""),
         Response::Ttl(None) => "not found".into(),
         Response::Ttl(Some(ttl)) => format!("found, ttl={ttl}"),
@@ -164,6 +199,8 @@ pub(super) fn sentence(model: &Model<'_>, violation: &Violation) -> String {
             (Symptom::WrongChecksum, it) => {
                 format!("{name} returned {response}, but the range has {}", checksum(&it))
             }
+            (Symptom::StuckClient, _) => format!("the library's {name} {response}"),
+            (Symptom::ClientCrash, _) => format!("during {name}, {response}"),
             (Symptom::Unreadable, _) => format!("{name} of stored data was {response}"),
             _ => format!("{name} returned {response}, which does not fit the request"),
         };
@@ -178,8 +215,11 @@ pub(super) fn sentence(model: &Model<'_>, violation: &Violation) -> String {
         Seen::Ttl(ttl) => format!("found k{key} with ttl={ttl}"),
     };
     let visible = model.visible(call, key);
-    let during =
-        visible.get(1).and_then(|it| it.write).map(|it| format!(" during {}", it.verb.name()));
+    let during = visible
+        .get(1)
+        .and_then(|it| it.write)
+        .filter(|write| write.overlaps(call))
+        .map(|it| format!(" during {}", it.verb.name()));
     let why = match violation.symptom {
         Symptom::TornBatch => "it saw only a part of that batch".into(),
         Symptom::NoOrder => "an earlier read had already seen a later write".into(),

@@ -163,8 +163,13 @@ fn count_effects(totals: &mut Totals, wave: &[Sequence], traces: &[Trace]) {
         for call in trace.calls.iter().filter(|it| at == 0 || !it.verb.is_shared()) {
             match call.response {
                 Response::Refused(_) => add("refused"),
-                Response::Idle | Response::Lost => {}
+                Response::Idle | Response::Lost | Response::Hung | Response::Crashed(_) => {}
+                Response::Unknown(_) => add("unknown outcomes"),
                 _ => add(call.verb.name()),
+            }
+            call.errors.fates.iter().for_each(|_| add("injected errors"));
+            if call.errors.pd_refuses {
+                add("refusals by PD");
             }
             totals.requests += u64::from(!call.verb.is_shared());
         }

@@ -3,7 +3,10 @@
 //! A search takes the storage formats in turn. Each turn has a new cluster with its own settings,
 //! whose data ages from wave to wave.
 
-use super::{Bed, Format, Sequence, Verb, finding::is_slow, generate::Generator, runner::Runner};
+use super::{
+    Bed, Flag, Format, Library, Sequence, Verb, finding::is_slow, generate::Generator,
+    library::LibraryGenerator, runner::Runner,
+};
 use crate::searching::{Bench, Failure, Findings};
 use crate::{Observer, Totals, Trouble};
 use std::time::Duration;
@@ -32,7 +35,10 @@ pub enum Goal {
 pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Totals {
     let mut findings = Findings::on(Runner::new(bed, observer));
     let result = match goal {
-        Goal::Search(seed, formats, time) => search(&mut findings, *seed, formats, *time),
+        Goal::Search(seed, formats, time) => match findings.bench.bed.library() {
+            Some(library) => search_library(&mut findings, &library, *seed, formats[0], *time),
+            None => search(&mut findings, *seed, formats, *time),
+        },
         Goal::Replay(sequences, time) => findings.replay(sequences, *time),
     };
     let elapsed_ms = findings.bench.elapsed().as_millis() as u64;
@@ -93,6 +99,26 @@ fn search(
     conclude(&mut findings.bench, formats)
 }
 
+/// A library is tested on one cluster, whose settings do not concern it.
+fn search_library(
+    findings: &mut Findings<Runner<'_>>,
+    library: &Library,
+    seed: u64,
+    format: Format,
+    time: Duration,
+) -> Result<(), Trouble> {
+    let mut generator = LibraryGenerator::new(seed, library.clone(), format);
+    findings.search(time, |findings| {
+        let wave: Vec<_> = (0..WAVE).map(|_| generator.sequence()).collect();
+        run_wave(findings, &wave, false, time)
+    })?;
+    let result = conclude(&mut findings.bench, &[format]);
+    let flags = [(Flag::Reverse, "reverse scans"), (Flag::KeyOnly, "key-only scans")];
+    let lacking = flags.into_iter().filter(|(flag, _)| !library.flags.contains(flag));
+    findings.bench.totals.untested.extend(lacking.map(|(_, name)| name.to_owned()));
+    result
+}
+
 /// Each API gets half of the time, and V1 has two formats.
 fn weight(format: Format) -> u32 {
     if format == Format::V2 { 2 } else { 1 }
@@ -110,8 +136,10 @@ fn run_wave(
     let mut failures = findings.bench.check(wave, is_last)?.concat();
     failures.sort_by_key(|it| (it.violation.symptom, it.violation.known, it.sequence.steps.len()));
     // A shared step can fail every sequence of its wave. The shortest one stands for them.
+    let is_library = findings.bench.bed.library().is_some();
     failures.dedup_by(|it, first| {
-        it.violation.known.is_none()
+        !is_library
+            && it.violation.known.is_none()
             && it.is_like(first)
             && it.violation.symptom == first.violation.symptom
     });
@@ -142,7 +170,8 @@ fn has_tested(totals: &Totals, format: Format) -> bool {
 fn conclude(runner: &mut Runner<'_>, formats: &[Format]) -> Result<(), Trouble> {
     let unused =
         Verb::ALL.map(Verb::name).into_iter().filter(|it| !runner.totals.events.contains_key(*it));
-    let lacking = (!runner.bed.is_tikv()).then_some("column families, changed settings");
+    let lacking = (!runner.bed.is_tikv() || runner.bed.library().is_some())
+        .then_some("column families, changed settings");
     runner.totals.untested = unused.chain(lacking).map(str::to_owned).collect();
     if runner.totals.abandoned > runner.totals.episodes {
         return Err(Trouble::Abandoned(

@@ -1,6 +1,6 @@
 //! The sequences that are one edit simpler than another: fewer steps, then less data.
 
-use super::{KeyShape, Sequence, Step, Verb};
+use super::{Errors, KeyShape, Sequence, Step, Verb};
 use plan::episodes::runs;
 
 /// A shorter value would not tell which write made it.
@@ -31,6 +31,11 @@ const EDITS: &[fn(&mut Step)] = &[
     |it| it.bytes = (it.bytes / 2).max(BYTES_MIN),
     |it| _ = it.flags.pop_first(),
     |it| _ = it.flags.pop_last(),
+    |it| it.errors = Errors::default(),
+    |it| it.errors.pd_refuses = false,
+    |it| _ = it.errors.fates.pop(),
+    |it| it.errors.fates = it.errors.fates.iter().skip(1).copied().collect(),
+    |it| it.errors.in_last_region = false,
     |it| it.verb = simpler(it),
     |it| it.setup = None,
     |it| it.setup.iter_mut().for_each(|it| it.settings.clear()),

@@ -1,6 +1,6 @@
 //! What one execution of a sequence sent and received.
 
-use super::{KEYS_MAX, Sequence, Step, Value, Verb};
+use super::{Errors, KEYS_MAX, Sequence, Step, Value, Verb};
 use crate::episode::is_default;
 use crc::{CRC_64_XZ, Crc, Table};
 use serde::{Deserialize, Serialize};
@@ -24,9 +24,12 @@ pub struct Trace {
     /// The times at which other sequences of its wave had the stores ingest a file.
     #[serde(default, skip_serializing_if = "is_default")]
     pub ingestions_us: Vec<Range<u64>>,
+    /// The library of the client program, which is empty if it gave no name. `None` without one.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub library: Option<String>,
 }
 
-/// One request to one region, or one piece of background work.
+/// One request to one region, one call of a client library, or one piece of background work.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Call {
@@ -46,6 +49,9 @@ pub struct Call {
     pub time_us: Range<u64>,
     /// The response.
     pub response: Response,
+    /// Those of its step's errors that took effect.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub errors: Errors,
 }
 
 /// The outcome of a call.
@@ -57,10 +63,16 @@ pub enum Response {
     Done,
     /// Background work had nothing to do.
     Idle,
-    /// The store rejected it with this message.
+    /// The store or the library rejected it with this message.
     Refused(String),
     /// There was no response, so the sequence ended here.
     Lost,
+    /// A library reported this error for a write. Each key may have been written, but not later.
+    Unknown(String),
+    /// A library never returned, so the sequence ended here.
+    Hung,
+    /// The client program exited, so the sequence ended here.
+    Crashed(String),
     /// The pairs of a read.
     Pairs(Pairs),
     /// A read returned this key, which is not of the sequence.
@@ -136,8 +148,16 @@ impl Call {
         self.verb.is_write()
             && matches!(
                 self.response,
-                Response::Done | Response::Lost | Response::Swap { swapped: true, .. }
+                Response::Done
+                    | Response::Lost
+                    | Response::Unknown(_)
+                    | Response::Swap { swapped: true, .. }
             )
+    }
+
+    /// Returns true if it has ended, and may have left any of its keys as it was.
+    pub(super) fn is_uncertain(&self) -> bool {
+        matches!(self.response, Response::Unknown(_))
     }
 
     /// Returns true if it writes its keys atomically.

@@ -167,6 +167,7 @@ pub(crate) fn execute(
     if let Err(why) = limits::check(&scheduler.state.trace) {
         scheduler.note_trouble(Trouble::Other(format!("an episode is too long: {why}")));
     }
+    scheduler.state.trace.library.clone_from(&scheduler.bed.abilities().library);
     scheduler.state.trace.forgets_commits = scheduler.bed.abilities().forgets_commits;
     let Scheduler { episode, keys, state: State { mut trace, .. }, history, completion, .. } =
         scheduler;

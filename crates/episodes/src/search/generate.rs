@@ -53,6 +53,8 @@ struct Swarm {
     ops: Vec<Op>,
     options: Vec<TransactionOption>,
     kinds: Vec<Kind>,
+    /// The kind of a client that reads one key.
+    point_reader: Kind,
 }
 
 /// A client whose own key and index are yet to be named.
@@ -106,7 +108,9 @@ fn range_deletes() -> impl Strategy<Value = Option<RangeDelete>> {
 
 fn swarms(abilities: &Abilities) -> impl Strategy<Value = Swarm> + use<> {
     let is_possible = |op: &Op| op.option().is_none_or(|it| abilities.options.contains(&it));
-    let all = OPS.into_iter().filter(is_possible).map(Focus::Op).chain([Focus::Index; 3]);
+    let indexes = vec![Focus::Index; if abilities.lacks_unlocked_writes { 0 } else { 3 }];
+    let all = OPS.into_iter().filter(is_possible).map(Focus::Op).chain(indexes);
+    let point_reader = if abilities.lacks_latest_reads { Kind::Optimistic } else { Kind::Latest };
     // Statements bring these options with them.
     let is_free =
         |it: &TransactionOption| !it.is_load() && OPS.iter().all(|op| op.option() != Some(*it));
@@ -142,6 +146,7 @@ fn swarms(abilities: &Abilities) -> impl Strategy<Value = Swarm> + use<> {
                 ops,
                 options,
                 kinds,
+                point_reader,
             }
         },
     )
@@ -171,7 +176,7 @@ fn drafts(swarm: &Swarm) -> impl Strategy<Value = Draft> + use<> {
     let work = prop_oneof![
         24 => (select(swarm.kinds.clone()), writes),
         4 => (Just(Kind::Optimistic), vec(reads.clone(), 1..=2)),
-        1 => (Just(Kind::Latest), vec(reads, 1)),
+        1 => (Just(swarm.point_reader), vec(reads, 1)),
         1 => (Just(Kind::Gc), Just(Vec::new())),
     ];
     let options =

@@ -141,6 +141,8 @@ pub(super) fn untested(abilities: &Abilities) -> Vec<String> {
         (abilities.has_followers, "leader transfers (one store)"),
         (abilities.has_failpoints, "held requests (no failpoints)"),
         (abilities.is_tikv, "GC and safe-ts"),
+        (!abilities.lacks_latest_reads, "reads at the maximum timestamp"),
+        (!abilities.lacks_unlocked_writes, "unlocked writes"),
         (abilities.has_index_lookups || abilities.read_paths.is_empty(), "index lookups"),
     ];
     let events = events.into_iter().filter(|(is_possible, _)| !is_possible).map(|(_, name)| name);

@@ -25,6 +25,12 @@ pub struct Abilities {
     pub options: Options,
     /// Whether the clients are a program under test, and not the model.
     pub has_client_program: bool,
+    /// The name of that program's library, which is empty if it gave none.
+    pub library: Option<String>,
+    /// Whether the clients cannot read at the maximum timestamp.
+    pub lacks_latest_reads: bool,
+    /// Whether their pessimistic transactions lock every key that they write.
+    pub lacks_unlocked_writes: bool,
     /// Whether leaders can move to another store.
     pub has_followers: bool,
     /// Whether requests can be held inside a store.

@@ -29,7 +29,10 @@ pub const INTERLEAVINGS: Traits = Traits {
     run_name: Some("interleave"),
     requested: || RunKind::Interleavings(Interleavings::default()),
     check,
-    settings: |_| SETTINGS.to_vec(),
+    settings: |config| {
+        let waits = (config.workload.client == ClientName::TikvClient).then_some(SHORT_WAITS);
+        SETTINGS.into_iter().chain(waits).collect()
+    },
     describe: |plan| describe(plan, "interleavings", listed(plan).len()),
     found: |plan, run| {
         saved(run, listed).map(|it| (!it.is_empty()).then(|| plan.with_episodes(it)))
@@ -47,6 +50,9 @@ const SETTINGS: [&str; 5] = [
     "cdc.min-ts-interval=1h",
     "gc.ratio-threshold=0.9",
 ];
+
+/// tikv-client leaves the length of every wait for a lock to the store.
+const SHORT_WAITS: &str = "pessimistic-txn.wait-for-lock-timeout=100ms";
 
 /// Episodes of a few transactions whose every step is scheduled.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -100,9 +106,6 @@ fn check(plan: &Plan) -> Result<(), String> {
         }
         () if !workload.name.is_transactional() || has_workload_flags(workload) => {
             "generates its own transactions: omit the workload's flags, and choose with --txn-options"
-        }
-        () if !matches!(workload.client, ClientName::Direct | ClientName::Command) => {
-            "needs --client direct or --client-command"
         }
         () if listed(plan).len() > EPISODES_MAX => "takes at most 1000 episodes",
         () => {

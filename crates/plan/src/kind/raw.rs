@@ -82,7 +82,9 @@ impl Plan {
         match &self.config.cluster {
             it if it.api_version == ApiVersion::V2 => vec![Format::V2],
             it if it.enable_ttl => vec![Format::V1Ttl],
-            _ if self.requires_api_v1() => vec![Format::V1],
+            _ if self.requires_api_v1() || self.config.workload.client != ClientName::Direct => {
+                vec![Format::V1]
+            }
             _ => Format::ALL.into(),
         }
     }
@@ -120,8 +122,14 @@ fn check(plan: &Plan) -> Result<(), String> {
         () if !target.capabilities().own_processes => {
             "crashes stores and deletes their data: use --target binaries or embedded"
         }
-        () if workload.client != ClientName::Direct || workload.lie.is_some() => {
-            "sends its own requests: omit --client, --client-command and --lie"
+        () if workload.lie.is_some() => "checks its own calls: omit --lie",
+        () if workload.client == ClientName::Direct
+            && listed(plan)
+                .iter()
+                .flat_map(Sequence::all_steps)
+                .any(|step| !step.errors.is_empty()) =>
+        {
+            "gives errors only to a client library: use tikv-client or --client-command"
         }
         () if workload.operations.is_some()
             || workload.atomic != workload.name.atomic()
@@ -145,7 +153,14 @@ fn check(plan: &Plan) -> Result<(), String> {
         () => {
             interleave::check_cluster(plan)?;
             return listed(plan).iter().enumerate().try_for_each(|(at, it)| {
-                it.check().map_err(|why| format!("kind.raw-sequences.sequences[{at}]: {why}"))
+                let fits_client = if workload.client == ClientName::Direct {
+                    Ok(())
+                } else {
+                    it.check_for_library()
+                };
+                it.check()
+                    .and(fits_client)
+                    .map_err(|why| format!("kind.raw-sequences.sequences[{at}]: {why}"))
             });
         }
     };

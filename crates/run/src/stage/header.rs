@@ -163,7 +163,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         if !goals.is_empty() {
             header.fields.insert(requests::REQUESTS.into(), serde_json::json!(goals));
         }
-        if config.workload.client == ClientName::TikvClient && !self.workload.is_transactional() {
+        if config.workload.client == ClientName::TikvClient
+            && !self.workload.is_transactional()
+            && self.plan.traits().runs_workload()
+        {
             // The contended keys are written in atomic mode.
             let atomic = config.workload.atomic == AtomicMode::On || self.plan.has_contended_keys();
             let names = serde_json::json!(TikvClient::direct_operations(atomic));

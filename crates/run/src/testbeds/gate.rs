@@ -16,6 +16,14 @@ use tower::{service_fn, util::BoxCloneSyncService};
 /// The bytes before a gRPC message: a compression flag and a length.
 const FRAME_HEADER_BYTES: usize = 5;
 
+/// PD's calls that return regions.
+const ROUTES: [&str; 4] = [
+    "/pdpb.PD/GetRegion",
+    "/pdpb.PD/GetPrevRegion",
+    "/pdpb.PD/ScanRegions",
+    "/pdpb.PD/BatchScanRegions",
+];
+
 /// A unary call.
 #[derive(Debug, Clone)]
 pub(crate) struct Call {
@@ -23,6 +31,17 @@ pub(crate) struct Call {
     pub(crate) address: String,
     pub(crate) path: String,
     pub(crate) message: Bytes,
+}
+
+impl Call {
+    pub(crate) fn asks_for_route(&self) -> bool {
+        ROUTES.iter().any(|start| self.path.starts_with(start))
+    }
+}
+
+/// The error with which PD refuses a call.
+pub(crate) fn no_pd_leader() -> Status {
+    Status::unavailable("not leader")
 }
 
 /// Takes the response to a call.

@@ -81,8 +81,7 @@ pub fn run_transactions(
     if !plan.config.workload.txn_options.is_empty() {
         abilities.options.retain(|option| plan.config.workload.txn_options.contains(option));
     }
-    let mut cluster =
-        cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
+    let cluster = cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
     // Its other steps can still show a bug, so it runs.
     let skipped = (abilities.hides_safe_ts
         && episodes.iter().any(plan::episodes::Episode::reads_safe_ts))
@@ -90,14 +89,8 @@ pub fn run_transactions(
     let skips_gc = abilities.lacks_gc && episodes.iter().any(plan::episodes::Episode::collects);
     let skipped =
         skipped.or(skips_gc.then(|| "an episode needs GC, which this build lacks".into()));
-    let clients: Box<dyn clients::Clients> = if plan.config.workload.client == ClientName::Command {
-        Box::new(programs::ProgramClients::new(
-            plan,
-            &episodes,
-            target,
-            &mut cluster,
-            &mut abilities,
-        )?)
+    let clients: Box<dyn clients::Clients> = if abilities.has_client_program {
+        Box::new(programs::ProgramClients::new(plan, &episodes, target, &cluster, &mut abilities)?)
     } else {
         Box::new(clients::DirectClients::new(plan.config.cluster.api_version.into()))
     };
@@ -120,7 +113,7 @@ fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     abilities.hides_safe_ts = target.lack_of(&Subject::SafeTs).is_some();
     abilities.lacks_gc = target.lack_of(&Subject::EpisodeGc).is_some();
     abilities.has_change_feed = plan.config.workload.change_feed;
-    abilities.has_client_program = plan.config.workload.client == ClientName::Command;
+    abilities.has_client_program = plan.config.workload.client != ClientName::Direct;
     abilities.has_followers = plan.config.cluster.stores > 1;
     abilities.has_failpoints = abilities.is_tikv && runtime.block_on(target.has_failpoints());
     let stores = support(target);

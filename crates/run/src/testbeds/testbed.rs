@@ -4,7 +4,7 @@ use crate::testbeds::{
     History,
     clients::Clients,
     cluster::{Cluster, other},
-    gate::{Call, Caller, Gate, Notice},
+    gate::{Call, Caller, Gate, Notice, no_pd_leader},
     stores::{POLL, TSO},
 };
 use bytes::Bytes;
@@ -27,14 +27,6 @@ use tonic::Status;
 
 /// A request that nothing blocks returns well within this time, unless the machine is busy.
 const BRIEF: Duration = Duration::from_millis(15);
-
-/// PD's calls that return regions.
-const ROUTES: [&str; 4] = [
-    "/pdpb.PD/GetRegion",
-    "/pdpb.PD/GetPrevRegion",
-    "/pdpb.PD/ScanRegions",
-    "/pdpb.PD/BatchScanRegions",
-];
 
 /// A call that has reached the gate.
 struct Gated {
@@ -131,7 +123,7 @@ impl<'a> GatedTestbed<'a> {
                 Notice::Call(client, call, caller) => {
                     let id = self.calls.len() as CallId;
                     self.silent.remove(&client);
-                    let is_route = ROUTES.iter().any(|start| call.path.starts_with(start));
+                    let is_route = call.asks_for_route();
                     if let Some(method) = call.path.strip_prefix("/tikvpb.Tikv/") {
                         let (method, message) = (method.to_owned(), call.message.clone());
                         news.push(News::Request { id, client, method, message });
@@ -153,10 +145,6 @@ impl<'a> GatedTestbed<'a> {
         }
         self.refuse_timestamps(news) || has_answered
     }
-}
-
-fn no_pd_leader() -> Status {
-    Status::unavailable("not leader")
 }
 
 impl Testbed for GatedTestbed<'_> {

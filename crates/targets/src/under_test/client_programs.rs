@@ -36,7 +36,8 @@ const LAST_LINES_WITHIN: Duration = Duration::from_millis(200);
 const LINE_BYTES_MAX: u64 = 1 << 20;
 
 /// Returns how a process of the program is started. Its stderr goes to the log, without anything
-/// private, and it reaches the addresses of `servers` without a proxy.
+/// private, and it reaches the addresses of `servers` without a proxy. Without a user's command, the
+/// program is this one with tikv-client.
 pub fn starter(config: &Config, log: PathBuf, servers: Vec<String>) -> StartProgram {
     let words = config.workload.client_words();
     let redaction = Redaction::of(config);
@@ -45,8 +46,12 @@ pub fn starter(config: &Config, log: PathBuf, servers: Vec<String>) -> StartProg
         let spawner = spawner.as_ref().map_err(|error| io::Error::other(error.clone()))?;
         let mut command = own_program::command();
         proxies::bypass(&mut command, &servers);
-        let words = programs::resolve_all(&words)?;
-        command.args(exec_arguments(None)).arg("--").args(&words).process_group(0);
+        command.args(exec_arguments(None)).arg("--").process_group(0);
+        if words.is_empty() {
+            command.args([own_program::PATH, "internal-tikv-client"]);
+        } else {
+            command.args(programs::resolve_all(&words)?);
+        }
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let log = log_file(&log)?;
         let mut process = Ended { child: spawner.spawn(command, None)?, logger: None };

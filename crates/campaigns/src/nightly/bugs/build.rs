@@ -29,7 +29,9 @@ impl TestedBuild {
                 Program::Tikv => "tikv".into(),
                 Program::Pd => "pd".into(),
                 Program::Upgrade => "upgrade".into(),
-                Program::Client | Program::Wrapped | Program::Tester => build.name(),
+                // Its path may change from night to night.
+                Program::Client => "client".into(),
+                Program::Wrapped | Program::Tester => build.name(),
             };
             if matches!(build.program, Program::Tikv | Program::Pd) {
                 tested.versions.insert(role.clone(), build.version.clone());
@@ -80,6 +82,20 @@ fn release(version: &str) -> Option<Version> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn another_client_program_is_a_later_build_wherever_it_lies() {
+        let build = |path: &str, commit| {
+            let client = Build {
+                program: Program::Client,
+                of: path.into(),
+                ..Build::reported("tikv", "", commit)
+            };
+            TestedBuild::of(&[Build::reported("tikv", "8.5.7", "a"), client], "")
+        };
+        assert!(build("today/worker", "b").is_later_than([&build("worker", "a")]));
+        assert!(!build("today/worker", "a").is_later_than([&build("worker", "a")]));
+    }
 
     #[test]
     fn a_later_build_has_another_program_and_no_lower_version() {

@@ -15,12 +15,14 @@ use plan::{
 };
 use std::{path::Path, time::Duration};
 use targets::preflight::survey::surveyed;
+use text::shell::shell_word;
 
 /// The most runs of one reproducer in one night.
 const RUNS_MAX: u32 = 40;
 
 /// Returns the programs of a baseline, or says why it cannot be used. It is a target as in the
 /// settings, or a version as `bisect` takes it: a directory of programs, or a release for tiup.
+/// A file or `--client-command` names an older client program instead.
 pub fn read(text: &str, read: ReadPlan<'_>) -> Result<Config, String> {
     let (text, folder) = (text.trim(), Path::new(text.trim()));
     let is_kind = ["embedded", "binaries", "playground", "attach", "simulated"]
@@ -28,6 +30,12 @@ pub fn read(text: &str, read: ReadPlan<'_>) -> Result<Config, String> {
     let is_release = text.strip_prefix('v').is_some_and(|it| it.starts_with(char::is_numeric));
     let target = match () {
         () if is_kind => words(text).map_err(|it| it.to_string())?,
+        () if is_client(text) => {
+            [vec!["embedded".into()], words(text).map_err(|it| it.to_string())?].concat()
+        }
+        () if folder.is_file() => {
+            vec!["embedded".into(), "--client-command".into(), shell_word(text)]
+        }
         () if folder.is_dir() => {
             let flag = |name| format!("--{name}={}", folder.join(name).display());
             vec!["binaries".into(), flag("tikv-server"), flag("pd-server")]
@@ -42,17 +50,37 @@ pub fn read(text: &str, read: ReadPlan<'_>) -> Result<Config, String> {
     }
     let config = surveyed(config).map_err(|it| it.to_string())?;
     if let TargetConfig::Binaries(_) = config.target
-        && let Some(mute) = servers(&config).find(|it| it.version.is_empty())
+        && let Some(mute) = programs(&config).find(|it| it.version.is_empty())
     {
         return Err(format!("{} does not start: it prints no version", mute.name()));
     }
     Ok(config)
 }
 
-/// Returns the builds of a baseline's servers.
-pub fn servers(baseline: &Config) -> impl Iterator<Item = Build> {
-    let all = Build::all_of(baseline, "the baseline").into_iter();
-    all.filter(|it| matches!(it.program, Program::Tikv | Program::Pd))
+fn is_client(text: &str) -> bool {
+    text.starts_with("--client-command")
+}
+
+/// Returns the builds of the programs that a baseline names.
+pub fn programs(baseline: &Config) -> impl Iterator<Item = Build> {
+    let named: &[Program] = match baseline.workload.client_command {
+        Some(_) => &[Program::Client],
+        None => &[Program::Tikv, Program::Pd],
+    };
+    Build::all_of(baseline, "the baseline").into_iter().filter(|it| named.contains(&it.program))
+}
+
+/// Returns tonight's build with the baseline's servers, or with its client program. `None` if it
+/// has only a client program, and tonight's build has none.
+pub fn in_place_of(baseline: &Config, tonight: Option<&Config>) -> Option<Config> {
+    let client = tonight.and_then(|build| build.workload.client_command.clone());
+    let (mut build, client) = match &baseline.workload.client_command {
+        None => (baseline.clone(), client),
+        Some(older) if client.is_some() => (tonight?.clone(), Some(older.clone())),
+        Some(_) => return None,
+    };
+    build.workload.client_command = client;
+    Some(build)
 }
 
 /// Runs a reproducer on the runner's build until the answer is clear. `own` are its runs on builds
@@ -95,4 +123,25 @@ pub fn compare(
     let reason = reason.unwrap_or_else(|| "the reproducer fails too rarely to tell".into());
     let reason = (answer == Comparison::Undecided).then_some(reason);
     Ok(OnBaseline { answer, runs, reason, ..so_far })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The seed stands for the servers.
+    fn build(seed: u64, client: Option<&str>) -> Config {
+        let mut config = Config { seed, ..Config::default() };
+        config.workload.client_command = client.map(Into::into);
+        config
+    }
+
+    #[test]
+    fn a_baseline_replaces_either_the_servers_or_the_client_program() {
+        let tonight = build(2, Some("new"));
+        assert_eq!(in_place_of(&build(1, None), Some(&tonight)), Some(build(1, Some("new"))));
+        let older = build(1, Some("old"));
+        assert_eq!(in_place_of(&older, Some(&tonight)), Some(build(2, Some("old"))));
+        assert_eq!(in_place_of(&older, Some(&build(2, None))), None);
+    }
 }

@@ -313,7 +313,7 @@ impl Course<'_> {
     }
 
     fn compare(&mut self, baseline: &Config) -> Result<OnBaseline, Stop> {
-        let builds: Vec<_> = baseline::servers(baseline).collect();
+        let builds: Vec<_> = baseline::programs(baseline).collect();
         let defects = baseline.cluster.defects_shown();
         let mut so_far = OnBaseline {
             answer: Comparison::Undecided,
@@ -333,10 +333,10 @@ impl Course<'_> {
                 earlier.filter(|it| it.builds == so_far.builds && it.defects == so_far.defects);
             so_far.runs = same.map(|it| Runs { unknown: 0, ..it.runs }).unwrap_or_default();
         }
-        let mut baseline = baseline.clone();
-        // A baseline has only servers.
-        baseline.workload.client_command =
-            self.runner.build.as_ref().and_then(|build| build.workload.client_command.clone());
+        let Some(baseline) = baseline::in_place_of(baseline, self.runner.build.as_ref()) else {
+            let reason = "it is a client program, and the reproducer uses none";
+            return Ok(OnBaseline { reason: Some(reason.into()), ..so_far });
+        };
         let own = self.runner.build.replace(baseline);
         // A failure there says nothing about tonight's build.
         let observer = self.runner.observer.take();

@@ -27,7 +27,16 @@ fn call(
     let own = own.during.as_deref().filter(|_| during).unwrap_or(own);
     let (verb, keys, id, time_us) =
         (own.verb, own.keys(), step as u32 + 1, ms.start * 1_000..ms.end * 1_000);
-    Call { step, client: during.into(), verb, keys, id, time_us, response }
+    Call {
+        step,
+        client: during.into(),
+        verb,
+        keys,
+        id,
+        time_us,
+        response,
+        errors: Errors::default(),
+    }
 }
 
 fn symptom(sequence: &Sequence, calls: Vec<Call>) -> Option<Symptom> {

@@ -65,6 +65,7 @@ impl Hostile {
                     id,
                     time_us,
                     response,
+                    errors: Errors::default(),
                 });
             }
             now_us += takes_us + 1;

@@ -1,6 +1,7 @@
 mod checks;
 mod hostile;
 mod known;
+mod library;
 mod overlap;
 mod search;
 

@@ -45,7 +45,16 @@ impl Bed for Timed {
                     (_, Verb::Get) => (0, read_us.clone(), Response::Pairs(pairs)),
                     _ => (0, 2..50, Response::Done),
                 };
-                calls.push(Call { step, client, verb, keys: 0..1, id, time_us, response });
+                calls.push(Call {
+                    step,
+                    client,
+                    verb,
+                    keys: 0..1,
+                    id,
+                    time_us,
+                    response,
+                    errors: Errors::default(),
+                });
             }
         }
         calls.sort_by_key(|it| it.time_us.start);

@@ -3,9 +3,11 @@
 //! Its keys are numbers, which each execution maps to fresh keys in the same order. Its values have
 //! only a length, since each request writes its own.
 
+mod errors;
 mod setup;
 mod step;
 
+pub use errors::Errors;
 pub use setup::{Format, Setting, Setup};
 pub use step::{Argument, Cf, Flag, Step, Verb};
 
@@ -88,6 +90,17 @@ impl Sequence {
         self.setup.check()?;
         (0..self.steps.len())
             .try_for_each(|at| self.check_step(at).map_err(|why| format!("steps[{at}]: {why}")))
+    }
+
+    /// Says why the client protocol cannot express it.
+    pub fn check_for_library(&self) -> Result<(), String> {
+        if self.keys != KeyShape::default() {
+            return Err("keys: a client library gets only plain keys".into());
+        }
+        match self.steps.iter().position(|step| !step.fits_library()) {
+            Some(at) => Err(format!("steps[{at}]: only --client direct can execute it")),
+            None => Ok(()),
+        }
     }
 
     fn check_step(&self, at: usize) -> Result<(), String> {

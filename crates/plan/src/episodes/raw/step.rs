@@ -1,7 +1,7 @@
 //! One step of a raw sequence. All steps have the same fields, and a table says which of them each
 //! verb takes, so that generating, shrinking and checking need no case for each call.
 
-use super::{KEYS_MAX, Setup};
+use super::{Errors, KEYS_MAX, Setup};
 use crate::episodes::episode::is_default;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -52,6 +52,9 @@ pub struct Step {
     /// them all may write.
     #[serde(default, skip_serializing_if = "is_default")]
     pub during: Option<Box<Step>>,
+    /// What happens to its requests, if a client library sends them.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub errors: Errors,
 }
 
 /// What a step does. `restore` deletes the range of the last backup first, and `wait` lets short
@@ -205,6 +208,22 @@ impl Verb {
         self.row().0
     }
 
+    /// Its name in the client protocol, if that has it.
+    pub fn operation(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Get => "get",
+            Self::BatchGet => "batch-get",
+            Self::Scan => "scan",
+            Self::Put => "put",
+            Self::BatchPut => "batch-put",
+            Self::Cas => "cas",
+            Self::Delete => "delete",
+            Self::BatchDelete => "batch-delete",
+            Self::DeleteRange => "delete-range",
+            _ => return None,
+        })
+    }
+
     /// Returns true if its calls have this argument.
     pub fn takes(self, argument: Argument) -> bool {
         self.row().1.contains(&argument)
@@ -274,6 +293,7 @@ impl Step {
             flags,
             setup,
             during,
+            errors: Errors::default(),
         }
     }
 
@@ -294,6 +314,7 @@ impl Step {
             cf: self.cf.filter(|_| verb.takes(Argument::Cf)),
             setup: self.setup.filter(|_| verb == Verb::Restart),
             during: self.during.filter(|it| verb.allows_during(it.verb)),
+            errors: if verb.operation().is_some() { self.errors } else { Errors::default() },
             ..self
         }
     }
@@ -351,7 +372,22 @@ impl Step {
         self.verb == Verb::Backup && !self.has(Flag::ToV2)
     }
 
+    pub(super) fn fits_library(&self) -> bool {
+        let has_flag = |flag: &Flag| match flag {
+            Flag::Reverse | Flag::KeyOnly => self.verb == Verb::Scan,
+            other => *other == Flag::ExpectAbsent,
+        };
+        (self.verb.operation().is_some() || matches!(self.verb, Verb::Split | Verb::Merge))
+            && self.flags.iter().all(has_flag)
+            && (self.bytes > 0 || !self.verb.takes(Argument::Value))
+            && self.times == 1
+            && self.ttl == 0
+            && self.cf.is_none()
+            && self.during.is_none()
+    }
+
     pub(super) fn check(&self) -> Result<(), String> {
+        self.errors.check()?;
         let name = self.verb.name();
         if let Some(other) = &self.during {
             if self.chain().count() > 3 || other.chain().any(|it| !self.verb.allows_during(it.verb))

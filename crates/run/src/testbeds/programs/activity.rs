@@ -9,8 +9,8 @@ use std::{fs, path::PathBuf};
 /// if no thread ran in between.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Activity {
-    /// How often each thread has left the CPU.
-    switches: Vec<(PathBuf, u64)>,
+    /// The lines that say how often each thread has left the CPU.
+    switches: Vec<(PathBuf, String)>,
 }
 
 impl Activity {
@@ -22,18 +22,15 @@ impl Activity {
             let threads = fs::read_dir(format!("/proc/{process}/task")).into_iter().flatten();
             for thread in threads.flatten().map(|entry| entry.path()) {
                 let read = |name| fs::read_to_string(thread.join(name)).unwrap_or_default();
-                let (status, children) = (read("status"), read("children"));
-                let fields = status.lines().filter_map(|line| line.split_once(":\t"));
-                let mut count = 0;
-                for (name, value) in fields {
-                    if name == "State" && value.starts_with(['R', 'D']) {
-                        return None;
-                    } else if name.ends_with("ctxt_switches") {
-                        count += value.parse::<u64>().unwrap_or_default();
-                    }
+                let mut status = read("status");
+                let state = status.lines().find_map(|line| line.strip_prefix("State:\t"));
+                if state.is_some_and(|state| state.starts_with(['R', 'D'])) {
+                    return None;
                 }
-                processes.extend(children.split(' ').filter_map(|it| it.parse::<u32>().ok()));
-                switches.push((thread, count));
+                processes
+                    .extend(read("children").split(' ').filter_map(|it| it.parse::<u32>().ok()));
+                let counts = status.rfind("\nvoluntary_ctxt_switches").unwrap_or(status.len());
+                switches.push((thread, status.split_off(counts)));
             }
         }
         Some(Self { switches })

@@ -1,172 +1,145 @@
 //! The clients of an episode as processes of a client program.
 //!
-//! Each client is a new process with a `proxy` of its own, so that no cache or background task
-//! outlives its episode, and a killed client is silent. The proxies and pipes are served only while
-//! the scheduler lets the clients run. The clients have settled when none of their threads does
-//! (`activity`).
+//! Each client has a process of the `pool` to itself, behind a `proxy` that leads to its gate. The
+//! clients have settled when none of their threads does anything (`activity`).
 
 mod activity;
-mod proxy;
+pub(super) mod pool;
+pub(super) mod proxy;
 
 use crate::testbeds::{
     clients::{Clients, work},
-    cluster::{Cluster, other},
+    cluster::Cluster,
     gate::Gate,
 };
-use activity::Activity;
-use client::{ProgramOptions, ScheduledProgram, StartProgram};
+use client::ScheduledApi;
 use episodes::{Abilities, Job, Trouble};
-use nemesis::awake::Instant;
-use plan::{Plan, episodes::Episode};
-use proxy::{Backend, Proxy};
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
-use targets::{client_process_id, under_test::UnderTest};
-use tokio::{
-    runtime::{Builder, Runtime},
-    task::{JoinSet, yield_now},
-    time::sleep,
+use plan::{
+    Plan,
+    episodes::{Episode, episode::Kind},
 };
+use pool::{Pool, Worker};
+use proxy::Backend;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use targets::under_test::UnderTest;
+use tokio::{task::JoinSet, time::sleep};
 
-/// A program whose threads never all wait counts as settled after this time.
-const SETTLES_WITHIN: Duration = Duration::from_secs(2);
-const BUSY_POLL: Duration = Duration::from_millis(1);
 /// A client without a call may be in a backoff. The waits for it double, and add up to 4 s.
 const IDLE_MAX: u32 = 11;
-/// Each round runs the tasks that are ready, and then polls the sockets and pipes.
-const ROUNDS: usize = 3;
 
 pub(crate) struct ProgramClients {
-    start: StartProgram,
-    options: ProgramOptions,
-    backend: Arc<Backend>,
     clients: BTreeMap<u8, Client>,
-    runtime: Runtime,
+    /// The processes of killed clients. Their calls get no response until the episode ends.
+    killed: Vec<Worker>,
+    pool: Pool,
 }
 
 struct Client {
-    program: Arc<ScheduledProgram>,
-    process_id: Option<u32>,
-    proxy: Proxy,
-    job: JoinSet<()>,
+    worker: Worker,
+    _job: JoinSet<()>,
 }
 
 impl ProgramClients {
-    /// Removes the options that the program lacks from `abilities`. The error says why the program
-    /// cannot execute the plan.
+    /// Removes what the program lacks from `abilities`. The error says why the program cannot
+    /// execute the plan.
     pub(crate) fn new(
         plan: &Plan,
         episodes: &[Episode],
         target: &UnderTest,
-        cluster: &mut Cluster,
+        cluster: &Cluster,
         abilities: &mut Abilities,
     ) -> Result<Self, String> {
-        let (start, log) = target.client_program(&plan.config);
-        let options = ProgramOptions {
-            pd_endpoints: Vec::new(),
-            atomic: false,
-            op_timeout: Duration::from_millis(plan.config.workload.op_timeout_ms),
-            security: None,
-            api_version: plan.config.cluster.api_version.into(),
-            log,
+        let connect = || {
+            let backend = Backend::new(&cluster.runtime, &cluster.stores)?;
+            let mut pool = Pool::new(&plan.config, target, backend, ScheduledApi::Transactional)?;
+            pool.take(false).map(|worker| (pool, worker))
         };
-        let backend = Arc::new(Backend::new(cluster).map_err(|it| it.to_string())?);
-        let runtime =
-            Builder::new_current_thread().enable_all().build().map_err(|it| it.to_string())?;
-        let clients = Self { start, options, backend, clients: BTreeMap::new(), runtime };
-        // The error may quote what the program printed.
-        let words = plan.config.workload.client_words();
-        let hidden = |error: String| plan::config::hide_arguments(&words, &error);
-        let supported =
-            clients.connect().map_err(|it| hidden(it.to_string()))?.program.options().clone();
-        abilities.options.retain(|option| supported.contains(option));
-        match episodes.iter().flat_map(Episode::options).find(|option| !supported.contains(option))
-        {
-            Some(option) => Err(format!(
-                "an episode of this plan needs the option {}, which the client program lacks",
-                option.name()
-            )),
-            None => Ok(clients),
+        let (mut pool, worker) = connect().map_err(|trouble| trouble.to_string())?;
+        let program = &worker.program;
+        abilities.options.retain(|option| program.options().contains(option));
+        abilities.library = Some(program.library().to_owned());
+        abilities.lacks_latest_reads = !program.supports("latest");
+        abilities.lacks_unlocked_writes = !program.supports("w-unlocked");
+        pool.put_back(vec![worker]);
+        match episodes.iter().find_map(|episode| lacking(episode, abilities)) {
+            Some(what) => {
+                Err(format!("an episode of this plan needs {what}, which the client program lacks"))
+            }
+            None => Ok(Self { clients: BTreeMap::new(), killed: Vec::new(), pool }),
         }
     }
 
-    fn connect(&self) -> Result<Client, Trouble> {
-        self.runtime.block_on(async {
-            let proxy = Proxy::serve(Arc::clone(&self.backend)).await.map_err(other)?;
-            let options = ProgramOptions { pd_endpoints: vec![proxy.pd()], ..self.options.clone() };
-            let program = (self.start)();
-            let process_id = program.as_ref().ok().and_then(client_process_id);
-            let program =
-                Arc::new(ScheduledProgram::start(program, &options).await.map_err(other)?);
-            Ok(Client { program, process_id, proxy, job: JoinSet::new() })
-        })
+    fn workers(&self) -> Vec<&Worker> {
+        self.clients.values().map(|client| &client.worker).collect()
     }
+}
 
-    /// Serves the clients until nothing happens between two looks at their threads.
-    fn settle(&self) {
-        let (deadline, mut before) = (Instant::now() + SETTLES_WITHIN, None);
-        while Instant::now() < deadline {
-            self.serve();
-            let now = Activity::of(self.clients.values().filter_map(|client| client.process_id));
-            if now.is_none() {
-                std::thread::sleep(BUSY_POLL);
-            } else if now == before {
-                return;
-            }
-            before = now;
-        }
+fn lacking(episode: &Episode, abilities: &Abilities) -> Option<String> {
+    let has = |kind| episode.clients.iter().any(|client| client.kind == kind);
+    if abilities.lacks_latest_reads && has(Kind::Latest) {
+        return Some("the mode latest".into());
     }
-
-    fn serve(&self) {
-        self.runtime.block_on(async {
-            for _ in 0..ROUNDS {
-                yield_now().await;
-            }
-        });
+    if abilities.lacks_unlocked_writes && episode.index.is_some() && has(Kind::Pessimistic) {
+        return Some("the statement w-unlocked".into());
     }
+    let option = episode.options().difference(&abilities.options).next()?.name();
+    Some(format!("the option {option}"))
 }
 
 impl Clients for ProgramClients {
     fn start(&mut self, gate: Gate, job: Job) -> Result<(), Trouble> {
-        let (number, mut client) = (gate.client, self.connect()?);
-        client.proxy.attach(gate.clone());
-        let program = Arc::clone(&client.program);
-        client
-            .job
-            .spawn_on(async move { work(&*program, &gate, job).await }, self.runtime.handle());
-        self.clients.insert(number, client);
+        let worker = self.pool.take(false)?;
+        let own_gate = gate.clone();
+        worker.proxy.attach(move |call| {
+            let gate = own_gate.clone();
+            Box::pin(async move { gate.call(call).await })
+        });
+        let number = gate.client;
+        let program = Arc::clone(&worker.program);
+        let mut task = JoinSet::new();
+        task.spawn_on(async move { work(&*program, &gate, job).await }, self.pool.runtime.handle());
+        self.clients.insert(number, Client { worker, _job: task });
         Ok(())
     }
 
     fn run(&mut self, idle: u32) -> bool {
+        let workers = self.workers();
         if idle > 0 {
-            self.runtime.block_on(async { sleep(Duration::from_millis(1 << idle)).await });
+            self.pool.runtime.block_on(async { sleep(Duration::from_millis(1 << idle)).await });
+            for worker in &workers {
+                worker.proxy.note_activity();
+            }
         }
-        self.settle();
+        self.pool.settle(&workers);
         idle < IDLE_MAX
     }
 
     fn advance(&mut self, time: Duration) {
-        for client in self.clients.values() {
-            self.runtime.block_on(client.program.advance_clock(time));
+        let workers = self.workers();
+        for worker in &workers {
+            self.pool.runtime.block_on(worker.program.advance_clock(time));
+            worker.proxy.note_activity();
         }
-        self.settle();
+        self.pool.settle(&workers);
     }
 
     fn kill(&mut self, client: u8) {
-        self.clients.remove(&client);
-        // The process is killed as its aborted job is dropped.
-        self.serve();
+        let worker = self.clients.remove(&client).map(|client| client.worker);
+        self.killed.extend(worker.filter(|worker| worker.program.can_reset()));
+        // Any other process is killed as its aborted job is dropped.
+        self.pool.serve();
     }
 
     fn crashes(&self) -> Vec<(u8, String)> {
         let crash = |(number, client): (&u8, &Client)| {
-            Some((*number, client.program.exit_status()?.to_string()))
+            Some((*number, client.worker.program.exit_status()?.to_string()))
         };
         self.clients.iter().filter_map(crash).collect()
     }
 
     fn reset(&mut self) {
-        self.clients.clear();
-        self.serve();
+        let clients = std::mem::take(&mut self.clients).into_values();
+        let workers = clients.map(|client| client.worker).chain(self.killed.drain(..)).collect();
+        self.pool.put_back(workers);
     }
 }

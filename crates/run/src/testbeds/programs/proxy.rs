@@ -1,18 +1,18 @@
 //! gRPC servers on 127.0.0.1 that stand for PD and the stores, for one process of a client program.
 //!
-//! Transactional requests and timestamps go to the client's gate. Lookups at PD are answered with the
-//! proxy's addresses, and health checks always succeed. Everything else is unimplemented, so that
-//! nothing reaches a store unscheduled.
+//! While the process works, its requests, timestamps and lookups go to a responder, such as its
+//! gate. PD's responses get the proxy's addresses, and health checks always succeed. Everything else
+//! is unimplemented, so that nothing reaches a store unseen.
 
 use crate::testbeds::{
-    cluster::Cluster,
-    gate::{Call, Gate},
+    cluster::other,
+    gate::Call,
     stores::{Stores, TSO, decoded},
 };
 use bytes::Bytes;
 use client::direct::encoded::Encoded;
 use episodes::Trouble;
-use futures::StreamExt;
+use futures::{StreamExt, future::BoxFuture};
 use prost::Message;
 use proto::{
     health::{HealthCheckResponse, health_check_response::ServingStatus},
@@ -24,11 +24,16 @@ use std::{
     convert::Infallible,
     io,
     sync::{
-        Arc, OnceLock,
-        atomic::{AtomicI64, Ordering},
+        Arc,
+        atomic::{AtomicBool, AtomicI64, Ordering},
     },
 };
-use tokio::{net::TcpListener, runtime::Handle, task::JoinSet};
+use tokio::{
+    net::TcpListener,
+    runtime::Handle,
+    sync::{RwLock, watch},
+    task::JoinSet,
+};
 use tonic::{
     Request, Response, Status, Streaming,
     body::Body,
@@ -52,22 +57,25 @@ const LOOKUPS: [&str; 12] = [
     "/pdpb.PD/GetGCState",
     "/keyspacepb.Keyspace/LoadKeyspace",
 ];
-/// The starts of the paths of transactional requests.
-const GATED: [&str; 3] = ["/tikvpb.Tikv/Kv", "/tikvpb.Tikv/KV", "/tikvpb.Tikv/BroadcastTxnStatus"];
+/// The starts of the paths of requests to stores.
+const GATED: [&str; 4] =
+    ["/tikvpb.Tikv/Raw", "/tikvpb.Tikv/Kv", "/tikvpb.Tikv/KV", "/tikvpb.Tikv/BroadcastTxnStatus"];
 const HEALTH: &str = "/grpc.health.v1.Health/Check";
 /// The real address of PD is not needed.
 const PD: &str = "pd";
 
 /// The cluster behind all proxies.
-pub(super) struct Backend {
+pub(crate) struct Backend {
     runtime: Handle,
     stores: Arc<Stores>,
     /// PD's response to a request for a timestamp before the first episode.
     past: TsoResponse,
+    /// Each call to a real server holds this for reading, even if its caller has given up.
+    calls: Arc<RwLock<()>>,
 }
 
 /// The servers, which stop accepting connections when this is dropped.
-pub(super) struct Proxy {
+pub(crate) struct Proxy {
     routes: Arc<Routes>,
     _servers: JoinSet<()>,
 }
@@ -76,20 +84,55 @@ struct Routes {
     backend: Arc<Backend>,
     /// The proxy's address for each real one.
     addresses: BTreeMap<String, String>,
-    /// Empty while the process starts.
-    gate: OnceLock<Gate>,
+    phase: watch::Sender<Phase>,
+    /// True if the process may have been woken since the last look at its threads.
+    has_activity: AtomicBool,
     past_timestamps: AtomicI64,
 }
 
+type Responder = dyn Fn(Call) -> BoxFuture<'static, Result<Bytes, Status>> + Send + Sync;
+
+#[derive(Clone)]
+enum Phase {
+    Starting,
+    Working(Arc<Responder>),
+    /// Its work is over, and it may be given more.
+    Spare,
+}
+
 impl Backend {
-    pub(super) fn new(cluster: &mut Cluster) -> Result<Self, Trouble> {
-        let (runtime, stores) = (cluster.runtime.clone(), Arc::clone(&cluster.stores));
-        let (response, _) = runtime.block_on(cluster.timestamp(None))?;
+    pub(crate) fn new(runtime: &Handle, stores: &Arc<Stores>) -> Result<Self, Trouble> {
+        let (response, _) = runtime.block_on(stores.timestamp(None)).map_err(other)?;
         Ok(Self {
-            runtime,
-            stores,
-            past: decoded(response).map_err(crate::testbeds::cluster::other)?,
+            runtime: runtime.clone(),
+            stores: Arc::clone(stores),
+            past: decoded(response).map_err(other)?,
+            calls: Arc::default(),
         })
+    }
+
+    /// Sends a call to the real server.
+    pub(crate) async fn forward(&self, call: Call) -> Result<Bytes, Status> {
+        let under_way = Arc::clone(&self.calls).read_owned().await;
+        let stores = Arc::clone(&self.stores);
+        let sent = self.runtime.spawn(async move {
+            let _under_way = under_way;
+            match &*call.path {
+                TSO => Ok(stores.timestamp(Some(call.message)).await?.0),
+                path if LOOKUPS.contains(&path) => stores.look_up(&call).await,
+                _ => stores.forward(&call).await,
+            }
+        });
+        sent.await.map_err(|error| Status::internal(error.to_string()))?
+    }
+
+    pub(super) fn is_busy(&self) -> bool {
+        self.calls.try_write().is_err()
+    }
+
+    /// Waits until the real servers have responded to all forwarded calls.
+    pub(super) async fn await_calls(&self) {
+        drop(self.calls.write().await);
     }
 }
 
@@ -101,8 +144,13 @@ impl Proxy {
             addresses.insert(real.clone(), listener.local_addr()?.to_string());
             listeners.push((real, TcpIncoming::from(listener).with_nodelay(Some(true))));
         }
-        let (gate, past_timestamps) = Default::default();
-        let routes = Arc::new(Routes { backend, addresses, gate, past_timestamps });
+        let routes = Arc::new(Routes {
+            backend,
+            addresses,
+            phase: watch::Sender::new(Phase::Starting),
+            has_activity: AtomicBool::new(true),
+            past_timestamps: AtomicI64::new(0),
+        });
         let mut servers = JoinSet::new();
         for (real, incoming) in listeners {
             let routes = Arc::clone(&routes);
@@ -121,9 +169,27 @@ impl Proxy {
         self.routes.addresses[PD].clone()
     }
 
-    /// From now on the scheduler answers the process.
-    pub(super) fn attach(&self, gate: Gate) {
-        self.routes.gate.get_or_init(|| gate);
+    /// From now on this responder gets the calls of the process.
+    pub(crate) fn attach(
+        &self,
+        responder: impl Fn(Call) -> BoxFuture<'static, Result<Bytes, Status>> + Send + Sync + 'static,
+    ) {
+        self.routes.phase.send_replace(Phase::Working(Arc::new(responder)));
+        self.note_activity();
+    }
+
+    /// Takes the open calls from the responder. They and later ones reach only PD.
+    pub(super) fn detach(&self) {
+        self.routes.phase.send_replace(Phase::Spare);
+        self.note_activity();
+    }
+
+    pub(super) fn note_activity(&self) {
+        self.routes.has_activity.store(true, Ordering::Relaxed);
+    }
+
+    pub(super) fn take_activity(&self) -> bool {
+        self.routes.has_activity.swap(false, Ordering::Relaxed)
     }
 }
 
@@ -155,20 +221,34 @@ impl Routes {
 
     async fn respond(&self, call: Call) -> Result<Bytes, Status> {
         let path = call.path.clone();
-        let response = match self.gate.get() {
-            _ if path == HEALTH => {
-                encoded(&HealthCheckResponse { status: ServingStatus::Serving.into() })
+        self.has_activity.store(true, Ordering::Relaxed);
+        let response = self.real_response(call).await;
+        self.has_activity.store(true, Ordering::Relaxed);
+        self.with_own_addresses(&path, response?)
+    }
+
+    async fn real_response(&self, call: Call) -> Result<Bytes, Status> {
+        if call.path == HEALTH {
+            return Ok(encoded(&HealthCheckResponse { status: ServingStatus::Serving.into() }));
+        }
+        let mut changes = self.phase.subscribe();
+        let phase = changes.borrow_and_update().clone();
+        match phase {
+            Phase::Working(responder) => tokio::select! {
+                biased;
+                _ = changes.changed() => {}
+                response = responder(call.clone()) => return response,
+            },
+            Phase::Starting if call.path == TSO => {
+                return Ok(self.past_timestamp(&decoded(call.message)?));
             }
-            Some(gate) => gate.call(call).await?,
-            None if path == TSO => self.past_timestamp(&decoded(call.message)?),
-            None if LOOKUPS.contains(&&*path) => {
-                let stores = Arc::clone(&self.backend.stores);
-                let lookup = self.backend.runtime.spawn(async move { stores.look_up(&call).await });
-                lookup.await.map_err(|error| Status::internal(error.to_string()))??
-            }
-            None => return Err(Status::unavailable("the client has no job yet")),
-        };
-        self.with_own_addresses(&path, response)
+            // A library may panic at a timestamp that is older than its last one.
+            Phase::Starting | Phase::Spare => {}
+        }
+        if call.path == TSO || LOOKUPS.contains(&&*call.path) {
+            return self.backend.forward(call).await;
+        }
+        Err(Status::unavailable("the client has no job"))
     }
 
     /// A starting client gets old timestamps. New ones would change which later ones are equal.

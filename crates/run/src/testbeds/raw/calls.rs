@@ -14,7 +14,7 @@ use proto::{
 use std::ops::Range;
 
 /// The largest limit that TiKV's clients allow. No sequence has so many keys.
-const LIMIT_MAX: u32 = 10_240;
+pub(super) const LIMIT_MAX: u32 = 10_240;
 
 /// The response to a batch get or a scan. It can have thousands of pairs, so they are small, and
 /// share the buffer of their message.

@@ -5,7 +5,7 @@ use super::link::{DONE_WITHIN, Link};
 use crate::testbeds::stores::Route;
 use episodes::raw::{Call, Keys, Response, Trace};
 use parking_lot::Mutex;
-use plan::episodes::raw::{Argument, Flag, Format, Sequence, Step, Verb};
+use plan::episodes::raw::{Argument, Errors, Flag, Format, Sequence, Step, Verb};
 use proto::keys::{decode_first, decoded_bound, encoded};
 use proto::read_paths::{Error, wire};
 use std::{
@@ -78,7 +78,7 @@ impl Record {
     pub fn add(
         &self,
         task: Task<'_>,
-        (keys, id, start_us): (Range<u32>, u32, u64),
+        call: (Range<u32>, u32, u64),
         result: Result<Response, Error>,
     ) -> Result<Response, Error> {
         let result = match result {
@@ -87,8 +87,19 @@ impl Record {
             }
             other => other,
         };
-        let (response, time_us) =
-            (result.clone().unwrap_or(Response::Lost), start_us..self.now_us());
+        self.push(task, call, result.clone().unwrap_or(Response::Lost), Errors::default());
+        result
+    }
+
+    /// Adds a call that ends now, with the errors that it was given.
+    pub fn push(
+        &self,
+        task: Task<'_>,
+        (keys, id, start_us): (Range<u32>, u32, u64),
+        response: Response,
+        errors: Errors,
+    ) {
+        let time_us = start_us..self.now_us();
         let Task { at: step, client, step: Step { verb, .. } } = task;
         self.trace.lock().calls.push(Call {
             step,
@@ -98,8 +109,17 @@ impl Record {
             id,
             time_us,
             response,
+            errors,
         });
-        result
+    }
+
+    /// A new id for the values of a call, or 0 if it writes none.
+    pub fn value_id(&self, verb: Verb) -> u32 {
+        if verb.takes(Argument::Value) {
+            self.values.fetch_add(1, Ordering::Relaxed) + 1
+        } else {
+            0
+        }
     }
 
     pub fn finish(&self) -> Trace {
@@ -149,9 +169,7 @@ impl<'a> Client<'a> {
         let whole = |result| self.record.add(task, (step.keys(), 0, start_us), result).map(drop);
         let requests = if step.verb.is_write() { step.times } else { 1 };
         (0..requests).take_while(|_| !self.is_abandoned()).try_for_each(|_| {
-            let has_values = step.verb.takes(Argument::Value);
-            let id =
-                if has_values { self.record.values.fetch_add(1, Ordering::Relaxed) + 1 } else { 0 };
+            let id = self.record.value_id(step.verb);
             match step.verb {
                 Verb::Split => whole(self.split(step.key)),
                 Verb::Merge => whole(self.merge()),

@@ -2,7 +2,8 @@
 //!
 //! A `client` executes the steps of one sequence, with the requests of `calls` and `files`, over a
 //! `link` to the servers. A `wave` runs many sequences between the steps that they share, which are
-//! in `background`. This file replaces the cluster whenever a wave needs another one.
+//! in `background`. With a client program, `library` executes the calls instead.
+//! This file replaces the cluster whenever a wave needs another one.
 
 #![expect(clippy::disallowed_types, reason = "only real runs have raw sequences")]
 
@@ -10,7 +11,10 @@ mod background;
 mod calls;
 mod client;
 mod files;
+mod injector;
+mod library;
 mod link;
+mod operations;
 #[cfg(test)]
 pub(crate) mod tests;
 mod wave;
@@ -21,11 +25,14 @@ use crate::testbeds::{
 };
 use episodes::{
     Observer, Totals, Trouble,
-    raw::{self, Bed, Goal, Trace},
+    raw::{self, Bed, Goal, Library, Trace},
 };
+use library::LibraryClient;
 use link::Live;
+use parking_lot::Mutex;
 use plan::{
     Plan,
+    config::ClientName,
     episodes::raw::{Sequence, Setup, Step},
     kind,
 };
@@ -48,6 +55,8 @@ struct RawCluster<'a> {
     plan: &'a Plan,
     history: &'a dyn History,
     link: Live,
+    /// `None` if the tester sends the calls itself.
+    library: Option<Mutex<LibraryClient>>,
     began: Instant,
     /// The configuration of the stores.
     setup: Setup,
@@ -66,19 +75,24 @@ pub fn run(
     history: &dyn History,
     observer: &mut dyn Observer,
 ) -> Result<Totals, String> {
+    let link = Live::connect(target, runtime).map_err(|it| it.to_string())?;
+    let library = library_of(&plan.config, &link).map_err(|it| it.to_string())?;
+    if let Some(library) = &library {
+        sequences.iter().try_for_each(|sequence| library.lock().require(sequence))?;
+    }
     let time = Duration::from_millis(plan.config.time_ms);
     let goal = if sequences.is_empty() {
         Goal::Search(plan.config.seed, plan.raw_formats(), time)
     } else {
         Goal::Replay(sequences, if shrink { time } else { Duration::ZERO })
     };
-    let link = Live::connect(target, runtime).map_err(|it| it.to_string())?;
     let setup = Setup { format: plan.raw_formats()[0], ..Setup::default() };
     let (began, exits) = (Instant::now(), Exits::default());
     let mut cluster = RawCluster {
         plan,
         history,
         link,
+        library,
         began,
         setup,
         used: 0,
@@ -89,7 +103,21 @@ pub fn run(
     Ok(raw::run(&goal, &mut cluster, observer))
 }
 
+fn library_of(
+    config: &plan::config::Config,
+    link: &Live,
+) -> Result<Option<Mutex<LibraryClient>>, Trouble> {
+    if config.workload.client == ClientName::Direct {
+        return Ok(None);
+    }
+    LibraryClient::connect(config, link).map(|library| Some(Mutex::new(library)))
+}
+
 impl Bed for RawCluster<'_> {
+    fn library(&self) -> Option<Library> {
+        self.library.as_ref().map(|library| library.lock().supported.clone())
+    }
+
     fn elapsed(&self) -> Duration {
         self.began.elapsed()
     }
@@ -138,8 +166,10 @@ impl RawCluster<'_> {
     fn replace(&mut self, setup: &Setup) -> Result<(), Trouble> {
         let (config, began) = (self.plan.started_with(setup), Instant::now());
         self.exits.note_restart(self.link.target.lost_processes().iter().map(|it| it.store));
-        self.change(move |cluster| cluster.start_afresh(&config))?;
+        let started = config.clone();
+        self.change(move |cluster| cluster.start_afresh(&started))?;
         self.link = Live::connect(&self.link.target, &self.link.runtime)?;
+        self.library = library_of(&config, &self.link)?;
         (self.setup, self.used, self.is_spent) = (setup.clone(), 0, false);
         tracing::info!(?setup, time = ?began.elapsed(), "new cluster");
         Ok(())

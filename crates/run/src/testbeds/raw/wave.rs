@@ -3,6 +3,7 @@
 use super::{
     RawCluster,
     client::{Client, Record, Task},
+    library::LibraryClient,
     link::{Link, Live},
 };
 use crate::testbeds::cluster::other;
@@ -12,7 +13,7 @@ use episodes::{
 };
 use nemesis::Pool;
 use parking_lot::{Condvar, Mutex};
-use plan::episodes::raw::Sequence;
+use plan::episodes::raw::{Sequence, Verb};
 use proto::read_paths::Error;
 use std::{
     sync::atomic::{AtomicBool, Ordering},
@@ -66,8 +67,30 @@ impl RawCluster<'_> {
             .zip(&records)
             .map(|(it, record)| Client::new(&self.link, it, record))
             .collect();
-        let result = self.run_steps(&clients, &records).map_err(other);
-        (records.iter().map(Record::finish).collect(), result)
+        let mut library = self.library.as_ref().map(Mutex::lock);
+        let result = match &mut library {
+            Some(library) => self.run_in_turn(library, &clients, &records),
+            None => self.run_steps(&clients, &records),
+        };
+        let library = library.map(|library| library.name.clone());
+        let trace = |record: &Record| Trace { library: library.clone(), ..record.finish() };
+        (records.iter().map(trace).collect(), result.map_err(other))
+    }
+
+    /// The sequences of a library have no shared steps, and run one after the other.
+    fn run_in_turn(
+        &self,
+        library: &mut LibraryClient,
+        clients: &[Client<'_>],
+        records: &[Record],
+    ) -> Result<(), Error> {
+        let own = clients.iter().filter(|client| client.sequence.has(Verb::Merge));
+        let mut bounds: Vec<_> = own.flat_map(Client::bounds).collect();
+        // Otherwise every scan would reach the last region, which few of an application's do.
+        let end = clients[0].bound(clients[0].keys.end_of_all());
+        bounds.push(end);
+        self.link.split(&bounds)?;
+        clients.iter().zip(records).try_for_each(|(client, record)| library.run(client, record))
     }
 
     fn run_steps(&self, clients: &[Client<'_>], records: &[Record]) -> Result<(), Error> {
