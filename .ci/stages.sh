@@ -112,7 +112,7 @@ stage_go() (
   [ -z "$unformatted" ] || { echo "gofmt would change: $unformatted" && exit 1; }
   # With the flags of the long tier, client-go is compiled only once.
   unoptimised='-gcflags=all=-N -l -dwarf=false'
-  go vet "$unoptimised" .
+  go vet "$unoptimised" ./...
   go test "$unoptimised" .
 )
 
@@ -180,7 +180,7 @@ long_tier() {
 }
 
 stage_real-tikv() {
-  from_apt nft:nftables tc:iproute2
+  from_apt nft:nftables tc:iproute2 go:golang-go
   # Each core gets one cluster. Stores with debug information are large, so each also gets 10 GiB.
   local clusters
   clusters=$(awk '/^MemTotal:/ { print int($2 / 2^20 / 10) }' /proc/meminfo)

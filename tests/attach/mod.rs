@@ -11,7 +11,7 @@ mod starter;
 
 use crate::place::Place;
 use bystander::Bystander;
-use servers::Servers;
+pub use servers::Servers;
 use std::fs;
 
 const SMALL: &str = "--keys 20 --concurrency 4 --rate 40 --seed 1";

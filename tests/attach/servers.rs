@@ -47,8 +47,12 @@ impl Servers {
     }
 
     pub fn real() -> Self {
+        Self::real_with(3)
+    }
+
+    pub fn real_with(stores: usize) -> Self {
         let path = |name| std::fs::canonicalize(std::env::var(name).expect(name)).expect(name);
-        Self::start(Place::new(), &path("TIKV_SERVER"), &path("PD_SERVER"), 3)
+        Self::start(Place::new(), &path("TIKV_SERVER"), &path("PD_SERVER"), stores)
     }
 
     fn start(place: Place, tikv_server: &Path, pd_server: &Path, stores: usize) -> Self {

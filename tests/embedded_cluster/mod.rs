@@ -5,6 +5,6 @@ mod conformance;
 mod down_store;
 mod durability;
 mod full_disk;
-mod stock_clients;
+pub mod stock_clients;
 
 pub use stock_clients::go_worker;

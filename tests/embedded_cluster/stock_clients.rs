@@ -90,9 +90,12 @@ fn python() -> &'static Path {
 }
 
 /// Builds the Go program of this source, and returns its path.
-fn go(source: &Path) -> PathBuf {
+pub fn go(source: &Path) -> PathBuf {
     let _turn = lock("go");
-    let name = if source.starts_with(workers()) { "worker" } else { "stock-client" };
+    let name = match source.strip_prefix(workers().join("go")) {
+        Ok(below) => below.file_name().unwrap_or("worker".as_ref()),
+        Err(_) => "stock-client".as_ref(),
+    };
     let program = folder("go").join(name);
     let mut go = Command::new("go");
     // A Go that is older than go.mod says fetches that toolchain. It does not change go.mod.

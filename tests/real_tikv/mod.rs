@@ -17,6 +17,7 @@ mod churn;
 mod effects;
 mod execution;
 mod failpoints;
+mod go_programs;
 mod interleavings;
 mod maintenance;
 mod majorities;

@@ -1,7 +1,7 @@
 //! Each plan of `docs/plans` shows its bug, on the versions to which the registry attributes it.
 
 use super::execution::{kept_on_failure, programs};
-use crate::place::Place;
+use crate::{embedded_cluster::stock_clients::go_worker, place::Place};
 use findings::{Severity, known};
 use std::{collections::BTreeSet, fs};
 
@@ -31,6 +31,15 @@ plans! {
     api_switch_hides_keys
     api_switch_skips_keys
     cached_weak_read
+    client_go_commit_abort
+    client_go_pipelined_commit
+    client_go_raw_batch_get
+    client_go_raw_scan
+    client_go_repeats_writes
+    client_go_secondary_check
+    client_go_split_prewrite
+    client_go_stale_commit
+    client_go_stale_prewrite
     deleted_key_ttl
     early_log_checkpoint
     feed_overlapped_rollback
@@ -72,6 +81,21 @@ plans! {
     scan_mvcc_panic
     shared_lock_on_primary
     shared_locks_panic
+    tikv_client_async_locks
+    tikv_client_checked_key
+    tikv_client_early_rollback
+    tikv_client_failed_commit
+    tikv_client_failed_prewrite
+    tikv_client_gc_loses_commit
+    tikv_client_gc_tears_commit
+    tikv_client_missing_primary
+    tikv_client_repeats_writes
+    tikv_client_scan_error
+    tikv_client_scans
+    tikv_client_skips_writes
+    tikv_client_unseen_insert
+    tikv_client_unseen_write
+    tikv_client_unsent_batch
     titan_section_defaults
     ttl_interval_panic
     unchecked_async_commit
@@ -103,6 +127,9 @@ pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
     kept_on_failure(|place| {
         fs::write(place.0.path().join("plan.json"), text_of(plan)).expect(plan);
         let mut command = place.command(&format!("replay plan.json {}", programs()));
+        if plan.starts_with("client-go") {
+            command.args(["--client-command", go_worker()]);
+        }
         // It can switch on the heap profiler, and with that no store has `profiling-sample-panic`.
         let mut tester = place.spawn(command.env_remove("MALLOC_CONF"));
         meanwhile(place);

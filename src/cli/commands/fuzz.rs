@@ -122,7 +122,7 @@ impl FuzzArgs {
     /// Returns the bugs that were declared fixed.
     pub fn fixes(&self, fuzzing: &Fuzzing) -> Result<Vec<Fix>, Failure> {
         let fix = |bug: &String| {
-            Fix::new(bug, &fuzzing.space, fuzzing.seed, &super::nightly::read_test_flags)
+            Fix::new(bug, &fuzzing.space, None, fuzzing.seed, &super::nightly::read_test_flags)
         };
         Ok(self.fixed.iter().map(fix).collect::<Result<_, _>>()?)
     }

@@ -6,7 +6,10 @@
 use super::{Space, Sweep, sweep::ROUNDS};
 use crate::{CampaignError, known::Reproducer};
 use findings::known;
-use plan::{Plan, config::TargetConfig};
+use plan::{
+    Plan,
+    config::{TargetConfig, UserCommand},
+};
 use targets::{preflight::survey::surveyed, servers::has_failpoints};
 
 /// Some episodes show their bug only in one run of three, since it depends on timing.
@@ -15,6 +18,7 @@ const REPEATS: usize = 10;
 const NEEDS_FAILPOINTS: &str = "its plan needs a build with failpoints";
 
 /// Parses a command line that begins with `test`.
+/// A plan that needs a client program gets `client`.
 type Read<'a> = &'a dyn Fn(&[String]) -> Result<Plan, String>;
 
 /// A bug that was declared fixed.
@@ -30,11 +34,13 @@ impl Fix {
     pub fn new(
         name: &str,
         space: &Space,
+        client: Option<UserCommand>,
         seed: u64,
         read: Read<'_>,
     ) -> Result<Self, CampaignError> {
         let bug = Self::registered(name)?;
-        Ok(Self { bug, plan: plan(bug, space, seed, read) })
+        let plan = plan(bug, space, seed, read).and_then(|plan| with_client(plan, client));
+        Ok(Self { bug, plan })
     }
 
     /// Rejects a name that the registry lacks.
@@ -104,9 +110,30 @@ fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, Str
     plan.on(|config| surveyed(config.clone())).map_err(|error| error.to_string())
 }
 
+/// Replaces the program that a stored plan names by the user's.
+fn with_client(mut plan: Plan, client: Option<UserCommand>) -> Result<Plan, String> {
+    if let Some(named) = &mut plan.config.workload.client_command {
+        *named = client.ok_or("its plan needs nightly with --client-command")?;
+    }
+    Ok(plan)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_fix_of_a_library_is_tested_only_with_the_users_program() {
+        let command = |bug, client: Option<&str>| {
+            let Some(Reproducer::Plan(text)) = Reproducer::of(bug) else { panic!("{bug}") };
+            let plan =
+                with_client(Plan::parse(text.as_bytes()).expect(bug), client.map(Into::into));
+            plan.ok().map(|plan| plan.config.workload.client_words())
+        };
+        assert_eq!(command("client-go-raw-scan", Some("own")), Some(vec!["own".into()]));
+        assert_eq!(command("client-go-raw-scan", None), None);
+        assert_eq!(command("key-ttl-panic", Some("own")), Some(Vec::new()));
+    }
 
     #[test]
     fn a_probe_without_its_delays_cannot_test_a_fix() {

@@ -50,9 +50,9 @@ pub fn tests(
             let runs = bug.on(&origin).map_or(0, |target| runs_due(bug, target, &build));
             let space =
                 (runs > 0).then(|| swept::space(&settings.targets[origin.number], read).ok());
-            let fix = space
-                .flatten()
-                .and_then(|(space, _)| Fix::new(name, &space, header.seed, read).ok());
+            let fix = space.flatten().and_then(|(space, _)| {
+                Fix::new(name, &space, settings.client_program(), header.seed, read).ok()
+            });
             let Some(plan) = fix.and_then(|fix| fix.plan.ok()) else { continue };
             let target = settings.target_name(origin.number);
             let step = Step::new(Role::KnownIssue { name: name.clone() }, &target);

@@ -147,7 +147,13 @@ pub fn fixes(
     let mut tests = Vec::new();
     for bug in bugs {
         for number in fix_targets(settings) {
-            let fix = Fix::new(bug, &space(&settings.targets[number], read)?.0, seed, read)?;
+            let fix = Fix::new(
+                bug,
+                &space(&settings.targets[number], read)?.0,
+                settings.client_program(),
+                seed,
+                read,
+            )?;
             fix.warning().into_iter().for_each(text::note);
             let step = Step::new(Role::Fix { bug: bug.clone() }, &settings.target_name(number));
             let label = match settings.targets.len() {

@@ -8,11 +8,18 @@ use crate::{
 };
 use std::collections::BTreeSet;
 
+/// A client library that has known bugs.
+#[derive(Clone, Copy)]
+pub(super) enum Library {
+    ClientGo,
+    TikvClient,
+}
+
 pub(super) struct Case<'a> {
+    pub(super) episode: &'a Episode,
     pub(super) trace: &'a Trace,
     /// See [`Trace::returns`].
     pub(super) returns: Vec<usize>,
-    lanes: &'a [u8],
     /// Each split or merge, with the keys at which a region starts after it.
     splits: Vec<(usize, BTreeSet<KeyName>)>,
 }
@@ -28,12 +35,26 @@ impl<'a> Case<'a> {
             };
             splits.push((at, starts.clone()));
         }
-        Self { trace, returns: trace.returns(), lanes: &episode.regions, splits }
+        Self { episode, trace, returns: trace.returns(), splits }
+    }
+
+    /// Returns true if the clients are this library itself.
+    pub(super) fn runs(&self, library: Library) -> bool {
+        let name = match library {
+            Library::ClientGo => "client-go",
+            Library::TikvClient => "tikv-client",
+        };
+        self.trace.library.as_deref() == Some(name)
+    }
+
+    /// Returns true if two keys were in one region at the start.
+    pub(super) fn shares_lane(&self, one: KeyName, other: KeyName) -> bool {
+        self.episode.regions.get(one.index()) == self.episode.regions.get(other.index())
     }
 
     /// Returns true if one region has both keys at an event.
     pub(super) fn join(&self, one: KeyName, other: KeyName, event: usize) -> bool {
-        let lane = |key: KeyName| self.lanes.get(key.index());
+        let lane = |key: KeyName| self.episode.regions.get(key.index());
         let divides =
             |it: &KeyName| lane(*it) == lane(one) && one.min(other) < *it && *it <= one.max(other);
         let before = &self.splits[..self.splits.partition_point(|(at, _)| *at <= event)];
@@ -49,7 +70,7 @@ impl<'a> Case<'a> {
 
     /// Returns true if all requests up to an event went to one region.
     pub(super) fn is_one_region(&self, event: usize) -> bool {
-        !self.was_split(event) && self.lanes.windows(2).all(|it| it[0] == it[1])
+        !self.was_split(event) && self.episode.regions.windows(2).all(|it| it[0] == it[1])
     }
 
     pub(super) fn call(&self, event: usize) -> Option<&'a Call> {

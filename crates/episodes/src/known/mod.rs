@@ -1,4 +1,4 @@
-//! The bugs that this search has found in TiKV and client-go. `findings::known` describes them.
+//! The bugs that this search has found in TiKV and its client libraries. `findings::known` describes them.
 //!
 //! Each is recognised by its cause in a trace, and explains only its own symptoms within the scope
 //! of that cause. Nothing here steers the search.
@@ -6,10 +6,13 @@
 mod case;
 mod causes;
 mod crashes;
+mod false_failures;
 mod locks;
 mod outcomes;
+mod own_writes;
 mod ranges;
 mod read_paths;
+mod resolvers;
 mod scope;
 #[cfg(test)]
 mod tests;
@@ -17,10 +20,10 @@ mod tests;
 use crate::{
     check::{
         Symptom::{
-            self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, FeedStops, GcFails,
-            LockAfterRangeDelete, LostCommit, OrphanValue, PessimisticLockAfterGc, SafeTsStops,
-            SafeTsTooNew, StuckClient, TornCommit, TrackedLock, UnexpectedError, UnresolvableLock,
-            WrongFeed, WrongRead,
+            self, Anomaly, BrokenLock, ClientCrash, Crash, FailedCommit, FalseRejection, FeedStops,
+            GcFails, LockAfterRangeDelete, LostCommit, OrphanValue, PessimisticLockAfterGc,
+            SafeTsStops, SafeTsTooNew, StuckClient, TornCommit, TrackedLock, UnexpectedError,
+            UnresolvableLock, WrongFeed, WrongRead,
         },
         Violation,
     },
@@ -59,6 +62,25 @@ const OF_A_TORN_COMMIT: &[Symptom] = &[
     WrongFeed,
     FeedStops,
     Crash,
+];
+
+/// What follows if a transaction is committed on all its keys, but its client rolls it back.
+const OF_A_FALSE_FAILURE: &[Symptom] = &[FailedCommit, Anomaly, UnexpectedError];
+
+/// What follows if a client gives a transaction a second outcome. No server is harmed by that.
+const OF_A_WRONG_DECISION: &[Symptom] = &[
+    TornCommit,
+    LostCommit,
+    FailedCommit,
+    WrongRead,
+    FalseRejection,
+    BrokenLock,
+    Anomaly,
+    UnresolvableLock,
+    GcFails,
+    StuckClient,
+    UnexpectedError,
+    ClientCrash,
 ];
 
 /// All known bugs.
@@ -239,6 +261,108 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         cause: cause_of("open-reverse-scan"),
         symptoms: &[WrongRead, UnexpectedError],
         scopes: ranges::scans_back_from_the_end,
+    },
+    KnownBug {
+        name: "client-go-secondary-check",
+        cause: cause_of("client-go-secondary-check"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: resolvers::ignores_failed_check,
+    },
+    KnownBug {
+        name: "client-go-commit-abort",
+        cause: cause_of("client-go-commit-abort"),
+        symptoms: OF_A_FALSE_FAILURE,
+        scopes: false_failures::aborts_retried_commit,
+    },
+    KnownBug {
+        name: "client-go-stale-commit",
+        cause: cause_of("client-go-stale-commit"),
+        symptoms: OF_A_FALSE_FAILURE,
+        scopes: false_failures::forgets_stale_commit,
+    },
+    KnownBug {
+        name: "client-go-stale-prewrite",
+        cause: cause_of("client-go-stale-prewrite"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: false_failures::forgets_stale_prewrite,
+    },
+    KnownBug {
+        name: "client-go-pipelined-commit",
+        cause: cause_of("client-go-pipelined-commit"),
+        symptoms: OF_A_FALSE_FAILURE,
+        scopes: false_failures::fails_pipelined_commit,
+    },
+    KnownBug {
+        name: "client-go-split-prewrite",
+        cause: cause_of("client-go-split-prewrite"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: false_failures::divides_lost_prewrite,
+    },
+    KnownBug {
+        name: "tikv-client-failed-commit",
+        cause: cause_of("tikv-client-failed-commit"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: false_failures::fails_unheard_commit,
+    },
+    KnownBug {
+        name: "tikv-client-failed-prewrite",
+        cause: cause_of("tikv-client-failed-prewrite"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: false_failures::fails_unheard_prewrite,
+    },
+    KnownBug {
+        name: "tikv-client-skips-writes",
+        cause: cause_of("tikv-client-skips-writes"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: own_writes::skips_unrouted_request,
+    },
+    KnownBug {
+        name: "tikv-client-missing-primary",
+        cause: cause_of("tikv-client-missing-primary"),
+        symptoms: &[UnresolvableLock, StuckClient],
+        scopes: resolvers::gives_up_at_missing_primary,
+    },
+    KnownBug {
+        name: "tikv-client-async-locks",
+        cause: cause_of("tikv-client-async-locks"),
+        symptoms: &[UnresolvableLock, StuckClient],
+        scopes: resolvers::waits_for_async_commit,
+    },
+    KnownBug {
+        name: "tikv-client-checked-key",
+        cause: cause_of("tikv-client-checked-key"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: own_writes::lists_checked_key,
+    },
+    KnownBug {
+        name: "tikv-client-gc-tears-commit",
+        cause: cause_of("tikv-client-gc-tears-commit"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: resolvers::commits_without_a_lock,
+    },
+    KnownBug {
+        name: "tikv-client-gc-loses-commit",
+        cause: cause_of("tikv-client-gc-loses-commit"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: resolvers::ignores_primary_timestamp,
+    },
+    KnownBug {
+        name: "tikv-client-early-rollback",
+        cause: cause_of("tikv-client-early-rollback"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: resolvers::rolls_back_for_a_pessimistic_lock,
+    },
+    KnownBug {
+        name: "tikv-client-unseen-insert",
+        cause: cause_of("tikv-client-unseen-insert"),
+        symptoms: &[Anomaly, ClientCrash],
+        scopes: own_writes::scans_past_insert,
+    },
+    KnownBug {
+        name: "tikv-client-unseen-write",
+        cause: cause_of("tikv-client-unseen-write"),
+        symptoms: &[Anomaly],
+        scopes: own_writes::locks_past_write,
     },
 ];
 

@@ -1,7 +1,7 @@
 //! Finds the causes of the known bugs that give one transaction two outcomes, like `causes`.
 
 use super::{
-    case::{Case, shows},
+    case::{Case, Library, shows},
     locks::{Done, decision, done, prewritten},
     scope::Scope,
 };
@@ -18,7 +18,7 @@ fn writes_of(trace: &Trace, start_ts: u64) -> impl Iterator<Item = (usize, &Call
     })
 }
 
-fn keys_of(trace: &Trace, start_ts: u64) -> BTreeSet<KeyName> {
+pub(super) fn keys_of(trace: &Trace, start_ts: u64) -> BTreeSet<KeyName> {
     writes_of(trace, start_ts).flat_map(|(_, it)| &it.request.keys).map(|it| it.key).collect()
 }
 
@@ -29,7 +29,11 @@ fn commits_early(trace: &Trace, start_ts: u64) -> bool {
 }
 
 /// The scopes of a transaction that can end either way on these keys.
-fn torn(start_ts: u64, keys: BTreeSet<KeyName>, since: usize) -> impl Iterator<Item = Scope> {
+pub(super) fn torn(
+    start_ts: u64,
+    keys: BTreeSet<KeyName>,
+    since: usize,
+) -> impl Iterator<Item = Scope> {
     let of_key =
         move |key| [Scope::Outcome { start_ts, key }, Scope::Visibility { start_ts, key, since }];
     let of_all = [Scope::Resolution { start_ts, since }, Scope::Obstacle(start_ts)];
@@ -163,6 +167,10 @@ pub(super) fn flashes_back_over_a_lock(case: &Case<'_>) -> Vec<Scope> {
 
 pub(super) fn checks_in_async_commit(case: &Case<'_>) -> Vec<Scope> {
     let trace = case.trace;
+    // The model follows client-go here.
+    if trace.library.is_some() && !case.runs(Library::ClientGo) {
+        return Vec::new();
+    }
     let (prewrites, mut scopes) = (done(trace, Method::Prewrite), Vec::new());
     for (event, check) in trace.calls().filter(|(_, it)| it.request.has(Flag::Async)) {
         let start_ts = check.request.ts(Ts::Start);

@@ -20,6 +20,10 @@ const CONTRADICTIONS: [&str; 3] = ["TxnLockNotFound", "Committed", "CommitTsExpi
 pub(super) enum Scope {
     /// The crash that ended the episode.
     Crash,
+    /// The crash of the client program that ran a transaction.
+    ClientCrash(u64),
+    /// What a library told the application of a transaction's reads.
+    Observations(u64),
     /// The response to the call that is this event, or only what it says about one key.
     Response(usize, Option<KeyName>),
     /// A transaction's lock or value on one key, and the safe-ts of that key's region, from an
@@ -54,6 +58,8 @@ impl Scope {
         match (self, violation.symptom) {
             _ if subject.is_invented => false,
             (Self::Crash, S::Crash) => true,
+            (Self::ClientCrash(start_ts), S::ClientCrash)
+            | (Self::Observations(start_ts), S::Anomaly) => is_of(start_ts),
             (Self::Response(event, key), _) => {
                 violation.event == Some(event) && key.is_none_or(has_key)
             }

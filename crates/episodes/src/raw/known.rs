@@ -6,6 +6,7 @@
 use super::{
     Call, Cf, Flag, Format, Response, Sequence, Setting, Setup, Step, Trace, Verb,
     check::{Symptom, Violation, seen_by, written_keys},
+    library_bugs,
     model::{Model, Seen, Version},
 };
 use std::ops::RangeInclusive;
@@ -72,6 +73,9 @@ pub(super) fn cause_of_crash(sequence: &Sequence, trace: &Trace) -> Option<&'sta
 
 /// Returns the bug that explains a wrong response.
 pub(super) fn cause(model: &Model<'_>, violation: &Violation) -> Option<&'static str> {
+    if let Some(bug) = library_bugs::cause(model, violation) {
+        return Some(bug);
+    }
     let read = &model.trace.calls[violation.call?];
     if let Some((key, Seen::Ttl(0))) = violation.key
         && is_v2(model)

@@ -10,6 +10,7 @@ mod finding;
 mod generate;
 mod known;
 mod library;
+mod library_bugs;
 mod model;
 mod order;
 mod overlap;

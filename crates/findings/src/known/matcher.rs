@@ -24,8 +24,8 @@ pub struct Matcher<'a> {
     pub fault: Option<&'a str>,
     /// Condition: none of these settings of TiKV is false on every store.
     pub settings: &'a [&'a str],
-    /// Condition: one that no field of a finding shows.
-    pub(super) only_if: fn(&str, &Circumstances) -> bool,
+    /// Condition: any other, given the bug's name.
+    pub(super) only_if: fn(&str, &Finding, &Circumstances) -> bool,
 }
 
 /// What matchers need to know of a run.
@@ -58,7 +58,7 @@ impl Matcher<'_> {
         client: None,
         fault: None,
         settings: &[],
-        only_if: |_, _| true,
+        only_if: |_, _, _| true,
     };
 
     /// Returns true if a finding fits, whatever the run's versions and settings are.
@@ -72,7 +72,7 @@ impl Matcher<'_> {
             || migrate::as_named_earlier(finding).is_some_and(had_symptom))
             && self.client.is_none_or(|client| client == run.client)
             && self.fault.is_none_or(began)
-            && (self.only_if)(bug, run)
+            && (self.only_if)(bug, finding, run)
     }
 
     /// Says why a finding that fits is taken for the bug.
@@ -193,7 +193,7 @@ mod tests {
             (Matcher { fault: Some("pause-one"), ..any }, Some(5), true),
             (Matcher { fault: Some("pause-one"), ..any }, Some(4), false),
             (Matcher { fault: Some("kill-one"), ..any }, Some(9), false),
-            (Matcher { only_if: |_, _| false, ..any }, None, false),
+            (Matcher { only_if: |_, _, _| false, ..any }, None, false),
         ] {
             let finding = Finding::new(Kind::OldValue, "", "").at(at_ns);
             assert_eq!(matcher.matches("bug", &finding, &run), expected, "{matcher:?} {at_ns:?}");

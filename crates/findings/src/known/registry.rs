@@ -16,7 +16,7 @@ const NOTHING: Matcher<'_> = Matcher::NOTHING;
 const TRACED: Matcher<'_> = Matcher { traced: true, ..NOTHING };
 /// Its symptoms are those of many bugs, so it explains only the run that is made to show it.
 const IN_OWN_RUN: Matcher<'_> =
-    Matcher { only_if: |bug, run| run.reproducer_of.as_deref() == Some(bug), ..NOTHING };
+    Matcher { only_if: |bug, _, run| run.reproducer_of.as_deref() == Some(bug), ..NOTHING };
 const BLANK: KnownBug<'_> = KnownBug::declared("", NOTHING);
 
 /// In-memory locks need both settings.
@@ -326,7 +326,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         workaround: Some("Set server.enable-request-batch = false"),
         matcher: Matcher {
             settings: &["server.enable-request-batch"],
-            only_if: |_, run| run.merges_gets,
+            only_if: |_, _, run| run.merges_gets,
             ..TRACED
         },
         ..BLANK
@@ -428,7 +428,10 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         ),
         matcher: Matcher {
             kinds: &[Kind::OldValue, Kind::LostUpdate, Kind::FailedWriteObserved, Kind::NoOrder],
-            ..IN_OWN_RUN
+            only_if: |bug, finding, run| {
+                finding.kind == Kind::Episode || run.reproducer_of.as_deref() == Some(bug)
+            },
+            ..TRACED
         },
         ..BLANK
     },
@@ -445,10 +448,11 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         ),
         matcher: Matcher {
             kinds: &[Kind::MissingKey],
-            called: Some("tikv-client-scans"),
-            client: Some("tikv-client-stock"),
-            only_if: |_, run| run.reproducer_of.is_some(),
-            ..NOTHING
+            only_if: |_, finding, run| {
+                finding.kind == Kind::Episode
+                    || run.client == "tikv-client-stock" && run.reproducer_of.is_some()
+            },
+            ..TRACED
         },
         ..BLANK
     },
@@ -459,6 +463,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 being returned (`raw/requests.rs`)",
         severity: WrongData,
         affected: all_of("tikv-client 0.4.0"),
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -468,6 +473,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 (`transaction/requests.rs`)",
         severity: WrongData,
         affected: all_of("tikv-client 0.4.0"),
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -479,6 +485,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: all_of("tikv-client 0.4.0"),
         upstream: Some("https://github.com/tikv/client-rust/issues/543"),
         workaround: Some("Resolve the locks with another client"),
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -489,6 +496,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: all_of("tikv-client 0.4.0"),
         upstream: Some("https://github.com/tikv/client-rust/issues/528"),
         workaround: Some("Resolve the locks with another client, or turn off async commit"),
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -498,6 +506,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: all_of("tikv-client 0.4.0"),
         workaround: Some("Turn off async commit"),
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -829,7 +838,6 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The store encodes the empty end as a key, which then lies before the start",
         severity: Stall,
         affected: TIKV,
-        upstream: Some("https://github.com/tikv/client-go/issues/428"),
         workaround: Some("Give DeleteRange an end beyond all keys"),
         matcher: TRACED,
         ..BLANK
@@ -842,6 +850,177 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: TIKV,
         upstream: Some("https://github.com/tikv/client-go/issues/1781"),
         workaround: Some("Give IterReverse a bound beyond all keys"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-secondary-check",
+        meaning: "An acknowledged async commit is rolled back if a store fails to read one of its locks",
+        cause: "A resolver takes an error of CheckSecondaryLocks for a missing lock",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        workaround: Some("Turn off async commit"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-commit-abort",
+        meaning: "A committed transaction is reported as failed if the retry of its commit meets an I/O error",
+        cause: "Any response to the retry of a commit clears its undetermined state",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-stale-commit",
+        meaning: "A committed transaction is reported as failed after a leader change",
+        cause: "It takes StaleCommand and RegionNotFound for proof that a commit had no effect",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        upstream: Some("https://github.com/pingcap/tidb/issues/21355"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-stale-prewrite",
+        meaning: "An async or one-phase commit is reported as failed after a leader change",
+        cause: "It takes StaleCommand and RegionNotFound for proof that a prewrite had no \
+                effect",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        upstream: Some("https://github.com/pingcap/tidb/issues/21355"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-pipelined-commit",
+        meaning: "A committed pipelined transaction is reported as failed",
+        cause: "The commit of a pipelined transaction never returns ErrResultUndetermined",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        upstream: Some("https://github.com/tikv/client-go/issues/2062"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-split-prewrite",
+        meaning: "An async or one-phase commit is reported as failed after a split",
+        cause: "It forgets the RPC error of a prewrite whose retry is divided between two \
+                regions",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-raw-batch-get",
+        meaning: "A raw batch get reports keys as absent if the store fails to read them",
+        cause: "It ignores the errors in the pairs of a response",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-raw-scan",
+        meaning: "A raw scan returns an empty key in place of a region's keys if the store fails to read",
+        cause: "It ignores the errors in the pairs of a response",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        upstream: Some("https://github.com/tikv/client-go/pull/1179"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-repeats-writes",
+        meaning: "A raw CAS that swapped can report that it did not",
+        cause: "It retries raw writes of unknown outcome",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-failed-commit",
+        meaning: "A committed transaction is reported as failed, and its rollback can then tear it",
+        cause: "It looks for the wrong kind of gRPC error, so a commit is never undetermined",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        upstream: Some("https://github.com/tikv/client-rust/pull/555"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-failed-prewrite",
+        meaning: "An async or one-phase commit that succeeded is reported as failed",
+        cause: "The error of a prewrite is never undetermined, even if that decides the \
+                transaction",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        upstream: Some("https://github.com/tikv/client-rust/pull/555"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-scan-error",
+        meaning: "A raw scan returns an empty key in place of a region's keys if the store fails to read",
+        cause: "A scan ignores the errors in the pairs of a response",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-gc-loses-commit",
+        meaning: "The client's garbage collection rolls back an acknowledged async commit of one key",
+        cause: "It leaves the primary key's min_commit_ts out of the commit timestamp",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Turn off async commit"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-early-rollback",
+        meaning: "A reader can roll back part of a slow pessimistic transaction that then commits",
+        cause: "It takes the removal of an expired pessimistic lock for the rollback of its \
+                transaction",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        upstream: Some("https://github.com/tikv/client-rust/pull/561"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-checked-key",
+        meaning: "An async commit that inserts and deletes a key can end otherwise than it reported",
+        cause: "It lists a key that is only checked for absence, and never locked, among the \
+                keys of an async commit",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Turn off async commit"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-unseen-insert",
+        meaning: "A transaction's scan misses its own insert, or panics if that key exists",
+        cause: "A scan merges only puts and deletes from the transaction's buffer",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Use put instead of insert"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-unseen-write",
+        meaning: "get_for_update misses the own write of a pessimistic transaction",
+        cause: "A locking read returns the stored value without looking into the transaction's \
+                buffer",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Use get for a key that the transaction has written"),
         matcher: TRACED,
         ..BLANK
     },

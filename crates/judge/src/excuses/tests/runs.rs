@@ -113,7 +113,7 @@ pub fn missing_region(fault: &str, locations: &[&str]) -> Run {
 
 fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
     let search = || samples::episodes(json!({ "episodes": 9, "situations": 1 }));
-    let has_common_symptom = bug.shown_by.is_some() && bug.matcher.client.is_none();
+    let has_common_symptom = bug.shown_by.is_some() && bug.name != "tikv-client-scans";
     let mut run = match bug.name {
         "leader-read-behind-follower" => lagging_leader(),
         "merged-gets" => crate::excuses::known::tests::merged_gets(),

@@ -1,0 +1,98 @@
+//! Finds the causes of tikv-client's known bugs that lose track of a transaction's own writes.
+
+use super::{
+    case::{Case, Library},
+    outcomes::torn,
+    scope::Scope,
+};
+use crate::{
+    episode::{Client, KeyName, Kind, Op, Statement},
+    errors::PdCall,
+    trace::{Call, End, Event, Flag, KeyOp, Method},
+};
+
+/// The transactions that went on without a request whose region PD did not name.
+pub(super) fn skips_unrouted_request(case: &Case<'_>) -> Vec<Scope> {
+    let (trace, mut scopes) = (case.trace, Vec::new());
+    if !case.runs(Library::TikvClient) {
+        return scopes;
+    }
+    for (since, event) in trace.events.iter().enumerate() {
+        let Event::PdRefused(index, PdCall::Route) = *event else { continue };
+        let client = &trace.clients[index];
+        let own = || trace.calls().map(|(_, call)| call).filter(|call| call.client == index);
+        let accepted = || own().filter(|call| call.is_ok() && call.heard().is_some());
+        let is_prewritten = |key: &KeyName| {
+            accepted().any(|call| {
+                call.request.method == Method::Prewrite && call.request.on(*key).is_some()
+            })
+        };
+        let decides = |call: &Call| {
+            let request = &call.request;
+            request.method == Method::Commit || request.has(Flag::Async) || request.has(Flag::OnePc)
+        };
+        let is_acknowledged = matches!(client.end, End::Committed(_));
+        let goes_on = is_acknowledged || own().any(|call| call.request.method == Method::Commit);
+        let skips_prewrite = !client.writes.keys().all(is_prewritten);
+        if goes_on && skips_prewrite || is_acknowledged && !accepted().any(decides) {
+            scopes.extend(torn(client.start_ts, client.writes.keys().copied().collect(), since));
+        }
+        // An async commit without any response panics.
+        if !accepted().any(|call| call.request.method == Method::Prewrite) {
+            scopes.push(Scope::ClientCrash(client.start_ts));
+        }
+    }
+    scopes
+}
+
+/// The async commits whose list of keys has one that is only checked, and so never locked.
+pub(super) fn lists_checked_key(case: &Case<'_>) -> Vec<Scope> {
+    let (trace, mut scopes) = (case.trace, Vec::new());
+    if !case.runs(Library::TikvClient) {
+        return scopes;
+    }
+    for (since, call) in trace.calls().filter(|(_, call)| call.request.has(Flag::Async)) {
+        let client = &trace.clients[call.client];
+        if call.request.keys.iter().any(|of_key| of_key.op == Some(KeyOp::CheckNotExists)) {
+            let keys =
+                client.writes.keys().chain(call.request.keys.iter().map(|of_key| &of_key.key));
+            scopes.extend(torn(client.start_ts, keys.copied().collect(), since));
+        }
+    }
+    scopes
+}
+
+pub(super) fn scans_past_insert(case: &Case<'_>) -> Vec<Scope> {
+    let transactions = with_statements(case, |_, earlier, later| {
+        matches!(earlier.op, Op::Insert | Op::AssertAbsent)
+            && matches!(later.op, Op::Scan | Op::ReverseScan)
+            && case.shares_lane(earlier.key, later.key)
+    });
+    let scopes = |start_ts| [Scope::Observations(start_ts), Scope::ClientCrash(start_ts)];
+    transactions.into_iter().flat_map(scopes).collect()
+}
+
+pub(super) fn locks_past_write(case: &Case<'_>) -> Vec<Scope> {
+    let transactions = with_statements(case, |client, earlier, later| {
+        client.kind == Kind::Pessimistic
+            && matches!(earlier.op, Op::Write | Op::Delete | Op::Insert)
+            && (later.op, later.key) == (Op::ReadLocked, earlier.key)
+    });
+    transactions.into_iter().map(Scope::Observations).collect()
+}
+
+/// The start timestamps of tikv-client's transactions that have two such statements.
+fn with_statements(
+    case: &Case<'_>,
+    is_pair: impl Fn(&Client, &Statement, &Statement) -> bool,
+) -> Vec<u64> {
+    if !case.runs(Library::TikvClient) {
+        return Vec::new();
+    }
+    let has_pair = |client: &Client| {
+        let all = &client.statements;
+        (0..all.len()).any(|at| all[..at].iter().any(|earlier| is_pair(client, earlier, &all[at])))
+    };
+    let clients = case.episode.earlier.iter().chain(&case.episode.clients).zip(&case.trace.clients);
+    clients.filter(|(client, _)| has_pair(client)).map(|(_, record)| record.start_ts).collect()
+}
